@@ -53,6 +53,8 @@ public static class NodeReport
         Write(json, "indexes", Indexes(info));
         json.WriteBoolean("countsHotKeys", serving.Observer.HotKeys.Rates is not null);
         if (cluster is not { IsStarted: true }) return;
+        json.WriteString("usersDigest", web.Digests.OfUsers);
+        json.WriteString("optionsDigest", web.Digests.OfOptions);
         Write(json, "events", Events(cluster));
         Write(json, "groups", Groups(cluster));
         Write(json, "moves", MoveReport.Running(node, slotMigrations!, cluster.Machine));

@@ -45,6 +45,9 @@ public sealed class WebModule(
     /// <summary>The figures of the last hour.</summary>
     internal NodeHistory History { get; } = new(node, serving, info);
 
+    /// <summary>What all nodes should have in common.</summary>
+    internal ConfigDigests Digests => new(node.Options, users);
+
     /// <summary>The keys of this node, for the key browser.</summary>
     internal KeyBrowser Keys { get; } = new(node, serving, users, permissions);
 

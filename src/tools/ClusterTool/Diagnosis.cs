@@ -372,7 +372,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
                     : $"The ACL user {name} has other rules or passwords on {string.Join(" than on ", rules!.Select(Addresses))}.",
                 "What a client may do depends on the node, and changes with a failover.",
                 "Compare ACL LIST of these nodes. Give all nodes the same users in their ACL files (then ACL LOAD) or configuration "
-                + "files: ACL SETUSER alone is forgotten in a restart.");
+                + $"files: ACL SETUSER alone is forgotten in a restart, and so is {commands.Tool("copy-config RIGHT-NODE")}.");
         }
     }
 

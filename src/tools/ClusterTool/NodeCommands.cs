@@ -68,6 +68,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
+        CopyConfigCommand.WarnOfDifference(node, map.Nodes[0], log);
         int exitCode = _run.Run(new Plan(AddingSteps(map, node, isMember, master)));
         if (exitCode == 0 && !request.DryRun) log.Good("[OK] New node added correctly.");
         return exitCode;

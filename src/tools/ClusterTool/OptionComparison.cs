@@ -1,29 +1,14 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
 /// <summary>The options that differ between the nodes of a cluster, and how each of them can be changed.</summary>
 internal static class OptionComparison
 {
-    private const string Hidden = "(redacted)";
-
-    /// <summary>The first letters of options that belong to a single node, its process or its machine.</summary>
-    private static readonly string[] Own =
-    [
-        "databases", "port", "tls-port", "cluster-port", "bind", "dir", "dbfilename", "appendfilename", "appenddirname", "logfile",
-        "pidfile", "unixsocket", "aclfile", "metrics-port", "daemonize", "supervised", "syslog-", "always-show-logo", "set-proc-title",
-        "socket-mark-id", "disable-thp", "rdma-", "io-threads", "hide-secrets-from-config-get",
-        "cluster-config-file", "cluster-machine", "cluster-announce-", "cluster-replica-no-failover", "replicaof", "replica-priority",
-        "replica-announce", "proc-title-template", "tls-cert", "tls-key", "tls-client-", "server_cpulist", "server-cpulist", "bio_cpulist",
-        "bio-cpulist", "aof_rewrite_cpulist", "aof-rewrite-cpulist", "bgsave_cpulist", "bgsave-cpulist", "availability-zone",
-        "primary-port", "sentinel-port", "sentinel-announce-port", "cluster-scale-order",
-    ];
-
-    /// <summary>Parts of second names of other options.</summary>
-    private static readonly string[] SecondNames =
-        ["slave", "ziplist", "commandlog-execution", "commandlog-slow", "primaryauth", "primaryuser", "lua-time-limit"];
+    public const string Hidden = "(redacted)";
 
     /// <summary>The other options that CONFIG SET refuses.</summary>
     private static readonly string[] FixedAtStart =
@@ -32,11 +17,15 @@ internal static class OptionComparison
         "mptcp", "repl-mptcp", "rdbchecksum", "tcp-backlog", "cluster-single-shard",
     ];
 
+    /// <summary>Whether copy-config sets an option. The secrets of the bus have to change in an order.</summary>
+    public static bool CanBeCopied(string name) =>
+        !FixedAtStart.Contains(name) && name is not ("cluster-bus-secret" or "cluster-bus-accepted-secret");
+
     /// <summary>A finding for each option that differs, unless every node has the default of its server.</summary>
     public static IEnumerable<Finding> Findings(IReadOnlyList<Patient> nodes, CommandText commands)
     {
         IEnumerable<string> names = nodes.SelectMany(static node => node.Options.Keys).Distinct();
-        foreach (string name in names.Where(static name => !IsOwn(name)).Order(StringComparer.Ordinal))
+        foreach (string name in names.Where(SharedOptions.Has).Order(StringComparer.Ordinal))
         {
             List<Patient> knowing = [.. nodes.Where(node => node.Options.ContainsKey(name))];
             // If one node hides a secret, all that can be compared is whether it is set.
@@ -89,8 +78,4 @@ internal static class OptionComparison
     }
 
     private static string Addresses(IEnumerable<Patient> some) => string.Join(", ", some.Select(static node => node.Address));
-
-    private static bool IsOwn(string option) =>
-        Array.Exists(Own, own => option.StartsWith(own, StringComparison.Ordinal))
-        || Array.Exists(SecondNames, old => option.Contains(old, StringComparison.Ordinal));
 }

@@ -76,7 +76,7 @@ internal sealed class ClientGroup : IDisposable
     {
         if (_move is not var (key, target)) return;
         Server.Until(() => !IsRedirected(target, key, to: "")
-            && _servers.All(server => server == target || IsRedirected(server, key, to: $":{target.Port}")), $"the slot of {key} has moved");
+            && _servers.All(server => server == target || IsRedirected(server, key, to: $":{target.Port}")), $"{key} has moved");
         _move = null;
     }
 

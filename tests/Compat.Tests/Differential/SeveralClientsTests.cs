@@ -37,6 +37,25 @@ public sealed class SeveralClientsTests : IDisposable
         for (_seed = first; _seed < first + count; _seed++) RunEpisode(new SeededRandom(_seed));
     }
 
+    [Fact]
+    public void Clients_of_all_nodes_see_each_other_their_subscriptions_and_their_slow_commands()
+    {
+        Run(Admin, [Call.Of("CONFIG SET slowlog-log-slower-than 0")]);
+        for (int client = 1; client < ClientGroup.Size; client++)
+        {
+            Run(client, [Call.Of("HELLO 3"), Call.Of($"CLIENT SETNAME c{client}"), Call.Of($"SET key{client} v")]);
+            Run(client, [Call.Of($"SUBSCRIBE all c{client}"), Call.Of($"PSUBSCRIBE p{client % 2}*"), Call.Of($"SSUBSCRIBE s{client % 3}")]);
+        }
+
+        string[] views = ["PUBSUB NUMSUB all c1 x", "PUBSUB CHANNELS", "PUBSUB NUMPAT", "PUBSUB SHARDCHANNELS", "PUBSUB SHARDNUMSUB s1 s2"];
+        Run(Admin, [.. views.Select(Call.Of), Call.Of("CLIENT LIST TYPE pubsub")]);
+        Assert.Equal(SlowKeys(_real), SlowKeys(_ours));
+        Run(Admin, [Call.Of("CLIENT KILL TYPE pubsub"), .. views.Select(Call.Of)]);
+
+        static string[] SlowKeys(ClientGroup group) => [.. Value.Parse(group[Admin].Call("SLOWLOG", "GET", "-1")).Items
+            .Select(entry => entry.Items[3].Items).Where(words => words[0].Text == "SET").Select(words => words[1].Text).Order()];
+    }
+
     public void Dispose()
     {
         _real.Dispose();

@@ -14,6 +14,21 @@ public sealed class ReportTests
 {
     private const int EndsAt = 0, Commands = 2, Median = 3, Hits = 5, Misses = 6, MaxBytes = 8, Lag = 9;
 
+    [Theory]
+    [InlineData("CONFIG SET replica-priority 7", 1, 1)]
+    [InlineData("CONFIG SET maxmemory-policy allkeys-lru", 1, 2)]
+    [InlineData("ACL SETUSER former on nopass", 2, 1)]
+    public void A_node_with_other_users_or_shared_options_reports_other_digests(string change, int userDigests, int optionDigests)
+    {
+        WebScene page = WebScene.Three();
+        page.Net.Hosts[1].Connect().Run(change);
+        page.Watch(3);
+        Assert.Equal((userDigests, optionDigests), (Count("usersDigest"), Count("optionsDigest")));
+
+        int Count(string name) => page.Net.Hosts.DistinctBy(host => page.StatusOf(host).GetProperty("report").GetProperty(name).ToString())
+            .Count();
+    }
+
     [Fact]
     public void A_page_that_is_opened_now_gets_the_last_hour_and_no_more()
     {

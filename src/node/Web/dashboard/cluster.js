@@ -157,6 +157,16 @@ export function commandsOf(node) {
   return node.report.clientCommandsPerSecond ?? (Number.isNaN(all) || (cluster.isCluster && node.role === 'replica') ? undefined : all);
 }
 
+// In what a node differs from most nodes of its version: 'users', 'options', both, or ''.
+export function driftOf(node) {
+  const alike = cluster.nodes.filter(other => other.hasFigures && other.figures.hexad_version === node.figures.hexad_version);
+  return ['users', 'options'].filter(kind => {
+    const digestOf = member => member.report?.[`${kind}Digest`], counts = new Map();
+    for (const digest of alike.map(digestOf).filter(Boolean)) counts.set(digest, (counts.get(digest) ?? 0) + 1);
+    return node.hasFigures && digestOf(node) && digestOf(node) !== [...counts].sort((a, b) => b[1] - a[1])[0][0];
+  }).join(' and ');
+}
+
 // What is wrong with a node's disk or with the data that it has loaded; '' if nothing is.
 export function damageOf({ figures }) {
   if (figures.durability_storage_error) return `cannot store: ${figures.durability_storage_error}`;

@@ -1,5 +1,5 @@
 // The state of the whole cluster in a sentence, and its totals.
-import { cluster, commandsOf, damageOf, isAlive, isSilent, lacksReplica, servingShards } from './cluster.js';
+import { cluster, commandsOf, damageOf, driftOf, isAlive, isSilent, lacksReplica, servingShards } from './cluster.js';
 import { byId, facts, fill, show } from './dom.js';
 import { bytes, count } from './format.js';
 
@@ -25,6 +25,7 @@ function state() {
     ['No figures', cluster.nodes.filter(node => isAlive(node) && node.fault).length, ` of ${all} nodes`],
     ['Loading', cluster.nodes.filter(node => node.figures.loading === '1').length, ` of ${all} nodes`],
     ['Cannot store, or lack data', cluster.nodes.filter(damageOf).length, ` of ${all} nodes`],
+    ['Other users or options', cluster.nodes.filter(driftOf).length, ` of ${all} nodes`],
     ['Durable shards with one copy', withOneCopy.size, ''],
     ['Shards without a replica', shards.filter(shard => lacksReplica(shard) && !withOneCopy.has(shard[0].shard)).length, ''],
   ].filter(([, number]) => number > 0).map(([text, number, rest]) => `${text}: ${number}${rest}`);

@@ -1,5 +1,5 @@
 // The table of the nodes.
-import { cluster, commandsOf, damageOf, isAlive, lacksReplica, slotsIn } from './cluster.js';
+import { cluster, commandsOf, damageOf, driftOf, isAlive, lacksReplica, slotsIn } from './cluster.js';
 import { byId, cells, fill, make, show } from './dom.js';
 import { bytes, count } from './format.js';
 import { shardColor } from './slots.js';
@@ -54,7 +54,8 @@ function health(node) {
   if (node.health === 'unknown') return [`${node.role}, state unknown`, 'quiet'];
   if (node.health === 'joining') return ['joining', 'warn'];
   if (damageOf(node)) return [`${node.role}, ${damageOf(node)}`, 'bad'];
-  return node.figures.loading === '1' ? [`${node.role}, loading its data`, 'warn'] : node.role;
+  if (node.figures.loading === '1') return [`${node.role}, loading its data`, 'warn'];
+  return driftOf(node) ? [`${node.role}, has other ${driftOf(node)}: see --cluster doctor`, 'warn'] : node.role;
 }
 
 // The CPU time is that of all threads, but only one of them runs commands.

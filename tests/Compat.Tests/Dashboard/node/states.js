@@ -80,6 +80,8 @@ exports.states = async (browser, { open, address, picture }) => {
   await page.locator('#state.good').waitFor();
   assert.deepEqual(await totals(), ['Keys20', 'Memory4.0 KB', 'Commands/s200', 'Connections4']);
   await charts(page);
+  await reach(all => all.forEach((node, n) => { node.report.usersDigest = n === 2 ? 'b' : 'a'; }),
+    'The cluster is up. Other users or options: 1 of 4 nodes', 'warn');
   const silent = { fault: 'Any sentence.', faultCode: 'silent' };
   await reach(all => { all[1].fault = 'It refuses.'; all[3].ageMs = 4000; }, 'The cluster is up. No figures: 2 of 4 nodes', 'warn');
   assert.deepEqual(await totals(),

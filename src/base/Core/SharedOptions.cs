@@ -1,0 +1,28 @@
+using System;
+
+namespace Hexad.Core;
+
+/// <summary>The options that should have one value on all nodes of a cluster, by their names in Hexad, Redis and Valkey.</summary>
+public static class SharedOptions
+{
+    /// <summary>The first letters of options that belong to a single node, its process or its machine.</summary>
+    private static readonly string[] Own =
+    [
+        "databases", "port", "tls-port", "cluster-port", "bind", "dir", "dbfilename", "appendfilename", "appenddirname", "logfile",
+        "pidfile", "unixsocket", "aclfile", "metrics-port", "daemonize", "supervised", "syslog-", "always-show-logo", "set-proc-title",
+        "socket-mark-id", "disable-thp", "rdma-", "io-threads", "hide-secrets-from-config-get",
+        "cluster-config-file", "cluster-machine", "cluster-announce-", "cluster-replica-no-failover", "replicaof", "replica-priority",
+        "replica-announce", "proc-title-template", "tls-cert", "tls-key", "tls-client-", "server_cpulist", "server-cpulist", "bio_cpulist",
+        "bio-cpulist", "aof_rewrite_cpulist", "aof-rewrite-cpulist", "bgsave_cpulist", "bgsave-cpulist", "availability-zone",
+        "primary-port", "sentinel-port", "sentinel-announce-port", "cluster-scale-order",
+    ];
+
+    /// <summary>Parts of second names of other options.</summary>
+    private static readonly string[] SecondNames =
+        ["slave", "ziplist", "commandlog-execution", "commandlog-slow", "primaryauth", "primaryuser", "lua-time-limit"];
+
+    /// <summary>Whether this is the first name of such an option.</summary>
+    public static bool Has(string option) =>
+        !Array.Exists(Own, own => option.StartsWith(own, StringComparison.Ordinal))
+        && !Array.Exists(SecondNames, old => option.Contains(old, StringComparison.Ordinal));
+}

@@ -1,0 +1,63 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Core;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>What a node has to change to have the users and the shared options of another.</summary>
+/// <param name="Options">The options that CONFIG SET can change, with their new values.</param>
+/// <param name="OtherOptions">Those that need a restart, are secrets of the bus, or are hidden.</param>
+/// <param name="Users">The users that are missing or have other rules, as lines of ACL LIST.</param>
+/// <param name="SurplusUsers">The names of those that the other node lacks.</param>
+internal sealed record ConfigDifference(
+    KeyValuePair<string, string>[] Options, string[] OtherOptions, string[] Users, string[] SurplusUsers)
+{
+    public bool IsEmpty => Options.Length + OtherOptions.Length + Users.Length + SurplusUsers.Length == 0;
+
+    /// <summary>Names, and no values: some are passwords.</summary>
+    public string Text => string.Join("; ", ((string[])
+    [
+        Listed("users", Users.Select(NameIn).Concat(SurplusUsers)),
+        Listed("options", Options.Select(static option => option.Key).Concat(OtherOptions)),
+    ]).Where(static part => part.Length > 0));
+
+    /// <summary>Null if a node does not show its users or options.</summary>
+    public static ConfigDifference? Of(ClusterNode node, ClusterNode model, out string fault)
+    {
+        if (Read(model, out fault) is not var (wantedOptions, wantedUsers) || Read(node, out fault) is not var (options, users))
+            return null;
+        ILookup<bool, KeyValuePair<string, string>> byLiveness = wantedOptions
+            .Where(wanted => options.TryGetValue(wanted.Key, out string? value) && Differ(value, wanted.Value))
+            .OrderBy(static wanted => wanted.Key, StringComparer.Ordinal)
+            .ToLookup(static wanted => wanted.Value != OptionComparison.Hidden && OptionComparison.CanBeCopied(wanted.Key));
+
+        // A new requirepass replaces all passwords of the default user.
+        bool resetsDefault = byLiveness[true].Any(static option => option.Key == "requirepass");
+        return new ConfigDifference([.. byLiveness[true]], [.. byLiveness[false].Select(static option => option.Key)],
+            [.. wantedUsers.Where(line => !users.Contains(line) || (resetsDefault && NameIn(line) == "default"))],
+            [.. users.Select(NameIn).Except(wantedUsers.Select(NameIn))]);
+    }
+
+    /// <summary>The name in a line of ACL LIST: <c>user name rule…</c>.</summary>
+    public static string NameIn(string line) => line.Split(' ')[1];
+
+    // Of a hidden secret, all that is known is that it is set.
+    private static bool Differ(string first, string second) =>
+        first == OptionComparison.Hidden || second == OptionComparison.Hidden ? first.Length == 0 || second.Length == 0 : first != second;
+
+    private static string Listed(string kind, IEnumerable<string> names) =>
+        string.Join(", ", names) is { Length: > 0 } text ? $"{kind}: {text}" : "";
+
+    private static (Dictionary<string, string> Options, HashSet<string> Users)? Read(ClusterNode node, out string fault)
+    {
+        if (!node.TryRequest(out Reply config, out fault, "CONFIG", "GET", "*")
+            || !node.TryRequest(out Reply list, out fault, "ACL", "LIST"))
+            return null;
+        Dictionary<string, string> options = [];
+        for (int i = 0; i + 1 < config.Elements.Count; i += 2)
+            if (SharedOptions.Has(config.Elements[i].Text)) options[config.Elements[i].Text] = config.Elements[i + 1].Text;
+        return (options, [.. list.Elements.Select(static line => line.Text)]);
+    }
+}

@@ -1,0 +1,41 @@
+using System;
+using System.Linq;
+using Hexad.Compat.Tests.Replication;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Compat.Tests.Cluster;
+
+public sealed class CopyConfigTests : IDisposable
+{
+    private readonly Server[] _nodes = [.. Enumerable.Range(0, 2).Select(_ => Server.Ours("--cluster-enabled", "yes"))];
+
+    [Fact]
+    public void A_new_node_with_other_users_and_options_is_named_and_gets_those_of_the_cluster()
+    {
+        (Server member, Server added) = (_nodes[0], _nodes[1]);
+        member.Call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        member.Call("ACL", "SETUSER", "shop", "on", ">secret", "~a*", "+get", "(~b* +set)");
+        member.Call("CONFIG", "SET", "notify-keyspace-events", "KEA", "masterauth", "secret", "replica-priority", "7");
+        added.Call("ACL", "SETUSER", "former", "on", "nopass", "+@all");
+        Outcome joined = Tool("add-node", $"127.0.0.1:{added.Port}", $"127.0.0.1:{member.Port}");
+        Assert.True(joined.Code == 0, joined.ToString());
+        Assert.Contains("(users: shop, former; options: masterauth, notify-keyspace-events)", joined.Output, StringComparison.Ordinal);
+        Assert.Contains($"copy-config 127.0.0.1:{member.Port}", joined.Output, StringComparison.Ordinal);
+
+        Assert.Equal(0, Tool("copy-config", $"127.0.0.1:{member.Port}", "--cluster-dry-run").Code);
+        Assert.Equal(["default", "former"], Texts(added, "ACL", "USERS"));
+        Outcome copied = Tool("copy-config", $"127.0.0.1:{member.Port}", "--cluster-yes");
+        Assert.True(copied.Code == 0, copied.ToString());
+        Assert.DoesNotContain("secret", joined.Output + copied.Output, StringComparison.Ordinal);
+        Assert.Equal(Texts(member, "ACL", "LIST"), Texts(added, "ACL", "LIST"));
+        Assert.Equal(["masterauth", "secret", "replica-priority", "100"], Texts(added, "CONFIG", "GET", "masterauth", "replica-priority"));
+        Assert.DoesNotContain("Change", Tool("copy-config", $"127.0.0.1:{member.Port}").Output, StringComparison.Ordinal);
+    }
+
+    public void Dispose() => Array.ForEach(_nodes, node => node.Dispose());
+
+    private static Outcome Tool(params string[] arguments) => Shell.Run(SourceTree.Hexad, ["cli", "--cluster", .. arguments]);
+
+    private static string[] Texts(Server node, params string[] words) => [.. node.Ask(words).Elements.Select(element => element.Text)];
+}
