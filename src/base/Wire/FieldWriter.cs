@@ -14,15 +14,15 @@ using Hexad.Core;
 namespace Hexad.Wire;
 
 /// <summary>Writes the fields that a <see cref="FieldReader"/> reads.</summary>
-public sealed class FieldWriter
+public sealed class FieldWriter(int capacity = FieldWriter.InitialBytes)
 {
     private const int InitialBytes = 128, LongBytes = 4096, MaxNumberBytes = 10;
 
-    private byte[] _buffer = new byte[InitialBytes];
+    private byte[] _buffer = GC.AllocateUninitializedArray<byte>(capacity);
     private int _used;
 
     // Long arrays are copied only once, into the result. Each has its position in the buffer.
-    private List<(int Position, byte[] Bytes)>? _long;
+    private List<(int Position, ReadOnlyMemory<byte> Bytes)>? _long;
     private int _longBytes;
 
     /// <summary>The number of bytes that have been written.</summary>
@@ -57,9 +57,12 @@ public sealed class FieldWriter
     public FieldWriter Bytes(ReadOnlySpan<byte> bytes) => Number(bytes.Length).Raw(bytes);
 
     /// <summary>The array must not change before <see cref="ToArray"/>.</summary>
-    public FieldWriter Bytes(byte[] bytes)
+    public FieldWriter Bytes(byte[] bytes) => Bytes(new ReadOnlyMemory<byte>(bytes));
+
+    /// <inheritdoc cref="Bytes(byte[])"/>
+    public FieldWriter Bytes(ReadOnlyMemory<byte> bytes)
     {
-        if (bytes.Length < LongBytes) return Bytes(bytes.AsSpan());
+        if (bytes.Length < LongBytes) return Bytes(bytes.Span);
         Number(bytes.Length);
         (_long ??= []).Add((_used, bytes));
         _longBytes = checked(_longBytes + bytes.Length);
@@ -125,16 +128,19 @@ public sealed class FieldWriter
         if (_long is null) return buffered.ToArray();
         byte[] all = GC.AllocateUninitializedArray<byte>(Length);
         int from = 0, shift = 0;
-        foreach ((int position, byte[] bytes) in _long)
+        foreach ((int position, ReadOnlyMemory<byte> bytes) in _long)
         {
             buffered[from..position].CopyTo(all.AsSpan(from + shift));
-            bytes.CopyTo(all, position + shift);
+            bytes.CopyTo(all.AsMemory(position + shift));
             (from, shift) = (position, shift + bytes.Length);
         }
 
         buffered[from..].CopyTo(all.AsSpan(from + shift));
         return all;
     }
+
+    /// <summary>What has been written, without a copy if possible. Nothing may be written after that.</summary>
+    public ReadOnlyMemory<byte> ToMemory() => _long is null ? _buffer.AsMemory(0, _used) : ToArray();
 
     /// <summary>Starts anew, in the same buffer.</summary>
     public FieldWriter Clear()

@@ -24,7 +24,8 @@ public static class FrozenKeys
     }
 
     /// <summary>Whether a key that has expired has to stay. It is hidden meanwhile.</summary>
-    internal static bool Keeps(this IFrozenKeys? frozen, EntryRef entry) => frozen?.Since(entry.Slot, entry.Key)?.Value <= entry.Entry.ExpiryMs;
+    internal static bool Keeps(this IFrozenKeys? frozen, EntryRef entry) =>
+        frozen?.Since(entry.Slot, entry.Key)?.Value <= entry.Entry.ExpiryMs;
 
     /// <summary>The time before which a key or its fields must have expired to be removed.</summary>
     internal static long RemovalMsOf(this Databases all, ReadOnlySpan<byte> key) =>

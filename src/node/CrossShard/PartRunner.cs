@@ -101,7 +101,7 @@ internal sealed class PartRunner
             _serving.Atomic.Writes();
         }
 
-        Packer? result = RunCalls(session, work, mayLackSlots: part.Writes && part.Locks.HasSlot(IsLost));
+        FieldWriter? result = RunCalls(session, work, mayLackSlots: part.Writes && part.Locks.HasSlot(IsLost));
         _serving.Part.End();
         (Running, _hasRecord) = (null, false);
         // After a long script, the clock has the time of its end.
@@ -128,9 +128,9 @@ internal sealed class PartRunner
     }
 
     // Returns the replies, or null if they have found no room.
-    private Packer? RunCalls(Session session, PartWork work, bool mayLackSlots)
+    private FieldWriter? RunCalls(Session session, PartWork work, bool mayLackSlots)
     {
-        Packer? result = new();
+        FieldWriter? result = new();
         Dictionary<ScriptId, byte[]>? sources = null;
         Span<KeyHash> keys = stackalloc KeyHash[BlockFetch.MaxCount];
         for (int i = 0; i < work.Calls.Length; i++)
@@ -212,7 +212,7 @@ internal sealed class PartRunner
         propagation.Add("CLUSTER"u8);
         propagation.Add("SYNCTXN"u8);
         propagation.Add(change.Record is null ? "DELETE"u8 : "STORE"u8);
-        propagation.Add(change.Record?.Encode() ?? change.Id.Write(new Packer()).ToArray());
+        propagation.Add(change.Record?.Encode() ?? change.Id.Write(new FieldWriter()).ToArray());
         _serving.Services.Changes++;
     }
 

@@ -10,6 +10,7 @@ using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Serving;
 using Hexad.TransactionRules;
+using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.CrossShard;
@@ -44,27 +45,27 @@ internal sealed class PartWork : Work
     public static PartWork? Of(Work work) => work as PartWork ?? Decode(work.Bytes);
 
     /// <summary>Begins the bytes. Each call follows with <see cref="WriteCall"/> and its arguments, and then <see cref="End"/>.</summary>
-    public static Packer Begin(Caller caller, IReadOnlyList<KeyName> watched, int callCount, int callBytes)
+    public static FieldWriter Begin(Caller caller, IReadOnlyList<KeyName> watched, int callCount, int callBytes)
     {
         const int CallerBytes = 128;
         Span<byte> origin = stackalloc byte[HexId.TextLength];
         caller.Origin.Value.Write(origin);
-        Packer fields = new Packer(CallerBytes + callBytes).Bytes(origin).Number(caller.ClientId).Flag(caller.User is not null);
+        FieldWriter fields = new FieldWriter(CallerBytes + callBytes).Bytes(origin).Number(caller.ClientId).Flag(caller.User is not null);
         if (caller.User is { } user) fields.Text(user);
         fields.Flag(caller.Resp3).Flag(caller.NoTouch).Number(caller.RoomBytes).Number(watched.Count);
         for (int i = 0; i < watched.Count; i++) fields.Number(watched[i].Database).Bytes(watched[i].Key);
         return fields.Number(callCount);
     }
 
-    public static void WriteCall(Packer fields, in TransactionCall call, int slot, int argumentCount) => fields
+    public static void WriteCall(FieldWriter fields, in TransactionCall call, int slot, int argumentCount) => fields
         .Number(slot < 0 ? SlotIndex.Count : slot).Number(call.Database).Flag(call.IsTrusted).Flag(call.IsResp2).Number(argumentCount);
 
-    public static Work End(Packer fields) => new(fields.Number(0).ToMemory());
+    public static Work End(FieldWriter fields) => new(fields.Number(0).ToMemory());
 
     /// <summary>The same work with the sources of scripts.</summary>
     public PartWork WithScripts(IReadOnlyCollection<byte[]> sources)
     {
-        Packer fields = new Packer().Number(sources.Count);
+        FieldWriter fields = new FieldWriter().Number(sources.Count);
         foreach (byte[] source in sources) fields.Bytes(source);
         PartWork work = Decode((byte[])[.. Bytes.Span[.._scriptsAt], .. fields.ToArray()])!;
         work.Rows = Rows;
@@ -77,7 +78,7 @@ internal sealed class PartWork : Work
     private static PartWork? Decode(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length == 0) return Nothing;
-        var fields = new Unpacker(bytes.Span);
+        var fields = new FieldReader(bytes.Span);
         fields.Require(NodeId.TryParse(fields.Bytes(), out NodeId origin));
         var caller = new Caller(
             origin, fields.Number(), fields.Flag() ? fields.Text() : null, fields.Flag(), fields.Flag(), fields.Below(int.MaxValue));
@@ -92,7 +93,7 @@ internal sealed class PartWork : Work
     }
 
     // Calls share an array for the ranges of their arguments, as far as they fit.
-    private static TransactionCall[] ReadCalls(ref Unpacker fields, ReadOnlyMemory<byte> bytes)
+    private static TransactionCall[] ReadCalls(ref FieldReader fields, ReadOnlyMemory<byte> bytes)
     {
         const int MaxSharedRanges = 256;
         var calls = new TransactionCall[fields.Count()];

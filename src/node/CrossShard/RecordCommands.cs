@@ -7,6 +7,7 @@ using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Serving;
 using Hexad.TransactionRules;
+using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.CrossShard;
@@ -54,7 +55,7 @@ public static class RecordCommands
     {
         if (call.IsKeyword(2, "STORE"u8))
             return LocalShard.Decode(call[3].ToArray()) is { } record ? new RecordChange(record.Id, record) : null;
-        var fields = new Unpacker(call[3]);
+        var fields = new FieldReader(call[3]);
         var id = PartId.Read(ref fields);
         return call.IsKeyword(2, "DELETE"u8) && fields.IsComplete ? new RecordChange(id, null) : null;
     }

@@ -24,7 +24,7 @@ internal sealed class ShardData(
 
     /// <summary>Whether this node is the primary of its shard, also if the cluster is down.</summary>
     public bool IsLeading => cluster.IsStarted && (node.Conditions & (uint)NodeConditions.Replica) == 0 && !node.IsLoading
-        && (node.IsDurableMember ? serving.Commit.Gate.IsOn : !cluster.Machine.IsComingBack);
+        && serving.Commit.Gate.MayServe && (node.IsDurableMember || !cluster.Machine.IsComingBack);
 
     public bool CanWrite => IsLeading && serving.Pause.Scope == PauseScope.None;
 

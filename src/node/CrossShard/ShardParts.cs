@@ -13,6 +13,7 @@ using Hexad.Cluster;
 using Hexad.Commands;
 using Hexad.Serving;
 using Hexad.TransactionRules;
+using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.CrossShard;
@@ -85,7 +86,7 @@ internal sealed class ShardParts
         MergedReply?[]? merged = null;
         for (int i = 0; i < _shards.Count; i++)
         {
-            var fields = new Unpacker(results[i]);
+            var fields = new FieldReader(results[i]);
             foreach (Share share in _shards[i].Shares)
             {
                 int length = fields.Bytes().Length;
@@ -213,7 +214,7 @@ internal sealed class ShardParts
     private Work Encode(Caller caller, Shard shard, IReadOnlyList<KeyName> watched, ReadOnlySpan<Share> shares)
     {
         if (watched.Count + shares.Length == 0) return NoWork;
-        Packer fields = PartWork.Begin(caller, watched, shares.Length, shares.IsEmpty ? 0 : (int)shard.Bytes);
+        FieldWriter fields = PartWork.Begin(caller, watched, shares.Length, shares.IsEmpty ? 0 : (int)shard.Bytes);
         foreach (Share share in shares)
         {
             TransactionCall call = _assigned[share.Call];
@@ -229,7 +230,7 @@ internal sealed class ShardParts
         return PartWork.End(fields);
     }
 
-    private static void Write(Packer fields, in Arguments call, int from, int to)
+    private static void Write(FieldWriter fields, in Arguments call, int from, int to)
     {
         for (int i = from; i < to; i++) fields.Bytes(call[i]);
     }

@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Numerics;
 using System.Runtime.InteropServices;
 using Hexad.Core;
+using Hexad.Wire;
 
 namespace Hexad.TransactionRules;
 
@@ -83,7 +84,7 @@ public sealed class LockSet
 
     internal bool IsSameAs(LockSet other) => _items.AsSpan().SequenceEqual(other._items);
 
-    internal static LockSet Read(ref Unpacker fields, PartFormat format)
+    internal static LockSet Read(ref FieldReader fields, PartFormat format)
     {
         if (format == PartFormat.SlotLocks) return ReadSlots(ref fields);
         ReadOnlySpan<byte> bytes = fields.Bytes();
@@ -94,7 +95,7 @@ public sealed class LockSet
         return new LockSet(isValid ? items : []);
     }
 
-    internal Packer Write(Packer fields, PartFormat format)
+    internal FieldWriter Write(FieldWriter fields, PartFormat format)
     {
         if (format == PartFormat.KeyLocks) return fields.Bytes(MemoryMarshal.AsBytes(_items.AsSpan()));
         Invariant.That(!Array.Exists(_items, static item => ResourceOf(item).IsKey));
@@ -109,7 +110,7 @@ public sealed class LockSet
     private static bool Includes(long earlier, long later) => ResourceOf(earlier) is var outer
         && (outer.IsKey ? outer == ResourceOf(later) : outer.Slot == ResourceOf(later).Slot);
 
-    private static LockSet ReadSlots(ref Unpacker fields)
+    private static LockSet ReadSlots(ref FieldReader fields)
     {
         (int[] shared, int[] exclusive) = (fields.Slots(), fields.Slots());
         var builder = new Builder();

@@ -1,5 +1,6 @@
 using System;
 using System.Globalization;
+using Hexad.Wire;
 
 namespace Hexad.TransactionRules;
 
@@ -12,9 +13,9 @@ public readonly record struct TransactionId(long Run, long Number)
 /// <summary>Names the part of a transaction that is addressed to a slot.</summary>
 public readonly record struct PartId(TransactionId Transaction, int Slot)
 {
-    public static PartId Read(ref Unpacker fields) => new(new TransactionId(fields.Number(), fields.Number()), fields.Slot());
+    public static PartId Read(ref FieldReader fields) => new(new TransactionId(fields.Number(), fields.Number()), fields.Slot());
 
-    public Packer Write(Packer fields) => fields.Number(Transaction.Run).Number(Transaction.Number).Number(Slot);
+    public FieldWriter Write(FieldWriter fields) => fields.Number(Transaction.Run).Number(Transaction.Number).Number(Slot);
 }
 
 /// <summary>What a part may contain, by the nodes that have to read it. All parts of an attempt have the same format.</summary>
@@ -44,12 +45,12 @@ public sealed record Part(LockSet Locks, Work Work, bool Writes, PartFormat Form
     public int Slot => Locks.Slot;
 
     /// <summary>The work stays in the bytes that the fields are read from.</summary>
-    internal static Part Read(ref Unpacker fields, ReadOnlyMemory<byte> bytes, PartFormat format)
+    internal static Part Read(ref FieldReader fields, ReadOnlyMemory<byte> bytes, PartFormat format)
     {
         var locks = LockSet.Read(ref fields, format);
         int length = fields.Bytes().Length;
         return new Part(locks, new Work(bytes.Slice(fields.Position - length, length)), fields.Flag(), format);
     }
 
-    internal Packer Write(Packer fields) => Locks.Write(fields, Format).Bytes(Work.Bytes).Flag(Writes);
+    internal FieldWriter Write(FieldWriter fields) => Locks.Write(fields, Format).Bytes(Work.Bytes).Flag(Writes);
 }

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using Hexad.Core;
+using Hexad.Wire;
 
 namespace Hexad.TransactionRules;
 
@@ -67,7 +68,7 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts)
     /// <summary>Null if the bytes are no request. The work of its parts stays in them.</summary>
     public static Request? Decode(ReadOnlyMemory<byte> bytes, object sender)
     {
-        var fields = new Unpacker(bytes.Span);
+        var fields = new FieldReader(bytes.Span);
         (int extension, int verb) = Math.DivRem(fields.Below(2 * Extended), Extended);
         (PartId id, var parts) = (PartId.Read(ref fields), new Part[fields.Slot()]);
         (int fromSlot, bool isLocked) = (fields.Slot(), fields.Flag());
@@ -90,7 +91,7 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts)
     public byte[] Encode()
     {
         bool isExtended = Parts.Length == 0 ? Time != default : Parts[0].Format == PartFormat.KeyLocks;
-        Packer fields = Id.Write(new Packer().Number((int)Verb + (isExtended ? Extended : 0))).Number(Parts.Length);
+        FieldWriter fields = Id.Write(new FieldWriter().Number((int)Verb + (isExtended ? Extended : 0))).Number(Parts.Length);
         fields.Number(FromSlot).Flag(IsLocked).Number(WaitMs).Number(StepTimeoutMs);
         foreach (Part part in Parts) part.Write(fields);
         if (isExtended) fields.Number(Time.Value);

@@ -1,5 +1,6 @@
 using System;
 using Hexad.Core;
+using Hexad.Wire;
 
 namespace Hexad.TransactionRules;
 
@@ -50,7 +51,7 @@ public sealed record Response(Verdict Verdict, byte[][] Results, string Reason =
 
     public static Response Decode(ReadOnlySpan<byte> bytes)
     {
-        var fields = new Unpacker(bytes);
+        var fields = new FieldReader(bytes);
         (var verdict, byte[][] results) = ((Verdict)fields.Below((int)Verdict.Unsupported + 1), new byte[fields.Count()][]);
         string reason = fields.Text();
         for (int i = 0; i < results.Length; i++) results[i] = fields.Bytes().ToArray();
@@ -62,7 +63,7 @@ public sealed record Response(Verdict Verdict, byte[][] Results, string Reason =
 
     public byte[] Encode()
     {
-        Packer fields = new Packer().Number((int)Verdict).Number(Results.Length).Text(Reason);
+        FieldWriter fields = new FieldWriter().Number((int)Verdict).Number(Results.Length).Text(Reason);
         foreach (byte[] result in Results) fields.Bytes(result);
         if (LockTime != default) fields.Number(LockTime.Value);
         return fields.ToArray();

@@ -1,5 +1,6 @@
 using System;
 using Hexad.Core;
+using Hexad.Wire;
 
 namespace Hexad.TransactionRules;
 
@@ -11,7 +12,7 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
     /// <summary>Null if the bytes are no record. The work of an intent stays in them.</summary>
     public static TransactionRecord? Decode(ReadOnlyMemory<byte> bytes)
     {
-        var fields = new Unpacker(bytes.Span);
+        var fields = new FieldReader(bytes.Span);
         (long kind, PartId id, UnixMs time) = (fields.Number(), PartId.Read(ref fields), ReadTime(ref fields));
         TransactionRecord? record = kind switch
         {
@@ -25,14 +26,14 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
 
     public abstract byte[] Encode();
 
-    internal static UnixMs ReadTime(ref Unpacker fields)
+    internal static UnixMs ReadTime(ref FieldReader fields)
     {
         long ms = fields.Number();
         fields.Require(ms is >= 0 and < long.MaxValue / 1000);
         return new UnixMs(ms);
     }
 
-    private protected Packer Begin(int kind) => Id.Write(new Packer().Number(kind)).Number(Time.Value);
+    private protected FieldWriter Begin(int kind) => Id.Write(new FieldWriter().Number(kind)).Number(Time.Value);
 }
 
 /// <summary>A prepared part, which runs if its coordinator decides so. It keeps its locks, which it has had since its time.</summary>

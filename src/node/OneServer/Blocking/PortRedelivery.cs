@@ -35,8 +35,6 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
 
     public long Count => _taken.Count + _laterCount;
 
-    private bool IsServing => _cluster.IsServingPrimary && !_node.IsLoading && (!_node.IsDurableMember || _serving.Commit.Gate.IsOn);
-
     /// <summary>Whether a command is BLPOP or BRPOP.</summary>
     public static bool TakesJobs(CommandRow row) => row.Has(Traits.TakesFirstJob | Traits.TakesLastJob);
 
@@ -45,13 +43,13 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
     public void Tick()
     {
         if (_node.Options.RedeliveryWindowMs > 0 && _cluster.IsStarted && _calls.Myself.CallToken is null) _calls.AnnounceToken();
-        if (IsServing && !_hasLostNode) _taken.Tick();
+        if (_calls.IsServing && !_hasLostNode) _taken.Tick();
     }
 
     // A primary that only waits for the rest of the cluster has not lost its workers.
     public void EndBatch()
     {
-        bool isServing = IsServing, isPrimary = isServing || (_isPrimary && _calls.Myself.IsPrimary);
+        bool isServing = _calls.IsServing, isPrimary = isServing || (_isPrimary && _calls.Myself.IsPrimary);
 
         // A worker's next write, which notes its job, may have gone to or through any node.
         if (_node.Options.RedeliveryWindowMs > 0 && _cluster.IsStarted)

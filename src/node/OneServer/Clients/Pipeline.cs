@@ -279,7 +279,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         {
             if (_port.Calls.OwnerOf(key.Slot) is not { } owner || !(_nodesWithSession ??= []).Add(owner)) continue;
             open++;
-            Calls.Send(key.Slot, "*1\r\n$4\r\nPING\r\n"u8, CallTraits.Unordered, ended);
+            Calls.Send(key.Slot, "*1\r\n$4\r\nPING\r\n"u8, CallTraits.Unordered | CallTraits.NeedsNoRights, ended);
         }
 
         if (--open == 0) then();
