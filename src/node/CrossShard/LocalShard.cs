@@ -170,7 +170,8 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     {
         var rpc = (IncomingRpc)request.Sender!;
         if (afterCommit && MayBeReplaced) rpc.RespondAtOnce(Response.Unknown("a primary has lost its role during a script").Encode());
-        else if (_node.Options.MinReplicasToWrite > 0 && ReportsWrites(request, response)) RespondIfCopied(rpc, request, response, afterCommit);
+        else if (_node.Options.MinReplicasToWrite > 0 && ReportsWrites(request, response))
+            RespondIfCopied(rpc, request, response, afterCommit);
         else if (afterCommit) rpc.Respond(response.Encode());
         else rpc.RespondAtOnce(response.Encode());
     }
@@ -190,7 +191,8 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     private static bool ReportsWrites(Request request, Response response) =>
         response.Verdict == Verdict.Yes && (request.Verb == Verb.Commit || (request.Verb == Verb.Coordinate && request.Part.Writes));
 
-    // Nothing can refuse a part that has been decided, but its client need not be told that it is safe. The response to Commit then has no results.
+    // Nothing can refuse a part that has been decided, but its client need not be told that it is safe.
+    // The response to Commit then has no results.
     private void RespondIfCopied(IncomingRpc rpc, Request request, Response response, bool afterCommit)
     {
         if (afterCommit) _calls.WhenCommitted(Respond);

@@ -157,7 +157,8 @@ public sealed class LockTable
         return ref Unsafe.IsNullRef(ref state) ? ref ResourceState.Unused : ref state;
     }
 
-    private ref ResourceState FindOrAdd(Resource resource) => ref CollectionsMarshal.GetValueRefOrAddDefault(_resources, resource.Id, out _);
+    private ref ResourceState FindOrAdd(Resource resource) =>
+        ref CollectionsMarshal.GetValueRefOrAddDefault(_resources, resource.Id, out _);
 
     private void AddHolder(ref ResourceState state, Claim claim, Claim.Entry entry)
     {

@@ -20,7 +20,8 @@ internal sealed class PortSteps
     /// <summary>Judges the next step of an episode.</summary>
     public bool AreAlike(Call[] step)
     {
-        _copied.UnionWith(step.Where(call => RowOf(call)?.Has(Traits.ComputesFromKeys) == true && IsAcrossSlots(call)).SelectMany(KeysOf));
+        _copied.UnionWith(step.Where(call => RowOf(call)?.AcrossSlots == AcrossSlots.Compute && IsAcrossSlots(call))
+            .SelectMany(KeysOf));
         if (step.SelectMany(call => call.Inner.Append(call)).Any(call => call.Is("OBJECT ENCODING") && _copied.Contains(call.At(2))))
             return false;
 

@@ -88,7 +88,8 @@ internal sealed class BroadcastRouting
         Session session = pipeline.Session;
         bool listens = EventFeeds.Concerns(row, call) && IsAllowed(session, row, call);
         // Invalidations wait for the replies that are on their way, so more of those would starve them.
-        if ((!pipeline.IsIdle && (listens || session.Tracking?.Postponed is not null)) || (listens && !_feeds.IsReadyFor(row, call, pipeline.Advance)))
+        if ((!pipeline.IsIdle && (listens || session.Tracking?.Postponed is not null))
+            || (listens && !_feeds.IsReadyFor(row, call, pipeline.Advance)))
             return false;
         if (session.Tracking is not { } client) return true;
         if (pipeline.IsIdle) _tracking.SendPostponed(client);

@@ -100,7 +100,8 @@ internal sealed class PortClient : IPortClient
         if (count > BlockedCall.MaxKeys && Blocks(row, call)) return PortErrors.TooManyKeys(row);
         long bytes = _serving.Dispatcher.RunningBytes, maxBytes = _serving.State.Options.ClusterTransactionMaxBytes;
         for (int i = 1; i < call.Count && route is Route.SplitByKey or Route.Conditional; i++)
-            if (i < first || (i >= end && row.AcrossSlots != AcrossSlots.ReadStreams)) bytes += (call[i].Length + ArgumentOverheadBytes) * (count - 1);
+            if (i < first || (i >= end && row.AcrossSlots != AcrossSlots.ReadStreams))
+                bytes += (call[i].Length + ArgumentOverheadBytes) * (count - 1);
         return bytes > maxBytes ? PortErrors.TooLarge(row, maxBytes) : null;
     }
 

@@ -109,7 +109,8 @@ internal sealed class Computation
     private Plan Compute(byte[][] targetTypes)
     {
         for (int i = 0; i < _targets.Length; i++)
-            if (ConditionalPlans.Exists(targetTypes[i])) _scratch.DatabaseAt(_targets[i].Database).SetString(_targets[i].Name, [], Lifetime.Forever);
+            if (ConditionalPlans.Exists(targetTypes[i]))
+                _scratch.DatabaseAt(_targets[i].Database).SetString(_targets[i].Name, [], Lifetime.Forever);
         byte[] reply = _scratch.Run(_request);
         for (int i = 0; i < _targets.Length; i++) CorrectTypeEvent(_targets[i], targetTypes[i]);
         List<TransactionCall> stores = [];
@@ -122,7 +123,8 @@ internal sealed class Computation
     private void CorrectTypeEvent(CallKey key, byte[] oldType)
     {
         EntryRef entry = _scratch.DatabaseAt(key.Database).PeekRaw(key.Name);
-        if (!entry.Found || !ConditionalPlans.Exists(oldType) || !_scratch.Changed.TryGetValue(key.Identity, out List<KeyEvent>? events)) return;
+        if (!entry.Found || !ConditionalPlans.Exists(oldType) || !_scratch.Changed.TryGetValue(key.Identity, out List<KeyEvent>? events))
+            return;
         var changed = new KeyEvent(EventClass.TypeChanged, "type_changed");
         if (RawReply.TextOf(oldType).SequenceEqual(DataType.Of(entry.Type).Name)) events.Remove(changed);
         else if (entry.IsString) events.Insert(events.FindIndex(static e => e.Class == EventClass.Overwritten) + 1, changed);
