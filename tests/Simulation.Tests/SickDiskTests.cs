@@ -116,6 +116,30 @@ public sealed class SickDiskTests
         Assert.Equal("OK", scene.Ask(0, "SET", Key, "new"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_rewrite_on_full_disks_holds_up_no_read_and_follows_when_there_is_space(bool refusesWrites)
+    {
+        using var scene = new DurableScene(Three with { Log = AppendFsync.Always });
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "kept"));
+        for (int seat = 0; seat < 3; seat++) DiskOf(scene, seat).CapacityBytes = 0;
+        if (refusesWrites) WriteUntilSick(scene, 0);
+        scene.World.RunFor(12 * Second);
+        int primary = scene.AwaitValue("kept", Second, 0, 1, 2);
+        for (int seat = 0; seat < 3; seat++) scene.Send(seat, "BGREWRITEAOF");
+        for (int i = 0; i < 15; i++)
+        {
+            scene.World.RunFor(Second);
+            Assert.Equal("kept", scene.Ask(primary, "GET", Key));
+        }
+
+        Assert.Contains("aof_last_bgrewrite_status:err", scene.Ask(primary, "INFO", "persistence"));
+        for (int seat = 0; seat < 3; seat++) DiskOf(scene, seat).CapacityBytes = long.MaxValue;
+        scene.World.RunFor(70 * Second);
+        for (int seat = 0; seat < 3; seat++) Assert.Contains("aof_last_bgrewrite_status:ok", scene.Ask(seat, "INFO", "persistence"));
+    }
+
     [Fact]
     public void While_all_disks_are_full_the_primary_stays_and_the_first_member_with_space_takes_over()
     {

@@ -28,6 +28,7 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
     /// <summary>What the name of the mark of a failed sync adds to that of its increment.</summary>
     public const string UnsyncedSuffix = ".unsynced";
 
+    private const int FirstReservedBytes = 64 << 10;
     private int _manifestsInProgress;
     private bool _hasFailed;
     private (AofManifest? Manifest, string Directory, string? Path) _last;
@@ -142,6 +143,16 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
             WhenDone = work => then(((FileWork)work).Fault == FileFault.None ? null : $"{PathOf(file.Name)}: {((FileWork)work).Error}"),
         });
     }
+
+    /// <summary>Reserves disk space for the first appends to an empty file; reports that there is none, or null.</summary>
+    public void Reserve(AofFile file, Action<string?> then) => node.Host.Submit(new FileWork
+    {
+        Worker = Worker.Log,
+        Verb = FileVerb.Reserve,
+        Path = PathOf(file.Name),
+        MaxBytes = FirstReservedBytes,
+        WhenDone = work => then(work is FileWork { Fault: FileFault.NoSpace } failed ? $"{failed.Path}: {failed.Error}" : null),
+    });
 
     /// <summary>
     /// Saves another manifest; reports whether that succeeded. The work of one worker is done in order: what is appended later goes to a

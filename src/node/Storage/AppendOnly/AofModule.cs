@@ -392,12 +392,20 @@ public sealed class AofModule : IModule
         AofFile next = _files.NextIncrement;
         _files.Create(next, fault =>
         {
+            // A member of a durable shard confirms nothing, not even for reads, until the next increment has a note. It must not give up
+            // the space that is reserved for the present one in exchange for none.
+            if (fault is null && _node.IsDurableMember && LeadsHere && !Writer.HasFailed) _files.Reserve(next, Prepared);
+            else Prepared(fault);
+        });
+        return true;
+
+        void Prepared(string? fault)
+        {
             _isPreparing = false;
             if (fault is not null) RewriteFailed(fault);
             else if (_isOn && !HasToWait) BeginRewrite(next);
             else _isScheduled = _isOn;
-        });
-        return true;
+        }
     }
 
     private void BeginRewrite(AofFile? next)
