@@ -27,6 +27,7 @@ internal sealed class BusEffects(
     private const int LogRetryMs = 60_000;
 
     private readonly Dictionary<long, BusLink> _links = [];
+    private readonly List<BusLink> _backlogged = [];
     private readonly SlotSet _lostWhileLoading = new();
     private readonly PauseSwitch _pause = new(serving.Pause, "failover_in_progress");
     private MonotonicMs _saveAgainAt;
@@ -59,6 +60,16 @@ internal sealed class BusEffects(
     public void Tick()
     {
         if (!_saving && node.Now.Monotonic >= _saveAgainAt && node.Now.Monotonic >= _saveDueAt) SaveNext();
+    }
+
+    /// <summary>Bounds the messages that wait for nodes that do not answer, unless cluster-link-sendbuf-limit does.</summary>
+    public void LimitBacklogs()
+    {
+        if (_backlogged.Count == 0) return;
+        _backlogged.RemoveAll(static link => link.IsClosed || !link.IsBacklogged);
+        if (node.Options.ClusterLinkSendBufferLimitBytes != 0) return;
+        foreach (BusLink link in _backlogged)
+            link.LimitBacklog(isSuspected: part.Machine.FindLink(link.Id)?.Node is { IsSuspected: true } or { IsFailed: true });
     }
 
     /// <summary>Tells the machine how much waits in each link.</summary>
@@ -111,6 +122,7 @@ internal sealed class BusEffects(
     {
         if (!_links.TryGetValue(link, out BusLink? found)) return;
         found.Send(packet);
+        if (found.IsBacklogged && !_backlogged.Contains(found)) _backlogged.Add(found);
     }
 
     /// <summary>

@@ -20,8 +20,14 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
     // before it. So a flood of messages never delays by more than this what the nodes judge each other by.
     private const int MessageRoomBytes = 256 * 1024;
 
+    // What waits for a node that is suspected, or has taken no byte for this long.
+    private const int StalledMessageBytes = 16 << 20, StalledMs = 1_000;
+
     private readonly Queue<byte[]> _messages = new();
     private long _messageBytes;
+    private long _sentBefore;
+    private MonotonicMs _progressAt;
+    private bool _hasDropped;
 
     private readonly InputBuffer _input = new();
     private readonly BusGreeting _greeting = new(node, bytes =>
@@ -54,6 +60,9 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
     /// <summary>Bytes of its buffers in both directions.</summary>
     public long BufferedBytes => Link.Output.Capacity + _messageBytes + _input.Capacity;
 
+    /// <summary>Whether more messages wait than a node gets that does not answer.</summary>
+    public bool IsBacklogged => _messageBytes > StalledMessageBytes;
+
     /// <summary>Sends a packet, or keeps a published message back while the link is full.</summary>
     public void Send(byte[] packet)
     {
@@ -63,12 +72,25 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
         }
         else
         {
+            if (_messages.Count == 0) (_sentBefore, _progressAt) = (Link.Output.Sent, node.Now.Monotonic);
             _messages.Enqueue(packet);
             _messageBytes += packet.Length;
             Link.WantsDrained = true;
         }
 
         serving.Commit.Send(Link);
+    }
+
+    /// <summary>Drops the oldest messages of a backlog if the node does not answer.</summary>
+    public void LimitBacklog(bool isSuspected)
+    {
+        if (Link.Output.Sent != _sentBefore) (_sentBefore, _progressAt) = (Link.Output.Sent, node.Now.Monotonic);
+        if (!IsBacklogged || (!isSuspected && node.Now.Monotonic - _progressAt < StalledMs)) return;
+        while (IsBacklogged) _messageBytes -= _messages.Dequeue().Length;
+        if (_hasDropped) return;
+        _hasDropped = true;
+        part.Warn($"The node at {Link.Remote} does not take published messages. All but the last {StalledMessageBytes >> 20} MB are "
+            + "dropped.", EventKind.Trouble);
     }
 
     /// <summary>The machine closed it: nothing more is taken from it.</summary>

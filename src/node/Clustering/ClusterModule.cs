@@ -177,6 +177,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         MonotonicMs now = _node.Now.Monotonic, cronAt = _serving.Cron.NextWake;
         bool isTakenAlong = cronAt != _cronAt && cronAt > NextWake;
         _cronAt = cronAt;
+        _effects.LimitBacklogs();
         if (!IsStarted || (now < NextWake && !isTakenAlong)) return;
         _nextLook = _isStopping ? now + StoppingTickMs : new MonotonicMs(long.MaxValue);
         if (_node.Options.ClusterLinkSendBufferLimitBytes != 0) _effects.ReportQueues();
