@@ -137,6 +137,22 @@ public sealed class DurableSidePathTests
     }
 
     [Fact]
+    public void A_slot_stays_in_its_durable_shard_while_MIGRATE_waits_with_one_of_its_keys()
+    {
+        using var scene = new DurableScene(InMemory with { Machines = 6 });
+        int slot = Core.SlotIndex.Of(Encoding.ASCII.GetBytes(Key)).Value;
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "kept"));
+        NodeSeat slow = scene[scene.Status(0, "voters").Contains(scene.Id(5), StringComparison.Ordinal) ? 2 : 5];
+        slow.Process!.Pause();
+        List<string> replies = scene.Send(0, "MIGRATE", slow.Machine.Address, $"{slow.Port}", Key, "0", "1000");
+        scene.World.RunFor(Second / 10);
+        scene.Send(1, "CLUSTER", "MIGRATION", "IMPORT", $"{slot}", $"{slot}");
+        scene.Await(() => scene[1].View!.Myself.Slots.Has(slot), 5 * Second, "the slot moves");
+        Assert.StartsWith("IOERR", Assert.Single(replies));
+        scene.AwaitValue("kept", Second, 1);
+    }
+
+    [Fact]
     public void MIGRATE_reports_what_a_target_says_before_it_is_asked()
     {
         using var scene = new DurableScene(InMemory with { Machines = 6 });

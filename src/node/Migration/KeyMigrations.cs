@@ -14,6 +14,7 @@ using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Serving;
 using Hexad.Storage;
+using Hexad.Wire.Bus;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Migration;
@@ -130,6 +131,18 @@ public sealed class KeyMigrations(NodeState node, ServingModule serving, Storage
         foreach (byte[] key in _held)
             if (node.KeySlots.Of(key).Value == slot) return true;
         return false;
+    }
+
+    /// <summary>Why these slots cannot be given away now, or null. The new owner would keep a key that has left.</summary>
+    public string? WhyStays(SlotSet slots)
+    {
+        foreach (byte[] key in _held)
+        {
+            int slot = SlotIndex.Of(key).Value;
+            if (slots.Has(slot)) return $"MIGRATE still waits for its target with a key of slot {slot}";
+        }
+
+        return null;
     }
 
     private bool Touches(Session session, CommandRow row, in Arguments call)

@@ -27,8 +27,8 @@ namespace Hexad.Migration;
 /// So what waits is what is written to one slot while it is being copied, however long the whole takes.
 /// </summary>
 public sealed class SlotExport(
-    NodeState node, ServingModule serving, StorageModule storage, ClusterModule cluster, Session session, SlotTask task, PartSizes sizes,
-    bool takesParts) : IDisposable
+    NodeState node, ServingModule serving, StorageModule storage, ClusterModule cluster, Session session, SlotTask task,
+    KeyMigrations keyMigrations, bool takesParts) : IDisposable
 {
     /// <summary>A target that has all copied keys in a safe place, and all changes but this much, is level.</summary>
     private const long LevelBytes = 64 * 1024;
@@ -44,7 +44,7 @@ public sealed class SlotExport(
     private const long PageUs = 600, SliceNs = 2_000_000;
 
     private readonly ExportedValues _values = new(
-        storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu, sizes,
+        storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu, keyMigrations.PartSizes,
         () => takesParts && ShardReadsParts(cluster.Machine, task.Target));
 
     private readonly CommandEncoder _encoded = new();
@@ -83,10 +83,10 @@ public sealed class SlotExport(
     /// </summary>
     public bool WaitsForSnapshot =>
         task.State == SlotTaskState.Copying && _walk is null && task.Slots.Next(_slot + 1, present: true) is < SlotIndex.Count and var next
-        && node.Databases.WouldDelayWalk(new SlotIndex((ushort)next), sizes.WholeBytes);
+        && node.Databases.WouldDelayWalk(new SlotIndex((ushort)next), keyMigrations.PartSizes.WholeBytes);
 
-    /// <summary>Whether the slots would be handed over, but for transactions across shards.</summary>
-    public bool WaitsForTransactions => _readySince is not null && task.State == SlotTaskState.Following;
+    /// <summary>Whether the slots would be handed over, but for transactions across shards or a MIGRATE.</summary>
+    public bool IsKeptWaiting => _readySince is not null && task.State == SlotTaskState.Following;
 
     /// <summary>Whether the target is so far behind that those who write to the slots have to wait a little.</summary>
     public bool IsBehind => Follows && Backlog > BehindBytes;
@@ -131,7 +131,7 @@ public sealed class SlotExport(
             _copiedNs += node.Host.Ticks() - began;
         }
 
-        bool mayBeQuiet = task.State == SlotTaskState.Copying || WaitsForTransactions;
+        bool mayBeQuiet = task.State == SlotTaskState.Copying || IsKeptWaiting;
         if (mayBeQuiet && Unconfirmed == 0 && node.Now.Monotonic - _sentAt > KeepAliveMs) KeepAlive();
         if (task.State == SlotTaskState.Following && _isTargetReady && Unconfirmed <= LevelBytes) Give();
         if (!Follows) return;
@@ -355,7 +355,7 @@ public sealed class SlotExport(
     {
         Invariant.That(_slot == SlotIndex.Count && _walk is null);
         Invariant.That(_kept.Length == 0);
-        if (serving.OpenTransactions?.WhyStays(task.Slots) is { } reason)
+        if ((serving.OpenTransactions?.WhyStays(task.Slots) ?? keyMigrations.WhyStays(task.Slots)) is { } reason)
         {
             _readySince ??= node.Now.Monotonic;
             // New transactions wait meanwhile, and must get their turn before their own deadline.

@@ -88,7 +88,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
             MonotonicMs now = _node.Now.Monotonic;
             if (Export is { HasMore: true } || _import is { HasMore: true }) return now;
             if (_import is { IsUrgent: true } || _held.Count > 0 || Export is { WaitsForSnapshot: true }) return now + 1;
-            if (Export is { WaitsForTransactions: true }) return now + 1;
+            if (Export is { IsKeptWaiting: true }) return now + 1;
             bool isIdle = _import is null && Export is null && !Storage.IsPending && !_tasks.Exists(static task => !task.IsOver);
             return isIdle ? new MonotonicMs(long.MaxValue) : now + IdleTickMs;
         }
@@ -233,7 +233,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
             Add(task = new SlotTask(id, isImport: false, slots, Machine.Myself.Id, target, _node.Now.Wall));
         task.Become(SlotTaskState.Copying, _node.Now.Wall);
         session.Flags |= SessionFlags.NoEvict;
-        Export = new SlotExport(_node, _serving, _storage, _cluster!, session, task, _keyMigrations.PartSizes, takesParts);
+        Export = new SlotExport(_node, _serving, _storage, _cluster!, session, task, _keyMigrations, takesParts);
         return null;
     }
 
@@ -353,9 +353,12 @@ public sealed class SlotMigrations : IModule, ISlotMoves
         bool isBehind = isWrite && Export is { IsBehind: true };
         bool isUnsaved = isWrite && Machine.HasUnsavedMoves;
         bool isFlush = isWrite && _cluster!.Router.WaitsForMoves(row);
-        if ((!isUndecided && !isBehind && !isUnsaved && !isFlush) || !session.IsClient) return false;
+        // One MIGRATE after another would keep the slots from moving.
+        bool isInTheWay = Export is { IsKeptWaiting: true } && row.Has(Traits.MigratesKeys);
+        if ((!isUndecided && !isBehind && !isUnsaved && !isFlush && !isInTheWay) || !session.IsClient) return false;
         int slot = SlotOf(session, row, call);
-        isUndecided = isFlush || (isUndecided && slot >= 0 && Machine.Slots.IsWithheld(slot));
+        isUndecided = isFlush
+            || (slot >= 0 && ((isUndecided && Machine.Slots.IsWithheld(slot)) || (isInTheWay && Export!.Task.Slots.Has(slot))));
         isBehind = isBehind && slot >= 0 && Export!.Task.Slots.Has(slot);
         isUnsaved = isUnsaved && slot >= 0 && (Machine.Slots.ImportingFrom(slot) ?? Machine.Slots.MigratingTo(slot)) is not null;
         if (!isUndecided && !isBehind && !isUnsaved) return false;
@@ -385,8 +388,8 @@ public sealed class SlotMigrations : IModule, ISlotMoves
     {
         if (_held.Count == 0 && _timedOut.Count == 0) return;
         MonotonicMs now = _node.Now.Monotonic;
-        bool all = !Machine.Slots.WithholdsAny && !Machine.HasUnsavedMoves && Export is not { IsBehind: true }
-            && _cluster!.Shards is not { HasOpenMoves: true };
+        bool all = !Machine.Slots.WithholdsAny && !Machine.HasUnsavedMoves
+            && Export is not ({ IsBehind: true } or { IsKeptWaiting: true }) && _cluster!.Shards is not { HasOpenMoves: true };
         if (all) _timedOut.Clear();
         foreach ((Session session, MonotonicMs until) in new List<KeyValuePair<Session, MonotonicMs>>(_held))
         {
