@@ -112,10 +112,15 @@ public sealed class Operator
     public string? SetSlotStable(int slot)
     {
         if (_state.Myself.IsReplica) return "Please use SETSLOT only with masters.";
+        bool isImport = _state.Slots.ImportingFrom(slot) is not null && _state.Slots.Owner(slot) != _state.Myself;
+        if (isImport && WhyStaysOpen(slot) is { } reason) return reason;
         _state.Slots.SetMigrating(slot, null);
         _state.Slots.SetImporting(slot, null);
         return MovesChanged();
     }
+
+    private string? WhyStaysOpen(int slot) => _state.Neighbours.KeysInOtherDatabases(new SlotIndex((ushort)slot)) == 0 ? null
+        : $"This node still has keys of slot {slot} in other databases than 0. {OtherDatabasesAdvice}";
 
     private string? MovesChanged()
     {
@@ -141,8 +146,7 @@ public sealed class Operator
         bool hasKeys = _state.Neighbours.KeysIn(new SlotIndex((ushort)slot)) > 0;
         if (wasMine && owner != me && hasKeys)
             return $"Can't assign hashslot {slot} to a different node while I still hold keys for this hash slot.";
-        if (_state.Slots.ImportingFrom(slot) == owner && _state.Neighbours.KeysInOtherDatabases(new SlotIndex((ushort)slot)) > 0)
-            return $"This node still has keys of slot {slot} in other databases than 0. {OtherDatabasesAdvice}";
+        if (_state.Slots.ImportingFrom(slot) == owner && WhyStaysOpen(slot) is { } reason) return reason;
         if (!hasKeys) _state.Slots.SetMigrating(slot, null);
         _state.Slots.Release(slot);
         _state.Slots.Assign(slot, owner!);

@@ -23,6 +23,7 @@ internal sealed class SlotClaims(ClusterState state)
     // tells its replicas. If a node of this shard took some, this primary was replaced, and perhaps has not heard yet that its other slots
     // are gone, too. Then it will be the successor's replica, and its keys can be the last copy.
     private readonly SlotSet _departed = new();
+    private readonly OverlookedKeys _overlooked = new(state);
     private long _departedBy;
     private MonotonicMs _replacedAt;
 
@@ -80,6 +81,7 @@ internal sealed class SlotClaims(ClusterState state)
         }
 
         TakeFreeImports();
+        _overlooked.Decide();
         LetGo();
         AskBack();
     }
@@ -192,7 +194,7 @@ internal sealed class SlotClaims(ClusterState state)
         var lost = new List<SlotIndex>();
         for (int slot = _departed.Next(0, present: true); slot < SlotIndex.Count; slot = _departed.Next(slot + 1, present: true))
         {
-            if (state.Slots.Owner(slot) is not { } owner || owner.Is(NotServingYet)) continue;
+            if (state.Slots.Owner(slot) is not { } owner || owner.Is(NotServingYet) || _overlooked.IsUndecided(slot)) continue;
             // After a start, the owner is only what nodes.conf says.
             if (!owner.IsMyself && (!owner.HadHealthyLink || state.Slots.IsUnclaimed(slot))) continue;
             _departed.Remove(slot);
@@ -224,7 +226,7 @@ internal sealed class SlotClaims(ClusterState state)
         state.Replication.IsLoading || state.Neighbours.KeysIn(new SlotIndex((ushort)slot)) > 0;
 
     /// <summary>Whether this node still has the keys of a slot that it has lost, and will drop them.</summary>
-    public bool WillDrop(int slot) => _departed.Has(slot);
+    public bool WillDrop(int slot) => _departed.Has(slot) && !_overlooked.IsUndecided(slot);
 
     /// <summary>The loaded files have keys of another node's slot. False if this shard has never had it: then they stay.</summary>
     public bool DropLeftovers(int slot)
@@ -237,7 +239,9 @@ internal sealed class SlotClaims(ClusterState state)
     public void ComesBack(int slot)
     {
         state.FormerSlots.Remove(slot);
-        if (_departed.Remove(slot)) state.Effects.DropSlots([new SlotIndex((ushort)slot)]);
+        // The keys of a slot that is still open are no leftovers.
+        bool isOpen = _overlooked.IsUndecided(slot) || state.Slots.ImportingFrom(slot) is not null;
+        if (_departed.Remove(slot) && !isOpen) state.Effects.DropSlots([new SlotIndex((ushort)slot)]);
     }
 
     /// <summary>Whether keys of slots that have gone are still to be dropped.</summary>
@@ -343,9 +347,9 @@ internal sealed class SlotClaims(ClusterState state)
                 if (owner is not null && owner == mine)
                 {
                     takenFromMine++;
-                    if (mine != me || !TryKeepOverlookedKeys(slot, claimant)) _departed.Add(slot);
-                    if (claimant.ShardId != mine!.ShardId) map.SetMigrating(slot, null);
-                    else _replacedAt = state.Now;
+                    _departed.Add(slot);
+                    if (claimant.ShardId == mine!.ShardId) _replacedAt = state.Now;
+                    else if (!_overlooked.MayExistIn(slot)) map.SetMigrating(slot, null);
                 }
 
                 replaced = owner;
@@ -364,38 +368,10 @@ internal sealed class SlotClaims(ClusterState state)
             state.Save(sync: true);
         }
 
-        if (takenFromMine > 0) _departedBy = state.Outbox.Version + 1;
-        if (takenFromMine > 0 && mine!.Slots.Count == 0)
-            LostLastSlot(claimant, follows: state.Options.ClusterAllowReplicaMigration || takenFromMine == claimed);
-    }
-
-    /// <summary>
-    /// A slot that moves key by key has been taken, and other databases than 0 still have keys of it. They are the only copies. The slot
-    /// stays open as an import, which is the state in which tools carry keys to the owner. After a start, they may be those of an old file.
-    /// </summary>
-    private bool TryKeepOverlookedKeys(int slot, ClusterNode claimant)
-    {
-        if (state.Slots.MigratingTo(slot) is null || claimant.ShardId == state.Myself.ShardId) return false;
-        if (state.Replication.IsLoading || state.Comeback.IsOpen) return false;
-        long keys = state.Neighbours.KeysInOtherDatabases(new SlotIndex((ushort)slot));
-        if (keys == 0) return false;
-        state.Log(ClusterLogLevel.Warning, $"Node {ClusterState.Name(claimant)} has taken slot {slot} without {keys} keys in other "
-            + $"databases than 0. They are kept here, and not served. {Operator.OtherDatabasesAdvice}");
-        state.FormerSlots.Remove(slot);
-        state.Slots.SetImporting(slot, claimant);
-        return true;
-    }
-
-    // A replica would drop them.
-    private bool HasOverlookedKeys()
-    {
-        for (int slot = 0; slot < SlotIndex.Count && state.Myself.IsPrimary; slot++)
-        {
-            if (state.Slots.ImportingFrom(slot) is not null && state.Neighbours.KeysInOtherDatabases(new SlotIndex((ushort)slot)) > 0)
-                return true;
-        }
-
-        return false;
+        if (takenFromMine == 0) return;
+        _departedBy = state.Outbox.Version + 1;
+        _overlooked.Decide();
+        if (mine!.Slots.Count == 0) LostLastSlot(claimant, follows: state.Options.ClusterAllowReplicaMigration || takenFromMine == claimed);
     }
 
     /// <summary>
@@ -407,7 +383,7 @@ internal sealed class SlotClaims(ClusterState state)
     {
         ClusterNode? successor = owner.ShardId == state.Myself.ShardId ? owner : Successor();
         if (successor is not null) owner = successor;
-        if (successor is not null || (follows && !HasOverlookedKeys()))
+        if (successor is not null || (follows && !_overlooked.MayExist))
         {
             state.Notice($"Configuration change detected. Reconfiguring myself as a replica of {ClusterState.Name(owner)}");
             SetMyPrimary(owner);

@@ -158,6 +158,48 @@ public sealed class DatabaseTests
         Assert.Equal([1, 0, 1, 0], Counts(_other));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_source_that_was_down_keeps_them_too_and_so_does_a_replica_that_replaces_it(bool isReplaced)
+    {
+        NetHost replica = NetScene.AddReplica(_net, _owner, 7004, static options => options.ClusterDatabases = 4);
+        replica.Connect().Run("CONFIG SET cluster-replica-no-failover yes");
+        MoveDatabaseZero();
+        Assert.Equal("+OK\r\n", NetScene.Await(_net, _here, "SAVE"));
+        _owner.Kill();
+        string take = $"CLUSTER SETSLOT {Slot} NODE {NetScene.Id(_other)}";
+        _there.Run(take);
+        _net.Run(4_000);
+        Assert.Equal(NetScene.Machine(_other).Myself, NetScene.Machine(_other).Slots.Owner(Slot));
+        _there.Read();
+        if (isReplaced) NetScene.Await(_net, replica.Connect(), "CLUSTER FAILOVER TAKEOVER");
+        else _owner.Boot();
+        _net.Run(8_000);
+
+        NetClient source = (isReplaced ? replica : _owner).Connect();
+        source.Run("SELECT 2");
+        Assert.Contains($"[{Slot}-<-{NetScene.Id(_other)}]", source.Run("CLUSTER NODES"), StringComparison.Ordinal);
+        // This is how redis-cli --cluster fix would close the slot.
+        Assert.Contains("still has keys of slot", source.Run($"CLUSTER SETSLOT {Slot} STABLE"), StringComparison.Ordinal);
+        Assert.Equal("+OK\r\n", NetScene.Await(_net, source, "MIGRATE 127.0.0.1 7001 {a}k 2 1000"));
+        Assert.Equal("+OK\r\n", NetScene.Await(_net, source, take));
+        Assert.Equal([1, 0, 1, 0], Counts(_other));
+    }
+
+    [Fact]
+    public void A_source_that_was_down_closes_a_slot_of_which_all_keys_had_left()
+    {
+        MoveDatabaseZero();
+        Assert.Equal("+OK\r\n", NetScene.Await(_net, _here, "MIGRATE 127.0.0.1 7001 {a}k 2 1000"));
+        _owner.Kill();
+        _there.Run($"CLUSTER SETSLOT {Slot} NODE {NetScene.Id(_other)}");
+        _net.Run(4_000);
+        _owner.Boot();
+        _net.Run(8_000);
+        Assert.DoesNotContain("[", _owner.Connect().Run("CLUSTER NODES"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Slots_pass_in_one_step_with_the_keys_of_all_databases_and_what_is_written_meanwhile()
     {
