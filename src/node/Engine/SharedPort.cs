@@ -9,7 +9,7 @@ namespace Hexad.Engine;
 
 /// <summary>
 /// Listens on <c>primary-port</c> together with other nodes of the machine. The kernel gives each listener a share of the new connections,
-/// so a node listens only while it can serve: not while it loads its files, before it has joined a cluster, or after it has left.
+/// so a node listens only while it can serve: not while it loads its files or shuts down, nor outside a cluster.
 /// </summary>
 internal sealed class SharedPort(NodeState node, ClusterModule cluster, Listeners listeners) : IModule
 {
@@ -28,7 +28,7 @@ internal sealed class SharedPort(NodeState node, ClusterModule cluster, Listener
 
     public void Tick()
     {
-        bool isFit = listeners.IsReady && cluster.IsStarted && cluster.Machine.Slots.Assigned > 0;
+        bool isFit = listeners.IsReady && !node.IsStopping && cluster.IsStarted && cluster.Machine.Slots.Assigned > 0;
         if (_openingCount > 0 || (isFit == _wasFit && node.Now.Monotonic < _nextLook)) return;
         (_wasFit, _nextLook) = (isFit, node.Now.Monotonic + LookEveryMs);
         Listener[] wanted = isFit ? [.. listeners.OfPrimaryPort()] : [];

@@ -211,6 +211,8 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>What is in the file of the node's certificate.</summary>
     public TlsCertificate? TlsCertificate { get; set; }
 
+    public bool ListensOn(int at) => _listeners.Exists(l => l.At.Port == at);
+
     /// <summary>A client of any port.</summary>
     public NetClient ConnectTo(int at, string from, PeerNames? names = null) =>
         Connect(_listeners.Find(l => l.At.Port == at)!, from, names);

@@ -46,8 +46,16 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
     internal void StopListening(Listener listener)
     {
         if (listener.HostState is not LinkState { Phase: LinkPhase.Listening } state) return;
-        links.Drop(state);
+        if (listener.IsShared) links.Queue(new Report(ReportKind.ListenerLeaves, state, listener, null, default, null));
+        else links.Drop(state);
         if (listener.IsUnix) UnixSocketFile.Delete(absolutePath(listener.At.Address));
+    }
+
+    /// <summary>Closes a shared listener. The kernel would reset its waiting connections, although the port stays open.</summary>
+    internal void Leave(LinkState listening, StepTime now)
+    {
+        for (int left = listening.Listener!.Backlog; left >= 0; left -= AcceptsAtOnce) Accept(listening, now);
+        links.Drop(listening);
     }
 
     internal void Accept(LinkState listening, StepTime now)

@@ -114,6 +114,9 @@ internal readonly record struct Report(ReportKind Kind, LinkState? State, Listen
 internal enum ReportKind
 {
     ListenerOpened,
+
+    /// <summary>A shared listener closes, after the node has got the connections in its backlog.</summary>
+    ListenerLeaves,
     LinkClosed,
     Drained,
 

@@ -242,6 +242,9 @@ internal sealed class Links : IDisposable
                 case ReportKind.ListenerOpened:
                     _node.ListenerOpened(now, report.Listener!, report.Error);
                     break;
+                case ReportKind.ListenerLeaves:
+                    Listeners.Leave(report.State!, now);
+                    break;
                 case ReportKind.LinkClosed:
                     _node.LinkClosed(now, report.Link!, report.Fault);
                     break;
