@@ -43,7 +43,6 @@ public sealed unsafe class EpollSockets : SocketLayer
     private readonly Lock _wakeLock = new();
     private int _bell = -1;
     private bool _isDisposed;
-    private ulong _mostDescriptors;
 
     /// <summary>Opens the epoll instance and the event counter that <see cref="Wake"/> writes to.</summary>
     public EpollSockets()
@@ -325,14 +324,11 @@ public sealed unsafe class EpollSockets : SocketLayer
         return all;
     }
 
-    // The limit can be raised at any time, so it is read again before anything is refused.
-    private bool Leaves(ulong free, int descriptor)
+    // The limit can be changed from outside at any time.
+    private static bool Leaves(ulong free, int descriptor)
     {
-        if ((ulong)descriptor + free < _mostDescriptors) return true;
         LibC.ResourceLimit limit;
-        if (LibC.GetLimit(LibC.ResourceOpenFiles, &limit) < 0) return true;
-        _mostDescriptors = limit.Soft;
-        return (ulong)descriptor + free < _mostDescriptors;
+        return LibC.GetLimit(LibC.ResourceOpenFiles, &limit) < 0 || (ulong)descriptor + free < limit.Soft;
     }
 
     private static int Failure()
