@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Cluster;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Serving.Seam;
 using Hexad.Simulator.Virtual;
 using Hexad.Wire.Bus;
@@ -122,9 +123,10 @@ public sealed class ViewCheck(Verdict verdict)
         IReadOnlyList<ClusterNode> all = cluster.Nodes.All;
         int count = all.Count;
         // A node can take slots, or follow a record, in the step in which a stale message comes, but not because of it.
-        bool tookSlots = cluster.Myself.Slots.Count > observer.OwnSlots
-            || ((ClusterOccupant)process.Occupant).Shards is { Shard.IsNone: false };
-        observer.OwnSlots = cluster.Myself.Slots.Count;
+        ShardRecord? record = ((ClusterOccupant)process.Occupant).Shards is { Shard.IsNone: false } member
+            ? member.Leading ?? member.Status.Record : null;
+        bool hasOtherCause = cluster.Myself.Slots.Count > observer.OwnSlots || !ReferenceEquals(record, observer.Record);
+        (observer.OwnSlots, observer.Record) = (cluster.Myself.Slots.Count, record);
         for (int i = 0; i < count; i++)
         {
             ClusterNode node = all[i];
@@ -136,7 +138,7 @@ public sealed class ViewCheck(Verdict verdict)
             if (view.IsPrimary && node.IsPrimary && node.ConfigEpoch < view.Epoch)
                 verdict.Violated($"in the view of {process.Name} the config epoch of {node.Id} " +
                     $"fell from {view.Epoch} to {node.ConfigEpoch}");
-            if (view.IsKnown && !tookSlots && observer.Messages == observer.StaleMessages && observer.StaleMessages > 0
+            if (view.IsKnown && !hasOtherCause && observer.Messages == observer.StaleMessages && observer.StaleMessages > 0
                 && observer.StaleFrom == node.Id)
                 verdict.Violated($"a stale {observer.StaleType} changed the view that {process.Name} has of {node.Id}: from {view} to " +
                     $"{(node.IsPrimary ? "primary" : "replica of " + node.Primary?.Id)}, epoch {node.ConfigEpoch}, {node.Slots.Count} " +
@@ -156,6 +158,7 @@ public sealed class ViewCheck(Verdict verdict)
         public ulong CurrentEpoch;
         public ulong LastVoteEpoch;
         public int OwnSlots;
+        public ShardRecord? Record;
         public bool WasLinkUp;
         public int Messages;
         public int StaleMessages;
