@@ -71,6 +71,24 @@ public sealed class LossJudgementTests
     }
 
     [Fact]
+    public void Reads_may_miss_writes_that_a_failover_has_lost_and_a_restart_brings_back()
+    {
+        VirtualCluster cluster = MadeWithClients(1, AppendFsync.Always);
+        (NodeSeat primary, NodeSeat replica) = (cluster.Seats[0], cluster.Seats[3]);
+        cluster.World.Network.Cut(primary.Machine, replica.Machine, 1);
+        cluster.World.RunFor(Second / 2);
+        StopClients(cluster);
+        primary.Process!.Kill();
+        Assert.True(cluster.World.RunUntil(() => cluster.Server(0) == replica, 20 * Second));
+        Assert.Null(cluster.World.Timeline.Play(() => cluster.Load.Audit(20 * Second)));
+        replica.Process!.Kill();
+        cluster.World.Network.Cut(primary.Machine, replica.Machine, -1);
+        StartShard(cluster);
+        Assert.Same(primary, cluster.Server(0));
+        AssertExcused(cluster, Fault.Failover);
+    }
+
+    [Fact]
     public void What_a_primary_wrote_while_it_was_cut_off_may_go_with_a_failover()
     {
         VirtualCluster cluster = MadeWithClients(4, AppendFsync.Always);

@@ -3,7 +3,7 @@
 //
 //   the reply's position ─▶ was the node replaced by then? ─ yes ─▶ excused during a takeover, or within the lease after FORCE
 //           │ no
-//           ├─▶ does the present owner hold it? ─ yes ─▶ not excused
+//           ├─▶ does the present owner hold it? ─ yes ─▶ not excused, unless it was lost, a read has missed it, and a hand-over brought it back
 //           ├─▶ did a migration take it along? ─ yes ─▶ no failover may lose it, nor a restart of a node that had to store it
 //           └─▶ the first later owner without it ─▶ excused if that fault may lose it; else the next one is asked
 //
@@ -43,6 +43,7 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
     private readonly Dictionary<OwnerChange, Excuse> _unstored = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<Operation, Ruling> _rulings = [];
     private readonly List<long> _lapsesUs = [];
+    private readonly List<(int Slot, Position Mark)> _replies = [];
     private Func<int, DataState> _ownerOf = static _ => default;
 
     /// <summary>For how long a primary may serve without an answer of the voters.</summary>
@@ -58,6 +59,12 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
         _excuses.Add(change, NewExcuse(change.Cause, change.ToString()));
         if (change.IsRestart) _unstored.Add(change, NewExcuse(Fault.Failover, $"{change}, which had not stored all that it had received"));
         if (change.Cause == Fault.Operator) _overrulings.Add(new Overruling(null, world.NowUs, _excuses[change]));
+    }
+
+    /// <summary>An operation has ended.</summary>
+    public void Completed(Operation operation)
+    {
+        if (operation is { Outcome: Outcome.Acknowledged, Mark: Position mark }) _replies.Add((operation.Slot, mark));
     }
 
     /// <summary>A primary has stopped serving some of its slots, to give them away with this data.</summary>
@@ -130,7 +137,9 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
             if (!isHandedOver && !hasBegun) return new Ruling(null, $"it had been replaced ({successor})");
         }
 
-        Ruling ruling = Follow(operation, mark);
+        Ruling ruling = Follow(operation, mark, _ownerOf(slot), OpenEnd);
+        if (ruling.IsKept && ReplyBeforeReturn(mark, slot) is { } reply
+            && Follow(operation, mark, reply.State, reply.AtUs) is { Excuse: not null } meanwhile) return meanwhile;
         return ruling is { Excuse: null, IsKept: false } && takeover is not null ? new Ruling(takeover.Excuse) : ruling;
     }
 
@@ -148,7 +157,27 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
 
     private bool HasServed(OwnerChange change, int slot) => lineage.Holds(_ownerOf(slot), change.Owner.State);
 
-    private Ruling Follow(Operation operation, Position mark)
+    /// <summary>
+    /// A later reply of an owner that lacked a position, if that owner then restarted and handed over to a node that had kept it.
+    /// </summary>
+    private Position? ReplyBeforeReturn(Position mark, int slot)
+    {
+        foreach (OwnerChange back in _changes)
+        {
+            if (back.Cause != Fault.PlannedFailover || !back.Has(slot) || !lineage.Holds(back.Owner.State, mark.State)) continue;
+            OwnerChange? restart = _changes.FindLast(change =>
+                change.Has(slot) && change.Owner.AtUs < back.Owner.AtUs && change.Owner.Name != back.Owner.Name);
+            if (restart is not { IsRestart: true }) continue;
+            Position? reply = _replies.Find(each => each.Slot == slot && each.Mark.Name == restart.Owner.Name && each.Mark.AtUs > mark.AtUs
+                && each.Mark.AtUs < restart.Owner.AtUs && !lineage.Holds(each.Mark.State, mark.State)).Mark;
+            if (reply is not null) return reply;
+        }
+
+        return null;
+    }
+
+    /// <summary>Follows an operation through the changes up to a time, at which the owner of its slot has the data in a state.</summary>
+    private Ruling Follow(Operation operation, Position mark, DataState last, long untilUs)
     {
         int slot = operation.Slot;
         bool isLogged = mark.IsLogged || (operation.IsWrite && promise == Promise.Always);
@@ -158,7 +187,7 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
         foreach (OwnerChange change in _changes)
         {
             if (change.Owner.AtUs < position.AtUs || !change.Has(slot)) continue;
-            if (lineage.Holds(_ownerOf(slot), position.State)) break;
+            if (change.Owner.AtUs > untilUs || lineage.Holds(last, position.State)) break;
             if (Migration(position, slot) is { } next)
             {
                 (arrival, position, holder) = (next, next.Owner, next.Owner);
@@ -175,7 +204,7 @@ public sealed class Excuses(World world, Checker checker, Promise promise, Linea
             position = change.Owner;
         }
 
-        bool isKept = refusal is null && lineage.Holds(_ownerOf(slot), position.State);
+        bool isKept = refusal is null && lineage.Holds(last, position.State);
         string reason = refusal ?? (isKept ? "the present owner holds it" : "no fault explains its loss");
         return new Ruling(null, arrival is null ? reason : $"a migration took it along ({arrival}); {reason}", isKept);
     }

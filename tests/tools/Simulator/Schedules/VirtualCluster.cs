@@ -44,6 +44,7 @@ public sealed class VirtualCluster
 
         // The mark of a reply in a durable shard may include a probe for the lease, which WAIT does not wait for.
         history.Completed += Inspector.Durable is { } watch ? watch.CheckTerm : Inspector.Owners.CheckConfirmed;
+        if (!plan.IsDurable) history.Completed += Inspector.Excuses.Completed;
         for (int i = 0; i < plan.Machines; i++)
         {
             Disk disk = World.AddMachine($"10.0.0.{i + 1}").Disk;
