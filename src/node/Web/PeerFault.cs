@@ -19,5 +19,5 @@ public sealed record PeerFault(string Code, string Text)
 
     /// <summary>The fault of an RPC that has brought no report.</summary>
     internal static PeerFault Of(CallFault fault, string error) =>
-        fault == CallFault.Error ? Refused(error.Split(' ', 2)[^1]) : Silent(error.Split(' ', 2)[^1]);
+        fault is CallFault.None or CallFault.Error ? Refused(error.Split(' ', 2)[^1]) : Silent(error.Split(' ', 2)[^1]);
 }
