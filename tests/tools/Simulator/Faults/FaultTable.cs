@@ -98,6 +98,7 @@ public static class FaultTable
             FaultKind.ReloadedData => await durable.Reload(),
             FaultKind.DeletedData => await durable.DeleteData(),
             FaultKind.StoppedShard => await durable.StopShard(),
+            FaultKind.SickShard => await new SickShard(cluster, random).Begin(),
             _ => await new TransactionFaults(cluster, random).Begin(fault.Kind),
         };
     }

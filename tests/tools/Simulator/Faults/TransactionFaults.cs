@@ -29,6 +29,10 @@ public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom rando
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
+    /// <summary>Whether a node has stored an intent with one of these slots.</summary>
+    internal static bool HasIntent(NodeSeat seat, int[] slots) =>
+        PartsOf(seat).Any(part => part.Record is Intent intent && intent.Part.HasAny(slots.Contains));
+
     /// <summary>What the primary writes from then on reaches no replica, but its messages reach the other shards.</summary>
     private async Task<Mend?> LosePrimary()
     {

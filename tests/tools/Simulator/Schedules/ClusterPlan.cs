@@ -98,6 +98,9 @@ public sealed record ClusterPlan
     /// <summary>Names from <see cref="Load.SideLoads"/>.</summary>
     public string[] SideLoads { get; init; } = [];
 
+    /// <summary>Whether primary-port is open also without the load of transactions.</summary>
+    public bool HasPrimaryPort { get; init; }
+
     public InjectedBug Bug { get; init; }
 
     public int Nodes => Primaries * (1 + ReplicasEach);

@@ -30,7 +30,9 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         var options = new NodeOptions
         {
             Port = seat.Port,
-            PrimaryPort = plan.SideLoads.Contains(PortTransactions.Name) || plan.SideLoads.Contains(GroupLoad.Name) ? seat.PrimaryPort : 0,
+            PrimaryPort = plan.HasPrimaryPort || plan.SideLoads.Contains(PortTransactions.Name) || plan.SideLoads.Contains(GroupLoad.Name)
+                ? seat.PrimaryPort
+                : 0,
             Directory = seat.Folder,
             ProtectedMode = false,
             EnableProtectedConfigs = ProtectedAction.Yes,

@@ -15,7 +15,7 @@ public sealed class NodeSeat(int index, Machine machine, int port)
 
     public int Port { get; set; } = port;
 
-    /// <summary>primary-port, which is open if the cluster has the load of transactions or of key groups.</summary>
+    /// <summary>primary-port, which is open if the plan or one of its loads needs it.</summary>
     public int PrimaryPort => Port + 20_000;
 
     /// <summary>cluster-bus-secret.</summary>

@@ -41,7 +41,10 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
 
         int FaultCount() => random.Below(6) switch { 0 => 3, < 3 => 2, _ => 1 } + (isDurable ? random.Below(2) : 0);
         FaultKind[] DrawEpisode(int _) => [.. Enumerable.Range(0, FaultCount()).Select(_ => urn[random.Below(urn.Length)])];
-        return Of(plan, [.. Enumerable.Range(0, isDurable ? DurableEpisodes : Episodes).Select(DrawEpisode)]) with { Seed = seed };
+        FaultKind[][] episodes = [.. Enumerable.Range(0, isDurable ? DurableEpisodes : Episodes).Select(DrawEpisode)];
+        bool hasSickShard = plan.Primaries >= 3 && (isDurable || random.Below(3) == 0);
+        return (hasSickShard ? Of(plan with { HasPrimaryPort = true }, [.. episodes, [FaultKind.SickShard]]) : Of(plan, episodes))
+            with { Seed = seed };
     }
 
     /// <summary>A scenario with these episodes.</summary>
@@ -57,10 +60,10 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     public Scenario WithLoads(params string[] names)
     {
         var random = new SeededRandom(Seed ^ 0x2FC);
-        FaultKind[] aimed = Enum.GetValues<FaultKind>()[(int)FaultKind.LossInTransaction..];
-        PlannedFault[] usual = [.. Faults.Where(static fault => fault.Kind < FaultKind.LossInTransaction)];
+        FaultKind[] aimed = Enum.GetValues<FaultKind>()[(int)FaultKind.LossInTransaction..(int)FaultKind.SickShard];
+        PlannedFault[] usual = [.. Faults.Where(fault => !aimed.Contains(fault.Kind))];
         IEnumerable<PlannedFault> added = Cluster.Primaries == 1 || !names.Contains(Load.PortTransactions.Name) ? []
-            : usual.Select(static fault => fault.Episode).Distinct()
+            : usual.Where(static fault => fault.Kind != FaultKind.SickShard).Select(static fault => fault.Episode).Distinct()
                 .Select(episode => new PlannedFault(usual[^1].Number + 1 + episode, episode, aimed[random.Below(aimed.Length)]));
         return this with { Cluster = Cluster with { SideLoads = names }, Faults = [.. added.Concat(usual).OrderBy(static f => f.Episode)] };
     }

@@ -98,6 +98,8 @@ public static class Scenarios
         ["switched-on-while-members-are-away"] =
             Repeat(8, Durable with { Machines = 9, ReplicasEach = 2, NodeTimeoutMs = 1_000, Log = AppendFsync.Always }, SwitchedDurability),
         ["durable-replica-cannot-save"] = Repeat(4, DurableShard with { Log = AppendFsync.Always, SaveSeconds = 1 }, FullDisk),
+        ["sick-shard"] = Repeat(2, Spread with { Clients = 1, HasPrimaryPort = true }, FaultKind.SickShard),
+        ["sick-durable-shard"] = Repeat(2, Durable with { Clients = 1, HasPrimaryPort = true }, FaultKind.SickShard),
         ["transactions-while-slots-and-roles-move"] =
             Repeat(2, Transacting, MoveInTransaction, HandOverInTransaction, LossInTransaction),
     };

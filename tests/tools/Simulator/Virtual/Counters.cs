@@ -62,6 +62,7 @@ public enum Counter
     WritesAcknowledged,
     ReadsAnswered,
     UnknownOutcomes,
+    CallsBesideSickShards,
 
     /// <summary>From here on, only durable clusters count.</summary>
     DurableClusters,
