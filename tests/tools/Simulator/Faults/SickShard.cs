@@ -12,8 +12,8 @@ namespace Hexad.Simulator.Faults;
 
 /// <summary>
 /// All members of one shard hang, or its primary runs an endless script, while clients of primary-port repeat calls that include it. Other
-/// clients use the same slots of the healthy shards. Each of their calls must succeed within <see cref="BoundUs"/>, not counting the time
-/// in which an intent has one of its slots.
+/// clients use the same keys and slots of the healthy shards. Each of their calls must succeed within <see cref="BoundUs"/>, not counting
+/// the time in which an intent has one of its keys.
 /// </summary>
 public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : FaultSource(cluster, random)
 {
@@ -101,7 +101,7 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
 
     private string[][] HealthyCall()
     {
-        string[] keys = [.. _tags[1..].Select(tags => KeyOf(tags, "healthy"))];
+        string[] keys = [.. _tags[1..].Select(tags => KeyOf(tags, OneIn(2) ? "all" : "healthy"))];
         return Random.Below(6) switch
         {
             0 => [MultiSet(keys)],
@@ -114,8 +114,8 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
     private void Look(Probe probe)
     {
         if (probe.Client.Pending is not [var call]) return;
-        int[] slots = [.. call.Where(static argument => argument.StartsWith('{')).Select(SlotOf)];
-        if (Array.Exists(_healthy, seat => TransactionFaults.HasIntent(seat, slots))) probe.HasMetIntent = true;
+        bool HasIntent(string key) => Array.Exists(_healthy, seat => TransactionFaults.HasIntent(seat, SlotOf(key), key));
+        if (call.Any(argument => argument.StartsWith('{') && HasIntent(argument))) probe.HasMetIntent = true;
         else if ((probe.WaitedUs += LookUs) > BoundUs) Blame(probe, $"has waited for {probe.WaitedUs / 1000} ms");
     }
 

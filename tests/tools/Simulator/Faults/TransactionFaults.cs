@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using System.Threading.Tasks;
 using Hexad.Core;
 using Hexad.CrossShard;
@@ -29,9 +30,9 @@ public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom rando
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
-    /// <summary>Whether a node has stored an intent with one of these slots.</summary>
-    internal static bool HasIntent(NodeSeat seat, int[] slots) =>
-        PartsOf(seat).Any(part => part.Record is Intent intent && intent.Part.HasAny(slots.Contains));
+    /// <summary>Whether a node has stored an intent with this key.</summary>
+    internal static bool HasIntent(NodeSeat seat, int slot, string key) => PartsOf(seat).Any(part =>
+        part.Record is Intent intent && intent.Part.Locks.Covers(Resource.OfKey(slot, Encoding.ASCII.GetBytes(key)), writes: false));
 
     /// <summary>What the primary writes from then on reaches no replica, but its messages reach the other shards.</summary>
     private async Task<Mend?> LosePrimary()
