@@ -55,6 +55,9 @@ public sealed class CrossShardModule : IModule, IMemoryUser
     /// <summary>The client for which a part is running here, or null.</summary>
     public (NodeId Origin, long ClientId)? RunningFor => _runner.Running is { } caller ? (caller.Origin, caller.ClientId) : null;
 
+    /// <summary>Whether transactions lock keys: no node has an older release.</summary>
+    public bool HasKeyLocks => Transport.AllKnowKeyLocks;
+
     /// <summary>The rules that a test has switched off.</summary>
     public TransactionRule DisabledRules { get => Shard.Parts.Disabled; set => Shard.Parts.Disabled = value; }
 

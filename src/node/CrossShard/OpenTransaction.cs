@@ -104,8 +104,8 @@ public sealed class OpenTransaction : IClientNode
             _attempt!.StepTimeoutMs = StepTimeoutMs();
         }
 
-        if (_phase.Next is null) _attempt!.Finish(_parts.Next(_caller), _parts.Coordinator);
-        else _attempt!.Read(_parts.Next(_caller));
+        if (_phase.Next is null) _attempt!.Finish(_parts.ForLocked(_caller), _parts.Coordinator);
+        else _attempt!.Read(_parts.ForLocked(_caller));
     }
 
     void IClientNode.Ended(Response outcome)
@@ -114,6 +114,7 @@ public sealed class OpenTransaction : IClientNode
         switch (outcome.Verdict)
         {
             case Verdict.Yes:
+                NoteDuration();
                 if (RepliesOf(outcome.Results) is { } replies) End(OutcomeKind.Done, null, _phase.ReplyOf(replies));
                 break;
             case Verdict.Changed: End(OutcomeKind.WatchedKeyChanged, null); break;
@@ -142,10 +143,10 @@ public sealed class OpenTransaction : IClientNode
         // A watched key must not expire before the time of the transaction, which is known only when all locks are granted.
         bool mayBeDirect = _parts.Count == 1 || (!mayWait && _parts.Writes && Watched.Count == 0);
         if (_parts.Count > 1 && SilentSlot() is { } slot) _calls.Soon(() => Failed(TransactionTransport.NoAnswer(slot)));
-        else if (_first.Next is not null) attempt.Lock(_parts.First(_caller, withCalls: true));
-        else if (mayBeDirect && _parts.First(_caller, withCalls: true) is var parts && attempt.MaySkipLock(parts))
+        else if (_first.Next is not null) attempt.Lock(_parts.ForLocking(_caller, withCalls: true));
+        else if (mayBeDirect && _parts.ForLocking(_caller, withCalls: true) is var parts && attempt.MaySkipLock(parts))
             attempt.Finish(parts, _parts.Coordinator);
-        else attempt.Lock(_parts.First(_caller, withCalls: false));
+        else attempt.Lock(_parts.ForLocking(_caller, withCalls: false));
     }
 
     private int? SilentSlot()
@@ -161,6 +162,14 @@ public sealed class OpenTransaction : IClientNode
         for (int i = 0; i < _parts.Count; i++) roundTripMs = Math.Max(roundTripMs, Transport.RoundTripMs(_parts.SlotOf(i)));
         long ms = _module.MinStepTimeoutMs + RoundTripsPerStep * roundTripMs + (BytesOf(_phase) + _phase.ReplyBytes) / BytesPerMs;
         return (int)Math.Min(Math.Max(ms, _leastStepTimeoutMs), _calls.TimeoutMs);
+    }
+
+    // Another node has timed the steps if it has coordinated. The slowest shard makes about half of the whole.
+    private void NoteDuration()
+    {
+        bool hasWaitedForLocks = _failures > 0 && _leastStepTimeoutMs == 0;
+        if (!_parts.Writes || _parts.Count == 1 || hasWaitedForLocks || _calls.Serves(_parts.SlotOf(_parts.Coordinator))) return;
+        for (int i = 0; i < _parts.Count; i++) Transport.NoteRoundTrip(_parts.SlotOf(i), (_node.Now.Monotonic - _attemptedAt) / 2);
     }
 
     private void Failed(Response failure)

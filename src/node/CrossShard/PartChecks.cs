@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Commands;
 using Hexad.Core;
@@ -39,6 +40,8 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         }
 
         work.Rows = rows;
+        if (part is { IsPipelined: true, Writes: true } && serving.KeyWaits.Any && RepeatsAwaitedKey(work))
+            return Response.Later("a blocked client has to be served between two of its commands");
         return ByConditions(does) ?? ((does & Flags.RunsScript) == 0 ? null : AddScripts(ref part, work));
     }
 
@@ -74,6 +77,22 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         }
 
         return hasKeys ? null : Response.Refused(PartRunner.NotAllowed(row));
+    }
+
+    private bool RepeatsAwaitedKey(PartWork work)
+    {
+        HashSet<Resource>? awaited = null;
+        for (int i = 0; i < work.Calls.Length; i++)
+        {
+            Arguments call = work.Calls[i].Arguments;
+            for (var keys = new CallKeys(work.Rows![i], call); keys.MoveNext();)
+            {
+                ReadOnlySpan<byte> key = call[keys.Position];
+                if (serving.KeyWaits.HasWaiters(work.Calls[i].Database, key) && !(awaited ??= []).Add(Resource.OfKey(0, key))) return true;
+            }
+        }
+
+        return false;
     }
 
     // A session that has lost its watches, or never had them, cannot vouch for a key.

@@ -30,6 +30,9 @@ public sealed class Plan
     /// <summary>How long its replies are expected to be, if they are long.</summary>
     internal long ReplyBytes { get; private init; }
 
+    /// <summary>Whether the client has sent its calls as single ones.</summary>
+    internal bool IsPipelined { get; private init; }
+
     // Makes the client's reply of those of the calls. Null if it is these.
     private Func<byte[][], byte[][]>? MakeReply { get; init; }
 
@@ -42,6 +45,9 @@ public sealed class Plan
 
     /// <summary>Calls whose replies are those of the client.</summary>
     public static Plan Run(params IReadOnlyList<TransactionCall> calls) => new(calls);
+
+    /// <summary>The same for calls of a pipeline. They are refused where they would behave otherwise than one by one.</summary>
+    public static Plan OfPipeline(IReadOnlyList<TransactionCall> calls) => new(calls) { IsPipelined = true };
 
     /// <summary>Calls of whose replies a function makes that of the client, in pieces.</summary>
     public static Plan Run(IReadOnlyList<TransactionCall> calls, Func<byte[][], byte[][]> reply) => new(calls) { MakeReply = reply };

@@ -36,6 +36,7 @@ public static class RecordCommands
 
     [Command("CLUSTER|SYNCTXN", arity: 4, Flags.Write | Flags.Admin | Flags.Stale | Flags.Loading | Flags.NoScript, Group.Cluster,
         since: "8.4.0", syntax: "change:(STORE record | DELETE id)", Doc = DocFlags.SysCmd, Feature = "transactions",
+        Traits = Traits.StoresRecord,
         Summary = "Stores or deletes a record of a transaction across shards, in the stream of a primary.",
         Complexity = "O(N) where N is the length of the record.")]
     public static void Sync(ref CommandContext call, Session session, CrossShardModule? crossShard)

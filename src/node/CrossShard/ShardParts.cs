@@ -29,6 +29,7 @@ internal sealed class ShardParts
     private readonly NodeState _node;
     private readonly CallsModule _calls;
     private readonly PartFormat _format;
+    private readonly bool _isPipelined;
     private readonly List<Shard> _shards = [];
     private IReadOnlyList<TransactionCall> _assigned = [];
     private Shard? _firstWritten;
@@ -36,7 +37,7 @@ internal sealed class ShardParts
     /// <summary>Locks what the plan and the watched keys need, and assigns the calls of its first phase.</summary>
     public ShardParts(NodeState node, CallsModule calls, PartFormat format, Plan first, IReadOnlyList<KeyName> watched)
     {
-        (_node, _calls, _format) = (node, calls, format);
+        (_node, _calls, _format, _isPipelined) = (node, calls, format, first.IsPipelined);
         for (int i = 0; i < first.Locks.Count; i++) Lock(first.Locks[i].Resource, first.Locks[i].IsExclusive);
         for (int i = 0; i < watched.Count; i++)
         {
@@ -74,10 +75,10 @@ internal sealed class ShardParts
     public void Assign(IReadOnlyList<TransactionCall> calls) => Assign(calls, locks: false);
 
     /// <summary>The parts for the request that takes the locks, with the watched keys, and with the assigned calls or without.</summary>
-    public Part[] First(Caller caller, bool withCalls) => PartsOf(caller, withWatched: true, withCalls);
+    public Part[] ForLocking(Caller caller, bool withCalls) => PartsOf(caller, withWatched: true, withCalls);
 
     /// <summary>The parts for a later request, with the assigned calls.</summary>
-    public Part[] Next(Caller caller) => PartsOf(caller, withWatched: false, withCalls: true);
+    public Part[] ForLocked(Caller caller) => PartsOf(caller, withWatched: false, withCalls: true);
 
     /// <summary>The replies to the assigned calls, in their order; null if they have found no room.</summary>
     public ReadOnlyMemory<byte>[]? Merge(byte[][] results)
@@ -205,7 +206,8 @@ internal sealed class ShardParts
             Shard shard = _shards[i];
             IReadOnlyList<KeyName> watched = withWatched && shard.Watched is { } keys ? keys : Array.Empty<KeyName>();
             Work work = Encode(caller, shard, watched, withCalls ? CollectionsMarshal.AsSpan(shard.Shares) : []);
-            parts[i] = new Part(shard.Locks, work, withCalls && (shard.Writes || (Writes && shard.RunsScript)), _format);
+            bool writes = withCalls && (shard.Writes || (Writes && shard.RunsScript));
+            parts[i] = new Part(shard.Locks, work, writes, _format) { IsPipelined = _isPipelined };
         }
 
         return parts;

@@ -50,7 +50,8 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
     {
         (int slot, ClusterNode? owner) = (request.Id.Slot, calls.OwnerOf(request.Id.Slot));
         // While locks are held elsewhere, a step has little time, and is not tried again. After the decision there is nothing else to do.
-        bool isStep = request.Verb is Verb.Lock or Verb.Read or Verb.Prepare || (request.Verb == Verb.Confirm && isFromCoordinator);
+        bool isStep = request.Verb is Verb.Lock or Verb.Read or Verb.Prepare
+            || (request.Verb == Verb.Confirm && isFromCoordinator && !IsScriptOfOlderNode(request.Part));
         bool insists = request.Verb is Verb.Commit or Verb.Inquire;
         if (isStep && IsSilent(slot))
         {
@@ -77,7 +78,7 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
         {
             long tookMs = node.Now.Monotonic - sentAt;
             if (isStep && owner is not null && response.Fault != CallFault.None && tookMs >= timeoutMs) Suspect(owner, slot);
-            if (isStep && owner is not null && response.Fault == CallFault.None && !mayWait) NoteRoundTrip(owner, tookMs);
+            if (isStep && response.Fault == CallFault.None && !mayWait) NoteRoundTrip(slot, tookMs);
             done(ResponseOf(response, slot));
         }
     }
@@ -85,6 +86,9 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
     /// <summary>Calls back when the owner of a slot serves it and can commit, or with the reason why it has not in time.</summary>
     public PendingRpc Probe(int slot, int timeoutMs, Action<Response> done) => calls.RequestFromSlot(
         slot, ProbeOf(slot) with { IsRepeatable = true, TimeoutMs = timeoutMs }, response => done(ResponseOf(response, slot)));
+
+    // 0.4.0 runs a script that only reads before the decision. It may run long, and must not begin again.
+    private static bool IsScriptOfOlderNode(Part part) => part is { Format: PartFormat.SlotLocks, Locks.HasExclusive: true };
 
     private static RpcRequest ProbeOf(int slot) => new(Topic, new Request(Verb.Inquire, new PartId(ProbeId, slot), []).Encode());
 
@@ -102,8 +106,10 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
         if (_silent.Add(owner)) calls.RequestFromNode(owner, ProbeOf(slot) with { TimeoutMs = int.MaxValue }, _ => _silent.Remove(owner));
     }
 
-    private void NoteRoundTrip(ClusterNode owner, long tookMs)
+    /// <summary>Notes how long a step at the owner of a slot has taken.</summary>
+    public void NoteRoundTrip(int slot, long tookMs)
     {
+        if (calls.OwnerOf(slot) is not { } owner) return;
         int ms = (int)Math.Max(Math.Min(tookMs, MaxRoundTripMs), _roundTripMs.GetValueOrDefault(owner) * 7 / 8);
         if (ms == 0) _roundTripMs.Remove(owner);
         else _roundTripMs[owner] = ms;

@@ -82,7 +82,7 @@ public sealed class OpenPart
 
     /// <summary>The time at which it runs if its transaction has this one.</summary>
     internal UnixMs TimeFor(UnixMs ofTransaction, UnixMs now) =>
-        Part!.Format == PartFormat.KeyLocks && ofTransaction.Value <= now.Value + MaxClockSkewMs
+        Part is { Format: PartFormat.KeyLocks, IsPipelined: false } && ofTransaction.Value <= now.Value + MaxClockSkewMs
             ? new UnixMs(Math.Max(ofTransaction.Value, Claim!.Time.Value))
             : Claim!.Time;
 

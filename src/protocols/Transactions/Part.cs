@@ -44,13 +44,21 @@ public sealed record Part(LockSet Locks, Work Work, bool Writes, PartFormat Form
     /// <summary>The slot to which its requests are addressed.</summary>
     public int Slot => Locks.Slot;
 
+    /// <summary>Whether its calls are single ones of a pipeline, which need no common time. 0.4.0 is not told.</summary>
+    public bool IsPipelined { get; init; }
+
     /// <summary>The work stays in the bytes that the fields are read from.</summary>
     internal static Part Read(ref FieldReader fields, ReadOnlyMemory<byte> bytes, PartFormat format)
     {
         var locks = LockSet.Read(ref fields, format);
         int length = fields.Bytes().Length;
-        return new Part(locks, new Work(bytes.Slice(fields.Position - length, length)), fields.Flag(), format);
+        var work = new Work(bytes.Slice(fields.Position - length, length));
+        return new Part(locks, work, fields.Flag(), format) { IsPipelined = format == PartFormat.KeyLocks && fields.Flag() };
     }
 
-    internal FieldWriter Write(FieldWriter fields) => Locks.Write(fields, Format).Bytes(Work.Bytes).Flag(Writes);
+    internal FieldWriter Write(FieldWriter fields)
+    {
+        Locks.Write(fields, Format).Bytes(Work.Bytes).Flag(Writes);
+        return Format == PartFormat.KeyLocks ? fields.Flag(IsPipelined) : fields;
+    }
 }

@@ -35,7 +35,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         }
         else if (!Serves(request.Id.Slot)) Refuse(request, NotServed);
         else if (request.Verb == Verb.Inquire) _coordinator.Inquired(request, part);
-        else if (request.Verb is Verb.Commit or Verb.Abort) Finish(request, part);
+        else if (request.Verb is Verb.Commit or Verb.Abort) CommitOrAbort(request, part);
         else if (!request.IsLocked || (part is null && !parts.Obeys(TransactionRule.ConfirmLocks))) Lock(request, part);
         else if (part is { Stage: Stage.Locked } && part.Part!.Locks.IsSameAs(request.Part.Locks)) Proceed(part, request);
         else Refuse(request, LockLost);
@@ -213,8 +213,8 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         else links.Respond(request, response, afterCommit: false);
     }
 
-    // Commit or Abort. Without an intent, that has been done before, or Prepare has not come yet and must not succeed under an old lock.
-    private void Finish(Request request, OpenPart? part)
+    // Without an intent, that has been done before, or Prepare has not come yet and must not succeed under an old lock.
+    private void CommitOrAbort(Request request, OpenPart? part)
     {
         if (part is not { Record: Intent { Part: var work } intent })
         {

@@ -281,7 +281,7 @@ public sealed class CrossShardTests
         var random = new SeededRandom(1);
         var caller = new Caller(scene[2].Node.Calls!.Myself.Id, 1, null, false, false, 99);
         Part[][] parts = [.. Enum.GetValues<PartFormat>().Select(format =>
-            new ShardParts(scene[2].Node.State, scene[2].Node.Calls!, format, PlanOf("INCR {c}"), []).First(caller, withCalls: true))];
+            new ShardParts(scene[2].Node.State, scene[2].Node.Calls!, format, PlanOf("INCR {c}"), []).ForLocking(caller, true))];
         List<Hexad.Calls.RpcResponse> responses = [];
         for (int i = 0; i < 1000; i++)
         {

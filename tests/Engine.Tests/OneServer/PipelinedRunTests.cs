@@ -34,9 +34,11 @@ public sealed class PipelinedRunTests
     [Theory]
     [InlineData("SET c 1 GET")]
     [InlineData("GETDEL c")]
+    [InlineData("SETRANGE c 1000 x")]
+    [InlineData("SETBIT c 1000 1")]
     [InlineData("LPOP c 5")]
     [InlineData("EVAL return(1) 1 c")]
-    public void A_write_whose_reply_may_be_long_is_in_no_run(string call)
+    public void A_write_whose_reply_or_growth_may_be_large_is_in_no_run(string call)
     {
         ShardedCluster cluster = PortScene.Start();
         cluster.Talk(string.Join("; ", Enumerable.Repeat($"INCR a; INCR b; {call}", 5)));
@@ -54,6 +56,17 @@ public sealed class PipelinedRunTests
         for (int i = 1; i <= 20; i++)
             Assert.Matches($"^:{2 * i - 1} :{i} -{error}[^:]+ :{i} :{i} -{error}[^:]+ :{2 * i}$", cluster.Talk(client, Counters));
         Assert.InRange(cluster[0].Node.State.Statistics.Transactions.Refused, 1, 5);
+    }
+
+    [Theory]
+    [InlineData("LPUSH c job; LPUSH c later", ":1 :1")]
+    [InlineData("RPUSH c job; DEL c", ":1 :0")]
+    public void A_blocked_client_is_served_between_two_writes_to_its_key(string calls, string replies)
+    {
+        ShardedCluster cluster = PortScene.Start();
+        NetClient worker = cluster.Blocked("BLPOP c 0");
+        Assert.Equal(":1 :1 :1 :2 :2 :2 " + replies, cluster.Talk("INCR f; INCR g; INCR d; INCR f; INCR g; INCR d; " + calls));
+        Assert.Equal("*2 $1 c $3 job", cluster.Hear(worker));
     }
 
     [Fact]

@@ -64,6 +64,21 @@ public sealed class SickShardTests
         }
     }
 
+    [Fact]
+    public void A_node_that_does_not_coordinate_learns_that_a_shard_is_slow()
+    {
+        ShardedCluster cluster = Start(isDurable: true);
+        Delay();
+        for (int i = 0; i < 20; i++) Assert.Equal("+OK", cluster.Talk("MSET c 1 a 1"));
+        Assert.InRange(cluster[0].Node.State.Statistics.Transactions.Retries, 0, 3);
+
+        void Delay()
+        {
+            cluster[5].ReceivesAtMs = cluster.Net.NowMs + 150;
+            cluster.Net.At(150, Delay);
+        }
+    }
+
     [Theory]
     [InlineData("SET {c}other 1", "+OK")]
     [InlineData("MSET {c}other 1 b 1", "+OK")]

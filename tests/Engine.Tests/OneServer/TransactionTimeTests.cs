@@ -48,7 +48,7 @@ public sealed class TransactionTimeTests
     {
         _cluster.Talk("TS.CREATE {b}raw; TS.CREATE {b}sums; TS.CREATERULE {b}raw {b}sums AGGREGATION sum 10; TS.ADD {b}raw 1 1");
         Assert.Contains("-CROSSSLOT COPY", _cluster.Talk("MULTI; TS.ADD {b}raw 11 1; COPY {b}sums g; EXEC"), StringComparison.Ordinal);
-        Assert.Equal(":0", _cluster.Talk("EXISTS g"));
+        Assert.Equal(":0 :1", _cluster.Talk("EXISTS g; COPY {b}sums latest"));
     }
 
     private string Late(string calls)

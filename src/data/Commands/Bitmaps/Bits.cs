@@ -15,8 +15,7 @@ internal static class Bits
 
     [Command("SETBIT", arity: 4, Flags.Write | Flags.DenyOom, Group.Bitmap, since: "2.2.0",
         syntax: "key:key offset:integer value:integer",
-        Summary = "Sets the bit at an offset of a string to 0 or 1 and returns its previous value.", Complexity = "O(1)",
-        Traits = Traits.RepliesBriefly)]
+        Summary = "Sets the bit at an offset of a string to 0 or 1 and returns its previous value.", Complexity = "O(1)")]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Access | KeyFlags.Update)]
     internal static void SetBit(ref CommandContext call)
     {

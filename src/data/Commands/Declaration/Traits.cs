@@ -79,11 +79,17 @@ public enum Traits : ulong
     /// <summary>Has the options IDMP and IDMPAUTO, which an older server lacks (XADD).</summary>
     MayNameProducer = 1 << 22,
 
-    /// <summary>A write whose reply is short, although it reads its key or belongs to a module (INCR, JSON.SET).</summary>
+    /// <summary>A write with a short reply and bounded growth, although it reads its key or is of a module (INCR, JSON.SET).</summary>
     RepliesBriefly = 1 << 26,
 
     /// <summary>Its second argument may be $ or +, which stand for the newest sample at the time of the call (TS.READ).</summary>
     NamesNewestSample = 1 << 27,
+
+    /// <summary>A short call can allocate much, by the offset that it names (SETRANGE).</summary>
+    GrowsByOffset = 1 << 28,
+
+    /// <summary>With STORE, its next argument is the record of a transaction, whose first byte is its kind.</summary>
+    StoresRecord = 1 << 29,
 
     /// <summary>Asks the other shards itself.</summary>
     Coordinates = 1 << 30,

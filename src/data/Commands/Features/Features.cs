@@ -25,7 +25,7 @@ public sealed record Feature(string Name, int OldestRedis);
 /// <summary>The features of this release, and which of them a call or a dataset needs.</summary>
 public static class Features
 {
-    private const int PayloadFooterBytes = 10, NewestOfFirstBuild = 12;
+    private const int PayloadFooterBytes = 10, NewestOfFirstBuild = 12, KeyIntentKind = 3;
 
     /// <summary>All features.</summary>
     public static IReadOnlyList<Feature> All { get; } =
@@ -104,6 +104,7 @@ public static class Features
             if (row.Feature is null && type.HasCommand(row)) return needs;
         }
 
+        if (row.Has(Traits.StoresRecord) && Is(call[2], "STORE"u8) && call[3] is [KeyIntentKind, ..]) return Transactions.With(KeyLocks);
         if (row.Has(Traits.TakesPayload)) return OfPayload(call[3]);
         if (row.Has(Traits.MayNameProducer) && HasProducer(call)) return NewerStreams;
         return row.Feature is { } name ? ByName[name] : default;

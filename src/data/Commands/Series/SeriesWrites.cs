@@ -18,8 +18,7 @@ internal static class SeriesWrites
 
     [Command("TS.ADD", arity: -4, Writes | Flags.Short, Group.Module, Since,
         syntax: "key:key timestamp value:double [ON_DUPLICATE on-duplicate-" + SeriesDefinition.Policies + "] " + Creation,
-        Categories = Acl.TimeSeries, Summary = "Adds a sample to a time series, which is created if necessary.", Complexity = Cost,
-        Traits = Traits.RepliesBriefly)]
+        Categories = Acl.TimeSeries, Summary = "Adds a sample to a time series, which is created if necessary.", Complexity = Cost)]
     [Key(1, Updated)]
     internal static void Add(ref CommandContext call) => End(call, AddOne(call));
 
@@ -76,14 +75,13 @@ internal static class SeriesWrites
 
     [Command("TS.INCRBY", arity: -3, Writes | Flags.Short, Group.Module, Since,
         syntax: "key:key addend:double [TIMESTAMP timestamp] " + Creation, Categories = Acl.TimeSeries,
-        Summary = "Adds a sample with the newest value of a time series plus a number.", Complexity = Cost, Traits = Traits.RepliesBriefly)]
+        Summary = "Adds a sample with the newest value of a time series plus a number.", Complexity = Cost)]
     [Key(1, Updated)]
     internal static void Increase(ref CommandContext call) => End(call, Increment(call, isDown: false));
 
     [Command("TS.DECRBY", arity: -3, Writes | Flags.Short, Group.Module, Since,
         syntax: "key:key subtrahend:double [TIMESTAMP timestamp] " + Creation, Categories = Acl.TimeSeries,
-        Summary = "Adds a sample with the newest value of a time series minus a number.", Complexity = Cost,
-        Traits = Traits.RepliesBriefly)]
+        Summary = "Adds a sample with the newest value of a time series minus a number.", Complexity = Cost)]
     [Key(1, Updated)]
     internal static void Decrease(ref CommandContext call) => End(call, Increment(call, isDown: true));
 

@@ -50,7 +50,7 @@ internal static class BloomCommands
 
     [Command("BF.ADD", arity: 3, Writes, Group.Module, Since, syntax: "key:key item", Categories = Acl.Bloom,
         Summary = "Adds an item to a Bloom filter, which is created if it does not exist.",
-        Complexity = "O(k * L) for k hashes and L layers.", Traits = Traits.RepliesBriefly)]
+        Complexity = "O(k * L) for k hashes and L layers.")]
     [Key(1, Updated)]
     internal static void Add(ref CommandContext call) => AddItems(call, 2, Shape.Of(call.Services.Options), isArray: false);
 

@@ -41,7 +41,7 @@ internal static class StringEdits
     [Command("SETRANGE", arity: 4, Flags.Write | Flags.DenyOom, Group.String, since: "2.2.0",
         syntax: "key:key offset:integer value",
         Summary = "Overwrites the string value of a key from an offset on, creating the key if it does not exist.",
-        Complexity = "O(1) for short values, O(M) where M is the length of the value.")]
+        Complexity = "O(1) for short values, O(M) where M is the length of the value.", Traits = Traits.GrowsByOffset)]
     [Key(1, KeyFlags.ReadWrite | KeyFlags.Update)]
     internal static void SetRange(ref CommandContext call)
     {

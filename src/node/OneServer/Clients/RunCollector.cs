@@ -2,7 +2,7 @@
 // collected, and becomes one transaction when the calls before it have ended. What is atomic is also in order, through failovers too.
 //
 // If the transaction fails before its decision, nothing has run, and the calls are forwarded one by one. So each gets the reply that it
-// would have got alone, and a sick shard holds up only the calls from its own on.
+// would have got alone, and a sick shard holds up only the calls from its own on. An unknown outcome closes the connection.
 using System;
 using System.Collections.Generic;
 using System.Text;
@@ -75,7 +75,7 @@ internal sealed class RunCollector(OneServerModule port, ServingModule serving, 
         Invariant.That(HasCalls);
         (List<TransactionCall> calls, bool writes) = (_calls, _kind == Kind.Writes);
         bool pays = _shardChanges > TransactionTrips
-            && (writes || Session.Link!.Output.Length + _replyBytes * calls.Count <= MaxReadReplyBytes);
+            && (writes ? port.CrossShard.HasKeyLocks : Session.Link!.Output.Length + _replyBytes * calls.Count <= MaxReadReplyBytes);
         (_calls, _kind, _bytes, _shardChanges, ExpectsRun) = (new(Math.Min(calls.Count, LongRun)), Kind.None, 0, 0, false);
         if (!pays || _runsToSkip-- > 0)
         {
@@ -87,7 +87,7 @@ internal sealed class RunCollector(OneServerModule port, ServingModule serving, 
         pipeline.BeginRun();
         Retries retries = writes && calls.Count < LongRun ? Retries.None : Retries.AfterConflict;
         pipeline.WhenSettled(() =>
-            port.CrossShard.Run(Session, Plan.Run(calls), [], Ended, retries, writes ? int.MaxValue : MaxReadReplyBytes));
+            port.CrossShard.Run(Session, Plan.OfPipeline(calls), [], Ended, retries, writes ? int.MaxValue : MaxReadReplyBytes));
 
         void Ended(Outcome outcome)
         {
@@ -108,11 +108,11 @@ internal sealed class RunCollector(OneServerModule port, ServingModule serving, 
 
     private bool IsFull => _calls.Count >= (_kind == Kind.Reads ? MaxReads : MaxWrites) || _bytes >= MaxRunBytes;
 
-    // After the decision, nothing can be refused for the length of its reply.
-    private static bool RepliesBriefly(CommandRow row, in Arguments call)
+    // After the decision, nothing can be refused for the length of its reply, or for memory.
+    private static bool IsBounded(CommandRow row, in Arguments call)
     {
         if (row.Has(Traits.RepliesBriefly)) return true;
-        if (row.Has(Traits.RevealsValue) || (row.Flags & Flags.Module) != 0) return false;
+        if (row.Has(Traits.RevealsValue | Traits.GrowsByOffset) || (row.Flags & Flags.Module) != 0) return false;
         if (!row.Has(Traits.ReadsByOption)) return Array.TrueForAll(row.Keys, static key => (key.Flags & KeyFlags.Access) == 0);
         for (int i = 3; i < call.Count; i++)
             if (Ascii.EqualsIgnoreCase(call[i], "GET"u8)) return false;
@@ -126,7 +126,7 @@ internal sealed class RunCollector(OneServerModule port, ServingModule serving, 
         if (row is not { IsDataCommand: true, FirstKey: 1 } || call.Count < 2) return Kind.None;
         if ((row.Flags & (Flags.ReadOnly | Flags.MayReplicate)) == Flags.ReadOnly) return bytes <= MaxReadBytes ? Kind.Reads : Kind.None;
         bool isPlainWrite = (row.Flags & (Flags.Write | Flags.Asking)) == Flags.Write && (Session.Flags & SessionFlags.SkipsCommit) == 0;
-        return isPlainWrite && bytes <= MaxWriteBytes && RepliesBriefly(row, call) ? Kind.Writes : Kind.None;
+        return isPlainWrite && bytes <= MaxWriteBytes && IsBounded(row, call) ? Kind.Writes : Kind.None;
     }
 
     private void ForwardEach(List<TransactionCall> calls, bool writes)

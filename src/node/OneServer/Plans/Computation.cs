@@ -60,7 +60,8 @@ internal sealed class Computation
     private Plan FollowRules(CallKey[] series, byte[][] infos, byte[][] sizes, byte[][] targetTypes)
     {
         List<CallKey> linked = [];
-        bool readsLatest = Array.Exists(_request.Words, static word => Ascii.EqualsIgnoreCase(word, "LATEST"u8));
+        bool readsLatest = !_request.Row.NamesAllKeys
+            && Array.Exists(_request.Words, static word => Ascii.EqualsIgnoreCase(word, "LATEST"u8));
         for (int i = 0; i < series.Length; i++)
         {
             byte[] source = RawReply.FieldOf(infos[i], "sourceKey"u8);

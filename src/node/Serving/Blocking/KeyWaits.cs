@@ -196,6 +196,9 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
         if (queue.Exists) MakeReady(queue);
     }
 
+    /// <summary>Whether anybody waits for a key.</summary>
+    public bool HasWaiters(int db, ReadOnlySpan<byte> key) => _queues.Find(db, key).Exists;
+
     /// <summary>All keys of a database, or of all databases if it is null, have been replaced.</summary>
     public void DatabaseChanged(Database? db)
     {

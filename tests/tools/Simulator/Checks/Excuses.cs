@@ -3,7 +3,7 @@
 //
 //   the reply's position ─▶ was the node replaced by then? ─ yes ─▶ excused during a takeover, or within the lease after FORCE
 //           │ no
-//           ├─▶ does the present owner hold it? ─ yes ─▶ not excused, unless it was lost, a read has missed it, and a hand-over brought it back
+//           ├─▶ does the present owner hold it? ─ yes ─▶ not excused, unless a read has missed it until a hand-over brought it back
 //           ├─▶ did a migration take it along? ─ yes ─▶ no failover may lose it, nor a restart of a node that had to store it
 //           └─▶ the first later owner without it ─▶ excused if that fault may lose it; else the next one is asked
 //
