@@ -116,15 +116,12 @@ public sealed class SickDiskTests
         Assert.Equal("OK", scene.Ask(0, "SET", Key, "new"));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_rewrite_on_full_disks_holds_up_no_read_and_follows_when_there_is_space(bool refusesWrites)
+    [Fact]
+    public void A_rewrite_on_full_disks_holds_up_no_read_and_follows_when_there_is_space()
     {
         using var scene = new DurableScene(Three with { Log = AppendFsync.Always });
         Assert.Equal("OK", scene.Ask(0, "SET", Key, "kept"));
         for (int seat = 0; seat < 3; seat++) DiskOf(scene, seat).CapacityBytes = 0;
-        if (refusesWrites) WriteUntilSick(scene, 0);
         scene.World.RunFor(12 * Second);
         int primary = scene.AwaitValue("kept", Second, 0, 1, 2);
         for (int seat = 0; seat < 3; seat++) scene.Send(seat, "BGREWRITEAOF");

@@ -394,7 +394,8 @@ public sealed class AofModule : IModule
         {
             // A member of a durable shard confirms nothing, not even for reads, until the next increment has a note. It must not give up
             // the space that is reserved for the present one in exchange for none.
-            if (fault is null && _node.IsDurableMember && LeadsHere && !Writer.HasFailed) _files.Reserve(next, Prepared);
+            bool needsNote = _node.IsDurableMember && Options.AppendFsync == AppendFsync.Always;
+            if (fault is null && needsNote && LeadsHere && !Writer.HasFailed) _files.Reserve(next, Prepared);
             else Prepared(fault);
         });
         return true;
