@@ -193,7 +193,11 @@ public sealed class SickDiskTests
     {
         using var scene = new DurableScene(Three with { Log = AppendFsync.Always });
         DiskOf(scene, 1).Ailments[$"{scene[1].Folder}/appendonlydir/"] = Ailment.Full;
+        // With always, the rewrite would end before it comes to the manifest.
+        scene.Ask(1, "CONFIG", "SET", "appendfsync", "everysec");
         scene.Ask(1, "BGREWRITEAOF");
+        scene.World.RunFor(Second / 10);
+        scene.Ask(1, "CONFIG", "SET", "appendfsync", "always");
         Assert.Equal("OK", scene.Ask(0, "SET", Key, "1"));
         scene.AwaitStatus(1, "storage", "full");
         scene.World.RunFor(Second / 4);
