@@ -28,8 +28,7 @@ public class DashboardTests
             // The printed dashboard is one that survives the kill of the demo. The script uses that of the first node.
             Outcome option = Shell.Run(SourceTree.Hexad, ["cli", "-p", Text(port), "CONFIG", "GET", "metrics-port"]);
             string dashboard = option.Output.Split('\n')[1];
-            for (int shard = 0; shard < 3; shard++)
-                Run(SourceTree.Hexad, "cli", "-h", $"127.0.0.{1 + shard}", "-p", Text(port + shard), "CONFIG", "SET", "hotkey-top-k", "10");
+            Run(SourceTree.Hexad, "cli", "--cluster", "call", $"127.0.0.1:{port}", "CONFIG", "SET", "hotkey-top-k", "10");
             Run("node", Path.Combine(scripts, "dashboard.js"), SourceTree.Hexad, Text(port), dashboard);
         }
         finally

@@ -113,7 +113,9 @@ internal sealed class ServerPair : IDisposable
             if (isCluster || primaryPort is not null)
                 Server.Until(() => servers.All(server => server.Call("CLUSTER", "INFO").Contains("cluster_state:ok")), "the cluster is up");
             Client = new RawClient(primaryPort ?? servers[0].Port);
-            _subscribers = [.. servers.Select(server => new RawClient(server.Port))];
+            // The port lists the subscribers of all nodes, so one server gets as many.
+            _subscribers =
+                [.. Enumerable.Range(0, sortsEvents ? ShardKeys.Length : 1).Select(i => new RawClient(servers[i % servers.Length].Port))];
             foreach (RawClient subscriber in _subscribers) subscriber.Call("PSUBSCRIBE", "__*");
         }
 
@@ -139,9 +141,9 @@ internal sealed class ServerPair : IDisposable
             List<(string Channel, string Text)> events = [];
             for (int i = 0; i < _subscribers.Length; i++)
             {
-                Client.Receive();
-                for (Value[] message; (message = Value.Parse(_subscribers[i].Receive()).Items)[2].Text != $"__{i}";)
-                    if (message[3].Text != Marker) events.Add((message[2].Text, message[3].Text));
+                if (i < servers.Length) Client.Receive();
+                for (Value[] message; (message = Value.Parse(_subscribers[i].Receive()).Items)[2].Text != $"__{i % servers.Length}";)
+                    if (message[3].Text != Marker && i < servers.Length) events.Add((message[2].Text, message[3].Text));
             }
 
             if (sortsEvents)
