@@ -108,7 +108,7 @@ public sealed class DurableShardsTests : IDisposable
     [Fact]
     public void A_backup_fails_if_a_primary_does_not_prove_that_it_has_all_writes()
     {
-        _b.Replies["EXISTS 0"] = "-CLUSTERDOWN The durable shard is electing a primary\r\n";
+        _b.Replies["EXISTS 00"] = "-CLUSTERDOWN The durable shard is electing a primary\r\n";
         AssertRefused("may lack acknowledged writes", "backup", _a.Address, _folder);
         Assert.DoesNotContain("SYNC", _b.Server.Asked);
     }
