@@ -36,12 +36,13 @@ internal sealed unsafe class LinuxFile(int fd) : OpenFile
 
     internal override SystemError Sync(bool onlyData) => LibC.ErrorOf(onlyData ? LibC.SyncData(fd) : LibC.Sync(fd));
 
-    internal override OpenFile? Duplicate(out SystemError error) => Of(SpareDescriptors.Open(() => LibC.Duplicate(fd)), out error);
+    internal override OpenFile? Duplicate(out SystemError error) =>
+        Of(LinuxSpareDescriptors.Open(() => LibC.Duplicate(fd)), out error);
 
     public override void Dispose()
     {
         LibC.Close(fd);
-        SpareDescriptors.Refill();
+        LinuxSpareDescriptors.Refill();
     }
 
     /// <summary>The result of a call that has just returned a descriptor, or has failed.</summary>

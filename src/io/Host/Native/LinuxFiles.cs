@@ -141,7 +141,7 @@ internal sealed unsafe partial class LinuxFiles : FileSystem
     }
 
     private static LinuxFile? Open(string path, int flags, out SystemError error) =>
-        LinuxFile.Of(SpareDescriptors.Open(() => LibC.Open(path, flags | LibC.OpenCloseOnExec, DataFileMode)), out error);
+        LinuxFile.Of(LinuxSpareDescriptors.Open(() => LibC.Open(path, flags | LibC.OpenCloseOnExec, DataFileMode)), out error);
 
     // The type and the permissions of a file (st_mode); null if it does not exist.
     private static uint? ModeOf(string path)

@@ -87,7 +87,7 @@ public static class ServerProgram
         AddressSpace.MapLargeMallocs(Databases.MaxOwnBlockBytes);
         long wanted = loaded.Sum(one => NodeProcess.WantedDescriptors(one.Options));
         long share = HostFacts.RaiseFileLimit(wanted) / loaded.Count;
-        if (Platform.IsNative) SpareDescriptors.Reserve();
+        if (Platform.IsNative) LinuxSpareDescriptors.Reserve();
         ProcessTitle? title = loaded.Count == 1 && loaded[0].Options.SetProcessTitle ? new ProcessTitle(programName) : null;
         NodeProcess[] nodes =
             [.. loaded.Select(one => new NodeProcess(one.Options, portable, isDaemon, share, supervisor) { Title = title })];

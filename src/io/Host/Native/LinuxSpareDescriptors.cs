@@ -8,7 +8,7 @@ namespace Hexad.Host.Native;
 /// Descriptors that a server holds from its start, and gives up for files. If its limit is lowered below the number of its connections, all
 /// other numbers are taken.
 /// </summary>
-internal static class SpareDescriptors
+internal static class LinuxSpareDescriptors
 {
     private const int Count = 8;
 
