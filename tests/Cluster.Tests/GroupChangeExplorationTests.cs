@@ -113,7 +113,8 @@ public sealed class GroupChangeExplorationTests
                 GroupStatus own = Known(world, node, node);
                 if (own.Stage == GroupStage.Open && world.Asked < (story == Story.Rivals ? 2 : 1))
                     yield return With(world, node, node, GroupChange.Begin(own, Functions[world.Asked + 1]))
-                        with { Asked = world.Asked + 1 };
+                        with
+                    { Asked = world.Asked + 1 };
                 if (story == Story.Loss && !world.HasTimedOut && own.Stage != GroupStage.Open)
                     yield return Step(world, node, GroupFinding.Obstacle) with { HasTimedOut = true };
             }

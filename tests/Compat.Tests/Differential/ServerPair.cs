@@ -100,7 +100,7 @@ internal sealed class ServerPair : IDisposable
         // In the order of the shards.
         private static readonly string[] ShardKeys = ["b", "c", "a"];
 
-        private RawClient[] _subscribers = [];
+        private RawClient[] _subscribers = [], _idle = [];
 
         private RawClient Client { get; set; } = null!;
 
@@ -113,9 +113,10 @@ internal sealed class ServerPair : IDisposable
             if (isCluster || primaryPort is not null)
                 Server.Until(() => servers.All(server => server.Call("CLUSTER", "INFO").Contains("cluster_state:ok")), "the cluster is up");
             Client = new RawClient(primaryPort ?? servers[0].Port);
-            // The port lists the subscribers of all nodes, so one server gets as many.
-            _subscribers =
-                [.. Enumerable.Range(0, sortsEvents ? ShardKeys.Length : 1).Select(i => new RawClient(servers[i % servers.Length].Port))];
+            // The port lists the clients of all nodes, so one server gets as many.
+            int missing = sortsEvents ? ShardKeys.Length - servers.Length : 0;
+            _idle = [.. Enumerable.Range(0, missing).Select(_ => new RawClient(servers[0].Port))];
+            _subscribers = [.. Enumerable.Range(0, servers.Length + missing).Select(i => new RawClient(servers[i % servers.Length].Port))];
             foreach (RawClient subscriber in _subscribers) subscriber.Call("PSUBSCRIBE", "__*");
         }
 
@@ -132,7 +133,7 @@ internal sealed class ServerPair : IDisposable
         public void Dispose()
         {
             Client?.Dispose();
-            foreach (RawClient subscriber in _subscribers) subscriber.Dispose();
+            foreach (RawClient other in _subscribers.Concat(_idle)) other.Dispose();
             foreach (Server server in servers) server.Dispose();
         }
 

@@ -44,7 +44,8 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
         FaultKind[][] episodes = [.. Enumerable.Range(0, isDurable ? DurableEpisodes : Episodes).Select(DrawEpisode)];
         bool hasSickShard = plan.Primaries >= 3 && (isDurable || random.Below(3) == 0);
         return (hasSickShard ? Of(plan with { HasPrimaryPort = true }, [.. episodes, [FaultKind.SickShard]]) : Of(plan, episodes))
-            with { Seed = seed };
+            with
+        { Seed = seed };
     }
 
     /// <summary>A scenario with these episodes.</summary>
