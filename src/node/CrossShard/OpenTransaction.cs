@@ -31,7 +31,7 @@ public enum Retries
 /// <summary>A transaction whose client has no outcome yet.</summary>
 public sealed class OpenTransaction : IClientNode
 {
-    private const int MaxPauseMs = 50, ArgumentOverheadBytes = 16, BytesPerMs = 20_000, RoundTripsPerStep = 3, TimeoutGrowth = 4;
+    private const int MaxPauseMs = 50, ArgumentOverheadBytes = 16, BytesPerMs = 20_000, RoundTripsPerStep = 3, TimeoutGrowth = 2;
 
     private const string Room = "512 MB, and a 24th of a machine's memory";
 
@@ -52,6 +52,9 @@ public sealed class OpenTransaction : IClientNode
     private Attempt? _attempt;
     private Plan _phase;
     private MonotonicMs _attemptedAt;
+
+    // Since when it may hold locks: null while it waits for those of its first shard.
+    private MonotonicMs? _lockedAt;
 
     internal OpenTransaction(NodeState node, CallsModule calls, CrossShardModule module, Caller caller, Plan plan, Action<Outcome> done)
     {
@@ -88,6 +91,8 @@ public sealed class OpenTransaction : IClientNode
     void IClientNode.Send(Request request)
     {
         Attempt attempt = _attempt!;
+        if (request.Verb != Verb.Release && (request.IsLocked || request.WaitMs <= request.StepTimeoutMs))
+            _lockedAt ??= _node.Now.Monotonic;
         Transport.Send(request, isFromCoordinator: false, response => attempt.Responded(request, response));
     }
 
@@ -137,6 +142,7 @@ public sealed class OpenTransaction : IClientNode
         PartFormat format = Transport.AllKnowKeyLocks ? _newestFormat : PartFormat.SlotLocks;
         (_parts, _phase, _attemptedAt) = (new ShardParts(_node, _calls, format, _first, Watched), _first, _node.Now.Monotonic);
         Invariant.That(_parts.Count > 0);
+        _lockedAt = null;
         (bool mayWait, int stepTimeoutMs) = (_failures > 0 || _parts.Count == 1, StepTimeoutMs());
         int waitMs = !mayWait ? 0 : Retries == Retries.UntilTimeout ? (int)Math.Max(1, _deadline - _attemptedAt) : stepTimeoutMs;
         Attempt attempt = _attempt = new Attempt(this, _module.NewId(), waitMs) { StepTimeoutMs = stepTimeoutMs };
@@ -178,7 +184,7 @@ public sealed class OpenTransaction : IClientNode
         _node.Statistics.Transactions.Retries++;
         _failures++;
         // A slow link or a large transaction must not fail in the same way for ever.
-        if (_node.Now.Monotonic - _attemptedAt >= _attempt!.StepTimeoutMs && failure.Verdict != Verdict.Busy)
+        if (_lockedAt is { } since && _node.Now.Monotonic - since >= _attempt!.StepTimeoutMs && failure.Verdict != Verdict.Busy)
             _leastStepTimeoutMs = (int)Math.Min((long)TimeoutGrowth * _attempt.StepTimeoutMs, _calls.TimeoutMs);
         if (failure.Verdict == Verdict.Unsupported) _newestFormat = PartFormat.SlotLocks;
         if (failure.Verdict is Verdict.Busy or Verdict.Unsupported) Try();

@@ -49,6 +49,9 @@ public sealed class OpenPart
     /// <summary>From then on, its locks have lasted much longer than they should. One that was loaded is stuck at once.</summary>
     public MonotonicMs StuckAt { get; internal set; }
 
+    /// <summary>When the present step of its transaction has used three quarters of its time.</summary>
+    internal MonotonicMs LateAt { get; set; }
+
     internal Claim? Claim { get; set; }
 
     /// <summary>The request that has yet to get its response.</summary>
@@ -91,6 +94,7 @@ public sealed class OpenPart
         Record = Record,
         Part = Part,
         StuckAt = StuckAt,
+        LateAt = LateAt,
         Request = Request,
         Due = Due,
         AwaitedSlots = [.. AwaitedSlots],

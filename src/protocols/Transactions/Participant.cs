@@ -4,7 +4,7 @@
 //                              ├─ Prepare ────▶ Prepared ─ Commit, Abort, "no" to its inquiry ─▶ gone
 //                              └─ Coordinate ─▶ Preparing: see Coordinator
 //
-// Prepare and Coordinate take the locks themselves if no Lock has come before. No part waits for a lock that is stuck: meanwhile it would
+// Prepare and Coordinate take the locks themselves if no Lock has come before. No part waits for a holder that is late: meanwhile it would
 // keep its other keys from other transactions, here and on other shards.
 using System.Linq;
 using Hexad.Core;
@@ -72,12 +72,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     public void Tick()
     {
         MonotonicMs now = data.Now.Monotonic;
-        OpenPart[] due = [.. parts.All.Where(part => part.Due <= now)];
-        foreach (OpenPart part in due) TimeOut(part);
-        // A node that has left a lock unused may hang. Each of its waiting parts would keep the keys for as long.
-        long[] silent = [.. due.Where(static part => part.Stage == Stage.Locked).Select(static part => part.Id.Transaction.Run).Distinct()];
-        due = [.. parts.All.Where(part => part.Stage == Stage.Waiting
-            && (silent.Contains(part.Id.Transaction.Run) || parts.StuckBefore(part.Claim!, now) is not null))];
+        OpenPart[] due = [.. parts.All.Where(part => part.Due <= now || (part.Stage == Stage.Waiting && WaitsInVain(part, now)))];
         foreach (OpenPart part in due) TimeOut(part);
     }
 
@@ -123,6 +118,11 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         else links.Send(new Request(Verb.Inquire, part.Id with { Slot = intent.CoordinatorSlot }, []) { FromSlot = part.Id.Slot });
     }
 
+    // The holder waits for a node that may hang. If those behind it need that node too, each would keep the keys for as long. Their retry
+    // locks nothing until their shards have answered.
+    private bool WaitsInVain(OpenPart part, MonotonicMs now) => parts.Locks.LockAgainst(part.Claim!)?.Owner is OpenPart holder
+        && (holder.Stage == Stage.Locked ? holder.LateAt : holder.StuckAt) <= now;
+
     private bool Serves(int slot) => data.Serves(slot) || !parts.Obeys(TransactionRule.OwnSlots);
 
     // A coordinator that has decided sends Commit, and wants the result.
@@ -149,7 +149,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
             Proceed(part, request);
         }
         else if (request.WaitMs == 0) End(part, Conflict);
-        else if (parts.StuckBefore(claim, data.Now.Monotonic) is not null) End(part, WhyWaits(part));
+        else if (WaitsInVain(part, data.Now.Monotonic)) End(part, WhyWaits(part));
         else parts.Locks.Enqueue(claim);
     }
 
@@ -165,6 +165,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         }
 
         long leaseMs = 2L * request.StepTimeoutMs;
+        part.LateAt = data.Now.Monotonic + request.StepTimeoutMs * 3L / 4;
         part.StuckAt = data.Now.Monotonic + leaseMs + request.StepTimeoutMs / 2;
         part.MoveTo(Stage.Locked);
         (part.Part, part.Request, part.Due) = (work, null, data.Now.Monotonic + leaseMs);
