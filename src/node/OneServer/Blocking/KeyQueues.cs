@@ -8,12 +8,12 @@
 //
 // A place goes with its question, so a lost node or slot leaves nothing behind. A sign takes nothing, so a lost one loses nothing.
 using System;
-using System.Buffers.Binary;
 using System.Collections.Generic;
 using Hexad.Calls;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Serving;
+using Hexad.Wire;
 
 namespace Hexad.OneServer;
 
@@ -81,8 +81,8 @@ internal sealed class KeyQueues
 
     private void Signed(IncomingRpc sign)
     {
-        if (BinaryPrimitives.TryReadInt64LittleEndian(sign.Body, out long id)
-            && _asked.TryGetValue(id, out (PendingRpc, Action<IncomingRpc> Signed) asked)) asked.Signed(sign);
+        // A body that is too short gives the id 0, which no place has.
+        if (_asked.TryGetValue(new FieldReader(sign.Body).Int64(), out (PendingRpc, Action<IncomingRpc> Signed) asked)) asked.Signed(sign);
         else Return(sign, stays: false);
     }
 
@@ -136,8 +136,7 @@ internal sealed class KeyQueues
 
         private void Sign()
         {
-            byte[] body = new byte[sizeof(long)];
-            BinaryPrimitives.WriteInt64LittleEndian(body, place.Id);
+            byte[] body = new FieldWriter(sizeof(long)).Int64(place.Id).ToArray();
             _sign = all._calls.RequestFromNode(call.From, new RpcRequest(SignTopic, body) { TimeoutMs = SignTimeoutMs }, Returned);
         }
 

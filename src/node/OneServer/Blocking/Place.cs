@@ -1,8 +1,8 @@
 using System;
-using System.Buffers.Binary;
 using Hexad.Commands;
 using Hexad.Keyspace;
 using Hexad.Structures;
+using Hexad.Wire;
 
 namespace Hexad.OneServer;
 
@@ -15,31 +15,20 @@ namespace Hexad.OneServer;
 /// <param name="Position">For a stream: the ID after which entries are wanted, or the group that has it.</param>
 internal sealed record Place(long Id, long TimeoutMs, ObjectType Type, bool IsOfGroup, byte[] Key, byte[] Position)
 {
-    // id (8) timeout (8) length of the key (4) type (1) is of group (1), then the key and the position
-    private const int HeadBytes = 22;
-
     /// <summary>Whether what the client gets is gone for the others.</summary>
     public bool Takes => Type != ObjectType.Stream || IsOfGroup;
 
     public static Place? Read(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length < HeadBytes) return null;
-        int length = BinaryPrimitives.ReadInt32LittleEndian(bytes[16..]);
-        ReadOnlySpan<byte> rest = bytes[HeadBytes..];
-        return (uint)length > rest.Length ? null : new Place(
-            BinaryPrimitives.ReadInt64LittleEndian(bytes), BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]), (ObjectType)bytes[20],
-            bytes[21] != 0, rest[..length].ToArray(), rest[length..].ToArray());
+        var fields = new FieldReader(bytes);
+        (long id, long timeoutMs, int keyLength) = (fields.Int64(), fields.Int64(), fields.Int32());
+        var place = new Place(
+            id, timeoutMs, (ObjectType)fields.Byte(), fields.Flag(), fields.Raw(keyLength).ToArray(), fields.Rest().ToArray());
+        return fields.IsComplete ? place : null;
     }
 
-    public byte[] ToBytes()
-    {
-        Span<byte> head = stackalloc byte[HeadBytes];
-        BinaryPrimitives.WriteInt64LittleEndian(head, Id);
-        BinaryPrimitives.WriteInt64LittleEndian(head[8..], TimeoutMs);
-        BinaryPrimitives.WriteInt32LittleEndian(head[16..], Key.Length);
-        (head[20], head[21]) = ((byte)Type, IsOfGroup ? (byte)1 : (byte)0);
-        return [.. head, .. Key, .. Position];
-    }
+    public byte[] ToBytes() =>
+        new FieldWriter().Int64(Id).Int64(TimeoutMs).Int32(Key.Length).Byte((byte)Type).Flag(IsOfGroup).Raw(Key).Raw(Position).ToArray();
 
     /// <summary>Whether the client's command would not block with this value. A group that has gone is an error.</summary>
     public bool IsServedBy(EntryRef entry)

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using Hexad.Calls;
 using Hexad.Messaging;
 using Hexad.Serving;
+using Hexad.Wire;
 
 namespace Hexad.OneServer;
 
@@ -87,15 +88,15 @@ internal sealed class EventReporter : IEventListeners
 
     private sealed class Listener(IncomingRpc call, ResponseStream stream)
     {
+        private readonly FieldWriter _header = new(NewsHeader.Bytes);
+
         public IncomingRpc Call => call;
 
         public Interest Interest { get; set; } = Interest.None;
 
         public void Send(NewsKind kind, long number, ReadOnlySpan<byte> name = default, ReadOnlySpan<byte> message = default)
         {
-            Span<byte> header = stackalloc byte[NewsHeader.Bytes];
-            new NewsHeader(kind, number, (uint)name.Length, (uint)message.Length).Write(header);
-            stream.Write(header);
+            stream.Write(new NewsHeader(kind, number, (uint)name.Length, (uint)message.Length).Write(_header.Clear()).Written);
             stream.Write(name);
             stream.Write(message);
         }

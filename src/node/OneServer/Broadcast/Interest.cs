@@ -1,7 +1,7 @@
 using System;
-using System.Buffers.Binary;
 using System.Linq;
 using Hexad.Calls;
+using Hexad.Wire;
 
 namespace Hexad.OneServer;
 
@@ -25,6 +25,7 @@ internal sealed record Interest(EventKinds Kinds, byte[][] Prefixes)
     // Each write is compared with each prefix. Beyond these, a node hears of more keys than its clients need.
     private const int MaxPrefixes = 16, MaxPrefixBytes = 256;
 
+    // In RESP, as version 0.4.0 sends it: the version, the kinds, and an array of the prefixes.
     public static Interest Read(ReadOnlySpan<byte> bytes, out long version)
     {
         var reader = new RespReader(bytes);
@@ -76,14 +77,11 @@ internal readonly record struct NewsHeader(NewsKind Kind, long Number, uint Name
 
     public long TotalBytes => (long)Bytes + NameBytes + MessageBytes;
 
-    public static NewsHeader Read(ReadOnlySpan<byte> bytes) => new((NewsKind)bytes[0], BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]),
-        BinaryPrimitives.ReadUInt32LittleEndian(bytes[9..]), BinaryPrimitives.ReadUInt32LittleEndian(bytes[13..]));
-
-    public void Write(Span<byte> bytes)
+    public static NewsHeader Read(ReadOnlySpan<byte> bytes)
     {
-        bytes[0] = (byte)Kind;
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[1..], Number);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes[9..], NameBytes);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes[13..], MessageBytes);
+        var fields = new FieldReader(bytes);
+        return new NewsHeader((NewsKind)fields.Byte(), fields.Int64(), (uint)fields.Int32(), (uint)fields.Int32());
     }
+
+    public FieldWriter Write(FieldWriter fields) => fields.Byte((byte)Kind).Int64(Number).Int32((int)NameBytes).Int32((int)MessageBytes);
 }
