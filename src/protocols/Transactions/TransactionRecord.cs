@@ -7,18 +7,17 @@ namespace Hexad.TransactionRules;
 /// <summary>What a shard stores of an open transaction. It is data: in the stream, the log and snapshots.</summary>
 public abstract record TransactionRecord(PartId Id, UnixMs Time)
 {
-    private protected const int SlotIntentKind = 1, DecisionKind = 2, KeyIntentKind = 3;
-
     /// <summary>Null if the bytes are no record. The work of an intent stays in them.</summary>
     public static TransactionRecord? Decode(ReadOnlyMemory<byte> bytes)
     {
         var fields = new FieldReader(bytes.Span);
-        (long kind, PartId id, UnixMs time) = (fields.Number(), PartId.Read(ref fields), ReadTime(ref fields));
+        var kind = (TransactionRecordKind)fields.Byte();
+        (PartId id, UnixMs time) = (PartId.Read(ref fields), ReadTime(ref fields));
         TransactionRecord? record = kind switch
         {
-            SlotIntentKind => new Intent(id, time, fields.Slot(), Part.Read(ref fields, bytes, PartFormat.SlotLocks)),
-            KeyIntentKind => new Intent(id, time, fields.Slot(), Part.Read(ref fields, bytes, PartFormat.KeyLocks)),
-            DecisionKind => new Decision(id, time, fields.Slots()),
+            TransactionRecordKind.SlotIntent => new Intent(id, time, fields.Slot(), Part.Read(ref fields, bytes, PartFormat.SlotLocks)),
+            TransactionRecordKind.KeyIntent => new Intent(id, time, fields.Slot(), Part.Read(ref fields, bytes, PartFormat.KeyLocks)),
+            TransactionRecordKind.Decision => new Decision(id, time, fields.Slots()),
             _ => null,
         };
         return fields.IsComplete ? record : null;
@@ -33,20 +32,22 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
         return new UnixMs(ms);
     }
 
-    private protected FieldWriter Begin(int kind) => Id.Write(new FieldWriter().Number(kind)).Number(Time.Value);
+    private protected FieldWriter Begin(TransactionRecordKind kind) => Id.Write(new FieldWriter().Byte((byte)kind)).Number(Time.Value);
 }
 
 /// <summary>A prepared part, which runs if its coordinator decides so. It keeps its locks, which it has had since its time.</summary>
 public sealed record Intent(PartId Id, UnixMs Time, int CoordinatorSlot, Part Part) : TransactionRecord(Id, Time)
 {
-    public override byte[] Encode() =>
-        Part.Write(Begin(Part.Format == PartFormat.SlotLocks ? SlotIntentKind : KeyIntentKind).Number(CoordinatorSlot)).ToArray();
+    private TransactionRecordKind Kind =>
+        Part.Format == PartFormat.SlotLocks ? TransactionRecordKind.SlotIntent : TransactionRecordKind.KeyIntent;
+
+    public override byte[] Encode() => Part.Write(Begin(Kind).Number(CoordinatorSlot)).ToArray();
 }
 
 /// <summary>The coordinator has run its part, and the intents at the slots <paramref name="Others"/> must run too, at its time.</summary>
 public sealed record Decision(PartId Id, UnixMs Time, int[] Others) : TransactionRecord(Id, Time)
 {
-    public override byte[] Encode() => Begin(DecisionKind).Slots(Others).ToArray();
+    public override byte[] Encode() => Begin(TransactionRecordKind.Decision).Slots(Others).ToArray();
 }
 
 /// <summary>A record is stored under an id, or deleted if it is null.</summary>

@@ -10,6 +10,7 @@ using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Structures;
 using Hexad.Wire.Resp;
@@ -25,7 +26,7 @@ public sealed record Feature(string Name, int OldestRedis);
 /// <summary>The features of this release, and which of them a call or a dataset needs.</summary>
 public static class Features
 {
-    private const int PayloadFooterBytes = 10, NewestOfFirstBuild = 12, KeyIntentKind = 3;
+    private const int PayloadFooterBytes = 10, NewestOfFirstBuild = 12;
 
     /// <summary>All features.</summary>
     public static IReadOnlyList<Feature> All { get; } =
@@ -104,7 +105,8 @@ public static class Features
             if (row.Feature is null && type.HasCommand(row)) return needs;
         }
 
-        if (row.Has(Traits.StoresRecord) && Is(call[2], "STORE"u8) && call[3] is [KeyIntentKind, ..]) return Transactions.With(KeyLocks);
+        if (row.Has(Traits.StoresRecord) && Is(call[2], "STORE"u8) && call[3] is [(byte)TransactionRecordKind.KeyIntent, ..])
+            return Transactions.With(KeyLocks);
         if (row.Has(Traits.TakesPayload)) return OfPayload(call[3]);
         if (row.Has(Traits.MayNameProducer) && HasProducer(call)) return NewerStreams;
         return row.Feature is { } name ? ByName[name] : default;
