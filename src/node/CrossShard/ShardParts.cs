@@ -94,7 +94,7 @@ internal sealed class ShardParts
                 replies[share.Call] = results[i].AsMemory(fields.Position - length, length);
                 if (share.KeyCount == 0) continue;
                 merged ??= new MergedReply?[replies.Length];
-                merged[share.Call] ??= new MergedReply(share.Row, KeyCountOf(share.Row, _assigned[share.Call].Ranges.Length));
+                merged[share.Call] ??= new MergedReply(share.Row, share.Row.KeyCountOf(_assigned[share.Call].Ranges.Length));
                 merged[share.Call]!.Add(replies[share.Call], _shards[i].KeysOf(share));
             }
 
@@ -105,9 +105,6 @@ internal sealed class ShardParts
             if (merged[i]?.TryComplete(out replies[i]) == false) return null;
         return replies;
     }
-
-    // A command that is split has its keys from the first argument on, each with the same number of values, and may end with options.
-    private static int KeyCountOf(CommandRow row, int argumentCount) => (argumentCount + row.LastKey + 1 - row.FirstKey) / row.KeyStep;
 
     private void Assign(IReadOnlyList<TransactionCall> calls, bool locks)
     {
@@ -138,7 +135,7 @@ internal sealed class ShardParts
     private void AssignKeys(int index, CommandRow row, in Arguments call, bool locks)
     {
         bool spansSlots = _format == PartFormat.KeyLocks && row.NamesAllKeys && !_node.Options.ClusterSlotStats;
-        (int count, int step, bool isExclusive) = (KeyCountOf(row, call.Count), row.KeyStep, KeyLock.IsExclusiveFor(row));
+        (int count, int step, bool isExclusive) = (row.KeyCountOf(call.Count), row.KeyStep, KeyLock.IsExclusiveFor(row));
         int sharedBytes = CallHeadBytes + BytesOf(call, 0, row.FirstKey) + BytesOf(call, row.FirstKey + count * step, call.Count);
         for (int key = 0, at = row.FirstKey; key < count; key++, at += step)
         {
@@ -222,7 +219,7 @@ internal sealed class ShardParts
             TransactionCall call = _assigned[share.Call];
             Arguments arguments = call.Arguments;
             (int first, int step) = share.KeyCount == 0 ? (0, 0) : (share.Row.FirstKey, share.Row.KeyStep);
-            int end = share.KeyCount == 0 ? 0 : first + KeyCountOf(share.Row, arguments.Count) * step;
+            int end = share.KeyCount == 0 ? 0 : first + share.Row.KeyCountOf(arguments.Count) * step;
             PartWork.WriteCall(fields, call, share.Slot, first + share.KeyCount * step + arguments.Count - end);
             Write(fields, arguments, 0, first);
             foreach (int key in shard.KeysOf(share)) Write(fields, arguments, first + key * step, first + (key + 1) * step);

@@ -84,10 +84,6 @@ public static class CommandRouting
         return findsKeysInData && HasPatternBeyond(call, slot, slots) ? PortErrors.SortPattern : null;
     }
 
-    /// <summary>Whether the last key of a call that is split has all its values.</summary>
-    internal static bool HasAllValues(CommandRow row, int argumentCount) =>
-        (argumentCount + row.LastKey + 1 - row.FirstKey) % row.KeyStep == 0;
-
     internal static bool LeadsToKeys(Route route) =>
         route is Route.OneKey or Route.OneSlot or Route.SplitByKey or Route.Conditional or Route.Computed;
 

@@ -114,7 +114,7 @@ public sealed class OneServerModule : IModule, IDisposable
         if (request.Whole.Slot >= 0) return Plan.Run(request.Whole);
         return RouteById[request.Row.Id] switch
         {
-            Route.SplitByKey => CommandRouting.HasAllValues(request.Row, request.Whole.Ranges.Length)
+            Route.SplitByKey => request.Row.HasAllValues(request.Whole.Ranges.Length)
                 ? Plan.Run(request.Whole)
                 : Plan.Answer(RawReply.Error(ErrorReplies.WrongArity(request.Row.FullName))),
             Route.Conditional => ConditionalPlans.PlanOf(request, Scratch),

@@ -120,6 +120,14 @@ public sealed unsafe class CommandRow
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Accepts(int words) => Arity >= 0 ? words == Arity : words >= -Arity;
 
+    /// <summary>
+    /// The number of keys in a call of a command such as MSET: each key has the same number of values, and options may follow.
+    /// </summary>
+    public int KeyCountOf(int argumentCount) => KeysAndValuesOf(argumentCount) / KeyStep;
+
+    /// <summary>Whether the last key of such a call has all its values.</summary>
+    public bool HasAllValues(int argumentCount) => KeysAndValuesOf(argumentCount) % KeyStep == 0;
+
     /// <summary>The tree of arguments, parsed at each call: COMMAND DOCS is rare.</summary>
     public CommandArgument[] ParseArguments()
     {
@@ -133,4 +141,7 @@ public sealed unsafe class CommandRow
     internal bool IsNamed(in PackedName name, int length) =>
         packed.First == name.First && packed.Second == name.Second && packed.Third == name.Third && packed.Fourth == name.Fourth
         && nameLength == length;
+
+    // LastKey is negative here: it counts from the end.
+    private int KeysAndValuesOf(int argumentCount) => argumentCount + LastKey + 1 - FirstKey;
 }

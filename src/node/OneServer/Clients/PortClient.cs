@@ -66,7 +66,7 @@ internal sealed class PortClient : IPortClient
         bool isPlain = hasKeys && refusal is null && !Blocks(row, call);
         if (isPlain && slot >= 0 && Pipeline.RunsHere(slot)) return RunHere(row);
         bool isPipelined = isPlain && (slot >= 0
-            || (route == Route.SplitByKey && Pipeline.IsRelaxed && CommandRouting.HasAllValues(row, call.Count)));
+            || (route == Route.SplitByKey && Pipeline.IsRelaxed && row.HasAllValues(call.Count)));
         if (isPipelined && IsSurelyAllowed(row, call)) return Forward(row, call, slot);
 
         if (WaitsForEarlier()) return PortVerdict.Held;
