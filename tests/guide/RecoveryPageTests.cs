@@ -265,7 +265,7 @@ public sealed class RecoveryPageTests : PageScene
             seq 30 | sed 's/.*/hset doc& title word/' | hexad cli -c $at
             hexad cli -c $at set price "before the mistake"
             time=$(date +%s)
-            sleep 1
+            await . sh -c "date +%s | grep -vx $time"
             hexad cli --cluster call 127.0.0.1:6701 flushall --cluster-only-masters
             await 'No such index\|Unknown index\|not found' hexad cli $at ft.info docs
             hexad cli -c $at set newer value

@@ -6,8 +6,8 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.Linq;
-using System.Threading;
 using Hexad.Compat.Tests.Commands;
+using Hexad.Compat.Tests.Replication;
 using Hexad.Core;
 using Hexad.RandomCalls;
 using Xunit;
@@ -118,7 +118,9 @@ public sealed class SeveralClientsTests : IDisposable
     private void Expire(params string[] keys)
     {
         Run(Admin, [.. keys.Distinct().Select(key => new Call("PEXPIRE", key, $"{LifeMs}"))]);
-        Thread.Sleep(LifeMs + 2);
+        // Reading a key would remove it, so this waits for the clock that all servers share.
+        long expiredAtMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() + LifeMs + 1;
+        Server.Until(() => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() > expiredAtMs, "the keys have expired");
     }
 
     private void Move(string key)
