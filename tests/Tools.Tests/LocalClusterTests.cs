@@ -133,28 +133,12 @@ public sealed class LocalClusterTests
     }
 
     [Fact]
-    public void The_log_of_a_new_primary_says_how_long_the_failover_took()
+    public void A_new_primary_reports_how_long_the_failover_took()
     {
-        string root = Directory.CreateTempSubdirectory("hexad-up-").FullName;
-        try
-        {
-            var folder = new ClusterFolder(root);
-            IReadOnlyList<LocalNode> nodes = LocalPlan.Make(6, 1, 6379, out _)!;
-            folder.Write(nodes, 15_000, pinSource: false);
-            Assert.Null(folder.LastFailover(nodes[0]));
-            File.WriteAllLines(folder.LogFile(nodes[0]),
-            [
-                "71:S 18 Dec 2026 16:54:25.590 * Failover election won: I'm the new master.",
-                "71:S 18 Dec 2026 16:54:25.590 * Failover completed: took over 5461 slots from aaaa (127.0.0.2:6379), "
-                    + "0.124 seconds after it stopped answering",
-                "71:S 18 Dec 2026 16:55:25.590 * Failover completed: took over 5461 slots from aaaa (127.0.0.2:6379), which still answers",
-            ]);
-            Assert.Equal("127.0.0.1:6379 replaced 127.0.0.2:6379 after 0.124 s", folder.LastFailover(nodes[0]));
-        }
-        finally
-        {
-            Directory.Delete(root, recursive: true);
-        }
+        var node = new NodeAnswers(new Endpoint("127.0.0.1", 6379), "", "cluster_enabled:1\r\n");
+        Assert.Null(node.LastFailover);
+        node = node with { Info = "cluster_last_takeover_from:127.0.0.2:6379\r\ncluster_last_takeover_ms:124\r\n" };
+        Assert.Equal("127.0.0.1:6379 replaced 127.0.0.2:6379 after 0.124 s", node.LastFailover);
     }
 
     [Theory]

@@ -1,5 +1,5 @@
-// The parts of Hexad pass codes to each other: an enum, a field, or the first word of a RESP error. This file is the only one that reads
-// sentences. It knows those that Redis sends under the general code ERR, which Hexad must send too, and those of releases up to 0.4.0.
+// The modules of Hexad pass codes to each other: an enum, a field, the first word of a RESP error, or a FaultCode. This file reads the
+// sentences that have none: those of Redis, which Hexad must send too, and those of releases up to 0.4.0.
 using System;
 using System.Linq;
 
@@ -20,6 +20,12 @@ public enum KnownError
     UnknownNode,
     SlotBusy,
     SetSlotOnReplica,
+
+    /// <summary>MIGRATE has found the key on its target.</summary>
+    KeyOnTarget,
+
+    /// <summary>An index, an alias, a library or a function has the name.</summary>
+    NameTaken,
 
     /// <summary>The slot or the node is of a durable shard, whose slots change only by its record.</summary>
     DurableShard,
@@ -71,6 +77,10 @@ public static class ForeignText
     public static KnownError ErrorOf(ReadOnlySpan<char> reply)
     {
         if (reply.StartsWith('-')) reply = reply[1..];
+        // MIGRATE quotes the error of its target.
+        if (reply.Contains("BUSYKEY", StringComparison.Ordinal)) return KnownError.KeyOnTarget;
+        // The errors of search have no first word ERR.
+        if (reply.EndsWith("already exists") || reply.EndsWith("existing index name")) return KnownError.NameTaken;
         if (!reply.StartsWith("ERR ")) return KnownError.Other;
         reply = reply["ERR ".Length..];
         foreach ((string beginning, KnownError error) in Errors)
@@ -78,10 +88,13 @@ public static class ForeignText
             if (reply.StartsWith(beginning, StringComparison.OrdinalIgnoreCase)) return error;
         }
 
-        return reply.EndsWith("is already busy") ? KnownError.SlotBusy
-            : reply.Contains(ForgetAdvice, StringComparison.Ordinal) ? KnownError.ReplicaMissing
-            : reply.Contains("durable shard", StringComparison.Ordinal) ? KnownError.DurableShard
-            : KnownError.Other;
+        return FaultCode.Of(reply) switch
+        {
+            FaultCode.ReplicaMissing => KnownError.ReplicaMissing,
+            FaultCode.DurableShard => KnownError.DurableShard,
+            _ when reply.EndsWith("is already busy") => KnownError.SlotBusy,
+            _ => ErrorOfVersion04(reply),
+        };
     }
 
     /// <summary>The <see cref="MigrationFault"/> of a <c>last_error</c> that came without one; empty for any other failure.</summary>
@@ -104,9 +117,8 @@ public static class ForeignText
         bool Has(string part) => text.Contains(part, StringComparison.Ordinal);
     }
 
-    /// <summary>Whom a node has replaced and after how many seconds, if this line of its log is about a failover.</summary>
-    public static (string Address, string Seconds)? FailoverIn(string line) =>
-        line.Contains("Failover completed: ", StringComparison.Ordinal)
-        && line.Split(' ') is [.., ['(', .. string address, ')', ','], string seconds, "seconds", "after", "it", "stopped", "answering"]
-            ? (address, seconds) : null;
+    private static KnownError ErrorOfVersion04(ReadOnlySpan<char> reply) =>
+        reply.Contains(ForgetAdvice, StringComparison.Ordinal) ? KnownError.ReplicaMissing
+        : reply.Contains("durable shard", StringComparison.Ordinal) ? KnownError.DurableShard
+        : KnownError.Other;
 }

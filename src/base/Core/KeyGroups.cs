@@ -15,9 +15,6 @@ public sealed class KeyGroups : IEquatable<KeyGroups>
 {
     public const int MaxGroups = 64, MaxPrefixes = 128, MaxNameLength = 64, MaxPrefixBytes = 128, MaxTextLength = 2048;
 
-    /// <summary>How the reason begins if a change was called off for keys. The tool looks for it.</summary>
-    public const string KeysExist = "there are keys that would get another hash slot";
-
     /// <summary>The id of their record in an RDB file: the module name "keygroups", version 0.</summary>
     public const ulong RecordId = 0x91ECA0AE8BA9B000;
 

@@ -5,7 +5,6 @@
 //
 // A node that holds no record has no file, and is never woken.
 using System;
-using System.Globalization;
 using System.Text;
 using Hexad.Cluster;
 using Hexad.Clustering;
@@ -142,15 +141,9 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
         });
     }
 
-    // The line is that of an election by epochs, which tools read.
-    void IShardHost.Replaced(NodeId primary, long silentMs)
-    {
-        string place = cluster.Routing.Find(primary)?.Endpoint ?? "address unknown";
-        string since = silentMs < 0 ? "which still answers"
-            : string.Create(CultureInfo.InvariantCulture, $"{silentMs / 1000.0:F3} seconds after it stopped answering");
-        cluster.Notice($"Failover completed: took over {Machine!.Leading!.Slots.ToSet().Count} slots from {primary} ({place}), {since}",
-            EventKind.Takeover);
-    }
+    void IShardHost.Replaced(NodeId primary, long silentMs) => cluster.Machine.Report(new Takeover(
+        Machine!.Leading!.Slots.ToSet().Count, primary, cluster.Routing.Find(primary)?.Endpoint ?? "address unknown",
+        silentMs < 0 ? null : silentMs));
 
     void IShardHost.Notice(string line, EventKind kind) => cluster.Notice(line, kind);
 

@@ -334,6 +334,12 @@ public sealed class InfoReport(Node node) : IInfoSections
             text.Line("cluster_redelivered_elements", port.RedeliveredCount);
         if (node.Cluster is { IsStarted: true, Machine.Layout.Stage: >= Hexad.Cluster.ShardStage.Converting })
             text.Line("cluster_converting", true);
+        if (node.Cluster is { IsStarted: true, Machine.LastTakeover: { SilentMs: { } silentMs } takeover })
+        {
+            text.Line("cluster_last_takeover_from", takeover.Address);
+            text.Line("cluster_last_takeover_ms", silentMs);
+        }
+
         node.Cluster?.KeyGroups.AddInfo(text);
         if (node.SingleShard is null) return;
         text.Line("cluster_single_shard", true);

@@ -69,8 +69,8 @@ internal sealed class TargetReplicas(NodeState node, ReplicationModule replicati
     {
         string names = string.Join(", ", replicas.ConvertAll(static replica =>
             $"{replica.Id} ({replica.Address}:{(replica.Port != 0 ? replica.Port : replica.TlsPort)})"));
-        return $"{what}: {names}. It could be elected without the keys. Bring it back, or remove it with {ForeignText.ForgetAdvice} " +
-            "To accept the risk, add FORCE to the command";
+        return FaultCode.Add($"{what}: {names}. It could be elected without the keys. Bring it back, or remove it with " +
+            $"{ForeignText.ForgetAdvice} To accept the risk, add FORCE to the command", FaultCode.ReplicaMissing);
     }
 
     /// <summary>Whether all replicas that are connected and not silent have acknowledged an offset.</summary>

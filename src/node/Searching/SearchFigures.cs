@@ -52,7 +52,7 @@ public sealed class SearchFigures
         Statistics counts = _node.Statistics;
         counts.SearchQueries++;
         if (error is not null) counts.SearchFailures++;
-        if (error?.StartsWith(SearchErrors.Timeout, StringComparison.Ordinal) ?? warnings.Contains(SearchErrors.TimeoutWarning))
+        if (error?.StartsWith(SearchErrors.TimeoutCode, StringComparison.Ordinal) ?? warnings.Contains(SearchErrors.TimeoutWarning))
             counts.SearchTimeouts++;
         if (warnings.Count == 0) return;
         counts.SearchPartialResults++;

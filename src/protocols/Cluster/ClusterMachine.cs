@@ -74,6 +74,7 @@ public sealed class ClusterMachine
     public bool HasMissedConversion => _state.SingleShard.IsLeftBehind;
     public GroupMembership KeyGroups => _state.KeyGroups;
     public SlotMap Slots => _state.Slots;
+    public Takeover? LastTakeover => _state.LastTakeover;
     public ulong CurrentEpoch => _state.CurrentEpoch;
     public ulong LastVoteEpoch => _state.LastVoteEpoch;
 
@@ -411,6 +412,9 @@ public sealed class ClusterMachine
         Invariant.That(_state.Nodes.Find(_state.Myself.Id) == _state.Myself);
         Invariant.That(_state.LastVoteEpoch <= _state.CurrentEpoch);
     }
+
+    /// <summary>Logs that this node has become the primary of its durable shard.</summary>
+    public void Report(Takeover takeover) => _state.Report(takeover);
 
     /// <summary>This node's own entry follows the options.</summary>
     private void FollowOptions()

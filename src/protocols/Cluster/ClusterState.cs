@@ -189,6 +189,14 @@ internal sealed class ClusterState
 
     public void Notice(string line, EventKind kind = EventKind.Detail) => Effects.Log(ClusterLogLevel.Notice, line, kind);
 
+    public Takeover? LastTakeover { get; private set; }
+
+    public void Report(Takeover takeover)
+    {
+        LastTakeover = takeover;
+        Notice(takeover.Describe(), EventKind.Takeover);
+    }
+
     /// <summary>A monotonic time as wall-clock milliseconds, 0 for never: for texts and packets.</summary>
     public long WallMs(MonotonicMs at) => at.Value == 0 ? 0 : at.Value + (Time.WallUs - Time.MonotonicUs) / 1000;
 
@@ -240,9 +248,9 @@ internal sealed class ClusterState
     }
 
     /// <summary>A node in a log line: its id, and the name that people gave it, or else its address.</summary>
-    public static string Name(ClusterNode node)
-    {
-        string place = node.Address.Length == 0 ? "address unknown" : $"{node.Address}:{(node.Port != 0 ? node.Port : node.TlsPort)}";
-        return $"{node.Id} ({(node.HumanName.Length > 0 ? node.HumanName : place)})";
-    }
+    public static string Name(ClusterNode node) => $"{node.Id} ({Label(node)})";
+
+    /// <summary>The human-readable name of a node, or else its address.</summary>
+    public static string Label(ClusterNode node) => node.HumanName.Length > 0 ? node.HumanName
+        : node.Address.Length == 0 ? "address unknown" : $"{node.Address}:{(node.Port != 0 ? node.Port : node.TlsPort)}";
 }

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 
@@ -151,8 +150,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
             state.Slots.Assign(slot, me);
         }
 
-        // "hexad up" reads this line.
-        state.Notice($"Failover completed: took over {taken} slots from {ClusterState.Name(old)}, {Since(old)}", EventKind.Takeover);
+        state.Report(new Takeover(taken, old.Id, ClusterState.Label(old), SilentMs(old)));
         state.Slots.Reroute();
         state.ManualFailover.Reset();
         Stop();
@@ -164,11 +162,11 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
     /// <summary>
     /// How long a primary has been gone. If its process ended, its connections were closed at once, long before a packet was missed.
     /// </summary>
-    private string Since(ClusterNode primary)
+    private long? SilentMs(ClusterNode primary)
     {
-        if (!primary.IsFailed && !primary.IsSuspected) return "which still answers";
+        if (!primary.IsFailed && !primary.IsSuspected) return null;
         MonotonicMs lost = primary.LinkLostAt.Value > 0 ? primary.LinkLostAt : primary.DataReceived;
-        return string.Create(CultureInfo.InvariantCulture, $"{(state.Now - lost) / 1000.0:F3} seconds after it stopped answering");
+        return state.Now - lost;
     }
 
     /// <summary>Forgets everything about the election that was going on.</summary>

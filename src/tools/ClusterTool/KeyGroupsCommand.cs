@@ -69,14 +69,14 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         if (GroupState.Of(first) is not { } before) return false;
         (bool hasBegun, string fault) = (false, "");
         Polling.Until(() => (hasBegun = first.TryRequest(out _, out fault, "CLUSTER", "KEY-GROUPS", verb, argument))
-            || !fault.Contains("cannot be changed now", StringComparison.Ordinal), PatienceMs);
+            || FaultCode.Of(fault) is not FaultCode.NotNow, PatienceMs);
         if (!hasBegun) return Fail($"Node {first.Address}: {fault}") == 0;
         if (AwaitEnd(map, before.Version + 1) is not { } states) return false;
         if (states.TrueForAll(state => state.Groups.Equals(target))) return true;
         string[] reasons = [.. map.Nodes.Zip(states).Where(static each => each.Second.CalledOff is not null)
             .Select(static each => $"\n{each.First.Address}: {each.Second.CalledOff}")];
         log.Bad($"[ERR] The key groups stay as they are.{string.Concat(reasons)}");
-        if (reasons.Any(static reason => reason.Contains(KeyGroups.KeysExist, StringComparison.Ordinal)))
+        if (states.Exists(static state => FaultCode.Of(state.CalledOff) is FaultCode.KeysExist))
             ShowRecipe(first.Address, $"{verb} {Invocation.Word(argument)}");
         return false;
     }

@@ -147,7 +147,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
             is not { } reply) return false;
         if (reply.IsError)
         {
-            if (!Accepts(isExisting: reply.Text.Contains("BUSYKEY", StringComparison.Ordinal)))
+            if (!Accepts(isExisting: ForeignText.ErrorOf(reply.Text) == KnownError.KeyOnTarget))
             {
                 log.Bad($"Source {route.Source.Address} replied with error:\n{reply.Text}");
                 return false;

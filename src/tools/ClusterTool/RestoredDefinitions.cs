@@ -10,6 +10,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
@@ -87,5 +88,5 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
         return true;
     }
 
-    private bool IsKept(Reply error) => !request.Replace && error.Text.EndsWith("already exists", StringComparison.Ordinal);
+    private bool IsKept(Reply error) => !request.Replace && ForeignText.ErrorOf(error.Text) == KnownError.NameTaken;
 }

@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
@@ -64,8 +65,7 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
     }
 
     // What the cluster has already may be newer.
-    private static bool IsKept(Reply error) => error.Text.EndsWith("already exists", StringComparison.Ordinal)
-        || error.Text.Contains("existing index name", StringComparison.Ordinal);
+    private static bool IsKept(Reply error) => ForeignText.ErrorOf(error.Text) == KnownError.NameTaken;
 
     private static IEnumerable<Reply> Creations(Reply list) =>
         list.Elements.Where(static command => command.Elements[0].Text == "FT.CREATE");

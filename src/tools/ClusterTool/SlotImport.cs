@@ -18,8 +18,6 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
     private const int LookEveryMs = 20;
     private const int AgreementMs = 10_000;
 
-    // In the refusal of a target whose replica is missing. The sentence after it is about the override of the node's own commands.
-
     private readonly Dictionary<ClusterNode, bool> _isHexad = [];
     private string _explained = "";
 

@@ -141,7 +141,7 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
     {
         if (source.Call(MigrateCommand(request, target, database, keys, replace: false)) is not { } reply) return false;
         if (!reply.IsError) return true;
-        bool busy = reply.Text.Contains("BUSYKEY", StringComparison.Ordinal);
+        bool busy = ForeignText.ErrorOf(reply.Text) == KnownError.KeyOnTarget;
         bool unserved = !busy && !IsServed(source, slot);
         if (!busy && !unserved)
         {

@@ -166,17 +166,6 @@ public sealed class ClusterFolder(string root)
         }
     }
 
-    /// <summary>
-    /// Whom an instance has replaced in the last failover, and after how long, according to its log; null if there was none, or if its log
-    /// is that of another server.
-    /// </summary>
-    public string? LastFailover(LocalNode node)
-    {
-        if (!File.Exists(LogFile(node))) return null;
-        return Lines(LogFile(node)).Select(ForeignText.FailoverIn).LastOrDefault(static found => found is not null) is { } last
-            ? $"{node} replaced {last.Address} after {last.Seconds} s" : null;
-    }
-
     // On Windows, a reader must allow that the server has the file open for writing.
     private static IEnumerable<string> Lines(string file)
     {

@@ -27,7 +27,12 @@ public sealed record StatusRow(
         string? Pid, bool IsInstance);
 
 /// <summary>The replies of a node to CLUSTER NODES and INFO; null if it did not respond.</summary>
-public sealed record NodeAnswers(Endpoint Endpoint, string? ClusterNodes, string? Info, bool IsInstance = true);
+public sealed record NodeAnswers(Endpoint Endpoint, string? ClusterNodes, string? Info, bool IsInstance = true)
+{
+    /// <summary>Which silent primary the node has replaced in its last failover, and after how long; or null.</summary>
+    public string? LastFailover => Info is not null && InfoText.Field(Info, "cluster_last_takeover_from") is { } replaced
+        ? $"{Endpoint} replaced {replaced} after {InfoText.Number(Info, "cluster_last_takeover_ms") / 1000.0:F3} s" : null;
+}
 
 /// <summary>The state of a cluster, computed from the replies of its nodes.</summary>
 public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList<StatusRow> Rows)

@@ -33,10 +33,6 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     public bool HasLostShard => nodes.Select(Views).Any(static views => views.Exists(primary => primary.Has("noaddr")
         && primary.Slots.Count > 0 && views.TrueForAll(other => other.MasterId != primary.Id || other.Has("noaddr"))));
 
-    /// <summary>How the last failover to the instance at this address went; null if there was none.</summary>
-    public string? LastFailover(string address) =>
-        nodes.FirstOrDefault(n => n.ToString() == address) is { } node ? folder.LastFailover(node) : null;
-
     /// <summary>
     /// Whether each instance either runs or can start, because its ports are free. If another program uses them, prints which. Changes
     /// nothing.

@@ -119,11 +119,12 @@ public sealed class StatusWatch(LocalCluster cluster, Hints hints, ToolConsole c
         IEnumerable<Endpoint> added = ClusterStatus.Members(answers)
             .Where(member => !answers.Exists(a => ClusterStatus.IsAt(member, a.Endpoint)))
             .Select(member => new Endpoint(member.Host, member.Port));
-        var status = ClusterStatus.Of([.. answers, .. added.Select(endpoint => Ask(endpoint, isInstance: false))]);
+        answers = [.. answers, .. added.Select(endpoint => Ask(endpoint, isInstance: false))];
+        var status = ClusterStatus.Of(answers);
         StatusRow? winner = status.Rows.FirstOrDefault(row => row.Role == "primary" && WasReplica(row));
         return _last = status with
         {
-            LastFailover = (winner is null ? null : cluster.LastFailover(winner.Address)) ?? _last?.LastFailover,
+            LastFailover = answers.Find(a => $"{a.Endpoint}" == winner?.Address)?.LastFailover ?? _last?.LastFailover,
         };
     }
 

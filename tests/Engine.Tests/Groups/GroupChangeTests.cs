@@ -23,7 +23,7 @@ public sealed class GroupChangeTests
         Assert.Equal("+OK +OK", cluster.Talk($"SELECT 3; SET {Stray} 1"));
         cluster.Change($"ADD {Rq}");
         cluster.AssertAllHave("");
-        Assert.Contains($"called_off:there are keys that would get another hash slot, such as {Stray}",
+        Assert.Contains($"called_off:there are keys that would get another hash slot, such as {Stray} [keys-exist]",
             cluster.Ask(cluster[ShardOf(ShardedCluster.SlotOf(Stray))], "INFO cluster"), StringComparison.Ordinal);
         Assert.Equal("+OK :1", cluster.Talk($"SELECT 3; DEL {Stray}"));
         cluster.Change($"ADD {Rq}");

@@ -163,7 +163,7 @@ public sealed class MissingReplicaTests
         Assert.True(_net.RunUntil(() => successor is { Myself.IsPrimary: true, IsHealthy: true }, 30_000) >= 0);
         string reply = Run(_replica, Import);
         if (isKilled) Assert.StartsWith("$40\r\n", reply, StringComparison.Ordinal);
-        else Assert.StartsWith($"-ERR a replica of the target is missing: {predecessor}", reply, StringComparison.Ordinal);
+        else Assert.Matches($@"^-ERR a replica of the target is missing: {predecessor}.* \[replica-missing]\s*$", reply);
     }
 
     private NetHost AddReplica(int port)

@@ -107,7 +107,8 @@ internal sealed class GroupCheck(NodeState node, ServingModule serving, StorageM
             for (int i = 0; i < _keys.Count; i++)
             {
                 if (!node.KeySlots.IsClosed(_keys[i])) continue;
-                Obstacle = $"{KeyGroups.KeysExist}, such as {KeyGroup.Escape(_keys[i][..Math.Min(_keys[i].Length, ShownKeyBytes)])}";
+                string shown = KeyGroup.Escape(_keys[i][..Math.Min(_keys[i].Length, ShownKeyBytes)]);
+                Obstacle = FaultCode.Add($"there are keys that would get another hash slot, such as {shown}", FaultCode.KeysExist);
                 return;
             }
         }

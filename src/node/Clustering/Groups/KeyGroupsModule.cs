@@ -96,7 +96,7 @@ public sealed class KeyGroupsModule : IModule
         if (IsChanging) return "Another change of the key groups has not ended yet";
         if (Membership.IsAlone && Membership.IsEmpty) return op.AdoptKeyGroups(GroupStatus.Settled(own.Version + 1, target));
         return GroupCheck.WhyNotNow(_node, _cluster) is { } obstacle
-            ? $"The key groups cannot be changed now: {obstacle}"
+            ? FaultCode.Add($"The key groups cannot be changed now: {obstacle}", FaultCode.NotNow)
             : op.StoreKeyGroups(GroupChange.Begin(own, target));
     }
 

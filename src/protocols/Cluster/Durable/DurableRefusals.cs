@@ -14,7 +14,7 @@ internal sealed class DurableRefusals(ClusterState state)
 
     /// <summary>For CLUSTER DELSLOTS and FLUSHSLOTS on a member.</summary>
     public string? WhyNoRemoval => state.Role.IsBound
-        ? $"A durable shard does not drop slots. {Migrate}, or run CLUSTER DURABILITY OFF first" : null;
+        ? Coded($"A durable shard does not drop slots. {Migrate}, or run CLUSTER DURABILITY OFF first") : null;
 
     /// <summary>For CLUSTER SETSLOT with this other node.</summary>
     public string? WhyNoSetSlot(int slot, ClusterNode peer) =>
@@ -23,9 +23,9 @@ internal sealed class DurableRefusals(ClusterState state)
 
     /// <summary>For CLUSTER ADDSLOTS and DELSLOTS.</summary>
     public string? WhyNotThisSlot(int slot, bool isAdded) => !state.DurableSlots.Has(slot) ? null
-        : isAdded ? $"Slot {slot} belongs to a durable shard, which may still have its keys. Bring a member back, or accept the loss " +
-            "with hexad cli --cluster fix, which adds TAKEOVER to this command"
-        : $"Slot {slot} belongs to a durable shard. {Migrate}";
+        : isAdded ? Coded($"Slot {slot} belongs to a durable shard, which may still have its keys. Bring a member back, or accept the " +
+            "loss with hexad cli --cluster fix, which adds TAKEOVER to this command")
+        : Coded($"Slot {slot} belongs to a durable shard. {Migrate}");
 
     /// <summary>For CLUSTER FAILOVER on a replica that is no member.</summary>
     public string? WhyNoElection(ClusterNode primary) =>
@@ -58,4 +58,6 @@ internal sealed class DurableRefusals(ClusterState state)
 
         return null;
     }
+
+    private static string Coded(string refusal) => FaultCode.Add(refusal, FaultCode.DurableShard);
 }
