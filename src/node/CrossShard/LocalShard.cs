@@ -213,7 +213,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
             return;
         }
 
-        if (request.WaitMs > 0) rpc.Cancelled = () => _participant.Withdraw(request.Id);
+        if (request.MayWait) rpc.Cancelled = () => _participant.Withdraw(request.Id);
         BeginStep();
         if (request.HasParts) MakeRoom();
         int waiting = Parts.Locks.WaitingCount;

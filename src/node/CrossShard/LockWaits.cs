@@ -121,7 +121,7 @@ internal sealed class LockWaits : ITransactionLocks
         bool IsDue(Waiter waiter) => waiter.Claim is null || waiter.Until <= now || (waiter.IsWide && IsBehindStuckLock(waiter.Claim));
     }
 
-    private bool IsBehindStuckLock(Claim claim) => _parts.StuckBefore(claim, _node.Now.Monotonic) is not null;
+    private bool IsBehindStuckLock(Claim claim) => _parts.IsBehindStuckLock(claim, _node.Now.Monotonic);
 
     // A call is queued whatever is locked. The rest of an EXEC that was interrupted runs.
     private bool MayWait(Session session, CommandRow row) => session.IsClient && !IsReplica && !_serving.LongScripts.IsServing

@@ -6,6 +6,9 @@
 //
 // Each attempt has a new id and reads the slot map anew. Waits for locks are in order of arrival, so the second attempt cannot starve.
 // While it pauses and probes, it holds no locks. A step has about 100 ms, and more when a shard has answered late.
+//
+// An attempt that waits for a lock or for its coordinator sends nothing that a sick shard would fail to answer in time. So it watches all
+// its shards, and gives up when one has been silent for a step. Those ahead in a queue thus leave it together, and not one step each.
 using System;
 using System.Collections.Generic;
 using Hexad.Calls;
@@ -31,7 +34,8 @@ public enum Retries
 /// <summary>A transaction whose client has no outcome yet.</summary>
 public sealed class OpenTransaction : IClientNode
 {
-    private const int MaxPauseMs = 50, ArgumentOverheadBytes = 16, BytesPerMs = 20_000, RoundTripsPerStep = 3, TimeoutGrowth = 2;
+    private const int MaxPauseMs = 50, WatchEveryMs = 20, ArgumentOverheadBytes = 16;
+    private const int BytesPerMs = 20_000, RoundTripsPerStep = 2, TimeoutGrowth = 2;
 
     private const string Room = "512 MB, and a 24th of a machine's memory";
 
@@ -45,7 +49,7 @@ public sealed class OpenTransaction : IClientNode
     private State _state = State.Pausing;
     private PartFormat _newestFormat = PartFormat.KeyLocks;
     private List<PendingRpc>? _probes;
-    private int _failures, _pauseMs, _leastStepTimeoutMs;
+    private int _failures, _pauseMs, _leastStepTimeoutMs, _leastProbeTimeoutMs;
 
     // Of the present attempt.
     private ShardParts _parts = null!;
@@ -111,6 +115,8 @@ public sealed class OpenTransaction : IClientNode
 
         if (_phase.Next is null) _attempt!.Finish(_parts.ForLocked(_caller), _parts.Coordinator);
         else _attempt!.Read(_parts.ForLocked(_caller));
+        // A later attempt is watched from its beginning.
+        if (_phase.Next is null && _failures == 0) WatchShards(_attempt);
     }
 
     void IClientNode.Ended(Response outcome)
@@ -148,26 +154,59 @@ public sealed class OpenTransaction : IClientNode
         Attempt attempt = _attempt = new Attempt(this, _module.NewId(), waitMs) { StepTimeoutMs = stepTimeoutMs };
         // A watched key must not expire before the time of the transaction, which is known only when all locks are granted.
         bool mayBeDirect = _parts.Count == 1 || (!mayWait && _parts.Writes && Watched.Count == 0);
-        if (_parts.Count > 1 && SilentSlot() is { } slot) _calls.Soon(() => Failed(TransactionTransport.NoAnswer(slot)));
+        if (_parts.Count > 1 && SilentSlot(stepTimeoutMs) is { } slot) _calls.Soon(() => Failed(TransactionTransport.NoAnswer(slot)));
         else if (_first.Next is not null) attempt.Lock(_parts.ForLocking(_caller, withCalls: true));
         else if (mayBeDirect && _parts.ForLocking(_caller, withCalls: true) is var parts && attempt.MaySkipLock(parts))
             attempt.Finish(parts, _parts.Coordinator);
         else attempt.Lock(_parts.ForLocking(_caller, withCalls: false));
+        if (mayWait) WatchShards(attempt);
     }
 
-    private int? SilentSlot()
+    private void WatchShards(Attempt attempt)
+    {
+        if (_parts.Count > 1 && attempt.HasClaims) _module.After(WatchEveryMs, () => CheckShards(attempt));
+    }
+
+    // Long waits for locks make steps longer, and say nothing about how fast a shard answers.
+    private void CheckShards(Attempt attempt)
+    {
+        if (!attempt.HasClaims) return;
+        Invariant.That(_state == State.Attempting && attempt == _attempt);
+        int timeoutMs = Math.Max(UsualStepTimeoutMs(), _leastProbeTimeoutMs);
+        for (int i = 0; i < _parts.Count; i++)
+        {
+            int slot = _parts.SlotOf(i);
+            Transport.Watch(slot);
+            if (Transport.UnansweredMs(slot) < timeoutMs) continue;
+            _leastProbeTimeoutMs = Grown(timeoutMs);
+            attempt.GiveUp(TransactionTransport.NoAnswer(slot));
+            return;
+        }
+
+        WatchShards(attempt);
+    }
+
+    private int? SilentSlot(int stepTimeoutMs)
     {
         for (int i = 0; i < _parts.Count; i++)
-            if (Transport.IsSilent(_parts.SlotOf(i))) return _parts.SlotOf(i);
+        {
+            int slot = _parts.SlotOf(i);
+            if (Transport.IsSilent(slot) || (_failures == 0 && Transport.UnansweredMs(slot) >= stepTimeoutMs)) return slot;
+        }
+
         return null;
     }
 
-    private int StepTimeoutMs()
+    private int StepTimeoutMs() => Math.Max(UsualStepTimeoutMs(), _leastStepTimeoutMs);
+
+    private int Grown(int timeoutMs) => (int)Math.Min((long)TimeoutGrowth * timeoutMs, _calls.TimeoutMs);
+
+    private int UsualStepTimeoutMs()
     {
         int roundTripMs = 0;
         for (int i = 0; i < _parts.Count; i++) roundTripMs = Math.Max(roundTripMs, Transport.RoundTripMs(_parts.SlotOf(i)));
         long ms = _module.MinStepTimeoutMs + RoundTripsPerStep * roundTripMs + (BytesOf(_phase) + _phase.ReplyBytes) / BytesPerMs;
-        return (int)Math.Min(Math.Max(ms, _leastStepTimeoutMs), _calls.TimeoutMs);
+        return (int)Math.Min(ms, _calls.TimeoutMs);
     }
 
     // Another node has timed the steps if it has coordinated. The slowest shard makes about half of the whole.
@@ -185,7 +224,7 @@ public sealed class OpenTransaction : IClientNode
         _failures++;
         // A slow link or a large transaction must not fail in the same way for ever.
         if (_lockedAt is { } since && _node.Now.Monotonic - since >= _attempt!.StepTimeoutMs && failure.Verdict != Verdict.Busy)
-            _leastStepTimeoutMs = (int)Math.Min((long)TimeoutGrowth * _attempt.StepTimeoutMs, _calls.TimeoutMs);
+            _leastStepTimeoutMs = Grown(_attempt.StepTimeoutMs);
         if (failure.Verdict == Verdict.Unsupported) _newestFormat = PartFormat.SlotLocks;
         if (failure.Verdict is Verdict.Busy or Verdict.Unsupported) Try();
         else Pause();

@@ -1,6 +1,7 @@
 // Carries the requests of transactions as RPCs, and keeps one sick shard from holding the locks of the others.
 //
 // A node that lets a step time out is silent until it has answered a probe. Meanwhile no transaction waits for it with locks in hand.
+// Transactions that wait for locks share one probe of each node, and judge for themselves how long it may take.
 using System;
 using System.Collections.Generic;
 using Hexad.Calls;
@@ -22,7 +23,10 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
 
     private readonly HashSet<ClusterNode> _silent = [];
 
-    // The nodes whose recent steps have taken a millisecond or more.
+    // When the probes were sent that have had no answer yet.
+    private readonly Dictionary<ClusterNode, MonotonicMs> _probedAt = [];
+
+    // The moving averages that are a millisecond or more. One slow sync of a log must not make all locks last longer.
     private readonly Dictionary<ClusterNode, int> _roundTripMs = [];
 
     /// <summary>Whether all nodes read <see cref="PartFormat.KeyLocks"/>, as far as they take calls at all.</summary>
@@ -39,9 +43,21 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
 
     public bool IsSilent(int slot) => _silent.Count > 0 && calls.OwnerOf(slot) is { } owner && _silent.Contains(owner);
 
-    /// <summary>How long the recent steps at the owner of a slot have taken, at most.</summary>
+    /// <summary>How long the recent steps at the owner of a slot have taken, on average.</summary>
     public int RoundTripMs(int slot) =>
         _roundTripMs.Count > 0 && calls.OwnerOf(slot) is { } owner ? _roundTripMs.GetValueOrDefault(owner) : 0;
+
+    /// <summary>For how long the owner of a slot has left the shared probe unanswered; 0 if none is under way.</summary>
+    public long UnansweredMs(int slot) =>
+        _probedAt.Count > 0 && calls.OwnerOf(slot) is { } owner && _probedAt.TryGetValue(owner, out MonotonicMs sentAt)
+            ? node.Now.Monotonic - sentAt
+            : 0;
+
+    /// <summary>Sends the shared probe to the owner of a slot, unless it is under way.</summary>
+    public void Watch(int slot)
+    {
+        if (calls.OwnerOf(slot) is { } owner) Watch(owner, slot);
+    }
 
     public static Response NoAnswer(int slot) => Response.Unknown($"the primary of hash slot {slot} has not answered");
 
@@ -69,7 +85,7 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
             IsTriedOnce = !insists,
             TimeoutMs = (int)Math.Clamp(timeoutMs, 1, int.MaxValue - 1),
         };
-        (MonotonicMs sentAt, bool mayWait) = (node.Now.Monotonic, request.WaitMs > 0);
+        (MonotonicMs sentAt, bool mayWait) = (node.Now.Monotonic, request.MayWait);
         // An RPC to a slot ends with the term as unknown. The coordinator knows better, and the rules check the slot themselves.
         if (request.Verb == Verb.Coordinate && owner is not null) calls.RequestFromNode(owner, rpc, Ended);
         else calls.RequestFromSlot(slot, rpc, Ended);
@@ -100,17 +116,28 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
         _ => NoAnswer(slot),
     };
 
-    // The probe also ends when the connection does. Requests then fail at once.
     private void Suspect(ClusterNode owner, int slot)
     {
-        if (_silent.Add(owner)) calls.RequestFromNode(owner, ProbeOf(slot) with { TimeoutMs = int.MaxValue }, _ => _silent.Remove(owner));
+        _silent.Add(owner);
+        Watch(owner, slot);
+    }
+
+    // The probe also ends when the connection does. Requests then fail at once.
+    private void Watch(ClusterNode owner, int slot)
+    {
+        if (!_probedAt.TryAdd(owner, node.Now.Monotonic)) return;
+        calls.RequestFromNode(owner, ProbeOf(slot) with { TimeoutMs = int.MaxValue }, _ =>
+        {
+            _probedAt.Remove(owner);
+            _silent.Remove(owner);
+        });
     }
 
     /// <summary>Notes how long a step at the owner of a slot has taken.</summary>
     public void NoteRoundTrip(int slot, long tookMs)
     {
         if (calls.OwnerOf(slot) is not { } owner) return;
-        int ms = (int)Math.Max(Math.Min(tookMs, MaxRoundTripMs), _roundTripMs.GetValueOrDefault(owner) * 7 / 8);
+        int ms = ((int)Math.Min(tookMs, MaxRoundTripMs) + 3 * _roundTripMs.GetValueOrDefault(owner)) / 4;
         if (ms == 0) _roundTripMs.Remove(owner);
         else _roundTripMs[owner] = ms;
     }

@@ -45,17 +45,22 @@ public sealed class Attempt(IClientNode node, TransactionId id, int waitMs)
     /// <summary>Whether it has sent Confirm, so that its last reads may have run.</summary>
     public bool HasConfirmed { get; private set; }
 
+    /// <summary>Whether it may have locks or places in queues that only this node can give up.</summary>
+    public bool HasClaims => _lockCount > 0 && Step != Verb.Confirm;
+
     internal byte[]?[] Results { get; private set; } = [];
 
+    private bool MayWait => waitMs > 0;
+
     /// <summary>Whether parts that depend on no read can begin with <see cref="Finish"/>: the coordinator then takes the locks.</summary>
-    public bool MaySkipLock(Part[] parts) => parts.Length == 1 || (waitMs == 0 && Array.TrueForAll(parts, static part => part.Writes));
+    public bool MaySkipLock(Part[] parts) => parts.Length == 1 || (!MayWait && Array.TrueForAll(parts, static part => part.Writes));
 
     public void Lock(Part[] parts)
     {
         Invariant.That(Step is null);
         Begin(Verb.Lock, parts);
         do LockNext();
-        while (waitMs == 0 && _lockCount < parts.Length);
+        while (!MayWait && _lockCount < parts.Length);
     }
 
     public void Read(Part[] parts) => SendToAll(Verb.Read, parts);
@@ -85,8 +90,18 @@ public sealed class Attempt(IClientNode node, TransactionId id, int waitMs)
     /// <summary>Releases its locks. A transaction that its coordinator has got may still run.</summary>
     public void Cancel()
     {
-        for (int i = 0; i < _lockCount; i++) _node.Send(new Request(Verb.Release, new PartId(id, _parts[i].Slot), []));
-        (Step, _lockCount, Results) = (null, 0, []);
+        ReleaseLocks();
+        (Step, Results) = (null, []);
+    }
+
+    /// <summary>Releases its locks, and fails. If a coordinator has the transaction, only that one can tell the outcome.</summary>
+    public void GiveUp(Response failure)
+    {
+        Invariant.That(HasClaims);
+        ReleaseLocks();
+        if (Step == Verb.Coordinate) return;
+        Cancel();
+        _node.Ended(failure.BeforeDecision());
     }
 
     public void Responded(Request request, Response response)
@@ -129,6 +144,12 @@ public sealed class Attempt(IClientNode node, TransactionId id, int waitMs)
     private bool HasAllLocks(Part[] parts) => Step is Verb.Lock or Verb.Read && _lockCount == parts.Length;
 
     private void Begin(Verb step, Part[] parts) => (Step, _parts, Results) = (step, parts, new byte[parts.Length][]);
+
+    private void ReleaseLocks()
+    {
+        for (int i = 0; i < _lockCount; i++) _node.Send(new Request(Verb.Release, new PartId(id, _parts[i].Slot), []));
+        _lockCount = 0;
+    }
 
     private void LockNext()
     {

@@ -46,11 +46,8 @@ public sealed class OpenPart
     /// <summary>Null after the decision.</summary>
     public Part? Part { get; internal set; }
 
-    /// <summary>From then on, its locks have lasted much longer than they should. One that was loaded is stuck at once.</summary>
+    /// <summary>From then on, its locks have lasted longer than a step can. One that was loaded is stuck at once.</summary>
     public MonotonicMs StuckAt { get; internal set; }
-
-    /// <summary>When the present step of its transaction has used three quarters of its time.</summary>
-    internal MonotonicMs LateAt { get; set; }
 
     internal Claim? Claim { get; set; }
 
@@ -94,7 +91,6 @@ public sealed class OpenPart
         Record = Record,
         Part = Part,
         StuckAt = StuckAt,
-        LateAt = LateAt,
         Request = Request,
         Due = Due,
         AwaitedSlots = [.. AwaitedSlots],

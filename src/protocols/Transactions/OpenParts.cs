@@ -45,9 +45,9 @@ public sealed class OpenParts
     public OpenPart? Naming(Predicate<int> isMeant) => !Obeys(TransactionRule.HoldMoves) ? null : _parts.Values.FirstOrDefault(
         part => part.Stage != Stage.Waiting && (part.Part?.Locks.HasSlot(isMeant) ?? isMeant(part.Id.Slot)));
 
-    /// <summary>The part whose lock a claim would wait for longest, if that is stuck; otherwise null.</summary>
-    public OpenPart? StuckBefore(Claim claim, MonotonicMs now) =>
-        Locks.LockAgainst(claim)?.Owner is OpenPart holder && holder.StuckAt <= now ? holder : null;
+    /// <summary>Whether the oldest lock that a claim has to wait for is stuck.</summary>
+    public bool IsBehindStuckLock(Claim claim, MonotonicMs now) =>
+        Locks.LockAgainst(claim)?.Owner is OpenPart holder && holder.StuckAt <= now;
 
     internal bool Obeys(TransactionRule rule) => (Disabled & rule) == 0;
 

@@ -4,8 +4,9 @@
 //                              ├─ Prepare ────▶ Prepared ─ Commit, Abort, "no" to its inquiry ─▶ gone
 //                              └─ Coordinate ─▶ Preparing: see Coordinator
 //
-// Prepare and Coordinate take the locks themselves if no Lock has come before. No part waits for a holder that is late: meanwhile it would
-// keep its other keys from other transactions, here and on other shards.
+// Prepare and Coordinate take the locks themselves if no Lock has come before. No part waits for a lock that is stuck: meanwhile it would
+// keep its other keys from other transactions, here and on other shards. A lock is stuck before its lease ends, so the parts of a node
+// that hangs do not get it one after the other.
 using System.Linq;
 using Hexad.Core;
 
@@ -72,7 +73,8 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     public void Tick()
     {
         MonotonicMs now = data.Now.Monotonic;
-        OpenPart[] due = [.. parts.All.Where(part => part.Due <= now || (part.Stage == Stage.Waiting && WaitsInVain(part, now)))];
+        OpenPart[] due =
+            [.. parts.All.Where(part => part.Due <= now || (part.Stage == Stage.Waiting && parts.IsBehindStuckLock(part.Claim!, now)))];
         foreach (OpenPart part in due) TimeOut(part);
     }
 
@@ -118,11 +120,6 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         else links.Send(new Request(Verb.Inquire, part.Id with { Slot = intent.CoordinatorSlot }, []) { FromSlot = part.Id.Slot });
     }
 
-    // The holder waits for a node that may hang. If those behind it need that node too, each would keep the keys for as long. Their retry
-    // locks nothing until their shards have answered.
-    private bool WaitsInVain(OpenPart part, MonotonicMs now) => parts.Locks.LockAgainst(part.Claim!)?.Owner is OpenPart holder
-        && (holder.Stage == Stage.Locked ? holder.LateAt : holder.StuckAt) <= now;
-
     private bool Serves(int slot) => data.Serves(slot) || !parts.Obeys(TransactionRule.OwnSlots);
 
     // A coordinator that has decided sends Commit, and wants the result.
@@ -148,8 +145,8 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
             parts.Locks.Take(claim, data.Now.Wall);
             Proceed(part, request);
         }
-        else if (request.WaitMs == 0) End(part, Conflict);
-        else if (WaitsInVain(part, data.Now.Monotonic)) End(part, WhyWaits(part));
+        else if (!request.MayWait) End(part, Conflict);
+        else if (parts.IsBehindStuckLock(claim, data.Now.Monotonic)) End(part, WhyWaits(part));
         else parts.Locks.Enqueue(claim);
     }
 
@@ -165,8 +162,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         }
 
         long leaseMs = 2L * request.StepTimeoutMs;
-        part.LateAt = data.Now.Monotonic + request.StepTimeoutMs * 3L / 4;
-        part.StuckAt = data.Now.Monotonic + leaseMs + request.StepTimeoutMs / 2;
+        part.StuckAt = data.Now.Monotonic + leaseMs * 3 / 4;
         part.MoveTo(Stage.Locked);
         (part.Part, part.Request, part.Due) = (work, null, data.Now.Monotonic + leaseMs);
         if (request.Verb == Verb.Coordinate) _coordinator.Begin(part, request);

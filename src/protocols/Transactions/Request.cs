@@ -60,6 +60,9 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts)
     /// <summary>Where the receiver sends its response. It is not a part of the message.</summary>
     public object? Sender { get; init; }
 
+    /// <summary>Whether it joins the queues of locks that are busy. Otherwise it is refused.</summary>
+    public bool MayWait => WaitMs > 0;
+
     public bool HasParts => Verb < Verb.Release;
 
     /// <summary>The receiver's part.</summary>

@@ -8,7 +8,7 @@ namespace Hexad.Engine.Tests.OneServer;
 /// <summary>The third shard, which has the key a, is sick, and no replica replaces it. Times are virtual.</summary>
 public sealed class SickShardTests
 {
-    private const int LongestWaitMs = 300;
+    private const int LongestWaitMs = 300, OneStepMs = 160;
 
     [Theory]
     [InlineData("MGET b c a", false, 0)]
@@ -34,6 +34,51 @@ public sealed class SickShardTests
 
         Assert.InRange(longestMs, 0, LongestWaitMs);
         Assert.InRange(waitedMs, 0, 200 * 8 + 2 * LongestWaitMs);
+    }
+
+    // The first call is in the way of the others, which then wait in the order of the shards. So each shard has its turn to be sick.
+    [Theory]
+    [InlineData(0, "c", "b")]
+    [InlineData(1, "a", "c")]
+    [InlineData(2, "b", "a")]
+    public void Transactions_that_wait_for_a_key_and_need_it_leave_the_queue_together(int sick, string healthyKey, string sickKey)
+    {
+        ShardedCluster cluster = Start(isDurable: true);
+        NetClient[] doomed = [.. Enumerable.Range(3, 3).Where(node => node % 3 != sick).Select(node => cluster.Port(node))];
+        NetClient writer = cluster.Port((sick + 1) % 3);
+        foreach (NetClient client in doomed) Assert.Equal("+OK", cluster.Talk(client, "MSET a 0 b 0 c 0"));
+        cluster[sick].IsFrozen = cluster[sick + 3].IsFrozen = true;
+        foreach (NetClient client in doomed) client.Post($"MSET {healthyKey} 1 {sickKey} 1");
+        cluster.Net.Run(10);
+        long began = cluster.Net.NowMs;
+        Assert.Equal("+OK", cluster.Talk(writer, $"SET {healthyKey} 5"));
+        Assert.InRange(cluster.Net.NowMs - began, 50, OneStepMs);
+    }
+
+    [Fact]
+    public void A_single_slow_step_does_not_make_later_locks_last_much_longer()
+    {
+        ShardedCluster cluster = Start(isDurable: false);
+        cluster[2].ReceivesAtMs = cluster.Net.NowMs + 90;
+        Assert.Equal("+OK", cluster.Talk("MSET b 1 a 1"));
+        cluster[2].IsFrozen = true;
+        cluster.Blocked("MGET b a");
+        long began = cluster.Net.NowMs;
+        Assert.Equal("+OK", cluster.Talk("SET b 5"));
+        Assert.InRange(cluster.Net.NowMs - began, 50, OneStepMs);
+    }
+
+    [Fact]
+    public void A_coordinator_that_hangs_after_the_locks_were_taken_keeps_them_for_one_step()
+    {
+        ShardedCluster cluster = Start(isDurable: false);
+        cluster[1].ReceivesAtMs = cluster.Net.NowMs + 10;
+        cluster.Port().Post("MULTI; SET a 1; GET b; GET c; EXEC");
+        cluster.Net.Run(5);
+        cluster[2].IsFrozen = true;
+        long began = cluster.Net.NowMs;
+        Assert.Equal("+OK", cluster.Talk("SET b 5"));
+        Assert.InRange(cluster.Net.NowMs - began, 50, OneStepMs);
     }
 
     [Fact]
