@@ -81,6 +81,24 @@ public sealed class LargeDocumentTests
         Assert.Equal(("changed later", false), (keys.Find("blue"), keys.Index.HasBacklog));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(Backlog.LargeBytes)]
+    public void A_result_whose_key_has_changed_since_the_query_began_is_checked_again(int padding)
+    {
+        using var keys = new IndexedKeys("SCHEMA t TEXT");
+        foreach (string key in (string[])["leaves", "stays"]) keys.Write("HSET", key, "t", "red");
+        Allowance allowance = default;
+        Assert.True(allowance.TrySpend(Backlog.LargeBytes));
+        foreach ((string key, string text) in ((string, string)[])[("leaves", "blue"), ("stays", "red fox")])
+        {
+            keys.Client.Call("HSET", key, "t", text + new string(' ', padding));
+            keys.Index.Update(Encoding.UTF8.GetBytes(key), ref allowance);
+        }
+
+        Assert.Equal("stays", keys.Find("red"));
+    }
+
     [Fact]
     public void Pending_documents_give_the_index_of_single_steps()
     {

@@ -12,8 +12,9 @@ namespace Hexad.Search;
 /// </code>
 ///
 /// A pending document holds no copy, and further writes to it add nothing, so the backlog stays small however fast the writers are. A query
-/// waits for the tickets that precede it, and before each step until no change is left, so it never sees half a document. Work is
-/// estimated in bytes of text that take as long to index. Each step of a change gives its units of a <see cref="SliceBudget"/>.
+/// waits for the tickets that precede it, and before each step until no change is left, so it never sees half a document. It matches a
+/// document that has become pending since by its indexed version. Work is estimated in bytes of text that take as long to index. Each step
+/// of a change gives its units of a <see cref="SliceBudget"/>.
 /// </summary>
 internal sealed class Backlog(IndexMemory memory)
 {
@@ -41,8 +42,8 @@ internal sealed class Backlog(IndexMemory memory)
 
     public long PendingBytes { get; private set; }
 
-    /// <summary>The pending documents whose keys are new or have changed. Queries that do not wait for them leave them out.</summary>
-    public SparseArray<bool> Outdated { get; } = new(memory);
+    /// <summary>The pending documents of which no version is indexed. Queries that do not wait for them leave them out.</summary>
+    public SparseArray<bool> Unindexed { get; } = new(memory);
 
     public IEnumerable<int> Changing => _countsByDocument.Keys;
 
@@ -54,9 +55,9 @@ internal sealed class Backlog(IndexMemory memory)
     public int FirstPending(long lastTicket) => _byTicket.From(default, (ulong)lastTicket) is [var first, ..] ? first.Number : -1;
 
     /// <summary>A document that is pending already keeps its ticket.</summary>
-    public void Postpone(int document, long bytes, bool isOutdated)
+    public void Postpone(int document, long bytes, bool isNew)
     {
-        if (isOutdated) Outdated.Reach(document) = true;
+        if (isNew) Unindexed.Reach(document) = true;
         if (IsPending(document)) return;
         _pending.Reach(document) = (++LastTicket, bytes);
         _byTicket.Add(new((ulong)LastTicket, document));
@@ -69,7 +70,7 @@ internal sealed class Backlog(IndexMemory memory)
         _byTicket.Remove(new((ulong)_pending[document].Ticket, document));
         PendingBytes -= _pending[document].Bytes;
         _pending.Remove(document);
-        Outdated.Remove(document);
+        Unindexed.Remove(document);
     }
 
     public void AddChange(int document, bool isRemoval, IEnumerable<int> steps)
@@ -103,7 +104,7 @@ internal sealed class Backlog(IndexMemory memory)
         _changes.Clear();
         _countsByDocument.Clear();
         (RemovalCount, PendingBytes) = (0, 0);
-        return _pending.FreeSlice(ref budget) && _byTicket.FreeSlice(ref budget) && Outdated.FreeSlice(ref budget);
+        return _pending.FreeSlice(ref budget) && _byTicket.FreeSlice(ref budget) && Unindexed.FreeSlice(ref budget);
     }
 }
 
@@ -118,12 +119,9 @@ internal interface IManyValues
 }
 
 /// <summary>The indexing that may still be done at once, for one command or one slice of a scan. The rest is left to backlogs.</summary>
-/// <param name="isScan">Whether the keys are read for a build, and not because they have changed.</param>
-public struct Allowance(bool isScan)
+public struct Allowance
 {
     private long _spentBytes;
-
-    public readonly bool IsScan => isScan;
 
     /// <summary>Whether it has not sufficed for a document since this was cleared.</summary>
     public bool HasPostponed { get; set; }

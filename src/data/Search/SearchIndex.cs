@@ -36,7 +36,7 @@ public sealed class SearchIndex
     private readonly TextIndex _draft;
     private DocumentFilter? _filter;
     private ulong _textRules;
-    private bool _hasServedQuery;
+    private bool _hasQueryStepped;
 
     public SearchIndex(IndexDefinition definition, ValueServices services, SearchSettings settings)
     {
@@ -131,7 +131,7 @@ public sealed class SearchIndex
     {
         if (!Definition.Covers(key)) return;
         int document = Documents.Find(key);
-        bool isOutdated = document < 0 || !allowance.IsScan;
+        bool isNew = document < 0;
         if (!TryOpen(key, ref document, out string language))
         {
             if (document >= 0) Remove(document, ref allowance);
@@ -146,7 +146,7 @@ public sealed class SearchIndex
         }
 
         NoteChange(document);
-        Backlog.Postpone(document, bytes, isOutdated);
+        Backlog.Postpone(document, bytes, isNew);
         allowance.HasPostponed = true;
     }
 
@@ -197,8 +197,8 @@ public sealed class SearchIndex
         }
 
         // A running query would have to wait for each change that begins between its steps.
-        bool yields = _hasServedQuery;
-        _hasServedQuery = false;
+        bool yields = _hasQueryStepped;
+        _hasQueryStepped = false;
         return CatchUp(yields ? 0 : Ticket, ref budget) && !HasBacklog && !Documents.HasUnneededKeys;
     }
 
@@ -227,9 +227,10 @@ public sealed class SearchIndex
     /// </summary>
     public bool Settle(ref SliceBudget budget)
     {
+        _hasQueryStepped = true;
         while (FinishChanges(ref budget))
         {
-            if (Documents.FirstDue(_services.Databases.Now) is not (>= 0 and int document)) return _hasServedQuery = true;
+            if (Documents.FirstDue(_services.Databases.Now) is not (>= 0 and int document)) return true;
             if (!budget.Spend(Update(Documents.KeyOf(document)))) break;
         }
 

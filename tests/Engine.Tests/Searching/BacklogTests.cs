@@ -1,5 +1,7 @@
+using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using System.Text;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Xunit;
@@ -48,6 +50,44 @@ public sealed class BacklogTests
         Assert.InRange(host.Node.Search.Indexes["i"].Index.Words.CountOf(0), 1, 10);
         host.InterruptsAtEachChance = false;
         Assert.Equal("20", Flat(client.Run("FT.SEARCH i red LIMIT 0 0")));
+    }
+
+    [Theory]
+    [InlineData("FT.SEARCH i red LIMIT 0 0", "6", false, 20_000)]
+    [InlineData("FT.SEARCH i red NOCONTENT SORTBY n", "6 d0 d1 d2 d3 d4 d5", false, 20_000)]
+    [InlineData("FT.SEARCH i red NOCONTENT SORTBY n", "6 d0 d1 d2 d3 d4 d5", false, 70_000)]
+    [InlineData("FT.SEARCH i red NOCONTENT SORTBY n", "6 d0 d1 d2 d3 d4 d5", true, 20_000)]
+    [InlineData("FT.AGGREGATE i red LOAD 1 t GROUPBY 0 REDUCE COUNT 0 AS c", "1 c 6", false, 20_000)]
+    [InlineData("FT.AGGREGATE i red LOAD 1 t GROUPBY 0 REDUCE COUNT 0 AS c", "1 c 6", true, 70_000)]
+    public void A_query_finds_documents_that_match_in_all_versions_while_writes_outrun_the_index(
+        string query, string expected, bool deletes, int bytes)
+    {
+        var family = new Family();
+        NetHost host = family.Add(7001);
+        NetClient writer = host.Connect(), reader = host.Connect();
+        writer.Run("FT.CREATE i SCHEMA t TEXT n NUMERIC");
+        host.InterruptsAtEachChance = true;
+        Rewrite(0);
+        reader.Send(Encoding.ASCII.GetBytes($"{query}\r\n"));
+        string reply = "";
+        for (int version = 1; version < 200 && (reply = reader.Read()).Length == 0; version++)
+        {
+            Rewrite(version);
+            family.Net.Run(1);
+        }
+
+        Assert.Equal(expected, Flat(reply));
+
+        void Rewrite(int version)
+        {
+            IEnumerable<string> writes = Enumerable.Range(0, 6)
+                .Select(i => $"{(deletes ? $"DEL d{i}\r\n" : "")}*6\r\n{Bulk("HSET", $"d{i}", "n", $"{i}", "t", Text(version))}");
+            writer.Send(Encoding.ASCII.GetBytes($"MULTI\r\n{string.Concat(writes)}EXEC\r\n"));
+        }
+
+        string Text(int version) => $"red{new string('.', bytes)}v{version}";
+
+        static string Bulk(params string[] words) => string.Concat(words.Select(static word => $"${word.Length}\r\n{word}\r\n"));
     }
 
     [Fact]

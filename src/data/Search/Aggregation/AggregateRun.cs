@@ -20,7 +20,7 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
     private ColumnGrouper? _columns;
     private int _source, _position;
     private long _version;
-    private bool _isStopped, _isHandedOver;
+    private bool _isStopped, _isHandedOver, _hasUpdated;
 
     /// <summary>Whether this is the only shard, on the coordinator. It then hands its collectors over instead of packing them.</summary>
     public bool IsAlone { get; init; }
@@ -73,10 +73,10 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
         if (!index.Settle(ref budget)) return false;
         // Steps can be costly, so a slice may end within a batch, whose other documents may have stopped matching since.
         if (_version != index.Version && _position < matches.Documents.Length) matches.Repeat(matches.Documents[_position]);
-        _version = index.Version;
+        (_version, _hasUpdated) = (index.Version, false);
         while (!_isStopped)
         {
-            if (!PassBatch(matches.Documents, source.Stage, row, collector, ref budget)) return false;
+            if (!PassBatch(matches, source.Stage, row, collector, ref budget)) return false;
             _position = 0;
             if (!matches.Next(ref budget)) break;
             if (budget.IsSpent && matches.Documents.IsEmpty) return false;
@@ -101,8 +101,9 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
         return (matches, row, collector);
     }
 
-    private bool PassBatch(ReadOnlySpan<int> documents, Stage stage, DocumentRow row, Collector collector, ref SliceBudget budget)
+    private bool PassBatch(Matches matches, Stage stage, DocumentRow row, Collector collector, ref SliceBudget budget)
     {
+        ReadOnlySpan<int> documents = matches.Documents;
         while (_columns is not null && _position < documents.Length)
         {
             int count = Math.Min(ColumnGrouper.BatchRows, documents.Length - _position);
@@ -115,6 +116,7 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
         {
             if (row.HasReadKey && _position % BlockFetch.MaxCount == 0) index.Reader.Fetch(index.Documents, documents[_position..]);
             int document = documents[_position];
+            if (matches.IsOutdated(document)) return TryUpdate(matches, document, ref budget);
             row.MoveTo(document, _position++);
             stage.Pass(row, collector);
             int units = row.ExtraUnits + (_position % RowsPerUnit == 1 ? 1 : 0);
@@ -122,6 +124,15 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
         }
 
         return true;
+    }
+
+    // Ends the batch. The next one begins with the document if that still matches, and no write comes between them unless it is large.
+    private bool TryUpdate(Matches matches, int document, ref SliceBudget budget)
+    {
+        if (budget.IsSpent && _hasUpdated) return false;
+        matches.Update(document, ref budget);
+        matches.Repeat(document);
+        return _hasUpdated = true;
     }
 
     private bool Pack(IEnumerator<Value[]> parts, ref SliceBudget budget)

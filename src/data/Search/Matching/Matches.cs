@@ -14,7 +14,7 @@ namespace Hexad.Search;
 /// </code>
 ///
 /// Every stage stops when the budget is spent, and the index may change before the next call. A key keeps its number, so each is looked at
-/// once: one that does not change is found exactly once, and one that does is judged by what it holds when its window comes.
+/// once: one that does not change is found exactly once, and one that does is judged by its indexed version when its window comes.
 /// </summary>
 public sealed class Matches(SearchIndex index, Query query, SearchScope scope, TextStatistics? whole, bool scores) : IDisposable
 {
@@ -33,6 +33,7 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
     private int _width;
     private int _next;
     private int _count;
+    private int _lastUpdated = -1;
 
     private enum Stage
     {
@@ -105,11 +106,23 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         _plan.Epoch++;
     }
 
+    /// <summary>
+    /// Whether a match needs an <see cref="Update"/> before its key is read. It gets only one, so that no writer can hold up the query.
+    /// </summary>
+    internal bool IsOutdated(int document) => document != _lastUpdated && index.Backlog.IsPending(document);
+
+    /// <summary>Indexes what the key of a match holds now, or begins to. The caller then resumes, and matches it again.</summary>
+    internal void Update(int document, ref SliceBudget budget)
+    {
+        _lastUpdated = document;
+        budget.Spend(index.Update(index.Documents.KeyOf(document)));
+    }
+
     /// <summary>After the last batch: whether a result has been neither removed nor changed so that it no longer matches.</summary>
     internal bool StillMatches(int document, ref SliceBudget budget)
     {
         if (!_plan.Changed.Has(document)) return true;
-        bool matches = index.Documents.IsLive(document) && !index.Backlog.Outdated.Has(document) && MatchAgain(document);
+        bool matches = index.Documents.IsLive(document) && MatchAgain(document);
         Spend(ref budget);
         return matches;
     }
@@ -219,9 +232,9 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         ReadOnlySpan<ulong> added = _plan.Added.Words;
         for (int word = window.Start / 64; word < Math.Min(added.Length, window.End / 64); word++)
             _candidates[word - window.Start / 64] &= ~added[word];
-        SparseArray<bool> outdated = index.Backlog.Outdated;
-        for (int word = 0; outdated.Count > 0 && word < _width / 64; word++)
-            _candidates[word] &= ~outdated.MaskOf(window.Start / 64 + word);
+        SparseArray<bool> unindexed = index.Backlog.Unindexed;
+        for (int word = 0; unindexed.Count > 0 && word < _width / 64; word++)
+            _candidates[word] &= ~unindexed.MaskOf(window.Start / 64 + word);
         _only?.Narrow(ref _candidates, window);
         Match();
         return true;

@@ -33,6 +33,9 @@ internal sealed class BestHits(DocumentTable documents, long capacity, bool isDe
 
     public long TextBytes { get; private set; }
 
+    /// <summary>The document that <see cref="TakeWorst"/> gives next.</summary>
+    public int WorstDocument => _heap[0].Document;
+
     /// <summary>Whether a candidate with this text would be refused, which saves copying it.</summary>
     public bool Refuses(ReadOnlySpan<byte> text) =>
         Count == capacity && _heap[0].Placing.Text is { } worst && Math.Sign(text.SequenceCompareTo(worst)) == (isDescending ? -1 : 1);

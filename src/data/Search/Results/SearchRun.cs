@@ -45,6 +45,12 @@ public sealed class SearchRun(SearchIndex index, SearchRequest request, SearchSc
         if (request.Options.Profiles && Result.Profiles.Count == 0) Result.Profiles.Add(_matches.Profile());
         while (_best.Count > 0 && Error is null)
         {
+            if (_matches.IsOutdated(_best.WorstDocument))
+            {
+                _matches.Update(_best.WorstDocument, ref budget);
+                if (!_matches.Resume(ref budget)) return Error is not null;
+            }
+
             long bytes = Load(_best.TakeWorst(), ref budget);
             _loadedBytes += bytes;
             if (!budget.Spend(1 + (int)(bytes / 1024) + (request.Returned?.Count ?? 0) / 8 + (_loader?.ExtraUnits ?? 0))) return false;

@@ -11,9 +11,12 @@ namespace Hexad.Searching;
 /// Passes the changes of database 0 to the indexes that they concern. All indexes share it, and so one scan after a load or a slot move.
 ///
 /// <code>
-/// a key is removed   ─▶ leaves its indexes at once, so that eviction sees the memory
-/// a key changes      ─▶ is indexed when its command has ended, which may change it again or be in the middle of reading it
+/// a key changes          ─▶ is indexed when its command has ended, which may change it again or be in the middle of reading it
+/// a command removes it   ─▶ leaves its indexes when the whole transaction or script has ended, unless that has written it again
+/// eviction removes it    ─▶ leaves them at once, so that eviction sees the memory
 /// </code>
+///
+/// So a key that DEL and HSET replace keeps its document, and no query misses it while the new value waits to be indexed.
 ///
 /// A command, with all that it calls, has one <see cref="Allowance"/>. A client that exceeds it while an index is far behind is slowed down
 /// to the pace of that index.
@@ -21,10 +24,12 @@ namespace Hexad.Searching;
 internal sealed class KeyFeed(LiveIndexes all, ServingModule serving, IndexesByPrefix indexes)
     : KeyObserver(ObjectType.Hash, ObjectType.Json)
 {
+    private const int MaxNotedRemovals = 65_536;
+
     private readonly Database _db = serving.Services.Databases[0];
-    private readonly List<LiveIndex> _changedIndexes = [];
-    private readonly KeyBuffer _changedKeys = new();
-    private Action? _refresh;
+    private readonly NotedKeys _changed = new();
+    private readonly NotedKeys _removed = new();
+    private Action? _afterCall;
     private Allowance _ofCommand;
     private Allowance _ofScan;
     private bool _isScanning;
@@ -35,20 +40,30 @@ internal sealed class KeyFeed(LiveIndexes all, ServingModule serving, IndexesByP
     /// <summary>Indexes keys that have not been reported yet.</summary>
     public void Scan(ref SliceBudget budget)
     {
-        (_isScanning, _ofScan) = (true, new Allowance(isScan: true));
+        (_isScanning, _ofScan) = (true, default);
         CatchUp(ref budget);
         _isScanning = false;
     }
 
-    /// <summary>Indexes the keys that have changed.</summary>
+    /// <summary>Indexes the keys that have changed or gone.</summary>
     public void Refresh()
     {
         if (serving.Services.AfterCall is null) return;
-        for (int i = 0; i < _changedIndexes.Count && TakesChange(); i++)
-            if (!_changedIndexes[i].IsDropped) Update(_changedIndexes[i], _changedKeys[i]);
-        _changedIndexes.Clear();
-        _changedKeys.Shrink();
+        FinishRemovals();
+        FinishChanges();
         if (serving.Dispatcher.Depth <= 1) (serving.Services.AfterCall, _ofCommand) = (null, default);
+    }
+
+    /// <summary>Takes the keys that the running command has removed out of their indexes.</summary>
+    public void FinishRemovals()
+    {
+        for (int i = 0; i < _removed.Count && TakesChange(); i++)
+        {
+            LiveIndex live = _removed.Indexes[i];
+            if (!live.IsDropped && !live.HasKey(_removed.Keys[i])) Remove(live, _removed.Keys[i], ref _ofCommand);
+        }
+
+        _removed.Clear();
     }
 
     protected override void Changed(EntryRef entry)
@@ -58,7 +73,7 @@ internal sealed class KeyFeed(LiveIndexes all, ServingModule serving, IndexesByP
         {
             live.WasUsed |= live.Type == entry.Type;
             if (_isScanning) live.Index.Update(entry.Key, ref _ofScan);
-            else Note(live, entry.Key);
+            else Note(_changed, live, entry.Key);
         }
     }
 
@@ -69,21 +84,37 @@ internal sealed class KeyFeed(LiveIndexes all, ServingModule serving, IndexesByP
             if (!TakesChange()) return;
             // Outside a command, expiration and eviction have slices of their own.
             Allowance ofKey = default;
-            live.Index.Remove(entry.Key, ref serving.Dispatcher.Depth == 0 ? ref ofKey : ref _ofCommand);
-            if (serving.Dispatcher.Depth > 0) serving.Services.AfterCall = _refresh ??= Refresh;
-            all.NoteBacklog(live);
+            if (serving.Dispatcher.Depth == 0) Remove(live, entry.Key, ref ofKey);
+            else Note(_removed, live, entry.Key);
         }
     }
 
     // An index lives as long as its definition.
     protected override bool FreeSlice(ref SliceBudget budget) => true;
 
-    private void Note(LiveIndex live, ReadOnlySpan<byte> key)
+    private void Note(NotedKeys noted, LiveIndex live, ReadOnlySpan<byte> key)
     {
-        if (_changedIndexes is [.., var last] && last == live && _changedKeys[^1].SequenceEqual(key)) return;
-        _changedIndexes.Add(live);
-        _changedKeys.Add(key);
-        serving.Services.AfterCall = _refresh ??= Refresh;
+        noted.Add(live, key);
+        serving.Services.AfterCall = _afterCall ??= AfterCall;
+    }
+
+    private void AfterCall()
+    {
+        if (serving.Dispatcher.Depth <= 1 || _removed.Count > MaxNotedRemovals) Refresh();
+        else FinishChanges();
+    }
+
+    private void FinishChanges()
+    {
+        for (int i = 0; i < _changed.Count && TakesChange(); i++)
+            if (!_changed.Indexes[i].IsDropped) Update(_changed.Indexes[i], _changed.Keys[i]);
+        _changed.Clear();
+    }
+
+    private void Remove(LiveIndex live, ReadOnlySpan<byte> key, ref Allowance allowance)
+    {
+        live.Index.Remove(key, ref allowance);
+        all.NoteBacklog(live);
     }
 
     private void Update(LiveIndex live, ReadOnlySpan<byte> key)
@@ -99,5 +130,28 @@ internal sealed class KeyFeed(LiveIndexes all, ServingModule serving, IndexesByP
     {
         if (!IsFollowing) Stop();
         return IsFollowing;
+    }
+
+    /// <summary>Copies of keys, each with the index that it concerns.</summary>
+    private sealed class NotedKeys
+    {
+        public List<LiveIndex> Indexes { get; } = [];
+
+        public KeyBuffer Keys { get; } = new();
+
+        public int Count => Indexes.Count;
+
+        public void Add(LiveIndex live, ReadOnlySpan<byte> key)
+        {
+            if (Indexes is [.., var last] && last == live && Keys[^1].SequenceEqual(key)) return;
+            Indexes.Add(live);
+            Keys.Add(key);
+        }
+
+        public void Clear()
+        {
+            Indexes.Clear();
+            Keys.Shrink();
+        }
     }
 }

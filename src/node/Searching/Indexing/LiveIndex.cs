@@ -131,7 +131,7 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
 
         public bool Advance(ref SliceBudget budget)
         {
-            (_isAdvancing, _allowance) = (true, new Allowance(isScan: true));
+            (_isAdvancing, _allowance) = (true, default);
             CatchUp(ref budget);
             _isAdvancing = false;
             return IsComplete;

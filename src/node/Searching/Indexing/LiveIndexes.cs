@@ -84,6 +84,7 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJ
     /// <summary>Frees dropped indexes and the entries of removed documents. Returns whether none are left.</summary>
     public bool FreeRemoved(ref SliceBudget budget)
     {
+        _feed?.FinishRemovals();
         foreach (LiveIndex live in _shrinking)
         {
             if (live.Index.HasRemovals && !live.Index.FinishChanges(ref budget)) return false;
