@@ -18,6 +18,19 @@ internal enum LockMode : byte
     Intention = 4,
 }
 
+internal static class LockModes
+{
+    /// <summary>A bit for each mode that conflicts with this one.</summary>
+    public static int Conflicts(this LockMode mode)
+    {
+        const int Writing = 0b1010_1010, Locks = 0b0011_0011, Whole = 0b0000_1111, All = 0b1111_1111;
+        return ((mode & LockMode.Writes) != 0 ? All : Writing) & ((mode & LockMode.Call) != 0 ? Locks : All)
+            & ((mode & LockMode.Intention) != 0 ? Whole : All);
+    }
+
+    public static bool ConflictsWith(this LockMode mode, LockMode other) => (mode.Conflicts() >> (int)other & 1) != 0;
+}
+
 internal enum ClaimState { New, Waiting, Granted, Released }
 
 /// <summary>The locks of a part on one node, or the turn of an ordinary call that has met a lock.</summary>
@@ -72,6 +85,8 @@ public sealed class Claim
 
     internal static Claim OfPart(OpenPart owner, LockSet locks, bool takesIntentionLocks) =>
         new(owner, locks, LockMode.Shared, takesIntentionLocks);
+
+    internal static Claim Earlier(Claim one, Claim? other) => other is null || one.Time < other.Time ? one : other;
 
     internal readonly record struct Entry(Resource Resource, LockMode Mode);
 }

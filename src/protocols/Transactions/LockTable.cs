@@ -7,8 +7,6 @@
 // has a claim only after it has met a lock. That claim locks nothing: it keeps later locks back until the call has run.
 using System.Collections.Generic;
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using Hexad.Core;
 
 namespace Hexad.TransactionRules;
@@ -16,9 +14,7 @@ namespace Hexad.TransactionRules;
 /// <summary>The locks of one node.</summary>
 public sealed class LockTable
 {
-    private const int ModeCount = 8, KeptCapacity = 64 * 1024;
-
-    private readonly Dictionary<long, ResourceState> _resources = [];
+    private readonly ResourceTable _resources = new();
     private readonly Queue<Claim> _ready = [];
     private long _lastOrder;
 
@@ -37,16 +33,17 @@ public sealed class LockTable
     public Claim? LockAgainst(Resource resource, bool writes)
     {
         LockMode mode = writes ? LockMode.Call | LockMode.Writes : LockMode.Call;
-        if (!resource.IsKey) return Find(resource).EarliestAgainst(mode, null);
-        ref readonly ResourceState slot = ref Find(Resource.OfSlot(resource.Slot));
-        return slot.IsLocked ? Find(resource).EarliestAgainst(mode, slot.EarliestAgainst(mode | LockMode.Intention, null)) : null;
+        if (!resource.IsKey) return _resources.EarliestAgainst(resource, mode, null);
+        var slot = Resource.OfSlot(resource.Slot);
+        return !_resources.IsLocked(slot) ? null
+            : _resources.EarliestAgainst(resource, mode, _resources.EarliestAgainst(slot, mode | LockMode.Intention, null));
     }
 
     /// <summary>The lock with the earliest time that a claim has to wait for, or null.</summary>
     public Claim? LockAgainst(Claim claim)
     {
         Claim? earliest = null;
-        foreach ((Resource resource, LockMode mode) in claim.Entries) earliest = Find(resource).EarliestAgainst(mode, earliest);
+        foreach ((Resource resource, LockMode mode) in claim.Entries) earliest = _resources.EarliestAgainst(resource, mode, earliest);
         return earliest;
     }
 
@@ -58,15 +55,15 @@ public sealed class LockTable
         for (int i = 0; i < claim.Entries.Length; i++)
         {
             (Resource resource, LockMode mode) = claim.Entries[i];
-            ref ResourceState state = ref FindOrAdd(resource);
-            if (state.IsFreeFor(mode))
+            ResourceQueue queue = _resources.Inflate(resource);
+            if (queue.IsFreeFor(mode))
             {
-                state.Admit(mode);
+                queue.Admit(mode);
                 continue;
             }
 
             claim.Places ??= new LinkedListNode<(Claim, LockMode)>?[claim.Entries.Length];
-            claim.Places[i] = (state.Waiting ??= []).AddLast((claim, mode));
+            claim.Places[i] = (queue.Waiting ??= []).AddLast((claim, mode));
             claim.WaitingCount++;
         }
 
@@ -83,7 +80,7 @@ public sealed class LockTable
             (claim.State, claim.Time) = (ClaimState.Granted, now);
             WaitingCount--;
             if (!claim.IsLock) return true;
-            foreach (Claim.Entry entry in claim.Entries) AddHolder(ref FindOrAdd(entry.Resource), claim, entry);
+            foreach (Claim.Entry entry in claim.Entries) AddHolder(_resources.Inflate(entry.Resource), claim, entry);
             return true;
         }
 
@@ -100,16 +97,20 @@ public sealed class LockTable
         for (int i = 0; i < claim.Entries.Length; i++)
         {
             (Resource resource, LockMode mode) = claim.Entries[i];
-            ref ResourceState state = ref FindOrAdd(resource);
-            if (claim.Places?[i] is { List: { } queue } place) queue.Remove(place);
-            else state.Leave(mode);
-            if (isHolder) state.RemoveHolder(claim, mode);
-            if (isHolder && !state.IsLocked && IsSlot(resource)) LockedSlotCount--;
-            AdmitWaiting(ref state);
-            if (state.IsUnused) _resources.Remove(resource.Id);
-        }
+            if (_resources.TryReleaseThin(resource, claim))
+            {
+                if (IsSlot(resource)) LockedSlotCount--;
+                continue;
+            }
 
-        if (IsEmpty && _resources.Capacity > KeptCapacity) _resources.TrimExcess();
+            ResourceQueue queue = _resources.Inflate(resource);
+            if (claim.Places?[i] is { List: { } waiting } place) waiting.Remove(place);
+            else queue.Leave(mode);
+            if (isHolder) queue.RemoveHolder(claim);
+            if (isHolder && !queue.IsLocked && IsSlot(resource)) LockedSlotCount--;
+            AdmitWaiting(queue);
+            if (queue.IsUnused) _resources.Remove(resource);
+        }
     }
 
     /// <summary>Whether a claim would not have to wait.</summary>
@@ -117,7 +118,7 @@ public sealed class LockTable
     {
         if (IsEmpty) return true;
         foreach ((Resource resource, LockMode mode) in claim.Entries)
-            if (!Find(resource).IsFreeFor(mode)) return false;
+            if (!_resources.IsFreeFor(resource, mode)) return false;
         return true;
     }
 
@@ -129,21 +130,19 @@ public sealed class LockTable
         claim.Time = time;
         foreach (Claim.Entry entry in claim.Entries)
         {
-            ref ResourceState state = ref FindOrAdd(entry.Resource);
-            state.Admit(entry.Mode);
-            AddHolder(ref state, claim, entry);
+            if (_resources.TryTakeThin(entry.Resource, claim, entry.Mode))
+            {
+                if (IsSlot(entry.Resource)) LockedSlotCount++;
+                continue;
+            }
+
+            ResourceQueue queue = _resources.Inflate(entry.Resource);
+            queue.Admit(entry.Mode);
+            AddHolder(queue, claim, entry);
         }
     }
 
     private static bool IsSlot(Resource resource) => !resource.IsKey && resource != Resource.Everything;
-
-    // A bit for each mode that conflicts with this one.
-    private static int ConflictsOf(LockMode mode)
-    {
-        const int Writing = 0b1010_1010, Locks = 0b0011_0011, Whole = 0b0000_1111, All = 0b1111_1111;
-        return ((mode & LockMode.Writes) != 0 ? All : Writing) & ((mode & LockMode.Call) != 0 ? Locks : All)
-            & ((mode & LockMode.Intention) != 0 ? Whole : All);
-    }
 
     private void Begin(Claim claim, ClaimState state)
     {
@@ -151,94 +150,19 @@ public sealed class LockTable
         (claim.State, claim.Order) = (state, ++_lastOrder);
     }
 
-    private ref readonly ResourceState Find(Resource resource)
+    private void AddHolder(ResourceQueue queue, Claim claim, Claim.Entry entry)
     {
-        ref ResourceState state = ref CollectionsMarshal.GetValueRefOrNullRef(_resources, resource.Id);
-        return ref Unsafe.IsNullRef(ref state) ? ref ResourceState.Unused : ref state;
+        if (!queue.IsLocked && IsSlot(entry.Resource)) LockedSlotCount++;
+        queue.AddHolder(claim, entry.Mode);
     }
 
-    private ref ResourceState FindOrAdd(Resource resource) =>
-        ref CollectionsMarshal.GetValueRefOrAddDefault(_resources, resource.Id, out _);
-
-    private void AddHolder(ref ResourceState state, Claim claim, Claim.Entry entry)
+    private void AdmitWaiting(ResourceQueue queue)
     {
-        if (!state.IsLocked && IsSlot(entry.Resource)) LockedSlotCount++;
-        state.AddHolder(claim, entry.Mode);
-    }
-
-    private void AdmitWaiting(ref ResourceState state)
-    {
-        while (state.Waiting?.First is { Value: var (claim, mode) } && state.Admits(mode))
+        while (queue.Waiting?.First is { Value: var (claim, mode) } && queue.Admits(mode))
         {
-            state.Waiting.RemoveFirst();
-            state.Admit(mode);
+            queue.Waiting.RemoveFirst();
+            queue.Admit(mode);
             if (--claim.WaitingCount == 0) _ready.Enqueue(claim);
         }
-    }
-
-    [InlineArray(ModeCount)]
-    private struct ModeCounts
-    {
-        private int _first;
-    }
-
-    // A resource with one claim needs no object.
-    private struct ResourceState
-    {
-        public static readonly ResourceState Unused;
-
-        public LinkedList<(Claim Claim, LockMode Mode)>? Waiting;
-
-        // The locks that have been granted.
-        private Claim? _holder;
-        private List<(Claim Claim, LockMode Mode)>? _moreHolders;
-        private LockMode _holderMode;
-
-        // The claims that have been admitted, and a bit for each mode that one of them has.
-        private ModeCounts _counts;
-        private byte _modes;
-
-        public readonly bool IsLocked => _holder is not null || _moreHolders is { Count: > 0 };
-
-        public readonly bool IsUnused => _modes == 0;
-
-        public readonly bool Admits(LockMode mode) => (_modes & ConflictsOf(mode)) == 0;
-
-        public readonly bool IsFreeFor(LockMode mode) => Waiting is not { Count: > 0 } && Admits(mode);
-
-        public void Admit(LockMode mode)
-        {
-            _counts[(int)mode]++;
-            _modes |= (byte)(1 << (int)mode);
-        }
-
-        public void Leave(LockMode mode)
-        {
-            if (--_counts[(int)mode] == 0) _modes &= (byte)~(1 << (int)mode);
-        }
-
-        public void AddHolder(Claim claim, LockMode mode)
-        {
-            if (_holder is null) (_holder, _holderMode) = (claim, mode);
-            else (_moreHolders ??= []).Add((claim, mode));
-        }
-
-        public void RemoveHolder(Claim claim, LockMode mode)
-        {
-            if (_holder == claim) _holder = null;
-            else Invariant.That(_moreHolders!.Remove((claim, mode)));
-        }
-
-        public readonly Claim? EarliestAgainst(LockMode mode, Claim? earliest)
-        {
-            if (Admits(mode)) return earliest;
-            if (_holder is not null) earliest = Earlier(_holder, _holderMode, mode, earliest);
-            foreach ((Claim holder, LockMode held) in CollectionsMarshal.AsSpan(_moreHolders))
-                earliest = Earlier(holder, held, mode, earliest);
-            return earliest;
-        }
-
-        private static Claim? Earlier(Claim holder, LockMode held, LockMode wanted, Claim? earliest) =>
-            (ConflictsOf(wanted) >> (int)held & 1) != 0 && (earliest is null || holder.Time < earliest.Time) ? holder : earliest;
     }
 }
