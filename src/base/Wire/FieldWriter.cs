@@ -38,6 +38,9 @@ public sealed class FieldWriter(int capacity = FieldWriter.InitialBytes)
         }
     }
 
+    /// <summary>How much of the buffer an array of this length takes.</summary>
+    public static int BufferedBytes(int length) => length < LongBytes ? length : 0;
+
     public FieldWriter Number(long number)
     {
         Span<byte> room = Append(MaxNumberBytes);
@@ -60,10 +63,12 @@ public sealed class FieldWriter(int capacity = FieldWriter.InitialBytes)
     public FieldWriter Bytes(byte[] bytes) => Bytes(new ReadOnlyMemory<byte>(bytes));
 
     /// <inheritdoc cref="Bytes(byte[])"/>
-    public FieldWriter Bytes(ReadOnlyMemory<byte> bytes)
+    public FieldWriter Bytes(ReadOnlyMemory<byte> bytes) => Number(bytes.Length).RawPiece(bytes);
+
+    /// <inheritdoc cref="Bytes(byte[])"/>
+    public FieldWriter RawPiece(ReadOnlyMemory<byte> bytes)
     {
-        if (bytes.Length < LongBytes) return Bytes(bytes.Span);
-        Number(bytes.Length);
+        if (bytes.Length < LongBytes) return Raw(bytes.Span);
         (_long ??= []).Add((_used, bytes));
         _longBytes = checked(_longBytes + bytes.Length);
         return this;
@@ -141,6 +146,17 @@ public sealed class FieldWriter(int capacity = FieldWriter.InitialBytes)
 
     /// <summary>What has been written, without a copy if possible. Nothing may be written after that.</summary>
     public ReadOnlyMemory<byte> ToMemory() => _long is null ? _buffer.AsMemory(0, _used) : ToArray();
+
+    /// <summary>What has been written, in pieces and without a copy. Nothing may be written after that.</summary>
+    public ReadOnlyMemory<byte>[] ToPieces()
+    {
+        var pieces = new ReadOnlyMemory<byte>[1 + 2 * (_long?.Count ?? 0)];
+        int from = 0;
+        for (int i = 0; i < _long?.Count; from = _long[i++].Position)
+            (pieces[2 * i], pieces[2 * i + 1]) = (_buffer.AsMemory(from.._long[i].Position), _long[i].Bytes);
+        pieces[^1] = _buffer.AsMemory(from.._used);
+        return pieces;
+    }
 
     /// <summary>Starts anew, in the same buffer.</summary>
     public FieldWriter Clear()

@@ -24,7 +24,7 @@ internal readonly record struct OwnershipVersion(long MapVersion, long Term, boo
 /// <summary>Runs calls on other nodes, and theirs on this one. No handler or callback runs inside a command or a script.</summary>
 public sealed class CallsModule : IModule
 {
-    private const int MaxSpareCalls = 2048, MaxRounds = 4;
+    private const int MaxSpareCalls = 2048, MaxRounds = 5;
 
     private readonly NodeState _node;
     private readonly ServingModule _serving;

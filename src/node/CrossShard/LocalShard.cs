@@ -66,7 +66,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     private bool MayBeReplaced => _role.Breaks != Breaks;
 
     /// <inheritdoc/>
-    public List<byte[]> EncodeRecords() => [.. Parts.Records.Select(static record => record.Encode())];
+    public List<byte[]> EncodeRecords() => [.. Parts.Records.Select(static record => record.Write().ToArray())];
 
     /// <summary>Null if the bytes are no record that this node could act on.</summary>
     public static TransactionRecord? Decode(byte[] bytes) =>
@@ -207,7 +207,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
 
     private void Receive(IncomingRpc rpc)
     {
-        if (Request.Decode(rpc.Body, rpc) is not { } request)
+        if ((rpc.OwnMessage is Request own ? own with { Sender = rpc } : Request.Decode(rpc.Body, rpc)) is not { } request)
         {
             rpc.Fail("ERR A node has sent a malformed message of a transaction");
             return;

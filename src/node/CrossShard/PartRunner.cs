@@ -212,7 +212,7 @@ internal sealed class PartRunner
         propagation.Add("CLUSTER"u8);
         propagation.Add("SYNCTXN"u8);
         propagation.Add(change.Record is null ? "DELETE"u8 : "STORE"u8);
-        propagation.Add(change.Record?.Encode() ?? change.Id.Write(new FieldWriter()).ToArray());
+        propagation.Add((change.Record?.Write() ?? change.Id.Write(new FieldWriter())).ToPieces());
         _serving.Services.Changes++;
     }
 

@@ -79,7 +79,7 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
             : request.Verb is Verb.Abort or Verb.Release ? ShortMs
             : (long)request.WaitMs + request.StepTimeoutMs + calls.TimeoutMs;
         if (request.Verb == Verb.Commit && !AllKnowKeyLocks) request = request with { Time = default };
-        var rpc = new RpcRequest(Topic, request.Encode())
+        var rpc = new RpcRequest(Topic, request)
         {
             IsRepeatable = insists,
             IsTriedOnce = !insists,
@@ -106,7 +106,7 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
     // 0.4.0 runs a script that only reads before the decision. It may run long, and must not begin again.
     private static bool IsScriptOfOlderNode(Part part) => part is { Format: PartFormat.SlotLocks, Locks.HasExclusive: true };
 
-    private static RpcRequest ProbeOf(int slot) => new(Topic, new Request(Verb.Inquire, new PartId(ProbeId, slot), []).Encode());
+    private static RpcRequest ProbeOf(int slot) => new(Topic, new Request(Verb.Inquire, new PartId(ProbeId, slot), []));
 
     private static Response ResponseOf(RpcResponse response, int slot) => response.Fault switch
     {

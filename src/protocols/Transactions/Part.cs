@@ -41,11 +41,16 @@ public class Work(ReadOnlyMemory<byte> bytes)
 /// <param name="Format">Its encoding.</param>
 public sealed record Part(LockSet Locks, Work Work, bool Writes, PartFormat Format)
 {
+    private const int FieldBytes = 16;
+
     /// <summary>The slot to which its requests are addressed.</summary>
     public int Slot => Locks.Slot;
 
     /// <summary>Whether its calls are single ones of a pipeline, which need no common time. 0.4.0 is not told.</summary>
     public bool IsPipelined { get; init; }
+
+    /// <summary>About how much of a writer's own buffer it needs.</summary>
+    internal int BufferedBytes => FieldBytes + Locks.Count * sizeof(long) + FieldWriter.BufferedBytes(Work.Bytes.Length);
 
     /// <summary>The work stays in the bytes that the fields are read from.</summary>
     internal static Part Read(ref FieldReader fields, ReadOnlyMemory<byte> bytes, PartFormat format)

@@ -37,7 +37,7 @@ public enum Verb
 }
 
 /// <summary>A message to the primary of the slot in <paramref name="Id"/>.</summary>
-public sealed record Request(Verb Verb, PartId Id, Part[] Parts)
+public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
 {
     // Is added to the verb of a request that 0.4.0 cannot read: its parts may lock keys, and it ends with a time.
     private const int Extended = 16, MaxMs = int.MaxValue / 8;
@@ -91,14 +91,16 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts)
         return parts.Length < 2 || parts.DistinctBy(static part => part.Slot).Count() == parts.Length ? request : null;
     }
 
-    public byte[] Encode()
+    public FieldWriter Write()
     {
+        const int HeadBytes = 64;
+        int capacity = HeadBytes;
+        foreach (Part part in Parts) capacity += part.BufferedBytes;
         bool isExtended = Parts.Length == 0 ? Time != default : Parts[0].Format == PartFormat.KeyLocks;
-        FieldWriter fields = Id.Write(new FieldWriter().Number((int)Verb + (isExtended ? Extended : 0))).Number(Parts.Length);
-        fields.Number(FromSlot).Flag(IsLocked).Number(WaitMs).Number(StepTimeoutMs);
+        FieldWriter fields = Id.Write(new FieldWriter(capacity).Number((int)Verb + (isExtended ? Extended : 0)));
+        fields.Number(Parts.Length).Number(FromSlot).Flag(IsLocked).Number(WaitMs).Number(StepTimeoutMs);
         foreach (Part part in Parts) part.Write(fields);
-        if (isExtended) fields.Number(Time.Value);
-        return fields.ToArray();
+        return isExtended ? fields.Number(Time.Value) : fields;
     }
 
     internal static int IndexOf(Part[] parts, int slot)

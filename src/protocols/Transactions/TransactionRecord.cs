@@ -7,6 +7,8 @@ namespace Hexad.TransactionRules;
 /// <summary>What a shard stores of an open transaction. It is data: in the stream, the log and snapshots.</summary>
 public abstract record TransactionRecord(PartId Id, UnixMs Time)
 {
+    private const int HeadBytes = 64;
+
     /// <summary>Null if the bytes are no record. The work of an intent stays in them.</summary>
     public static TransactionRecord? Decode(ReadOnlyMemory<byte> bytes)
     {
@@ -23,7 +25,7 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
         return fields.IsComplete ? record : null;
     }
 
-    public abstract byte[] Encode();
+    public abstract FieldWriter Write();
 
     internal static UnixMs ReadTime(ref FieldReader fields)
     {
@@ -32,7 +34,8 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
         return new UnixMs(ms);
     }
 
-    private protected FieldWriter Begin(TransactionRecordKind kind) => Id.Write(new FieldWriter().Byte((byte)kind)).Number(Time.Value);
+    private protected FieldWriter Begin(TransactionRecordKind kind, int moreBytes) =>
+        Id.Write(new FieldWriter(HeadBytes + moreBytes).Byte((byte)kind)).Number(Time.Value);
 }
 
 /// <summary>A prepared part, which runs if its coordinator decides so. It keeps its locks, which it has had since its time.</summary>
@@ -41,13 +44,13 @@ public sealed record Intent(PartId Id, UnixMs Time, int CoordinatorSlot, Part Pa
     private TransactionRecordKind Kind =>
         Part.Format == PartFormat.SlotLocks ? TransactionRecordKind.SlotIntent : TransactionRecordKind.KeyIntent;
 
-    public override byte[] Encode() => Part.Write(Begin(Kind).Number(CoordinatorSlot)).ToArray();
+    public override FieldWriter Write() => Part.Write(Begin(Kind, Part.BufferedBytes).Number(CoordinatorSlot));
 }
 
 /// <summary>The coordinator has run its part, and the intents at the slots <paramref name="Others"/> must run too, at its time.</summary>
 public sealed record Decision(PartId Id, UnixMs Time, int[] Others) : TransactionRecord(Id, Time)
 {
-    public override byte[] Encode() => Begin(TransactionRecordKind.Decision).Slots(Others).ToArray();
+    public override FieldWriter Write() => Begin(TransactionRecordKind.Decision, Others.Length * sizeof(int)).Slots(Others);
 }
 
 /// <summary>A record is stored under an id, or deleted if it is null.</summary>

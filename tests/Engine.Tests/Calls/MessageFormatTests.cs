@@ -20,7 +20,7 @@ public sealed class MessageFormatTests
         var client = new ClientName(258, new Endpoint("::1", 7000));
         var settings = new ClientSettings("an\u00e9", 3, Resp3: true, SessionFlags.None, Tracks: false);
         var message = new RpcMessage("tp", client, settings, null, [0, 255]);
-        Assert.Equal(Rpc, Convert.ToHexStringLower(message.WriteHeader(new FieldWriter()).Raw(message.Body).Written));
+        Assert.Equal(Rpc, Convert.ToHexStringLower(message.WriteHeader(new FieldWriter(), 2).Raw(message.Body).Written));
         RpcMessage read = RpcMessage.Read(Convert.FromHexString(Rpc))!.Value;
         Assert.Equal(("tp", client, settings, "00FF"), (read.Topic, read.Client, read.Settings, Convert.ToHexString(read.Body)));
     }

@@ -286,7 +286,7 @@ public sealed class CrossShardTests
         for (int i = 0; i < 1000; i++)
         {
             var request = new Request((Verb)(i % 9), new PartId(new TransactionId(1, i / 9), SlotC), parts[i / 9 % 2]);
-            byte[] bytes = request.Encode();
+            byte[] bytes = request.Write().ToArray();
             bytes[random.Below(bytes.Length)] = (byte)random.Below(i % 2 == 0 ? 4 : 256);
             scene[2].Step(() =>
                 scene[2].Node.Calls!.RequestFromSlot(SlotC, new Hexad.Calls.RpcRequest(TransactionTransport.Topic, bytes), responses.Add));

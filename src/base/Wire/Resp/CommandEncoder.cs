@@ -60,6 +60,17 @@ public sealed class CommandEncoder
         AddReserved(argument);
     }
 
+    /// <summary>The same for an argument in pieces.</summary>
+    public void Add(ReadOnlyMemory<byte>[] pieces)
+    {
+        long length = 0;
+        foreach (ReadOnlyMemory<byte> piece in pieces) length += piece.Length;
+        Reserve(length + MaxHeaderBytes + 2);
+        Header((byte)'$', (int)length);
+        foreach (ReadOnlyMemory<byte> piece in pieces) AddEncoded(piece.Span);
+        AddEncoded("\r\n"u8);
+    }
+
     /// <summary>Adds a whole command.</summary>
     public void Add(in Arguments command)
     {

@@ -142,6 +142,14 @@ public sealed class Propagation
         if (--_argumentsLeft == 0) Complete(_database, _target);
     }
 
+    /// <summary>The same for an argument in pieces.</summary>
+    public void Add(ReadOnlyMemory<byte>[] pieces)
+    {
+        Invariant.That(_argumentsLeft > 0);
+        _encoder.Add(pieces);
+        if (--_argumentsLeft == 0) Complete(_database, _target);
+    }
+
     /// <summary>Adds an integer as an argument.</summary>
     public void Add(long argument)
     {

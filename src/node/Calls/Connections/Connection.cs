@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Serving;
@@ -20,7 +19,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     private readonly FieldWriter _payload = new();
 
     // Long messages take turns, and leave the buffer short for the frames of others.
-    private readonly Queue<(Frame Frame, ReadOnlyMemory<byte> Unsent)> _long = new();
+    private readonly Queue<(Frame Frame, Queue<ReadOnlyMemory<byte>> Unsent)> _long = new();
     private bool _awaitsFlush;
 
     public ClusterNode Peer => peer;
@@ -64,19 +63,22 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     }
 
     /// <summary>Sends an RPC request or response of any length: a header, and then a body that must not change any more.</summary>
-    public void WriteMessage(Frame frame, ReadOnlySpan<byte> header, ReadOnlyMemory<byte> body)
+    public void WriteMessage(Frame frame, ReadOnlySpan<byte> header, params ReadOnlySpan<ReadOnlyMemory<byte>> body)
     {
         if (IsClosed) return;
-        if (header.Length + body.Length <= Frame.MaxPayloadBytes)
+        if (header.Length + LengthOf(body) is <= Frame.MaxPayloadBytes and int length)
         {
-            WriteHeader(frame, header.Length + body.Length);
+            WriteHeader(frame, length);
             _output.Write(header);
-            _output.Write(body.Span);
+            foreach (ReadOnlyMemory<byte> piece in body) _output.Write(piece.Span);
         }
         else
         {
-            foreach (byte[] part in header.ToArray().Chunk(Frame.MaxPayloadBytes)) Write(frame.Continued(), part);
-            _long.Enqueue((frame, body));
+            Queue<ReadOnlyMemory<byte>> payloads = [];
+            foreach (ReadOnlyMemory<byte> piece in (ReadOnlySpan<ReadOnlyMemory<byte>>)[header.ToArray(), .. body])
+                for (int at = 0; at < piece.Length; at += Frame.MaxPayloadBytes)
+                    payloads.Enqueue(piece.Slice(at, Math.Min(piece.Length - at, Frame.MaxPayloadBytes)));
+            _long.Enqueue((frame, payloads));
         }
 
         FlushLater();
@@ -92,13 +94,11 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     /// <summary>Passes what has been written to the host.</summary>
     public void Flush()
     {
-        while (_output.Length < Frame.WindowBytes && _long.TryDequeue(out (Frame Frame, ReadOnlyMemory<byte> Unsent) message))
+        while (_output.Length < Frame.WindowBytes && _long.TryDequeue(out (Frame Frame, Queue<ReadOnlyMemory<byte>> Unsent) message))
         {
-            (Frame frame, ReadOnlyMemory<byte> unsent) = message;
-            bool isLast = unsent.Length <= Frame.MaxPayloadBytes;
-            if (isLast) Write(frame, unsent.Span);
-            else Write(frame.Continued(), unsent.Span[..Frame.MaxPayloadBytes]);
-            if (!isLast) _long.Enqueue((frame, unsent[Frame.MaxPayloadBytes..]));
+            bool isLast = message.Unsent.Count == 1;
+            Write(isLast ? message.Frame : message.Frame.Continued(), message.Unsent.Dequeue().Span);
+            if (!isLast) _long.Enqueue(message);
         }
 
         _awaitsFlush = false;
@@ -137,6 +137,13 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     public void Closed(Link link, LinkFault fault)
     {
         if (!IsClosed) End($"the connection has ended ({fault})");
+    }
+
+    protected static int LengthOf(ReadOnlySpan<ReadOnlyMemory<byte>> pieces)
+    {
+        int length = 0;
+        foreach (ReadOnlyMemory<byte> piece in pieces) length += piece.Length;
+        return length;
     }
 
     /// <summary>Handles a frame; false if it breaks the protocol.</summary>

@@ -1,8 +1,10 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Cluster;
+using Hexad.Core;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Calls;
@@ -19,7 +21,7 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
     private readonly Dictionary<int, ForwardedSession> _sessions = [];
     private readonly Dictionary<long, ForwardedSession> _sessionsByClient = [];
     private readonly Dictionary<int, IncomingRpc> _rpcs = [];
-    private readonly Dictionary<int, CommandEncoder> _arriving = [];
+    private readonly Dictionary<int, ArrivingRpc> _arriving = [];
     private string _lastTopic = "";
     private int _loginRequests;
     private bool _awaitsLogin;
@@ -40,6 +42,9 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
     }
 
     public void Remove(IncomingRpc call) => _rpcs.Remove(call.Id);
+
+    /// <summary>Takes a request of this node that has not been encoded.</summary>
+    public void TakeOwn(Frame frame, RpcMessage header, IMessage message) => Invariant.That(TryBegin(frame, header, message));
 
     /// <summary>Slots, the health of the cluster or the term have changed.</summary>
     public void CheckRpcs()
@@ -114,18 +119,17 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
     private bool TakeRpc(Frame frame, ReadOnlySpan<byte> payload)
     {
         if (Link is not null) calls.Peers.Watch();
-        if (_arriving.TryGetValue(frame.Id, out CommandEncoder? parts) || !frame.IsLast)
-        {
-            parts ??= _arriving[frame.Id] = new CommandEncoder();
-            parts.AddEncoded(payload);
-            if (!frame.IsLast) return parts.Length <= Frame.MaxMessageBytes;
-            _arriving.Remove(frame.Id);
-            payload = parts.Bytes;
-        }
+        if (frame.IsLast && !_arriving.ContainsKey(frame.Id)) return TryBegin(frame, RpcMessage.Read(payload, _lastTopic), null);
+        if (!_arriving.TryGetValue(frame.Id, out ArrivingRpc? arriving)) arriving = _arriving[frame.Id] = new ArrivingRpc();
+        if (frame.IsLast) _arriving.Remove(frame.Id);
+        return arriving.Add(payload) && (!frame.IsLast || TryBegin(frame, arriving.Message, null));
+    }
 
-        if (RpcMessage.Read(payload, _lastTopic) is not { } message) return false;
+    private bool TryBegin(Frame frame, RpcMessage? request, IMessage? own)
+    {
+        if (request is not { } message) return false;
         _lastTopic = message.Topic;
-        var call = new IncomingRpc(calls, this, frame, message);
+        var call = new IncomingRpc(calls, this, frame, message) { OwnMessage = own };
         if (!_rpcs.TryAdd(frame.Id, call)) return false;
         calls.Arrived(call);
         return true;

@@ -65,6 +65,9 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
 
     public void Remove(int id) => _open.Remove(id);
 
+    public void WriteRequest(Frame frame, in RpcMessage message, params ReadOnlySpan<ReadOnlyMemory<byte>> body) =>
+        WriteMessage(frame, message.WriteHeader(NewPayload(), LengthOf(body)).Written, body);
+
     public override void Opened(Link link)
     {
         if (!IsClosed) PeerCommand.Send(Serving, link, ["CLUSTER", "CALLS", $"{calls.Myself.Id}", $"{Peer.Id}", .. Proofs(LogsIn)]);

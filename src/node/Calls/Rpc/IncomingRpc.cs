@@ -3,6 +3,7 @@ using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.Wire;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Calls;
@@ -27,6 +28,9 @@ public sealed class IncomingRpc : ScheduledTask, ICommitWaiter
 
     /// <summary>What the caller has sent.</summary>
     public byte[] Body => _message.Body;
+
+    /// <summary>What this node has sent to itself in place of a body, or null.</summary>
+    public IMessage? OwnMessage { get; internal init; }
 
     /// <summary>The caller, which may be this one.</summary>
     public ClusterNode From => _connection.Peer;
@@ -79,9 +83,12 @@ public sealed class IncomingRpc : ScheduledTask, ICommitWaiter
     }
 
     /// <summary>Responds with something that shows no data.</summary>
-    public void RespondAtOnce(ReadOnlySpan<byte> body)
+    public void RespondAtOnce(ReadOnlySpan<byte> body) => RespondAtOnce(body.ToArray());
+
+    /// <summary>The same without a copy: the array must not change any more.</summary>
+    public void RespondAtOnce(byte[] body)
     {
-        if (TryEndWith(body)) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), [], body.ToArray());
+        if (TryEndWith(body)) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), [], body);
     }
 
     /// <summary>Ends the whole RPC with an error for the client.</summary>

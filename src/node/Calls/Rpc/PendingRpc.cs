@@ -7,14 +7,16 @@ using System.Collections.Generic;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Serving;
+using Hexad.Wire;
 using Hexad.Wire.Bus;
-using Hexad.Wire.Resp;
 
 namespace Hexad.Calls;
 
 /// <summary>An RPC whose result has not come.</summary>
 public sealed class PendingRpc : ScheduledTask
 {
+    private const int MaxBodyBytes = Frame.MaxMessageBytes - 2 * Frame.MaxPayloadBytes;
+
     private readonly NodeState _node;
     private readonly CallsModule _calls;
     private readonly RpcRequest _request;
@@ -80,7 +82,7 @@ public sealed class PendingRpc : ScheduledTask
 
     internal PendingRpc Begin()
     {
-        if (_message.Body.Length > Frame.MaxMessageBytes - 2 * Frame.MaxPayloadBytes) End(CallFault.Error, CallErrors.TooLong);
+        if (_message.Body.Length > MaxBodyBytes) End(CallFault.Error, CallErrors.TooLong);
         else if (!_message.Settings.FitsFrame) End(CallFault.Error, CallErrors.LongUserName);
         else SendUnsent();
         return this;
@@ -142,12 +144,21 @@ public sealed class PendingRpc : ScheduledTask
             return false;
         }
 
+        FieldWriter? encoded = owner.IsMyself ? null : _request.Message?.Write();
+        if (encoded is { Length: > MaxBodyBytes })
+        {
+            End(CallFault.Error, CallErrors.TooLong);
+            return false;
+        }
+
         var attempt = new Attempt(this, connection, slots);
         _attempts.Add(attempt);
         FrameFlags flags = (_request.AllowsMoving ? FrameFlags.AllowsMoving : 0)
             | (_request.IsRepeatable && !IsTriedOnce ? FrameFlags.AllowsPart : 0);
-        ReadOnlySpan<byte> header = (_message with { Slots = slots }).WriteHeader(connection.NewPayload()).Written;
-        connection.WriteMessage(new Frame(FrameKind.RpcRequest, attempt.Id, flags, (short)Slot), header, _message.Body);
+        (var frame, RpcMessage message) = (new Frame(FrameKind.RpcRequest, attempt.Id, flags, (short)Slot), _message with { Slots = slots });
+        if (owner.IsMyself && _request.Message is { } own) _calls.Peers.From(owner)!.TakeOwn(frame, message, own);
+        else if (encoded is null) connection.WriteRequest(frame, message, message.Body);
+        else connection.WriteRequest(frame, message, encoded.ToPieces());
         _node.Statistics.CallsSent++;
         return true;
     }
@@ -220,7 +231,7 @@ public sealed class PendingRpc : ScheduledTask
     private sealed class Attempt : IExchange
     {
         private readonly PendingRpc _rpc;
-        private CommandEncoder? _parts;
+        private FieldWriter? _parts;
 
         public Attempt(PendingRpc rpc, Outbound connection, SlotSet? slots) =>
             (_rpc, Connection, Slots, Id) = (rpc, connection, slots, connection.Add(this));
@@ -236,8 +247,8 @@ public sealed class PendingRpc : ScheduledTask
             switch (frame.Kind)
             {
                 case FrameKind.RpcResponse:
-                    if (!frame.IsLast || _parts is not null) (_parts ??= new CommandEncoder()).AddEncoded(payload);
-                    if (frame.IsLast) _rpc.Ended(this, frame, _parts?.Bytes.ToArray() ?? payload.ToArray(), "");
+                    if (!frame.IsLast || _parts is not null) (_parts ??= new FieldWriter()).RawPiece(payload.ToArray());
+                    if (frame.IsLast) _rpc.Ended(this, frame, _parts?.ToArray() ?? payload.ToArray(), "");
                     return _parts is not { Length: > Frame.MaxMessageBytes };
                 case FrameKind.Push when _rpc._request.OnData is { } onData:
                     onData(payload);

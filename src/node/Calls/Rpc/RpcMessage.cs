@@ -9,23 +9,32 @@ namespace Hexad.Calls;
 internal readonly record struct RpcMessage(string Topic, ClientName Client, ClientSettings Settings, SlotSet? Slots, byte[] Body)
 {
     /// <summary>Null if the bytes are malformed. No string is made for a topic that equals <paramref name="likelyTopic"/>.</summary>
-    public static RpcMessage? Read(ReadOnlySpan<byte> bytes, string likelyTopic = "")
+    public static RpcMessage? Read(ReadOnlySpan<byte> bytes, string likelyTopic = "") =>
+        ReadHeader(bytes, likelyTopic, out int bodyAt, out int length) is { } header && length <= bytes.Length - bodyAt
+            ? header with { Body = bytes.Slice(bodyAt, length).ToArray() }
+            : null;
+
+    /// <summary>The same without the body, which need not be there.</summary>
+    public static RpcMessage? ReadHeader(ReadOnlySpan<byte> bytes, string likelyTopic, out int bodyAt, out int bodyLength)
     {
         var fields = new FieldReader(bytes);
         ReadOnlySpan<byte> name = fields.Bytes32();
         string topic = Ascii.Equals(name, likelyTopic) ? likelyTopic : Encoding.Latin1.GetString(name);
-        if (ClientName.Read(fields.Bytes32()) is not { } client || ClientSettings.Read(fields.Bytes32()) is not { } settings) return null;
-        ReadOnlySpan<byte> slots = fields.Bytes32(), body = fields.Bytes32();
-        fields.Require(slots.Length is 0 or SlotSet.Bytes);
-        return fields.HasFailed ? null : new RpcMessage(topic, client, settings, slots.IsEmpty ? null : SlotSets.Of(slots), body.ToArray());
+        ClientName? client = ClientName.Read(fields.Bytes32());
+        ClientSettings? settings = ClientSettings.Read(fields.Bytes32());
+        ReadOnlySpan<byte> slots = fields.Bytes32();
+        (bodyLength, bodyAt) = (fields.Int32(), fields.Position);
+        fields.Require(slots.Length is 0 or SlotSet.Bytes && (uint)bodyLength <= Frame.MaxMessageBytes);
+        return fields.HasFailed || client is null || settings is null ? null
+            : new RpcMessage(topic, client.Value, settings, slots.IsEmpty ? null : SlotSets.Of(slots), []);
     }
 
     /// <summary>Writes all that precedes the bytes of the body.</summary>
-    public FieldWriter WriteHeader(FieldWriter fields)
+    public FieldWriter WriteHeader(FieldWriter fields, int bodyLength)
     {
         fields.Int32(Topic.Length).RawText(Topic);
         Client.Write(fields.Int32(Client.Length));
         Settings.Write(fields.Int32(Settings.Length));
-        return fields.Bytes32(Slots is null ? default : Slots.Bits).Int32(Body.Length);
+        return fields.Bytes32(Slots is null ? default : Slots.Bits).Int32(bodyLength);
     }
 }

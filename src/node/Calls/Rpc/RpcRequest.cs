@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using Hexad.Cluster;
 using Hexad.Serving;
+using Hexad.Wire;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Calls;
@@ -9,6 +10,11 @@ namespace Hexad.Calls;
 /// <summary>A message for the handler of a topic, at another node or at this one.</summary>
 public sealed record RpcRequest(string Topic, byte[] Body)
 {
+    /// <summary>A request whose body is encoded only for another node: see <see cref="IncomingRpc.OwnMessage"/>.</summary>
+    public RpcRequest(string topic, IMessage message) : this(topic, Body: []) => Message = message;
+
+    internal IMessage? Message { get; }
+
     /// <summary>The client that it is asked for; null for the node itself.</summary>
     public Session? Client { get; init; }
 
