@@ -34,6 +34,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
     private readonly ServingModule _serving;
     private readonly CallsModule _calls;
     private readonly PartRunner _runner;
+    private readonly TransactionCombiner _combiner;
     private readonly PriorityQueue<Action, long> _delayed = new();
     private TransactionId _lastId;
 
@@ -44,6 +45,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         (_node, _serving, _calls) = (node, serving, calls);
         _runner = new PartRunner(node, serving, users, scripts, calls);
         var data = new ShardData(node, serving, replication, cluster, calls, new PartChecks(node, serving, scripts, _runner), _runner);
+        _combiner = new TransactionCombiner(node, calls, this);
         Transport = new TransactionTransport(node, calls);
         serving.OpenTransactions = Shard = new LocalShard(node, serving, calls, Transport, data, _runner);
         serving.MemoryUsers.Add(this);
@@ -73,6 +75,9 @@ public sealed class CrossShardModule : IModule, IMemoryUser
 
     internal LocalShard Shard { get; }
 
+    /// <summary>How the first attempts of large writes have fared.</summary>
+    internal Backoff OptimisticLocking { get; } = new();
+
     internal TransactionTransport Transport { get; }
 
     internal long RoomBytes => _runner.RoomBytes;
@@ -89,12 +94,15 @@ public sealed class CrossShardModule : IModule, IMemoryUser
     /// <param name="roomBytes">A limit on the replies of each shard, besides that of its memory.</param>
     public OpenTransaction Run(
         Session client, Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done, Retries retries = Retries.UntilTimeout,
+        int roomBytes = int.MaxValue) => Begin(new Submission(CallerOf(client, roomBytes), plan, retries, done), watched);
+
+    /// <summary>The same, but it cannot be cancelled, and may be combined with the transactions of other clients.</summary>
+    public void Submit(
+        Session client, Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done, Retries retries = Retries.UntilTimeout,
         int roomBytes = int.MaxValue)
     {
-        bool noTouch = (client.Flags & SessionFlags.NoTouch) != 0;
-        var caller = new Caller(
-            _calls.Myself.Id, client.Id, client.User?.Name, client.Resp3, noTouch, Math.Min(roomBytes, Response.MaxResultBytes));
-        return new OpenTransaction(_node, _calls, this, caller, plan, done) { Watched = watched, Retries = retries }.Begin();
+        var submission = new Submission(CallerOf(client, roomBytes), plan, retries, done);
+        if (watched.Count > 0 || !_combiner.TryAdd(submission)) Begin(submission, watched);
     }
 
     /// <inheritdoc/>
@@ -134,6 +142,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         text.Line("txn_refused", counts.Refused);
         text.Line("txn_unknown", counts.Unknown);
         text.Line("txn_retries", counts.Retries);
+        text.Line("txn_combined", counts.Combined);
         text.Line("txn_locked_slots", Shard.Parts.Locks.LockedSlotCount);
         text.Line("txn_lock_waiters", Shard.Parts.Locks.WaitingCount);
         text.Line("txn_lock_waits", counts.LockWaits);
@@ -145,8 +154,19 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         text.Line("txn_held_for_backup", Shard.Data.IsHeld);
     }
 
+    internal OpenTransaction Begin(Submission submission, IReadOnlyList<KeyName> watched) =>
+        new OpenTransaction(_node, _calls, this, submission.Caller, submission.Plan, submission.Done)
+        {
+            Watched = watched,
+            Retries = submission.Retries,
+        }.Begin();
+
     internal TransactionId NewId() => _lastId = _lastId with { Number = _lastId.Number + 1 };
 
     /// <summary>Runs an action between commands, after a delay.</summary>
     internal void After(int delayMs, Action action) => _delayed.Enqueue(action, _node.Now.Monotonic.Value + delayMs);
+
+    private Caller CallerOf(Session client, int roomBytes) => new(
+        _calls.Myself.Id, client.Id, client.User?.Name, client.Resp3, (client.Flags & SessionFlags.NoTouch) != 0,
+        Math.Min(roomBytes, Response.MaxResultBytes));
 }

@@ -1,6 +1,6 @@
 // A transaction on the node of its client, through all its attempts.
 //
-//   Attempting, waiting nowhere ─ a lock is busy ─▶ Attempting, waiting in order ─▶ Ended
+//   Attempting, optimistic ──── a lock is busy ───▶ Attempting, locking in order ─▶ Ended
 //                     │                                 │              ▲
 //                     └─ a timeout, a failover, a move ─┴─▶ Pausing ─▶ Probing: until all its shards answer
 //
@@ -34,7 +34,7 @@ public enum Retries
 /// <summary>A transaction whose client has no outcome yet.</summary>
 public sealed class OpenTransaction : IClientNode
 {
-    private const int MaxPauseMs = 50, WatchEveryMs = 20, ArgumentOverheadBytes = 16;
+    private const int MaxPauseMs = 50, WatchEveryMs = 20, ManyLocks = 64;
     private const int BytesPerMs = 20_000, RoundTripsPerStep = 2, TimeoutGrowth = 2;
 
     private const string Room = "512 MB, and a 24th of a machine's memory";
@@ -55,6 +55,7 @@ public sealed class OpenTransaction : IClientNode
     private ShardParts _parts = null!;
     private Attempt? _attempt;
     private Plan _phase;
+    private Locking _locking;
     private MonotonicMs _attemptedAt;
 
     // Since when it may hold locks: null while it waits for those of its first shard.
@@ -69,11 +70,23 @@ public sealed class OpenTransaction : IClientNode
 
     private enum State { Attempting, Pausing, Probing, Ended }
 
+    private enum Locking
+    {
+        /// <summary>It asks all shards at once, and waits nowhere.</summary>
+        Optimistic,
+
+        /// <summary>It asks one shard after the other, and waits at each.</summary>
+        InOrder,
+    }
+
     internal IReadOnlyList<KeyName> Watched { get; init; } = [];
 
     internal Retries Retries { get; init; }
 
     private TransactionTransport Transport => _module.Transport;
+
+    // A conflict wastes its intents. While these transactions mostly meet one, they lock in order from the start.
+    private bool IsLargeWrite => _parts is { Writes: true, LockCount: >= ManyLocks } && Retries != Retries.None;
 
     /// <summary>The client has gone, and gets no outcome. The transaction runs whole or not at all.</summary>
     public void Cancel()
@@ -115,13 +128,14 @@ public sealed class OpenTransaction : IClientNode
 
         if (_phase.Next is null) _attempt!.Finish(_parts.ForLocked(_caller), _parts.Coordinator);
         else _attempt!.Read(_parts.ForLocked(_caller));
-        // A later attempt is watched from its beginning.
-        if (_phase.Next is null && _failures == 0) WatchShards(_attempt);
+        // An attempt that locks in order is watched from its beginning.
+        if (_phase.Next is null && _locking == Locking.Optimistic) WatchShards(_attempt);
     }
 
     void IClientNode.Ended(Response outcome)
     {
         Invariant.That(_state == State.Attempting);
+        if (_locking == Locking.Optimistic && IsLargeWrite) _module.OptimisticLocking.Note(hasSucceeded: outcome.Verdict != Verdict.Busy);
         switch (outcome.Verdict)
         {
             case Verdict.Yes:
@@ -149,17 +163,19 @@ public sealed class OpenTransaction : IClientNode
         (_parts, _phase, _attemptedAt) = (new ShardParts(_node, _calls, format, _first, Watched), _first, _node.Now.Monotonic);
         Invariant.That(_parts.Count > 0);
         _lockedAt = null;
-        (bool mayWait, int stepTimeoutMs) = (_failures > 0 || _parts.Count == 1, StepTimeoutMs());
-        int waitMs = !mayWait ? 0 : Retries == Retries.UntilTimeout ? (int)Math.Max(1, _deadline - _attemptedAt) : stepTimeoutMs;
+        _locking = _failures > 0 || _parts.Count == 1 || (IsLargeWrite && _module.OptimisticLocking.SkipsNext())
+            ? Locking.InOrder
+            : Locking.Optimistic;
+        int stepTimeoutMs = StepTimeoutMs(), waitMs = _locking == Locking.Optimistic ? 0
+            : Retries == Retries.UntilTimeout ? (int)Math.Max(1, _deadline - _attemptedAt) : stepTimeoutMs;
         Attempt attempt = _attempt = new Attempt(this, _module.NewId(), waitMs) { StepTimeoutMs = stepTimeoutMs };
         // A watched key must not expire before the time of the transaction, which is known only when all locks are granted.
-        bool mayBeDirect = _parts.Count == 1 || (!mayWait && _parts.Writes && Watched.Count == 0);
+        bool coordinatorLocks = _parts.Count == 1 || (_locking == Locking.Optimistic && _parts.AllWrite && Watched.Count == 0);
         if (_parts.Count > 1 && SilentSlot(stepTimeoutMs) is { } slot) _calls.Soon(() => Failed(TransactionTransport.NoAnswer(slot)));
         else if (_first.Next is not null) attempt.Lock(_parts.ForLocking(_caller, withCalls: true));
-        else if (mayBeDirect && _parts.ForLocking(_caller, withCalls: true) is var parts && attempt.MaySkipLock(parts))
-            attempt.Finish(parts, _parts.Coordinator);
+        else if (coordinatorLocks) attempt.Finish(_parts.ForLocking(_caller, withCalls: true), _parts.Coordinator);
         else attempt.Lock(_parts.ForLocking(_caller, withCalls: false));
-        if (mayWait) WatchShards(attempt);
+        if (_locking == Locking.InOrder) WatchShards(attempt);
     }
 
     private void WatchShards(Attempt attempt)
@@ -212,7 +228,7 @@ public sealed class OpenTransaction : IClientNode
     // Another node has timed the steps if it has coordinated. The slowest shard makes about half of the whole.
     private void NoteDuration()
     {
-        bool hasWaitedForLocks = _failures > 0 && _leastStepTimeoutMs == 0;
+        bool hasWaitedForLocks = _locking == Locking.InOrder && _leastStepTimeoutMs == 0;
         if (!_parts.Writes || _parts.Count == 1 || hasWaitedForLocks || _calls.Serves(_parts.SlotOf(_parts.Coordinator))) return;
         for (int i = 0; i < _parts.Count; i++) Transport.NoteRoundTrip(_parts.SlotOf(i), (_node.Now.Monotonic - _attemptedAt) / 2);
     }
@@ -281,10 +297,8 @@ public sealed class OpenTransaction : IClientNode
 
     private long BytesOf(Plan phase)
     {
-        long bytes = 0;
-        for (int i = 0; i < Watched.Count; i++) bytes += Watched[i].Key.Length + ArgumentOverheadBytes;
-        for (int i = 0; i < phase.Calls.Count; i++)
-            bytes += phase.Calls[i].Bytes.Length + (long)phase.Calls[i].Ranges.Length * ArgumentOverheadBytes;
+        long bytes = phase.Bytes;
+        for (int i = 0; i < Watched.Count; i++) bytes += Watched[i].Key.Length + Plan.ArgumentOverheadBytes;
         return bytes;
     }
 

@@ -98,7 +98,8 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
     // A session that has lost its watches, or never had them, cannot vouch for a key.
     private bool HasChanged(PartWork work)
     {
-        Session[] clean = [.. runner.SessionsOf(work.Caller).Where(session => !serving.Watches.AnyDiffers(session))];
+        (Session? own, Session? forwarded) = runner.SessionsOf(work.Caller.Origin, work.Caller.ClientId);
+        Session[] clean = [.. new[] { own, forwarded }.OfType<Session>().Where(session => !serving.Watches.AnyDiffers(session))];
         return !Array.TrueForAll(work.Watched, key => key.Database < node.Databases.VisibleCount
             && Array.Exists(clean, session => serving.Watches.Has(session, key.Database, key.Key)));
     }

@@ -58,12 +58,9 @@ internal sealed class PartRunner
         return _session;
     }
 
-    /// <summary>The sessions that stand for a client on this node.</summary>
-    public IEnumerable<Session> SessionsOf(Caller caller)
-    {
-        if (caller.Origin == _calls.Myself.Id && _serving.Sessions.Find(caller.ClientId) is { } own) yield return own;
-        if (_calls.SessionOf(caller.Origin, caller.ClientId) is { } forwarded) yield return forwarded;
-    }
+    /// <summary>The sessions of a client on this node.</summary>
+    public (Session? Own, Session? Forwarded) SessionsOf(NodeId origin, long clientId) =>
+        (origin == _calls.Myself.Id ? _serving.Sessions.Find(clientId) : null, _calls.SessionOf(origin, clientId));
 
     public static string NotAllowed(CommandRow row) => $"ERR Command '{row.FullName}' is not allowed in a transaction across hash slots";
 
@@ -219,8 +216,15 @@ internal sealed class PartRunner
     // For WAIT and WAITAOF.
     private void NotePosition(Caller caller)
     {
-        foreach (Session client in SessionsOf(caller))
-            foreach (IPropagationSink sink in _serving.Sinks) sink.NotePosition(client);
+        for (int i = -1; i < (caller.FurtherClientIds?.Length ?? 0); i++)
+        {
+            (Session? own, Session? forwarded) = SessionsOf(caller.Origin, i < 0 ? caller.ClientId : caller.FurtherClientIds![i]);
+            foreach (IPropagationSink sink in _serving.Sinks)
+            {
+                if (own is not null) sink.NotePosition(own);
+                if (forwarded is not null) sink.NotePosition(forwarded);
+            }
+        }
     }
 
     // Before a replica would take over, and run the same intent. The process may have stood still once, so the longest step counts only

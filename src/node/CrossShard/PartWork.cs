@@ -1,9 +1,9 @@
 // The calls of a part, as requests and intents hold them. A part with nothing to do has no bytes.
 //
 //   node, client, user?, RESP3, no-touch, room │ watched: (database, key)…
-//   calls: (slot, database, trusted, RESP2, arguments…)… │ scripts…
+//   calls: (slot, database, trusted, RESP2, arguments…)… │ scripts… │ further clients…, if there are any
 //
-// The slot of a call with keys of several slots is 16384. Only PartFormat.KeyLocks has such calls.
+// The slot of a call with keys of several slots is 16384. Only PartFormat.KeyLocks has such calls, and further clients.
 using System;
 using System.Collections.Generic;
 using Hexad.Commands;
@@ -16,7 +16,11 @@ using Hexad.Wire.Resp;
 namespace Hexad.CrossShard;
 
 /// <summary>The client of a transaction, and the length of the replies that it takes from one shard.</summary>
-internal readonly record struct Caller(NodeId Origin, long ClientId, string? User, bool Resp3, bool NoTouch, int RoomBytes);
+internal readonly record struct Caller(NodeId Origin, long ClientId, string? User, bool Resp3, bool NoTouch, int RoomBytes)
+{
+    /// <summary>For a combined transaction that writes: its other clients, whose WAIT has to cover it too.</summary>
+    public long[]? FurtherClientIds { get; init; }
+}
 
 /// <summary>The work of a part, decoded. The arguments of its calls stay in its bytes.</summary>
 internal sealed class PartWork : Work
@@ -47,10 +51,11 @@ internal sealed class PartWork : Work
     /// <summary>Begins the bytes. Each call follows with <see cref="WriteCall"/> and its arguments, and then <see cref="End"/>.</summary>
     public static FieldWriter Begin(Caller caller, IReadOnlyList<KeyName> watched, int callCount, int callBytes)
     {
-        const int CallerBytes = 128;
+        const int CallerBytes = 128, IdBytes = 10;
+        int capacity = CallerBytes + IdBytes * (caller.FurtherClientIds?.Length ?? 0) + callBytes;
         Span<byte> origin = stackalloc byte[HexId.TextLength];
         caller.Origin.Value.Write(origin);
-        FieldWriter fields = new FieldWriter(CallerBytes + callBytes).Bytes(origin).Number(caller.ClientId).Flag(caller.User is not null);
+        FieldWriter fields = new FieldWriter(capacity).Bytes(origin).Number(caller.ClientId).Flag(caller.User is not null);
         if (caller.User is { } user) fields.Text(user);
         fields.Flag(caller.Resp3).Flag(caller.NoTouch).Number(caller.RoomBytes).Number(watched.Count);
         for (int i = 0; i < watched.Count; i++) fields.Number(watched[i].Database).Bytes(watched[i].Key);
@@ -60,7 +65,14 @@ internal sealed class PartWork : Work
     public static void WriteCall(FieldWriter fields, in TransactionCall call, int slot, int argumentCount) => fields
         .Number(slot < 0 ? SlotIndex.Count : slot).Number(call.Database).Flag(call.IsTrusted).Flag(call.IsResp2).Number(argumentCount);
 
-    public static Work End(FieldWriter fields) => new(fields.Number(0).ToMemory());
+    public static Work End(FieldWriter fields, Caller caller)
+    {
+        fields.Number(0);
+        if (caller.FurtherClientIds is not { } ids) return new Work(fields.ToMemory());
+        fields.Number(ids.Length);
+        foreach (long id in ids) fields.Number(id);
+        return new Work(fields.ToMemory());
+    }
 
     /// <summary>The same work with the sources of scripts.</summary>
     public PartWork WithScripts(IReadOnlyCollection<byte[]> sources)
@@ -88,6 +100,8 @@ internal sealed class PartWork : Work
         int scriptsAt = fields.Position;
         byte[][] scripts = fields.Count() is > 0 and int scriptCount ? new byte[scriptCount][] : [];
         for (int i = 0; i < scripts.Length; i++) scripts[i] = fields.Bytes().ToArray();
+        if (!fields.IsComplete) caller = caller with { FurtherClientIds = new long[fields.Count()] };
+        foreach (ref long id in caller.FurtherClientIds.AsSpan()) id = fields.Number();
         return !fields.IsComplete ? null
             : new PartWork(bytes) { Caller = caller, Watched = watched, Calls = calls, Scripts = scripts, _scriptsAt = scriptsAt };
     }

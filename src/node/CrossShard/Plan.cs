@@ -14,6 +14,8 @@ namespace Hexad.CrossShard;
 /// <summary>A read phase with what follows from it, or the calls that end a transaction.</summary>
 public sealed class Plan
 {
+    internal const int ArgumentOverheadBytes = 16;
+
     private Plan(IReadOnlyList<TransactionCall> calls) => Calls = calls;
 
     public IReadOnlyList<TransactionCall> Calls { get; }
@@ -32,6 +34,18 @@ public sealed class Plan
 
     /// <summary>Whether the client has sent its calls as single ones.</summary>
     internal bool IsPipelined { get; private init; }
+
+    /// <summary>The length of its calls, as limits count it.</summary>
+    internal long Bytes
+    {
+        get
+        {
+            long bytes = 0;
+            for (int i = 0; i < Calls.Count; i++)
+                if (Calls[i] is var call) bytes += call.Bytes.Length + (long)call.Ranges.Length * ArgumentOverheadBytes;
+            return bytes;
+        }
+    }
 
     // Makes the client's reply of those of the calls. Null if it is these.
     private Func<byte[][], byte[][]>? MakeReply { get; init; }

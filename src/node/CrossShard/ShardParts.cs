@@ -47,11 +47,17 @@ internal sealed class ShardParts
 
         Assign(first.LaterCalls, locks: true);
         Assign(first.Calls, locks: true);
-        foreach (Shard shard in _shards) shard.Locks = shard.Wanted.Build();
+        foreach (Shard shard in _shards) LockCount += (shard.Locks = shard.Wanted.Build()).Count;
         _shards.Sort(static (a, b) => (a.Owner?.ShardId ?? default).CompareTo(b.Owner?.ShardId ?? default));
     }
 
     public int Count => _shards.Count;
+
+    /// <summary>The number of keys and slots that all parts lock.</summary>
+    public int LockCount { get; }
+
+    /// <summary>Whether each part has a call that may write.</summary>
+    public bool AllWrite => _shards.TrueForAll(static shard => shard.Writes);
 
     /// <summary>Whether one of the assigned calls may write.</summary>
     public bool Writes => _firstWritten is not null;
@@ -226,7 +232,7 @@ internal sealed class ShardParts
             Write(fields, arguments, end, arguments.Count);
         }
 
-        return PartWork.End(fields);
+        return PartWork.End(fields, caller);
     }
 
     private static void Write(FieldWriter fields, in Arguments call, int from, int to)

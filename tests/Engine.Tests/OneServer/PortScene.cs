@@ -15,10 +15,12 @@ internal static class PortScene
     /// <summary>Sends calls that are separated by "; " as one pipeline.</summary>
     public static NetClient Post(this NetClient client, string calls)
     {
-        client.Send(Encoding.Latin1.GetBytes(string.Concat(calls.Split("; ").Select(call =>
-            $"*{call.Split(' ').Length}\r\n" + string.Concat(call.Split(' ').Select(word => $"${word.Length}\r\n{word}\r\n"))))));
+        client.Send(Encode(calls));
         return client;
     }
+
+    public static byte[] Encode(string calls) => Encoding.Latin1.GetBytes(string.Concat(calls.Split("; ").Select(call =>
+        $"*{call.Split(' ').Length}\r\n" + string.Concat(call.Split(' ').Select(word => $"${word.Length}\r\n{word}\r\n")))));
 
     /// <summary>The replies to a pipeline, on one line.</summary>
     public static string Talk(this ShardedCluster cluster, NetClient client, string calls) =>

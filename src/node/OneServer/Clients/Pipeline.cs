@@ -245,7 +245,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     public void Run(Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done)
     {
         if (plan.Calls.Count == 0 && watched.Count == 0) done(new Outcome(OutcomeKind.Done, plan.ReplyOf([])));
-        else WhenSettled(() => _port.CrossShard.Run(Session, plan, watched, Ended));
+        else WhenSettled(() => _port.CrossShard.Submit(Session, plan, watched, Ended));
 
         void Ended(Outcome outcome)
         {

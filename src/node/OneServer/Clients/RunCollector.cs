@@ -27,15 +27,13 @@ internal sealed class RunCollector(OneServerModule port, ServingModule serving, 
     private const int TransactionTrips = 3;
 
     // A shorter run of writes that meets a lock does not wait for it, since it would hold its other keys meanwhile.
-    private const int LongRun = 64, MaxSkippedRuns = 31;
+    private const int LongRun = 64;
 
+    private readonly Backoff _backoff = new();
     private List<TransactionCall> _calls = [];
     private Kind _kind;
     private ClusterNode? _lastOwner;
     private int _bytes, _shardChanges;
-
-    // After failures in a row, ever more runs are not tried as a transaction.
-    private int _runsToSkip, _nextSkip;
 
     // The length of the longest recent reply. It fades with each shorter one.
     private long _replyBytes;
@@ -77,7 +75,7 @@ internal sealed class RunCollector(OneServerModule port, ServingModule serving, 
         bool pays = _shardChanges > TransactionTrips
             && (writes ? port.CrossShard.HasKeyLocks : Session.Link!.Output.Length + _replyBytes * calls.Count <= MaxReadReplyBytes);
         (_calls, _kind, _bytes, _shardChanges, ExpectsRun) = (new(Math.Min(calls.Count, LongRun)), Kind.None, 0, 0, false);
-        if (!pays || _runsToSkip-- > 0)
+        if (!pays || _backoff.SkipsNext())
         {
             ForwardEach(calls, writes);
             pipeline.Advance();
@@ -87,12 +85,12 @@ internal sealed class RunCollector(OneServerModule port, ServingModule serving, 
         pipeline.BeginRun();
         Retries retries = writes && calls.Count < LongRun ? Retries.None : Retries.AfterConflict;
         pipeline.WhenSettled(() =>
-            port.CrossShard.Run(Session, Plan.OfPipeline(calls), [], Ended, retries, writes ? int.MaxValue : MaxReadReplyBytes));
+            port.CrossShard.Submit(Session, Plan.OfPipeline(calls), [], Ended, retries, writes ? int.MaxValue : MaxReadReplyBytes));
 
         void Ended(Outcome outcome)
         {
             ExpectsRun = outcome.Kind == OutcomeKind.Done;
-            (_runsToSkip, _nextSkip) = ExpectsRun ? (0, 0) : (_nextSkip, Math.Min(2 * _nextSkip + 1, MaxSkippedRuns));
+            _backoff.Note(hasSucceeded: ExpectsRun);
             foreach (ReadOnlyMemory<byte> reply in outcome.Reply) NoteReply(reply.Length);
             pipeline.NoteWrites(outcome);
             if (outcome.Kind is OutcomeKind.Done or OutcomeKind.Unknown) pipeline.End(outcome);
