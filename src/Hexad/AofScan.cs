@@ -2,6 +2,7 @@ using System;
 using System.Globalization;
 using System.IO;
 using System.Text;
+using Hexad.Core;
 using Hexad.Engine;
 
 namespace Hexad;
@@ -13,6 +14,7 @@ internal sealed class AofScan(Stream file, long start, AofTimes? times)
 {
     private const int MaxLineLength = 64;
     private const int MaxNameLength = 32;
+    private const int MaxNoteLength = 2 * KeyGroups.MaxTextLength;
     private readonly BufferedStream _file = new(file, 1 << 20);
     private long _position = start;
     private bool _inTransaction;
@@ -51,7 +53,7 @@ internal sealed class AofScan(Stream file, long start, AofTimes? times)
 
             if (first == '#')
             {
-                string note = ReadLine(1024);
+                string note = ReadLine(MaxNoteLength);
                 if (times is null || !note.StartsWith("TS:", StringComparison.Ordinal)) continue;
                 if (!long.TryParse(note.AsSpan(3), CultureInfo.InvariantCulture, out long at)) continue;
                 times.NoteTimestamp(at);

@@ -167,10 +167,11 @@ public sealed class KeyGroupsModule : IModule
         if (_renewal.Progress >= FileRenewal.Stage.Done) _renewal = null;
     }
 
-    // A node that has lost its nodes.conf takes the groups of its files.
+    // A node that has lost its nodes.conf takes the groups of its files, unless it has placed keys by then.
     private bool PlacesFreely(KeyGroups ofFile)
     {
-        if (!_storage.Persistence.IsReady && Membership.IsAlone && Membership.Stored == GroupStatus.Initial)
+        if (!_storage.Persistence.IsReady && _node.Databases.KeyCount == 0 && Membership.IsAlone
+            && Membership.Stored == GroupStatus.Initial)
             _cluster.Machine.Operate(_node.Now, op => op.AdoptKeyGroups(GroupStatus.Settled(1, ofFile)));
         return !_node.Options.IsSharded || ofFile.Equals(_node.KeySlots.Groups)
             || _cluster.Machine.Myself.Root.Slots.Count == SlotIndex.Count;

@@ -38,13 +38,13 @@ internal sealed class AofLoad : IStreamTarget
     private readonly RareWarnings _warnings = new();
     private readonly AofFile[] _allFiles;
     private readonly ForeignWrites _foreign;
+    private readonly LogGroups _groups;
     private AofFile? _file;
     private RdbLoad? _snapshot;
     private WholeAppends? _commands;
     private ReplicationId _history;
     private MemberNote _member;
     private MemberNote _announced;
-    private KeyGroups _groups = KeyGroups.None;
     private long _offset;
     private long _zeros;
     private bool _notesSyncs;
@@ -64,6 +64,7 @@ internal sealed class AofLoad : IStreamTarget
         _folder = folder;
         _files = new Queue<AofFile>(_allFiles = [.. files]);
         _foreign = new ForeignWrites(serving, storage, Run);
+        _groups = new LogGroups(node, storage);
         Authors = new LogAuthors(node, _foreign);
         _whenOver = whenOver;
         _session = serving.Sessions.AddInternal();
@@ -101,7 +102,7 @@ internal sealed class AofLoad : IStreamTarget
         Authors.FileEnded();
         if (!_files.TryDequeue(out AofFile? next))
         {
-            if (Authors.Judge() is var fault && (fault is not null || !Authors.NeedsSecondPass)) _whenOver(fault);
+            if (Authors.Judge() is var fault && (fault is not null || !Authors.NeedsSecondPass)) _whenOver(fault ?? _groups.Judge());
             else LoadAgain();
             return;
         }
@@ -130,14 +131,14 @@ internal sealed class AofLoad : IStreamTarget
         _storage.Indexes.Clear();
         _serving.Services.DatabaseChanged(null);
         Authors = new LogAuthors(_node, _foreign, Authors);
-        (_session.Db, LoadedBytes, FailedCommands) = (_node.Databases[0], 0, 0);
+        (_session.Db, LoadedBytes, FailedCommands, _groups.Present) = (_node.Databases[0], 0, 0, KeyGroups.None);
         foreach (AofFile file in _allFiles) _files.Enqueue(file);
         Next();
     }
 
     private string? Run(in Arguments call, int size)
     {
-        if (SlotNotes.TryApply(_node.Databases, _groups, call)) return null;
+        if (SlotNotes.TryApply(_node.Databases, _groups.Present, call)) return null;
         if (StreamErrors.Execute(_serving, _session, call, size) is not { } error) return null;
         string name = _node.Commands.Find(call)!.FullName;
         if (name == "select") return $"The file uses more than the {_node.Databases.VisibleCount} databases of the configuration";
@@ -160,6 +161,7 @@ internal sealed class AofLoad : IStreamTarget
     public void Applied(ReadOnlySpan<byte> unit)
     {
         Authors.Read(unit);
+        _groups.Read(unit);
         if (unit[0] != '#') Place = Place with { IsPassed = true };
         else if (ReplicationPlace.TryRead(unit, _history, out ReplicationPlace place)) Reached(place, namesId: unit.Count((byte)':') > 2);
         else if (MemberNote.TryRead(unit, out MemberNote note)) _announced = note;
@@ -261,7 +263,7 @@ internal sealed class AofLoad : IStreamTarget
         else
         {
             Place = ReplicationPlace.Of(_snapshot!.Decoder.Facts);
-            _groups = _snapshot.Decoder.Facts.KeyGroups;
+            _groups.Present = _snapshot.Decoder.Facts.KeyGroups;
             Authors.BaseLoaded(_snapshot.Decoder);
             Apply(_snapshot.Decoder.Rest);
         }

@@ -52,6 +52,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private ReplicationPlace _writtenPlace;
     private long _notedEnd;
     private ReplicationPlace _noted;
+    private KeyGroups? _notedGroups;
     private MonotonicMs _flushAt;
     private long _reservedTo;
     private int _largestAppend;
@@ -357,7 +358,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         FileBytes = fileBytes;
         IsMarked = false;
         _selected = -1;
-        _noted = default;
+        (_noted, _notedGroups) = (default, null);
         _syncedNotedAt = 0;
         _syncDue = node.Now.Monotonic + SyncEveryMs;
         IsShortOfSpace = false;
@@ -367,6 +368,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private void Prepare(int database)
     {
         if (node.Options.AppendTimestamps && !_transactionBegun) Stamp();
+        if (!ReferenceEquals(_notedGroups, node.KeySlots.Groups) && !_transactionBegun) NoteGroups();
         if (_depth > 0 && !_transactionBegun)
         {
             _transactionBegun = true;
@@ -379,6 +381,13 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         _filling.Begin(2);
         _filling.Add("SELECT"u8);
         _filling.Add(database);
+    }
+
+    // Files that have never had groups stay as older releases write them.
+    private void NoteGroups()
+    {
+        _notedGroups = node.KeySlots.Groups;
+        if (!_notedGroups.IsEmpty || storage.GroupsOfFiles is not { IsEmpty: true }) Note(LogGroups.NoteOf(_notedGroups));
     }
 
     private void Stamp()

@@ -19,7 +19,7 @@ namespace Hexad.Storage;
 internal static class SlotNotes
 {
     /// <summary>Applies a command while such databases load a log. False otherwise, and for any other command.</summary>
-    /// <remarks>The slots are those by <paramref name="groups"/>, which the base of the log names.</remarks>
+    /// <remarks>The slots are those by <paramref name="groups"/>, which the log names.</remarks>
     public static bool TryApply(Databases databases, KeyGroups groups, in Arguments call)
     {
         if (databases.Settings.ClusterMode || databases.All.Length == databases.VisibleCount) return false;

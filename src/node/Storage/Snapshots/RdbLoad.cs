@@ -216,7 +216,7 @@ public sealed class RdbLoad
                 break;
             }
 
-            if ((fault = WhyMisplaced(record)) is not null) break;
+            if (!AdmitGroups() && (fault = WhyMisplaced(record.Key, Decoder.Facts.KeyGroups, _node.KeySlots)) is not null) break;
             if (!OnlyChecks) fault = record.Type == ObjectType.Json ? StoreJson(record) : Store(record);
             if (fault is not null) break;
         }
@@ -225,15 +225,13 @@ public sealed class RdbLoad
         return fault;
     }
 
-    // The key would be in a slot that may be another shard's, where no client finds it. The file names its groups before its first key.
-    private string? WhyMisplaced(RdbRecord record)
-    {
-        KeyGroups named = Decoder.Facts.KeyGroups;
-        return AdmitGroups() || named.SlotOf(record.Key) == _node.KeySlots.Of(record.Key) ? null
-            : $"The file was written with the key groups '{named}'. This node has '{_node.KeySlots.Groups}', which give the key "
-                + $"'{RdbDecoder.Printable(record.Key)}' another hash slot. hexad cli --cluster restore copies a file to the right shards";
-    }
+    /// <summary>Why a key of a file cannot be loaded, or null. Its slot here may be another shard's, where no client finds it.</summary>
+    internal static string? WhyMisplaced(ReadOnlySpan<byte> key, KeyGroups ofFile, KeySlots own) =>
+        ofFile.SlotOf(key) == own.Of(key) ? null
+            : $"The file was written with the key groups '{ofFile}'. This node has '{own.Groups}', which give the key "
+                + $"'{RdbDecoder.Printable(key)}' another hash slot. hexad cli --cluster restore copies a file to the right shards";
 
+    // The file names its groups before its first key.
     private bool AdmitGroups() =>
         _keepsAllKeys ??= Decoder.Facts.KeyGroups.Equals(_node.KeySlots.Groups) || _storage.PlacesFreely(Decoder.Facts.KeyGroups);
 
