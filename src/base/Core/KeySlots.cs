@@ -15,13 +15,16 @@ public sealed class KeySlots
     public KeyGroups Groups
     {
         get => _groups ?? KeyGroups.None;
-        set => _groups = value.IsEmpty ? null : value;
+        set => (_groups, HasHadGroups) = (value.IsEmpty ? null : value, HasHadGroups || !value.IsEmpty);
     }
 
     /// <summary>The groups by which another node may place keys, as during a change; otherwise null.</summary>
     public KeyGroups? Rival { get; set; }
 
     public bool HasGroups => _groups is not null;
+
+    /// <summary>Whether there have been groups since the start of the node, so that a slot computed earlier may be outdated.</summary>
+    public bool HasHadGroups { get; private set; }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public SlotIndex Of(ReadOnlySpan<byte> key) => _groups is null ? SlotIndex.Of(key) : _groups.SlotOf(key);

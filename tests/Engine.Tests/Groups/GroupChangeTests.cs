@@ -84,6 +84,57 @@ public sealed class GroupChangeTests
     }
 
     [Fact]
+    public void Calls_on_the_port_that_wait_during_a_change_follow_their_key_to_its_new_shard()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        NetClient[] waiters = [.. Enumerable.Range(0, 3).Select(node => cluster.Blocked($"BLPOP {Stray} 0", node))];
+        int former = ShardOf(ShardedCluster.SlotOf(Stray));
+        Interrupt(cluster, GroupStage.Clean, former);
+        Assert.Equal(":3", cluster.Talk(cluster.Port((former + 1) % 3), $"RPUSH {Stray} x x x"));
+        Assert.All(waiters, client => Assert.Equal($"*2 ${Stray.Length} {Stray} $1 x", cluster.Hear(client)));
+    }
+
+    [Fact]
+    public void A_wait_for_keys_of_several_slots_ends_only_if_one_of_them_changes_its_slot()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        NetClient[] waiters = [.. Enumerable.Range(0, 3).Select(node => cluster.Blocked($"BLPOP a {Stray} 0", node))];
+        NetClient other = cluster.Blocked("BLPOP b c 0");
+        cluster.Change($"ADD {Rq}");
+        Assert.Equal(":1 :1", cluster.Talk($"RPUSH {Stray} x; RPUSH c y"));
+        Assert.All(waiters, client => Assert.StartsWith("-TRYAGAIN The key groups", cluster.Hear(client), StringComparison.Ordinal));
+        Assert.Equal("*2 $1 c $1 y", cluster.Hear(other));
+    }
+
+    [Fact]
+    public void A_transaction_that_was_queued_before_a_change_stores_its_key_by_the_new_groups()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        int former = ShardOf(ShardedCluster.SlotOf(Stray));
+        NetClient[] clients = [cluster[former].Connect(), cluster.Port(former)];
+        Assert.All(clients, client => Assert.Equal("+OK +QUEUED", cluster.Talk(client, $"MULTI; INCR {Stray}")));
+        cluster.Change($"ADD {Rq}");
+        Assert.StartsWith("-ASK", cluster.Talk(clients[0], "EXEC"), StringComparison.Ordinal);
+        Assert.Equal("*1 :1", cluster.Talk(clients[1], "EXEC"));
+        Assert.Equal(0, cluster[former].Node.State.Databases.KeyCount);
+    }
+
+    [Fact]
+    public void A_log_whose_base_is_older_than_the_change_opens_whole()
+    {
+        ShardedCluster cluster = PortScene.Start(change: static options => options.AppendOnly = true);
+        NetHost owner = Interrupt(cluster, GroupStage.Clean, ShardOf(Slot));
+        Assert.Equal("+OK", cluster.Talk($"SET {ShardedCluster.Key(ShardOf(Slot))} 1"));
+        // A save that does not end keeps the rewrite after the change from beginning.
+        Assert.Equal("+OK +Background saving started", cluster.Talk(owner.Connect(), "CONFIG SET rdb-key-save-delay 600000000; BGSAVE"));
+        cluster.Settle();
+        Assert.Equal("+OK", cluster.Talk($"SET {Stray} 1"));
+        Assert.Null(owner.Node.Storage.GroupsOfFiles);
+        cluster.Restart(owner);
+        Assert.Equal("$1 1", cluster.Talk($"GET {Stray}"));
+    }
+
+    [Fact]
     public void A_log_that_has_dropped_the_slot_of_a_key_does_not_bring_it_back_under_the_new_groups()
     {
         ShardedCluster cluster = PortScene.Start(change: static options => options.AppendOnly = true);

@@ -337,6 +337,7 @@ public sealed class ClientCalls : ScheduledTask
 
     private void Refused(ForwardedCall call, string error)
     {
+        if (call.Target is null && _node.KeySlots.HasHadGroups) call.Slot = RequestSlot.Of(call.Request.Bytes, _node) ?? call.Slot;
         if (call.Target is null) RetryLater(call, error);
         else Fail(call, CallFault.Refused, error);
     }

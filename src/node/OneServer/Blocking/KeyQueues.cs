@@ -9,6 +9,7 @@
 // A place goes with its question, so a lost node or slot leaves nothing behind. A sign takes nothing, so a lost one loses nothing.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Calls;
 using Hexad.Core;
 using Hexad.Keyspace;
@@ -28,10 +29,13 @@ internal sealed class KeyQueues
     private readonly NodeState _node;
     private readonly KeyWaits _waits;
     private readonly CallsModule _calls;
-    private readonly Dictionary<long, (PendingRpc Rpc, Action<IncomingRpc> Signed)> _asked = [];
+    private readonly Dictionary<long, Asked> _asked = [];
     private readonly SortedSet<Kept> _deadlines = new(Comparer<Kept>.Create(static (a, b) =>
         a.Until != b.Until ? a.Until.Value.CompareTo(b.Until.Value) : a.Number.CompareTo(b.Number)));
     private long _lastId;
+
+    // The change of the key groups for which no place is left to end.
+    private KeyGroups? _endedFor;
 
     public KeyQueues(NodeState node, KeyWaits waits, CallsModule calls)
     {
@@ -55,7 +59,8 @@ internal sealed class KeyQueues
             IsTriedOnce = true,
             TimeoutMs = int.MaxValue,
         };
-        _asked[id] = (_calls.RequestFromSlot(_node.KeySlots.Of(place.Key).Value, question, Ended), signed);
+        _asked[id] = new Asked(place.Key, _calls.RequestFromSlot(_node.KeySlots.Of(place.Key).Value, question, Ended), signed, Ended);
+        if (_node.KeySlots.IsClosed(place.Key)) _endedFor = null;
         return id;
 
         void Ended(RpcResponse answer)
@@ -67,7 +72,7 @@ internal sealed class KeyQueues
 
     public void Leave(long id)
     {
-        if (_asked.Remove(id, out (PendingRpc Rpc, Action<IncomingRpc>) asked)) asked.Rpc.Cancel();
+        if (_asked.Remove(id, out Asked asked)) asked.Rpc.Cancel();
     }
 
     public void Tick()
@@ -77,12 +82,26 @@ internal sealed class KeyQueues
             _deadlines.Remove(kept);
             kept.EndIfDue();
         }
+
+        if (!ReferenceEquals(_endedFor, _node.KeySlots.Rival)) EndThoseOfClosedKeys();
+    }
+
+    // Such a key may come to another shard, which would know of no place.
+    private void EndThoseOfClosedKeys()
+    {
+        _endedFor = _node.KeySlots.Rival;
+        foreach (long id in _asked.Keys.ToArray())
+        {
+            if (!_asked.TryGetValue(id, out Asked asked) || !_node.KeySlots.IsClosed(asked.Key)) continue;
+            asked.Rpc.Cancel();
+            asked.Ended(new RpcResponse(CallFault.Error, GroupedCalls.Closed, [], null, null));
+        }
     }
 
     private void Signed(IncomingRpc sign)
     {
         // A body that is too short gives the id 0, which no place has.
-        if (_asked.TryGetValue(new FieldReader(sign.Body).Int64(), out (PendingRpc, Action<IncomingRpc> Signed) asked)) asked.Signed(sign);
+        if (_asked.TryGetValue(new FieldReader(sign.Body).Int64(), out Asked asked)) asked.Signed(sign);
         else Return(sign, stays: false);
     }
 
@@ -91,6 +110,8 @@ internal sealed class KeyQueues
         if (Place.Read(call.Body) is { } place) new Kept(this, call, place).Begin();
         else call.Fail("ERR Invalid request for a place in the queue of a key");
     }
+
+    private readonly record struct Asked(byte[] Key, PendingRpc Rpc, Action<IncomingRpc> Signed, Action<RpcResponse> Ended);
 
     private sealed class Kept(KeyQueues all, IncomingRpc call, Place place) : IKeyWaiter
     {
