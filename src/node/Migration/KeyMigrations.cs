@@ -138,7 +138,7 @@ public sealed class KeyMigrations(NodeState node, ServingModule serving, Storage
     {
         foreach (byte[] key in _held)
         {
-            int slot = SlotIndex.Of(key).Value;
+            int slot = node.KeySlots.Of(key).Value;
             if (slots.Has(slot)) return $"MIGRATE still waits for its target with a key of slot {slot}";
         }
 

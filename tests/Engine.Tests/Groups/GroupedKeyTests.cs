@@ -109,6 +109,38 @@ public sealed class GroupedKeyTests
         Assert.Contains(grouped[shard].Lines, static line => line.Contains($"'{Stray}' another hash slot", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, null)]
+    public void A_node_refuses_a_log_whose_commands_leave_a_key_that_it_would_place_differently(bool isLeft, int? exitCode)
+    {
+        static void Log(NodeOptions options) => options.AppendOnly = true;
+        ShardedCluster plain = PortScene.Start(change: Log), grouped = Start(change: Log);
+        int shard = ShardOf(ShardedCluster.SlotOf(Stray));
+        Assert.Equal("+OK", plain.Talk($"SET {Stray} 1"));
+        if (!isLeft) Assert.Equal(":1", plain.Talk($"DEL {Stray}"));
+        NetHost host = grouped[shard];
+        host.Kill();
+        foreach ((string name, byte[] bytes) in plain[shard].Disk.Where(static file => file.Key != "nodes.conf")) host.Disk[name] = bytes;
+        grouped.Restart(host);
+        Assert.Equal(exitCode, host.ExitCode);
+        Assert.Equal(isLeft, host.Lines.Any(static line => line.Contains($"'{Stray}' another hash slot", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void The_slot_of_a_group_stays_while_MIGRATE_waits_with_one_of_its_keys()
+    {
+        ShardedCluster cluster = Start();
+        NetHost owner = cluster[ShardOf(Slot)], target = cluster[(ShardOf(Slot) + 1) % 3];
+        NetHost outside = cluster.Net.Add(7100, static options => options.ClusterEnabled = false);
+        Assert.Equal("+OK", cluster.Talk($"SET {Stray} 1"));
+        outside.IsFrozen = true;
+        owner.Connect().Post($"MIGRATE 127.0.0.1 7100 {Stray} 0 600000");
+        target.Connect().Post($"CLUSTER MIGRATION IMPORT {Slot} {Slot}");
+        cluster.Net.Run(20_000);
+        Assert.Contains("MIGRATE still waits", cluster.Ask(owner, "CLUSTER MIGRATION STATUS ALL"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_log_of_a_shard_opens_whole_on_a_single_server_and_on_a_node_that_has_lost_its_nodes_conf()
     {
