@@ -38,8 +38,8 @@ public static class ClusterCommands
         Patience = ("patience <arg>", "Seconds to wait without progress (default: 60)"),
         Require = ("require <option=value>", "Fails at once if a node has another value"),
         Uptime = ("uptime <arg>", "Waits until all nodes have run for this many seconds, as for caches of the DNS"),
-        KnownGroups = ("key-groups", "Gives a new cluster the key groups of BullMQ, RQ, Dramatiq and other job queues"),
-        OwnGroup = ("key-group <name=prefix,...>", "Gives a new cluster a key group: all keys with these prefixes share a slot"),
+        KnownGroups = ("key-groups", "Gives the cluster the key groups of BullMQ, RQ, Dramatiq and other job queues"),
+        OwnGroup = ("key-group <name=prefix,...>", "Gives the cluster a key group: all keys with these prefixes share a slot"),
         Eviction = ("allow-eviction", "Moves slots although their target has to evict keys"),
         MissingReplicas = ("allow-missing-replicas", "Moves slots although a replica of the target could be elected without them");
 

@@ -42,6 +42,9 @@ public sealed record ClusterRequest
     /// <summary>The key groups of a new cluster, as text.</summary>
     public string KeyGroups { get; init; } = "";
 
+    /// <summary>Whether rebalance counts the slot of a key group as one like any other, whatever its bytes.</summary>
+    public bool CountsSlotsAlike { get; init; }
+
     /// <summary>Whether key-groups deletes the keys that would get another slot.</summary>
     public bool DeleteKeys { get; init; }
 

@@ -53,7 +53,8 @@ public sealed class GroupState(string info)
         return true;
     }
 
-    private GroupFigures? FiguresOf(KeyGroup group, ClusterNode node)
+    /// <summary>Null unless the node is the primary of the group's slot.</summary>
+    public GroupFigures? FiguresOf(KeyGroup group, ClusterNode node)
     {
         if (InfoText.Field(info, $"key_group_{group.Name}") is not { } line) return null;
         long Figure(string name) =>

@@ -45,6 +45,8 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         if (target.Equals(state.Groups)) return 0;
         if (map.Missing.FirstOrDefault() is { } silent)
             return Fail($"{silent.Host}:{silent.Port} does not respond. Key groups change only while all nodes are up.");
+        if (map.Nodes.FirstOrDefault(static node => !node.Knows("CLUSTER|KEY-GROUPS")) is { } older)
+            return Fail($"{older.Address} knows no key groups. All nodes need Hexad 0.5.0 or later.");
         PlanStep change = Step(map, verb, argument, target);
         if (!request.DeleteKeys || map.Nodes[0].IsSingleShard) return new PlanRun(request, log).Run(new Plan([change]));
         IEnumerable<PlanStep> deletions = map.Masters.Select(master => new PlanStep("delete-keys",
@@ -67,6 +69,8 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         log.Step(">>> Changing the key groups: each node looks at its keys, and rewrites its files");
         ClusterNode first = map.Nodes[0];
         if (GroupState.Of(first) is not { } before) return false;
+        // Another run has made this change in the meantime, so the version would not grow again.
+        if (!before.IsChanging && before.Groups.Equals(target)) return AwaitEnd(map, before.Version) is not null;
         (bool hasBegun, string fault) = (false, "");
         Polling.Until(() => (hasBegun = first.TryRequest(out _, out fault, "CLUSTER", "KEY-GROUPS", verb, argument))
             || FaultCode.Of(fault) is not FaultCode.NotNow, PatienceMs);

@@ -89,9 +89,9 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
     /// <summary>The plan for what <c>--by</c> names; null after an error.</summary>
     private RebalancePlan? PlanFor(ClusterMap map, List<SlotHolder> masters)
     {
-        if (GroupState.Figures(map) is not { } groups) return null;
         if (request.By == "slots")
         {
+            if ((request.CountsSlotsAlike ? [] : GroupState.Figures(map)) is not { } groups) return null;
             return SlotLoads.WithGroups(groups, groups.Count == 0 ? 0 : map.Masters.Sum(SlotLoads.DatasetBytes)) is { } weights
                 ? LoadPlan.Make(masters, weights, request.ThresholdPercent) : RebalancePlan.Make(masters, request.ThresholdPercent);
         }
@@ -103,10 +103,9 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
         }
 
         long[] loads = new long[Layout.SlotCount];
-        if (!masters.TrueForAll(m => SlotLoads.TryRead(map.Find(m.Id)!, request.By == "memory", loads))) return null;
-        // A few samples say little about a slot with a whole queue.
-        foreach (GroupFigures group in request.By == "memory" ? groups : []) loads[group.Group.Slot.Value] = group.Bytes;
-        return LoadPlan.Make(masters, loads, request.ThresholdPercent);
+        return masters.TrueForAll(m => SlotLoads.TryRead(map.Find(m.Id)!, request.By == "memory", loads))
+            ? LoadPlan.Make(masters, loads, request.ThresholdPercent)
+            : null;
     }
 
     /// <summary>Loads the cluster when the slots that are on their way have arrived; null after an error, which is printed.</summary>

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
@@ -63,8 +64,16 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     // A cluster whose groups have been removed does not get them back. Null after an error.
     private PlanStep[]? Adoption(ClusterMap map, List<BackupDump> dumps)
     {
-        if (dumps.Count == 0 || DumpHead.KeyGroupsOf(dumps[0].File) is not { IsEmpty: false } groups) return [];
+        KeyGroups groups = dumps.Count == 0 ? KeyGroups.None : DumpHead.KeyGroupsOf(dumps[0].File);
+        if (groups.IsEmpty && !request.OnlyRegrouped) return [];
         if (GroupState.Of(map.Nodes[0]) is not { } state) return null;
+        if (state.Groups.Equals(groups) && request.OnlyRegrouped)
+        {
+            log.Bad($"[ERR] The cluster has the key groups of the backup, so {log.Option("only-regrouped")} would restore no key. "
+                + "Change the groups first.");
+            return null;
+        }
+
         if (state.Groups.Equals(groups) || request.OnlyRegrouped) return [];
         bool isNew = state.Version == 0 && map.Masters.All(static master => master.CountKeys() == 0);
         if (isNew && map.Nodes.All(static node => node.Knows("CLUSTER|KEY-GROUPS")))

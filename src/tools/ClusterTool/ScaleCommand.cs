@@ -225,9 +225,14 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             && (request.Durable || primaries.Any(static node => node.Slots.Count > 0 && DurableShards.Has(node)))
             && primaries.FirstOrDefault(static node => !DurableShards.IsOn(node)) is { } plain) return new Verdict(steps.SwitchOn(plain));
         if (step?.Action == ScaleAction.Balance && Crowding(survey, steps.Moves(plan)) is { } crowding) return crowding;
-        return step is not null ? new Verdict(steps.Of(step, plan))
-            : Done($"The cluster has {_endpoints.Count} nodes in {Count(shards, "shard")}, and all are in sync.");
+        if (step is not null) return new Verdict(steps.Of(step, plan));
+        Verdict done = Done($"The cluster has {_endpoints.Count} nodes in {Count(shards, "shard")}, and all are in sync.");
+        return request.KeyGroups.Length == 0 ? done : new Verdict(End: () => AddKeyGroups(survey) ? done.End!() : 1);
     }
+
+    // This is no step, which would be repeated: keys that are in the way do not go by themselves.
+    private bool AddKeyGroups(ScaleSurvey survey) => new KeyGroupsCommand(request with { DeleteKeys = false }, log)
+        .Run(survey.Reference!.Endpoint, ["add", request.KeyGroups.TrimStart(';')]) == 0;
 
     private Verdict? Crowding(ScaleSurvey survey, RebalancePlan moves)
     {

@@ -82,6 +82,8 @@ internal sealed class ScaleSteps(ScaleSurvey survey, ClusterRequest request, Clu
             UseEmptyMasters = true,
             ThresholdPercent = ThresholdPercent,
             By = "slots",
+            // The plan is done when the shards have equal numbers of slots.
+            CountsSlotsAlike = true,
             Weights = [.. survey.Members.Where(static node => !node.IsReplica).Except(kept).Select(static node => $"{node.Id}=0")],
         };
         return kept.Where(static node => node.Slots.Count == 0).All(node => CopyFunctions(Source, node))

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
@@ -19,7 +20,7 @@ public static class SlotLoads
 
     /// <summary>Adds the loads of all slots of a node; false after an error, which is printed.</summary>
     public static bool TryRead(ClusterNode node, bool inBytes, long[] loads) =>
-        node.InEachDatabase(_ => TryAdd(node, inBytes, loads));
+        node.InEachDatabase(_ => TryAdd(node, inBytes, loads)) && (!inBytes || TryReadGroups(node, loads));
 
     /// <summary>The memory of a node's keys and values; 0 if it does not report that.</summary>
     public static long DatasetBytes(ClusterNode node) =>
@@ -34,6 +35,15 @@ public static class SlotLoads
         long[] loads = [.. Enumerable.Repeat(1L, Layout.SlotCount)];
         foreach (GroupFigures group in groups) loads[group.Group.Slot.Value] = Math.Max(1, group.Bytes / usualBytes);
         return loads.Any(static load => load > 1) ? loads : null;
+    }
+
+    // A few samples say little about a slot with a whole queue.
+    private static bool TryReadGroups(ClusterNode node, long[] loads)
+    {
+        if (GroupState.Of(node) is not { } state) return false;
+        foreach (KeyGroup group in state.Groups.All)
+            if (state.FiguresOf(group, node) is { } figures) loads[group.Slot.Value] = figures.Bytes;
+        return true;
     }
 
     private static bool TryAdd(ClusterNode node, bool inBytes, long[] loads)
