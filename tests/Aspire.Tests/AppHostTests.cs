@@ -73,11 +73,12 @@ public class AppHostTests
     }
 
     [Fact, Trait("length", "long")]
-    public async Task Two_shards_are_one_server_by_their_connection_string()
+    public async Task Two_shards_with_key_groups_are_one_server_by_their_connection_string()
     {
         IDistributedApplicationTestingBuilder builder = DistributedApplicationTestingBuilder.Create([],
             static (options, _) => options.DisableDashboard = true);
-        builder.AddHexadCluster("jobs", shards: 2, replicas: 0).WithPassword(builder.AddParameter("password", "word")).AsOneServer();
+        builder.AddHexadCluster("jobs", shards: 2, replicas: 0).WithPassword(builder.AddParameter("password", "word")).AsOneServer()
+            .WithKeyGroups().WithKeyGroups("mail=mail:");
         await using DistributedApplication app = await builder.BuildAsync(Stop);
         await app.StartAsync(Stop).WaitAsync(patience, Stop);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("jobs", Stop).WaitAsync(patience, Stop);
@@ -85,6 +86,8 @@ public class AppHostTests
             await ConnectionMultiplexer.ConnectAsync((await app.GetConnectionStringAsync("jobs", Stop))!);
         Assert.True(await redis.GetDatabase().StringSetAsync([new("a", 1), new("b", 2)]));
         Assert.Equal([1, 2], await redis.GetDatabase().StringGetAsync(["a", "b"]));
+        foreach (string key in (string[])["bull:", "mail:"])
+            Assert.Equal(1, (int)await redis.GetDatabase().ScriptEvaluateAsync("return redis.call('INCR', KEYS[1] .. 'other')", [key]));
     }
 
     /// <summary>It is durable, has several databases, and keeps its data and its connection string when its primary is stopped.</summary>

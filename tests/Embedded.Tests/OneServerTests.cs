@@ -1,3 +1,4 @@
+using System;
 using System.Threading.Tasks;
 
 using StackExchange.Redis;
@@ -26,5 +27,22 @@ public sealed class OneServerTests
         Task<long[]> balances = Task.WhenAll(transfer.StringDecrementAsync("a", 3), transfer.StringIncrementAsync("b", 3));
         Assert.True(await transfer.ExecuteAsync());
         Assert.Equal((long[])[7, 3], await balances);
+    }
+
+    [Fact]
+    public async Task A_script_uses_undeclared_keys_of_its_key_group()
+    {
+        await using HexadCluster cluster = await HexadCluster.StartAsync(shards: 2, replicasPerShard: 0, configure: static options =>
+        {
+            options.OneServer = true;
+            options.KeyGroups.Add("known");
+            options.KeyGroups.Add("mail=mail:");
+        });
+        await using ConnectionMultiplexer redis = await Clients.ConnectAsync(cluster.Configuration);
+        const string Script = "return redis.call('INCR', KEYS[1] .. 'undeclared')";
+        foreach (string key in (string[])["bull:", "mail:"])
+            Assert.Equal(1, (int)await redis.GetDatabase().ScriptEvaluateAsync(Script, [key]));
+        await Assert.ThrowsAsync<ArgumentException>(static () =>
+            HexadCluster.StartAsync(configure: static options => options.KeyGroups.Add("mail=mail:*")));
     }
 }

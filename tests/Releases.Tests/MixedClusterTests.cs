@@ -73,6 +73,33 @@ public sealed class MixedClusterTests
         Assert.All(cluster.Nodes, static node => Assert.Equal(Versions.Hexad, node.Field("hexad_version", "INFO", "server")));
     }
 
+    [Theory]
+    [InlineData("nodes.conf", "--cluster-enabled", "Remove all key groups before a downgrade")]
+    [InlineData("dump.rdb", null, "keygroups")]
+    [InlineData("appendonlydir", "--appendonly", "keygroups")]
+    public void A_release_without_key_groups_refuses_their_files_until_the_groups_are_removed(string file, string? option, string reason)
+    {
+        string? release = Environment.GetEnvironmentVariable(Variable);
+        Assert.SkipWhen(release is null, $"{Variable} names no program of a release (run scripts/test-release COMMIT)");
+        using Workspace today = new(SourceTree.Hexad), older = new(release!);
+        Assert.SkipWhen(older.Start("probe", older.Port + 1).Has("CLUSTER|KEY-GROUPS"), "the release has key groups");
+        string[] options = option is null ? [] : [option, "yes"];
+        Assert.Contains(reason, Assert.Throws<InvalidOperationException>(() => StartAfter("ADD", "rq=rq:")).Message);
+        Assert.Equal("PONG", StartAfter("REMOVE", "rq").Require("PING").Text);
+
+        Endpoint StartAfter(string verb, string group)
+        {
+            ServerProcess node = today.StartProcess("0", today.Port, "--cluster-enabled", "yes", "--appendonly", "yes");
+            Assert.Equal("OK", node.Call("CLUSTER", "KEY-GROUPS", verb, group).Text);
+            Patience.Until(() => Shell.Run("grep", ["-rq", "rq=rq:", today.PathTo("0/appendonlydir")]).Code == (verb == "ADD" ? 0 : 1)
+                && node.Field("aof_rewrite_in_progress", "INFO") == "0" && !node.Call("SAVE").IsError, "the files are written");
+            today.StopLast();
+            Directory.CreateDirectory(older.PathTo(verb));
+            Assert.Equal(0, Shell.Run("cp", ["-r", today.PathTo($"0/{file}"), older.PathTo(verb)]).Code);
+            return older.Start(verb, older.Port, options);
+        }
+    }
+
     private static void Restart(ProcessCluster cluster, ServerProcess node)
     {
         Assert.Equal(0, node.Stop());

@@ -33,6 +33,7 @@ public sealed partial class ChartTests
         "clusterDomain=cluster.local", "config.save={900 1,60 100}", "config.lazyfree-lazy-expire=true",
         "allowEviction=true", "auth.users.monitor=+ping", "resources.limits.memory=0.25Gi", "resources.limits.cpu=1",
         "image.repository=registry.example:5000/hexad", "topologySpreadConstraints[0].topologyKey=rack", "dnsCacheSeconds=5",
+        @"keyGroups={known,shop=a:\,b:}",
     ];
 
     [Fact]
@@ -60,6 +61,8 @@ public sealed partial class ChartTests
         Assert.All(jobs.Append(set.Template), static pod => Assert.Equal(("x", "b", "ssd", "Exists", "high", "r"),
             (pod.Metadata.Labels["team"], pod.Metadata.Annotations["a"], pod.Spec.NodeSelector["disk"],
                 pod.Spec.Tolerations[0].OperatorProperty, pod.Spec.PriorityClassName, pod.Spec.ImagePullSecrets[0].Name)));
+        Assert.Contains(jobs, static job =>
+            string.Join(' ', job.Spec.Containers[0].Args).Contains("--key-group known --key-group shop=a:,b: ", StringComparison.Ordinal));
         Assert.All(jobs, job => Assert.NotEmpty(set.Selector.MatchLabels.Except(job.Metadata.Labels)));
 
         ServiceMonitor.MonitorSpec monitor = objects.OfType<ServiceMonitor>().Single().Spec;
@@ -106,6 +109,7 @@ public sealed partial class ChartTests
     [InlineData("shard=4", "'shard' not allowed")]
     [InlineData("shards=0", "/shards")]
     [InlineData("durable=maybe", "/durable")]
+    [InlineData("keyGroups={bull:*}", "/keyGroups")]
     [InlineData("resources.limits.memory=1GB", "/resources/limits/memory")]
     [InlineData("config.save=a\nport 1", "/config/save")]
     [InlineData("shards=1", "three pods or more")]
