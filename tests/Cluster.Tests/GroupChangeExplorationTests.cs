@@ -22,18 +22,26 @@ public sealed class GroupChangeExplorationTests
         Loss,
     }
 
-    [Theory]
-    [InlineData(Story.Keys)]
-    [InlineData(Story.Rivals)]
-    [InlineData(Story.Loss)]
-    public void No_key_changes_its_slot_and_every_change_ends_alike_on_all_nodes(Story story)
+    private enum Hearing
     {
-        var world = new Exploration(story, GroupRule.None);
-        Assert.Null(world.Run());
-        Assert.True(world.HasChangedGroups);
+        /// <summary>A node learns the status of each other node by itself.</summary>
+        OneByOne,
+
+        /// <summary>It learns those of all others at once, which leaves far fewer orders.</summary>
+        AllAtOnce,
     }
 
+    public static TheoryData<Story> Stories => [.. Enum.GetValues<Story>()];
+
     [Theory]
+    [MemberData(nameof(Stories))]
+    public void No_key_changes_its_slot_and_every_change_ends_alike_on_all_nodes(Story story) => AssertSafe(story, Hearing.AllAtOnce);
+
+    [Theory, Trait("length", "long")]
+    [MemberData(nameof(Stories))]
+    public void The_same_holds_if_nodes_hear_of_each_other_in_any_order(Story story) => AssertSafe(story, Hearing.OneByOne);
+
+    [Theory, Trait("length", "long")]
     [InlineData(nameof(GroupRule.ReplicaChecksAfterPrimary), Story.Keys, "a stored key changes its slot")]
     [InlineData(nameof(GroupRule.SwitchWhenAllAreClean), Story.Keys, "a change never ends")]
     [InlineData(nameof(GroupRule.OpenWhenAllHaveSwitched), Story.Keys, "a replica gives a key another slot than its primary")]
@@ -41,7 +49,14 @@ public sealed class GroupChangeExplorationTests
     [InlineData(nameof(GroupRule.SwitchWithSameMembers), Story.Loss, "a change never ends")]
     [InlineData(nameof(GroupRule.RivalChangeIsCalledOff), Story.Rivals, "a change never ends")]
     public void Each_rule_is_needed(string rule, Story story, string fault) =>
-        Assert.Equal(fault, new Exploration(story, Enum.Parse<GroupRule>(rule)).Run());
+        Assert.Equal(fault, new Exploration(story, Enum.Parse<GroupRule>(rule), Hearing.OneByOne).Run());
+
+    private static void AssertSafe(Story story, Hearing hearing)
+    {
+        var world = new Exploration(story, GroupRule.None, hearing);
+        Assert.Null(world.Run());
+        Assert.True(world.HasChangedGroups);
+    }
 
     private enum Write : byte { NotYet, Prepared, Stored, Expired }
 
@@ -49,7 +64,7 @@ public sealed class GroupChangeExplorationTests
     private readonly record struct World(
         UInt128 Heard, int Asked, Write Key, int WrittenBy, int Applied, bool HasTimedOut, bool IsLost, int ForgottenBy);
 
-    private sealed class Exploration(Story story, GroupRule broken)
+    private sealed class Exploration(Story story, GroupRule broken, Hearing hearing)
     {
         private const int Replica = 1, Other = 2;
         private static readonly KeyGroups[] Functions = [KeyGroups.None, KeyGroups.Parse("a=a"), KeyGroups.Parse("b=b")];
@@ -91,8 +106,15 @@ public sealed class GroupChangeExplorationTests
         {
             foreach (int node in Live(world))
             {
+                World heard = world;
                 for (int other = 0; other < 3; other++)
-                    if (Knows(world, node, other)) yield return With(world, node, other, Known(world, other, other));
+                {
+                    if (!Knows(world, node, other)) continue;
+                    heard = With(heard, node, other, Known(world, other, other));
+                    if (hearing == Hearing.OneByOne) yield return With(world, node, other, Known(world, other, other));
+                }
+
+                if (hearing == Hearing.AllAtOnce) yield return heard;
                 yield return Step(world, node, FindingOf(world, node));
                 if (world.IsLost) yield return world with { ForgottenBy = world.ForgottenBy | 1 << node };
             }

@@ -39,7 +39,7 @@ public sealed class GroupLoad : ISideLoad
         string[] expected = [.. _acknowledged];
         if (_cluster.Server(Slot) is not { } owner) return;
         foreach (NodeSeat seat in _cluster.Seats.Where(static seat => seat.View is { Nodes.Count: > 1, KeyGroups.IsAlone: false }))
-            if ($"{seat.View!.KeyGroups.Active.InUse}" != Groups) _cluster.Verdict.Violated($"{seat} has other key groups");
+            if ($"{seat.View!.KeyGroups.Active.InUse.Find("jobs")}" != Groups) _cluster.Verdict.Violated($"{seat} lacks the key group");
         (bool hasEnded, Reply? listed) = (false, null);
         _cluster.Operator.Send(owner.Address, reply => (hasEnded, listed) = (true, reply), "EVAL", ListScript, "1", "jobs:queue");
         await _cluster.World.Timeline.Until(() => hasEnded, _cluster.AuditBoundUs, VirtualCluster.LookEveryUs);

@@ -25,10 +25,12 @@ public static class SideLoads
             ["search"] = static cluster => new SearchLoad(cluster),
             ["series"] = static cluster => new SeriesLoad(cluster),
             [GroupLoad.Name] = static cluster => new GroupLoad(cluster),
+            [GroupChanges.Name] = static cluster => new GroupChanges(cluster),
             [PortTransactions.Name] = static cluster => new PortTransactions(cluster),
         };
 
     /// <summary>Draws each by itself, so that a new one changes only the schedules that get it.</summary>
-    public static string[] Draw(ulong seed) =>
-        [.. All.Keys.Where(name => new SeededRandom(name.Aggregate(seed, static (hash, letter) => (hash * 31) + letter)).Below(Odds) == 0)];
+    /// <remarks>Changes of the key groups are not drawn: they keep the faults that move slots and members from happening.</remarks>
+    public static string[] Draw(ulong seed) => [.. All.Keys.Where(name => name != GroupChanges.Name
+        && new SeededRandom(name.Aggregate(seed, static (hash, letter) => (hash * 31) + letter)).Below(Odds) == 0)];
 }

@@ -30,7 +30,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         var options = new NodeOptions
         {
             Port = seat.Port,
-            PrimaryPort = plan.HasPrimaryPort || plan.SideLoads.Contains(PortTransactions.Name) || plan.SideLoads.Contains(GroupLoad.Name)
+            PrimaryPort = plan.HasPrimaryPort || plan.SideLoads.ContainsAny(PortTransactions.Name, GroupLoad.Name, GroupChanges.Name)
                 ? seat.PrimaryPort
                 : 0,
             Directory = seat.Folder,
@@ -77,6 +77,8 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         new HexadOccupant(process, chance, plan, seat);
 
     public override INode Node => _node;
+
+    public Databases Keyspace => _node.State.Databases;
 
     public override SegmentPool Segments => _node.State.Segments;
 

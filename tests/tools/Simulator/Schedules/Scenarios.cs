@@ -76,6 +76,9 @@ public static class Scenarios
         ["key-groups-through-moves-failovers-and-joins"] = Scenario.Of(
             Durable with { Log = AppendFsync.Always, Clients = 1 },
             [MigratedSlots, KillPrimary], [ReplacedMember, MigratedSlots], [PowerFailureEverywhere]).WithLoads(Load.GroupLoad.Name),
+        ["key-groups-change-through-failovers-and-restarts"] = Scenario.Of(
+            Durable with { Log = AppendFsync.Always, Clients = 1 },
+            [KillPrimary], [MigratedSlots, IsolatePrimary], [PowerFailureEverywhere]).WithLoads(Load.GroupChanges.Name),
         ["shard-gives-all-its-slots-away"] = Repeat(12, TwoShards with { Log = AppendFsync.EverySecond }, MigratedSlots),
         ["old-claims-arrive-after-a-migration"] = Repeat(8, Usual with { Log = AppendFsync.Always }, StalledFlows, MigratedSlots),
         ["power-fails-after-a-migration"] = Repeat(6, Usual with { Log = AppendFsync.Always }, MigratedSlots, PowerFailureEverywhere),
