@@ -148,6 +148,7 @@ class Run:
         pairs += [(name, "primary-port") for name in options.only if name in QUEUES and not options.redis]
         places = dict.fromkeys(("sentinel", "primary-port"), (HOSTS[-1], self.group.primary_port))
         if options.shards:
+            self.group.keep_moving()
             places["shared-port"] = ("127.0.0.1", self.group.shared_port)
             pairs = [(name, way) for way in ("primary-port", "shared-port") for name in options.only]
         if options.haproxy:

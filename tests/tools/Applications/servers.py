@@ -152,7 +152,7 @@ class SingleShard(Group):
 class ThreeShards(Group):
     """Six nodes share primary-port, so a kill can hit a client's own node. A seventh has its own, and is never elected or killed."""
 
-    def __init__(self, hexad: str, folder: Path, started: list[Process], window_ms: int) -> None:
+    def __init__(self, hexad: str, folder: Path, started: list[Process], window_ms: int, *flags: str) -> None:
         self.nodes, self.sentinel_ports, self.primary_port, self.shared_port = [], [], free_port(), free_port()
         self.turn = self.moves = 0
         shared = [f"primary-port {self.shared_port}", "primary-port-bind 127.0.0.1", "primary-port-shared yes"]
@@ -165,11 +165,14 @@ class ThreeShards(Group):
         until(lambda: all(node.client.ping() for node in self.nodes), "the nodes answer")
         *six, last = (f"{node.host}:{node.port}" for node in self.nodes)
         with (folder / "create.log").open("w") as log:
-            for step in (["create", *six, "--cluster-replicas", "1", "--cluster-durable"], ["add-node", last, six[0], "--cluster-slave"]):
+            create = ["create", *six, "--cluster-replicas", "1", "--cluster-durable", *flags]
+            for step in (create, ["add-node", last, six[0], "--cluster-slave"]):
                 subprocess.run([hexad, "cli", "--cluster", *step, "--cluster-yes"], check=True, stdout=log)
         until(self.is_whole, "the shards are durable")
         self.shards = {node: node.client.info("replication").get("master_port", node.port) for node in self.nodes}
-        threading.Thread(target=self.move_slots, daemon=True).start()
+
+    def keep_moving(self, spared: int = -1) -> None:
+        threading.Thread(target=self.move_slots, args=[spared], daemon=True).start()
 
     def primary(self) -> Server:
         """That of another shard each time."""
@@ -186,8 +189,8 @@ class ThreeShards(Group):
     def is_whole(self) -> bool:
         return sorted(node.client.info("durability")["durability_state"] for node in self.nodes) == ["in-sync"] * 4 + ["primary"] * 3
 
-    def move_slots(self) -> None:
-        """Gives half of the longest range to another primary, again and again, whatever else happens."""
+    def move_slots(self, spared: int) -> None:
+        """Gives half of the longest range to another primary, again and again, whatever else happens. One slot may be spared."""
         asked = None
         while True:
             time.sleep(MOVE_EVERY_SECONDS)
@@ -197,7 +200,7 @@ class ThreeShards(Group):
                 self.moves += asked is not None and any(first <= asked[0] <= last and port == asked[1] for first, last, port in ranges)
                 first, last, source = max(ranges, key=lambda each: each[1] - each[0])
                 middle = (first + last) // 2
-                first, last = random.choice([(first, middle), (middle, last)])
+                first, last = random.choice([(a, b) for a, b in ((first, middle), (middle + 1, last)) if not a <= spared <= b])
                 target = random.choice([node for node in self.nodes if node.port in {port for *_, port in ranges} - {source}])
                 asked = (first, target.port)
                 target.client.execute_command("CLUSTER", "MIGRATION", "IMPORT", first, last)
