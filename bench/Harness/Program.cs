@@ -19,6 +19,7 @@ const string Usage = """
         [--slice 15] [--rounds 6] [--suspect-rounds 15]   milliseconds of the slowest server in a round; rounds of a case
         [--memory all | none | "large set,list"]          parts of the names in the table of memory
         [--starts 5]
+        [--key-groups "known a=a: b=b:"]                  Hexad has these in the cases with a cluster; none may match "key:"
         [--table FILE]                                    other cases than those of cases.txt
     With --cases, --pipelines or --trials, only what is asked for is measured. With --peer "", Hexad runs alone, as for a profile.
     """;
@@ -60,7 +61,8 @@ int Compare(GivenOptions given)
         ServerFacts facts = ServerFacts.Of(words, cores[0]);
         string name = names.ElementAtOrDefault(index) is { Length: > 0 } givenName ? givenName : facts.Command.Name;
         if (servers.Exists(known => known.Command.Name == name)) name += $" ({index + 1})";
-        servers.Add(facts with { Command = facts.Command with { Name = name } });
+        string? groups = index == 0 ? given.Find("key-groups") : null;
+        servers.Add(facts with { Command = facts.Command with { Name = name, KeyGroups = groups } });
     }
 
     // This process generates the load, on the other core.

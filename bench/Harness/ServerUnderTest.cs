@@ -16,6 +16,9 @@ namespace Hexad.Harness;
 /// <summary>A server: its name in the report, and the command to which options are added.</summary>
 public sealed record ServerCommand(string Name, string[] Words)
 {
+    /// <summary>The key groups that it gets in cluster mode, or null.</summary>
+    public string? KeyGroups { get; init; }
+
     /// <summary>Whether it is Garnet, whose options are not those of Redis.</summary>
     public bool IsGarnet => Words[0].Contains("garnet", StringComparison.OrdinalIgnoreCase);
 }
@@ -88,6 +91,8 @@ public sealed class ServerUnderTest : IDisposable
         try
         {
             server.AwaitPong(began);
+            if (command.KeyGroups is { } groups && options.Contains("--cluster-enabled"))
+                server.Call("CLUSTER", "KEY-GROUPS", "ADD", groups);
             return server;
         }
         catch
