@@ -152,6 +152,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         text.Line("txn_decisions", decisions);
         text.Line("txn_oldest_record_ms", oldestMs);
         text.Line("txn_held_for_backup", Shard.Data.IsHeld);
+        _node.Statistics.CopyingScripts.AddInfo(text);
     }
 
     internal OpenTransaction Begin(Submission submission, IReadOnlyList<KeyName> watched) =>

@@ -120,7 +120,7 @@ public sealed class OpenTransaction : IClientNode
         {
             if (RepliesOf(results) is not { } replies) return;
             _phase = next(Plan.ArraysOf(replies));
-            if (Excess(_phase) is { } excess) End(OutcomeKind.Refused, excess);
+            if ((_phase.Error ?? Excess(_phase)) is { } error) End(OutcomeKind.Refused, error);
             if (_state == State.Ended) return;
             _parts.Assign(_phase.Calls);
             _attempt!.StepTimeoutMs = StepTimeoutMs();

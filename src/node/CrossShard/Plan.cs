@@ -47,6 +47,9 @@ public sealed class Plan
         }
     }
 
+    /// <summary>The error with which the transaction ends at once, or null.</summary>
+    internal string? Error { get; private init; }
+
     // Makes the client's reply of those of the calls. Null if it is these.
     private Func<byte[][], byte[][]>? MakeReply { get; init; }
 
@@ -71,6 +74,9 @@ public sealed class Plan
         Run(calls, replies => [Array.Find(replies, static each => each is [(byte)'-', ..]) ?? reply]);
 
     public static Plan Answer(byte[] reply) => Run([], reply);
+
+    /// <summary>After a read: nothing runs. Unlike an answer, it holds also if the locks have been lost meanwhile.</summary>
+    public static Plan Refusal(string error) => new([]) { Error = error };
 
     /// <summary>Several plans as one: first all their reads, then all their calls. <paramref name="replied"/> gets each reply.</summary>
     public static Plan Together(Plan[] plans, Action<int, byte[][]> replied)

@@ -38,6 +38,9 @@ public enum Route : byte
     /// <summary>On copies of its keys; a transaction stores the result.</summary>
     Computed,
 
+    /// <summary>A script, which runs on copies of the keys that it declares.</summary>
+    Script,
+
     /// <summary>On all shards or nodes.</summary>
     Broadcast,
 
@@ -79,13 +82,17 @@ public static class CommandRouting
 
     internal static string? RefusalOf(CommandRow row, Route route, in Arguments call, int slot, KeySlots slots)
     {
-        if (route == Route.OneSlot && slot == SeveralSlots) return PortErrors.CrossSlot + Advice(row, call, slots);
+        if (route == Route.OneSlot && slot == SeveralSlots) return PortErrors.CrossSlot;
         bool findsKeysInData = route == Route.Computed && row.Keys[^1].Begin == KeyBegin.Unknown;
         return findsKeysInData && HasPatternBeyond(call, slot, slots) ? PortErrors.SortPattern : null;
     }
 
+    /// <summary>Whether a call finds the names of further keys in its data.</summary>
+    internal static bool FindsKeysInData(CommandRow row, in Arguments call, KeySlots slots) =>
+        row.Keys is [.., { Begin: KeyBegin.Unknown }] && HasPatternBeyond(call, NoSlot, slots);
+
     internal static bool LeadsToKeys(Route route) =>
-        route is Route.OneKey or Route.OneSlot or Route.SplitByKey or Route.Conditional or Route.Computed;
+        route is Route.OneKey or Route.OneSlot or Route.SplitByKey or Route.Conditional or Route.Computed or Route.Script;
 
     /// <summary>The slot of all keys of a call.</summary>
     internal static int SlotOf(CommandRow row, in Arguments call, KeySlots slots)
@@ -101,20 +108,13 @@ public static class CommandRouting
         return slot;
     }
 
-    private static string Advice(CommandRow row, in Arguments call, KeySlots slots)
-    {
-        var keys = new CallKeys(row, call);
-        return (row.Flags & Flags.RunsScript) != 0 && keys.MoveNext()
-            ? GroupedCalls.Advice(call[keys.Position], GroupedCalls.FirstBeyond(row, call, keys.SlotBy(slots), slots), slots) : "";
-    }
-
     private static Route OfKeys(CommandRow row)
     {
         if (row.Group == Group.PubSub) return Route.Channels;
         if (MergedReply.Splits(row)) return Route.SplitByKey;
         if (row.AcrossSlots == AcrossSlots.Compute) return row.IsDataCommand ? Route.Computed : Route.None;
-        if (row.AcrossSlots == AcrossSlots.Refused || row.Has(Traits.MigratesKeys) || (row.Flags & Flags.RunsScript) != 0)
-            return Route.OneSlot;
+        if ((row.Flags & Flags.RunsScript) != 0) return Route.Script;
+        if (row.AcrossSlots == AcrossSlots.Refused || row.Has(Traits.MigratesKeys)) return Route.OneSlot;
         if (row.AcrossSlots != AcrossSlots.None) return Route.Conditional;
         if (row.Keys.Length > 1 || row.FirstKey == 0 || row.LastKey != row.FirstKey) return Route.None;
         return (row.Flags & Flags.Blocking) != 0 ? Route.OneSlot : Route.OneKey;

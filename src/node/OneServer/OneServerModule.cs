@@ -2,7 +2,7 @@
 //
 //   CommandRouting  where each command runs, by its declaration
 //   Clients/        the requests of one connection: their order, MULTI, WATCH and WAIT
-//   Plans/          a call with keys in several slots, as the plan of a transaction
+//   Plans/          a call or a script with keys in several slots, as the plan of a transaction
 //   Blocking/       such a call that waits for its keys
 //   Broadcast/      calls on all shards or nodes
 //   Administration/ those about the clients, subscribers and logs of all nodes
@@ -41,6 +41,7 @@ public sealed class OneServerModule : IModule, IDisposable
     {
         (_node, _serving, _storage, _cluster, Calls, CrossShard) = (serving.State, serving, storage, cluster, calls, crossShard);
         Scripts = new KnownScripts(serving, scripts);
+        Copies = new ScriptsOnCopies(this, serving, scripts, pubSub, storage.Persistence);
         Broadcasts = new BroadcastRouting(serving, calls, scripts.Functions, pubSub, tracking);
         Queues = new KeyQueues(_node, serving.KeyWaits, calls);
         DrainingSessions = new DrainingSessions(_node, serving);
@@ -67,13 +68,15 @@ public sealed class OneServerModule : IModule, IDisposable
 
     internal KnownScripts Scripts { get; }
 
+    internal ScriptsOnCopies Copies { get; }
+
     internal BroadcastRouting Broadcasts { get; }
 
     internal KeyQueues Queues { get; }
 
     internal DrainingSessions DrainingSessions { get; }
 
-    internal ScratchKeyspace Scratch => _scratch ??= new ScratchKeyspace(_node) { FurtherClasses = ~Options.EventClass.None };
+    internal ScratchKeyspace Scratch => _scratch ??= ScratchKeyspace.For(_node);
 
     /// <summary>The route of each command, by its id.</summary>
     internal Route[] RouteById => field ??= AllRoutes();

@@ -27,9 +27,6 @@ internal static class PortErrors
     public static string OwnOption(string name) =>
         $"ERR CONFIG SET failed (possibly related to argument '{name}') - it belongs to one node: use the port of that node";
 
-    public static string AfterWrite(CommandRow row) =>
-        $"CROSSSLOT {NameOf(row)} has keys in several slots, and follows a write to one of them in the same transaction" + Hint;
-
     public static string AllKeysInTransaction(CommandRow row) =>
         $"CROSSSLOT {NameOf(row)} uses all keys. In a transaction it must follow all commands with keys, or precede them without WATCH";
 
@@ -45,5 +42,5 @@ internal static class PortErrors
     public static string Aborted(string error) => "EXECABORT Transaction discarded because of: "
         + (error.StartsWith("ERR ", System.StringComparison.Ordinal) ? error[4..] : error);
 
-    private static string NameOf(CommandRow row) => row.FullName.ToUpperInvariant().Replace('|', ' ');
+    public static string NameOf(CommandRow row) => row.FullName.ToUpperInvariant().Replace('|', ' ');
 }

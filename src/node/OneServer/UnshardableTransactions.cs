@@ -1,8 +1,5 @@
-using System.Collections.Generic;
-using System.Linq;
 using System.Runtime.InteropServices;
 using Hexad.Commands;
-using Hexad.Core;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
 
@@ -19,12 +16,12 @@ public static class UnshardableTransactions
             statistics.CountUnshardable("the command", row.FullName);
     }
 
-    /// <summary>EXEC is about to run these calls. It allocates only if one of them is of a kind that can be refused.</summary>
-    public static void Count(Transaction transaction, bool isWatching, KeySlots slots, Statistics statistics)
+    /// <summary>EXEC is about to run these calls.</summary>
+    public static void Count(Transaction transaction, bool isWatching, Statistics statistics)
     {
         CommandRow? usesAllKeys = null;
-        bool hasKeys = false, readsLate = false;
-        foreach ((CommandRow row, SavedCall call) in CollectionsMarshal.AsSpan(transaction.Calls))
+        bool hasKeys = false;
+        foreach ((CommandRow row, _) in CollectionsMarshal.AsSpan(transaction.Calls))
         {
             if (row.Keys.Length == 0)
             {
@@ -38,21 +35,7 @@ public static class UnshardableTransactions
                 return;
             }
 
-            readsLate |= hasKeys && ReadsFirst(row, call.Words, slots);
             hasKeys = true;
         }
-
-        if (readsLate) CountLateRead(transaction, slots, statistics);
     }
-
-    private static void CountLateRead(Transaction transaction, KeySlots slots, Statistics statistics)
-    {
-        IEnumerable<(ClientCall, bool)> requests = transaction.Calls.Select(each =>
-            (new ClientCall(each.Row, each.Call.Words, 0, false, slots), ReadsFirst(each.Row, each.Call.Words, slots)));
-        if (QueuedCalls.ReadAfterWrite(requests) is { } late) statistics.CountUnshardable("multi with", late.FullName);
-    }
-
-    private static bool ReadsFirst(CommandRow row, in Arguments call, KeySlots slots) =>
-        row.AcrossSlots != AcrossSlots.None && CommandRouting.Of(row) is Route.Conditional or Route.Computed
-        && CommandRouting.SlotOf(row, call, slots) == CommandRouting.SeveralSlots;
 }

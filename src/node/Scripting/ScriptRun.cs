@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Text;
 using Hexad.Access;
 using Hexad.Commands;
@@ -6,6 +7,7 @@ using Hexad.Core;
 using Hexad.Lua;
 using Hexad.Options;
 using Hexad.Serving;
+using Hexad.Serving.Seam;
 using Hexad.Wire;
 using Hexad.Wire.Resp;
 
@@ -35,6 +37,9 @@ public class ScriptRun(
     private int _slot = -1;
     private bool _isUnshardable;
 
+    // On a single shard: the declared keys, if a sharded cluster would run the script on copies of them.
+    private HashSet<string>? _copied;
+
     /// <summary>The SHA-1 of the script, or the name of the function.</summary>
     public string Name => request.Name;
 
@@ -53,7 +58,7 @@ public class ScriptRun(
     public Session Session => session;
 
     /// <summary>Where its commands are repeated (<c>redis.set_repl</c>).</summary>
-    public PropagationTarget Target { get; set; } = PropagationTarget.Both;
+    public PropagationTarget Target { get; private set; } = PropagationTarget.Both;
 
     /// <summary>Whether it has called a command that may change data.</summary>
     public bool HasWritten { get; private set; }
@@ -72,11 +77,10 @@ public class ScriptRun(
     {
         const int FirstKey = 3;
         _isUnshardable = (request.Flags & ScriptFlags.NoCluster) != 0;
-        for (int i = 1; i < Arguments.Keys.Length; i++)
-            _isUnshardable |= node.KeySlots.Of(call[FirstKey + i]) != node.KeySlots.Of(call[FirstKey]);
-        if (!_isUnshardable) return;
-        string advice = Arguments.Keys.Length > 1 ? GroupedCalls.Advice(call[FirstKey], call[FirstKey + 1], node.KeySlots) : "";
-        node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name + advice);
+        if (_isUnshardable) node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name);
+        if (_isUnshardable || _slot >= 0 || Arguments.Keys.Length == 0) return;
+        _copied = [];
+        for (int i = 0; i < Arguments.Keys.Length; i++) _copied.Add(Encoding.Latin1.GetString(call[FirstKey + i]));
     }
 
     /// <summary><c>redis.call</c> and <c>redis.pcall</c>.</summary>
@@ -92,6 +96,18 @@ public class ScriptRun(
         output.Consume(output.Length);
         if (serving.LongScripts.IsDue) call.State.RunInterrupt();
         return isError && raisesErrors ? call.Raise(result) : call.Return(result);
+    }
+
+    /// <summary><c>redis.log</c>.</summary>
+    public virtual void Log(LogLevel level, string text) => node.Host.Log(level, text);
+
+    /// <summary><c>redis.set_repl</c>. Returns the error, or null.</summary>
+    public virtual string? RestrictPropagation(PropagationTarget target)
+    {
+        if (node.IsDurableMember && target != PropagationTarget.Both)
+            return "redis.set_repl() is not allowed in a durable shard: every write must reach all members.";
+        Target = target;
+        return null;
     }
 
     /// <summary>Whether <c>redis.breakpoint</c> has an effect: a debugger stops at the next line.</summary>
@@ -113,11 +129,17 @@ public class ScriptRun(
             return Encoding.Latin1.GetBytes($"-{refusal}\r\n");
         }
 
+        return Dispatch(row!, arguments);
+    }
+
+    /// <summary>Runs a command that has passed all checks.</summary>
+    protected virtual ReadOnlySpan<byte> Dispatch(CommandRow row, in Arguments call)
+    {
         OutputQueue output = Data.Output;
         if (!output.IsEmpty) output.Clear();
         Propagation propagation = Data.Serving.Services.Propagation;
         int before = propagation.Count;
-        Data.Serving.Dispatcher.CallForScript(session, row!, arguments, output);
+        Data.Serving.Dispatcher.CallForScript(session, row, call, output);
         if ((Target & PropagationTarget.Replicas) == 0 && propagation.Count > before) Data.Serving.State.HasLocalWrites = true;
         if (Target != PropagationTarget.Both) propagation.Restrict(before, Target);
         if (output.IsCut) return "-ERR the reply is too long for a script\r\n"u8;
@@ -192,15 +214,21 @@ public class ScriptRun(
             return "ERR This Redis command is not allowed from script";
         if (session.User is { } user && permissions.Check(session, row, call, CallOrigin.Lua, out _) is not Denial.None and var denial)
             return "ERR ACL failure in script: " + Denials.TextOf(denial, user, row);
-        bool writes = (row.Flags & Flags.Write) != 0;
         if (request.IsReadOnly && (row.Flags & (Flags.Write | Flags.MayReplicate)) != 0)
             return "ERR Write commands are not allowed from read-only scripts.";
+        if (Admit(row, call) is { } refusal) return refusal;
+        HasWritten |= (row.Flags & Flags.Write) != 0;
+        return null;
+    }
+
+    /// <summary>The checks that depend on the node and its data. Returns the error, or null if the command runs next.</summary>
+    protected virtual string? Admit(CommandRow row, in Arguments call)
+    {
         if (Holds(NodeConditions.Stale) && (row.Flags & Flags.Stale) == 0) return "ERR Can not execute the command on a stale replica";
         if (!_isObeyed && (ByNode(row, call) ?? ByHolds(row)) is { } refusal) return refusal;
         if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && BySize(call) is { } excess) return excess;
-        if (!writes) return null;
+        if ((row.Flags & Flags.Write) == 0) return null;
         if (_isObeyed && serving.ScriptScreen?.Refuse(session.Db, row, call) is { } difference) return difference;
-        HasWritten = true;
         if (Data.Serving == serving) serving.Atomic.Writes();
         return null;
     }
@@ -236,7 +264,7 @@ public class ScriptRun(
                 return "TRYAGAIN A script cannot list the keys of a group while its hash slot moves key by key" + Aftermath;
         }
 
-        if (node.Options.ClusterSingleShard && !_isUnshardable && (_isUnshardable = LeavesSlot(row, call)))
+        if (node.Options.ClusterSingleShard && !_isUnshardable && (_isUnshardable = LeavesCopies(row, call) ?? LeavesSlot(row, call)))
             node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name + Advice(row, call));
         bool isShortOfMemory = _isShortOfMemory && !HasWritten && (request.Flags & ScriptFlags.AllowOom) == 0;
         if (serving.Dispatcher.RefusalInScript(session, row, call, isShortOfMemory, out int slot) is { } refusal) return refusal;
@@ -253,6 +281,16 @@ public class ScriptRun(
         if (row.Keys.Length == 0) return (row.Flags & DataFlags.Uses) != 0 && (row.Categories & Acl.Keyspace) != 0;
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
             if (keys.SlotBy(node.KeySlots) != _slot) return true;
+        return false;
+    }
+
+    // Null if the script would run in place.
+    private bool? LeavesCopies(CommandRow row, in Arguments call)
+    {
+        if (_copied is null) return null;
+        if (row.Keys.Length == 0) return (row.Flags & DataFlags.Uses) != 0 && !row.Has(Traits.UsesNoData);
+        for (var keys = new CallKeys(row, call); keys.MoveNext();)
+            if ((keys.Flags & KeyFlags.NotKey) == 0 && !_copied.Contains(Encoding.Latin1.GetString(call[keys.Position]))) return true;
         return false;
     }
 

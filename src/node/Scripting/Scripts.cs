@@ -96,7 +96,18 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         if ((session.Flags & (SessionFlags.DebugsCopy | SessionFlags.DebugsInPlace)) != 0 && _serving.Dispatcher.Depth == 1)
             DebugSession.Begin(_node, _serving, _permissions, this, session, call.Arguments, script, keyCount, isReadOnly, error);
         else if (error is not null) call.Reply.Error(Encoding.Latin1.GetBytes(error));
-        else Run(call, session, script!, keyCount, isReadOnly);
+        else Run(call, session, script!, keyCount, isReadOnly, copies: null);
+    }
+
+    /// <summary>EVAL, FCALL or one of their variants, on copies of its keys.</summary>
+    public void RunOnCopies(in CommandContext call, Session client, IScriptCopies copies)
+    {
+        bool isReadOnly = (call.Row.Flags & Flags.ReadOnly) != 0;
+        if (call.Row.Has(Traits.NamesFunction) && _node.IsLoading) call.Reply.Error(ErrorReplies.Loading);
+        else if (call.Row.Has(Traits.NamesFunction)) CallFunction(call, client, isReadOnly, copies);
+        else if (Prepare(call.Arguments, call.Row.Has(Traits.NamesScript), isReadOnly, out Script? script, out int keyCount) is { } error)
+            call.Reply.Error(Encoding.Latin1.GetBytes(error));
+        else Run(call, client, script!, keyCount, isReadOnly, copies);
     }
 
     /// <summary>Compiles a script, or finds it. Returns the error, or null.</summary>
@@ -131,6 +142,11 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     public void CallFunction(in CommandContext call, Session session, bool isReadOnly)
     {
         if (_serving.Monitors.Any) _serving.Monitors.Feed(session, call.Arguments, 0);
+        CallFunction(call, session, isReadOnly, copies: null);
+    }
+
+    private void CallFunction(in CommandContext call, Session session, bool isReadOnly, IScriptCopies? copies)
+    {
         Function? function = Functions.Libraries.FindFunction(Encoding.Latin1.GetString(call[1]));
         if (function is null) call.Reply.Error("ERR Function not found"u8);
         else if (!call.TryLong(2, out long keyCount, "ERR Bad number of keys provided"u8)) return;
@@ -143,7 +159,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
             (Table Keys, Table Others) arguments = sandbox.NewArguments(call.Arguments, (int)keyCount);
             bool mayNotWrite = isReadOnly || (function.Flags & ScriptFlags.NoWrites) != 0;
             var request = new ScriptRun.Request(function.Name, function.Flags, IsFunction: true, mayNotWrite);
-            Run(call, session, sandbox, function.Body, [arguments.Keys, arguments.Others], arguments, request);
+            Run(call, session, sandbox, function.Body, [arguments.Keys, arguments.Others], arguments, request, copies);
         }
     }
 
@@ -240,13 +256,13 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         return Refusal(script!.Flags, isReadOnly);
     }
 
-    private void Run(in CommandContext call, Session session, Script script, int keyCount, bool isReadOnly)
+    private void Run(in CommandContext call, Session session, Script script, int keyCount, bool isReadOnly, IScriptCopies? copies)
     {
         Cache.Use(script);
         Sandbox sandbox = Sandbox;
         (Table Keys, Table Others) arguments = sandbox.NewArguments(call.Arguments, keyCount);
         sandbox.ShowArguments(arguments.Keys, arguments.Others);
-        Run(call, session, sandbox, script.Function, [], arguments, RequestOf(script, isReadOnly));
+        Run(call, session, sandbox, script.Function, [], arguments, RequestOf(script, isReadOnly), copies);
         // The arguments may be large.
         sandbox.ShowArguments(null, null);
     }
@@ -262,9 +278,20 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
 
     private void Run(
         in CommandContext call, Session session, Sandbox sandbox, Value function, ReadOnlySpan<Value> values,
-            (Table Keys, Table Others) arguments, in ScriptRun.Request request)
+            (Table Keys, Table Others) arguments, in ScriptRun.Request request, IScriptCopies? copies)
     {
         Session inner = _session ??= _serving.Sessions.AddInternal();
+        if (copies is not null)
+        {
+            Inherit(inner, session, _node.Databases[call.Db.Index]);
+            var onCopies = new RunOnCopies(_node, _serving, _permissions, this, sandbox, session, inner, request, copies)
+            {
+                Arguments = arguments,
+            };
+            Run(call.Reply, onCopies, function, values, copies);
+            return;
+        }
+
         Inherit(inner, session, session.Db);
         var run = new ScriptRun(_node, _serving, _permissions, this, sandbox, session, inner, request)
         {
@@ -276,6 +303,19 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         call.Propagation.Nothing();
         Reply(_serving.Dispatcher.ReplyTo(session), run, results, error);
         sandbox.State.ForgetResults();
+    }
+
+    // The commands of the script reply through the same writer, each in the protocol that the script has chosen.
+    private void Run(ReplyWriter reply, RunOnCopies run, Value function, ReadOnlySpan<Value> values, IScriptCopies copies)
+    {
+        bool isResp3 = reply.Resp3;
+        copies.Begin(run.Name);
+        TryRun(run, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
+        reply.Target.Clear();
+        reply.TurnTo(reply.Target, isResp3);
+        if (run.StopReason is { } reason) copies.Killed(reason);
+        else Reply(reply, run, results, error);
+        run.Sandbox.State.ForgetResults();
     }
 
     /// <summary>The text of an error as clients get it.</summary>

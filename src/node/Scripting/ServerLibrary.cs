@@ -120,7 +120,8 @@ internal sealed class ServerLibrary
             text.Append(call.Text(i));
         }
 
-        _node.Host.Log((LogLevel)level, text.ToString());
+        if (_scripts.Running is { } run) run.Log((LogLevel)level, text.ToString());
+        else _node.Host.Log((LogLevel)level, text.ToString());
         return call.Return();
     }
 
@@ -172,10 +173,7 @@ internal sealed class ServerLibrary
         long target = IsNumber(call[1]) ? call.Integer(1) : 0;
         if ((target & ~(long)PropagationTarget.Both) != 0)
             return Fail(call, "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.");
-        if (_node.IsDurableMember && target != (long)PropagationTarget.Both)
-            return Fail(call, "redis.set_repl() is not allowed in a durable shard: every write must reach all members.");
-        Running(call).Target = (PropagationTarget)target;
-        return call.Return();
+        return Running(call).RestrictPropagation((PropagationTarget)target) is { } error ? Fail(call, error) : call.Return();
     }
 
     private static bool IsNumber(Value value) =>

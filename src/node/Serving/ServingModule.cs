@@ -34,6 +34,7 @@ public sealed class ServingModule : IDisposable
         Pause = new ClientPause(State, this);
         Atomic = new AtomicRun(State, this);
         Part = new RunningPart(State, this);
+        OnCopies = new CallOnCopies(State, this, engineCommands);
         Refusals = new Refusals(State);
         Commit = new CommitPoint(State, this);
         ClientMemory = new ClientMemory(State, this);
@@ -74,6 +75,9 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>The part of a transaction across shards that runs.</summary>
     public RunningPart Part { get; }
+
+    /// <summary>The script or transaction that runs on copies of its keys.</summary>
+    public CallOnCopies OnCopies { get; }
 
     /// <summary>Serves other clients while a script runs for long.</summary>
     public LongScripts LongScripts { get; }

@@ -49,6 +49,7 @@ public sealed class Statistics(int commandCount)
     public long OutputBufferDisconnections;
     public long UncommittedReplies;
     public TransactionCounts Transactions;
+    public readonly CopyingScripts CopyingScripts = new();
     public long CallsSent, CallsReceived, CallsRefused, CallsFailed;
     public long ErrorReplies;
     public long UnexpectedErrorReplies;

@@ -37,6 +37,7 @@ internal sealed class MetricsText : InfoText
         else if (After("durability_", name) is { } field) DurabilityMetrics.Add(_page, field, value);
         else if (After("txn_", name) is { } figure) TransactionMetrics.Add(_page, figure, value);
         else if (After("key_group_", name) is { } group) KeyGroup(group, Fields(value));
+        else if (After("copying_script_", name) is { } script) CopyingScript(script, Fields(value));
         else if (After("io_thread_", name) is { } thread) Thread(thread, Fields(value));
         else if (name is "main_thread_cpu_percent" or "main_thread_busy_percent" or "available_cpus") Add("hexad_" + name, value);
         // The value alone does not tell: master_host may be any text.
@@ -71,6 +72,12 @@ internal sealed class MetricsText : InfoText
         Add("hexad_key_group_keys", fields["keys"], ("group", group));
         Add("hexad_key_group_bytes", fields["bytes"], ("group", group));
         Add("hexad_key_group_calls_total", fields["calls"], ("group", group));
+    }
+
+    private void CopyingScript(string script, Dictionary<string, string> fields)
+    {
+        Add("hexad_copying_script_calls_total", fields["calls"], ("script", script));
+        Add("hexad_copying_script_bytes_total", fields["bytes"], ("script", script));
     }
 
     private void Command(string command, Dictionary<string, string> fields)

@@ -70,7 +70,7 @@ public sealed class AnyCommandOnAnyTypeTests
         Assert.True(_faults.Count == 0, string.Join('\n', _faults.Values));
 
         // These need cluster mode, where the next test draws the first, another eviction policy, and another node as the caller.
-        Assert.Equal(["clusterscan", "object|freq", "restore-result"], alwaysRefused);
+        Assert.Equal(["clusterscan", "dump-source", "object|freq", "restore-allow-oom", "restore-result"], alwaysRefused);
     }
 
     [Theory]

@@ -15,7 +15,7 @@ public sealed partial class CommandFactsTests
     // No other server has these.
     private static readonly string[] Own =
         ["cluster|report", "cluster|calls", "client|durability", "cluster|durability", "cluster|single-shard", "restore-part",
-            "cluster|key-groups",
+            "cluster|key-groups", "dump-source", "restore-allow-oom",
             "restore-result", "cluster|synctxn", "cluster|transactions"];
 
     /// <summary>Where a running node says something else than the recorded table, by command and column, with the reason.</summary>

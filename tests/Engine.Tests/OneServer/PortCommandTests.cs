@@ -41,6 +41,19 @@ public sealed class PortCommandTests
         "WATCH a b c; SET c 1; MULTI; SET a 1; EXEC; WATCH a c; MULTI; SET b 1; EXEC; WATCH a; UNWATCH; SET a 2; MULTI; GET a; EXEC",
         "WATCH a; SET a 1; MULTI; EXEC x; MULTI; GET a; EXEC; WATCH b; MULTI; INCR b; EXEC; WATCH c; MULTI; EXEC",
         "EVAL return(redis.call('INCR',KEYS[1])) 1 a; EVAL return(1) 0; EVAL x 1 c; EVAL return(1) 3 a",
+        "EVAL return(redis.call('MSET',KEYS[1],1,KEYS[2],2)) 2 a b; EVAL_RO return(redis.call('MGET',unpack(KEYS))) 3 c b a; "
+            + "EVAL_RO redis.call('DEL',KEYS[1]) 2 a b; EVAL x 2 a b; EVAL return(1) 3 a b; EVALSHA 0 2 a b; FCALL none 2 a b; "
+            + "EVAL redis.call('INCR',KEYS[2])redis.call('LLEN',KEYS[1]) 2 a b; GET b",
+        "HSET a f v; EVAL redis.setresp(3)return{redis.call('HGETALL',KEYS[1]),redis.call('GET',KEYS[2]),true} 2 a b; "
+            + "EVAL return{redis.call('HGETALL',KEYS[1]),false,{double=1.5}} 2 a b",
+        "MSET a 1 b 2; EVAL redis.call('MOVE',KEYS[1],1)redis.call('SELECT',1)return(redis.call('INCR',KEYS[1])) 2 a b; MGET a b; "
+            + "SELECT 1; EVAL return(redis.call('COPY',KEYS[1],KEYS[2],'DB',0)) 2 a b; GETDEL a; SELECT 0",
+        "MSET a 1 b 2; EVAL redis.call('PEXPIRE',KEYS[1],0)redis.call('EXPIREAT',KEYS[2],4e9)return(redis.call('EXISTS',KEYS[1])) 2 a b; "
+            + "EXPIRETIME b; EVAL return(redis.call('RESTORE',KEYS[1],0,redis.call('DUMP',KEYS[2]))) 2 a b; GET a",
+        "MULTI; SET a 1; EVAL return(redis.call('RENAME',KEYS[1],KEYS[2])) 2 a b; PING; LPOP b; SELECT 1; SET c 1; MOVE c 0; SELECT 0; "
+            + "EVAL return(redis.call('INCR',KEYS[1])) 1 c; BLPOP f d 0; EXEC; MGET a b c",
+        "MULTI; SADD a x; RENAME a b; RPUSH c 1; LMOVE c d LEFT LEFT; SUNIONSTORE f a b; EXEC; SMEMBERS f; LLEN d",
+        "WATCH a; SET a 1; MULTI; EVAL return(1) 2 b c; EXEC; WATCH a; MULTI; EVAL return(1) 2 b c; EXEC",
     ];
 
     [Fact]
@@ -69,9 +82,8 @@ public sealed class PortCommandTests
         ShardedCluster cluster = PortScene.Start();
         string[] refused =
         [
-            "EVAL return(1) 2 b f", "EVAL return(redis.call('GET','f')) 1 b", "EVAL return(redis.call('GET','d')) 1 a",
+            "EVAL return(redis.call('GET','f')) 1 b", "EVAL return(redis.call('GET','d')) 1 a",
             "EVAL return(redis.call('GET','b')) 0", "EVAL return(redis.call('KEYS','*')) 1 b", "SORT b BY w*", "SORT b GET {b}* STORE f",
-            "MULTI; SET b 1; RENAME b f; EXEC",
         ];
         Assert.All(refused, calls => Assert.Matches("-CROSSSLOT .*hash tag", cluster.Talk(calls)));
         Assert.Contains("-CROSSSLOT DBSIZE", cluster.Talk("MULTI; SET b 1; DBSIZE; SET f 1; EXEC"), StringComparison.Ordinal);

@@ -18,6 +18,7 @@ public sealed class TransactionTimeTests
     [InlineData("MSETEX 3 a 1 b 1 c 1 PX 5000")]
     [InlineData("MSETEX 3 a 1 b 1 c 1 XX PX 5000")]
     [InlineData("MULTI; PEXPIRE a 5000; PEXPIRE b 5000; PEXPIRE c 5000; EXEC")]
+    [InlineData("EVAL for\ti=1,3\tdo\tredis.call('PEXPIRE',KEYS[i],5000)end 3 a b c")]
     [InlineData("WATCH b; MULTI; PEXPIRE a 5000; PEXPIRE b 5000; PEXPIRE c 5000; EXEC")]
     public void One_duration_gives_one_end(string calls)
     {
@@ -29,6 +30,7 @@ public sealed class TransactionTimeTests
     [Theory]
     [InlineData("EXISTS a b c", ":3", ":0")]
     [InlineData("MSETNX b 1 c 1 a 1", ":0", ":1")]
+    [InlineData("EVAL return(redis.call('EXISTS',unpack(KEYS))) 3 a b c", ":3", ":0")]
     [InlineData("SUNIONSTORE g b a", "-WRONGTYPE", ":0")]
     [InlineData("MULTI; APPEND b x; APPEND c x; APPEND a x; EXEC", "*3 :2 :2 :2", "*3 :1 :1 :1")]
     [InlineData("WATCH b; MULTI; APPEND b x; APPEND a x; EXEC", "*2 :2 :2", "*-1")]
@@ -47,7 +49,7 @@ public sealed class TransactionTimeTests
     public void A_copy_does_not_miss_what_a_rule_has_just_written_to_its_source()
     {
         _cluster.Talk("TS.CREATE {b}raw; TS.CREATE {b}sums; TS.CREATERULE {b}raw {b}sums AGGREGATION sum 10; TS.ADD {b}raw 1 1");
-        Assert.Contains("-CROSSSLOT COPY", _cluster.Talk("MULTI; TS.ADD {b}raw 11 1; COPY {b}sums g; EXEC"), StringComparison.Ordinal);
+        Assert.Matches("CROSSSLOT .* time series with rules", _cluster.Talk("MULTI; TS.ADD {b}raw 11 1; COPY {b}sums g; EXEC"));
         Assert.Equal(":0 :1", _cluster.Talk("EXISTS g; COPY {b}sums latest"));
     }
 

@@ -75,14 +75,14 @@ public sealed class ConversionTests
         const string Get = "EVAL redis.call('get',ARGV[1])redis.call('get',ARGV[1])";
         string[] failing =
         [
-            $"{Get} 2 a b a", $"{Get} 1 a b", $"{Get} 0 a", "EVAL redis.call('keys','*') 1 a", "SORT l BY w* GET v*", "SORT_RO l GET v*",
-            "MULTI; SET a 1; RENAME a b; EXEC", "MULTI; GET a; DBSIZE; GET b; EXEC",
-            "WATCH a; MULTI; DBSIZE; GET b; EXEC", "EVAL return(1) 2 a b", "SCRIPT DEBUG NO",
+            $"{Get} 2 a b c", $"{Get} 1 a b", $"{Get} 0 a", "EVAL redis.call('keys','*') 1 a", "SORT l BY w* GET v*", "SORT_RO l GET v*",
+            "MULTI; GET a; DBSIZE; GET b; EXEC",
+            "WATCH a; MULTI; DBSIZE; GET b; EXEC", "SCRIPT DEBUG NO",
             "MIGRATE 127.0.0.1 7009  0 100 KEYS none other", "EVAL #!lua\tflags=no-cluster\nreturn(1) 0",
         ];
         string[] working =
         [
-            "SWAPDB 4 5",
+            "SWAPDB 4 5", $"{Get} 2 a b a", "EVAL return(1) 2 a b", "MULTI; SET a 1; RENAME a b; EXEC",
             $"{Get} 1 a {{a}}b", "SORT l BY nosort GET # STORE m", "SORT l BY {l}*", "MSET a 1 b 2", "MULTI; RENAME a b; SET a 1; EXEC",
             "MULTI; SET a 1; RENAME a {a}b; EXEC", "MULTI; GET a; DBSIZE; EXEC",
         ];

@@ -20,7 +20,7 @@ internal sealed class PortTransactions(Cluster cluster, Workload beside, int see
 
     // Some clients leave in the middle of a transaction, and others stay to see how the port ends it.
     private static readonly long[] TimeoutsUs = [500_000, 500_000, 500_000, 2_000_000, 2_000_000, 20_000_000];
-    private readonly TransactionLoad _load = new(beside, (ulong)seed);
+    private readonly TransactionLoad _load = new(beside, (ulong)seed) { UsesCopies = true };
     private readonly Random _random = new(seed);
     private readonly string[] _addresses = [.. cluster.Servers.Select(static server => $"{server.Endpoint.Host}:{server.PrimaryPort}")];
     private int _moveCount;

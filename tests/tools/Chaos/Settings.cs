@@ -25,7 +25,7 @@ internal sealed record Settings
           --kinds A,B        the faults that take turns: kill, isolate, pause, one-way, kill-shard (all)
           --mode MODE        none, snapshots, everysec or always (everysec)
           --durable          switches durable shards on; other servers get WAIT 1 after every write instead
-          --transactions     adds transactions across shards through primary-port, and moves slots; Hexad only, with --durable
+          --transactions     adds transactions and scripts across shards, and moves slots; Hexad only, with --durable
           --series           adds time series with compaction rules; Hexad only
           --strict           allows no loss at all, whatever the mode
           --wait             sends WAIT after every write

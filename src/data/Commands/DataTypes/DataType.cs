@@ -115,6 +115,9 @@ public abstract class DataType(ObjectType type, string name)
     /// <summary>The other keys that must stay with this one. The look-ups can remove expired keys, so entries do not survive it.</summary>
     public virtual IReadOnlyList<byte[]> LinkedKeys(CommandServices services, Database db, ReadOnlySpan<byte> key) => [];
 
+    /// <summary>Whether a value names such keys, even if they do not exist here.</summary>
+    public virtual bool HasLinks(EntryRef entry) => false;
+
     /// <summary>A value has got another key in its database.</summary>
     public virtual void Renamed(in CommandContext context, ReadOnlySpan<byte> oldKey, ReadOnlySpan<byte> key)
     {

@@ -30,6 +30,8 @@ internal sealed class SeriesType() : ModuleType(ObjectType.TimeSeries, name: "TS
     public override IReadOnlyList<byte[]> LinkedKeys(CommandServices services, Database db, ReadOnlySpan<byte> key) =>
         db.Peek(key) is var entry && SeriesCalls.IsSeries(entry) ? new SeriesLinks(services, db).FamilyOf(key, new(entry.Root)) : [];
 
+    public override bool HasLinks(EntryRef entry) => new TimeSeries(entry.Root) is { HasSource: true } or { HasRules: true };
+
     public override void Renamed(in CommandContext context, ReadOnlySpan<byte> oldKey, ReadOnlySpan<byte> key) =>
         new SeriesLinks(context).Renamed(oldKey, key);
 

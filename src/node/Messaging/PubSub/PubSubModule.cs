@@ -106,6 +106,16 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
         static int CountOf(QueuedName channel) => channel.Exists ? NameQueues.CountOf(channel) : 0;
     }
 
+    /// <summary>What <see cref="Publish"/> would return.</summary>
+    public int CountReceivers(ReadOnlySpan<byte> name, bool sharded)
+    {
+        if (sharded) return CountSubscribers(ChannelKind.Shard, name);
+        int count = CountSubscribers(ChannelKind.Channel, name);
+        for (QueuedName pattern = _channels.FirstOf((int)ChannelKind.Pattern); pattern.Exists; pattern = NameQueues.Next(pattern))
+            if (Glob.Matches(NameQueues.TextOf(pattern), name)) count += NameQueues.CountOf(pattern);
+        return count;
+    }
+
     /// <summary>Memory of the channels, the subscriptions and the messages that wait.</summary>
     public long MemoryBytes => _channels.MemoryBytes + OutgoingBytes;
 

@@ -145,6 +145,7 @@ internal sealed class PortClient : IPortClient
         else if (slot >= 0 && !(row.AcrossSlots == AcrossSlots.ReadStreams && StreamReads.HasRelativeId(call)))
             Pipeline.ForwardBlocking(row, call, slot);
         else if (Blocks(row, call)) BlockedCall.Begin(_port, Pipeline, CopyOf(row, call));
+        else if ((row.Flags & Flags.RunsScript) != 0) Pipeline.RunAlone(_port.Copies.PlanOf(_session, CopyOf(row, call)));
         else Pipeline.RunAlone(_port.PlanOf(CopyOf(row, call)));
     }
 

@@ -62,7 +62,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     {
         if ((_session.Flags & SessionFlags.DirtyExec) != 0) Fail("EXECABORT Transaction discarded because of previous errors.");
         else if ((_session.Flags & SessionFlags.DirtyWatch) != 0 || watches is { IsInDoubt: true }) End(RawReply.NullArray(_session.Resp3));
-        else if ((Sort() ?? Conflict()) is { } error) Fail(error);
+        else if (Sort() is { } error) Fail(error);
         else Broadcast(before: _watched.Count > 0 || _keyed.Count == 0 ? 0 : _keyed[0].Index, Transact);
     }
 
@@ -96,7 +96,8 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             {
                 var request = new ClientCall(row, call.Words, database, _session.Resp3, _slots);
                 if (usesAllKeys is not null) return PortErrors.AllKeysInTransaction(usesAllKeys);
-                _keyed.Add((i, request, WithSource(row, call, database) is { } eval ? Plan.Run(eval) : port.PlanOf(request)));
+                if (request.RunsOnCopies) _keyed.Add((i, request, Plan.Run(request.Whole)));
+                else _keyed.Add((i, request, WithSource(row, call, database) is { } eval ? Plan.Run(eval) : port.PlanOf(request)));
             }
         }
 
@@ -116,18 +117,17 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         return serving.Transactions.NoPermission(_session, row, call.Words);
     }
 
-    private string? Conflict() => _keyed.Exists(static call => call.Plan.Next is not null)
-        && ReadAfterWrite(_keyed.Select(static call => (call.Request, call.Plan.Next is not null))) is { } row
-            ? PortErrors.AfterWrite(row) : null;
+    private bool NeedsCopies() => _keyed.Exists(static call => call.Request.RunsOnCopies)
+        || (_keyed.Exists(static call => call.Plan.Next is not null) && ReadsAfterWrite());
 
     // All read phases precede all writes. Names count in every database, because of MOVE and COPY.
-    internal static CommandRow? ReadAfterWrite(IEnumerable<(ClientCall Request, bool ReadsFirst)> calls)
+    private bool ReadsAfterWrite()
     {
         (HashSet<string> names, HashSet<int> slots) = ([], []);
-        foreach ((ClientCall request, bool readsFirst) in calls)
+        foreach ((_, ClientCall request, Plan plan) in _keyed)
         {
-            if (readsFirst && request.Keys.Exists(key => slots.Contains(key.Slot) || names.Contains(key.Identity.Name)))
-                return request.Row;
+            if (plan.Next is not null && request.Keys.Exists(key => slots.Contains(key.Slot) || names.Contains(key.Identity.Name)))
+                return true;
             foreach (CallKey key in request.Keys.Where(request.MayWrite))
             {
                 if (request.Row.NamesAllKeys || request.Row.AcrossSlots == AcrossSlots.Compute) names.Add(key.Identity.Name);
@@ -135,7 +135,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             }
         }
 
-        return null;
+        return false;
     }
 
     private void Broadcast(int before, Action then)
@@ -181,7 +181,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
 
     private void Transact()
     {
-        Plan plan = Together();
+        Plan plan = NeedsCopies() ? OnCopies() : Together();
         bool isOneCall = plan is { Next: null, Calls: [{ Slot: >= 0 }, ..] } && _watched.Count == 0
             && plan.Calls.All(call => call.Slot == plan.Calls[0].Slot && call.Database == _database.Index);
         if (isOneCall) Forward(TakeProlonging(plan.Calls[0].Slot) ? Together() : plan);
@@ -189,6 +189,12 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
 
         Plan Together() => Plan.Together([.. _keyed.Select(static call => call.Plan)], (i, reply) => _replies[_keyed[i].Index] = reply);
     }
+
+    private Plan OnCopies() => port.Copies.PlanOf(_session, [.. _keyed.Select(static call => call.Request)], replies =>
+    {
+        for (int i = 0; i < replies.Length; i++) _replies[_keyed[i].Index] = [replies[i]];
+        return [];
+    });
 
     // A call that is there to make its transaction last keeps its place in it, where that runs on one node.
     private bool TakeProlonging(int slot)

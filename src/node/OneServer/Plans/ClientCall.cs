@@ -37,6 +37,11 @@ internal sealed class ClientCall(CommandRow row, in Arguments call, int database
 
     public bool IsResp3 => isResp3;
 
+    public bool IsScript => (row.Flags & Flags.RunsScript) != 0;
+
+    /// <summary>Whether it is a script with keys in several slots.</summary>
+    public bool RunsOnCopies => IsScript && Whole.Slot == CommandRouting.SeveralSlots;
+
     /// <summary>The call as it is.</summary>
     public TransactionCall Whole { get; } = TransactionCall.Of(CommandRouting.SlotOf(row, call, slots), database, row, call);
 
@@ -50,7 +55,9 @@ internal sealed class ClientCall(CommandRow row, in Arguments call, int database
 
     public static TransactionCall WithoutKeys(string command) => TransactionCall.Of(CommandRouting.NoSlot, 0, Word(command));
 
-    public bool MayWrite(CallKey key) => row.MayWrite && ((key.Flags & KeyFlags.ReadOnly) == 0 || row.Keys.Length == 1);
+    public static bool MayWrite(CommandRow row, KeyFlags key) => row.MayWrite && ((key & KeyFlags.ReadOnly) == 0 || row.Keys.Length == 1);
+
+    public bool MayWrite(CallKey key) => MayWrite(row, key.Flags);
 
     /// <summary>A plan that locks some keys of this call as the command uses them, and begins with reads.</summary>
     public Plan Read(List<CallKey> locked, IReadOnlyList<TransactionCall> reads, Func<byte[][], Plan> next) =>

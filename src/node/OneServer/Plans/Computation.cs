@@ -12,7 +12,6 @@ using Hexad.Core;
 using Hexad.CrossShard;
 using Hexad.Keyspace;
 using Hexad.Options;
-using Hexad.Persistence.Rdb;
 using Hexad.Storage;
 
 namespace Hexad.OneServer;
@@ -116,7 +115,7 @@ internal sealed class Computation
         for (int i = 0; i < _targets.Length; i++) CorrectTypeEvent(_targets[i], targetTypes[i]);
         List<TransactionCall> stores = [];
         foreach (CallKey key in _request.Keys)
-            if (_request.MayWrite(key) && _scratch.Changed.Remove(key.Identity, out List<KeyEvent>? events)) stores.Add(Store(key, events));
+            if (_request.MayWrite(key) && _scratch.Changed.Remove(key.Identity, out KeyChanges? changes)) stores.Add(Store(key, changes));
         return Plan.Run(stores, reply);
     }
 
@@ -124,18 +123,17 @@ internal sealed class Computation
     private void CorrectTypeEvent(CallKey key, byte[] oldType)
     {
         EntryRef entry = _scratch.DatabaseAt(key.Database).PeekRaw(key.Name);
-        if (!entry.Found || !ConditionalPlans.Exists(oldType) || !_scratch.Changed.TryGetValue(key.Identity, out List<KeyEvent>? events))
+        if (!entry.Found || !ConditionalPlans.Exists(oldType) || !_scratch.Changed.TryGetValue(key.Identity, out KeyChanges? changes))
             return;
+        List<KeyEvent> events = changes.Events;
         var changed = new KeyEvent(EventClass.TypeChanged, "type_changed");
         if (RawReply.TextOf(oldType).SequenceEqual(DataType.Of(entry.Type).Name)) events.Remove(changed);
         else if (entry.IsString) events.Insert(events.FindIndex(static e => e.Class == EventClass.Overwritten) + 1, changed);
     }
 
-    private TransactionCall Store(CallKey key, List<KeyEvent> events)
+    private TransactionCall Store(CallKey key, KeyChanges changes)
     {
-        EntryRef entry = _scratch.DatabaseAt(key.Database).PeekRaw(key.Name);
-        using DumpPayload writer = _persistence.PayloadWriter();
-        byte[] payload = entry.Found ? ValueCapture.Dump(_scratch.Databases.Collections, entry, writer).ToArray() : [];
-        return ResultCommand.CallOf(key, entry.Found && entry.TryGetExpiry(out UnixMs expiry) ? expiry.Value : 0, payload, events);
+        (long expiry, byte[] payload) = _scratch.Dump(key, _persistence);
+        return ResultCommand.CallOf(key, expiry, payload, changes.Events);
     }
 }

@@ -27,6 +27,9 @@ internal static class RawReply
 
     public static bool IsError(byte[] reply) => reply is [(byte)'-', ..];
 
+    /// <summary>The first word of an error.</summary>
+    public static string CodeOf(byte[] error) => Encoding.Latin1.GetString(error, 1, error.AsSpan(1).IndexOfAny(" \r"u8));
+
     public static bool IsNull(ReadOnlySpan<byte> reply) => reply is [(byte)'_', ..] or [(byte)'$' or (byte)'*', (byte)'-', ..];
 
     public static byte[]? FirstError(byte[][] replies) => Array.Find(replies, IsError);

@@ -1,7 +1,6 @@
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
-using System.Linq;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
@@ -15,22 +14,33 @@ namespace Hexad.OneServer;
 
 /// <summary>
 /// RESTORE-RESULT: RESTORE with REPLACE and ABSTTL, or DEL if the payload is empty, and propagated as these. Its notifications are those of
-/// the command that has computed the value.
+/// the commands that have computed the value. With QUIET, watchers and caches are not told, as after XACK. Version 0.4.0 knows neither that
+/// nor MESSAGE, which is a notification about fields.
 /// </summary>
 public static class ResultCommand
 {
     private const int FooterBytes = 10;
+    private const string Syntax =
+        "key:key expiration:unix-time serialized-value [QUIET] [event:(key:{class:integer name} | MESSAGE fields:{channel text})+]";
 
     [Command("RESTORE-RESULT", arity: -4, Flags.Write | Flags.DenyOom | Flags.NoScript, Group.Server, since: "8.8.0",
-        syntax: "key:key expiration:unix-time serialized-value [event:{class:integer name}+]",
+        syntax: Syntax,
         Categories = Acl.Keyspace | Acl.Dangerous, Doc = DocFlags.SysCmd, Traits = Traits.NeedsOrdinaryPort | Traits.TakesPayload,
         Summary = "Stores a value that another node has computed from keys of several slots.", Complexity = "O(N) for a value of N bytes.")]
     [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
-    public static void RestoreResult(ref CommandContext call, Session session)
+    public static void RestoreResult(ref CommandContext call, Session session) => Restore(ref call, session);
+
+    [Command("RESTORE-ALLOW-OOM", arity: -4, Flags.Write | Flags.NoScript, Group.Server, since: "8.8.0", syntax: Syntax,
+        Categories = Acl.Keyspace | Acl.Dangerous, Doc = DocFlags.SysCmd, Traits = Traits.NeedsOrdinaryPort | Traits.TakesPayload,
+        Summary = "Stores the result of a script that may run when memory is short.", Complexity = "O(N) for a value of N bytes.")]
+    [Key(1, KeyFlags.Overwrite | KeyFlags.Update)]
+    public static void RestoreAllowOom(ref CommandContext call, Session session) => Restore(ref call, session);
+
+    private static void Restore(ref CommandContext call, Session session)
     {
         if (session.Link is not null)
         {
-            call.Reply.Error("ERR RESTORE-RESULT is only for the nodes of a cluster"u8);
+            call.Reply.Error($"ERR {PortErrors.NameOf(call.Row)} is only for the nodes of a cluster");
             return;
         }
 
@@ -45,17 +55,43 @@ public static class ResultCommand
             return;
         }
 
-        call.Changed(call[1]);
-        for (int i = 4; i < call.Count - 1 && NumberText.TryInt64(call[i], out long eventClass); i += 2)
-            call.Notify((EventClass)eventClass, Encoding.ASCII.GetString(call[i + 1]), call[1]);
+        bool isQuiet = call.Count > 4 && call.IsKeyword(4, "QUIET"u8);
+        if (isQuiet)
+        {
+            call.Services.Changes++;
+            call.Services.KeyReady(call.Db, call[1]);
+        }
+        else call.Changed(call[1]);
+        Notify(call, first: isQuiet ? 5 : 4);
         call.Reply.Ok();
     }
 
-    internal static TransactionCall CallOf(CallKey key, long expiry, byte[] payload, List<KeyEvent> events) => key.Call("RESTORE-RESULT",
-    [
-        ClientCall.Word(expiry), payload,
-        .. events.SelectMany(static e => new[] { ClientCall.Word((long)e.Class), ClientCall.Word(e.Name) }),
-    ]);
+    private static void Notify(in CommandContext call, int first)
+    {
+        for (int i = first; i < call.Count - 1; i += 2)
+        {
+            if (NumberText.TryInt64(call[i], out long eventClass))
+            {
+                if ((call.Services.NotifiedClasses & (EventClass)eventClass) != 0)
+                    call.Notify((EventClass)eventClass, Encoding.ASCII.GetString(call[i + 1]), call[1]);
+            }
+            else if (++i < call.Count - 1) call.Services.Publish(call[i], call[i + 1]);
+        }
+    }
+
+    internal static TransactionCall CallOf(
+        CallKey key, long expiry, byte[] payload, List<KeyEvent> events, bool isQuiet = false, bool allowsOom = false)
+    {
+        List<byte[]> words = new(3 + 2 * events.Count) { ClientCall.Word(expiry), payload };
+        if (isQuiet) words.Add(ClientCall.Word("QUIET"));
+        foreach (KeyEvent each in events)
+        {
+            if (each.Message is var (channel, text)) words.AddRange(ClientCall.Word("MESSAGE"), channel, text);
+            else words.AddRange(ClientCall.Word((long)each.Class), ClientCall.Word(each.Name));
+        }
+
+        return key.Call(allowsOom ? "RESTORE-ALLOW-OOM" : "RESTORE-RESULT", [.. words]);
+    }
 
     internal static Lifetime LifetimeOf(long expiry) => expiry > 0 ? Lifetime.Until(new UnixMs(expiry)) : Lifetime.Forever;
 

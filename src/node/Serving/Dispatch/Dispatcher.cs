@@ -73,7 +73,8 @@ public sealed class Dispatcher
     internal bool SetsAside(OutputQueue queue) => _reply.SetsAside(queue);
 
     /// <summary>Whether replies in this queue are discarded.</summary>
-    internal bool IsDiscarded(OutputQueue queue) => ReferenceEquals(queue, _discarded) || _serving.Part.IsFull(queue);
+    internal bool IsDiscarded(OutputQueue queue) =>
+        ReferenceEquals(queue, _discarded) || _serving.Part.IsFull(queue) || _serving.OnCopies.IsFull(queue);
 
     /// <summary>The reply writer, directed at a session.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -30,6 +30,8 @@ internal sealed record Attempt(Transaction Transaction, string[][] Commands, Act
         if (replies.Find(static reply => reply.IsError) is { } error)
         {
             if (IsMulti && !replies[^1].IsError) throw replies[^1].Unexpected($"EXECABORT after {error}");
+            // A node that is slow may end a script on copies. The history shows whether it is true that nothing has run.
+            if (error.Text.Contains(" ms. Nothing has run", StringComparison.Ordinal)) return Outcome.Refused;
             return Commands is [["RENAMENX", ..]] && error.Text == "ERR no such key" ? Outcome.Refused : Exchange.OutcomeOf(error);
         }
 

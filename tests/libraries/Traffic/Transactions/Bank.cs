@@ -15,6 +15,11 @@ namespace Hexad.Traffic.Transactions;
 internal sealed class Bank(Func<string, string> newKey, SeededRandom random)
 {
     private const int AccountCount = 6, PurseCount = 4, MintAttempts = 6;
+
+    // It computes the balances from what it has read, so a copy that is stale or stored twice spoils the sum.
+    private const string TransferScript = "local held = redis.call('MGET', KEYS[1], KEYS[2]) return redis.call('MSET', "
+        + "KEYS[1], string.format('%d', (held[1] or 0) - ARGV[1]), KEYS[2], string.format('%d', (held[2] or 0) + ARGV[1]))";
+
     private readonly string[] _accounts = [.. Enumerable.Repeat("account", AccountCount).Select(newKey)];
     private readonly string[] _purses = [.. Enumerable.Repeat("purse", PurseCount).Select(newKey)];
     private readonly string _mint = newKey("mint");
@@ -42,6 +47,27 @@ internal sealed class Bank(Func<string, string> newKey, SeededRandom random)
                 static replies => replies[0].Expect("OK"))
             { IsMulti = true, IsWatched = true },
         };
+    }
+
+    public Attempt ScriptedTransfer()
+    {
+        (string from, string to) = TwoOf(_accounts);
+        string[] eval = ["EVAL", TransferScript, "2", from, to, $"{Amount()}"];
+        return new Attempt(new Transaction(), [eval], static replies => replies[0].Expect("OK"));
+    }
+
+    public Attempt ScriptedRead()
+    {
+        var read = new Transaction();
+        return new Attempt(read, [["EVAL_RO", "return redis.call('MGET', unpack(KEYS))", $"{AccountCount}", .. _accounts]],
+            replies => read.Balances = Balances(replies[0].Tuple(AccountCount)));
+    }
+
+    /// <summary>The second move depends on the first, so the transaction runs on copies.</summary>
+    public Attempt PassCoinOn()
+    {
+        (string from, string to) = TwoOf(_purses);
+        return Write(["LMOVE", from, to, "LEFT", "RIGHT"], ["LMOVE", to, _purses[random.Below(PurseCount)], "LEFT", "RIGHT"]);
     }
 
     public Attempt MoveCoins()

@@ -32,6 +32,18 @@ internal sealed class Lists(Func<string, string> newKey, SeededRandom random)
         return attempt;
     }
 
+    /// <summary>A script with several steps: alone, or in a transaction with one more.</summary>
+    public Attempt Scripted()
+    {
+        var script = new Script(First: 0, Count: 2 + random.Below(2));
+        bool isMulti = random.Below(3) == 0;
+        Attempt steps = Of([.. Enumerable.Range(0, script.Count + (isMulti ? 1 : 0)).Select(_ => AnyStep())]);
+        return new Attempt(steps.Transaction, [.. script.Around(steps.Commands)], replies => steps.Decode(script.Unwrap(replies)))
+        {
+            IsMulti = isMulti,
+        };
+    }
+
     public Attempt ReadStrings()
     {
         Attempt reads = Of([.. Enumerable.Range(0, ActiveCount / 2).Select(i => new ListStep(KeyAt(2 * i)))]);

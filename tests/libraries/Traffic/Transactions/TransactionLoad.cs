@@ -34,6 +34,9 @@ public sealed class TransactionLoad
         (_lists, _bank) = (new Lists(NewKey, Random), new Bank(NewKey, Random));
     }
 
+    /// <summary>Whether a third of its transactions are scripts with keys in several slots, or run on copies for another reason.</summary>
+    public bool UsesCopies { get; init; }
+
     public bool IsAuditing => _isHeld && (_readingsLeft > 0 || _unread.Count > 0 || _open.Count > 0);
 
     public long Acknowledged { get; private set; }
@@ -113,7 +116,17 @@ public sealed class TransactionLoad
         _ => [DrawOne()],
     };
 
-    private Attempt DrawOne() => Random.Below(14) switch
+    private Attempt DrawOne() => UsesCopies && Random.Below(3) == 0 ? DrawOnCopies() : DrawInPlace();
+
+    private Attempt DrawOnCopies() => Random.Below(8) switch
+    {
+        0 => _bank.ScriptedRead(),
+        1 => _bank.PassCoinOn(),
+        < 5 => _bank.ScriptedTransfer(),
+        _ => _lists.Scripted(),
+    };
+
+    private Attempt DrawInPlace() => Random.Below(14) switch
     {
         0 => _lists.Single(),
         1 => _lists.ReadStrings(),

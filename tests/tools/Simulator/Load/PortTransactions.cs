@@ -7,7 +7,7 @@ using Hexad.Traffic.Transactions;
 
 namespace Hexad.Simulator.Load;
 
-/// <summary>Transactions across shards through primary-port. At rest there must be no cycle, no wrong sum and no lock.</summary>
+/// <summary>Transactions and scripts across shards. At rest there must be no cycle, no wrong sum and no lock.</summary>
 public sealed class PortTransactions : ISideLoad
 {
     public const string Name = "transactions";
@@ -22,7 +22,7 @@ public sealed class PortTransactions : ISideLoad
     public PortTransactions(VirtualCluster cluster)
     {
         (_cluster, _judgedAtUs) = (cluster, cluster.World.NowUs);
-        _load = new TransactionLoad(cluster.Load.Workload, World.ChanceOfClients.Next());
+        _load = new TransactionLoad(cluster.Load.Workload, World.ChanceOfClients.Next()) { UsesCopies = cluster.Plan.UsesCopies };
         string[] Addresses() => [.. cluster.Seats.Select(static seat => $"{seat.Machine.Address}:{seat.PrimaryPort}")];
         foreach ((int index, long timeoutUs) in TimeoutsUs.Index())
         {

@@ -98,6 +98,9 @@ public sealed record ClusterPlan
     /// <summary>Names from <see cref="Load.SideLoads"/>.</summary>
     public string[] SideLoads { get; init; } = [];
 
+    /// <summary>Whether the load of transactions has scripts with keys in several slots.</summary>
+    public bool UsesCopies { get; init; } = true;
+
     /// <summary>Whether primary-port is open also without the load of transactions.</summary>
     public bool HasPrimaryPort { get; init; }
 

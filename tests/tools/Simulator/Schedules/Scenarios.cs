@@ -23,7 +23,7 @@ public static class Scenarios
     private static readonly ClusterPlan Durable = Usual with { NodeTimeoutMs = 3_000, DurableTimeoutMs = 600, Clients = 3 };
     private static readonly ClusterPlan DurableShard = Durable with { Primaries = 1, ReplicasEach = 2 };
     private static readonly ClusterPlan Transacting =
-        Durable with { Machines = 6, Clients = 1, SideLoads = [Load.PortTransactions.Name] };
+        Durable with { Machines = 6, Clients = 1, SideLoads = [Load.PortTransactions.Name], UsesCopies = false };
 
     /// <summary>For each bug, a scenario that is clean without it and fails with it.</summary>
     public static IReadOnlyDictionary<InjectedBug, Scenario> OfBugs { get; } = new Dictionary<InjectedBug, Scenario>
@@ -105,6 +105,8 @@ public static class Scenarios
         ["sick-durable-shard"] = Repeat(2, Durable with { Clients = 1, HasPrimaryPort = true }, FaultKind.SickShard),
         ["transactions-while-slots-and-roles-move"] =
             Repeat(2, Transacting, MoveInTransaction, HandOverInTransaction, LossInTransaction),
+        ["scripts-on-copies-while-slots-and-roles-move"] =
+            Repeat(1, Transacting with { UsesCopies = true }, MoveInTransaction, HandOverInTransaction, LossInTransaction),
     };
 
     /// <summary>The scenario of a regression or of a bug, without the bug; null if there is none of this name.</summary>

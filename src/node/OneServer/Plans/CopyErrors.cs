@@ -1,0 +1,34 @@
+using System;
+using Hexad.Commands;
+using Hexad.Core;
+
+namespace Hexad.OneServer;
+
+/// <summary>Why calls cannot run on copies. Each error says that nothing has run, since it can come in the middle of a script.</summary>
+internal static class CopyErrors
+{
+    private const int MaxShownBytes = 64;
+    private const string Subject = "A script or transaction that runs on copies of keys in several slots";
+    private const string Hint = ". Nothing has run. Give the keys the same hash tag, as in {user1}:a and {user1}:b";
+
+    public static string Undeclared(ReadOnlySpan<byte> key) =>
+        $"CROSSSLOT A script with keys in several slots may use only those that it declares, and not '{Shown(key)}'. "
+        + "Nothing has run. Pass that key in KEYS, or give all keys the same hash tag";
+
+    public static string Unavailable(CommandRow row) => Unavailable(PortErrors.NameOf(row));
+
+    public static string Unavailable(string what) => $"CROSSSLOT {Subject} cannot use {what}{Hint}";
+
+    public static string TooLarge(long bytes, long maxBytes) =>
+        $"ERR {Subject} may copy at most {maxBytes} bytes (cluster-transaction-max-bytes), and these keys have {bytes}{Hint}";
+
+    public static string TooMuchMemory(long maxBytes) =>
+        $"ERR {Subject} may have at most {maxBytes} bytes of values, replies and messages (twice cluster-transaction-max-bytes){Hint}";
+
+    public static string TooLong(int maxMs) => $"ERR {Subject} may run for at most {maxMs} ms{Hint}";
+
+    public static string Killed(string reason) => $"ERR {reason.TrimEnd('.')}. Nothing has run";
+
+    private static string Shown(ReadOnlySpan<byte> key) =>
+        key.Length <= MaxShownBytes ? KeyGroup.Escape(key) : KeyGroup.Escape(key[..MaxShownBytes]) + "...";
+}

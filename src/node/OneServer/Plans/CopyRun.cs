@@ -1,0 +1,197 @@
+// One run of a CopyPlan's calls in the scratch keyspace.
+//
+//   running ─┬─▶ done                its replies, messages and log lines wait for the commit
+//            ├─▶ a database is missing   the plan copies the keys there, and begins another run
+//            └─▶ refused             it is dropped
+using System;
+using System.Collections.Generic;
+using System.Text;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Messaging;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
+
+namespace Hexad.OneServer;
+
+/// <summary>Runs commands on the copies, refuses those that need more, and keeps what must happen only once.</summary>
+internal sealed class CopyRun(
+    ServingModule serving, PubSubModule pubSub, ScratchKeyspace scratch, CopyPlan plan, HashSet<(int Database, string Name)> known)
+    : IScriptCopies
+{
+    /// <summary>Its keys are locked meanwhile, and its node serves no client.</summary>
+    public const int MaxMs = 500;
+
+    private const int ItemOverheadBytes = 64;
+
+    private readonly long _baseBytes = scratch.EmptyBytes;
+    private long _keptBytes, _beganNs, _cpuBeganNs;
+
+    /// <inheritdoc/>
+    public string? Refusal { get; private set; }
+
+    /// <summary>A database in which a declared key is needed, and has not been copied.</summary>
+    public int? MissingDatabase { get; private set; }
+
+    /// <summary>The reply to each call of the plan.</summary>
+    public byte[][] Replies { get; } = new byte[plan.Calls.Length][];
+
+    /// <summary>The duration of each.</summary>
+    public long[] DurationsNs { get; } = new long[plan.Calls.Length];
+
+    /// <summary>The commands that its scripts have called.</summary>
+    public List<CommandRow> InnerCalls { get; } = [];
+
+    public List<(byte[] Channel, byte[] Message, bool IsSharded)> Messages => field ??= [];
+
+    public List<(LogLevel Level, string Text)> LogLines => field ??= [];
+
+    /// <summary>That of its first script; null if none has begun.</summary>
+    public string? ScriptName { get; private set; }
+
+    /// <summary>Whether a shard that is out of memory refuses its result.</summary>
+    public bool NeedsMemory { get; private set; }
+
+    /// <summary>The processor time of this run and the earlier ones of its attempt. A process that stands still spends none.</summary>
+    public long CpuNs => serving.State.Host.CpuTicks() - _cpuBeganNs;
+
+    /// <summary>The copies may grow, but their node does not count them for <c>maxmemory</c>.</summary>
+    public long MaxBytes => 2 * scratch.Options.ClusterTransactionMaxBytes;
+
+    /// <summary>Runs all calls, unless one of them ends the run.</summary>
+    public void RunAll(Scripts scripts, long earlierCpuNs)
+    {
+        CallClock clock = serving.Dispatcher.Clock;
+        (_beganNs, _cpuBeganNs) = (clock.LastReading - earlierCpuNs, serving.State.Host.CpuTicks() - earlierCpuNs);
+        for (int i = 0; i < Replies.Length && Refusal is null; i++)
+        {
+            (ClientCall call, long beganNs) = (plan.Calls[i], clock.LastReading);
+            if (call.IsScript) Replies[i] = RunScript(scripts, call);
+            else Replies[i] = Run(plan.Client, call.Database, call.IsResp3, call.Row, call.Whole.Arguments).ToArray();
+            NeedsMemory |= (call.Row.Flags & Flags.DenyOom) != 0;
+            clock.Skip();
+            DurationsNs[i] = clock.LastReading - beganNs;
+            Keep(Replies[i].Length);
+            if (i + 1 < Replies.Length) CheckTime();
+        }
+    }
+
+    /// <summary>Ends the run if it has taken too long.</summary>
+    public void CheckTime()
+    {
+        const long MaxNs = MaxMs * 1_000_000L;
+        if (serving.State.Host.Ticks() - _beganNs > MaxNs && CpuNs > MaxNs) Refuse(CopyErrors.TooLong(MaxMs));
+    }
+
+    void IScriptCopies.Begin(string name) => ScriptName ??= name;
+
+    ReadOnlySpan<byte> IScriptCopies.Run(Session session, CommandRow row, in Arguments call, bool needsMemory)
+    {
+        NeedsMemory |= needsMemory;
+        InnerCalls.Add(row);
+        return Run(session, session.Db.Index, session.Resp3, row, call);
+    }
+
+    void IScriptCopies.Log(LogLevel level, string text)
+    {
+        LogLines.Add((level, text));
+        Keep(text.Length * sizeof(char));
+    }
+
+    void IScriptCopies.RestrictPropagation() => Refuse(CopyErrors.Unavailable("redis.set_repl"));
+
+    void IScriptCopies.Killed(string reason) => Refuse(CopyErrors.Killed(reason));
+
+    // Commands that work on other data than their keys, or on the node. A run may be repeated, and these cannot be undone.
+    private static bool IsUnavailable(CommandRow row) =>
+        (row.Flags & (Flags.NoScript | Flags.Admin | Flags.Asking)) != 0 || row.AcrossSlots == AcrossSlots.Refused
+        || row.Has(Traits.MigratesKeys | Traits.NeedsSlots)
+        || (row.Keys.Length == 0 && (row.Flags & DataFlags.Uses) != 0 && !row.Has(Traits.UsesNoData));
+
+    private byte[] RunScript(Scripts scripts, ClientCall call)
+    {
+        CommandContext context = scratch.ContextOf(call.Row, call.Whole.Arguments, call.Database, call.IsResp3);
+        scripts.RunOnCopies(context, plan.Client, this);
+        return TakeReply().ToArray();
+    }
+
+    private ReadOnlySpan<byte> Run(Session session, int database, bool isResp3, CommandRow row, in Arguments call)
+    {
+        if (row.Has(Traits.NamesChannel)) return Publish(call[1], call[2], isSharded: row.Keys.Length > 0);
+        if (IsUnavailable(row)) Refuse(CopyErrors.Unavailable(row));
+        else if (CommandRouting.FindsKeysInData(row, call, serving.State.KeySlots)) Refuse(CopyErrors.Unavailable("SORT with patterns"));
+        else CheckKeys(row, call, database);
+        if (Refusal is not null) return default;
+        (long changes, long signals) = (scratch.Changes, scratch.Signals);
+        CommandContext context = scratch.ContextOf(row, call, database, isResp3);
+        serving.OnCopies.Run(session, ref context);
+        scratch.Propagation.Clear();
+        // Consumer groups change without a signal to watchers, and a read that finds nothing still notes that its consumer is alive.
+        if ((scratch.Changes != changes && scratch.Signals == signals) || row is { AcrossSlots: AcrossSlots.ReadStreams, MayWrite: true })
+            NoteQuietChanges(row, call, database);
+        Keep(0);
+        return TakeReply();
+    }
+
+    private ReadOnlySpan<byte> TakeReply()
+    {
+        if (!scratch.TryGetReply(out ReadOnlySpan<byte> reply)) Refuse(CopyErrors.TooMuchMemory(MaxBytes));
+        return reply;
+    }
+
+    private void CheckKeys(CommandRow row, in Arguments call, int database)
+    {
+        int otherDatabase = OtherDatabaseOf(row, call);
+        for (var keys = new CallKeys(row, call); Refusal is null && keys.MoveNext();)
+        {
+            string name = Encoding.Latin1.GetString(call[keys.Position]);
+            scratch.Subject = (database, name);
+            if (!plan.Declared.TryGetValue(name, out (CallKey Key, bool IsWritable) declared)
+                || (!declared.IsWritable && ClientCall.MayWrite(row, keys.Flags)))
+                Refuse(CopyErrors.Undeclared(call[keys.Position]) + plan.AdviceFor(call[keys.Position]));
+            else if (!known.Contains((database, name))) Miss(database);
+            else if (otherDatabase >= 0 && !known.Contains((otherDatabase, name))) Miss(otherDatabase);
+        }
+    }
+
+    // MOVE key index, or COPY source destination [DB index]. A wrong index is an error of the command.
+    private int OtherDatabaseOf(CommandRow row, in Arguments call)
+    {
+        int at = row.Has(Traits.WritesOtherDatabase) ? 2 : 0;
+        for (int i = 3; row.Has(Traits.MayWriteOtherDatabase) && i < call.Count - 1; i++)
+            if (Ascii.EqualsIgnoreCase(call[i], "DB"u8)) at = ++i;
+        return at > 0 && NumberText.TryInt64(call[at], out long index) && index >= 0 && index < scratch.Databases.VisibleCount
+            ? (int)index : -1;
+    }
+
+    private void NoteQuietChanges(CommandRow row, in Arguments call, int database)
+    {
+        for (var keys = new CallKeys(row, call); keys.MoveNext();)
+            if (ClientCall.MayWrite(row, keys.Flags)) scratch.ChangesOf(database, call[keys.Position]);
+    }
+
+    private byte[] Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool isSharded)
+    {
+        Messages.Add((channel.ToArray(), message.ToArray(), isSharded));
+        Keep((long)channel.Length + message.Length);
+        long receivers = pubSub.CountReceivers(channel, isSharded) + (pubSub.RemoteSubscribers?.CountReceivers(channel, isSharded) ?? 0);
+        serving.Dispatcher.Clock.Skip();
+        return RawReply.Integer(receivers);
+    }
+
+    private void Keep(long bytes)
+    {
+        _keptBytes += bytes > 0 ? bytes + ItemOverheadBytes : 0;
+        if (_keptBytes + scratch.UsedBytes - _baseBytes > MaxBytes) Refuse(CopyErrors.TooMuchMemory(MaxBytes));
+    }
+
+    private void Miss(int database)
+    {
+        MissingDatabase = database;
+        Refuse("the keys of another database have to be copied");
+    }
+
+    private void Refuse(string error) => Refusal ??= error;
+}

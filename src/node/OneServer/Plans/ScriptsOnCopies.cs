@@ -1,0 +1,118 @@
+using System;
+using System.Collections.Generic;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.CrossShard;
+using Hexad.Messaging;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
+
+namespace Hexad.OneServer;
+
+/// <summary>What each <see cref="CopyPlan"/> needs of its node. Scripts run in the node's Lua state, compiled once.</summary>
+internal sealed class ScriptsOnCopies
+{
+    private readonly OneServerModule _port;
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly Scripts _scripts;
+    private readonly PubSubModule _pubSub;
+    private readonly PersistenceModule _persistence;
+    private readonly CommandRow _source;
+    private CopyRun? _running;
+
+    public ScriptsOnCopies(OneServerModule port, ServingModule serving, Scripts scripts, PubSubModule pubSub, PersistenceModule persistence)
+    {
+        (_port, _node, _serving, _scripts, _pubSub, _persistence) = (port, serving.State, serving, scripts, pubSub, persistence);
+        _source = _node.Commands["dump-source"u8];
+        serving.LongScripts.Interrupting += StopOverdueScript;
+    }
+
+    public ScratchKeyspace Scratch => _port.Scratch;
+
+    /// <summary>Whether a node has 0.4.0, which lacks DUMP-SOURCE, RESTORE-ALLOW-OOM and the options of RESTORE-RESULT.</summary>
+    public bool HasOlderNodes => !_port.CrossShard.HasKeyLocks;
+
+    public UnixMs Now => _node.Now.Wall;
+
+    /// <summary>The plan of one script.</summary>
+    public Plan PlanOf(Session client, ClientCall script) => PlanOf(client, [script], static replies => replies);
+
+    /// <summary>The plan of calls with keys. <paramref name="reply"/> makes the client's reply of theirs.</summary>
+    public Plan PlanOf(Session client, ClientCall[] calls, Func<byte[][], byte[][]> reply) =>
+        new CopyPlan(this, client, calls, reply).Begin();
+
+    /// <summary>Whether a script may write, by its command and its flags.</summary>
+    public bool MayWrite(ClientCall script) =>
+        script.Row.MayWrite && (_scripts.FlagsOf(script.Row, script.Whole.Arguments) & (Flags.Write | Flags.MayReplicate)) != 0;
+
+    /// <summary>On copies, no command reaches the other keys of a slot.</summary>
+    public KeyLock LockOf(CallKey key, bool isExclusive) => new(_source, key.Slot, key.Name, isExclusive);
+
+    /// <summary>Runs the calls of a plan on the copies that are in the scratch keyspace.</summary>
+    public CopyRun Run(CopyPlan plan, HashSet<(int Database, string Name)> known, UnixMs time, long earlierCpuNs)
+    {
+        Invariant.That(_running is null);
+        CopyRun run = _running = new CopyRun(_serving, _pubSub, Scratch, plan, known);
+        Scratch.Databases.Now = time;
+        _serving.OnCopies.Begin(plan.Client, time, Scratch.Output, run.MaxBytes);
+        run.RunAll(_scripts, earlierCpuNs);
+        _serving.OnCopies.End();
+        _running = null;
+        return run;
+    }
+
+    /// <summary>The call that gives a key its value in the scratch keyspace.</summary>
+    public TransactionCall StoreOf(CallKey key, KeyChanges changes, bool needsMemory)
+    {
+        (long expiry, byte[] payload) = Scratch.Dump(key, _persistence);
+        return HasOlderNodes
+            ? ResultCommand.CallOf(key, expiry, payload, changes.Events.FindAll(static each => each.Message is null))
+            : ResultCommand.CallOf(key, expiry, payload, changes.Events, !changes.IsSignalled, !needsMemory || payload.Length == 0);
+    }
+
+    /// <summary>The transaction has ended with this run: its messages and log lines leave, and it is counted.</summary>
+    public void Committed(CopyPlan plan, CopyRun run, long copiedBytes)
+    {
+        foreach ((byte[] channel, byte[] message, bool isSharded) in run.Messages)
+        {
+            if (_pubSub.Publish(channel, message, isSharded) is null)
+                _node.Host.Log(LogLevel.Warning, $"A message of the script {run.ScriptName} is lost: too many wait for a commit.");
+        }
+
+        foreach ((LogLevel level, string text) in run.LogLines) _node.Host.Log(level, text);
+        Statistics statistics = _node.Statistics;
+        foreach (CommandRow row in run.InnerCalls) statistics.ByCommand[row.Id].Calls++;
+        statistics.CommandsProcessed += run.InnerCalls.Count + plan.Calls.Length;
+        for (int i = 0; i < plan.Calls.Length; i++) Count(plan.Client, plan.Calls[i], run.Replies[i], run.DurationsNs[i]);
+        if ((run.ScriptName ?? (plan.Calls.Length > 1 ? "MULTI" : null)) is not { } name) return;
+        byte[] key = plan.LongestKey();
+        ReadOnlySpan<byte> prefix = key.AsSpan(0, key.AsSpan().CommonPrefixLength(plan.FarthestFrom(key)));
+        if (statistics.CopyingScripts.Add(name, copiedBytes, prefix, _node.Now.Monotonic) is { } line)
+            _node.Host.Log(LogLevel.Notice, line);
+    }
+
+    private void Count(Session client, ClientCall call, byte[] reply, long durationNs)
+    {
+        ref CommandCounters counters = ref _node.Statistics.ByCommand[call.Row.Id];
+        counters.Calls++;
+        counters.Nanoseconds += durationNs;
+        if (RawReply.IsError(reply))
+        {
+            counters.Failed++;
+            _node.Statistics.CountError(RawReply.CodeOf(reply), isOfScript: true);
+        }
+
+        if (client.IsClosing) return;
+        if (_serving.Monitors.Any) _serving.Monitors.Feed(client, call.Whole.Arguments, hidden: 0);
+        _serving.Observer.LogIfSlow(client, call.Whole.Arguments, hidden: 0, durationNs / 1000);
+    }
+
+    private void StopOverdueScript()
+    {
+        _running?.CheckTime();
+        if (_running?.Refusal is { } refusal) _scripts.Running?.EndWith(refusal);
+    }
+}
