@@ -2,6 +2,7 @@
 """What primary-port of three shards costs. It prints a table for each part:
 
   durable  six durable nodes without a disk, against Redis, and against Redis with a replica and WAIT after each batch
+  scripts  a script that moves money between two of their shards, against the same commands in MULTI
   proxy    three asynchronous nodes, against their ordinary port, and against twemproxy (Debian's nutcracker) before three Redis servers
   delay    a pipeline of 1,000 SETs on six durable nodes, with a round trip of 1 ms between them
   hung     writes to healthy shards while both members of one are stopped, and other clients repeat calls that need it
@@ -11,6 +12,7 @@ over the rounds. The latency is measured under load, and by redis-benchmark only
 """
 import argparse
 import contextlib
+import hashlib
 import signal
 import statistics
 import sys
@@ -26,7 +28,7 @@ parser.add_argument("hexad")
 parser.add_argument("--peer", default="redis-server")
 parser.add_argument("--proxy", default="/usr/sbin/nutcracker")
 parser.add_argument("--port", type=int, default=21000, help="the first of 50 ports")
-parser.add_argument("--parts", default="durable,proxy,delay,hung")
+parser.add_argument("--parts", default="durable,scripts,proxy,delay,hung")
 parser.add_argument("--rounds", type=int, help="5, or 3 with --short")
 parser.add_argument("--calls", type=int, help="of an unpipelined run; 20000, or 10000 with --short")
 parser.add_argument("--cases", default="", help="only those whose name contains this")
@@ -106,6 +108,20 @@ def durable(stack: contextlib.ExitStack) -> None:
         case(f"MGET of {keys} keys", f"≤ {target}", "MGET" + f" {ANY}" * keys, 10 * CALLS // keys)
     for keys, target in (10, 6), (100, 8):
         case(f"MSET of {keys} keys", f"≤ {target}", "MSET" + f" {ANY} value" * keys, 5 * CALLS // keys)
+
+
+def scripts(stack: contextlib.ExitStack) -> None:
+    ours = servers.hexad(stack, options.hexad, DIRECT, durable=True)
+    one, two = ([n for n in range(1000) if shard_of(str(n)) == shard] for shard in (1, 2))
+    source = "redis.call('DECR', KEYS[1]) return redis.call('INCR', KEYS[2])"
+    ask(ours.port, "SCRIPT", "LOAD", source)
+    sha = hashlib.sha1(source.encode()).hexdigest()
+    head("a transfer on six durable nodes", "against", "µs of CPU", "latency, 50 / 99 %", "its µs", "its latency", "ratio of CPU (≤ 2)")
+    for name, clients in ("a script on copies", CLIENTS), ("a script on copies, one client", 1):
+        script = batches(ours.port, lambda i: encode("EVALSHA", sha, 2, one[i], two[i]), 1, CALLS // 4, 1, clients, nodes=3)
+        multi = batches(ours.port, lambda i: f"MULTI\r\nDECR {one[i]}\r\nINCR {two[i]}\r\nEXEC\r\n".encode(), 6, CALLS // 4, 1,
+                        clients, nodes=3)
+        compare(name, "strict", (ours, script), "MULTI", (ours, multi))
 
 
 def compare(name: str, order: str, side: Side, against: str, other: Side) -> None:
@@ -198,7 +214,7 @@ def hung(stack: contextlib.ExitStack) -> None:
 
 
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-for part in durable, proxy, delay, hung:
+for part in durable, scripts, proxy, delay, hung:
     if part.__name__ in options.parts.split(","):
         with contextlib.ExitStack() as started:
             part(started)

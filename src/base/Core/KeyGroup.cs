@@ -38,7 +38,7 @@ public sealed class KeyGroup
     public override string ToString() => $"{Name}={PrefixText}";
 
     /// <summary>The bytes of a prefix; null if a % has no two hex digits behind it.</summary>
-    internal static byte[]? Unescape(string text)
+    public static byte[]? Unescape(string text)
     {
         byte[] bytes = Encoding.UTF8.GetBytes(text);
         int length = 0;

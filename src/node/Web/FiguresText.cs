@@ -58,7 +58,8 @@ internal sealed class FiguresText : InfoText
     /// <inheritdoc/>
     public override void Line(string name, string value)
     {
-        if (Shown.Contains(name) || name.StartsWith("durability_", StringComparison.Ordinal)) _lines[name] = value;
+        if (Shown.Contains(name) || name.StartsWith("durability_", StringComparison.Ordinal)
+            || name.StartsWith("copying_script_", StringComparison.Ordinal)) _lines[name] = value;
         else if (name.StartsWith("db", StringComparison.Ordinal) && value.StartsWith("keys=", StringComparison.Ordinal))
         {
             _keys += long.TryParse(value.Split(',')[0].AsSpan(5), CultureInfo.InvariantCulture, out long keys) ? keys : 0;

@@ -24,6 +24,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         var diagnosis = new Diagnosis(patients, [.. map.Missing], log.Commands) { LeftOut = map.LeftOut, Busy = map.Busy };
         List<Finding> findings = [.. diagnosis.Findings(), .. GroupFindings(map)];
         if (!GroupState.Show(map, log)) return 1;
+        CopyingScripts.Show(map, log);
         foreach ((string problem, string reason, string remedy) in findings)
         {
             log.Bad(problem);

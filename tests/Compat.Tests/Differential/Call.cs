@@ -10,6 +10,9 @@ internal sealed record Call(params string[] Arguments)
     /// <summary>For EXEC, the queued calls. For a script, the one call whose reply it returns.</summary>
     public IReadOnlyList<Call> Inner { get; init; } = [];
 
+    /// <summary>Whether it is a script that returns the replies to all its inner calls, as EXEC does, or the error of one.</summary>
+    public bool RunsSeveral { get; init; }
+
     /// <summary>Whether a mistake was made in it on purpose.</summary>
     public bool IsDamaged { get; init; }
 

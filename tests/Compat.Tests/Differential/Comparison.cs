@@ -8,7 +8,8 @@ internal sealed class Comparison(long apartMs, bool excuses)
 {
     public bool Agree(Call call, Value expected, Value actual)
     {
-        if (call.Is("EXEC") && expected.Items.Length > 0 && expected.Items.Length == call.Inner.Count)
+        if (call.RunsSeveral && expected.IsError) return call.Inner.Any(inner => Agree(inner, expected, actual));
+        if ((call.Is("EXEC") || call.RunsSeveral) && expected.Items.Length > 0 && expected.Items.Length == call.Inner.Count)
         {
             return actual.Kind == expected.Kind && actual.Items.Length == expected.Items.Length
                 && call.Inner.Select((inner, i) => Agree(inner, expected.Items[i], actual.Items[i])).All(agrees => agrees);

@@ -30,14 +30,29 @@ public sealed class DifferentialTests
     [Fact]
     public void Through_the_port_three_shards_are_a_standalone_redis() => Compare(Reference.Redis, episodes: 20, usesPort: true);
 
+    [Fact]
+    public void Scripts_with_keys_in_several_slots_are_those_of_a_standalone_redis()
+    {
+        using ServerPair servers = new(Reference.Redis, usesPort: true);
+        (List<string> expected, List<string> actual) = servers.Listen(CopiedScripts.Channel,
+            () => Compare(servers, episodes: 6, seed => new Episode(Reference.Redis, seed, isForPort: true, usesCopies: true)));
+        Assert.NotEmpty(expected);
+        Assert.Equal(expected, actual);
+    }
+
     private static void Compare(Reference reference, ulong episodes, bool usesPort)
     {
         using ServerPair servers = new(reference, usesPort);
+        Compare(servers, episodes, seed => new Episode(reference, seed, usesPort));
+    }
+
+    private static void Compare(ServerPair servers, ulong episodes, Func<ulong, Episode> draw)
+    {
         ulong first = TypeTests.Number("HEXAD_DIFF_SEED", 1), count = TypeTests.Number("HEXAD_DIFF_EPISODES", episodes);
         Dictionary<string, string> failures = [];
         for (ulong seed = first; seed < first + count && failures.Count < MaxReproductions; seed++)
         {
-            List<Call[]> steps = new Episode(reference, seed, usesPort).Steps;
+            List<Call[]> steps = draw(seed).Steps;
             foreach (Mismatch mismatch in servers.Run(steps))
             {
                 // One reproduction for each command and pair of errors.

@@ -49,7 +49,7 @@ internal sealed class Episode
     private readonly Call[] _reset;
     private readonly bool _isForPort;
 
-    public Episode(Reference reference, ulong seed, bool isForPort = false)
+    public Episode(Reference reference, ulong seed, bool isForPort = false, bool usesCopies = false)
     {
         (_reference, _random, _isForPort) = (reference, new SeededRandom(seed), isForPort);
         Group[] families = reference == Reference.Valkey ? [_random.Pick(Group.String, Group.SortedSet, Group.Hash, Group.Geo)]
@@ -70,6 +70,8 @@ internal sealed class Episode
         Steps.Add(Start(_random.Pick("3", "8", "128"), events, _reset));
         bool hasServerCalls = _random.Percent(reference == Reference.Redis ? 25 : 60);
         PortSteps port = new();
+        CopiedScripts scripts = new(_random, _keys, () => DataCall(PortSteps.IsAlikeOnCopies));
+        while (usesCopies && Steps.Count < Length) Steps.Add(scripts.NextStep());
         while (Steps.Count < Length)
         {
             Call[] step = hasServerCalls && _random.Percent(50) ? ServerStep() : DataStep();

@@ -22,6 +22,8 @@ internal sealed class PortSteps
     {
         _copied.UnionWith(step.Where(call => RowOf(call)?.AcrossSlots == AcrossSlots.Compute && IsAcrossSlots(call))
             .SelectMany(KeysOf));
+        foreach (Call exec in step.Where(call => call.Is("EXEC") && call.Inner.Any(IsAcrossSlots)))
+            _copied.UnionWith(exec.Inner.SelectMany(KeysOf));
         if (step.SelectMany(call => call.Inner.Append(call)).Any(call => call.Is("OBJECT ENCODING") && _copied.Contains(call.At(2))))
             return false;
 
@@ -29,6 +31,10 @@ internal sealed class PortSteps
         if (step[0].Has("maxmemory") && step.Any(call => call.Is("MULTI") || IsAcrossSlots(call))) return false;
         return step.All(call => call.Is("EXEC") ? IsTransactionAlike(call.Inner, step[0].Is("WATCH")) : IsAlike(call));
     }
+
+    /// <summary>Whether a call has the same reply and effect in a script on copies. A copy has its own encoding and idle time.</summary>
+    public static bool IsAlikeOnCopies(Call call) =>
+        IsAlike(call) && !UsesAllKeys(call) && !call.Is("OBJECT", "MEMORY", "RESTORE-ASKING", "PFDEBUG");
 
     public static List<string> KeysOf(Call call)
     {
@@ -51,16 +57,13 @@ internal sealed class PortSteps
 
     private static bool IsTransactionAlike(IReadOnlyList<Call> calls, bool watches)
     {
-        HashSet<string> written = [];
         bool hasKeys = watches;
         for (int i = 0; i < calls.Count; i++)
         {
             Call call = calls[i];
-            bool looks = IsAcrossSlots(call) && !call.Is("MGET", "MSET", "DEL", "UNLINK", "EXISTS", "TOUCH", "XREAD");
-            if (call.Is("RESTORE-ASKING") || (looks && written.Overlaps(KeysOf(call)))) return false;
+            if (call.Is("RESTORE-ASKING")) return false;
             if (UsesAllKeys(call) && hasKeys && calls.Skip(i).Any(later => KeysOf(later).Count > 0)) return false;
             hasKeys |= KeysOf(call).Count > 0;
-            if (RowOf(call)?.Flags.HasFlag(Flags.ReadOnly) != true) written.UnionWith(KeysOf(call));
         }
 
         return true;

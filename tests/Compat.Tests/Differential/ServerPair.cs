@@ -66,6 +66,24 @@ internal sealed class ServerPair : IDisposable
         return found;
     }
 
+    /// <summary>Returns what each server has published on a channel during an action.</summary>
+    public (List<string> Expected, List<string> Actual) Listen(string channel, Action action)
+    {
+        using RawClient real = new(_real.Port), ours = new(_ours.Port);
+        real.Call("SUBSCRIBE", channel);
+        ours.Call("SUBSCRIBE", channel);
+        action();
+        return (Heard(real), Heard(ours));
+
+        static List<string> Heard(RawClient subscriber)
+        {
+            List<string> messages = [];
+            for (string next = subscriber.Call("PING"); Value.Parse(next).Items is [_, _, var text]; next = subscriber.Receive())
+                messages.Add(text.Text);
+            return messages;
+        }
+    }
+
     public void Dispose()
     {
         _real.Dispose();
@@ -102,6 +120,8 @@ internal sealed class ServerPair : IDisposable
 
         private RawClient[] _subscribers = [], _idle = [];
 
+        public int Port { get; private set; }
+
         private RawClient Client { get; set; } = null!;
 
         public void Connect(bool isCluster, int? primaryPort)
@@ -112,7 +132,7 @@ internal sealed class ServerPair : IDisposable
             if (primaryPort is not null) Shell.Run(SourceTree.Hexad, create);
             if (isCluster || primaryPort is not null)
                 Server.Until(() => servers.All(server => server.Call("CLUSTER", "INFO").Contains("cluster_state:ok")), "the cluster is up");
-            Client = new RawClient(primaryPort ?? servers[0].Port);
+            Client = new RawClient(Port = primaryPort ?? servers[0].Port);
             // The port lists the clients of all nodes, so one server gets as many.
             int missing = sortsEvents ? ShardKeys.Length - servers.Length : 0;
             _idle = [.. Enumerable.Range(0, missing).Select(_ => new RawClient(servers[0].Port))];
@@ -147,10 +167,13 @@ internal sealed class ServerPair : IDisposable
                     if (message[3].Text != Marker && i < servers.Length) events.Add((message[2].Text, message[3].Text));
             }
 
-            if (sortsEvents)
-                events = [.. events.OrderBy(one => one.Channel.Contains("event@") ? one.Text : one.Channel, StringComparer.Ordinal)];
+            if (sortsEvents) events = [.. events.OrderBy(KeyOf, StringComparer.Ordinal)];
             return string.Concat(events.Select(one => $"{Call.Quoted(one.Channel)} {Call.Quoted(one.Text)}; "));
         }
+
+        // With its database.
+        private static string KeyOf((string Channel, string Text) one) =>
+            one.Channel.Contains("event@") ? $"{one.Text}@{one.Channel.Split('@', ':')[1]}" : one.Channel;
 
         private List<string> Replies(Call[] step)
         {

@@ -1,11 +1,13 @@
 // The table of transactions across shards. It appears with the first of them.
 import { cluster } from './cluster.js';
 import { byId, cells, fill, show } from './dom.js';
-import { count, counted } from './format.js';
+import { bytes, count, counted } from './format.js';
 import { shardColor } from './slots.js';
 
 // As in the cluster tool.
-const oldMs = 5000;
+const oldMs = 5000, largeBytes = 256 * 1024;
+
+const scriptField = 'copying_script_', mostScripts = 32;
 
 const sum = ({ figures }, ...names) => names.reduce((total, name) => total + (Number(figures[`txn_${name}`]) || 0), 0);
 
@@ -23,6 +25,24 @@ export function showTransactions() {
   }, 'tr');
   byId('old-transactions').hidden = !nodes.some(isOld);
   show(byId('check-command'), `hexad cli --cluster check ${cluster.nodes.find(node => node.isMyself)?.title ?? 'HOST:PORT'}`);
+  showScripts(nodes.flatMap(scriptsOf).sort((a, b) => b.copied - a.copied).slice(0, mostScripts));
+}
+
+function scriptsOf(node) {
+  return Object.entries(node.figures).filter(([name]) => name.startsWith(scriptField)).map(([name, line]) => {
+    const fields = new Map(line.split(',').map(pair => pair.split('=')));
+    const [calls, copied, most] = ['calls', 'bytes', 'max_bytes'].map(field => Number(fields.get(field)) || 0);
+    return { node, name: name.slice(scriptField.length), prefix: fields.get('prefix') ?? '', calls, copied, most };
+  });
+}
+
+function showScripts(scripts) {
+  const labels = ['', 'Node', 'Keys begin with', 'Calls', 'Copied', 'Most in a call'];
+  byId('copies').hidden = scripts.length === 0;
+  fill(byId('copy-rows'), scripts, script => `${script.name} ${script.node.id}`, (row, { node, name, prefix, calls, copied, most }) => {
+    const size = [bytes(most), most < largeBytes ? '' : 'warn'];
+    cells(row, [[name, 'code'], node.title, [prefix, 'code'], count(calls), bytes(copied), size], labels);
+  }, 'tr');
 }
 
 function state(node) {

@@ -178,6 +178,8 @@ async function durableShards(browser) {
   Object.assign(nodes[0].report.figures, { txn_intents: '1', txn_oldest_record_ms: '7000', txn_locked_slots: '2', txn_lock_waiters: '3' });
   await page.locator('#transaction-rows').getByText('one is open for 7 s; 2 locked slots, 3 waiting').waitFor(patience);
   await page.getByText('hexad cli --cluster check HOST:PORT').waitFor(patience);
+  nodes[0].report.figures[`copying_script_${'f'.repeat(40)}`] = 'calls=2,bytes=900000,max_bytes=500000,prefix=<b>queue:';
+  await page.locator('#copy-rows').getByText('<b>queue:').waitFor(patience);
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'The page is wider than a phone.');
   await page.close();
 }

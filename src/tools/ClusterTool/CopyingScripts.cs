@@ -1,0 +1,60 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Core;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>What <c>doctor</c> says about the scripts that run on copies of their keys.</summary>
+public static class CopyingScripts
+{
+    private const string Field = "copying_script_";
+    private const long LargeBytes = 256 << 10;
+
+    /// <summary>Prints those of all nodes, and warns of the ones that copy much.</summary>
+    public static void Show(ClusterMap map, ClusterLog log)
+    {
+        List<Script> all = [];
+        foreach (ClusterNode node in map.Nodes)
+            if (node.TryRequest(out Reply info, out _, "INFO", "transactions")) all.AddRange(Read(info.Text));
+        if (all.Count == 0) return;
+        log.Step(">>> Scripts with keys in several slots. Each call copies these keys");
+        KeyGroups groups = GroupState.Of(map.Nodes[0])?.Groups ?? KeyGroups.None;
+        foreach (Script script in all.GroupBy(static each => each.Name).Select(Merge).OrderByDescending(static each => each.Bytes))
+        {
+            string keys = script.Prefix.Length == 0 ? "no common prefix" : $"prefix {script.Prefix}";
+            log.Line($"{script.Name} | {script.Calls} calls | {script.Bytes} bytes | at most {script.MaxBytes} in a call | {keys}");
+            if (script.MaxBytes < LargeBytes) continue;
+            byte[] prefix = Unescape(script.Prefix);
+            log.Warn($"*** The script {script.Name} copies large values, and fails beyond cluster-transaction-max-bytes. "
+                + (groups.Suggest([.. prefix, 0], [.. prefix, 1]) is { } group
+                    ? $"A key group avoids that: {log.Commands.Tool($"key-groups {map.Nodes[0].Address} add {group}")}"
+                    : "A common hash tag avoids that."));
+        }
+    }
+
+    private static IEnumerable<Script> Read(string info)
+    {
+        foreach (string line in info.Split("\r\n").Where(static line => line.StartsWith(Field, StringComparison.Ordinal)))
+        {
+            string[] parts = line[Field.Length..].Split(':', 2);
+            string Text(string name) => parts[^1].Split(',').Select(static pair => pair.Split('='))
+                .FirstOrDefault(pair => pair[0] == name)?[^1] ?? "";
+            long Figure(string name) => CNumber.Integer(Text(name));
+            yield return new Script(parts[0], Figure("calls"), Figure("bytes"), Figure("max_bytes"), Text("prefix"));
+        }
+    }
+
+    private static Script Merge(IEnumerable<Script> ofNodes) => ofNodes.Aggregate(static (one, other) =>
+    {
+        byte[] prefix = Unescape(one.Prefix);
+        return new Script(one.Name, one.Calls + other.Calls, one.Bytes + other.Bytes, Math.Max(one.MaxBytes, other.MaxBytes),
+            KeyGroup.Escape(prefix.AsSpan(0, prefix.AsSpan().CommonPrefixLength(Unescape(other.Prefix)))));
+    });
+
+    private static byte[] Unescape(string prefix) => KeyGroup.Unescape(prefix) ?? [];
+
+    /// <summary>A line of INFO, or the sum of several. The prefix is written as that of a key group.</summary>
+    private sealed record Script(string Name, long Calls, long Bytes, long MaxBytes, string Prefix);
+}
