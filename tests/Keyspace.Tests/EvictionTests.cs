@@ -117,6 +117,20 @@ public class EvictionTests
         Assert.Equal(1000, keys.Db.IdleSeconds(keys.Db.Peek("k"u8)));
     }
 
+    [Theory]
+    [InlineData(EvictionPolicy.AllKeysLru)]
+    [InlineData(EvictionPolicy.AllKeysLfu)]
+    public void A_key_that_was_used_half_a_second_ahead_of_the_clock_is_fresh(EvictionPolicy policy)
+    {
+        using TestKeyspace keys = Standalone();
+        keys.Options.MaxMemoryPolicy = policy;
+        keys.Pass(60_000 - keys.All.Now.Value % 60_000);
+        keys.Set("k", "v");
+        keys.Pass(-500);
+        if (policy == EvictionPolicy.AllKeysLru) Assert.Equal(0, keys.Db.IdleSeconds(keys.Db.Peek("k"u8)));
+        else Assert.Equal(5, keys.Db.Frequency(keys.Db.Peek("k"u8)));
+    }
+
     [Fact]
     public void A_counter_of_use_begins_at_five_grows_slowly_and_decays_by_the_minute()
     {
