@@ -68,17 +68,19 @@ public sealed class RecoveryTests
         Assert.Equal(30, Keys(0, 30).Count(key => kept.Contains(key, StringComparison.Ordinal)));
     }
 
-    // Without the old copy, the primary only has a write that was never committed.
+    // Without the old copy, the primary only has a write that was never committed. A replica learns of commits from heartbeats.
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_primary_keeps_the_committed_writes_that_a_replica_from_an_old_copy_was_elected_without(bool isOldCopy)
+    [InlineData(0, 3, true)]
+    [InlineData(0, 3, false)]
+    [InlineData(3, 0, true)]
+    [InlineData(3, 0, false)]
+    public void A_member_keeps_the_committed_writes_that_one_from_an_old_copy_was_elected_without(int keeper, int elected, bool isOldCopy)
     {
         using var scene = new DurableScene(new ClusterPlan { Log = AppendFsync.Always });
-        Disk disk = scene[3].Machine.Disk;
+        Disk disk = scene[elected].Machine.Disk;
         Write(scene, 0, 0, 10);
         scene.World.RunFor(2 * Second);
-        (string Path, byte[] Bytes)[] copy = [.. ((string[])[scene[3].Folder, scene[3].Folder + "/appendonlydir"])
+        (string Path, byte[] Bytes)[] copy = [.. ((string[])[scene[elected].Folder, scene[elected].Folder + "/appendonlydir"])
             .SelectMany(folder => disk.List(folder).Select(name => $"{folder}/{name}")).Where(path => disk.Peek(path) is not null)
             .Select(path => (path, disk.Peek(path)!))];
         Write(scene, 0, 10, 30);
@@ -88,15 +90,15 @@ public sealed class RecoveryTests
         scene.World.RunFor(Second / 10);
         scene.Kill(0, 3);
         foreach ((string path, byte[] bytes) in isOldCopy ? copy : []) disk.Place(path, bytes);
-        scene.Start(3);
-        scene.AwaitStatus(3, "state", "primary", 20 * Second);
-        Write(scene, 3, 100, 200);
-        scene.Start(0);
-        scene.AwaitStatus(0, "state", "in-sync", 40 * Second);
+        scene.Start(elected);
+        scene.AwaitStatus(elected, "state", "primary", 20 * Second);
+        Write(scene, elected, 100, 200);
+        scene.Start(keeper);
+        scene.AwaitStatus(keeper, "state", "in-sync", 40 * Second);
 
-        string kept = scene.File(0, scene.Status(0, "kept_file")) ?? "";
+        string kept = scene.File(keeper, scene.Status(keeper, "kept_file")) ?? "";
         Assert.Equal(isOldCopy ? (10, 30) : (30, 0),
-            (Count(scene, 3, 30), Keys(0, 30).Count(key => kept.Contains(key, StringComparison.Ordinal))));
+            (Count(scene, elected, 30), Keys(0, 30).Count(key => kept.Contains(key, StringComparison.Ordinal))));
         Assert.Equal(isOldCopy ? [IncidentKind.KeptFile] : [], Look(scene).Incidents.Select(static incident => incident.Kind));
     }
 
