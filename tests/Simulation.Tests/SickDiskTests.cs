@@ -116,25 +116,48 @@ public sealed class SickDiskTests
         Assert.Equal("OK", scene.Ask(0, "SET", Key, "new"));
     }
 
-    [Fact]
-    public void A_rewrite_on_full_disks_holds_up_no_read_and_follows_when_there_is_space()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_rewrite_on_full_disks_holds_up_no_read_and_follows_when_there_is_space(bool refusesWrites)
     {
         using var scene = new DurableScene(Three with { Log = AppendFsync.Always });
-        Assert.Equal("OK", scene.Ask(0, "SET", Key, "kept"));
+        Assert.Equal(["OK", "OK"], [scene.Ask(0, "SET", Key, "kept"), scene.Ask(0, "SET", "other", "kept")]);
         for (int seat = 0; seat < 3; seat++) DiskOf(scene, seat).CapacityBytes = 0;
+        if (refusesWrites) WriteUntilSick(scene, 0);
         scene.World.RunFor(12 * Second);
-        int primary = scene.AwaitValue("kept", Second, 0, 1, 2);
+        int primary = refusesWrites ? 0 : scene.AwaitValue("kept", Second, 0, 1, 2);
         for (int seat = 0; seat < 3; seat++) scene.Send(seat, "BGREWRITEAOF");
         for (int i = 0; i < 15; i++)
         {
             scene.World.RunFor(Second);
-            Assert.Equal("kept", scene.Ask(primary, "GET", Key));
+            Assert.Equal("kept", scene.Ask(primary, "GET", "other"));
+            // The last write is in the slot of this key, and on no disk.
+            Assert.StartsWith(refusesWrites ? "UNCOMMITTED" : "kept", scene.Ask(primary, "GET", Key));
         }
 
         Assert.Contains("aof_last_bgrewrite_status:err", scene.Ask(primary, "INFO", "persistence"));
         for (int seat = 0; seat < 3; seat++) DiskOf(scene, seat).CapacityBytes = long.MaxValue;
         scene.World.RunFor(70 * Second);
         for (int seat = 0; seat < 3; seat++) Assert.Contains("aof_last_bgrewrite_status:ok", scene.Ask(seat, "INFO", "persistence"));
+        scene.AwaitValue("kept", Second, 0, 1, 2);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void After_a_write_that_fits_on_no_disk_the_first_member_with_space_serves_all_keys(int healed)
+    {
+        using var scene = new DurableScene(Three with { Log = AppendFsync.Always });
+        Assert.Equal(["OK", "OK"], [scene.Ask(0, "SET", Key, "kept"), scene.Ask(0, "SET", "other", "kept")]);
+        for (int seat = 0; seat < 3; seat++) DiskOf(scene, seat).CapacityBytes = 0;
+        WriteUntilSick(scene, 0);
+        scene.Await(() => scene.Ask(0, "GET", "other") == "kept", 2 * Second, "another slot is served");
+        Assert.StartsWith("UNCOMMITTED", scene.Ask(0, "DBSIZE"));
+        Assert.StartsWith("MISCONF", scene.Ask(0, "SET", Key, "refused"));
+        Heal(scene, healed);
+        scene.AwaitValue("kept", 40 * Second, healed);
+        Assert.Equal("OK", scene.Ask(healed, "SET", Key, "new"));
     }
 
     [Fact]

@@ -168,6 +168,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         Gate.Refresh();
         if (serving.Services.Propagation.Count == 0) _changesAtRelease = serving.Services.Changes;
         if (HasDue) EndHolds();
+        if (_held.Count > 0 && Gate.CommitLimit is { } limit) FailBeyond(limit);
         for (int i = 0; i < _clear.Count; i++)
         {
             Link link = _clear[i];
@@ -232,6 +233,14 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
             bool isWhole = link != serving.LongScripts.Running?.Caller.Link;
             if (HoldsWrites(link)) Fail(link, mayReply: isWhole);
         }
+    }
+
+    // A read must not show a write that is on no disk, and need not wait for an operator to learn that. Messages can wait.
+    private void FailBeyond(long limit)
+    {
+        foreach (Link link in _held.FindAll(link => link.Commit.IsHeld && link.Commit.LastOffset > limit))
+            if (SessionTable.Of(link) is not { } session || (session.IsClient && (session.Flags & SessionFlags.PubSub) == 0))
+                Fail(link, mayReply: link != serving.LongScripts.Running?.Caller.Link);
     }
 
     private void Seal(Link link, long offset, bool waitsForLog)

@@ -59,6 +59,9 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     /// <summary>The offset up to which output may leave.</summary>
     internal long Committed => _term is null ? long.MaxValue : _term.Committed.Value;
 
+    /// <summary>While this node's log has failed: output that waits for a later offset would wait until the disk is mended.</summary>
+    internal long? CommitLimit => _term?.CommitLimit?.Value;
+
     /// <summary>The offset that output waits for if it depends on all writes that have been propagated.</summary>
     public long StreamEnd => _term is null ? Nothing : _term.StreamEnd.Value;
 

@@ -27,6 +27,9 @@ public interface ITermCommit
     /// <summary>The commit offset. It never goes back, and is negative until it covers the term's marker.</summary>
     ReplicationOffset Committed { get; }
 
+    /// <summary>While the primary's log has failed: the offset that <see cref="Committed"/> cannot pass. Otherwise null.</summary>
+    ReplicationOffset? CommitLimit { get; }
+
     /// <summary>The number of replicas in the decided set: they have what is committed from now on.</summary>
     int InSyncReplicas { get; }
 

@@ -26,6 +26,9 @@ internal sealed class Leadership : ITermCommit
     private Lag _ownLag;
     private Lag _commitLag;
 
+    // Where the stream ended when the log failed; null while that works.
+    private ReplicationOffset? _failedAt;
+
     public Leadership(Tenure tenure, Voter own, LocalNode local, IShardHost host, IShardRouting routing, IMemberData data)
     {
         Invariant.That(tenure.Term.Node == local.Myself);
@@ -82,6 +85,8 @@ internal sealed class Leadership : ITermCommit
 
     public ReplicationOffset Committed => Tenure.Commit.Committed;
 
+    public ReplicationOffset? CommitLimit => HasLogFailed ? Tenure.Commit.Own : null;
+
     /// <summary>The voters and replicas that have yet to store the first record.</summary>
     public IEnumerable<NodeId> Unprepared =>
         Tenure.Proposed.Voters.Where(voter => Beats.Find(voter)?.Answer?.Stamp != Tenure.Proposed.Stamp).Union(Beats.Replicas
@@ -96,6 +101,9 @@ internal sealed class Leadership : ITermCommit
     public IEnumerable<NodeId> SickReplicas => _routing.Peers()
         .Where(peer => peer.Id != _local.Myself && !peer.IsGone && Beats.Find(peer.Id)?.Answer?.Has(MessageTraits.CannotStore) == true)
         .Select(static peer => peer.Id);
+
+    // This node confirms nothing more. Unlike a log that stalls, one that has failed does not hold the stream back from the replicas.
+    private bool HasLogFailed => !_data.CanConfirm && _data.Log.Done == _data.Log.Asked;
 
     public void Refresh()
     {
@@ -146,9 +154,12 @@ internal sealed class Leadership : ITermCommit
     public void HandOverIfSick()
     {
         StorageHealth health = _local.Health;
+        _failedAt = HasLogFailed ? _failedAt ?? StreamEnd : null;
         if (!health.CannotStore || !CanElect(withMyVote: health.IsTested)) return;
         NodeId successor = Preferred(static answer => answer.Has(MessageTraits.Eligible) && !answer.Has(MessageTraits.Untested));
-        if (!successor.IsNone) HandOver(new Resignation(health.Error, successor, IsUnfit: true));
+        // The write that has not fitted here may fit nowhere. A successor could then commit nothing, and would serve no read at all.
+        if (successor.IsNone || Tenure.Commit.OffsetOf(new Member(successor, Tenure.Proposed.LifeOf(successor))) < _failedAt) return;
+        HandOver(new Resignation(health.Error, successor, IsUnfit: true));
     }
 
     /// <summary>In the middle of a script: falls silent if a replica can take over. Returns whether that has happened now.</summary>
@@ -175,7 +186,7 @@ internal sealed class Leadership : ITermCommit
         if (Tenure.IsSettled) _settledAt = _host.Now;
         _ownLag.Update(_data.Confirmable, StreamEnd, _host.Now);
         _commitLag.Update(Committed, StreamEnd, _host.Now);
-        if (_ownLag.PendingMs(_host.Now) > _host.TimeoutMs / 2) InSync.ResetLags();
+        if (_ownLag.PendingMs(_host.Now) > _host.TimeoutMs / 2 && !HasLogFailed) InSync.ResetLags();
         if (Tenure.Decided!.Mode == ShardMode.Offered) return;
         if (Tenure.Decided.Mode == ShardMode.On && !HasLostData) _data.NoteCommitted(new Position(Tenure.Term, Committed));
         InSync.Step();

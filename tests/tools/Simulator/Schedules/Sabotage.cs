@@ -208,6 +208,8 @@ internal sealed class Sabotage
 
         public ReplicationOffset Committed => bug == InjectedBug.ReplyBeforeConfirmation ? term.StreamEnd : term.Committed;
 
+        public ReplicationOffset? CommitLimit => term.CommitLimit;
+
         public int InSyncReplicas => term.InSyncReplicas;
 
         public void Refresh() => term.Refresh();
