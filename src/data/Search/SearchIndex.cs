@@ -202,7 +202,14 @@ public sealed class SearchIndex
         return CatchUp(yields ? 0 : Ticket, ref budget) && !HasBacklog && !Documents.HasUnneededKeys;
     }
 
-    /// <summary>Precedes a query: indexes the documents that were pending at a <see cref="Ticket"/>. Returns true when done.</summary>
+    /// <summary>Precedes a query: as <see cref="CatchUp"/>, while the background begins no change.</summary>
+    public bool CatchUpForQuery(long ticket, ref SliceBudget budget)
+    {
+        _hasQueryStepped = true;
+        return CatchUp(ticket, ref budget);
+    }
+
+    /// <summary>Indexes the documents that were pending at a <see cref="Ticket"/>. Returns true when done.</summary>
     public bool CatchUp(long ticket, ref SliceBudget budget)
     {
         while (FinishChanges(ref budget))

@@ -73,7 +73,7 @@ public sealed class BacklogTests
         for (int version = 1; version < 200 && (reply = reader.Read()).Length == 0; version++)
         {
             Rewrite(version);
-            family.Net.Run(1);
+            host.Step(() => host.Node.Tick(family.Net.Time));
         }
 
         Assert.Equal(expected, Flat(reply));

@@ -52,7 +52,7 @@ internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery q
             if (budget.IsSpent || !live.Covers(Slots)) return JobState.HasMore;
         }
 
-        if (Run is null && query.WaitsForBuild && !_isLate && !live.Index.CatchUp(_ticket ??= live.Index.Ticket, ref budget))
+        if (Run is null && query.WaitsForBuild && !_isLate && !live.Index.CatchUpForQuery(_ticket ??= live.Index.Ticket, ref budget))
             return JobState.HasMore;
 
         Run ??= Begin();
