@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Search.Vectors;
@@ -134,6 +135,21 @@ public sealed class LargeDocumentTests
         CatchUp(keys, keys.Index.Ticket);
         Assert.Equal((401, 401), (field.Count, field.Set.LastElementId));
         Assert.Equal("k", keys.Find("@v:[VECTOR_RANGE 0.5 $q]", "PARAMS 2 q zz"));
+    }
+
+    [Fact]
+    public void A_change_of_one_among_very_many_values_is_noticed()
+    {
+        using var keys = new IndexedKeys("ON JSON SCHEMA $.n[*] AS n NUMERIC");
+        string row = $"[{string.Join(',', Enumerable.Repeat(1, 700))}]";
+        keys.Write("JSON.SET", "k", "$", $$"""{"n":[{{string.Join(',', Enumerable.Repeat(row, 100))}}]}""");
+        FieldValues values = keys.Index.ValuesOf(0, 0);
+        HashSet<ulong> seen = [values.Fingerprint(0)];
+        foreach ((string path, string value) in ((string, string)[])[("[0][0]", "2"), ("[50][256]", "null"), ("[99][699]", "1.5")])
+        {
+            keys.Client.Call("JSON.SET", "k", "$.n" + path, value);
+            Assert.True(seen.Add(keys.Index.ValuesOf(0, 0).Fingerprint(0)));
+        }
     }
 
     [Fact]

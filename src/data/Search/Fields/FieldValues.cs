@@ -15,7 +15,7 @@ namespace Hexad.Search;
 /// </summary>
 public sealed unsafe class FieldValues
 {
-    private const int KeptPlaces = 4096;
+    private const int KeptPlaces = 4096, ManyItems = 65_536, NumbersInBlock = 256;
 
     private readonly byte[] _digits = new byte[DecimalText.MaxBytes];
     private readonly List<JsonPlace> _matches = [];
@@ -92,7 +92,11 @@ public sealed unsafe class FieldValues
     internal ulong Fingerprint(ulong seed)
     {
         if (!IsJson) return Count == 0 ? 0 : XxHash3.HashToUInt64(Text(0), (long)seed) | 1;
-        foreach (JsonPlace match in _matches) seed = Mix(seed, in match.Value);
+        long items = 0;
+        foreach (JsonPlace match in _matches) items += match.Value.IsArray ? match.Value.Count : 0;
+        // Snapshots have the fingerprints, so another hash for all fields would index every document of an older one again.
+        foreach (JsonPlace match in _matches)
+            seed = items > ManyItems && match.Value.IsArray ? MixInBlocks(seed, match.Value.Items) : Mix(seed, in match.Value);
         return Count == 0 ? 0 : seed | 1;
     }
 
@@ -116,6 +120,22 @@ public sealed unsafe class FieldValues
 
     private static ReadOnlySpan<byte> TextOf(ref readonly JsonValue value) =>
         value.Kind == JsonKind.Text ? value.Text : value.Kind != JsonKind.Bool ? default : value.IsTrue ? "true"u8 : "false"u8;
+
+    // Many times as fast for numbers.
+    private static ulong MixInBlocks(ulong hash, ReadOnlySpan<JsonValue> items)
+    {
+        Span<double> block = stackalloc double[NumbersInBlock];
+        hash += (ulong)items.Length;
+        while (!items.IsEmpty)
+        {
+            int count = 0;
+            for (; count < Math.Min(items.Length, block.Length) && items[count].IsNumber; count++) block[count] = items[count].Real;
+            hash = count == 0 ? Mix(hash, in items[0]) : XxHash3.HashToUInt64(MemoryMarshal.AsBytes(block[..count]), (long)hash);
+            items = items[Math.Max(1, count)..];
+        }
+
+        return hash;
+    }
 
     private static ulong Mix(ulong hash, ref readonly JsonValue value)
     {

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Runtime.InteropServices;
 using Hexad.Core;
 using Hexad.Structures;
 
@@ -22,8 +21,8 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
 
     private const int MaxWeight = 1 << 20, MinSoundBytes = 3, KeptItems = 16_384;
 
-    private readonly List<Found> _found = [];
-    private readonly List<(int Position, int Next)> _occurrences = [];
+    private readonly PagedList<Found> _found = new();
+    private readonly PagedList<(int Position, int Next)> _occurrences = new();
     private readonly GrowableBuffer _positions = new();
     private readonly GrowableBuffer _posting = new();
     private int _position;
@@ -63,7 +62,7 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
 
     public (int Length, int MaxFrequency) Commit(int document)
     {
-        foreach (ref Found found in CollectionsMarshal.AsSpan(_found)) Words.AddPosting(found.Term, document, PostingOf(found));
+        for (int i = 0; i < _found.Count; i++) Words.AddPosting(_found[i].Term, document, PostingOf(_found[i]));
         Words.FinishDocument(document, index.Scratch);
         return EndDocument();
     }
@@ -86,9 +85,9 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
         }
 
         var added = new DocumentSet();
-        foreach (Found found in _found)
+        for (int i = 0; i < _found.Count; i++)
         {
-            words.AddPosting(Words.TextOf(found.Term), document, PostingOf(found), added);
+            words.AddPosting(Words.TextOf(_found[i].Term), document, PostingOf(_found[i]), added);
             yield return 1 + _posting.Length / 256;
         }
 
@@ -153,8 +152,8 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
     {
         (int, int) weights = (int.CreateSaturating(_length), _maxFrequency);
         (_position, _length, _maxFrequency) = (0, 0, 0);
-        Reset(_found);
-        Reset(_occurrences);
+        _found.Clear();
+        _occurrences.Clear();
         _positions.Dispose();
         _posting.Dispose();
         return weights;
@@ -196,8 +195,8 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
             return;
         }
 
-        ref Found found = ref CollectionsMarshal.AsSpan(_found)[place - 1];
-        CollectionsMarshal.AsSpan(_occurrences)[found.Last].Next = at;
+        ref Found found = ref _found[place - 1];
+        _occurrences[found.Last].Next = at;
         (found.Fields, found.Frequency, found.Last) = (found.Fields | bit, found.Frequency + weight, at);
     }
 }
