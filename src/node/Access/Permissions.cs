@@ -76,7 +76,7 @@ public sealed class Permissions(NodeState node, ServingModule serving) : IAccess
     public Denial Check(Session session, CommandRow row, in Arguments call, CallOrigin origin, out int position)
     {
         Denial denial = Check(session.User, row, call, Transactions.DatabaseOf(session), out position);
-        if (denial == Denial.None) return denial;
+        if (denial == Denial.None || MayStandForEvalSha(session, row)) return Denial.None;
         ReadOnlySpan<byte> subject = position == 0 ? Encoding.ASCII.GetBytes(row.FullName) : call[position];
         string client = SessionText.Of(serving.Dispatcher.ClientOf(session));
         Log.Add(client, denial, origin, subject, Encoding.Latin1.GetBytes(session.User!.Name));
@@ -98,6 +98,12 @@ public sealed class Permissions(NodeState node, ServingModule serving) : IAccess
 
         return false;
     }
+
+    // The node of a client of primary-port sends EVAL for EVALSHA if this one may lack the script. It has checked the client's own
+    // call, and the commands of the script are checked here. A part of a transaction across shards runs in a session without a link.
+    private static bool MayStandForEvalSha(Session session, CommandRow row) =>
+        (row.Flags & Flags.RunsScript) != 0 && !row.Has(Traits.NamesScript | Traits.NamesFunction)
+        && (session.Link is null || session is { IsForwarded: true, CallerId: null });
 
     private static KeyAccess?[] FindSimpleAccess(CommandSet commands)
     {

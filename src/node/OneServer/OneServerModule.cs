@@ -40,7 +40,7 @@ public sealed class OneServerModule : IModule, IDisposable
         CrossShardModule crossShard, PubSubModule pubSub, KeyTracking tracking)
     {
         (_node, _serving, _storage, _cluster, Calls, CrossShard) = (serving.State, serving, storage, cluster, calls, crossShard);
-        Scripts = new KnownScripts(serving, scripts);
+        Scripts = new KnownScripts(serving, scripts, crossShard);
         Copies = new ScriptsOnCopies(this, serving, scripts, pubSub, storage.Persistence);
         Broadcasts = new BroadcastRouting(serving, calls, scripts.Functions, pubSub, tracking);
         Queues = new KeyQueues(_node, serving.KeyWaits, calls);

@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Serving;
 using Hexad.Wire.Bus;
 using Xunit;
 
@@ -147,6 +148,17 @@ public sealed class PortAdministrationTests
         Assert.Equal(["+OK", "+OK", "+OK", "+OK", ":0"], writers.Select(writer => _cluster.Hear(writer)));
     }
 
+    [Theory]
+    [InlineData("CLIENT PAUSE 100000 WRITE; SET a 1", "*2 +OK +OK")]
+    [InlineData("CLIENT PAUSE 100000 WRITE; FLUSHALL; MSET a 1 c 1; PUBLISH news 1", "*4 +OK +OK +OK :0")]
+    [InlineData("CLIENT PAUSE 100000 ALL; PING; DBSIZE", "*3 +OK +PONG :0")]
+    public void A_pause_begins_at_the_end_of_its_transaction(string calls, string replies)
+    {
+        _cluster = PortScene.Start();
+        Assert.EndsWith("+QUEUED " + replies, _cluster.Talk($"MULTI; {calls}; EXEC"), StringComparison.Ordinal);
+        Assert.All(_cluster.Net.Hosts, static host => Assert.NotEqual(PauseScope.None, host.Node.Serving.Pause.Scope));
+    }
+
     [Fact]
     public void A_pause_of_everything_ends_by_itself_and_a_list_waits_for_that()
     {
@@ -244,6 +256,23 @@ public sealed class PortAdministrationTests
         _cluster.Talk("ACL SETUSER u -multi");
         Assert.Equal("*3 :1 :2 :0", _cluster.Talk(client, "EXEC"));
         Assert.All(_cluster.Net.Hosts, host => Assert.Equal("*0\r\n", _cluster.Ask(host, "ACL LOG")));
+    }
+
+    [Theory]
+    [InlineData("+evalsha +eval", "EVALSHA # 1 a", ":7")]
+    [InlineData("+evalsha", "EVALSHA # 1 a", ":7")]
+    [InlineData("+evalsha|#", "EVALSHA # 1 a", ":7")]
+    [InlineData("+evalsha_ro", "EVALSHA_RO # 1 a", ":7")]
+    [InlineData("+evalsha", "MULTI; EVALSHA # 1 a; EXEC", "*1 :7")]
+    [InlineData("+evalsha", "MULTI; EVALSHA # 1 a; EVALSHA # 1 c; EXEC", "*2 :7 :7")]
+    [InlineData("+evalsha", "EVAL return(7) 1 a", "the 'eval' command")]
+    [InlineData("+evalsha", "MULTI; EVAL return(7) 1 a; EXEC", "previous errors.")]
+    public void A_node_sends_a_script_to_a_shard_that_lacks_it_also_for_a_user_without_EVAL(string rights, string calls, string end)
+    {
+        _cluster = PortScene.Start();
+        string sha = _cluster.Ask(_cluster[0], "SCRIPT LOAD return(7)").Split("\r\n")[1];
+        Assert.Equal("+OK", _cluster.Talk($"ACL SETUSER u on nopass ~* +multi +exec {rights}".Replace("#", sha, StringComparison.Ordinal)));
+        Assert.EndsWith(end, _cluster.Talk($"AUTH u x; {calls}".Replace("#", sha, StringComparison.Ordinal)), StringComparison.Ordinal);
     }
 
     [Fact]

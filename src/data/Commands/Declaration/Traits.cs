@@ -79,6 +79,9 @@ public enum Traits : ulong
     /// <summary>Has the options IDMP and IDMPAUTO, which an older server lacks (XADD).</summary>
     MayNameProducer = 1 << 22,
 
+    /// <summary>Begins or ends a pause of clients, which does not concern its own transaction (CLIENT PAUSE).</summary>
+    SwitchesPause = 1 << 23,
+
     /// <summary>A write with a short reply and bounded growth, although it reads its key or is of a module (INCR, JSON.SET).</summary>
     RepliesBriefly = 1 << 26,
 

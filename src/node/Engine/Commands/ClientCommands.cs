@@ -253,7 +253,7 @@ internal static class ClientCommands
     [Command("CLIENT|PAUSE", arity: -3, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "3.0.0",
         syntax: "timeout:integer [mode:(WRITE | ALL)^6.2.0]",
         Summary = "Suspends commands from all clients for a number of milliseconds.", Complexity = "O(1)",
-        History = ["6.2.0|Added the `WRITE` and `ALL` modes."], Traits = Traits.CoversNodes)]
+        History = ["6.2.0|Added the `WRITE` and `ALL` modes."], Traits = Traits.CoversNodes | Traits.SwitchesPause)]
     internal static void Pause(ref CommandContext call, Session session, NodeState node, ServingModule serving)
     {
         bool all = true;
@@ -286,7 +286,7 @@ internal static class ClientCommands
 
     [Command("CLIENT|UNPAUSE", arity: 2, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "6.2.0",
         Summary = "Resumes the clients that CLIENT PAUSE suspended.", Complexity = "O(N) where N is the number of suspended clients.",
-        Traits = Traits.CoversNodes)]
+        Traits = Traits.CoversNodes | Traits.SwitchesPause)]
     internal static void Unpause(ref CommandContext call, Session session, ServingModule serving)
     {
         call.Reply.Ok();

@@ -12,7 +12,7 @@ namespace Hexad.OneServer;
 /// After EVAL, a client may call EVALSHA with keys of any shard, also of a new one. So its node keeps the script too, and sends the source
 /// with the first call for each other node.
 /// </summary>
-internal sealed class KnownScripts(ServingModule serving, Scripts scripts)
+internal sealed class KnownScripts(ServingModule serving, Scripts scripts, CrossShardModule crossShard)
 {
     private const int MaxSent = 16 * 1024;
 
@@ -31,10 +31,12 @@ internal sealed class KnownScripts(ServingModule serving, Scripts scripts)
 
         if (!ScriptId.TryParse(call[1], out ScriptId id) || scripts.Cache.Find(id) is not { } script) return null;
         scripts.Cache.Use(script);
+        CommandRow eval = serving.State.Commands[(row.Flags & Flags.ReadOnly) != 0 ? "eval_ro"u8 : "eval"u8];
+        // A node before 0.5.0 asks for the user's right to this EVAL.
+        if (client.User is { IsUnrestricted: false } && !crossShard.HasKeyLocks && !serving.AccessControl.Allows(client, eval, call))
+            return null;
         if (_sent.Count == MaxSent) Forget();
         if (owner is not null && !_sent.Add((id, owner))) return null;
-        CommandRow eval = serving.State.Commands[(row.Flags & Flags.ReadOnly) != 0 ? "eval_ro"u8 : "eval"u8];
-        if (client.User is { IsUnrestricted: false } user && !serving.AccessControl.AllowsAtOnce(user, eval, call)) return null;
         var copy = new ClientCall(eval, call, client.Db.Index, client.Resp3, client.Db.KeySlots);
         byte[][] words = copy.Words;
         words[1] = script.Source;

@@ -13,7 +13,7 @@ using Hexad.Serving;
 //
 //   1. those for all shards that precede the first call with keys, if no key is watched
 //   2. the transaction
-//   3. the other calls for all shards, WAIT, and on a replica those that need a primary
+//   3. the other calls for all shards, WAIT, and on a replica those that need a primary; CLIENT PAUSE is the last of these
 //   4. those for the client's node, such as SELECT and PUBLISH, while the reply is written
 
 namespace Hexad.OneServer;
@@ -27,7 +27,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     private readonly KeySlots _slots = serving.State.KeySlots;
     private readonly byte[][]?[] _replies = new byte[pipeline.Session.Transaction!.Calls.Count][][];
     private readonly List<(int Index, ClientCall Request, Plan Plan)> _keyed = [];
-    private readonly Queue<(int Index, int Database)> _elsewhere = new();
+    private readonly Queue<(int Index, int Database)> _elsewhere = new(), _pauses = new();
     private readonly List<KeyName> _watched = watches?.Keys ?? [];
 
     public static PortVerdict Execute(OneServerModule port, ServingModule serving, Pipeline pipeline, ClientWatches? watches)
@@ -88,7 +88,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             }
             else if (isElsewhere)
             {
-                _elsewhere.Enqueue((i, database));
+                (row.Has(Traits.SwitchesPause) ? _pauses : _elsewhere).Enqueue((i, database));
                 bool followsKeys = _keyed.Count > 0 || _watched.Count > 0;
                 if (route == Route.Broadcast && (row.Flags & DataFlags.Uses) != 0 && followsKeys) usesAllKeys = row;
             }
@@ -237,7 +237,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     private void Transacted(Outcome outcome)
     {
         if (_session.IsClosing) return;
-        if (outcome.Kind == OutcomeKind.Done) Broadcast(before: int.MaxValue, Complete);
+        if (outcome.Kind == OutcomeKind.Done) Broadcast(before: int.MaxValue, Pause);
         else if (outcome.Kind == OutcomeKind.Unknown) pipeline.End(outcome);
         else if (outcome.Kind == OutcomeKind.WatchedKeyChanged) End(RawReply.NullArray(_session.Resp3));
         else
@@ -249,6 +249,13 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             Discard();
             pipeline.End(outcome, RawReply.Pieces(reply));
         }
+    }
+
+    private void Pause()
+    {
+        _session.Transaction!.PausesCluster = _pauses.Count > 0;
+        while (_pauses.TryDequeue(out (int Index, int Database) pause)) _elsewhere.Enqueue(pause);
+        Broadcast(before: int.MaxValue, Complete);
     }
 
     private void Complete()

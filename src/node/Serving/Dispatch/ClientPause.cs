@@ -85,6 +85,7 @@ public sealed class ClientPause
         if (_scope == PauseScope.None) return false;
         if (!session.IsClient || _serving.Dispatcher.Depth > 0) return false;
         if (_scope == PauseScope.Writes && !_serving.Refusals.Concerns(RefusalCause.Pause, flags)) return false;
+        if (session.Transaction is { PausesCluster: true } && _active is [var only] && only == OfCluster) return false;
         session.Wait();
         _waiting.Add(session);
         return true;

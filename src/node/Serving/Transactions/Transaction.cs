@@ -32,6 +32,9 @@ public sealed class Transaction
     /// <summary>If other nodes have run the rest of it: the pieces of the reply before each call, and after the last.</summary>
     public List<List<byte[]>>? OtherReplies { get; init; }
 
+    /// <summary>Whether one of its calls pauses the clients of all nodes. Its other calls do not wait for that.</summary>
+    public bool PausesCluster { get; set; }
+
     /// <summary>Adds a call whose checks depend on these flags. Returns the memory that it takes.</summary>
     public long Add(CommandRow row, SavedCall call, Flags effective)
     {
