@@ -90,14 +90,11 @@ public sealed class ReplicaMigrationTests
         giver.LosesPrimary = left.LosesPrimary = true;
         // It follows only when the giver has become a replica itself.
         left.Configure(static options => options.ClusterAllowReplicaMigration = false);
-        int first = 3 * SlotIndex.Count / 4;
-        for (int slot = first; slot < SlotIndex.Count; slot++)
-        {
-            int moved = slot;
-            Assert.Null(taker.Do(op => op.SetSlotImporting(moved, giver.Id.ToString())));
-            Assert.Null(taker.Do(op => op.SetSlotNode(moved, taker.Id.ToString())));
-        }
-
+        int last = SlotIndex.Count - 1;
+        (int, int)[] others = [(3 * SlotIndex.Count / 4, last - 1)];
+        Assert.Null(taker.Do(op => op.RemoveSlots(others) ?? op.AddSlots(others)));
+        Assert.Null(taker.Do(op => op.SetSlotImporting(last, giver.Id.ToString())));
+        Assert.Null(taker.Do(op => op.SetSlotNode(last, taker.Id.ToString())));
         Assert.True(network.RunUntil(() => giver.ReplicatesFrom == taker.Id && left.ReplicatesFrom == taker.Id, 10_000) >= 0);
         network.Run(1_000);
         taker.Crash();

@@ -15,7 +15,10 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
 {
     public const string Address = "127.0.0.1";
 
+    private const int ValidateEveryTicks = 16;
+
     private int _life;
+    private long _validatedSlots;
     private ReplicationId _history;
     private long _primaryLostAt;
     private long _loadedAt;
@@ -229,7 +232,9 @@ internal sealed class TestNode(TestNetwork network, int index) : IClusterEffects
         {
             Ticks++;
             Machine.Tick(network.Time);
-            Machine.Validate();
+            // It visits every slot, which takes longer than all else in a tick.
+            if (Ticks % ValidateEveryTicks == 0 || Machine.Slots.Version != _validatedSlots) Machine.Validate();
+            _validatedSlots = Machine.Slots.Version;
         }
 
         network.At(TestNetwork.TickMs, () => Tick(life));

@@ -14,7 +14,6 @@ namespace Hexad.Commands.Tests;
 
 public sealed class ForbiddenKeyTests
 {
-    private const int Calls = 60_000;
     private const int CallsWithSameKeys = 100;
     private const string Secret = "hidden";
 
@@ -47,7 +46,17 @@ public sealed class ForbiddenKeyTests
     [InlineData("~a*", false, false)]
     [InlineData("~a* %R~b*", true, false)]
     [InlineData("~a* %W~b*", false, true)]
-    public void No_call_reads_or_changes_keys_that_the_user_may_not_use(string keys, bool mayRead, bool mayChange)
+    public void No_call_reads_or_changes_keys_that_the_user_may_not_use(string keys, bool mayRead, bool mayChange) =>
+        Try(keys, mayRead, mayChange, callCount: 15_000);
+
+    [Theory, Trait("length", "long")]
+    [InlineData("~a*", false, false)]
+    [InlineData("~a* %R~b*", true, false)]
+    [InlineData("~a* %W~b*", false, true)]
+    public void Nor_does_any_of_many_more_calls(string keys, bool mayRead, bool mayChange) =>
+        Try(keys, mayRead, mayChange, callCount: 60_000);
+
+    private void Try(string keys, bool mayRead, bool mayChange, int callCount)
     {
         TestClient owner = _node.Connect();
         Fill(owner, 'b', Secret);
@@ -65,7 +74,7 @@ public sealed class ForbiddenKeyTests
             [.. commands.Where(static command => command.Row.Keys.Length > 1 || (command.Row.Flags & Flags.MovableKeys) != 0)];
         TestClient guest = NewGuest();
         int succeeded = 0;
-        for (int i = 0; i < Calls; i++)
+        for (int i = 0; i < callCount; i++)
         {
             // What the guest may use it changes.
             if (i % CallsWithSameKeys == 0)
@@ -90,7 +99,7 @@ public sealed class ForbiddenKeyTests
             guest = NewGuest();
         }
 
-        Assert.InRange(succeeded, Calls / 10, Calls);
+        Assert.InRange(succeeded, callCount / 10, callCount);
     }
 
     private static void Fill(TestClient owner, char prefix, string value)

@@ -15,11 +15,18 @@ public class ModelTests
 {
     [Fact]
     public void Databases_behave_as_dictionaries_and_walks_tell_the_past() =>
-        Check(new KeyspaceSettings(3, false), sequences: 250, length: 400);
+        Check(new KeyspaceSettings(3, false), sequences: 80, length: 400);
 
     [Fact]
     public void Slot_tables_behave_as_dictionaries_and_walks_tell_the_past() =>
+        Check(new KeyspaceSettings(2, true), sequences: 20, length: 300);
+
+    [Fact, Trait("length", "long")]
+    public void So_they_do_in_many_more_sequences()
+    {
+        Check(new KeyspaceSettings(3, false), sequences: 250, length: 400);
         Check(new KeyspaceSettings(2, true), sequences: 60, length: 300);
+    }
 
     private static void Check(KeyspaceSettings settings, long sequences, int length) =>
         Gen.ULong.Sample(

@@ -13,20 +13,21 @@ public sealed class ScheduleTests
 {
     public static TheoryData<string> Regressions => [.. Scenarios.Regressions.Keys];
 
-    public static TheoryData<InjectedBug> Bugs => [.. Enum.GetValues<InjectedBug>()[1..(int)InjectedBug.MessageBeforeCommit]];
+    public static TheoryData<InjectedBug> Bugs =>
+        [.. Enum.GetValues<InjectedBug>()[1..(int)InjectedBug.MessageBeforeCommit].Except([InjectedBug.ReadWithoutLease])];
 
     public static TheoryData<InjectedBug> BugsOfTransactions => [.. Enum.GetValues<InjectedBug>()[(int)InjectedBug.MessageBeforeCommit..]];
 
     [Fact]
     public void Drawn_schedules_find_no_violation()
     {
-        for (ulong seed = 1; seed <= 6; seed++) AssertClean(Scenario.Draw(seed), $"run --seed {seed}");
+        for (ulong seed = 1; seed <= 3; seed++) AssertClean(Scenario.Draw(seed), $"run --seed {seed}");
     }
 
     [Fact, Trait("length", "long")]
     public void More_drawn_schedules_find_no_violation()
     {
-        for (ulong seed = 7; seed <= 16; seed++) AssertClean(Scenario.Draw(seed), $"run --seed {seed}");
+        for (ulong seed = 4; seed <= 16; seed++) AssertClean(Scenario.Draw(seed), $"run --seed {seed}");
     }
 
     [Theory]
@@ -41,6 +42,9 @@ public sealed class ScheduleTests
         Assert.False(failure.IsClean, failure.Story);
         AssertClean(failure.Scenario.With(InjectedBug.None), $"scenario {Choices.NameOf(bug)}");
     }
+
+    [Fact, Trait("length", "long")]
+    public void A_read_without_a_lease_is_found() => The_scenario_of_a_bug_fails_with_it_and_not_without(InjectedBug.ReadWithoutLease);
 
     [Theory]
     [Trait("length", "long")]

@@ -46,6 +46,20 @@ public sealed class BackupContentsTests : TransferScene
     ];
 
     [Fact]
+    public void Everything_comes_back_from_a_whole_backup()
+    {
+        ServerProcess[] nodes = StartCluster(3);
+        Fill(nodes);
+        AssertEveryTypeIsIn(nodes);
+        string[] expected = Describe(nodes, isImport: false);
+        string backup = Path.Combine(Folder, "backup");
+        Succeed("backup", nodes[0].Address, backup);
+        Empty(nodes);
+        Succeed("restore", nodes[0].Address, backup);
+        Assert.Equal(expected, Describe(nodes, isImport: false));
+    }
+
+    [Fact, Trait("length", "long")]
     public void Everything_comes_back_from_every_kind_of_backup_restore_and_import()
     {
         ServerProcess[] source = StartCluster(3, static () => ["--primary-port", $"{FreePorts.Take(1)}", "--appendonly", "yes"]);

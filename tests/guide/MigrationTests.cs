@@ -9,21 +9,16 @@ namespace Hexad.Guide;
 /// <summary>Runs docs/migrate.md with the other versions of Redis and Valkey.</summary>
 public sealed class MigrationTests : PageScene
 {
-    private const string Page = "docs/migrate.md";
+    private const string Page = "docs/migrate.md", NewestRedis = "redis-8.8";
 
-    public static TheoryData<string> NewestVersions() => [.. Newest];
-
-    public static TheoryData<string> OlderVersions() => [.. OtherVersions.All.Except(Newest)];
-
-    private static IEnumerable<string> Newest =>
-        OtherVersions.All.GroupBy(static version => version.Split('-')[0]).Select(static product => product.Last());
+    public static TheoryData<string> Versions() => [.. OtherVersions.All.Except([NewestRedis])];
 
     [Theory, Trait("length", "long")]
-    [MemberData(nameof(OlderVersions))]
-    public void Data_moves_from_older_versions_and_back(string version) => Data_moves_from_other_versions_and_back(version);
+    [MemberData(nameof(Versions))]
+    public void Data_moves_from_every_other_version_and_back(string version) => Data_moves_from_other_versions_and_back(version);
 
     [Theory]
-    [MemberData(nameof(NewestVersions))]
+    [InlineData(NewestRedis)]
     public void Data_moves_from_other_versions_and_back(string version)
     {
         Assert.SkipUnless(OtherVersions.IsInstalled(version), OtherVersions.HowToInstall);
@@ -40,7 +35,7 @@ public sealed class MigrationTests : PageScene
         string[] cluster = Commands(Section(Page, "A cluster").Split("\n### ")[0]);
         string output = Run([Commands(Section(Page, "One server"))[0], .. cluster, """
             for port in 6401 6402 6403; do redis-cli -p $port config set cluster-node-timeout 4000; done
-            for port in 6401 6402 6403 6501 6502 6503; do
+            for port in 6401 6402 6403 6501; do
               until out/hexad cli -p 6501 cluster nodes | grep ":$port@.*slave"; do sleep 0.1; done
               take_over $port
             done

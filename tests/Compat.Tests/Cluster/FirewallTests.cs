@@ -15,10 +15,14 @@ public sealed class FirewallTests
     private const int Port = 7000;
     private const int BusPort = 17_000;
 
-    [Theory]
-    [InlineData(false, "tcp-reset")]
+    [Theory, Trait("length", "long")]
     [InlineData(false, "icmp-port-unreachable")]
     [InlineData(true, "tcp-reset")]
+    public void Other_rules_of_a_firewall_for_one_node_make_nobody_fail(bool inBothDirections, string answer) =>
+        A_bus_port_that_a_firewall_closes_for_one_node_alone_makes_nobody_fail(inBothDirections, answer);
+
+    [Theory]
+    [InlineData(false, "tcp-reset")]
     public void A_bus_port_that_a_firewall_closes_for_one_node_alone_makes_nobody_fail(bool inBothDirections, string answer)
     {
         using NetworkNamespace network = NetworkNamespace.MakeOrSkip();

@@ -17,7 +17,7 @@ public sealed class ExplorationTests(ITestOutputHelper output)
         long.Parse(Environment.GetEnvironmentVariable("HEXAD_EXPLORE") ?? "1", CultureInfo.InvariantCulture);
 
     public static TheoryData<string> SmallBounds => Environment.GetEnvironmentVariable("HEXAD_EXPLORE_BOUNDS") is { } bounds ? [bounds]
-        : ["3,2,2,0,1,0,0", "3,2,1,2,0,0,0", "3,2,1,0,1,1,0", "3,2,1,0,1,0,1"];
+        : ["3,2,1,2,0,0,0", "3,2,1,0,1,1,0", "3,2,1,0,1,0,1"];
 
     public static TheoryData<string> Rules => [.. Enum.GetNames<Rule>()[1..]];
 
@@ -28,6 +28,10 @@ public sealed class ExplorationTests(ITestOutputHelper output)
         int[] n = Array.ConvertAll(bounds.Split(','), static count => int.Parse(count, CultureInfo.InvariantCulture));
         AssertSafe(Explorer.All(new ShardWorld(new Bounds(n[0], n[1], n[2], n[3], n[4], n[5], n[6]))), "states");
     }
+
+    [Fact, Trait("length", "long")]
+    public void No_state_of_a_shard_in_two_terms_breaks_a_promise() =>
+        No_state_of_a_shard_within_small_bounds_breaks_a_promise("3,2,2,0,1,0,0");
 
     [Fact]
     public void No_state_of_a_slot_move_breaks_a_promise() =>

@@ -19,8 +19,13 @@ public sealed class EveryTypeTests(ITestOutputHelper output)
     // The buffers between the steps have fixed sizes, but the small value does not fill them all.
     private const long SlackBytes = LargeBytes / 4;
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [MemberData(nameof(ValueScene.Types), MemberType = typeof(ValueScene))]
+    public void That_holds_for_every_type(string type) => The_longest_step_and_the_extra_memory_do_not_grow_with_a_value(type);
+
+    [Theory]
+    [InlineData("string")]
+    [InlineData("hash")]
     public void The_longest_step_and_the_extra_memory_do_not_grow_with_a_value(string type)
     {
         Dictionary<string, Cost> small = CostsOf(type, SmallBytes), large = CostsOf(type, LargeBytes);

@@ -15,12 +15,11 @@ public sealed class FuzzTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Whatever_the_bytes_a_reader_takes_them_or_refuses_them(string name)
-    {
-        FuzzTarget target = Array.Find(FuzzTarget.All(), one => one.Name == name)!;
-        Findings findings = new Campaign(target, seed: 20_261_122).Run(1_500, TimeSpan.FromSeconds(20), minRuns: 200);
-        foreach ((byte[] input, string what) in findings.Bad) Assert.Fail($"{what}\ninput: {Convert.ToBase64String(input)}");
-    }
+    public void Whatever_the_bytes_a_reader_takes_them_or_refuses_them(string name) => Mutate(name, runs: 500);
+
+    [Theory, Trait("length", "long")]
+    [MemberData(nameof(Names))]
+    public void So_it_does_with_more_mutations(string name) => Mutate(name, runs: 1_500);
 
     [Theory]
     [InlineData(1, 9, false)]
@@ -46,5 +45,12 @@ public sealed class FuzzTests
             tookMs = 1000;
         });
         Assert.Null(found);
+    }
+
+    private static void Mutate(string name, int runs)
+    {
+        FuzzTarget target = Array.Find(FuzzTarget.All(), one => one.Name == name)!;
+        Findings findings = new Campaign(target, seed: 20_261_122).Run(runs, TimeSpan.FromSeconds(20), minRuns: 200);
+        foreach ((byte[] input, string what) in findings.Bad) Assert.Fail($"{what}\ninput: {Convert.ToBase64String(input)}");
     }
 }

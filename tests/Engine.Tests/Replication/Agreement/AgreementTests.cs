@@ -13,16 +13,21 @@ namespace Hexad.Engine.Tests.Replication.Agreement;
 /// </summary>
 public sealed class AgreementTests
 {
-    private const int LeastRuns = 40, MostRuns = 200;
+    private const int FewRuns = 12, LeastRuns = 40, MostRuns = 200;
 
     // No client can send these: they are parts of transactions across shards.
     private static readonly string[] BetweenNodes = ["cluster|synctxn", "restore-result"];
 
     [Fact]
-    public void Replicas_and_files_agree_with_the_primary_after_every_write_command()
+    public void Replicas_and_files_agree_with_the_primary_after_random_commands() => Compare(FewRuns);
+
+    [Fact, Trait("length", "long")]
+    public void Replicas_and_files_agree_with_the_primary_after_every_write_command() => Compare(LeastRuns);
+
+    private static void Compare(ulong usualRuns)
     {
         ulong? chosen = Number("HEXAD_AGREEMENT_SEED");
-        ulong first = chosen ?? 1, runs = Number("HEXAD_AGREEMENT_RUNS") ?? (chosen is null ? LeastRuns : 1UL);
+        ulong first = chosen ?? 1, runs = Number("HEXAD_AGREEMENT_RUNS") ?? (chosen is null ? usualRuns : 1UL);
         HashSet<CommandRow> missing =
             [.. CommandTable.AllRows().Where(static row => (row.Flags & Flags.Write) != 0 && !BetweenNodes.Contains(row.FullName))];
         (long keys, long fields) = (0, 0);
