@@ -140,6 +140,23 @@ public sealed class RunTestsTests : IDisposable
         Assert.EndsWith($"\n{totals}, 0 skipped\n", outcome.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("System;System.IO;CsCheck;Hexad.Wire;Hexad.Wire.Bus;static A.B;A = B", 0)]
+    [InlineData("CsCheck;System", 1)]
+    [InlineData("Hexad.Wire.Bus;Hexad.Wire", 1)]
+    [InlineData("static A.B;Xunit", 1)]
+    public void The_check_of_the_format_finds_usings_that_are_not_sorted(string usings, int code)
+    {
+        File.WriteAllLines(Path.Combine(_folder, "src/Get.cs"), Array.ConvertAll(usings.Split(';'), static name => $"using {name};"));
+        Outcome outcome = Play("""
+            cp "$0/scripts/format" scripts
+            install -D /bin/true tests/tools/lint/node_modules/.bin/eslint
+            echo src/Set.cs >tests/tools/lint/older-files.txt
+            PATH=$PWD/stand-ins:$PATH scripts/format --check
+            """);
+        Assert.True(outcome.Code == code && outcome.Output.Contains("not sorted") == (code != 0), outcome.ToString());
+    }
+
     [Fact, Trait("length", "long")]
     public void A_source_that_is_put_back_with_its_old_time_is_compiled() => Calls("""
         rm global.json Directory.Build.*; mkdir project; cd project
