@@ -1,4 +1,4 @@
-// Every order of events in a change of the key groups, for a primary (0), its replica (1) and another primary (2). One key stands for all
+// Every order of events in a change of the key groups, for a primary (0), its replica (1) and another primary (2). One key represents all
 // that would get another slot. A node acts only on what is on disk, so a restart is the same as hearing nothing for some time.
 using System;
 using System.Collections.Generic;

@@ -47,7 +47,7 @@ public static class MigrationFault
     public const string ReplicasBehind = "replicas-behind";
 }
 
-/// <summary>Turns the sentences of Redis and of older nodes into codes.</summary>
+/// <summary>Maps the messages of Redis and of older nodes to codes.</summary>
 public static class ForeignText
 {
     /// <summary>The end of the advice in an error of the kind <see cref="KnownError.ReplicaMissing"/>.</summary>

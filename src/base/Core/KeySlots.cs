@@ -11,7 +11,7 @@ public sealed class KeySlots
     // Null without groups, so that they cost a node without any one comparison.
     private KeyGroups? _groups;
 
-    /// <summary>Whoever sets them has made sure that no stored key changes its slot.</summary>
+    /// <summary>Before it sets them, the caller must ensure that no stored key changes its slot.</summary>
     public KeyGroups Groups
     {
         get => _groups ?? KeyGroups.None;

@@ -81,7 +81,7 @@ public sealed class SearchIndex
     /// <summary>Whether the pending documents take some seconds, so that their writers should wait.</summary>
     public bool IsFarBehind => Backlog.PendingBytes > SearchLimits.DocumentBytes;
 
-    /// <summary>Stands for all updates so far, in <see cref="CatchUp"/>.</summary>
+    /// <summary>Identifies all updates so far, for <see cref="CatchUp"/>.</summary>
     public long Ticket => Backlog.LastTicket;
 
     internal Backlog Backlog { get; }

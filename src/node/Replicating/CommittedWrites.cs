@@ -2,7 +2,7 @@
 // confirmed, as after a start from an old copy of its directory. The member then keeps its data (KeptData).
 //
 // The primary learns it from the commit offset, and a replica from heartbeats. It counts writes, and no pings: a member that restarts from
-// its append-only file rightly lacks the last of those. A file beside nodes.conf follows at most once a second, as "shard term:offset".
+// its append-only file rightly lacks the last of those. A file next to nodes.conf follows at most once a second, as "shard term:offset".
 using System.Text;
 using Hexad.Core;
 using Hexad.Durability;
@@ -34,7 +34,7 @@ internal sealed class CommittedWrites(NodeState node)
 
     private string Path => node.InFolder(node.Options.ClusterConfigFile) + ".committed";
 
-    /// <summary>Reads the file of a member whose data has been loaded, and ends at this offset. A damaged file says nothing.</summary>
+    /// <summary>Reads the file of a member whose data has been loaded, and ends at this offset. A damaged file is ignored.</summary>
     public void Load(ShardId shard, ReplicationOffset end)
     {
         IsLoading = true;

@@ -1,5 +1,5 @@
-// The port of three shards against a standalone Redis, with what DifferentialTests leaves out: several clients on several nodes take
-// turns with pipelines, two of them have few rights, keys expire, and slots move from shard to shard meanwhile.
+// The port of three shards against a standalone Redis, with what DifferentialTests leaves out: several clients on several nodes send
+// pipelines alternately, two of them have few rights, keys expire, and slots move from shard to shard meanwhile.
 //
 // HEXAD_DIFF_SEED sets the seed of the first episode, HEXAD_DIFF_EPISODES their number.
 using System;

@@ -83,7 +83,7 @@ internal sealed class TransactionScene
         return result;
     }
 
-    /// <summary>Runs until the coordinator has decided. The second shard has an intent, and is told after a delay.</summary>
+    /// <summary>Runs until the coordinator has decided. The second shard has an intent, and is notified after a delay.</summary>
     public Result StallDecided(int delayMs, params string[] lines)
     {
         Result result = Stall(50, lines);

@@ -36,7 +36,7 @@ public sealed class SickShardTests
         Assert.InRange(waitedMs, 0, 200 * 8 + 2 * LongestWaitMs);
     }
 
-    // The first call is in the way of the others, which then wait in the order of the shards. So each shard has its turn to be sick.
+    // The first call blocks the others, which then wait in the order of the shards. So each shard is tested as the sick one.
     [Theory]
     [InlineData(0, "c", "b")]
     [InlineData(1, "a", "c")]

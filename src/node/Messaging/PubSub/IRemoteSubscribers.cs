@@ -3,7 +3,7 @@ using Hexad.Serving;
 
 namespace Hexad.Messaging;
 
-/// <summary>The subscribers of other nodes as they were a moment ago, for clients that see the cluster as one server.</summary>
+/// <summary>The subscribers of other nodes as last reported, for clients that see the cluster as one server.</summary>
 public interface IRemoteSubscribers
 {
     /// <summary>The number of those that have subscribed to a channel by its name.</summary>

@@ -44,7 +44,7 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
 
     public long QueryCount { get; set; }
 
-    /// <summary>Stands for the documents that the last slice of a build has left pending.</summary>
+    /// <summary>Identifies the documents that the last slice of a build has left pending.</summary>
     public long BuildTicket { get; private set; }
 
     public bool IsComplete => Covers(null) && !index.HasBacklog;

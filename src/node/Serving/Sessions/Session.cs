@@ -249,7 +249,7 @@ public sealed class Session : ILinkOwner
 
     /// <summary>
     /// Whether it runs, or waits for the node's own work, such as a file. A client that waits for other clients, or for the end of a pause,
-    /// has given up when it ends its input. Locks, and on <see cref="Port"/> pauses too, stand for what one server does at once.
+    /// has given up when it ends its input. Waits for locks, and on <see cref="Port"/> for pauses, count as work of the node.
     /// </summary>
     public bool IsAnswering => !IsClosing && (_consuming || (Flags & SessionFlags.Yielded) != 0 || Port is { IsAnswering: true }
         || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && (!_isHeldBack || Port is not null) : Stopped is not null)

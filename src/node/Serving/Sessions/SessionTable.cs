@@ -38,7 +38,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>How many there are.</summary>
     public int Count => _byId.Count;
 
-    /// <summary>How many of them are forwarded. Their clients are counted and listed by the nodes that they are connected to.</summary>
+    /// <summary>The number of forwarded sessions. Their clients are counted and listed by the nodes that they are connected to.</summary>
     public int ForwardedCount { get; private set; }
 
     /// <summary>

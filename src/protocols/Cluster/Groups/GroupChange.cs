@@ -4,7 +4,7 @@
 //   Open ─ is asked, or hears of a change ─▶ Closed ─ has no key ─▶ Clean ─ all are clean ─▶ Switched ─ all have switched ─▶ Open
 //                                              └─ has a key, or another obstacle ─▶ Open, with the old groups
 //
-// Both ends raise the version, and a node that hears of a higher version follows it. Every condition is about a stage that another node
+// Both ends raise the version, and a node that sees a higher version follows it. Every condition is about a stage that another node
 // has reached, so a status that arrives late delays a step and never causes a wrong one.
 using System.Collections.Generic;
 using System.Linq;
