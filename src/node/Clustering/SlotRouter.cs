@@ -96,6 +96,8 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     /// <summary>The same for EXEC: all keys of all its calls.</summary>
     public string? Redirection(Session session, Transaction transaction)
     {
+        int listed = session.IsForwarded ? GroupedCalls.SlotOfListing(transaction, node.KeySlots) : -1;
+        if (listed >= 0 && !HasAllKeysOf(listed)) return TryAgain;
         var found = new FoundKeys(transaction.Any);
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {

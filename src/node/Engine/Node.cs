@@ -422,7 +422,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     void IEngineCommands.Run(CommandRow row, ref CommandContext call, Session session)
     {
         if (SingleShard is not null && session.Transaction is { Next: 0 } queued && Serving.Transactions.IsExec(row) && session.IsClient)
-            UnshardableTransactions.Count(queued, session.IsWatching, State.Statistics);
+            UnshardableTransactions.Count(queued, session.IsWatching, State.KeySlots, State.Statistics);
         if (SingleShard is not null && session.IsClient) UnshardableTransactions.CountCall(row, call.Arguments, session, State.Statistics);
         if (SingleShard?.RefusalOf(row, session) is { } refusal) call.Reply.Error(refusal);
         else CommandTable.Invoke(row, ref call, session, this);

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
 
@@ -17,8 +18,9 @@ public static class UnshardableTransactions
     }
 
     /// <summary>EXEC is about to run these calls.</summary>
-    public static void Count(Transaction transaction, bool isWatching, Statistics statistics)
+    public static void Count(Transaction transaction, bool isWatching, KeySlots slots, Statistics statistics)
     {
+        if (!isWatching && GroupedCalls.SlotOfListing(transaction, slots) >= 0) return;
         CommandRow? usesAllKeys = null;
         bool hasKeys = false;
         foreach ((CommandRow row, _) in CollectionsMarshal.AsSpan(transaction.Calls))

@@ -63,6 +63,27 @@ public sealed class GroupedKeyTests
     }
 
     [Fact]
+    public void A_transaction_within_a_group_lists_keys_between_its_other_commands()
+    {
+        const string Queued = "+OK +QUEUED +QUEUED +QUEUED";
+        static string Listing(string pattern, string last) => $"MULTI; SET rq:job:1 a; KEYS {pattern}; DEL {last}; EXEC";
+        ShardedCluster cluster = Start();
+        for (int node = 0; node < 3; node++)
+            Assert.Equal($"{Queued} *3 +OK *1 $8 rq:job:1 :1", cluster.Talk(cluster.Port(node), Listing("rq:job:*", "rq:job:1")));
+        foreach (string calls in (string[])[Listing("rq:*", "rq:job:1"), Listing("rq:job:*", "a")])
+            Assert.StartsWith($"{Queued} -CROSSSLOT", cluster.Talk(calls), StringComparison.Ordinal);
+
+        NetHost from = cluster[ShardOf(Slot)], to = cluster[(ShardOf(Slot) + 1) % 3];
+        Assert.Equal("+OK", cluster.Talk("MSET rq:job:1 a rq:job:2 b"));
+        cluster.BeginMove(Slot, from, to);
+        cluster.MoveKey("rq:job:2", from, to);
+        NetClient waiting = cluster.Blocked(Listing("rq:job:*", "rq:job:1"));
+        cluster.MoveKey("rq:job:1", from, to);
+        cluster.EndMove(Slot, from, to);
+        Assert.StartsWith($"{Queued} *3 +OK *2 ", cluster.Hear(waiting, 5), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_ordinary_port_answers_with_ASK_and_shard_channels_keep_their_slots()
     {
         ShardedCluster cluster = Start();

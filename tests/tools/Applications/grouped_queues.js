@@ -33,6 +33,9 @@ const uses = {
     await queue.add({ number: 0 }, { jobId: 'old-1', delay: 60_000 });
     await queue.removeJobs('old-*');
     assert.strictEqual(await queue.getJob('old-1'), null);
+    await queue.add({ number: 0 });
+    await queue.empty();
+    assert.strictEqual(await queue.count(), 0);
     const jobs = await Promise.all(numbers.map(number => queue.add({ number }, { delay: number % 2 * 50 })));
     const results = jobs.map(job => job.finished());
     queue.process(async job => 2 * job.data.number);

@@ -69,6 +69,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     private string? Sort()
     {
         int database = _database.Index;
+        int listed = _watched.Count == 0 ? GroupedCalls.SlotOfListing(_session.Transaction!, _slots) : -1;
         CommandRow? usesAllKeys = null;
         for (int i = 0; i < _calls.Count; i++)
         {
@@ -85,6 +86,11 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             {
                 if (NumberText.TryInt64(call.Words[1], out long index) && index >= 0 && index < serving.State.Databases.SelectableCount)
                     database = (int)index;
+            }
+            else if (listed >= 0 && row.Has(Traits.ListsKeys))
+            {
+                var request = new ClientCall(row, call.Words, database, _session.Resp3, _slots);
+                _keyed.Add((i, request, Plan.Run(request.Whole with { Slot = listed })));
             }
             else if (isElsewhere)
             {

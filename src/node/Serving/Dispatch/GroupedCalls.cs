@@ -30,6 +30,17 @@ public static class GroupedCalls
         return at > 0 && slots.Groups.GroupOfPattern(call[at]) is { } group ? group.Slot.Value : -1;
     }
 
+    /// <summary>For a transaction with KEYS within a group, and otherwise only calls on keys of that slot: the slot. Or -1.</summary>
+    public static int SlotOfListing(Transaction transaction, KeySlots slots)
+    {
+        int first = slots.HasGroups ? transaction.Calls.FindIndex(static call => call.Row.Has(Traits.ListsKeys)) : -1;
+        if (first < 0) return -1;
+        int slot = SlotOfPattern(transaction.Calls[first].Row, transaction.Calls[first].Call.Words, slots);
+        foreach ((CommandRow row, SavedCall call) in transaction.Calls)
+            if (!StaysIn(slot, row, call.Words, slots)) return -1;
+        return slot;
+    }
+
     /// <summary>The first key of a call that is not in a slot, or its pattern; empty if it has neither.</summary>
     public static ReadOnlySpan<byte> FirstBeyond(CommandRow row, Arguments call, int slot, KeySlots slots)
     {
@@ -44,4 +55,13 @@ public static class GroupedCalls
             ? $". The key group {group} would keep all such keys in one slot, and so on one shard: "
                 + $"hexad cli --cluster key-groups HOST:PORT add {group}"
             : "";
+
+    private static bool StaysIn(int slot, CommandRow row, in Arguments call, KeySlots slots)
+    {
+        if (row.Has(Traits.ListsKeys)) return SlotOfPattern(row, call, slots) == slot;
+        bool hasKeys = false;
+        for (var keys = new CallKeys(row, call); keys.MoveNext(); hasKeys = true)
+            if (keys.SlotBy(slots) != slot) return false;
+        return hasKeys;
+    }
 }
