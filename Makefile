@@ -59,6 +59,7 @@ test:
 	@scripts/run-tests
 
 test-all: lint
+	@scripts/prepare libraries
 	@scripts/run-tests --long
 
 test-kubernetes:

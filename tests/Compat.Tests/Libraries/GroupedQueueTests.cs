@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Hexad.Compat.Tests.Libraries;
 
-/// <summary>Three durable shards with the known key groups, for all tests of the class.</summary>
+/// <summary>Three durable shards with the known key groups and two others, for all tests of the class.</summary>
 public sealed class GroupedShards : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("hexad-key-groups-").FullName;
@@ -15,7 +15,8 @@ public sealed class GroupedShards : IDisposable
         int port = FreePorts.Take(7);
         PrimaryPort = port + 6;
         Started = Shell.Run(SourceTree.Hexad,
-            ["up", "--durable", "--key-groups", "--detach", "--dir", _folder, "--port", $"{port}", "--primary-port", $"{PrimaryPort}"]);
+            ["up", "--durable", "--key-groups", "--detach", "--dir", _folder, "--port", $"{port}", "--primary-port", $"{PrimaryPort}",
+                "--key-group", "laravel=shop_database_queues:", "--key-group", "cacheops=q:,as:,conj:,schemes:,"]);
     }
 
     public int PrimaryPort { get; }
@@ -34,18 +35,32 @@ public sealed class GroupedQueueTests(GroupedShards shards) : IClassFixture<Grou
 {
     private const int NotInstalled = 77;
 
+    private static string Python => SourceTree.PathTo(".servers/python-queues/bin/python");
+
     [Theory]
     [InlineData("js", "bullmq")]
     [InlineData("js", "bull")]
     [InlineData("js", "bee-queue")]
     [InlineData("py", "rq")]
-    public void A_job_queue_works_with_its_default_settings(string language, string library)
+    public void A_job_queue_works_with_its_default_settings(string language, string library) =>
+        Run(language == "js" ? "node" : Python, $"grouped_queues.{language}", library, $"{shards.PrimaryPort}");
+
+    [Theory, Trait("length", "long")]
+    [InlineData("php", "grouped_queue.php")]
+    [InlineData("/usr/bin/python3", "grouped_cache.py")]
+    [InlineData("node", "socket_io.js")]
+    public void Laravel_cacheops_and_socket_io_work_with_their_default_settings(string program, string file) =>
+        Run(program, file, $"{shards.PrimaryPort}");
+
+    [Fact, Trait("length", "long")]
+    public void BullMQ_loses_no_job_of_its_backlog_while_primaries_are_killed_and_slots_move() =>
+        Run(Python, "backlog.py", SourceTree.Hexad, "--jobs", "20000");
+
+    private void Run(string program, string file, params string[] arguments)
     {
         Assert.True(shards.Started.Code == 0, $"{shards.Started}");
-        string program = language == "js" ? "node" : SourceTree.PathTo(".servers/python-queues/bin/python");
         Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "command -v \"$0\"", program]).Code == 0, $"There is no {program} here");
-        Outcome outcome = Shell.Run(program,
-            [SourceTree.PathTo($"tests/tools/Applications/grouped_queues.{language}"), library, $"{shards.PrimaryPort}"]);
+        Outcome outcome = Shell.Run(program, [SourceTree.PathTo($"tests/tools/Applications/{file}"), .. arguments], limitMs: 300_000);
         Assert.SkipWhen(outcome.Code == NotInstalled, outcome.Output);
         Assert.True(outcome.Code == 0, $"{outcome}");
     }

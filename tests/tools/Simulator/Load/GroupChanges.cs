@@ -88,7 +88,8 @@ public sealed class GroupChanges : ISideLoad
         var stored = new KeyBuffer();
         foreach (byte[] key in Enumerable.Range(0, KeyCount).Select(static number => Encoding.ASCII.GetBytes($"{Prefix}{number}")))
         {
-            SlotIndex plain = SlotIndex.Of(key), former = all.KeySlots.Of(key) == plain ? SlotIndex.Of(key.AsSpan(0, Prefix.Length)) : plain;
+            SlotIndex plain = SlotIndex.Of(key);
+            SlotIndex former = all.KeySlots.Of(key) == plain ? SlotIndex.Of(key.AsSpan(0, Prefix.Length)) : plain;
             stored.Clear();
             all[0].KeysInSlot(former, int.MaxValue / 2, stored);
             for (int i = 0; i < stored.Count; i++)
