@@ -10,8 +10,8 @@ singleShard: false
 formerSingleShard: false
 # Durable shards lose no acknowledged write: switch them on for data that matters. Every write is synced to disk.
 durable: false
-# Prefixes whose keys share a slot, for libraries with scripts: "known" for BullMQ, RQ and others, or "name=prefix,prefix". Only a new
-# cluster gets them.
+# Prefixes whose keys share a slot, for libraries with scripts: "known" for BullMQ, RQ and others, or "name=prefix,prefix". An upgrade
+# adds them if no key would change its slot.
 keyGroups: []
 
 # The Service RELEASE-server, at which the cluster looks like one server to any client.
