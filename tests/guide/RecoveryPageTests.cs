@@ -227,6 +227,7 @@ public sealed class RecoveryPageTests : PageScene
         cat /dev/zero > c/filler || :
         until head -c 4000000 /dev/zero | timeout 3 hexad cli -c -x set large 2>&1 | grep -c '^OK' | grep -q 0; do :; done
         await 'cannot store' hexad cli --cluster recover 127.0.0.1:6379 --cluster-patience 0
+        cat /dev/zero >> c/filler || :
         hexad cli --cluster backup 127.0.0.1:6379 backup
         hexad cli --cluster backup-check backup | grep 'is whole: 10[01] keys'
         """);
