@@ -32,9 +32,9 @@ internal sealed class PortSteps
         return step.All(call => call.Is("EXEC") ? IsTransactionAlike(call.Inner, step[0].Is("WATCH")) : IsAlike(call));
     }
 
-    /// <summary>Whether a call has the same reply and effect in a script on copies. A copy has its own encoding and idle time.</summary>
+    /// <summary>Whether a call has the same reply and effect in a script on copies. A copy has its own encoding and counters.</summary>
     public static bool IsAlikeOnCopies(Call call) =>
-        IsAlike(call) && !UsesAllKeys(call) && !call.Is("OBJECT", "MEMORY", "RESTORE-ASKING", "PFDEBUG");
+        IsAlike(call) && !UsesAllKeys(call) && !call.Is("OBJECT", "MEMORY", "VINFO", "RESTORE-ASKING", "PFDEBUG");
 
     public static List<string> KeysOf(Call call)
     {

@@ -173,7 +173,7 @@ internal sealed class ServerPair : IDisposable
 
         // With its database.
         private static string KeyOf((string Channel, string Text) one) =>
-            one.Channel.Contains("event@") ? $"{one.Text}@{one.Channel.Split('@', ':')[1]}" : one.Channel;
+            one.Channel.Contains("keyevent@") ? $"{one.Text}@{one.Channel.Split('@', ':')[1]}" : one.Channel;
 
         private List<string> Replies(Call[] step)
         {
