@@ -16,7 +16,7 @@ public sealed class AgreementTests
     private const int FewRuns = 12, LeastRuns = 40, MostRuns = 200;
 
     // No client can send these: they are parts of transactions across shards.
-    private static readonly string[] BetweenNodes = ["cluster|synctxn", "restore-result"];
+    private static readonly string[] BetweenNodes = ["cluster|synctxn", "restore-result", "restore-allow-oom"];
 
     [Fact]
     public void Replicas_and_files_agree_with_the_primary_after_random_commands() => Compare(FewRuns);
