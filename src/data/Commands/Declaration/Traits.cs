@@ -85,7 +85,7 @@ public enum Traits : ulong
     /// <summary>A write with a short reply and bounded growth, although it reads its key or is of a module (INCR, JSON.SET).</summary>
     RepliesBriefly = 1 << 26,
 
-    /// <summary>Its second argument may be $ or +, which stand for the newest sample at the time of the call (TS.READ).</summary>
+    /// <summary>Its second argument may be $ or +, which mean the newest sample at the time of the call (TS.READ).</summary>
     NamesNewestSample = 1 << 27,
 
     /// <summary>A short call can allocate much, by the offset that it names (SETRANGE).</summary>
