@@ -5,6 +5,7 @@
   scripts  a script that moves money between two of their shards, against the same commands in MULTI
   proxy    three asynchronous nodes, against their ordinary port, and against twemproxy (Debian's nutcracker) before three Redis servers
   delay    a pipeline of 1,000 SETs on six durable nodes, with a round trip of 1 ms between them
+  memory   how much the peak memory of six durable nodes grows for a transaction of 60 MB, and for one SET of that size
   hung     writes to healthy shards while both members of one are stopped, and other clients repeat calls that need it
 
 Needs Linux and redis-benchmark. CPU time is that of all server processes. The sides of a case run in turn, and a figure is the median
@@ -28,7 +29,7 @@ parser.add_argument("hexad")
 parser.add_argument("--peer", default="redis-server")
 parser.add_argument("--proxy", default="/usr/sbin/nutcracker")
 parser.add_argument("--port", type=int, default=21000, help="the first of 50 ports")
-parser.add_argument("--parts", default="durable,scripts,proxy,delay,hung")
+parser.add_argument("--parts", default="durable,memory,scripts,proxy,delay,hung")
 parser.add_argument("--rounds", type=int, help="5, or 3 with --short")
 parser.add_argument("--calls", type=int, help="of an unpipelined run; 20000, or 10000 with --short")
 parser.add_argument("--cases", default="", help="only those whose name contains this")
@@ -187,6 +188,22 @@ def delay(stack: contextlib.ExitStack) -> None:
         row(name, f"{result.median_us / 1000:.1f}", f"{result.longest_us / 1000:.1f}", target)
 
 
+def memory(_: contextlib.ExitStack) -> None:
+    size = 60 << 20
+    head("growth of the peak memory, by the size of the call", "the client's node", "the largest of the others")
+    for name, words in (
+            ("one SET at the client's node, for comparison", ["SET", "b", "x" * size]),
+            ("MSET of a value for each shard", ["MSET", *(word for key in "abc" for word in (key, "x" * (size // 3)))]),
+            ("MSET with one value at another shard", ["MSET", "a", "x" * size, "b", "x"]),
+            ("MSET of values of 1 KB", ["MSET", *(word for i in range(size // 1050) for word in (i, "x" * 1024))])):
+        with contextlib.ExitStack() as stack:
+            ours = servers.hexad(stack, options.hexad, DIRECT, durable=True)
+            before = ours.peak_bytes()
+            assert ask(ours.port, *words) == "OK"
+            growth = [(peak - earlier) / size for peak, earlier in zip(ours.peak_bytes(), before)]
+            row(name, f"{growth[0]:.1f}", f"{max(growth[1:]):.1f}")
+
+
 def hung(stack: contextlib.ExitStack) -> None:
     ours = servers.hexad(stack, options.hexad, DIRECT, durable=True)
     fill(ours, [], ANY)
@@ -214,7 +231,7 @@ def hung(stack: contextlib.ExitStack) -> None:
 
 
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-for part in durable, scripts, proxy, delay, hung:
+for part in durable, memory, scripts, proxy, delay, hung:
     if part.__name__ in options.parts.split(","):
         with contextlib.ExitStack() as started:
             part(started)

@@ -4,6 +4,7 @@ import contextlib
 import glob
 import multiprocessing
 import os
+import pathlib
 import select
 import socket
 import subprocess
@@ -55,6 +56,10 @@ class Servers:
         words = [str(word).replace("FOLDER", folder) for word in command]
         self.processes.append(self.stack.enter_context(subprocess.Popen(words, stdout=subprocess.DEVNULL)))
         self.stack.callback(self.processes[-1].kill)
+
+    def peak_bytes(self) -> list[int]:
+        statuses = (pathlib.Path(f"/proc/{process.pid}/status").read_text() for process in self.processes)
+        return [1024 * int(status.split("VmHWM:")[1].split()[0]) for status in statuses]
 
     def cpu_us(self) -> float:
         paths = [path for process in self.processes for path in glob.glob(f"/proc/{process.pid}/task/*/schedstat")]
