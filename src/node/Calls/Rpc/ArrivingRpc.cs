@@ -20,7 +20,8 @@ internal sealed class ArrivingRpc
         if (_message is null)
         {
             _header = [.. _header, .. payload];
-            if (RpcMessage.ReadHeader(_header, "", out int bodyAt, out int length) is not { } header) return _header.Length < MaxHeaderBytes;
+            if (RpcMessage.ReadHeader(_header, "", out int bodyAt, out int length) is not { } header)
+                return _header.Length < MaxHeaderBytes;
             _message = header with { Body = GC.AllocateUninitializedArray<byte>(length) };
             payload = _header.AsSpan(bodyAt);
         }

@@ -155,7 +155,8 @@ public sealed class PendingRpc : ScheduledTask
         _attempts.Add(attempt);
         FrameFlags flags = (_request.AllowsMoving ? FrameFlags.AllowsMoving : 0)
             | (_request.IsRepeatable && !IsTriedOnce ? FrameFlags.AllowsPart : 0);
-        (var frame, RpcMessage message) = (new Frame(FrameKind.RpcRequest, attempt.Id, flags, (short)Slot), _message with { Slots = slots });
+        var frame = new Frame(FrameKind.RpcRequest, attempt.Id, flags, (short)Slot);
+        RpcMessage message = _message with { Slots = slots };
         if (owner.IsMyself && _request.Message is { } own) _calls.Peers.From(owner)!.TakeOwn(frame, message, own);
         else if (encoded is null) connection.WriteRequest(frame, message, message.Body);
         else connection.WriteRequest(frame, message, encoded.ToPieces());
