@@ -77,6 +77,16 @@ public sealed class CombinedTransactionTests
     }
 
     [Fact]
+    public void A_hung_shard_fails_each_client_by_itself_and_nothing_has_run()
+    {
+        _cluster = PortScene.Start(change: static options => options.ClusterCallTimeoutMs = 500);
+        _cluster.Talk("MSET a 0 b 0 c 0");
+        _cluster[2].IsFrozen = true;
+        Assert.All(Together("MSET a 1 b 1 c 1", "MSET d 1 f 1 g 1"), static reply => Assert.Matches("^-TRYAGAIN .* has not run", reply));
+        Assert.Equal("*4 $1 0 $1 0 $-1 $-1", _cluster.Talk("MGET b c f g"));
+    }
+
+    [Fact]
     public void Large_writes_that_keep_meeting_each_other_lock_in_order_from_the_start()
     {
         string call = "MSET" + string.Concat(Enumerable.Range(0, 100).Select(static i => $" key{i} 1"));

@@ -15,11 +15,14 @@ internal sealed class Cluster(Network network, string[] command, Settings settin
     [
         .. from shard in Enumerable.Range(0, settings.Shards)
            from member in Enumerable.Range(0, settings.Replicas + 1)
-           select new Server(network, command, settings, shard, member),
+           let isOlder = settings.Older is not null && (shard + member) % 2 == 1
+           select new Server(network, isOlder ? [settings.Older!, "server"] : command, settings, shard, member),
     ];
 
     /// <summary>The servers that are the primaries when a fault begins.</summary>
     public Server[] Heads => Array.FindAll(Servers, static server => server.Member == 0);
+
+    public bool IsMixed => settings.Older is not null;
 
     public bool IsDurable { get; private set; }
 

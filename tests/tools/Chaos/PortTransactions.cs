@@ -20,13 +20,13 @@ internal sealed class PortTransactions(Cluster cluster, Workload beside, int see
 
     // Some clients leave in the middle of a transaction, and others stay to see how the port ends it.
     private static readonly long[] TimeoutsUs = [500_000, 500_000, 500_000, 2_000_000, 2_000_000, 20_000_000];
-    private readonly TransactionLoad _load = new(beside, (ulong)seed) { UsesCopies = true };
+    private readonly TransactionLoad _load = new(beside, (ulong)seed) { UsesCopies = !cluster.IsMixed };
     private readonly Random _random = new(seed);
     private readonly string[] _addresses = [.. cluster.Servers.Select(static server => $"{server.Endpoint.Host}:{server.PrimaryPort}")];
     private int _moveCount;
 
-    public IEnumerable<Func<ITransport, IClient>> Clients => TimeoutsUs.Select(timeoutUs =>
-        (Func<ITransport, IClient>)(transport => new TransactionClient(_load, transport, () => _addresses, timeoutUs)));
+    public IEnumerable<Func<ITransport, IClient>> Clients =>
+        [.. ClientsOf(TimeoutsUs, sendBursts: false), .. ClientsOf(TimeoutsUs[2..], sendBursts: true)];
 
     public List<string> Violations { get; } = [];
 
@@ -58,4 +58,7 @@ internal sealed class PortTransactions(Cluster cluster, Workload beside, int see
         using (clients.Hold())
             if (_load.Judge() is { } found) Violations.Add($"{found}");
     }
+
+    private IEnumerable<Func<ITransport, IClient>> ClientsOf(long[] timeoutsUs, bool sendBursts) => timeoutsUs.Select(timeoutUs =>
+        (Func<ITransport, IClient>)(link => new TransactionClient(_load, link, () => _addresses, timeoutUs) { SendsBursts = sendBursts }));
 }

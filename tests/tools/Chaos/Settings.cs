@@ -26,6 +26,7 @@ internal sealed record Settings
           --mode MODE        none, snapshots, everysec or always (everysec)
           --durable          switches durable shards on; other servers get WAIT 1 after every write instead
           --transactions     adds transactions and scripts across shards, and moves slots; Hexad only, with --durable
+          --older PATH       a released program of Hexad for every other node, also among the first primaries
           --series           adds time series with compaction rules; Hexad only
           --strict           allows no loss at all, whatever the mode
           --wait             sends WAIT after every write
@@ -70,6 +71,9 @@ internal sealed record Settings
 
     public bool HasTransactions { get; init; }
 
+    /// <summary>The program of every other node, or null.</summary>
+    public string? Older { get; init; }
+
     public bool HasSeries { get; init; }
 
     public bool IsStrict { get; init; }
@@ -110,6 +114,7 @@ internal sealed record Settings
                 "--minutes" => settings with { Minutes = Number(1, 600) },
                 "--durable" => settings with { IsDurable = true },
                 "--transactions" => settings with { HasTransactions = true },
+                "--older" => settings with { Older = CommandOf(Value())[0] },
                 "--series" => settings with { HasSeries = true },
                 "--kinds" => settings with { Kinds = [.. Value().Split(',').Select(kind => Choice(KindNames, kind))] },
                 "--mode" => settings with { Mode = Choice(Modes, Value()) },

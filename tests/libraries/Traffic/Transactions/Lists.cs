@@ -11,7 +11,7 @@ namespace Hexad.Traffic.Transactions;
 /// <param name="random">Makes the choices.</param>
 internal sealed class Lists(Func<string, string> newKey, SeededRandom random)
 {
-    private const int ActiveCount = 6, AppendsPerKey = 30, Width = 9;
+    private const int ActiveCount = 6, AppendsPerKey = 30, Width = 9, RunLength = 8;
     private const string Text = "text";
     private readonly (string Key, int AppendsLeft)[] _active = new (string, int)[ActiveCount];
     private readonly List<string> _all = [];
@@ -22,6 +22,10 @@ internal sealed class Lists(Func<string, string> newKey, SeededRandom random)
 
     /// <summary>One command on one key, which has to wait for the locks of the others.</summary>
     public Attempt Single() => Of(AnyStep());
+
+    /// <summary>A pipeline of single commands on all lists, which the port may make one transaction.</summary>
+    public List<Attempt> Run(bool writes) =>
+        [.. Enumerable.Range(0, RunLength).Select(i => Of(writes ? AppendAt(i % ActiveCount) : new ListStep(KeyAt(i % ActiveCount))))];
 
     public Attempt Multi()
     {
@@ -85,9 +89,10 @@ internal sealed class Lists(Func<string, string> newKey, SeededRandom random)
 
     private ListStep Read() => new(KeyAt(random.Below(ActiveCount)));
 
-    private ListStep Append()
+    private ListStep Append() => AppendAt(random.Below(ActiveCount));
+
+    private ListStep AppendAt(int place)
     {
-        int place = random.Below(ActiveCount);
         var step = new ListStep(KeyAt(place), ++_lastValue);
         _active[place].AppendsLeft--;
         return step;

@@ -13,7 +13,7 @@ namespace Hexad.Traffic.Transactions;
 public sealed class TransactionClient(TransactionLoad load, ITransport transport, Func<IReadOnlyList<string>> addresses, long timeoutUs)
     : IClient
 {
-    private const long BackOffUs = 50_000;
+    private const long BackOffUs = 50_000, BurstEveryUs = 100_000, BurstsPerNode = 20;
     private const int RequestsPerConnection = 40;
     private readonly Queue<Attempt> _sent = [];
     private readonly ReplyBuffer _buffer = new();
@@ -21,6 +21,10 @@ public sealed class TransactionClient(TransactionLoad load, ITransport transport
     private string? _server;
     private Attempt? _afterWatch, _last;
     private Reply? _lastError;
+    private long? _nextBurst;
+
+    /// <summary>Such clients send runs of the same kind to the same node at the same times, so that it may combine them.</summary>
+    public bool SendsBursts { get; init; }
 
     public long WakeAtUs { get; private set; }
 
@@ -33,8 +37,16 @@ public sealed class TransactionClient(TransactionLoad load, ITransport transport
             return;
         }
 
-        List<Attempt> attempts = _afterWatch is null ? load.Next(nowUs) : [_afterWatch];
-        if (attempts.Count > 0) Send(attempts, nowUs);
+        if (SendsBursts && _nextBurst is null)
+        {
+            _nextBurst = (nowUs / BurstEveryUs) + 1;
+            WakeAtUs = _nextBurst.Value * BurstEveryUs;
+            return;
+        }
+
+        (long? burst, _nextBurst) = (_nextBurst, null);
+        List<Attempt> attempts = _afterWatch is null ? load.Next(nowUs, burst) : [_afterWatch];
+        if (attempts.Count > 0) Send(attempts, nowUs, burst);
         else WakeAtUs = nowUs + 1 + load.Random.Below(load.Options.PauseUs);
     }
 
@@ -56,11 +68,12 @@ public sealed class TransactionClient(TransactionLoad load, ITransport transport
 
     public override string ToString() => $"{_last?.Transaction}, last error: {_lastError?.ToString() ?? "none"}";
 
-    private void Send(List<Attempt> attempts, long nowUs)
+    private void Send(List<Attempt> attempts, long nowUs, long? burst)
     {
-        if (_afterWatch is null && load.Random.Below(RequestsPerConnection) == 0) Close();
         IReadOnlyList<string> all = addresses();
-        _server ??= all[load.Random.Below(all.Count)];
+        string? common = burst is null ? null : all[(int)(burst / BurstsPerNode % all.Count)];
+        if (common is null ? _afterWatch is null && load.Random.Below(RequestsPerConnection) == 0 : common != _server) Close();
+        _server ??= common ?? all[load.Random.Below(all.Count)];
         foreach (Attempt attempt in attempts)
         {
             IEnumerable<string> requests = attempt.Requests

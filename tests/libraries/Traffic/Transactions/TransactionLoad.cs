@@ -66,10 +66,10 @@ public sealed class TransactionLoad
         return found;
     }
 
-    /// <summary>The next pipeline of a client, which may be empty.</summary>
-    internal List<Attempt> Next(long nowUs)
+    /// <summary>The next pipeline of a client, which may be empty. The number of a burst decides its kind.</summary>
+    internal List<Attempt> Next(long nowUs, long? burst)
     {
-        List<Attempt> attempts = _isHeld ? NextReads() : _beside.IsPaused ? [] : Draw();
+        List<Attempt> attempts = _isHeld ? NextReads() : _beside.IsPaused ? [] : burst is { } number ? DrawBurst(number) : Draw();
         Transaction? before = null;
         foreach (Transaction transaction in attempts.Select(static attempt => attempt.Transaction))
         {
@@ -107,6 +107,8 @@ public sealed class TransactionLoad
 
         return attempts;
     }
+
+    private List<Attempt> DrawBurst(long number) => number % 4 == 0 ? [_bank.ReadAccounts()] : _lists.Run(writes: number % 4 != 2);
 
     private List<Attempt> Draw() => Random.Below(12) switch
     {

@@ -29,6 +29,12 @@ public sealed class PortTransactions : ISideLoad
             _clients.Add(cluster.Load.AddClient(cluster.ClientMachines[index % cluster.ClientMachines.Count],
                 transport => new TransactionClient(_load, transport, Addresses, timeoutUs)));
         }
+
+        foreach (long timeoutUs in TimeoutsUs[..2])
+        {
+            _clients.Add(cluster.Load.AddClient(cluster.ClientMachines[0],
+                transport => new TransactionClient(_load, transport, Addresses, timeoutUs) { SendsBursts = true }));
+        }
     }
 
     private World World => _cluster.World;
