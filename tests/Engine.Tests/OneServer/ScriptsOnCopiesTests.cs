@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Text;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Options;
 using Hexad.Scripting;
 using Hexad.Serving;
 using Xunit;
@@ -83,6 +84,32 @@ public sealed class ScriptsOnCopiesTests
         cluster[0].TickNs = 0;
         Assert.Equal(0, cluster[0].Node.State.Statistics.Transactions.Retries);
         Assert.Equal(":0 :1", cluster.Talk($"EXISTS a; {Transfer} 2 a c 1"));
+    }
+
+    [Fact]
+    public void A_script_that_is_killed_does_not_begin_again()
+    {
+        ShardedCluster cluster = PortScene.Start(change: static o => o.BusyReplyThresholdMs = 50);
+        NetClient killer = cluster[0].Connect();
+        cluster[0].TickNs = 20_000_000;
+        cluster[0].OnPump = () =>
+        {
+            if (cluster[0].Node.Serving.LongScripts.IsBusy) killer.Post("SCRIPT KILL");
+        };
+        Assert.Matches("^-ERR Script killed by user.*Nothing has run$", cluster.Talk("EVAL while\ttrue\tdo\tend 2 a c"));
+        Assert.Equal(0, cluster[0].Node.State.Statistics.Transactions.Retries);
+    }
+
+    [Fact]
+    public void Fields_that_have_expired_at_the_owner_are_gone_in_the_copy()
+    {
+        ShardedCluster cluster = PortScene.Start(change: static o => o.EnableDebugCommand = ProtectedAction.Yes);
+        Assert.Equal(ShardedCluster.Ok, cluster.Ask(cluster[2], "DEBUG SET-ACTIVE-EXPIRE 0"));
+        cluster.Talk("HSET a old 1 new 2; HPEXPIRE a 5 FIELDS 1 old; HSET d old 1; HPEXPIRE d 5 FIELDS 1 old");
+        cluster.Net.Run(10);
+        const string Read = "return{redis.call('HKEYS',KEYS[1]),redis.call('HSETNX',KEYS[2],'old',3)}";
+        Assert.Equal("*1 $3 new", cluster.Talk("EVAL_RO return(redis.call('HKEYS',KEYS[1])) 2 a d"));
+        Assert.Equal("*2 *1 $3 new :1 *1 :-1", cluster.Talk($"EVAL {Read} 2 a d; HPTTL d FIELDS 1 old"));
     }
 
     [Fact]
