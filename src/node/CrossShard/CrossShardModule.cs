@@ -1,7 +1,7 @@
 // Transactions across slots and shards. The rules are in the project Transactions, and this module gives them a node:
 //
-//   the client's node   Plan ─▶ OpenTransaction ─▶ ShardParts ─▶ Attempt ══ TransactionTransport ══╗
-//   each primary        LocalShard ─▶ Participant, Coordinator ◀═══════════════════════════════════╝ ─▶ ShardData: PartChecks, PartRunner
+//   the client's node   Plan ─▶ TransactionCombiner ─▶ OpenTransaction ─▶ ShardParts ─▶ Attempt ─▶ TransactionTransport
+//   each primary        LocalShard ─▶ Participant, Coordinator ─▶ ShardData: PartChecks, PartRunner
 //                       LockWaits: the other calls that meet a lock
 //
 // MSET a 1 b 2, with a on this node's shard and b on another:
@@ -85,14 +85,14 @@ public sealed class CrossShardModule : IModule, IMemoryUser
     /// <summary>The number of transactions of this node's clients that have no outcome yet.</summary>
     internal int OpenCount { get; set; }
 
-    /// <summary>Runs a plan that has calls or watched keys as one transaction. Blocking commands reply at once, as in EXEC.</summary>
+    /// <summary>Begins a plan that has calls or watched keys as one transaction. Blocking commands reply at once, as in EXEC.</summary>
     /// <param name="client">Gives it a user and a protocol.</param>
     /// <param name="plan">Its calls.</param>
     /// <param name="watched">Keys that the client watches at their owners. If one has changed, nothing runs.</param>
     /// <param name="done">Gets the outcome, between commands.</param>
     /// <param name="retries">Whether it waits for locks, failovers and moves.</param>
     /// <param name="roomBytes">A limit on the replies of each shard, besides that of its memory.</param>
-    public OpenTransaction Run(
+    public OpenTransaction Begin(
         Session client, Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done, Retries retries = Retries.UntilTimeout,
         int roomBytes = int.MaxValue) => Begin(new Submission(CallerOf(client, roomBytes), plan, retries, done), watched);
 
@@ -151,7 +151,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         text.Line("txn_intents", intents);
         text.Line("txn_decisions", decisions);
         text.Line("txn_oldest_record_ms", oldestMs);
-        text.Line("txn_held_for_backup", Shard.Data.IsHeld);
+        text.Line("txn_held_for_backup", Shard.Data.IsHeldForBackup);
         _node.Statistics.CopyingScripts.AddInfo(text);
     }
 

@@ -28,9 +28,9 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     private readonly PartRunner _runner;
     private readonly LockWaits _waits;
     private readonly Participant _participant;
-    private (bool IsLeading, long Breaks) _role;
+    private (bool IsLeading, long RoleLosses) _role;
 
-    // Stands for the present term, and gets what comes back after its end.
+    // One for each term, so it also identifies the term. It is idle until that ends, and then gets the late responses.
     private FormerCoordinator _term;
     private MonotonicMs _nextTick;
 
@@ -42,7 +42,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
         _participant = new Participant(Parts, data, this);
         _term = NewTerm();
         calls.Handle(TransactionTransport.Topic, Receive);
-        serving.Sessions.Ended += session => data.Holds.Remove(session.Id);
+        serving.Sessions.Ended += session => data.BackupHolds.Remove(session.Id);
     }
 
     public OpenParts Parts { get; } = new();
@@ -60,10 +60,10 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
             : Features.Transactions;
 
     // Counts the times that this node has lost its role, or may have.
-    private long Breaks => _serving.Commit.Gate.EndedTerms + _runner.LostRuns;
+    private long RoleLosses => _serving.Commit.Gate.EndedTerms + _runner.InterruptedParts;
 
     // Within a step, only a long script lets that happen.
-    private bool MayBeReplaced => _role.Breaks != Breaks;
+    private bool MayBeReplaced => _role.RoleLosses != RoleLosses;
 
     /// <inheritdoc/>
     public List<byte[]> EncodeRecords() => [.. Parts.Records.Select(static record => record.Write().ToArray())];
@@ -140,15 +140,15 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     /// <summary>The sessions that were queued have run.</summary>
     public void EndBatch()
     {
-        if (_serving.Locks is null && Data.Holds.Count == 0) return;
-        _waits.EndTurns();
+        if (_serving.Locks is null && Data.BackupHolds.Count == 0) return;
+        _waits.ReleaseResumed();
         EndStep();
     }
 
     /// <summary>What is only in memory ends when the node has lost its role, also if it has it again by now.</summary>
     public void FollowRole()
     {
-        (bool, long) role = (Data.IsLeading, Breaks);
+        (bool, long) role = (Data.IsLeading, RoleLosses);
         if (role == _role) return;
         _role = role;
         EndTerm();
@@ -166,13 +166,13 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
         });
     }
 
-    void IShardLinks.Respond(Request request, Response response, bool afterCommit)
+    void IShardLinks.Respond(Request request, Response response, bool onceReplicated)
     {
         var rpc = (IncomingRpc)request.Sender!;
-        if (afterCommit && MayBeReplaced) rpc.RespondAtOnce(Response.Unknown("a primary has lost its role during a script").Encode());
+        if (onceReplicated && MayBeReplaced) rpc.RespondAtOnce(Response.Unknown("a primary has lost its role during a script").Encode());
         else if (_node.Options.MinReplicasToWrite > 0 && ReportsWrites(request, response))
-            RespondIfCopied(rpc, request, response, afterCommit);
-        else if (afterCommit) rpc.Respond(response.Encode());
+            RespondIfCopied(rpc, request, response, onceReplicated);
+        else if (onceReplicated) rpc.Respond(response.Encode());
         else rpc.RespondAtOnce(response.Encode());
     }
 
@@ -191,11 +191,11 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     private static bool ReportsWrites(Request request, Response response) =>
         response.Verdict == Verdict.Yes && (request.Verb == Verb.Commit || (request.Verb == Verb.Coordinate && request.Part.Writes));
 
-    // Nothing can refuse a part that has been decided, but its client need not be told that it is safe.
+    // Nothing can refuse a part that has been decided, but its client must not take it for replicated.
     // The response to Commit then has no results.
-    private void RespondIfCopied(IncomingRpc rpc, Request request, Response response, bool afterCommit)
+    private void RespondIfCopied(IncomingRpc rpc, Request request, Response response, bool onceReplicated)
     {
-        if (afterCommit) _calls.WhenCommitted(Respond);
+        if (onceReplicated) _calls.WhenCommitted(Respond);
         else Respond(isCommitted: true);
 
         void Respond(bool isCommitted) => rpc.RespondAtOnce((
@@ -255,7 +255,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
 
     private void EndTerm()
     {
-        Data.Holds.Clear();
+        Data.BackupHolds.Clear();
         _participant.EndTerm(_term);
         // The part that is running has lost its data, and nothing will come back for it.
         if (_runner.Running is not null) _term.GiveUp();

@@ -63,7 +63,7 @@ internal sealed class LockWaits : ITransactionLocks
         if (!MayWait(session, row) || (movesSlot ? !DelaysMove(call) : LockAgainst(session, row, call, effective) is null)) return false;
         LockSet? used = movesSlot ? null : _used.Build();
         bool isWide = used is not { Count: 1 } || !used[0].Resource.IsKey;
-        // Only these are resumed before their turn. After a claim that was granted, this is the next call of the session.
+        // Only these are resumed before a grant. After a claim that was granted, this is the next call of the session.
         bool hasWaited = _resumed.TryGetValue(session, out Waiter earlier) && earlier.Claim is not { IsGranted: true } && isWide;
         if (earlier.IsOverdue) return false;
         Claim? claim = used is null ? null : Claim.OfCall(session, used);
@@ -103,8 +103,8 @@ internal sealed class LockWaits : ITransactionLocks
         session.EndWait();
     }
 
-    /// <summary>The sessions that were resumed have had their turn.</summary>
-    public void EndTurns()
+    /// <summary>The sessions that were resumed have run their calls: their claims end.</summary>
+    public void ReleaseResumed()
     {
         foreach (Waiter waiter in _resumed.Values)
             if (waiter.Claim is { } claim) _locks.Release(claim);

@@ -7,7 +7,7 @@
 // Each attempt has a new id and reads the slot map anew. Waits for locks are in order of arrival, so the second attempt cannot starve.
 // While it pauses and probes, it holds no locks. A step has about 100 ms, and more when a shard has answered late.
 //
-// An attempt that waits for a lock or for its coordinator sends nothing that a sick shard would fail to answer in time. So it watches all
+// An attempt that waits for a lock or for its coordinator sends nothing that a sick shard would fail to answer in time. So it probes all
 // its shards, and gives up when one has been silent for a step. Those ahead in a queue thus leave it together, and not one step each.
 using System;
 using System.Collections.Generic;
@@ -34,7 +34,7 @@ public enum Retries
 /// <summary>A transaction whose client has no outcome yet.</summary>
 public sealed class OpenTransaction : IClientNode
 {
-    private const int MaxPauseMs = 50, WatchEveryMs = 20, ManyLocks = 64;
+    private const int MaxPauseMs = 50, CheckEveryMs = 20, ManyLocks = 64;
     private const int BytesPerMs = 20_000, RoundTripsPerStep = 2, TimeoutGrowth = 2;
 
     private const string Room = "512 MB, and a 24th of a machine's memory";
@@ -101,7 +101,7 @@ public sealed class OpenTransaction : IClientNode
     internal OpenTransaction Begin()
     {
         if (Excess(_first) is { } excess) _module.After(0, () => End(OutcomeKind.Refused, excess));
-        else Try();
+        else BeginAttempt();
         return this;
     }
 
@@ -126,10 +126,10 @@ public sealed class OpenTransaction : IClientNode
             _attempt!.StepTimeoutMs = StepTimeoutMs();
         }
 
-        if (_phase.Next is null) _attempt!.Finish(_parts.ForLocked(_caller), _parts.Coordinator);
+        if (_phase.Next is null) _attempt!.Finish(_parts.ForLocked(_caller), _parts.PreferredCoordinator);
         else _attempt!.Read(_parts.ForLocked(_caller));
-        // An attempt that locks in order is watched from its beginning.
-        if (_phase.Next is null && _locking == Locking.Optimistic) WatchShards(_attempt);
+        // An attempt that locks in order is checked from its beginning.
+        if (_phase.Next is null && _locking == Locking.Optimistic) CheckShardsLater(_attempt);
     }
 
     void IClientNode.Ended(Response outcome)
@@ -156,7 +156,7 @@ public sealed class OpenTransaction : IClientNode
         _state = next;
     }
 
-    private void Try()
+    private void BeginAttempt()
     {
         MoveTo(State.Attempting);
         PartFormat format = Transport.AllKnowKeyLocks ? _newestFormat : PartFormat.SlotLocks;
@@ -173,14 +173,14 @@ public sealed class OpenTransaction : IClientNode
         bool coordinatorLocks = _parts.Count == 1 || (_locking == Locking.Optimistic && _parts.AllWrite && Watched.Count == 0);
         if (_parts.Count > 1 && SilentSlot(stepTimeoutMs) is { } slot) _calls.Soon(() => Failed(TransactionTransport.NoAnswer(slot)));
         else if (_first.Next is not null) attempt.Lock(_parts.ForLocking(_caller, withCalls: true));
-        else if (coordinatorLocks) attempt.Finish(_parts.ForLocking(_caller, withCalls: true), _parts.Coordinator);
+        else if (coordinatorLocks) attempt.Finish(_parts.ForLocking(_caller, withCalls: true), _parts.PreferredCoordinator);
         else attempt.Lock(_parts.ForLocking(_caller, withCalls: false));
-        if (_locking == Locking.InOrder) WatchShards(attempt);
+        if (_locking == Locking.InOrder) CheckShardsLater(attempt);
     }
 
-    private void WatchShards(Attempt attempt)
+    private void CheckShardsLater(Attempt attempt)
     {
-        if (_parts.Count > 1 && attempt.HasClaims) _module.After(WatchEveryMs, () => CheckShards(attempt));
+        if (_parts.Count > 1 && attempt.HasClaims) _module.After(CheckEveryMs, () => CheckShards(attempt));
     }
 
     // Long waits for locks make steps longer, and say nothing about how fast a shard answers.
@@ -192,14 +192,14 @@ public sealed class OpenTransaction : IClientNode
         for (int i = 0; i < _parts.Count; i++)
         {
             int slot = _parts.SlotOf(i);
-            Transport.Watch(slot);
+            Transport.SendSharedProbe(slot);
             if (Transport.UnansweredMs(slot) < timeoutMs) continue;
             _leastProbeTimeoutMs = Grown(timeoutMs);
             attempt.GiveUp(TransactionTransport.NoAnswer(slot));
             return;
         }
 
-        WatchShards(attempt);
+        CheckShardsLater(attempt);
     }
 
     private int? SilentSlot(int stepTimeoutMs)
@@ -229,7 +229,7 @@ public sealed class OpenTransaction : IClientNode
     private void NoteDuration()
     {
         bool hasWaitedForLocks = _locking == Locking.InOrder && _leastStepTimeoutMs == 0;
-        if (!_parts.Writes || _parts.Count == 1 || hasWaitedForLocks || _calls.Serves(_parts.SlotOf(_parts.Coordinator))) return;
+        if (!_parts.Writes || _parts.Count == 1 || hasWaitedForLocks || _calls.Serves(_parts.SlotOf(_parts.PreferredCoordinator))) return;
         for (int i = 0; i < _parts.Count; i++) Transport.NoteRoundTrip(_parts.SlotOf(i), (_node.Now.Monotonic - _attemptedAt) / 2);
     }
 
@@ -242,7 +242,7 @@ public sealed class OpenTransaction : IClientNode
         if (_lockedAt is { } since && _node.Now.Monotonic - since >= _attempt!.StepTimeoutMs && failure.Verdict != Verdict.Busy)
             _leastStepTimeoutMs = Grown(_attempt.StepTimeoutMs);
         if (failure.Verdict == Verdict.Unsupported) _newestFormat = PartFormat.SlotLocks;
-        if (failure.Verdict is Verdict.Busy or Verdict.Unsupported) Try();
+        if (failure.Verdict is Verdict.Busy or Verdict.Unsupported) BeginAttempt();
         else Pause();
     }
 
@@ -261,7 +261,7 @@ public sealed class OpenTransaction : IClientNode
         _module.After(_pauseMs = Math.Clamp(2 * _pauseMs, 1, MaxPauseMs), () =>
         {
             if (_state == State.Ended) return;
-            if (_parts.Count == 1) Try();
+            if (_parts.Count == 1) BeginAttempt();
             else Probe();
         });
     }
@@ -278,7 +278,7 @@ public sealed class OpenTransaction : IClientNode
             if (response.Verdict == Verdict.Refused) End(OutcomeKind.Refused, response.Reason);
             else if (response.Verdict != Verdict.No && _node.Now.Monotonic >= _deadline) EndTimedOut(response.Reason);
             else if (--open == 0 && MayHaveBeenKilled()) EndTimedOut("its script has run long, and may have been killed");
-            else if (open == 0) Try();
+            else if (open == 0) BeginAttempt();
         }
     }
 

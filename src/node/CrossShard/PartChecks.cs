@@ -95,7 +95,7 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         return false;
     }
 
-    // A session that has lost its watches, or never had them, cannot vouch for a key.
+    // A session that has lost its watches, or never had them, does not know whether a key has changed.
     private bool HasChanged(PartWork work)
     {
         (Session? own, Session? forwarded) = runner.SessionsOf(work.Caller.Origin, work.Caller.ClientId);

@@ -46,8 +46,8 @@ internal sealed class PartRunner
     /// <summary>The limit on the commands and on the replies of a transaction, of which a node has several copies at a time.</summary>
     public long RoomBytes => Math.Min(Response.MaxResultBytes, _serving.Services.Propagation.AssuredBytes / 3);
 
-    /// <summary>Counts the runs during which this node may have been replaced.</summary>
-    public long LostRuns { get; private set; }
+    /// <summary>Counts the parts during which this node may have been replaced.</summary>
+    public long InterruptedParts { get; private set; }
 
     /// <summary>The session in which a client's commands run. It has no user if this node lacks the client's.</summary>
     public Session SessionFor(Caller caller)
@@ -103,7 +103,7 @@ internal sealed class PartRunner
         (Running, _hasRecord) = (null, false);
         // After a long script, the clock has the time of its end.
         if (_node.Now == then) _node.SetClock(present);
-        if (session.IsClosing) LostRuns++;
+        if (session.IsClosing) InterruptedParts++;
         if (part.Writes) NotePosition(work.Caller);
         return result?.ToArray() ?? [];
     }

@@ -61,19 +61,19 @@ public sealed class Plan
         new(reads) { Next = next, ReplyBytes = replyBytes };
 
     /// <summary>Calls whose replies are those of the client.</summary>
-    public static Plan Run(params IReadOnlyList<TransactionCall> calls) => new(calls);
+    public static Plan Of(params IReadOnlyList<TransactionCall> calls) => new(calls);
 
     /// <summary>The same for calls of a pipeline. They are refused where they would behave otherwise than one by one.</summary>
     public static Plan OfPipeline(IReadOnlyList<TransactionCall> calls) => new(calls) { IsPipelined = true };
 
     /// <summary>Calls of whose replies a function makes that of the client, in pieces.</summary>
-    public static Plan Run(IReadOnlyList<TransactionCall> calls, Func<byte[][], byte[][]> reply) => new(calls) { MakeReply = reply };
+    public static Plan Of(IReadOnlyList<TransactionCall> calls, Func<byte[][], byte[][]> reply) => new(calls) { MakeReply = reply };
 
-    /// <summary>Calls that stand for a reply which is known, unless one of them fails.</summary>
-    public static Plan Run(IReadOnlyList<TransactionCall> calls, byte[] reply) =>
-        Run(calls, replies => [Array.Find(replies, static each => each is [(byte)'-', ..]) ?? reply]);
+    /// <summary>Calls whose reply to the client is known beforehand, unless one of them fails.</summary>
+    public static Plan Of(IReadOnlyList<TransactionCall> calls, byte[] reply) =>
+        Of(calls, replies => [Array.Find(replies, static each => each is [(byte)'-', ..]) ?? reply]);
 
-    public static Plan Answer(byte[] reply) => Run([], reply);
+    public static Plan Answer(byte[] reply) => Of([], reply);
 
     /// <summary>After a read: nothing runs. Unlike an answer, it holds also if the locks have been lost meanwhile.</summary>
     public static Plan Refusal(string error) => new([]) { Error = error };
@@ -83,7 +83,7 @@ public sealed class Plan
     {
         TransactionCall[] last = [.. plans.Where(static plan => plan.Next is null).SelectMany(static plan => plan.Calls)];
         Plan[] reading = Array.FindAll(plans, static plan => plan.Next is not null);
-        return reading.Length == 0 ? Run(last, Distribute) : new Plan([.. reading.SelectMany(static plan => plan.Calls)])
+        return reading.Length == 0 ? Of(last, Distribute) : new Plan([.. reading.SelectMany(static plan => plan.Calls)])
         {
             Next = GoOn,
             Locks = [.. reading.SelectMany(static plan => plan.Locks)],

@@ -31,7 +31,7 @@ public static class RecordCommands
         else if (call.Count == 5 && call.IsKeyword(2, "END"u8)) End(ref call, session, serving, crossShard);
         else if (call.Count == 4 && call.IsKeyword(2, "HOLD"u8)) Hold(ref call, session, shard);
         else if (call.Count != 3 || !call.IsKeyword(2, "RELEASE"u8)) call.Reply.Error(ErrorReplies.Syntax);
-        else call.Reply.Integer(shard.Data.Holds.Remove(session.Id, out MonotonicMs until) && until > node.Now.Monotonic ? 1 : 0);
+        else call.Reply.Integer(shard.Data.BackupHolds.Remove(session.Id, out MonotonicMs until) && until > node.Now.Monotonic ? 1 : 0);
     }
 
     [Command("CLUSTER|SYNCTXN", arity: 4, Flags.Write | Flags.Admin | Flags.Stale | Flags.Loading | Flags.NoScript, Group.Cluster,
@@ -116,7 +116,7 @@ public static class RecordCommands
         else if (!shard.Data.IsLeading) call.Reply.Error("ERR This node is no primary"u8);
         else
         {
-            shard.Data.Holds[session.Id] = shard.Data.Now.Monotonic + ms;
+            shard.Data.BackupHolds[session.Id] = shard.Data.Now.Monotonic + ms;
             call.Reply.Ok();
         }
     }

@@ -29,13 +29,13 @@ internal sealed class ShardData(
     public bool CanWrite => IsLeading && serving.Pause.Scope == PauseScope.None;
 
     /// <summary>The backups that keep this node from storing new records, by the id of their session, with the end of each hold.</summary>
-    public Dictionary<long, MonotonicMs> Holds { get; } = [];
+    public Dictionary<long, MonotonicMs> BackupHolds { get; } = [];
 
-    public bool IsHeld
+    public bool IsHeldForBackup
     {
         get
         {
-            foreach (MonotonicMs until in Holds.Values)
+            foreach (MonotonicMs until in BackupHolds.Values)
                 if (until > Now.Monotonic) return true;
             return false;
         }
@@ -67,7 +67,7 @@ internal sealed class ShardData(
         if (Lack(Features.Transactions) is { } lack)
             return Response.Refused($"ERR A transaction that writes on several shards is refused: {lack}");
         if (part.Format == PartFormat.KeyLocks && Lack(Features.KeyLocks) is { } older) return new Response(Verdict.Unsupported, [], older);
-        return IsHeld ? Response.Later("a backup holds back transactions") : checks.Check(ref part, time);
+        return IsHeldForBackup ? Response.Later("a backup holds back transactions") : checks.Check(ref part, time);
     }
 
     public bool ExpiresBetween(Part part, UnixMs earlier, UnixMs later) => checks.ExpiresBetween(part, earlier, later);

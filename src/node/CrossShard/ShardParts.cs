@@ -34,15 +34,15 @@ internal sealed class ShardParts
     private IReadOnlyList<TransactionCall> _assigned = [];
     private Shard? _firstWritten;
 
-    /// <summary>Locks what the plan and the watched keys need, and assigns the calls of its first phase.</summary>
+    /// <summary>Lists the locks that the plan and the watched keys need, and assigns the calls of its first phase.</summary>
     public ShardParts(NodeState node, CallsModule calls, PartFormat format, Plan first, IReadOnlyList<KeyName> watched)
     {
         (_node, _calls, _format, _isPipelined) = (node, calls, format, first.IsPipelined);
-        for (int i = 0; i < first.Locks.Count; i++) Lock(first.Locks[i].Resource, first.Locks[i].IsExclusive);
+        for (int i = 0; i < first.Locks.Count; i++) AddLock(first.Locks[i].Resource, first.Locks[i].IsExclusive);
         for (int i = 0; i < watched.Count; i++)
         {
             var key = Resource.OfKey(node.KeySlots.Of(watched[i].Key).Value, watched[i].Key);
-            (Lock(key, isExclusive: false).Watched ??= []).Add(watched[i]);
+            (AddLock(key, isExclusive: false).Watched ??= []).Add(watched[i]);
         }
 
         Assign(first.LaterCalls, locks: true);
@@ -66,9 +66,10 @@ internal sealed class ShardParts
     public bool RunsScript => _shards.Exists(static shard => shard.RunsScript);
 
     /// <summary>The index of the part that should coordinate: this node's, which saves a round trip, or that of the first write.</summary>
-    public int Coordinator => _shards.FindIndex(static shard => shard is { Writes: true, Owner.IsMyself: true }) is >= 0 and var own
-        ? own
-        : Math.Max(0, _shards.IndexOf(_firstWritten!));
+    public int PreferredCoordinator =>
+        _shards.FindIndex(static shard => shard is { Writes: true, Owner.IsMyself: true }) is >= 0 and var own
+            ? own
+            : Math.Max(0, _shards.IndexOf(_firstWritten!));
 
     /// <summary>The slot to which the requests of a part are addressed.</summary>
     public int SlotOf(int part) => _shards[part].Locks.Slot;
@@ -133,7 +134,7 @@ internal sealed class ShardParts
             NoteCommand(shard, row);
             bool isExclusive = KeyLock.IsExclusiveFor(row);
             for (var keys = new CallKeys(row, arguments); locks && keys.MoveNext();)
-                Lock(call.ResourceOf(row, call.Slot, arguments[keys.Position]), isExclusive);
+                AddLock(call.ResourceOf(row, call.Slot, arguments[keys.Position]), isExclusive);
         }
     }
 
@@ -146,7 +147,7 @@ internal sealed class ShardParts
         for (int key = 0, at = row.FirstKey; key < count; key++, at += step)
         {
             int slot = _node.KeySlots.Of(call[at]).Value;
-            Shard shard = locks ? Lock(KeyLock.ResourceOf(row, slot, call[at]), isExclusive) : ShardLocking(slot);
+            Shard shard = locks ? AddLock(KeyLock.ResourceOf(row, slot, call[at]), isExclusive) : ShardLocking(slot);
             if (CollectionsMarshal.AsSpan(shard.Shares) is not [.., var last] || last.Call != index || !(spansSlots || last.Slot == slot))
             {
                 shard.Shares.Add(new Share(index, row, slot, shard.Keys.Count, 0));
@@ -176,7 +177,7 @@ internal sealed class ShardParts
         if (row.MayWrite) _firstWritten ??= shard;
     }
 
-    private Shard Lock(Resource resource, bool isExclusive)
+    private Shard AddLock(Resource resource, bool isExclusive)
     {
         Shard shard = ShardOwning(resource.Slot);
         shard.Wanted.Add(_format == PartFormat.KeyLocks ? resource : Resource.OfSlot(resource.Slot), isExclusive);

@@ -113,7 +113,7 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
             ClientId = members[0].Caller.ClientId,
             FurtherClientIds = kind.Writes ? [.. members[1..].ConvertAll(static member => member.Caller.ClientId)] : null,
         };
-        Plan plan = kind.IsPipelined ? Plan.OfPipeline(combined) : Plan.Run(combined);
+        Plan plan = kind.IsPipelined ? Plan.OfPipeline(combined) : Plan.Of(combined);
         module.Begin(new Submission(caller, plan, Retries.AfterConflict, outcome => Ended(kind, members, outcome)), []);
     }
 

@@ -54,9 +54,9 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
             : 0;
 
     /// <summary>Sends the shared probe to the owner of a slot, unless it is under way.</summary>
-    public void Watch(int slot)
+    public void SendSharedProbe(int slot)
     {
-        if (calls.OwnerOf(slot) is { } owner) Watch(owner, slot);
+        if (calls.OwnerOf(slot) is { } owner) SendSharedProbe(owner, slot);
     }
 
     public static Response NoAnswer(int slot) => Response.Unknown($"the primary of hash slot {slot} has not answered");
@@ -119,11 +119,11 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
     private void Suspect(ClusterNode owner, int slot)
     {
         _silent.Add(owner);
-        Watch(owner, slot);
+        SendSharedProbe(owner, slot);
     }
 
     // The probe also ends when the connection does. Requests then fail at once.
-    private void Watch(ClusterNode owner, int slot)
+    private void SendSharedProbe(ClusterNode owner, int slot)
     {
         if (!_probedAt.TryAdd(owner, node.Now.Monotonic)) return;
         calls.RequestFromNode(owner, ProbeOf(slot) with { TimeoutMs = int.MaxValue }, _ =>

@@ -114,11 +114,11 @@ public sealed class OneServerModule : IModule, IDisposable
 
     internal Plan PlanOf(ClientCall request)
     {
-        if (request.Whole.Slot >= 0) return Plan.Run(request.Whole);
+        if (request.Whole.Slot >= 0) return Plan.Of(request.Whole);
         return RouteById[request.Row.Id] switch
         {
             Route.SplitByKey => request.Row.HasAllValues(request.Whole.Ranges.Length)
-                ? Plan.Run(request.Whole)
+                ? Plan.Of(request.Whole)
                 : Plan.Answer(RawReply.Error(ErrorReplies.WrongArity(request.Row.FullName))),
             Route.Conditional => ConditionalPlans.PlanOf(request, Scratch),
             _ => Computation.PlanOf(request, Scratch, _storage.Persistence),

@@ -11,7 +11,7 @@ internal enum LockMode : byte
     Shared = 0,
     Writes = 1,
 
-    /// <summary>It is the turn of an ordinary call. Calls do not conflict with each other.</summary>
+    /// <summary>It keeps the place of an ordinary call in a queue. Calls do not conflict with each other.</summary>
     Call = 2,
 
     /// <summary>It uses only some of what the resource contains. Such uses do not conflict with each other.</summary>
@@ -33,7 +33,7 @@ internal static class LockModes
 
 internal enum ClaimState { New, Waiting, Granted, Released }
 
-/// <summary>The locks of a part on one node, or the turn of an ordinary call that has met a lock.</summary>
+/// <summary>The locks of a part on one node, or the place in their queues of an ordinary call that has met a lock.</summary>
 public sealed class Claim
 {
     private readonly Entry[] _entries;
@@ -58,7 +58,7 @@ public sealed class Claim
         }
     }
 
-    /// <summary>An <see cref="OpenPart"/>, or whoever has made the call.</summary>
+    /// <summary>An <see cref="OpenPart"/>, or the session of the call.</summary>
     public object Owner { get; }
 
     public bool IsLock { get; }

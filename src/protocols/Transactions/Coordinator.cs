@@ -140,15 +140,15 @@ internal sealed class Coordinator(OpenParts parts, IShardData data, IShardLinks 
                 links.Send(new Request(Verb.Abort, part.Id with { Slot = other.Slot }, []) { FromSlot = part.Id.Slot });
         }
 
-        links.Respond(part.Request, refusal, afterCommit: false);
+        links.Respond(part.Request, refusal, onceReplicated: false);
     }
 
     private void EndRound(OpenPart part)
     {
         part.Due = data.Now.Monotonic + CommitAgainMs;
         if (part.AwaitedSlots.Count > 0 && parts.Obeys(TransactionRule.KeepDecision)) return;
-        // The decision and the run of every part have passed their commit points.
-        if (part.Request is { } request) links.Respond(request, OutcomeOf(part), afterCommit: false);
+        // The decision and the writes of every part are replicated.
+        if (part.Request is { } request) links.Respond(request, OutcomeOf(part), onceReplicated: false);
         (part.Request, part.Results) = (null, []);
         if (!data.CanWrite) return;
         parts.Remove(part);

@@ -36,9 +36,9 @@ public interface IShardLinks
     /// <summary>Delivers a request at most once. <see cref="Participant.Responded"/> follows, also if it was lost.</summary>
     void Send(Request request);
 
-    /// <summary>With <paramref name="afterCommit"/>, the response leaves only when all writes so far are committed in this term.</summary>
-    void Respond(Request request, Response response, bool afterCommit);
+    /// <summary>With <paramref name="onceReplicated"/>, it leaves only when all writes so far are replicated in this term.</summary>
+    void Respond(Request request, Response response, bool onceReplicated);
 
-    /// <summary><see cref="Participant.Replicated"/> follows when all writes so far are committed in this term.</summary>
+    /// <summary><see cref="Participant.Replicated"/> follows when all writes so far are replicated in this term.</summary>
     void AwaitReplication(PartId id);
 }

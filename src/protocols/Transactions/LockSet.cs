@@ -14,7 +14,7 @@ namespace Hexad.TransactionRules;
 /// </summary>
 public readonly record struct Resource(long Id)
 {
-    /// <summary>Stands for all slots.</summary>
+    /// <summary>All slots together.</summary>
     public static Resource Everything => OfSlot(SlotIndex.Count);
 
     public int Slot => (int)(Id >> 32);

@@ -47,7 +47,7 @@ public sealed class LockTable
         return earliest;
     }
 
-    /// <summary>Queues a claim. <see cref="TryGrant"/> returns it when its turn has come.</summary>
+    /// <summary>Queues a claim. <see cref="TryGrant"/> returns it when all its resources have admitted it.</summary>
     public void Enqueue(Claim claim)
     {
         Begin(claim, ClaimState.Waiting);

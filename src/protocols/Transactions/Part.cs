@@ -4,10 +4,10 @@ using Hexad.Wire;
 
 namespace Hexad.TransactionRules;
 
-/// <summary>Names one attempt: the run of the client's node, and a number that this run uses once.</summary>
-public readonly record struct TransactionId(long Run, long Number)
+/// <summary>Names one attempt: one start of the client's node, and a number that it uses once until it ends.</summary>
+public readonly record struct TransactionId(long Incarnation, long Number)
 {
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Run:x16}-{Number}");
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Incarnation:x16}-{Number}");
 }
 
 /// <summary>Names the part of a transaction that is addressed to a slot.</summary>
@@ -15,7 +15,7 @@ public readonly record struct PartId(TransactionId Transaction, int Slot)
 {
     public static PartId Read(ref FieldReader fields) => new(new TransactionId(fields.Number(), fields.Number()), fields.Slot());
 
-    public FieldWriter Write(FieldWriter fields) => fields.Number(Transaction.Run).Number(Transaction.Number).Number(Slot);
+    public FieldWriter Write(FieldWriter fields) => fields.Number(Transaction.Incarnation).Number(Transaction.Number).Number(Slot);
 }
 
 /// <summary>What a part may contain, by the nodes that have to read it. All parts of an attempt have the same format.</summary>
@@ -46,7 +46,7 @@ public sealed record Part(LockSet Locks, Work Work, bool Writes, PartFormat Form
     /// <summary>The slot to which its requests are addressed.</summary>
     public int Slot => Locks.Slot;
 
-    /// <summary>Whether its calls are single ones of a pipeline, which need no common time. 0.4.0 is not told.</summary>
+    /// <summary>Whether its calls are single ones of a pipeline, which need no common time. It is not sent to 0.4.0.</summary>
     public bool IsPipelined { get; init; }
 
     /// <summary>About how much of a writer's own buffer it needs.</summary>

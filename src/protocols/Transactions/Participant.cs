@@ -32,7 +32,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         if (request.Verb == Verb.Release)
         {
             Withdraw(request.Id);
-            links.Respond(request, Response.Yes, afterCommit: false);
+            links.Respond(request, Response.Yes, onceReplicated: false);
         }
         else if (!Serves(request.Id.Slot)) Refuse(request, NotServed);
         else if (request.Verb == Verb.Inquire) _coordinator.Inquired(request, part);
@@ -194,7 +194,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         part.MoveTo(Stage.Prepared);
         parts.Keep(part, new Intent(part.Id, part.Claim!.Time, request.FromSlot, part.Part!));
         data.Store(new RecordChange(part.Id, part.Record));
-        RespondWhenCommitted(request, Response.Yes with { LockTime = LockTimeOf(part) });
+        RespondOnceReplicated(request, Response.Yes with { LockTime = LockTimeOf(part) });
     }
 
     // What a read has seen counts only when its lock is confirmed, so it need not wait for the commit point.
@@ -205,9 +205,9 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         if (request.Verb == Verb.Confirm)
         {
             parts.Remove(part);
-            RespondWhenCommitted(request, response);
+            RespondOnceReplicated(request, response);
         }
-        else links.Respond(request, response, afterCommit: false);
+        else links.Respond(request, response, onceReplicated: false);
     }
 
     // Without an intent, that has been done before, or Prepare has not come yet and must not succeed under an old lock.
@@ -216,16 +216,16 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         if (part is not { Record: Intent { Part: var work } intent })
         {
             Withdraw(request.Id);
-            RespondWhenCommitted(request, Response.Yes);
+            RespondOnceReplicated(request, Response.Yes);
         }
         else if (!data.CanWrite) Refuse(request, Paused);
         else if (request.Verb == Verb.Abort
             || (!parts.Obeys(TransactionRule.CheckFirst) && data.Check(ref work, intent.Time, storesRecord: true) is not null))
         {
             Drop(part);
-            RespondWhenCommitted(request, Response.Yes);
+            RespondOnceReplicated(request, Response.Yes);
         }
-        else RespondWhenCommitted(request, new Response(Verdict.Yes, [Commit(part, request.Time)]));
+        else RespondOnceReplicated(request, new Response(Verdict.Yes, [Commit(part, request.Time)]));
     }
 
     private void End(OpenPart part, Response refusal)
@@ -240,7 +240,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         ? holder.DescribeLock()
         : "earlier calls wait for a key or its hash slot");
 
-    private void RespondWhenCommitted(Request request, Response response) =>
+    private void RespondOnceReplicated(Request request, Response response) =>
         links.Respond(request, response, parts.Obeys(TransactionRule.CommitFirst));
 
     // That a watched key has changed is a read.

@@ -8,6 +8,7 @@
 //   LockTable     shared and exclusive locks on keys and on slots, granted in order of arrival
 //
 // A part is what a transaction does on one shard. Commands cannot be undone, so a part runs only after the decision.
+// Commit is the second phase. Writes are replicated when they have passed the commit point of their node, where its replies wait.
 using System;
 
 namespace Hexad.TransactionRules;

@@ -306,11 +306,11 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
 
         public void Send(Request request) => world.Send(request, index);
 
-        public void Respond(Request request, Response response, bool afterCommit)
+        public void Respond(Request request, Response response, bool onceReplicated)
         {
             if (request.Sender is null) return;
-            if (afterCommit && !IsReplaced) Held = Held.Add(new Message(request, response));
-            else world._messages.Add(new Message(request, afterCommit ? Response.Unknown("") : response));
+            if (onceReplicated && !IsReplaced) Held = Held.Add(new Message(request, response));
+            else world._messages.Add(new Message(request, onceReplicated ? Response.Unknown("") : response));
         }
 
         public void AwaitReplication(PartId id) => Awaited = IsReplaced ? [] : Awaited.Add(id);

@@ -45,7 +45,7 @@ public sealed class CrossShardTests
         Plan move = Plan.Read(scene.Locks("{b}", "{c}"), [CallOf("TYPE {c}")], static _ => Plan.ReadMore([CallOf("LINDEX {b} 0")],
             static seen => seen[0][1] == '-' ? PlanOf() : PlanOf("LPOP {b}", $"RPUSH {{c}} {(char)seen[0][4]}")));
         Result[] all =
-            [.. Enumerable.Range(0, 7).Select(_ => scene.Begin((module, done) => module.Run(scene.Client.Session, move, [], done)))];
+            [.. Enumerable.Range(0, 7).Select(_ => scene.Begin((module, done) => module.Begin(scene.Client.Session, move, [], done)))];
         Assert.Equal(2, all.Count(result => scene.Await(result).Length == 0));
         Assert.Equal("*5 $1 1 $1 2 $1 3 $1 4 $1 5", scene.Ask("LRANGE {c} 0 -1"));
         scene.AwaitIdle();
@@ -65,7 +65,7 @@ public sealed class CrossShardTests
         scene.Cluster.Until(() => counts.Sum() >= 500);
         Assert.InRange(counts.Max() - counts.Min(), 0, 2);
 
-        void Loop(int index, NetClient client) => scene[index % 3].Node.CrossShard!.Run(client.Session,
+        void Loop(int index, NetClient client) => scene[index % 3].Node.CrossShard!.Begin(client.Session,
             index % 2 == 0 ? PlanOf("INCR {b}", "INCR {c}") : PlanOf("GET {c}", "GET {b}"), [], outcome =>
             {
                 Assert.Equal(outcome.Reply[0].ToArray(), outcome.Reply[1].ToArray());
@@ -84,7 +84,7 @@ public sealed class CrossShardTests
         scene.Client.Run(watch);
         scene.Ask(2, other);
         Plan calls = PlanOf("INCR {b}", "INCR {c}");
-        Assert.Equal(expected, scene.Await(scene.Begin((module, done) => module.Run(scene.Client.Session, calls, Keys("{a}"), done))));
+        Assert.Equal(expected, scene.Await(scene.Begin((module, done) => module.Begin(scene.Client.Session, calls, Keys("{a}"), done))));
         Assert.Equal(expected[0] == ':' ? ":1" : ":0", scene.Ask("EXISTS {c}"));
     }
 

@@ -190,8 +190,8 @@ public sealed class SlotLockTests
     {
         var scene = new TransactionScene(change: static options => options.ClusterNodeTimeoutMs = 60_000);
         scene.Stall(200, "INCR {b}", "INCR {c}");
-        Plan plan = Plan.Read(scene.Locks("{c}"), [], static _ => Plan.Run());
-        for (int i = 0; i < 20; i++) scene.Begin((module, done) => module.Run(scene.Client.Session, plan, [], done));
+        Plan plan = Plan.Read(scene.Locks("{c}"), [], static _ => Plan.Of());
+        for (int i = 0; i < 20; i++) scene.Begin((module, done) => module.Begin(scene.Client.Session, plan, [], done));
         scene.Net.Run(20);
         scene[2].IsFrozen = true;
         NetClient writer = scene.Waiting(1, "INCR", "{c}");

@@ -45,7 +45,7 @@ internal sealed class TransactionScene
         ShardedCluster.SlotOf(line.Split(' ').First(static word => word.StartsWith('{'))), 0,
         [.. line.Split(' ').Select(static word => Encoding.Latin1.GetBytes(word.Replace('~', ' ')))]);
 
-    public static Plan PlanOf(params string[] lines) => Plan.Run([.. lines.Select(CallOf)]);
+    public static Plan PlanOf(params string[] lines) => Plan.Of([.. lines.Select(CallOf)]);
 
     public KeyLock[] Locks(params string[] keys) => [.. keys.Select(key =>
         new KeyLock(this[0].Node.State.Commands["set"u8], ShardedCluster.SlotOf(key), Encoding.Latin1.GetBytes(key), isExclusive: true))];
@@ -56,7 +56,7 @@ internal sealed class TransactionScene
 
     public static void Begins(string expected, string? text) => Assert.StartsWith(expected, text, StringComparison.Ordinal);
 
-    public Result Begin(params string[] lines) => Begin((module, done) => module.Run(Client.Session, PlanOf(lines), [], done));
+    public Result Begin(params string[] lines) => Begin((module, done) => module.Begin(Client.Session, PlanOf(lines), [], done));
 
     public Result Begin(Func<CrossShardModule, Action<Outcome>, OpenTransaction> begin, int node = 2)
     {

@@ -36,7 +36,7 @@ public sealed class ClientCalls : ScheduledTask
 
     // Whether a channel has room to announce that GrantCredit has held back.
     private bool _owesCredit;
-    private Action? _whenSettled;
+    private Action? _afterOwnWrites;
 
     // Since when no attempt has succeeded, and what the next one waits for.
     private MonotonicMs? _failingSince;
@@ -82,15 +82,15 @@ public sealed class ClientCalls : ScheduledTask
     /// <summary>The nodes that have replied to a write.</summary>
     public IEnumerable<ClusterNode> WrittenNodes => _written;
 
-    /// <summary>Whether the client's writes on this node are committed. Else a failover could lose them and keep later calls.</summary>
-    public bool IsSettled => Client.Link is not { } link || !CommitPoint.HoldsWrites(link);
+    /// <summary>Whether its writes on this node are committed. Else a failover could lose them and keep later calls.</summary>
+    public bool AreOwnWritesCommitted => Client.Link is not { } link || !CommitPoint.HoldsWrites(link);
 
     internal Session Client { get; }
 
-    /// <summary>Calls an action once <see cref="IsSettled"/>, unless the calls are closed before.</summary>
-    public void WhenSettled(Action then)
+    /// <summary>Calls an action once <see cref="AreOwnWritesCommitted"/>, unless the calls are closed before.</summary>
+    public void AfterOwnWrites(Action then)
     {
-        _whenSettled += then;
+        _afterOwnWrites += then;
         AwaitCommit();
     }
 
@@ -149,8 +149,8 @@ public sealed class ClientCalls : ScheduledTask
     internal override void Continue()
     {
         Continue(owesCredit: false);
-        if (_whenSettled is not { } then || _ownWrites == OwnWrites.Awaited || _state == State.Closed) return;
-        _whenSettled = null;
+        if (_afterOwnWrites is not { } then || _ownWrites == OwnWrites.Awaited || _state == State.Closed) return;
+        _afterOwnWrites = null;
         then();
     }
 
@@ -159,7 +159,7 @@ public sealed class ClientCalls : ScheduledTask
         Invariant.That(_ownWrites == OwnWrites.Awaited);
         _ownWrites = OwnWrites.NotAwaited;
         if (_state == State.Closed) return;
-        if (IsSettled) _calls.Scheduler.Soon(this);
+        if (AreOwnWritesCommitted) _calls.Scheduler.Soon(this);
         else AwaitCommit();
     }
 
@@ -287,7 +287,7 @@ public sealed class ClientCalls : ScheduledTask
         if (_sentCount > 0 && (_sentCount >= _maxSentCount || isAsking || _mapVersion != _calls.Map.Version)) return;
         if (_retry is { } retry && _node.Now.Monotonic < retry.At && retry.RetryEpoch == _calls.Scheduler.RetryEpoch) return;
         _retry = null;
-        if (isOrdered && !IsSettled)
+        if (isOrdered && !AreOwnWritesCommitted)
         {
             AwaitCommit();
             return;

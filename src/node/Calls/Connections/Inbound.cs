@@ -84,7 +84,7 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
             case FrameKind.Open:
                 if (ClientName.Read(payload) is not { } name || _sessions.ContainsKey(frame.Id)) return false;
                 _sessionsByClient[name.Id] = _sessions[frame.Id] = new ForwardedSession(Node, Serving, calls, this, frame.Id, name);
-                if (Link is not null) calls.Peers.Watch();
+                if (Link is not null) calls.Peers.StartSilenceChecks();
                 return true;
             case FrameKind.RpcRequest:
                 return TakeRpc(frame, payload);
@@ -118,7 +118,7 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
 
     private bool TakeRpc(Frame frame, ReadOnlySpan<byte> payload)
     {
-        if (Link is not null) calls.Peers.Watch();
+        if (Link is not null) calls.Peers.StartSilenceChecks();
         if (frame.IsLast && !_arriving.ContainsKey(frame.Id)) return TryBegin(frame, RpcMessage.Read(payload, _lastTopic), null);
         if (!_arriving.TryGetValue(frame.Id, out ArrivingRpc? arriving)) arriving = _arriving[frame.Id] = new ArrivingRpc();
         if (frame.IsLast) _arriving.Remove(frame.Id);

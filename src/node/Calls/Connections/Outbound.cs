@@ -59,7 +59,7 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
         do _lastId = unchecked(_lastId + 1);
         while (!_open.TryAdd(_lastId, exchange));
         HadSlots |= Peer.ServesSlots;
-        if (Link is not null) calls.Peers.Watch();
+        if (Link is not null) calls.Peers.StartSilenceChecks();
         return _lastId;
     }
 

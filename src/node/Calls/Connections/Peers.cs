@@ -111,7 +111,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
     }
 
     /// <summary>A connection is in use: its peer has to show that it lives.</summary>
-    public void Watch()
+    public void StartSilenceChecks()
     {
         if (NextCheck == Scheduler.Never) NextCheck = node.Now.Monotonic + CheckEveryMs;
     }
@@ -177,7 +177,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
     private void CountSilence(Connection connection)
     {
         connection.SilentMs = connection.IsInUse ? connection.SilentMs + CheckEveryMs : 0;
-        if (connection.IsInUse) Watch();
+        if (connection.IsInUse) StartSilenceChecks();
     }
 
     private (Outbound, Inbound) OpenLoop(ClusterNode myself) =>
@@ -199,7 +199,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
         var connection = new Outbound(node, serving, calls, peer, link) { LogsIn = logsIn };
         link.Owner = _outbound[peer] = connection;
         node.Host.Connect(link);
-        Watch();
+        StartSilenceChecks();
         return connection;
     }
 }

@@ -45,7 +45,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
             return;
         }
 
-        pipeline.Begin(call);
+        pipeline.BeginAlone(call);
         call.Try(pipeline.PopsFromLaterKeys ? request.Keys.Count : 1);
     }
 
@@ -83,8 +83,8 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
             AcrossSlots.ReadStreams => StreamReads.PlanOf(request, port.Scratch, fixesIds: true),
             _ => ConditionalPlans.PlanOf(request, port.Scratch),
         };
-        if (port.Redelivery.Covers(request.Row)) pipeline.OpenSessions(request.Keys[..keyCount], () => pipeline.Run(plan, [], Tried));
-        else pipeline.Run(plan, [], Tried);
+        if (port.Redelivery.Covers(request.Row)) pipeline.OpenSessions(request.Keys[..keyCount], () => pipeline.Submit(plan, [], Tried));
+        else pipeline.Submit(plan, [], Tried);
     }
 
     private void Tried(Outcome outcome)
@@ -148,7 +148,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
             if (_places[i] == NoPlace) Join(i, i == 0 ? Math.Min(leftMs, wait.AgainInMs) : leftMs, leftMs);
         }
 
-        pipeline.Blocks();
+        pipeline.NoteBlocked();
     }
 
     private void Join(int index, long timeoutMs, long leftMs)

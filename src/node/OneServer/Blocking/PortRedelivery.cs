@@ -75,7 +75,7 @@ internal sealed class PortRedelivery : IRedeliveryAcrossNodes
     public void PutBackLater(int database, byte[] key, bool atHead, byte[] element)
     {
         var push = TransactionCall.Of(_node.KeySlots.Of(key).Value, database, ClientCall.Word(atHead ? "LPUSH" : "RPUSH"), key, element);
-        _crossShard.Run(_session ??= _serving.Sessions.AddInternal(), Plan.Run(push), [], outcome =>
+        _crossShard.Begin(_session ??= _serving.Sessions.AddInternal(), Plan.Of(push), [], outcome =>
         {
             if (outcome.Kind == OutcomeKind.Unknown) PutBackLater(database, key, atHead, element);
             else if (outcome.Kind == OutcomeKind.Done && outcome.Reply[0].Span is not [(byte)'-', ..]) _laterCount++;

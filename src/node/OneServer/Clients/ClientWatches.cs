@@ -47,7 +47,7 @@ internal sealed class ClientWatches
         };
         foreach (List<CallKey> keys in request.BySlot())
         {
-            // A second WATCH must not make a new owner vouch for the time before.
+            // A second WATCH must not go to a new owner, which knows nothing of earlier changes.
             keys.RemoveAll(key => !_known.Add(key.Identity));
             if (keys.Count == 0) continue;
             Keys.AddRange(keys.ConvertAll(static key => key.FullName));
@@ -59,7 +59,7 @@ internal sealed class ClientWatches
             if (!isOwn) open++;
         }
 
-        if (open > 0) _pipeline.Begin();
+        if (open > 0) _pipeline.BeginAlone();
         else _serving.Dispatcher.ReplyTo(_pipeline.Session).Ok();
     }
 

@@ -15,7 +15,7 @@ internal sealed class DrainingSessions(NodeState node, ServingModule serving)
     private const int BlocksAfterMs = 250;
 
     private readonly List<(Session Session, MonotonicMs Until)> _gone = [];
-    private readonly Queue<(Pipeline Pipeline, long ClientCall, MonotonicMs At)> _mayBlock = new();
+    private readonly Queue<(Pipeline Pipeline, long Request, MonotonicMs At)> _mayBlock = new();
 
     public void GoOnWithoutLink(Session session) => _gone.Add((session, node.Now.Monotonic + node.Options.ClusterCallTimeoutMs));
 
@@ -23,8 +23,8 @@ internal sealed class DrainingSessions(NodeState node, ServingModule serving)
 
     public void Poll()
     {
-        while (_mayBlock.TryPeek(out (Pipeline Pipeline, long ClientCall, MonotonicMs At) first) && first.At <= node.Now.Monotonic)
-            _mayBlock.Dequeue().Pipeline.Blocks(first.ClientCall);
+        while (_mayBlock.TryPeek(out (Pipeline Pipeline, long Request, MonotonicMs At) first) && first.At <= node.Now.Monotonic)
+            _mayBlock.Dequeue().Pipeline.NoteBlocked(first.Request);
         for (int i = _gone.Count - 1; i >= 0; i--)
         {
             (Session session, MonotonicMs until) = _gone[i];

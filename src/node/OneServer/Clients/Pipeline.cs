@@ -1,10 +1,10 @@
 // The requests of a client that are under way, and their replies. At any time these are either forwarded calls, which a collected run may
-// follow, or one request that runs alone.
+// follow, or one request that runs alone. A run is a sequence of reads, or of writes, of a pipeline: see RunCollector.
 //
 //   Open ◀─▶ Held       the next request waits for earlier replies
 //    │ ▲      │
 //    ▼ │      ▼
-//   Running ◀─┘         one request, or a run as one transaction; the session waits
+//   Alone ◀───┘         one request, or a run as one transaction; the session waits
 //    │
 //    ▼
 //   Blocked ─▶ Open     that request waits for other clients
@@ -29,8 +29,8 @@ internal delegate void CallEnded(byte[] reply, CallFault fault);
 /// <summary>What a client of the port waits for.</summary>
 internal sealed class Pipeline : ICallReceiver, ISessionWait
 {
-    // The tags of a call whose reply the client does not want, and of another that may write.
-    private static readonly object Silent = new(), Writing = new();
+    // The tag of a forwarded call is one of these, a CallEnded, or null for a read. WithoutReply counts as a write.
+    private static readonly object WithoutReply = new(), Writing = new();
 
     private readonly OneServerModule _port;
     private readonly ServingModule _serving;
@@ -53,7 +53,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     /// <summary>Raised when a node has lost what it knew of the client.</summary>
     public event Action<ClusterNode>? Lost;
 
-    private enum State { Open, Held, Running, Blocked }
+    private enum State { Open, Held, Alone, Blocked }
 
     public Session Session { get; }
 
@@ -123,7 +123,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     /// <summary>Also a slot of this node is reached by a call, which follows the slot if it leaves while the client waits.</summary>
     public void ForwardBlocking(CommandRow row, in Arguments call, int slot)
     {
-        Begin(this);
+        BeginAlone(this);
         // What a lost pop may have taken is put back, so it can be repeated.
         CallTraits traits = row.MayWrite && !_port.Redelivery.Covers(row) ? CallTraits.Writes : CallTraits.None;
         Calls.Send(slot, call, traits, TagOf(_alone.WantsReply, row.MayWrite));
@@ -132,7 +132,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     /// <summary>The same for a read whose arguments follow from the reply to another read. An error of that one is the reply.</summary>
     public void ForwardBlocking(TransactionCall first, Func<byte[], TransactionCall> readAfter)
     {
-        Begin(this);
+        BeginAlone(this);
         CallEnded ended = (reply, _) =>
         {
             if (Session.IsClosing) return;
@@ -145,14 +145,14 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
 
     public PortVerdict Broadcast(CommandRow row, in Arguments call)
     {
-        if ((row.Flags & DataFlags.Uses) != 0 && !Calls.IsSettled)
+        if ((row.Flags & DataFlags.Uses) != 0 && !Calls.AreOwnWritesCommitted)
         {
-            Calls.WhenSettled(Advance);
+            Calls.AfterOwnWrites(Advance);
             return Hold();
         }
 
         if (!_port.TryBroadcast(Session, row, call, Ended)) return PortVerdict.RunsHere;
-        Begin();
+        BeginAlone();
         if (row.MayWrite) Written.AddAll();
         return PortVerdict.Taken;
 
@@ -171,16 +171,16 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
 
     public void RunAlone(Plan plan)
     {
-        Begin();
-        Run(plan, [], End);
+        BeginAlone();
+        Submit(plan, [], End);
     }
 
     /// <summary>The present request runs alone, until <see cref="End(ReadOnlySpan{ReadOnlyMemory{byte}})"/>.</summary>
-    public void Begin(ISessionWait? wait = null)
+    public void BeginAlone(ISessionWait? wait = null)
     {
         Invariant.That(_state == State.Open);
         _alone = (_alone.Number + 1, WantsReply);
-        MoveTo(State.Running, wait);
+        MoveTo(State.Alone, wait);
         if (wait is not null) _port.DrainingSessions.MayBlock(this, _alone.Number);
     }
 
@@ -188,22 +188,22 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     public void BeginRun()
     {
         _alone = (_alone.Number + 1, WantsReply: true);
-        MoveTo(State.Running);
+        MoveTo(State.Alone);
     }
 
     /// <summary>The request that runs alone waits for other clients: one that has ended its input, or left, has given it up.</summary>
-    public void Blocks()
+    public void NoteBlocked()
     {
-        if (_state != State.Running || Session.WaitsFor is null || Session.IsClosing) return;
+        if (_state != State.Alone || Session.WaitsFor is null || Session.IsClosing) return;
         MoveTo(State.Blocked);
         if (Session.HasLostLink) _serving.Sessions.Remove(Session);
         else CloseIfInputHasEnded();
     }
 
     /// <summary>The same, if that is still the request with this number.</summary>
-    public void Blocks(long request)
+    public void NoteBlocked(long request)
     {
-        if (request == _alone.Number) Blocks();
+        if (request == _alone.Number) NoteBlocked();
     }
 
     /// <summary>
@@ -220,7 +220,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     /// <summary>Replies to the request that runs alone.</summary>
     public void End(params ReadOnlySpan<ReadOnlyMemory<byte>> reply)
     {
-        Invariant.That(_state is State.Running or State.Blocked);
+        Invariant.That(_state is State.Alone or State.Blocked);
         if (_alone.WantsReply) Write(reply);
         MoveTo(State.Open);
     }
@@ -241,11 +241,11 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         if (outcome is { Kind: OutcomeKind.TimedOut, WrittenSlots.Length: > 0 }) WriteTimedOut();
     }
 
-    /// <summary>Runs a plan as a transaction, also if the client leaves.</summary>
-    public void Run(Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done)
+    /// <summary>Begins a plan as a transaction, which goes on if the client leaves.</summary>
+    public void Submit(Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done)
     {
         if (plan.Calls.Count == 0 && watched.Count == 0) done(new Outcome(OutcomeKind.Done, plan.ReplyOf([])));
-        else WhenSettled(() => _port.CrossShard.Submit(Session, plan, watched, Ended));
+        else AfterOwnWrites(() => _port.CrossShard.Submit(Session, plan, watched, Ended));
 
         void Ended(Outcome outcome)
         {
@@ -255,10 +255,10 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     }
 
     /// <summary>Goes on when what the client has written on this node is committed.</summary>
-    public void WhenSettled(Action then)
+    public void AfterOwnWrites(Action then)
     {
-        if (Calls.IsSettled) then();
-        else Calls.WhenSettled(then);
+        if (Calls.AreOwnWritesCommitted) then();
+        else Calls.AfterOwnWrites(then);
     }
 
     public void NoteWrites(Outcome outcome)
@@ -288,7 +288,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     /// <summary>When no forwarded call is open: begins the collected run, or lets a request that was held go on.</summary>
     public void Advance()
     {
-        if (Session.IsClosing || _state is State.Running or State.Blocked) return;
+        if (Session.IsClosing || _state is State.Alone or State.Blocked) return;
         if (_runs.HasCalls && _calls is not { Count: > 0 }) _runs.Flush();
         else if (_state == State.Held) MoveTo(State.Open);
         else CloseIfInputHasEnded();
@@ -320,7 +320,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         {
             if (tag is not null) Written.Add(Calls.Replier);
             _runs.NoteReply(hasParts ? _replyParts!.Length : part.Length);
-            if (tag != Silent)
+            if (tag != WithoutReply)
             {
                 if (hasParts) _link.Output.TakeAll(_replyParts!);
                 else _link.Output.Write(part);
@@ -335,14 +335,14 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     void ICallReceiver.Failed(object? tag, CallFault fault, string error)
     {
         _replyParts?.Clear();
-        if (fault == CallFault.Unknown) Abandon(error, wantsReply: tag != Silent);
+        if (fault == CallFault.Unknown) Abandon(error, wantsReply: tag != WithoutReply);
         else if (tag is CallEnded ended) ended(RawReply.Error(error), fault);
-        else if (tag != Silent) Write(RawReply.Error(error));
-        if (fault.IsTimeout() && (tag == Writing || tag == Silent)) WriteTimedOut();
+        else if (tag != WithoutReply) Write(RawReply.Error(error));
+        if (fault.IsTimeout() && (tag == Writing || tag == WithoutReply)) WriteTimedOut();
         CallHasEnded();
     }
 
-    void ICallReceiver.Blocked() => Blocks();
+    void ICallReceiver.Blocked() => NoteBlocked();
 
     void ICallReceiver.StateLost(ClusterNode node)
     {
@@ -350,7 +350,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         Lost?.Invoke(node);
     }
 
-    private static object? TagOf(bool wantsReply, bool writes) => !wantsReply ? Silent : writes ? Writing : null;
+    private static object? TagOf(bool wantsReply, bool writes) => !wantsReply ? WithoutReply : writes ? Writing : null;
 
     private CallTraits TraitsOf(bool writes) =>
         (writes ? CallTraits.Writes : CallTraits.None) | (IsRelaxed ? CallTraits.Unordered : CallTraits.None);
@@ -359,8 +359,8 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     private void MoveTo(State next, ISessionWait? wait = null)
     {
         State before = _state;
-        Invariant.That((before, next) is (State.Open, State.Held or State.Running) or (State.Held, State.Running)
-            or (State.Running, State.Blocked) or (not State.Open, State.Open));
+        Invariant.That((before, next) is (State.Open, State.Held or State.Alone) or (State.Held, State.Alone)
+            or (State.Alone, State.Blocked) or (not State.Open, State.Open));
         _state = next;
         if (before == State.Open) Session.Wait(wait);
         if (next != State.Open) return;
@@ -372,7 +372,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     private void CallHasEnded()
     {
         if (Calls.Count > 0 || Session.IsClosing) return;
-        if (_state is State.Running or State.Blocked && ReferenceEquals(Session.WaitsFor, this)) End();
+        if (_state is State.Alone or State.Blocked && ReferenceEquals(Session.WaitsFor, this)) End();
         else Advance();
     }
 

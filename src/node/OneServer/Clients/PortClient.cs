@@ -4,7 +4,8 @@
 //   one slot                                   forwarded, or collected for a run; the next request is taken at once
 //   anything else                              waits until nothing is open, and then runs alone
 //
-// So the requests of a connection take effect in their order. ClientCalls keeps that order among those that are forwarded.
+// So the requests of a connection take effect in their order. ClientCalls keeps that order among those that are forwarded. One with keys in
+// several slots, such as MSET a 1 b 2, becomes a Plan, which CrossShardModule runs as a transaction.
 using Hexad.Commands;
 using Hexad.Keyspace;
 using Hexad.Serving;
@@ -63,7 +64,7 @@ internal sealed class PortClient : IPortClient
         if (mayListen && !_port.Broadcasts.Admits(Pipeline, row, call)) return Pipeline.Hold();
         bool hasKeys = CommandRouting.LeadsToKeys(route) && slot != CommandRouting.NoSlot;
         string? refusal = RefusalOf(row, route, call, slot);
-        bool isPlain = hasKeys && refusal is null && !Blocks(row, call);
+        bool isPlain = hasKeys && refusal is null && !MayBlock(row, call);
         if (isPlain && slot >= 0 && Pipeline.RunsHere(slot)) return RunHere(row);
         bool isPipelined = isPlain && (slot >= 0
             || (route == Route.SplitByKey && Pipeline.IsRelaxed && row.HasAllValues(call.Count)));
@@ -97,7 +98,7 @@ internal sealed class PortClient : IPortClient
         int count = 0, first = 0, end = 0;
         for (var keys = new CallKeys(row, call); keys.MoveNext(); end = keys.Position + row.Keys[0].Step)
             if (count++ == 0) first = keys.Position;
-        if (count > BlockedCall.MaxKeys && Blocks(row, call)) return PortErrors.TooManyKeys(row);
+        if (count > BlockedCall.MaxKeys && MayBlock(row, call)) return PortErrors.TooManyKeys(row);
         long bytes = _serving.Dispatcher.RunningBytes, maxBytes = _serving.State.Options.ClusterTransactionMaxBytes;
         for (int i = 1; i < call.Count && route is Route.SplitByKey or Route.Conditional; i++)
             if (i < first || (i >= end && row.AcrossSlots != AcrossSlots.ReadStreams))
@@ -105,7 +106,7 @@ internal sealed class PortClient : IPortClient
         return bytes > maxBytes ? PortErrors.TooLarge(row, maxBytes) : null;
     }
 
-    private static bool Blocks(CommandRow row, in Arguments call) =>
+    private static bool MayBlock(CommandRow row, in Arguments call) =>
         (row.Flags & Flags.Blocking) != 0 && (row.AcrossSlots != AcrossSlots.ReadStreams || StreamOptions.Of(call).BlockMs >= 0);
 
     // An error of this node has to wait for the earlier replies. The owner checks permissions in any case.
@@ -138,13 +139,14 @@ internal sealed class PortClient : IPortClient
         _serving.Dispatcher.ReplyTo(_session).Simple("QUEUED"u8);
     }
 
+    // A call with one slot comes here only if it may block.
     private void RunAlone(CommandRow row, in Arguments call, int slot)
     {
         // A call that follows its slot to another node begins anew there, and "$" would then skip the entries that have come meanwhile.
         if (slot >= 0 && SeriesPositions.IsRelative(row, call)) SeriesPositions.Forward(Pipeline, CopyOf(row, call));
         else if (slot >= 0 && !(row.AcrossSlots == AcrossSlots.ReadStreams && StreamReads.HasRelativeId(call)))
             Pipeline.ForwardBlocking(row, call, slot);
-        else if (Blocks(row, call)) BlockedCall.Begin(_port, Pipeline, CopyOf(row, call));
+        else if (MayBlock(row, call)) BlockedCall.Begin(_port, Pipeline, CopyOf(row, call));
         else if ((row.Flags & Flags.RunsScript) != 0) Pipeline.RunAlone(_port.Copies.PlanOf(_session, CopyOf(row, call)));
         else Pipeline.RunAlone(_port.PlanOf(CopyOf(row, call)));
     }

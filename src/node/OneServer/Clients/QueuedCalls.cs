@@ -39,7 +39,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             return PortVerdict.RunsHere;
         }
 
-        pipeline.Begin();
+        pipeline.BeginAlone();
         new QueuedCalls(port, serving, pipeline, watches).Begin();
         return PortVerdict.Taken;
     }
@@ -90,7 +90,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             else if (listed >= 0 && row.Has(Traits.ListsKeys))
             {
                 var request = new ClientCall(row, call.Words, database, _session.Resp3, _slots);
-                _keyed.Add((i, request, Plan.Run(request.Whole with { Slot = listed })));
+                _keyed.Add((i, request, Plan.Of(request.Whole with { Slot = listed })));
             }
             else if (isElsewhere)
             {
@@ -102,8 +102,8 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             {
                 var request = new ClientCall(row, call.Words, database, _session.Resp3, _slots);
                 if (usesAllKeys is not null) return PortErrors.AllKeysInTransaction(usesAllKeys);
-                if (request.RunsOnCopies) _keyed.Add((i, request, Plan.Run(request.Whole)));
-                else _keyed.Add((i, request, WithSource(row, call, database) is { } eval ? Plan.Run(eval) : port.PlanOf(request)));
+                if (request.RunsOnCopies) _keyed.Add((i, request, Plan.Of(request.Whole)));
+                else _keyed.Add((i, request, WithSource(row, call, database) is { } eval ? Plan.Of(eval) : port.PlanOf(request)));
             }
         }
 
@@ -191,7 +191,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         bool isOneCall = plan is { Next: null, Calls: [{ Slot: >= 0 }, ..] } && _watched.Count == 0
             && plan.Calls.All(call => call.Slot == plan.Calls[0].Slot && call.Database == _database.Index);
         if (isOneCall) Forward(TakeProlonging(plan.Calls[0].Slot) ? Together() : plan);
-        else pipeline.Run(plan, _watched, Transacted);
+        else pipeline.Submit(plan, _watched, Transacted);
 
         Plan Together() => Plan.Together([.. _keyed.Select(static call => call.Plan)], (i, reply) => _replies[_keyed[i].Index] = reply);
     }
@@ -213,7 +213,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             if (row.ProlongsTransactionWith is { } first && call.Words.Count > 1 && Ascii.EqualsIgnoreCase(call.Words[1], first))
             {
                 var request = new ClientCall(row, call.Words, database, _session.Resp3, _slots);
-                _keyed.Add((index, request, Plan.Run(request.Whole with { Slot = slot })));
+                _keyed.Add((index, request, Plan.Of(request.Whole with { Slot = slot })));
             }
             else _elsewhere.Enqueue((index, database));
         }

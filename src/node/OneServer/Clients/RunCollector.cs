@@ -84,7 +84,7 @@ internal sealed class RunCollector(OneServerModule port, ServingModule serving, 
 
         pipeline.BeginRun();
         Retries retries = writes && calls.Count < LongRun ? Retries.None : Retries.AfterConflict;
-        pipeline.WhenSettled(() =>
+        pipeline.AfterOwnWrites(() =>
             port.CrossShard.Submit(Session, Plan.OfPipeline(calls), [], Ended, retries, writes ? int.MaxValue : MaxReadReplyBytes));
 
         void Ended(Outcome outcome)

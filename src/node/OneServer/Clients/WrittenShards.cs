@@ -10,7 +10,7 @@ namespace Hexad.OneServer;
 
 /// <summary>
 /// WAIT and WAITAOF: the least answer of the primaries that a client has written to, or of all if it has not written. One that
-/// has been lost or replaced cannot vouch for the writes. It counts as 0 until the client has been told so, and writes again.
+/// has been lost or replaced may lack the writes. It counts as 0 until the client has got that answer, and writes again.
 /// </summary>
 internal sealed class WrittenShards : ISessionWait
 {
@@ -49,7 +49,7 @@ internal sealed class WrittenShards : ISessionWait
     {
         var command = new CommandEncoder();
         command.Add(call);
-        _pipeline.Begin(this);
+        _pipeline.BeginAlone(this);
         Ask(command.Bytes, goals: call.Count - 2, reply => _pipeline.End(RawReply.Pieces(reply)));
     }
 

@@ -116,7 +116,7 @@ internal sealed class Computation
         List<TransactionCall> stores = [];
         foreach (CallKey key in _request.Keys)
             if (_request.MayWrite(key) && _scratch.Changed.Remove(key.Identity, out KeyChanges? changes)) stores.Add(Store(key, changes));
-        return Plan.Run(stores, reply);
+        return Plan.Of(stores, reply);
     }
 
     // The command has compared the new type with that of the stand-in.

@@ -29,10 +29,10 @@ internal static class ConditionalPlans
     public static Plan Pop(ClientCall request, int keyCount)
     {
         List<CallKey> keys = request.Keys[..keyCount];
-        if (keys.TrueForAll(key => key.Slot == keys[0].Slot)) return Plan.Run(request.With(keys));
+        if (keys.TrueForAll(key => key.Slot == keys[0].Slot)) return Plan.Of(request.With(keys));
         return request.Read(keys, keys.ConvertAll(static key => key.Call("TYPE")), types =>
             Array.FindIndex(types, Exists) is >= 0 and var first
-                ? Plan.Run(request.With([keys[first]]))
+                ? Plan.Of(request.With([keys[first]]))
                 : Plan.Answer(RawReply.NullArray(request.IsResp3)));
     }
 
@@ -53,7 +53,7 @@ internal static class ConditionalPlans
             if (RawReply.IsNull(seen[0])) return Plan.Answer(nothing);
             if (RawReply.IsError(seen[0]) || IsOther(seen[1], "list"u8)) return Plan.Answer(RawReply.WrongType);
             byte[] element = RawReply.TextOf(seen[0]).ToArray();
-            return Plan.Run([target.Call(toHead ? "LPUSH" : "RPUSH", element), source.Call(fromHead ? "LPOP" : "RPOP")], seen[0]);
+            return Plan.Of([target.Call(toHead ? "LPUSH" : "RPUSH", element), source.Call(fromHead ? "LPOP" : "RPOP")], seen[0]);
         });
     }
 
@@ -64,7 +64,7 @@ internal static class ConditionalPlans
         return request.Read(request.Keys, [source.Call("TYPE"), target.Call("TYPE"), source.Call("SISMEMBER", member)], seen =>
         {
             if (Exists(seen[0]) && (IsOther(seen[0], "set"u8) || IsOther(seen[1], "set"u8))) return Plan.Answer(RawReply.WrongType);
-            return Plan.Run(RawReply.NumberOf(seen[2]) == 0 ? [] : [source.Call("SREM", member), target.Call("SADD", member)], seen[2]);
+            return Plan.Of(RawReply.NumberOf(seen[2]) == 0 ? [] : [source.Call("SREM", member), target.Call("SADD", member)], seen[2]);
         });
     }
 
@@ -75,7 +75,7 @@ internal static class ConditionalPlans
         bool isCounted = request.Row.Keys[0].Find == KeyFind.KeyNum;
         if (end > request.Words.Length || (isCounted && !(NumberText.TryInt64(request.Words[1], out long n) && n == request.Keys.Count)))
             return Plan.Answer(scratch.ReplyWithoutKeys(request));
-        Plan all = Plan.Run(request.BySlot().ConvertAll(request.With), RawReply.Integer(1));
+        Plan all = Plan.Of(request.BySlot().ConvertAll(request.With), RawReply.Integer(1));
         bool mustExist = HasOption("XX");
         if (isCounted && !mustExist && !HasOption("NX")) return all;
         return request.Read(request.Keys, request.Keys.ConvertAll(static key => key.Call("TYPE")), types =>

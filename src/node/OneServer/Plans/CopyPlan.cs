@@ -162,7 +162,7 @@ internal sealed class CopyPlan
             if (Declared[name] is (var key, true)) stores.Add(_module.StoreOf(key with { Database = index }, changes, run.NeedsMemory));
         }
 
-        return Plan.Run(stores, stored =>
+        return Plan.Of(stores, stored =>
         {
             _module.Committed(this, run, progress.Bytes);
             return _reply(RawReply.FirstError(stored) is { } error ? Array.ConvertAll(Calls, _ => error) : run.Replies);

@@ -50,7 +50,7 @@ internal static class StreamReads
         List<CallKey> relative = keys.FindAll(key => fixesIds && IdOf(request, key) is [(byte)'$' or (byte)'+']);
         reads.AddRange(relative.Select(static key =>
             key.Call("XREVRANGE", [(byte)'+'], [(byte)'-'], ClientCall.Word("COUNT"), [(byte)'1'])));
-        return Plan.Run(reads, replies =>
+        return Plan.Of(reads, replies =>
         {
             for (int i = 0; i < relative.Count; i++) request.Words[relative[i].At + keys.Count] = LastIdOf(replies[keys.Count + i]);
             return Merge(request, replies[..keys.Count]);
@@ -75,10 +75,10 @@ internal static class StreamReads
             for (int i = 0; i < seen.Length; i++)
             {
                 byte[] id = IdOf(request, request.Keys[i]);
-                if (RawReply.IsError(seen[i]) || (id is not [(byte)'>'] && !StreamIdText.TryParse(id, 0, out _))) return Plan.Run(reads[i]);
+                if (RawReply.IsError(seen[i]) || (id is not [(byte)'>'] && !StreamIdText.TryParse(id, 0, out _))) return Plan.Of(reads[i]);
             }
 
-            return Plan.Run(reads, replies => Merge(request, replies));
+            return Plan.Of(reads, replies => Merge(request, replies));
         });
     }
 
