@@ -30,6 +30,18 @@ public sealed class LongUnionTests : IDisposable
     }
 
     [Theory]
+    [InlineData("-" + Tag)]
+    [InlineData("~" + Word)]
+    public void Many_negated_or_optional_clauses_cost_in_proportion_to_their_number(string member)
+    {
+        Fill(6000);
+        int[] ids = [.. Enumerable.Range(0, 3000).Select(static i => 2 * i)];
+        Assert.InRange(UnitsOf(All(ids), ""), 1, 2 * 10 * UnitsOf(All(ids[..300]), ""));
+
+        string All(int[] part) => Union(member, part).Replace('|', ' ');
+    }
+
+    [Theory]
     [InlineData(Tag, "#", "")]
     [InlineData(Tag, "#", "SCORER DISMAX")]
     [InlineData(Tag, "-# @g:{g1}", "")]

@@ -133,6 +133,8 @@ internal sealed class NotMatcher(QueryPlan plan, QueryNode node, Matcher child) 
 
     protected override string Kind => "NOT";
 
+    protected override bool Scans => false;
+
     public override void Score(in WindowBits documents, double weight, double[] scores)
     {
     }
@@ -154,6 +156,8 @@ internal sealed class OptionalMatcher(QueryPlan plan, QueryNode node, Matcher ch
     public override Matcher[] Children { get; } = [child];
 
     protected override string Kind => "OPTIONAL";
+
+    protected override bool Scans => false;
 
     public override void Score(in WindowBits documents, double weight, double[] scores) =>
         Children[0].Score(documents, weight * Weight, scores);
