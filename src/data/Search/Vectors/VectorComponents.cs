@@ -58,9 +58,10 @@ internal sealed class VectorComponents(VectorOptions options)
     {
         if (!array.IsArray || array.Count != options.Dimensions) return false;
         int at = 0;
+        bool isFloat = options.ElementType == VectorElementType.Float32;
         foreach (JsonValue item in array.Items)
         {
-            if (!item.IsNumber || double.IsNaN(_values[at++] = Rounded(item.Real))) return false;
+            if (!item.IsNumber || double.IsNaN(_values[at++] = isFloat ? (float)item.Real : Rounded(item.Real))) return false;
         }
 
         return true;

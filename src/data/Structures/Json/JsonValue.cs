@@ -84,7 +84,11 @@ public readonly unsafe struct JsonValue
 
     public bool IsContainer => (Tag | 1) == MapTag;
 
-    public bool IsNumber => Kind is JsonKind.Whole or JsonKind.LargeWhole or JsonKind.Real;
+    public bool IsNumber
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => (Tag & NullTag) != NullTag || Tag is >= SmallTag and <= LargeTag;
+    }
 
     public bool IsTrue => Bits == Of(true).Bits;
 
@@ -92,12 +96,16 @@ public readonly unsafe struct JsonValue
     public long Whole => Tag == SmallTag ? (long)(Bits << 16) >> 16 : *(long*)Payload;
 
     /// <summary>Any number as a double.</summary>
-    public double Real => Tag switch
+    public double Real
     {
-        SmallTag or LongTag => Whole,
-        LargeTag => (ulong)Whole,
-        _ => BitConverter.UInt64BitsToDouble(Bits),
-    };
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => Tag switch
+        {
+            SmallTag or LongTag => Whole,
+            LargeTag => (ulong)Whole,
+            _ => BitConverter.UInt64BitsToDouble(Bits),
+        };
+    }
 
     /// <summary>The bytes of a string, in UTF-8 and without escapes. They may be part of this word.</summary>
     [UnscopedRef]
