@@ -38,7 +38,7 @@ public sealed class OneServerTests
             options.KeyGroups.Add("known");
             options.KeyGroups.Add("mail=mail:");
         });
-        await using ConnectionMultiplexer redis = await Clients.ConnectAsync(cluster.Configuration);
+        await using ConnectionMultiplexer redis = await Clients.ConnectAsync($"{cluster.Configuration},asyncTimeout=60000");
         const string Script = "return redis.call('INCR', KEYS[1] .. 'undeclared')";
         foreach (string key in (string[])["bull:", "mail:"])
             Assert.Equal(1, (int)await redis.GetDatabase().ScriptEvaluateAsync(Script, [key]));

@@ -58,7 +58,8 @@ class Client:
 class Run:
     def __init__(self, hexad: str, folder: Path, started: list[Process]) -> None:
         self.folder, self.started = folder, started
-        self.shards = ThreeShards(hexad, folder, started, 0, "--cluster-key-groups")
+        # A primary that the workers keep busy has little time for a full copy, so a restarted replica should not need one.
+        self.shards = ThreeShards(hexad, folder, started, 0, ["--cluster-key-groups"], ["repl-backlog-size 1gb"])
         self.steady = self.shards.nodes[-1].client
         self.slot = self.slot_of(f"{PREFIX}:")
 

@@ -12,7 +12,7 @@ import subprocess
 import threading
 import time
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any, Callable, Sequence
 
 import redis
 
@@ -152,7 +152,8 @@ class SingleShard(Group):
 class ThreeShards(Group):
     """Six nodes share primary-port, so a kill can hit a client's own node. A seventh has its own, and is never elected or killed."""
 
-    def __init__(self, hexad: str, folder: Path, started: list[Process], window_ms: int, *flags: str) -> None:
+    def __init__(self, hexad: str, folder: Path, started: list[Process], window_ms: int, flags: Sequence[str] = (),
+                 options: Sequence[str] = ()) -> None:
         self.nodes, self.sentinel_ports, self.primary_port, self.shared_port = [], [], free_port(), free_port()
         self.turn = self.moves = 0
         shared = [f"primary-port {self.shared_port}", "primary-port-bind 127.0.0.1", "primary-port-shared yes"]
@@ -160,7 +161,7 @@ class ThreeShards(Group):
         for host, lines in [*((host, shared) for host in HOSTS * 2), (HOSTS[-1], steady)]:
             self.nodes.append(Server([hexad, "server"], host, folder, [
                 "cluster-enabled yes", f"cluster-port {free_port()}", "cluster-databases 16", "cluster-allow-replica-migration no",
-                "appendonly yes", f"redelivery-window {window_ms}", *lines]))
+                "appendonly yes", f"redelivery-window {window_ms}", *lines, *options]))
             started.append(self.nodes[-1])
         until(lambda: all(node.client.ping() for node in self.nodes), "the nodes answer")
         *six, last = (f"{node.host}:{node.port}" for node in self.nodes)
