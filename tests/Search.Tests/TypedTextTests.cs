@@ -54,6 +54,50 @@ public sealed class TypedTextTests
     }
 
     [Fact]
+    public void A_page_stays_found_while_its_text_is_typed()
+    {
+        using IndexedKeys keys = AllPages("english");
+        // Up to the end of the first word that is indexed, there may be nothing to look for.
+        const int FirstLength = 8;
+        foreach ((string key, string text) in Pages)
+        {
+            Assert.All(Enumerable.Range(FirstLength, text.Length - FirstLength + 1).Select(length => text[..length]),
+                typed => Assert.Contains(key, Type(keys, "$q*", typed), StringComparison.Ordinal));
+        }
+
+        keys.Write("HSET", "k", "t", "of theory");
+        Assert.Equal(("k", "k"), (Type(keys, "$q*", "th"), Type(keys, "$q*", "of the")));
+    }
+
+    [Theory]
+    [InlineData("english", "\uFB01nden e\uFB03cient", "finden efficient")]
+    [InlineData("english", "ｶﾀｶﾅのﾊﾟﾝとｳﾞｧｲｵﾘﾝ､ｺｰﾋｰｦﾄﾞｳｿﾞ", "カタカナのパンとヴァイオリン、コーヒーヲドウゾ")]
+    [InlineData("german", "Straße", "STRASSE")]
+    public void Two_ways_to_write_a_text_find_each_other(string language, string one, string other)
+    {
+        using var keys = new IndexedKeys($"UNICODEWORDS LANGUAGE {language} SCHEMA t TEXT");
+        keys.Write("HSET", "a", "t", one);
+        keys.Write("HSET", "b", "t", other);
+        Assert.All([one, other], input => Assert.Equal(["a", "b"], Type(keys, "$q", input).Split(' ').Order(StringComparer.Ordinal)));
+    }
+
+    [Fact]
+    public void A_parameter_in_quotes_is_a_phrase_and_one_for_a_tag_is_trimmed()
+    {
+        using var keys = new IndexedKeys("UNICODEWORDS SCHEMA t TEXT g TAG");
+        keys.Write("HSET", "k", "t", "The Lord of the Rings", "g", "old books");
+        Assert.Equal(("k", ""), (Type(keys, "@t:\"$q\"", "lord of the rings"), Type(keys, "\"$q\"", "rings lord")));
+        Assert.Equal(("k", "k"), (Type(keys, "@g:{$q}", " old books "), Type(keys, "@g:{$q*}", " old b")));
+    }
+
+    [Fact]
+    public void Characters_that_touch_are_highlighted_as_one()
+    {
+        using IndexedKeys keys = AllPages("english");
+        Assert.Contains("<b>ไทย</b>", keys.Reply("ไทย", "HIGHLIGHT"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_words_of_a_query_are_split_as_the_pages_are()
     {
         using IndexedKeys keys = AllPages("french");

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.InteropServices;
 using Hexad.Core;
 
 namespace Hexad.Search.Excerpts;
@@ -15,15 +16,16 @@ internal sealed class Excerpt
 
     private readonly byte[] _text;
     private readonly Tags _tags;
+    private readonly WordBreaks _breaks;
     private readonly List<List<Hit>> _fragments = [];
     private readonly List<byte> _output = [];
 
     public Excerpt(byte[] text, Tags tags, IndexDefinition definition, Func<ReadOnlySpan<byte>, bool> isMatchedWord)
     {
-        (_text, _tags) = (text, tags);
+        (_text, _tags, _breaks) = (text, tags, definition.BreaksOf(definition.Language));
         using var scratch = new GrowableBuffer();
         int position = 0, hits = 0;
-        for (var words = new Tokenizer(text, scratch, definition.BreaksOf(definition.Language)); hits < MaxHits && words.MoveNext();)
+        for (var words = new Tokenizer(text, scratch, _breaks); hits < MaxHits && words.MoveNext();)
         {
             if (definition.IsStopWord(words.Word)) continue;
             position++;
@@ -84,10 +86,15 @@ internal sealed class Excerpt
     {
         // Between ideographs, a limit may be within a character.
         while (end > 0 && end < _text.Length && (_text[end] & 0xC0) == 0x80) end++;
+        int markedEnd = -1;
         foreach (Hit hit in hits)
         {
             Copy(start, hit.Start, squeezes);
-            _output.AddRange(_tags.Open);
+            // Characters that touch share their tags.
+            if (_breaks == WordBreaks.Unicode && hit.Start == markedEnd)
+                CollectionsMarshal.SetCount(_output, _output.Count - _tags.Close.Length);
+            else _output.AddRange(_tags.Open);
+            markedEnd = hit.End;
             Copy(hit.Start, start = hit.End, squeezes);
             _output.AddRange(_tags.Close);
         }

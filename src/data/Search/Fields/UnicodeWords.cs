@@ -13,6 +13,13 @@ namespace Hexad.Search;
 internal static class UnicodeWords
 {
     private const int ZeroWidthSpace = 0x200B, ModifierApostrophe = 0x02BC, ArabicTatweel = 0x0640, FullWidthOffset = 0xFEE0;
+    private const int FirstLigature = 0xFB00, FirstHalfKana = 0xFF66, HalfVoicing = 0xFF9E, HalfSemiVoicing = 0xFF9F, KanaBytes = 3;
+
+    // The usual forms, in the order of the half-width ones.
+    private const string Kana = "ヲァィゥェォャュョッーアイウエオカキクケコサシスセソタチツテトナニヌネノハヒフヘホマミムメモヤユヨラリルレロワン";
+    private const string Unvoiced = "ウカキクケコサシスセソタチツテトハヒフヘホ", Voiced = "ヴガギグゲゴザジズゼゾダヂヅデドバビブベボ";
+    private const string BeforeSemiVoicing = "ハヒフヘホ", SemiVoiced = "パピプペポ";
+    private static readonly string[] Ligatures = ["ff", "fi", "fl", "ffi", "ffl", "st", "st"];
 
     private enum Role
     {
@@ -46,7 +53,7 @@ internal static class UnicodeWords
         return (start, end, first == Role.Single);
     }
 
-    /// <summary>Folds case and full-width forms, and drops what is ignored. The result is valid until the buffer is used again.</summary>
+    /// <summary>Folds case, widths and ligatures, and drops what is ignored. The result is valid until the buffer is used again.</summary>
     public static ReadOnlySpan<byte> Normalize(ReadOnlySpan<byte> word, GrowableBuffer scratch)
     {
         scratch.Clear();
@@ -56,10 +63,30 @@ internal static class UnicodeWords
         {
             if (RoleOf(word, out int code, out used) == Role.Ignored) continue;
             if (code is >= '!' + FullWidthOffset and <= '~' + FullWidthOffset) room[length++] = (byte)(code - FullWidthOffset);
+            else if ((uint)(code - FirstLigature) < Ligatures.Length)
+                length += Encoding.ASCII.GetBytes(Ligatures[code - FirstLigature], room[length..]);
+            else if (code is >= FirstHalfKana and < HalfVoicing)
+                length += new Rune(FullKanaOf(code, word[used..], ref used)).EncodeToUtf8(room[length..]);
             else foreach (byte part in word[..used]) room[length++] = part;
         }
 
         return room.Slice(length, CaseFolding.Fold(room[..length], room[length..]));
+    }
+
+    // The half-width forms have the sign of voicing as a character of its own, which is counted as used.
+    private static char FullKanaOf(int code, ReadOnlySpan<byte> rest, ref int used)
+    {
+        char plain = Kana[code - FirstHalfKana];
+        Rune.DecodeFromUtf8(rest, out Rune sign, out _);
+        (string from, string to) = sign.Value switch
+        {
+            HalfVoicing => (Unvoiced, Voiced),
+            HalfSemiVoicing => (BeforeSemiVoicing, SemiVoiced),
+            _ => ("", ""),
+        };
+        if (from.IndexOf(plain, StringComparison.Ordinal) is not (>= 0 and int at)) return plain;
+        used += KanaBytes;
+        return to[at];
     }
 
     private static Role RoleOf(ReadOnlySpan<byte> text, out int code, out int length)
@@ -68,6 +95,7 @@ internal static class UnicodeWords
         code = rune.Value;
         if (!isValid || code == '_') return Role.Letter;
         if (code is ZeroWidthSpace or ModifierApostrophe) return Role.Separator;
+        if (code is HalfVoicing or HalfSemiVoicing) return Role.Mark;
         if (code is ArabicTatweel or (>= 0xFE00 and <= 0xFE0F) or (>= 0xE0100 and <= 0xE01EF)) return Role.Ignored;
         return Rune.GetUnicodeCategory(rune) switch
         {

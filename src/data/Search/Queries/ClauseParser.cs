@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Runtime.InteropServices;
+using System.Text;
 using Hexad.Core;
 
 namespace Hexad.Search;
@@ -65,7 +66,7 @@ internal sealed class ClauseParser(IndexDefinition index, QueryLexer tokens)
                 $"'ismissing' requires field '{ArgumentCursor.Shown(index.Fields[field].Name)}' to be defined with 'INDEXMISSING'");
     }
 
-    public QueryNode ParsePattern(bool folds)
+    public QueryNode ParsePattern(bool folds, bool trims)
     {
         Token token = tokens.Take();
         PatternKind kind = token.Kind == TokenKind.Wildcard ? PatternKind.Wildcard
@@ -77,6 +78,7 @@ internal sealed class ClauseParser(IndexDefinition index, QueryLexer tokens)
         }
 
         byte[] text = kind == PatternKind.Wildcard ? GlobOf(tokens.RawValueOf(token)) : tokens.ValueOf(token);
+        if (trims) text = text[Ascii.Trim(text)];
         return Checked(new PatternNode(kind, folds ? CaseFolding.Fold(text) : text));
     }
 
@@ -187,14 +189,17 @@ internal sealed class ClauseParser(IndexDefinition index, QueryLexer tokens)
         var tags = new List<QueryNode>();
         do
         {
+            // As the tags of documents are.
+            bool trims = tokens.IsPlain(tokens.Current) && field >= 0 && index.Fields[field].Separator != 0;
             if (tokens.Current.IsAffix || tokens.Current.Kind == TokenKind.Wildcard)
             {
-                tags.Add(ParsePattern(folds));
+                tags.Add(ParsePattern(folds, trims));
                 continue;
             }
 
             List<byte> text = [.. tokens.TakeValue()];
             while (tokens.Current.IsValue) text.AddRange([(byte)' ', .. tokens.TakeValue()]);
+            if (trims) text = text[Ascii.Trim(CollectionsMarshal.AsSpan(text))];
             if (text.Count == 0 && (options & FieldOptions.IndexEmpty) == 0) tokens.Fail(NeedsIndexEmpty);
             tags.Add(new TermNode(folds ? CaseFolding.Fold(CollectionsMarshal.AsSpan(text)) : [.. text]));
         }

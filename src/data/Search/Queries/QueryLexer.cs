@@ -23,6 +23,9 @@ internal enum TokenKind : byte
 /// <summary>A token, with its text between the delimiters. A value may have a star before and after it.</summary>
 internal readonly record struct Token(TokenKind Kind, int Offset, int Start, int End, bool HasStarBefore = false, bool HasStarAfter = false)
 {
+    /// <summary>Whether a parameter is in quotes.</summary>
+    public bool IsPhrase { get; init; }
+
     public bool IsAffix => HasStarBefore || HasStarAfter;
 
     public bool IsValue => Kind >= TokenKind.Word && !IsAffix;
@@ -207,7 +210,14 @@ internal sealed class QueryLexer
 
     private Token? ScanValue(int start)
     {
-        if (QuoteEnd(start) is > 0 and int end) return new(TokenKind.Quoted, start, start + 1, (_at = end) - 1);
+        if (QuoteEnd(start) is > 0 and int end)
+        {
+            _at = end;
+            return _options.HasPlainParameters && CharAt(start + 1) == '$' && end > start + 3 && WordEnd(start + 2) == end - 1
+                ? new(TokenKind.Parameter, start, start + 2, end - 1) { IsPhrase = true }
+                : new(TokenKind.Quoted, start, start + 1, end - 1);
+        }
+
         if (CharAt(start) == '$' && WordEnd(start + 1) > start + 1)
             return new(TokenKind.Parameter, start, start + 1, _at = WordEnd(start + 1));
         if ((end = NumberEnd(start)) > start && WordEnd(end) == end) return new(TokenKind.Number, start, start, _at = end);

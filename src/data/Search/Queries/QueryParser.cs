@@ -84,7 +84,7 @@ internal sealed class QueryParser(IndexDefinition index, QueryLexer tokens, Quer
         if (!tokens.IsFirstDialect)
         {
             return owner == Owner.Or || next.IsAffix || mark == '%'
-                || next.Kind is TokenKind.Number or TokenKind.Parameter or TokenKind.Wildcard;
+                || next is { Kind: TokenKind.Number or TokenKind.Parameter or TokenKind.Wildcard, IsPhrase: false };
         }
 
         return mark != '~' && (owner == Owner.Optional || (owner == Owner.Not && mark != '-' && next.Kind != TokenKind.Quoted));
@@ -120,8 +120,8 @@ internal sealed class QueryParser(IndexDefinition index, QueryLexer tokens, Quer
         if (tokens.Sees('%')) return ParseFuzzy();
         if (token.Kind == TokenKind.Field) return isText ? tokens.FailSyntax() : ParseField();
         if (token.IsAffix && Texts.Takes(token)) return Texts.Parse();
-        if (token.IsAffix || token.Kind == TokenKind.Wildcard) return _clauses.ParsePattern(folds: true);
-        if (token.Kind == TokenKind.Quoted) return PhraseOf(tokens.RawValueOf(tokens.Take()));
+        if (token.IsAffix || token.Kind == TokenKind.Wildcard) return _clauses.ParsePattern(folds: true, trims: false);
+        if (token.Kind == TokenKind.Quoted || token.IsPhrase) return PhraseOf(tokens.RawValueOf(tokens.Take()));
         if (!isText && !tokens.IsFirstDialect && tokens.MarkOf(tokens.Following) == '(' && tokens.Accept("ismissing"))
         {
             return _clauses.ParseMissing();

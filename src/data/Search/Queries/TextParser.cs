@@ -34,8 +34,13 @@ internal sealed class TextParser(IndexDefinition index, QueryLexer tokens, Query
             else all.AddRange(run);
         }
 
-        // The only word is the start of others, even if it is a stop word.
-        if (all.Count == 0 && token.IsAffix && words is [var only]) return PatternOf(only, token.HasStarBefore, token.HasStarAfter);
+        // With nothing else to look for, the word at the star is a part of others, even if it is a stop word.
+        if (all.Count == 0 && words is [.., var last] && (token.HasStarAfter || (token.HasStarBefore && words.Count == 1)))
+        {
+            QueryNode pattern = PatternOf(last, token.HasStarBefore && words.Count == 1, token.HasStarAfter);
+            return new OrNode([new TermNode(last.Text), pattern]);
+        }
+
         return all.Count == 0 ? new NothingNode() : all.Count == 1 ? all[0] : new AndNode(all);
     }
 
@@ -56,13 +61,17 @@ internal sealed class TextParser(IndexDefinition index, QueryLexer tokens, Query
         return words;
     }
 
-    // A stop word drops out, and so does a start that is too short for a prefix: the rest of what has been typed still finds.
+    // A stop word drops out, and so does a start of one, or one that is too short for a prefix: the rest of the text still finds.
     private QueryNode? NodeOf(Word word, bool hasStarBefore, bool hasStarAfter)
     {
         if (!options.KeepsStopWords && index.IsStopWord(word.Text)) return null;
-        if (word.IsSingle || !(hasStarBefore || hasStarAfter)) return new TermNode(word.Text) { IsVerbatim = word.IsSingle };
+        var term = new TermNode(word.Text) { IsVerbatim = word.IsSingle };
+        // The marks of a character, such as a Thai vowel, may have yet to be typed.
+        if (word.IsSingle) return hasStarAfter && Breaks == WordBreaks.Unicode ? new OrNode([term, PatternOf(word, false, true)]) : term;
+        if (!hasStarBefore && !hasStarAfter) return term;
         if (word.Text.Length < options.Settings.MinPrefix) return null;
-        return new OrNode([new TermNode(word.Text), PatternOf(word, hasStarBefore, hasStarAfter)]);
+        if (hasStarAfter && !options.KeepsStopWords && index.BeginsStopWord(word.Text)) return null;
+        return new OrNode([term, PatternOf(word, hasStarBefore, hasStarAfter)]);
     }
 
     private QueryNode PatternOf(Word word, bool hasStarBefore, bool hasStarAfter) => clauses.Checked(

@@ -187,6 +187,8 @@ public sealed record IndexDefinition
 
     public bool IsStopWord(ReadOnlySpan<byte> word) => _stopWords.Has(word);
 
+    public bool BeginsStopWord(ReadOnlySpan<byte> start) => _stopWords.HasStart(start);
+
     public IndexDefinition WithSynonyms(string group, IEnumerable<string> terms) =>
         this with { Synonyms = [.. Synonyms.Concat(terms.Select(term => new Synonym(Tokenizer.Fold(term), group))).Distinct()] };
 
@@ -205,5 +207,12 @@ public sealed record IndexDefinition
             new HashSet<byte[]>(words.Select(LosslessUtf8.GetBytes), ByteStrings.Comparer).GetAlternateLookup<ReadOnlySpan<byte>>();
 
         public bool Has(ReadOnlySpan<byte> word) => _words.Contains(word);
+
+        public bool HasStart(ReadOnlySpan<byte> start)
+        {
+            foreach (byte[] word in _words.Set)
+                if (word.AsSpan().StartsWith(start)) return true;
+            return false;
+        }
     }
 }
