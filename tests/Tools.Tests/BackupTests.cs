@@ -134,6 +134,35 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    public void A_backup_stays_out_of_a_folder_to_which_another_is_written_but_not_after_a_crash_of_that()
+    {
+        string[] before = Files();
+        using (new FileStream(Path.Combine(_folder, "backup.lock"), FileMode.Create, FileAccess.Write, FileShare.None))
+        {
+            (int code, string output) = ScriptedCluster.Run("backup", _other.Address, _folder);
+            Assert.True(code == 1 && output.Contains("Another backup is being written", StringComparison.Ordinal), output);
+            Assert.DoesNotContain("SYNC", _other.Server.Asked);
+        }
+
+        Assert.Equal(0, ScriptedCluster.Run("backup", _a.Address, _folder).Code);
+        Assert.Equal(before, Files());
+    }
+
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    public void A_manifest_that_an_editor_has_saved_with_a_byte_order_mark_is_read(string encoding)
+    {
+        string manifest = Path.Combine(_folder, "nodes.json");
+        File.WriteAllText(manifest, File.ReadAllText(manifest).ReplaceLineEndings("\r\n"), Encoding.GetEncoding(encoding));
+        Assert.Equal(0, ScriptedCluster.Run("restore", "--dry-run", _other.Address, _folder).Code);
+    }
+
+    [Fact]
+    public void The_check_of_a_single_dump_names_the_program_for_that() =>
+        Assert.Contains($"check-rdb {DumpOf(_a)}", ScriptedCluster.Run("backup-check", DumpOf(_a)).Output, StringComparison.Ordinal);
+
+    [Fact]
     public void A_backup_asks_for_a_snapshot_that_needs_no_disk() =>
         Assert.Equal("REPLCONF capa eof rdb-only 1", _b.Server.Asked.TakeWhile(static asked => asked != "SYNC").Last());
 

@@ -3,7 +3,8 @@
 //   write *.rdb.new ─▶ write nodes.json.new ─▶ delete nodes.json ─▶ rename the dumps ─▶ rename nodes.json.new
 //   the earlier backup counts                  the new one counts, with the names that it has
 //
-// Meanwhile a reader that knows only nodes.json finds no backup, and never one with dumps of two times.
+// Meanwhile a reader that knows only nodes.json finds no backup, and never one with dumps of two times. A lock keeps a second
+// backup out of the folder during all of this.
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
@@ -32,7 +33,7 @@ internal sealed class BackupFolder(string folder)
 {
     private const int PieceBytes = 1 << 20;
     private const int ShortestDumpBytes = 18;
-    private const string ManifestName = "nodes.json", Draft = ".new";
+    private const string ManifestName = "nodes.json", Draft = ".new", LockName = "backup.lock";
 
     private readonly bool _hasEarlier = Path.Combine(folder, ManifestName) is var path && (File.Exists(path) || File.Exists(path + Draft));
 
@@ -42,13 +43,26 @@ internal sealed class BackupFolder(string folder)
     // The earlier backup has given way, and some files of its successor are still drafts.
     private bool IsHalfPublished => !File.Exists(Manifest) && File.Exists(Manifest + Draft);
 
+    /// <summary>Creates and locks a folder, until the result is disposed or this process ends. Null if another has the lock.</summary>
+    public static FileStream? TryLock(string folder)
+    {
+        string path = Path.Combine(Directory.CreateDirectory(folder).FullName, LockName);
+        try
+        {
+            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, 0, FileOptions.DeleteOnClose);
+        }
+        catch (IOException) when (File.Exists(path))
+        {
+            return null;
+        }
+    }
+
     /// <summary>Where a new dump is written. It is a draft only if the folder has an earlier backup to spare.</summary>
     public string DraftOf(string dump) => _hasEarlier ? dump + Draft : dump;
 
-    /// <summary>Before the first draft: creates the folder, and finishes what an interrupted <see cref="Publish"/> has left.</summary>
+    /// <summary>Before the first draft: finishes what an interrupted <see cref="Publish"/> has left.</summary>
     public void Prepare()
     {
-        Directory.CreateDirectory(folder);
         if (IsHalfPublished && Read(out _) is { } dumps) Rename(dumps.Select(static dump => dump.File));
         File.Delete(Manifest + Draft);
     }
@@ -93,7 +107,7 @@ internal sealed class BackupFolder(string folder)
         string manifest = readsDrafts ? Manifest + Draft : Manifest;
         try
         {
-            using JsonDocument document = JsonDocument.Parse(File.ReadAllBytes(manifest));
+            using JsonDocument document = JsonDocument.Parse(File.ReadAllText(manifest));
             return [.. document.RootElement.EnumerateArray()
                 .Where(static node => node.GetProperty("replicate").ValueKind == JsonValueKind.Null)
                 .Select(node => DumpOf(node, readsDrafts))];

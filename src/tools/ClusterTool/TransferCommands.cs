@@ -109,6 +109,20 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         if (!IsUsable(folder)) return 1;
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null) return 1;
+        if (request.DryRun) return Backup(map, folder);
+        FileStream? folderLock = null;
+        if (!Change(folder, () => folderLock = BackupFolder.TryLock(folder))) return 1;
+        using (folderLock)
+        {
+            if (folderLock is not null) return Backup(map, folder);
+        }
+
+        log.Bad($"[ERR] Another backup is being written to {folder}. Nothing was changed. Wait for its end, or use another folder.");
+        return 1;
+    }
+
+    private int Backup(ClusterMap map, string folder)
+    {
         int before = log.Errors;
         bool isHealthy = new ClusterCheck(map, log, request).Run(quiet: false);
         int errors = isHealthy ? 0 : log.Errors - before;
