@@ -17,12 +17,15 @@ public static class SharedOptions
         "primary-port", "sentinel-port", "sentinel-announce-port", "cluster-scale-order",
     ];
 
+    /// <summary>Those that begin like one of these, but decide what the clients of every node can rely on.</summary>
+    private static readonly string[] Exceptions = ["primary-port-order"];
+
     /// <summary>Parts of second names of other options.</summary>
     private static readonly string[] SecondNames =
         ["slave", "ziplist", "commandlog-execution", "commandlog-slow", "primaryauth", "primaryuser", "lua-time-limit"];
 
     /// <summary>Whether this is the first name of such an option.</summary>
     public static bool Has(string option) =>
-        !Array.Exists(Own, own => option.StartsWith(own, StringComparison.Ordinal))
+        (Exceptions.Contains(option) || !Array.Exists(Own, own => option.StartsWith(own, StringComparison.Ordinal)))
         && !Array.Exists(SecondNames, old => option.Contains(old, StringComparison.Ordinal));
 }

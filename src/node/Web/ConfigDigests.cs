@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Access;
 using Hexad.Core;
 using Hexad.Options;
@@ -14,7 +15,7 @@ internal sealed class ConfigDigests(NodeOptions options, UserTable users)
 {
     private const int UserBytes = 2, OptionBytes = 4;
 
-    public string OfUsers => Of(users.All, UserBytes);
+    public string OfUsers => Of(users.All.Select(static user => UserRules.Sorted(user.ToString())), UserBytes);
 
     public string OfOptions
     {
@@ -32,6 +33,6 @@ internal sealed class ConfigDigests(NodeOptions options, UserTable users)
         }
     }
 
-    private static string Of<T>(IEnumerable<T> lines, int bytes) =>
+    private static string Of(IEnumerable<string> lines, int bytes) =>
         Convert.ToHexStringLower(Sha256.Of(LosslessUtf8.GetBytes(string.Join('\n', lines))), 0, bytes);
 }

@@ -33,6 +33,9 @@ public sealed class ClusterMap : IDisposable
     /// <summary>Those of them that run a long script.</summary>
     public HashSet<string> Busy { get; } = [];
 
+    /// <summary>The ids of nodes that refuse our password, or ask for one.</summary>
+    public HashSet<string> Locked { get; } = [];
+
     /// <summary>Whether this is a single node without slots, as before <c>create</c>.</summary>
     public bool IsUnformed => _nodes is [{ Others.Count: 0, Slots.Count: 0 }];
 
@@ -81,6 +84,12 @@ public sealed class ClusterMap : IDisposable
         return (primary.ReplicaCount, replica.Location.Crowding(shard), -shard.Sum(member => member.Crowding(shard)));
     });
 
+    /// <summary>Why one of <see cref="Missing"/> cannot be used, as a sentence or more.</summary>
+    public string WhyMissing(NodeView view, CommandText commands) => Locked.Contains(view.Id)
+        ? NodeFindings.Locked(view, _nodes[0].Address, commands).ToLine()
+        : LeftOut.Contains(view.Id) ? $"{view.Host}:{view.Port} refuses the commands of this tool, or counts as failed."
+        : $"{view.Host}:{view.Port} does not respond.";
+
     /// <summary>Adds a node.</summary>
     public void Add(ClusterNode node) => _nodes.Add(node);
 
@@ -92,9 +101,10 @@ public sealed class ClusterMap : IDisposable
     private bool TryAdd(NodeView view, ClusterLog log, Credentials credentials)
     {
         if (view.Host.Length == 0 || view.Port == 0) return false;
-        ClusterNode? node = ClusterNode.Connect(new Endpoint(view.Host, view.Port), log, credentials);
+        ClusterNode? node = ClusterNode.Connect(new Endpoint(view.Host, view.Port), log, credentials, out bool refusesLogin);
+        bool isLoaded = node?.LoadView() == true;
+        if (refusesLogin || node is { RefusesLogin: true }) Locked.Add(view.Id);
         if (node is null) return false;
-        bool isLoaded = node.LoadView();
         // A node that has lost its files, or one of another cluster, may have the address of a lost one.
         if (isLoaded && node.Id != view.Id && !view.InHandshake)
         {

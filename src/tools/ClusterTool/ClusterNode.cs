@@ -70,14 +70,23 @@ public sealed class ClusterNode : IDisposable
     /// </summary>
     public string? MissingAnswer { get; private set; }
 
+    /// <summary>Whether it has refused the password, or has asked for one.</summary>
+    public bool RefusesLogin { get; private set; }
+
     /// <summary>The connection, for anything but commands and replies.</summary>
     public Connection Connection => _connection ?? throw new InvalidOperationException("The node is not connected");
 
     /// <summary>Connects and authenticates; null after an error.</summary>
-    public static ClusterNode? Connect(Endpoint endpoint, ClusterLog log, Credentials credentials)
+    public static ClusterNode? Connect(Endpoint endpoint, ClusterLog log, Credentials credentials) =>
+        Connect(endpoint, log, credentials, out _);
+
+    /// <summary>The same, with <see cref="RefusesLogin"/>.</summary>
+    public static ClusterNode? Connect(Endpoint endpoint, ClusterLog log, Credentials credentials, out bool refusesLogin)
     {
         var node = new ClusterNode(endpoint, log, credentials);
-        if (node.Reconnect(out _)) return node;
+        bool isConnected = node.Reconnect(out _);
+        refusesLogin = node.RefusesLogin;
+        if (isConnected) return node;
         node.Dispose();
         return null;
     }
@@ -175,6 +184,7 @@ public sealed class ClusterNode : IDisposable
             }
 
             fault = reply.IsError ? reply.Text : "";
+            RefusesLogin |= reply.IsError && reply.StartsWith("NOAUTH "u8);
             bool loading = reply.IsError && reply.StartsWith("LOADING "u8);
             if (!loading || Stopwatch.GetElapsedTime(start).TotalMilliseconds > LoadingPatienceMs)
             {
@@ -485,6 +495,7 @@ public sealed class ClusterNode : IDisposable
         {
             _connection = Connection.Open(Endpoint, Options);
             if (_credentials.Authenticate(_connection) is not { } refusal) return true;
+            RefusesLogin = true;
             _log.Bad($"Node {Address} replied with error:\n{refusal}");
         }
         catch (ConnectionException e)

@@ -17,11 +17,13 @@ internal sealed record ConfigDifference(
     public bool IsEmpty => Options.Length + OtherOptions.Length + Users.Length + SurplusUsers.Length == 0;
 
     /// <summary>Names, and no values: some are passwords.</summary>
-    public string Text => string.Join("; ", ((string[])
-    [
-        Listed("users", Users.Select(NameIn).Concat(SurplusUsers)),
-        Listed("options", Options.Select(static option => option.Key).Concat(OtherOptions)),
-    ]).Where(static part => part.Length > 0));
+    public string Text => Joined(Listed("users", Users.Select(NameIn).Concat(SurplusUsers)),
+        Listed("options", Options.Select(static option => option.Key).Concat(OtherOptions)));
+
+    /// <summary>What copy-config changes, with the new values that are no secrets.</summary>
+    public string Changes => Joined(Listed("users", Users.Select(NameIn)), Listed("users to be deleted", SurplusUsers),
+        Listed("options", Options.Select(static option =>
+            OptionComparison.IsSecret(option.Key) ? option.Key : $"{option.Key} {Invocation.Word(option.Value)}")));
 
     /// <summary>Null if a node does not show its users or options.</summary>
     public static ConfigDifference? Of(ClusterNode node, ClusterNode model, out string fault)
@@ -35,8 +37,9 @@ internal sealed record ConfigDifference(
 
         // A new requirepass replaces all passwords of the default user.
         bool resetsDefault = byLiveness[true].Any(static option => option.Key == "requirepass");
+        HashSet<string> present = [.. users.Select(UserRules.Sorted)];
         return new ConfigDifference([.. byLiveness[true]], [.. byLiveness[false].Select(static option => option.Key)],
-            [.. wantedUsers.Where(line => !users.Contains(line) || (resetsDefault && NameIn(line) == "default"))],
+            [.. wantedUsers.Where(line => !present.Contains(UserRules.Sorted(line)) || (resetsDefault && NameIn(line) == "default"))],
             [.. users.Select(NameIn).Except(wantedUsers.Select(NameIn))]);
     }
 
@@ -46,6 +49,8 @@ internal sealed record ConfigDifference(
     // Of a hidden secret, all that is known is that it is set.
     private static bool Differ(string first, string second) =>
         first == OptionComparison.Hidden || second == OptionComparison.Hidden ? first.Length == 0 || second.Length == 0 : first != second;
+
+    private static string Joined(params string[] parts) => string.Join("; ", parts.Where(static part => part.Length > 0));
 
     private static string Listed(string kind, IEnumerable<string> names) =>
         string.Join(", ", names) is { Length: > 0 } text ? $"{kind}: {text}" : "";

@@ -29,8 +29,7 @@ public sealed class CopyConfigCommand(ClusterRequest request, ClusterLog log)
         if (map is null) return 1;
         ClusterNode model = map.Nodes[0];
         List<PlanStep> steps = [];
-        List<string> left =
-            [.. map.Missing.Select(static view => $"{view.Host}:{view.Port} cannot be reached. Repeat this when it is up.")];
+        List<string> left = [.. map.Missing.Select(view => $"A node is left out. {map.WhyMissing(view, log.Commands)}")];
         foreach (ClusterNode node in map.Nodes.Skip(1))
         {
             if (ConfigDifference.Of(node, model, out string fault) is not { } difference)
@@ -42,7 +41,7 @@ public sealed class CopyConfigCommand(ClusterRequest request, ClusterLog log)
             if (difference.OtherOptions.Length > 0)
                 left.Add($"{node.Address} has options that cannot be copied: {string.Join(", ", difference.OtherOptions)}.");
             if ((difference with { OtherOptions = [] }) is not { IsEmpty: false } copied) continue;
-            steps.Add(new PlanStep("copy-config", $"Change {node.Address} ({copied.Text})", () => Copy(node, copied))
+            steps.Add(new PlanStep("copy-config", $"Change {node.Address} ({copied.Changes})", () => Copy(node, copied))
             {
                 Facts = [("node", node.Address), ("id", node.Id)],
             });

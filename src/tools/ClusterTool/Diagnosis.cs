@@ -116,8 +116,11 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     /// <summary>Those of them that run a long script.</summary>
     public IReadOnlySet<string> Busy { get; init; } = new HashSet<string>();
 
-    /// <summary>The problems. While a node runs a long script, most others would only follow from its silence.</summary>
-    public List<Finding> Findings() => Busy.Count > 0 ? [.. missing.Select(Missing)] :
+    /// <summary>The ids of missing nodes that refuse our password, or ask for one.</summary>
+    public IReadOnlySet<string> Locked { get; init; } = new HashSet<string>();
+
+    /// <summary>The problems. While a node runs a long script or lets nobody in, most others would only follow from its silence.</summary>
+    public List<Finding> Findings() => Busy.Count + Locked.Count > 0 ? [.. missing.Select(Missing)] :
     [
         .. Durability(), .. missing.Select(Missing), .. BusPorts(), .. Slots(), .. Down(), .. OldKeys(), .. FewVoters(), .. Replicas(),
         .. Outages.Findings(), .. Load(), .. Threads(), .. Memory(), .. Clocks(), .. Logins(), .. Users(),
@@ -143,6 +146,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     private Finding Missing(NodeView node)
     {
         if (Busy.Contains(node.Id)) return NodeFindings.Busy($"{node.Host}:{node.Port}");
+        if (Locked.Contains(node.Id)) return NodeFindings.Locked(node, nodes[0].Address, commands);
         if (LeftOut.Contains(node.Id))
         {
             return node.IsGone
@@ -365,7 +369,8 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
         {
             List<Patient> without = known.FindAll(node => !node.Users!.ContainsKey(name));
             List<IGrouping<string, Patient>>? rules = known.Except(without).GroupBy(static node => node.Version)
-                .Select(version => version.GroupBy(node => node.Users![name]).ToList()).FirstOrDefault(static groups => groups.Count > 1);
+                .Select(version => version.GroupBy(node => UserRules.Sorted(node.Users![name])).ToList())
+                .FirstOrDefault(static groups => groups.Count > 1);
             if (without.Count == 0 && rules is null) continue;
             yield return new Finding(
                 without.Count > 0 ? $"The ACL user {name} is missing on {Addresses(without)}."

@@ -21,7 +21,12 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             patients.Add(patient);
         }
 
-        var diagnosis = new Diagnosis(patients, [.. map.Missing], log.Commands) { LeftOut = map.LeftOut, Busy = map.Busy };
+        var diagnosis = new Diagnosis(patients, [.. map.Missing], log.Commands)
+        {
+            LeftOut = map.LeftOut,
+            Busy = map.Busy,
+            Locked = map.Locked,
+        };
         List<Finding> findings = [.. diagnosis.Findings(), .. GroupFindings(map)];
         if (!GroupState.Show(map, log)) return 1;
         CopyingScripts.Show(map, log);

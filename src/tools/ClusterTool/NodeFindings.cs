@@ -14,6 +14,19 @@ internal static class NodeFindings
         "Wait, or send it SCRIPT KILL (for a function, FUNCTION KILL), which ends a script that has not written. The primary of a "
         + "durable shard gives way to a replica after cluster-durable-script-timeout.");
 
+    /// <summary>A node runs, but the login that works on <paramref name="model"/> does not work there.</summary>
+    public static Finding Locked(NodeView node, string model, CommandText commands)
+    {
+        Credentials login = commands.Credentials;
+        string change = login.User is { } user ? $"ACL SETUSER {Invocation.Word(user)} on '>PASSWORD' +@all"
+            : $"CONFIG SET requirepass {(login.Password is null ? "''" : "PASSWORD")}";
+        CommandText anonymous = commands with { Credentials = login with { User = null, Password = null } };
+        return new Finding($"Node {node.Host}:{node.Port} runs, but {(login.Password is null ? "asks for a" : "refuses the")} password.",
+            "It cannot be examined, and other nodes may not be able to log in either.",
+            $"Give it the login of {model}. Add the one that it has now (--user, --pass), if any, to the first of these commands:\n"
+            + $"{anonymous.Node(node.Host, node.Port, change)}\n{commands.Tool($"copy-config {model}")}");
+    }
+
     /// <summary>A member has saved the data that it has given up.</summary>
     public static Finding Kept(string address, string path, CommandText commands)
     {

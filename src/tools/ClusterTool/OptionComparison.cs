@@ -21,6 +21,10 @@ internal static class OptionComparison
     public static bool CanBeCopied(string name) =>
         !FixedAtStart.Contains(name) && name is not ("cluster-bus-secret" or "cluster-bus-accepted-secret");
 
+    /// <summary>Whether the value of an option must not be printed.</summary>
+    public static bool IsSecret(string name) => name.Contains("pass", StringComparison.Ordinal)
+        || name.Contains("auth", StringComparison.Ordinal) || name.Contains("secret", StringComparison.Ordinal);
+
     /// <summary>A finding for each option that differs, unless every node has the default of its server.</summary>
     public static IEnumerable<Finding> Findings(IReadOnlyList<Patient> nodes, CommandText commands)
     {
@@ -34,8 +38,7 @@ internal static class OptionComparison
                 .GroupBy(node => isHidden && node.Options[name].Length > 0 ? Hidden : node.Options[name])
                 .OrderByDescending(static group => group.Count())];
             if (values.Count == 1 || knowing.TrueForAll(node => node.Options[name] == DefaultOf(name, node))) continue;
-            bool isSecret = name.Contains("pass", StringComparison.Ordinal) || name.Contains("auth", StringComparison.Ordinal)
-                || name.Contains("secret", StringComparison.Ordinal);
+            bool isSecret = IsSecret(name);
             yield return new Finding(
                 isSecret ? $"The option {name} differs between nodes."
                     : $"The option {name} is {string.Join(", and ", values.Select(static group =>

@@ -33,6 +33,30 @@ public sealed class CopyConfigTests : IDisposable
         Assert.DoesNotContain("Change", Tool("copy-config", $"127.0.0.1:{member.Port}").Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_node_that_refuses_the_password_is_not_called_down_and_the_advice_lets_the_tools_in()
+    {
+        (Server member, Server added) = (_nodes[0], _nodes[1]);
+        string address = $"127.0.0.1:{member.Port}";
+        member.Call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        Assert.Equal(0, Tool("add-node", $"127.0.0.1:{added.Port}", address).Code);
+        member.Call("ACL", "SETUSER", "shop", ">a", ">b", "~a", "~b", "+get", "+set", "(~c +get)", "(~d +get)");
+        added.Call("ACL", "SETUSER", "shop", ">b", ">a", "~b", "~a", "+set", "+get", "(~d +get)", "(~c +get)");
+        Assert.DoesNotContain("shop", Tool("doctor", address).Output + Tool("copy-config", address).Output, StringComparison.Ordinal);
+
+        member.Call("CONFIG", "SET", "primary-port-order", "relaxed", "masterauth", "secret", "requirepass", "secret");
+        string[] login = ["--pass", "secret", "--no-auth-warning", "--cluster-yes"];
+        string[] outputs = [Tool(["doctor", address, .. login]).Output, Tool(["copy-config", address, .. login]).Output];
+        Assert.All(outputs, output => Assert.Contains($":{added.Port} runs, but refuses the password", output, StringComparison.Ordinal));
+        Assert.All(outputs, static output => Assert.DoesNotMatch("del-node|recover|secret", output));
+        Outcome[] steps = [.. outputs[0].Split('\n').Where(static line => line.StartsWith(SourceTree.Hexad, StringComparison.Ordinal))
+            .Select(static line => line.Replace("PASSWORD", "secret", StringComparison.Ordinal))
+            .Select(static line => Shell.Run("/bin/sh", ["-c", $"echo yes | {line}"]))];
+        Assert.Equal([0, 0], steps.Select(static step => step.Code));
+        Assert.Contains("(options: masterauth, primary-port-order relaxed)", steps[1].Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("Change", Tool(["copy-config", address, .. login]).Output, StringComparison.Ordinal);
+    }
+
     public void Dispose() => Array.ForEach(_nodes, node => node.Dispose());
 
     private static Outcome Tool(params string[] arguments) => Shell.Run(SourceTree.Hexad, ["cli", "--cluster", .. arguments]);
