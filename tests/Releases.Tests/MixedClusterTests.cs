@@ -100,6 +100,21 @@ public sealed class MixedClusterTests
         }
     }
 
+    [Fact]
+    public void A_release_without_key_groups_is_told_why_it_cannot_join_a_cluster_that_has_them()
+    {
+        string? release = Environment.GetEnvironmentVariable(Variable);
+        Assert.SkipWhen(release is null, $"{Variable} names no program of a release (run scripts/test-release COMMIT)");
+        using Workspace today = new(SourceTree.Hexad), older = new(release!);
+        ServerProcess member = today.StartProcess("0", today.Port, "--cluster-enabled", "yes");
+        Endpoint added = older.Start("0", older.Port, "--cluster-enabled", "yes");
+        Assert.SkipWhen(added.Has("CLUSTER|KEY-GROUPS"), "the release has key groups");
+        member.Call("CLUSTER", "KEY-GROUPS", "ADD", "rq=rq:");
+        member.Call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        Outcome refused = Shell.Run(SourceTree.Hexad, ["cli", "--cluster", "add-node", $"{added}", member.Address]);
+        Assert.Matches("the key groups 'rq=rq:'.* runs Hexad 0\\.", refused.Output);
+    }
+
     private static void Restart(ProcessCluster cluster, ServerProcess node)
     {
         Assert.Equal(0, node.Stop());

@@ -44,6 +44,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
 
         string? misfit = SingleShard.Difference([map.Nodes[0], node]);
         if (misfit is null && DatabaseCounts.Lack(node, map.Masters) is { } lack) misfit = $"{lack} Nothing was changed.";
+        misfit ??= GroupMisfit(map.Nodes[0], node);
         if (misfit is null && node.IsSingleShard && !request.Slave)
             misfit = $"{SingleShard.StaysOne} To add the node as a replica, use {log.Option("slave")}.";
         if (misfit is not null)
@@ -72,6 +73,14 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         int exitCode = _run.Run(new Plan(AddingSteps(map, node, isMember, master)));
         if (exitCode == 0 && !request.DryRun) log.Good("[OK] New node added correctly.");
         return exitCode;
+    }
+
+    private static string? GroupMisfit(ClusterNode member, ClusterNode node)
+    {
+        if (GroupState.Of(member) is not { Groups: { IsEmpty: false } groups } || node.Knows("CLUSTER|KEY-GROUPS")) return null;
+        string? version = node.TryRequest(out Reply info, out _, "INFO", "server") ? InfoText.Field(info.Text, "hexad_version") : null;
+        return $"The cluster has the key groups '{groups}', so its nodes need Hexad 0.5.0 or later. {node.Address} runs "
+            + $"{(version is null ? "another server" : $"Hexad {version}")}. Nothing was changed.";
     }
 
     /// <summary>Whether an earlier run of the same command has done everything.</summary>
