@@ -126,7 +126,7 @@ public sealed class EverywhereTests
         Assert.Equal(_cluster.Ask(_cluster[0], "CONFIG SET timeout x"), Ask("CONFIG SET timeout x"));
         Assert.Equal(":1\r\n", Ask("ACL DELUSER shop"));
         _cluster[5].Kill();
-        Assert.Matches("^-ERR Only 5 of 6 nodes .*:7006", Ask("CONFIG SET timeout 0"));
+        Assert.Matches("^-ERR Only 5 of 6 nodes .* stays in effect on those.*:7006", Ask("CONFIG SET timeout 0"));
     }
 
     [Fact]

@@ -27,6 +27,7 @@ internal sealed class AllNodes(BroadcastRunner runner)
         else
         {
             broadcast.Fail($"ERR Only {responses.Length - failed.Length} of {responses.Length} nodes have confirmed this command. "
+                + "It stays in effect on those. "
                 + string.Join("; ", failed.Take(MaxNamedNodes).Select(static one => $"{CallErrors.NameOf(one.Node!)}: {ErrorOf(one)}")));
         }
     }
