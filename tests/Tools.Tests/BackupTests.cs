@@ -51,6 +51,7 @@ public sealed class BackupTests : IDisposable
     [InlineData("takes slots and ranges", "--only-slots", "16384")]
     [InlineData("takes slots and ranges", "--only-slots", "")]
     [InlineData("copies no keys", "--only-definitions", "--only-slots", "5")]
+    [InlineData("takes key groups", "--regrouped-by", "a")]
     [InlineData("Choose one", "--only-missing", "--replace")]
     public void A_restore_refuses_options_that_make_no_sense(string fault, params string[] options)
     {

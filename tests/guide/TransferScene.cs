@@ -32,7 +32,7 @@ public abstract class TransferScene : IDisposable
         {
             using var connection = Connection.Open(node.Endpoint);
             connection.Call("SELECT", $"{database}");
-            if (!(reply = connection.Call(command)).StartsWith("MOVED "u8)) break;
+            if (!(reply = connection.Call(command)).StartsWith("MOVED "u8) && !reply.StartsWith("ASK "u8)) break;
         }
 
         Assert.False(reply.IsError, $"{string.Join(' ', command.Take(3))}: {reply.Text}");

@@ -53,6 +53,7 @@ public static class ClusterOptions
         "to" => request with { To = value },
         "slots" => request with { Slots = CNumber.Int32(value) },
         "only-slots" => request with { OnlySlots = value },
+        "regrouped-by" => request with { OnlyRegrouped = true, RegroupedBy = value },
         "by" => request with { By = value },
         "timeout" => request with { TimeoutMs = Timeout(CNumber.Int32(value)) },
         "pipeline" => request with { Pipeline = CNumber.Int32(value) },

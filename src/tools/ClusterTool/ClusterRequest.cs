@@ -51,6 +51,9 @@ public sealed record ClusterRequest
     /// <summary>Whether restore copies only the keys that have another slot in the cluster than in the backup.</summary>
     public bool OnlyRegrouped { get; init; }
 
+    /// <summary>The key groups after that change, as text; null for those of the cluster.</summary>
+    public string? RegroupedBy { get; init; }
+
     /// <summary>How long scale, shrink and recover wait without progress.</summary>
     public int PatienceSeconds { get; init; } = 60;
 

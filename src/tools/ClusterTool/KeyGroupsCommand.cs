@@ -1,5 +1,5 @@
-using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Core;
@@ -15,7 +15,10 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
     // Each node rewrites its files, the replicas after their primaries.
     private const int ChangeTimeoutMs = 3_600_000;
 
-    /// <summary>How long the first node is asked again while it refuses: replicas may have yet to connect.</summary>
+    // Whether the nodes have called the change off because of stored keys.
+    private bool _hasFoundKeys;
+
+    /// <summary>How long a node is asked again while it refuses: replicas may have yet to connect.</summary>
     public int PatienceMs { get; init; } = 5000;
 
     /// <summary>Runs the command; returns the exit code.</summary>
@@ -39,23 +42,49 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
 
     private int Change(ClusterMap map, string verb, string argument)
     {
+        bool wasChanging = GroupState.Of(map.Nodes[0]) is { IsChanging: true };
         if (AwaitEnd(map, leastVersion: 0) is not [var state, ..]) return 1;
         KeyGroups? target = state.Groups.Without(argument);
         if (verb == "add" && !state.Groups.TryAdd(argument, out target, out string? error)) return Fail($"{error}.");
-        if (target.Equals(state.Groups)) return 0;
+        if (target.Equals(state.Groups))
+        {
+            string names = state.Groups.IsEmpty ? "none" : string.Join(", ", state.Groups.All.Select(static group => group.Name));
+            return verb == "add" || wasChanging ? 0 : Fail($"The cluster has no key group {Invocation.Word(argument)}. It has: {names}.");
+        }
+
         if (map.Missing.FirstOrDefault() is { } silent)
-            return Fail($"{silent.Host}:{silent.Port} does not respond. Key groups change only while all nodes are up.");
+            return Fail($"Key groups change only while all nodes are up. {map.WhyMissing(silent, log.Commands)}");
         if (map.Nodes.FirstOrDefault(static node => !node.Knows("CLUSTER|KEY-GROUPS")) is { } older)
             return Fail($"{older.Address} knows no key groups. All nodes need Hexad 0.5.0 or later.");
         PlanStep change = Step(map, verb, argument, target);
-        if (!request.DeleteKeys || map.Nodes[0].IsSingleShard) return new PlanRun(request, log).Run(new Plan([change]));
+        var run = new PlanRun(request, log);
+        if ((request.DeleteKeys || request.DryRun) && !map.Nodes.All(node => Send(node, "check"))) return 1;
+        if (map.Nodes[0].IsSingleShard || map.IsUnformed) return run.Run(new Plan([change]));
+        var keys = new Regrouping(map, state.Groups, target, log);
+        if (!request.DeleteKeys && !request.DryRun && run.Run(new Plan([change])) is var exitCode && !_hasFoundKeys) return exitCode;
+        if (!keys.CanCarryOver(request)) return 1;
+        if (request.DeleteKeys) return DeleteAndChange(map, keys, change, target);
+        if (request.DryRun && keys.KeyCount == 0) return run.Run(new Plan([change]));
+        if (request.DryRun) Fail($"{keys.KeyCount} keys would get another slot.");
+        ShowRecipe(map.Nodes[0].Address, $"{verb} {Invocation.Word(argument)}", state.Version, target);
+        return 1;
+    }
+
+    private int DeleteAndChange(ClusterMap map, Regrouping keys, PlanStep change, KeyGroups target)
+    {
         IEnumerable<PlanStep> deletions = map.Masters.Select(master => new PlanStep("delete-keys",
-            $"Delete the keys on {master.Address} that would get another slot",
-            () => master.InEachDatabase(_ => DeleteKeys(master, key => state.Groups.SlotOf(key) != target.SlotOf(key)))));
-        return new PlanRun(request, log).Run(new Plan([.. deletions, change])
+            $"Delete the keys on {master.Address} that would get another slot", () => keys.DeleteOn(master)));
+        int exitCode = new PlanRun(request, log).Run(new Plan([.. deletions, change])
         {
-            Question = "Delete all keys that would get another slot? Only a backup brings them back (type 'yes' to accept): ",
+            Question = $"Delete {keys.KeyCount} keys? Only a backup brings them back (type 'yes' to accept): ",
         });
+        if (exitCode != 0 && keys.HasDeleted)
+        {
+            log.Bad("[ERR] Keys have been deleted already, so keep the backup that has them. Mend the cause and repeat this command, or "
+                + $"bring them back now:\n{WayBack(map.Nodes[0].Address, "BACKUP", target)}");
+        }
+
+        return exitCode;
     }
 
     private PlanStep Step(ClusterMap map, string verb, string argument, KeyGroups target) =>
@@ -71,25 +100,40 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         if (GroupState.Of(first) is not { } before) return false;
         // Another run has made this change in the meantime, so the version would not grow again.
         if (!before.IsChanging && before.Groups.Equals(target)) return AwaitEnd(map, before.Version) is not null;
-        (bool hasBegun, string fault) = (false, "");
-        Polling.Until(() => (hasBegun = first.TryRequest(out _, out fault, "CLUSTER", "KEY-GROUPS", verb, argument))
-            || FaultCode.Of(fault) is not FaultCode.NotNow, PatienceMs);
-        if (!hasBegun) return Fail($"Node {first.Address}: {fault}") == 0;
-        if (AwaitEnd(map, before.Version + 1) is not { } states) return false;
+        if (!Send(first, verb, argument) || AwaitEnd(map, before.Version + 1) is not { } states) return false;
         if (states.TrueForAll(state => state.Groups.Equals(target))) return true;
         string[] reasons = [.. map.Nodes.Zip(states).Where(static each => each.Second.CalledOff is not null)
             .Select(static each => $"\n{each.First.Address}: {each.Second.CalledOff}")];
         log.Bad($"[ERR] The key groups stay as they are.{string.Concat(reasons)}");
-        if (states.Exists(static state => FaultCode.Of(state.CalledOff) is FaultCode.KeysExist))
-            ShowRecipe(first.Address, $"{verb} {Invocation.Word(argument)}");
+        _hasFoundKeys = states.Exists(static state => FaultCode.Of(state.CalledOff) is FaultCode.KeysExist);
         return false;
     }
 
-    private void ShowRecipe(string address, string change) => log.Line(
-        "A stored key never changes its slot. Stop the programs that use these keys, and carry the keys over by a backup:\n"
-        + $"  {log.Commands.Tool($"backup {address} before-key-groups")}\n"
-        + $"  {log.Commands.Tool($"key-groups {address} {change} {log.Option("delete-keys")}")}\n"
-        + $"  {log.Commands.Tool($"restore {address} before-key-groups {log.Option("only-regrouped")}")}");
+    private bool Send(ClusterNode node, params string[] arguments)
+    {
+        (bool isAccepted, string fault) = (false, "");
+        Polling.Until(() => (isAccepted = node.TryRequest(out _, out fault, ["CLUSTER", "KEY-GROUPS", .. arguments]))
+            || FaultCode.Of(fault) is not FaultCode.NotNow, PatienceMs);
+        return isAccepted || Fail($"Node {node.Address}: {fault}") == 0;
+    }
+
+    // The backup of an earlier change may be the only copy of some keys, so each gets a new folder.
+    private void ShowRecipe(string address, string change, long version, KeyGroups target)
+    {
+        string folder;
+        do folder = $"before-key-groups-{++version}";
+        while (Path.Exists(folder));
+        string eviction = request.AllowEviction ? $" {log.Option("allow-eviction")}" : "";
+        log.Line("A stored key never changes its slot. Stop the programs that use these keys, and carry the keys over by a backup:\n"
+            + $"  {log.Commands.Tool($"backup {address} {folder}")}\n"
+            + $"  {log.Commands.Tool($"key-groups {address} {change} {log.Option("delete-keys")}{eviction}")}\n"
+            + $"  {log.Commands.Tool($"restore {address} {folder} {log.Option("only-regrouped")}")}\n"
+            + $"Keep that backup until the restore has succeeded. To go back, undo the change with {log.Option("delete-keys")}, and run:\n"
+            + $"  {WayBack(address, folder, target)}");
+    }
+
+    private string WayBack(string address, string folder, KeyGroups target) =>
+        log.Commands.Tool($"restore {address} {folder} {log.Option("regrouped-by")} {Invocation.Word(target.ToString())}");
 
     /// <summary>The states of all nodes when no change is open; null after an error, which is printed.</summary>
     private List<GroupState>? AwaitEnd(ClusterMap map, long leastVersion)
@@ -100,21 +144,6 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         if (hasEnded && !states.Contains(null)) return [.. states.OfType<GroupState>()];
         log.Bad("[ERR] The change of the key groups has not ended. The nodes finish it when all are up; then run this command again.");
         return null;
-    }
-
-    private static bool DeleteKeys(ClusterNode master, Func<byte[], bool> wouldMove)
-    {
-        string cursor = "0";
-        do
-        {
-            if (!master.Ask(out Reply page, "SCAN", cursor, "COUNT", "1000") || page.Elements is not [var next, var keys]) return false;
-            cursor = next.Text;
-            IEnumerable<byte[]> found = keys.Elements.Select(static key => key.Bytes).Where(wouldMove);
-            if (master.CallAll([.. found.Select(static key => (byte[][])["UNLINK"u8.ToArray(), key])]) is null) return false;
-        }
-        while (cursor != "0");
-
-        return true;
     }
 
     private int Fail(string text)

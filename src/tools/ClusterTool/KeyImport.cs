@@ -4,7 +4,6 @@ using System.Linq;
 using System.Text;
 using Hexad.Client;
 using Hexad.Core;
-using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
 
@@ -14,7 +13,6 @@ namespace Hexad.ClusterTool;
 /// </summary>
 public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog log, PlanRun run)
 {
-    private const string ScanPage = "1000";
     private const int ExampleCount = 10;
 
     // MIGRATE host port "" database timeout
@@ -36,11 +34,11 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// </summary>
     public bool KeepsDeadlines { get; init; }
 
-    /// <summary>The slots whose keys are transferred; null for all.</summary>
-    public SlotSet? Slots { get; init; }
+    /// <summary>Whether a key is transferred.</summary>
+    public Func<byte[], bool> IsWanted { get; set; } = static _ => true;
 
-    /// <summary>The key groups of the source, to which <see cref="Slots"/> refer.</summary>
-    public KeyGroups SourceGroups { get; set; } = KeyGroups.None;
+    /// <summary>Whether the import failed because a node is at its maxmemory.</summary>
+    public bool IsOutOfMemory { get; private set; }
 
     /// <summary>Whether the import failed because the cluster has a key already.</summary>
     public bool FoundExisting { get; private set; }
@@ -77,28 +75,29 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     {
         bool sendsParts = source.TryRequest(out Reply known, out _, "COMMAND", "INFO", "RESTORE-PART")
             && known.Elements is [{ IsNull: false }];
-        string cursor = "0";
-        do
+        return WarnOfSplitRules(source) && KeyScan.Run(source, page =>
         {
-            if (!source.Ask(out Reply page, "SCAN", cursor, "COUNT", ScanPage) || page.Elements.Count != 2) return false;
-            cursor = page.Elements[0].Text;
-            byte[][] keys = [.. page.Elements[1].Elements.Select(static key => key.Bytes).Where(IsWanted)];
-            if ((Moves && sendsParts ? new long[keys.Length] : SizesOf(source, keys)) is not { } sizes) return false;
-            foreach (IGrouping<ClusterNode, (byte[] Key, long Bytes)> values in keys.Zip(sizes)
-                .GroupBy(value => _owners[_groups.SlotOf(value.First).Value]!))
-            {
-                if (!Transfer(new Route(source, values.Key, database, sendsParts), values)) return false;
-            }
-        }
-        while (cursor != "0");
+            byte[][] keys = [.. page.Where(IsWanted)];
+            return (Moves && sendsParts ? new long[keys.Length] : SizesOf(source, keys)) is { } sizes
+                && keys.Zip(sizes).GroupBy(value => _owners[_groups.SlotOf(value.First).Value]!)
+                    .All(values => Transfer(new Route(source, values.Key, database, sendsParts), values));
+        });
+    }
 
+    private bool WarnOfSplitRules(ClusterNode source)
+    {
+        if (map.Nodes[0].IsSingleShard || !source.TryRequest(out Reply known, out _, "COMMAND", "INFO", "TS.INFO")
+            || known.Elements is not [{ IsNull: false }]) return true;
+        // Redis 5 can have time series, but its SCAN has no TYPE.
+        if (!source.TryRequest(out _, out _, "SCAN", "0", "TYPE", "string")) return true;
+        if (SeriesRule.SplitBy(_groups, source) is not { } rules) return false;
+        foreach (SeriesRule rule in rules.Where(rule => IsWanted(rule.Source) || IsWanted(rule.Destination)))
+            log.Warn($"*** The compaction rule {rule} is not in force in this cluster, where these keys have two slots.");
         return true;
     }
 
-    private bool IsWanted(byte[] key) =>
-        Slots?.Has(SourceGroups.SlotOf(key).Value) != false && !(request.OnlyRegrouped && SourceGroups.SlotOf(key) == _groups.SlotOf(key));
-
-    private static ClusterNode?[] Owners(ClusterMap map)
+    /// <summary>The primary of each slot.</summary>
+    internal static ClusterNode?[] Owners(ClusterMap map)
     {
         var owners = new ClusterNode?[Layout.SlotCount];
         foreach (ClusterNode master in map.Masters)
@@ -112,8 +111,8 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         return owners;
     }
 
-    // A server that does not report the memory of a key has only small ones, as far as this command can know.
-    private static long[]? SizesOf(ClusterNode source, byte[][] keys) => source
+    /// <summary>The memory of keys; 0 if the server does not report it. Null after an error, which is printed.</summary>
+    internal static long[]? SizesOf(ClusterNode source, byte[][] keys) => source
         .CallAll(Array.ConvertAll(keys, static key => (byte[][])[.. Words("MEMORY", "USAGE"), key, .. Words("SAMPLES", "0")]), _ => true)
         ?.Select(static size => size.Integer).ToArray();
 
@@ -196,12 +195,15 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
 
         List<Reply>? replies = null;
         bool isCopied = target.InDatabase(route.Database, () => (replies = RestoreAll(target, commands)) is not null
-            && (!request.OnlyMissing || Compare(target, [.. commands.Where((_, i) => replies[i].IsError)])));
+            && (!request.OnlyMissing || Compare(target, [.. commands.Where((_, i) => IsExisting(replies[i]))])));
         if (!isCopied) return false;
-        KeptCount += replies!.Count(static reply => reply.IsError);
-        KeyCount += commands.Count;
-        Report(target, keys);
-        return true;
+        List<Reply> refusals = replies!.FindAll(IsFull);
+        KeptCount += replies.Count(IsExisting);
+        KeyCount += commands.Count - refusals.Count;
+        IsOutOfMemory = refusals.Count > 0;
+        if (IsOutOfMemory) log.Bad($"Node {target.Address} replied with error:\n{refusals[0].Text}");
+        else Report(target, keys);
+        return !IsOutOfMemory;
     }
 
     private List<Reply>? RestoreAll(ClusterNode target, List<byte[][]> commands)
@@ -235,7 +237,12 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
 
     private static ReadOnlySpan<byte> ValueOf(byte[] payload) => payload.AsSpan(0, Math.Max(0, payload.Length - ValueParts.FooterBytes));
 
-    private bool IsAccepted(Reply error) => Accepts(isExisting: error.StartsWith("BUSYKEY"u8));
+    private static bool IsExisting(Reply reply) => reply.IsError && reply.StartsWith("BUSYKEY"u8);
+
+    private static bool IsFull(Reply reply) => reply.IsError && reply.StartsWith("OOM "u8);
+
+    // A full node is reported when the other keys of the batch have been counted.
+    private bool IsAccepted(Reply error) => IsFull(error) || Accepts(IsExisting(error));
 
     // A move must not delete a value that the cluster has not taken.
     private bool Accepts(bool isExisting)

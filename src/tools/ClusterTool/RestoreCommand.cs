@@ -17,6 +17,9 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     private const int DefaultDatabases = 16;
     private readonly PlanRun _run = new(request, log);
 
+    /// <summary>Whether <c>only-slots</c> refers to the key groups of the files, and not to those of the cluster.</summary>
+    public bool AreSlotsOfSource { get; init; }
+
     /// <summary>Returns the exit code.</summary>
     public int Run(Endpoint endpoint, string path)
     {
@@ -27,70 +30,106 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (map is null || !TransferCommands.CanTakeKeys(map, log, request, quiet: true)) return 1;
         foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
         if (request.OnlyDefinitions) return RestoreDefinitions(map, path, dumps);
+        KeyGroups saved = dumps.Count == 0 ? KeyGroups.None : DumpHead.KeyGroupsOf(dumps[0].File);
+        if (GroupState.Of(map.Nodes[0]) is not { } cluster || Adoption(map, cluster, saved) is not { } adoption) return 1;
+        KeyGroups groups = adoption.Length > 0 ? saved : cluster.Groups;
+        if (request.OnlySlots is not null && !AreSlotsOfSource && !groups.Equals(saved))
+        {
+            log.Note("*** The key groups have changed since the backup, so each of its files can have keys of the chosen slots.");
+            if (CheckedDumps(path, Layout.SetOf(Enumerable.Range(0, Layout.SlotCount)), out isComplete) is not { } all) return 1;
+            dumps = all;
+        }
+
+        return RestoreKeys(map, new Source(path, dumps, isComplete), adoption, slots, groups);
+    }
+
+    private int RestoreKeys(ClusterMap map, Source source, PlanStep[] adoption, SlotSet slots, KeyGroups groups)
+    {
+        (string path, string address) = (source.Path, map.Nodes[0].Address);
         WarnOfWhatIsUndone();
         string[] key = [map.Identity, Path.GetFullPath(path), .. request.OnlySlots is null ? (string[])[] : [request.OnlySlots]];
         var state = new StateFile(request, log, key);
         var import = new KeyImport(request, map, log, _run)
         {
-            KeepsExisting = state.Exists || request.OnlyMissing,
+            KeepsExisting = state.Exists || request.OnlyMissing || request.OnlyRegrouped,
             KeepsDeadlines = true,
-            Slots = slots,
         };
-        var shared = new RestoredDefinitions(request, map, log, IsOfOneShard(path));
+        var shared = new RestoredDefinitions(request, map, log, path, IsOfOneShard(path));
         long evictedBefore = EvictedKeys(map);
         string which = request.OnlySlots is null ? "" : $" in slots {Layout.Text(slots, brackets: false)}";
-        IEnumerable<PlanStep> steps = dumps.Select(dump => new PlanStep("restore",
-            $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {map.Masters.Count()} masters",
-            () => Restore(map, dump.File, import, shared, state))
+        IEnumerable<PlanStep> steps = source.Dumps.Select(dump => new PlanStep("restore",
+            $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {map.Masters.Count()} masters", () =>
+            {
+                import.IsWanted = Selection(slots, DumpHead.KeyGroupsOf(dump.File), groups);
+                return Restore(map, dump.File, import, shared, state);
+            })
         {
             Facts = [("file", dump.File), ("keys", dump.Keys)],
             Size = dump.Keys,
         });
-        if (Adoption(map, dumps) is not { } adoption) return 1;
+        if (!Preview(map, source.Dumps, shared)) return 1;
         int exitCode = _run.Run(new Plan([.. adoption, .. steps]) { Unit = "keys" });
-        if (exitCode != 0 || request.DryRun) return exitCode;
-        state.Delete();
+        if (request.DryRun) return exitCode;
         long evicted = EvictedKeys(map) - evictedBefore;
+        if (exitCode != 0)
+        {
+            if (!import.FoundExisting && (import.KeyCount > 0 || import.IsOutOfMemory)) ReportPart(import, address, path, evicted);
+            return exitCode;
+        }
+
+        state.Delete();
         if (shared.HasLeftOut)
         {
             log.Warn("*** If these definitions were not dropped on purpose, as after a flush of all shards, this creates them:\n"
-                + log.Commands.Tool($"restore {map.Nodes[0].Address} {Invocation.Word(path)} {log.Option("only-definitions")}"));
+                + shared.Command);
         }
 
-        Report(import, map.Nodes[0].Address, path, isComplete, evicted);
-        return isComplete && evicted <= 0 ? 0 : 1;
+        return Report(import, address, source, evicted, shared.LacksLibrary);
+    }
+
+    private Func<byte[], bool> Selection(SlotSet slots, KeyGroups saved, KeyGroups groups)
+    {
+        KeyGroups placing = AreSlotsOfSource ? saved : groups, changed = request.RegroupedBy is { } text ? KeyGroups.Parse(text) : groups;
+        return key => slots.Has(placing.SlotOf(key).Value) && (!request.OnlyRegrouped || saved.SlotOf(key) != changed.SlotOf(key));
     }
 
     // A cluster whose groups have been removed does not get them back. Null after an error.
-    private PlanStep[]? Adoption(ClusterMap map, List<BackupDump> dumps)
+    private PlanStep[]? Adoption(ClusterMap map, GroupState cluster, KeyGroups saved)
     {
-        KeyGroups groups = dumps.Count == 0 ? KeyGroups.None : DumpHead.KeyGroupsOf(dumps[0].File);
-        if (groups.IsEmpty && !request.OnlyRegrouped) return [];
-        if (GroupState.Of(map.Nodes[0]) is not { } state) return null;
-        if (state.Groups.Equals(groups) && request.OnlyRegrouped)
+        if (request.OnlyRegrouped)
         {
+            if (request.RegroupedBy is not null || !cluster.Groups.Equals(saved)) return [];
             log.Bad($"[ERR] The cluster has the key groups of the backup, so {log.Option("only-regrouped")} would restore no key. "
-                + "Change the groups first.");
+                + $"Change the groups first. After a change that has failed or has been undone, use {log.Option("regrouped-by")} GROUPS.");
             return null;
         }
 
-        if (state.Groups.Equals(groups) || request.OnlyRegrouped) return [];
-        bool isNew = state.Version == 0 && map.Masters.All(static master => master.CountKeys() == 0);
+        string lacking = string.Join(';', saved.All.Where(group => cluster.Groups.Find(group.Name)?.ToString() != group.ToString()));
+        if (lacking.Length == 0) return [];
+        bool isNew = cluster.Version == 0 && map.Masters.All(static master => master.CountKeys() == 0);
         if (isNew && map.Nodes.All(static node => node.Knows("CLUSTER|KEY-GROUPS")))
-            return [new KeyGroupsCommand(request, log).Adding(map, groups)];
-        log.Warn($"*** The backup has the key groups '{groups}'. The cluster keeps its own, which are '{state.Groups}'.");
+            return [new KeyGroupsCommand(request, log).Adding(map, saved)];
+        log.Warn($"*** The cluster lacks the key groups '{lacking}' of the backup, and places all keys without them. If programs need "
+            + $"them, this adds them:\n{log.Commands.Tool($"key-groups {map.Nodes[0].Address} add {Invocation.Word(lacking)}")}");
         return [];
     }
+
+    // A dry run shows what would become of the definitions that the cluster has.
+    private bool Preview(ClusterMap map, List<BackupDump> dumps, RestoredDefinitions shared) =>
+        !request.DryRun || dumps.Count == 0 || !shared.AreOnCluster || WithLoaded(map, dumps[0].File, (dump, _) => shared.TakeFrom(dump));
 
     // Every shard has all definitions, but a dump may have missed a change that the others have.
     private int RestoreDefinitions(ClusterMap map, string path, List<BackupDump> dumps)
     {
-        var shared = new RestoredDefinitions(request, map, log, isOfOneShard: false);
+        var shared = new RestoredDefinitions(request, map, log, path, isOfOneShard: false);
+        if (!Preview(map, dumps, shared)) return 1;
         int exitCode = _run.Run(new Plan([.. dumps.Select(dump => new PlanStep("definitions",
             $"Create the search indexes and function libraries of {dump.File} that the cluster lacks",
             () => WithLoaded(map, dump.File, (source, _) => shared.TakeFrom(source))) { Facts = [("file", dump.File)] })]));
-        if (exitCode == 0 && !request.DryRun) log.Good($"[OK] Restored the definitions from {path}.");
-        return exitCode;
+        if (exitCode != 0 || request.DryRun) return exitCode;
+        if (shared.LacksLibrary) log.Bad($"[ERR] Not all function libraries of {path} have been restored.");
+        else log.Good($"[OK] Restored the definitions from {path}.");
+        return shared.LacksLibrary ? 1 : 0;
     }
 
     // The files of one node may also be those of a whole server, unless they only fill gaps.
@@ -107,6 +146,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             log.Refuse($"[ERR] {log.Option("replace")} overwrites existing keys, and {log.Option("only-missing")} keeps them. Choose one.");
         else if (request is { OnlyDefinitions: true, OnlySlots: not null })
             log.Refuse($"[ERR] {log.Option("only-definitions")} copies no keys, so it takes no {log.Option("only-slots")}.");
+        else if (request.RegroupedBy is { } groups && !KeyGroups.TryParse(groups, out _, out string? error))
+            log.Refuse($"[ERR] {log.Option("regrouped-by")} takes key groups. {error}.");
         else return slots;
         return null;
     }
@@ -143,12 +184,15 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             log.Warn($"*** Keys that have been deleted since the backup are missing, too, and come back {where}.");
     }
 
-    private void Report(KeyImport import, string address, string path, bool isComplete, long evicted)
+    private int Report(KeyImport import, string address, Source source, long evicted, bool lacksLibrary)
     {
-        long count = import.KeyCount - (request.OnlyMissing ? import.KeptCount : 0);
-        if (!request.OnlyMissing) TransferCommands.WarnOfKeptKeys(import, log);
+        bool expectsExisting = request.OnlyMissing || request.OnlyRegrouped;
+        (string path, long count) = (source.Path, import.KeyCount - (expectsExisting ? import.KeptCount : 0));
+        if (!expectsExisting) TransferCommands.WarnOfKeptKeys(import, log);
         else log.Line($"{import.KeptCount} keys were in the cluster already, and keep their values.");
         if (import.DifferingCount > 0) WarnOfDifferences(import, address, path);
+        if (request is { OnlyRegrouped: true, OnlyMissing: false } && import.KeptCount > 0)
+            log.Warn("*** If these are keys of an earlier change of the groups, those of them that were deleted since have come back.");
         log.Report.Results.Add([("keys", count)]);
         if (evicted > 0)
         {
@@ -156,19 +200,38 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
                 + $"shards, and run this command again with {log.Option("only-missing")}.");
         }
 
-        if (!isComplete) log.Bad($"[ERR] Restored {count} keys from {path}, but this backup lacks the keys of some slots.");
-        else if (evicted <= 0) log.Good($"[OK] Restored {count} keys from {path}.");
+        if (!source.IsComplete) log.Bad($"[ERR] Restored {count} keys from {path}, but this backup lacks the keys of some slots.");
+        if (lacksLibrary) log.Bad($"[ERR] Restored {count} keys from {path}, but not all of its function libraries.");
+        if (!source.IsComplete || evicted > 0 || lacksLibrary) return 1;
+        log.Good($"[OK] Restored {count} keys from {path}.");
+        return 0;
+    }
+
+    private void ReportPart(KeyImport import, string address, string path, long evicted)
+    {
+        long count = import.KeyCount - import.KeptCount;
+        log.Report.Results.Add([("keys", count)]);
+        log.Bad($"[ERR] The restore is partial: {count} keys have arrived"
+            + (evicted > 0 ? $", and the cluster has evicted {evicted} keys meanwhile. " : ". ")
+            + (import.IsOutOfMemory ? "Raise maxmemory or add shards." : "Mend the error above.")
+            + $" Then this copies the rest:\n{Repetition(address, path, request.Replace ? "replace" : "only-missing")}");
+    }
+
+    // The command for the same keys, with another option.
+    private string Repetition(string address, string path, string option)
+    {
+        string slots = request.OnlySlots is null ? "" : $" {log.Option("only-slots")} {request.OnlySlots}";
+        string regrouped = request.RegroupedBy is { } groups ? $" {log.Option("regrouped-by")} {Invocation.Word(groups)}"
+            : request.OnlyRegrouped ? $" {log.Option("only-regrouped")}" : "";
+        return log.Commands.Tool($"restore {address} {Invocation.Word(path)}{slots}{regrouped} {log.Option(option)}");
     }
 
     // The file may be the newer one: that of a member which returns after a backup has been restored.
-    private void WarnOfDifferences(KeyImport import, string address, string path)
-    {
-        string slots = request.OnlySlots is null ? "" : $" {log.Option("only-slots")} {request.OnlySlots}";
+    private void WarnOfDifferences(KeyImport import, string address, string path) =>
         log.Warn($"*** {import.DifferingCount} of them may have other values in {path}, such as "
             + $"{string.Join(", ", import.Differing.Select(static key => QuotedText.Quote(key)))}. If those are the newer ones, this takes "
             + "them. It overwrites every key and function that it copies, also those that the cluster has changed since:\n"
-            + log.Commands.Tool($"restore {address} {Invocation.Word(path)}{slots} {log.Option("replace")}"));
-    }
+            + Repetition(address, path, "replace"));
 
     /// <summary>Runs an action with a temporary server that has loaded a file, and with its databases that have keys.</summary>
     private bool WithLoaded(ClusterMap map, string file, Func<ClusterNode, List<int>, bool> action)
@@ -192,7 +255,6 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 
     private bool Restore(ClusterMap map, string file, KeyImport import, RestoredDefinitions shared, StateFile state)
     {
-        import.SourceGroups = DumpHead.KeyGroupsOf(file);
         if (WithLoaded(map, file, (source, databases) => shared.TakeFrom(source) && import.Run(source, databases, state))) return true;
         if (!import.FoundExisting) return false;
         log.Bad($"The cluster has this key already, and its value may be newer. To keep such keys, add {log.Option("only-missing")}. "
@@ -203,4 +265,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 
     private static long EvictedKeys(ClusterMap map) => map.Masters.Sum(static master =>
         master.TryRequest(out Reply info, out _, "INFO", "stats") ? InfoText.Number(info.Text, "evicted_keys") : 0);
+
+    /// <summary><paramref name="IsComplete"/>: whether the dumps have the keys of all chosen slots.</summary>
+    private sealed record Source(string Path, List<BackupDump> Dumps, bool IsComplete);
 }

@@ -14,17 +14,23 @@ using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>Is created before the first key is restored.</summary>
-internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map, ClusterLog log, bool isOfOneShard)
+/// <summary>Is created before the first key is restored. In a dry run, it only prints its warnings.</summary>
+internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map, ClusterLog log, string path, bool isOfOneShard)
 {
-    private const string HowToLoad = "To take only that of the backup, start a server on a copy of the dump. There, FUNCTION LIST WITHCODE "
-        + "shows the code for FUNCTION LOAD REPLACE on every master.";
-
     private readonly bool _hasKeys = map.Masters.Any(static master => master.CountKeys() != 0);
     private readonly HashSet<string> _warnings = [];
 
     /// <summary>Whether definitions have been left out that <c>only-definitions</c> would create.</summary>
     public bool HasLeftOut { get; private set; }
+
+    /// <summary>Whether a library is missing that this restore is meant to bring back in any case.</summary>
+    public bool LacksLibrary { get; private set; }
+
+    /// <summary>The command that creates the missing definitions.</summary>
+    public string Command => log.Commands.Tool($"restore {map.Nodes[0].Address} {Invocation.Word(path)} {log.Option("only-definitions")}");
+
+    /// <summary>Whether the cluster has definitions that those of a backup could meet.</summary>
+    public bool AreOnCluster => map.Masters.Any(static master => LibrariesOn(master).Count > 0 || SearchDefinitions.AreOn(master));
 
     private bool ChangesNothing => isOfOneShard && _hasKeys;
 
@@ -41,8 +47,21 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
         };
         if (!search.MoveFrom(dump)) return false;
         HasLeftOut |= search.HasLeftOut;
-        return dump.Ask(out Reply libraries, "FUNCTION", "LIST", "WITHCODE") && libraries.Elements.All(library => Copy(dump, library));
+        // A function may have moved from a library that is about to be replaced.
+        return dump.Ask(out Reply libraries, "FUNCTION", "LIST", "WITHCODE")
+            && libraries.Elements.OrderBy(library => RivalOf(library) is not null).All(library => Copy(dump, library));
     }
+
+    private static IReadOnlyList<Reply> LibrariesOn(ClusterNode master) =>
+        master.TryRequest(out Reply list, out _, "FUNCTION", "LIST") ? list.Elements : [];
+
+    private static IEnumerable<string> FunctionsOf(Reply library) =>
+        library.Find("functions")!.Elements.Select(static function => function.Find("name")!.Text);
+
+    // The name of another library of the cluster that has a function of this one.
+    private string? RivalOf(Reply library) => map.Masters.SelectMany(LibrariesOn)
+        .FirstOrDefault(other => other.Elements[1].Text != library.Elements[1].Text
+            && FunctionsOf(other).Intersect(FunctionsOf(library), StringComparer.OrdinalIgnoreCase).Any())?.Elements[1].Text;
 
     // Null if the master lacks the library, or does not show it to this user.
     private static byte[]? CodeOn(ClusterNode master, string name) =>
@@ -63,11 +82,29 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
         List<byte[]?> present = [.. map.Masters.Select(master => CodeOn(master, name))];
         if (present.TrueForAll(other => other is not null && other.SequenceEqual(code))) return true;
         bool differs = present.Exists(other => other is not null && !other.SequenceEqual(code));
-        string kept = $"*** The cluster keeps its own function library {name}, which differs from that of the backup. {HowToLoad}";
+        string kept = $"*** The cluster keeps its own function library {name}, which differs from that of the backup. This takes all "
+            + $"libraries of the backup, and creates its missing indexes:\n{Command} {log.Option("replace")}";
+        string replaced = $"*** The function library {name} of the backup replaces that of the cluster.";
         if (ChangesNothing)
         {
             HasLeftOut |= !differs;
-            WarnOnce(differs ? kept : $"*** Not restored: the function library {name}, which may have been deleted since. {HowToLoad}");
+            WarnOnce(differs ? kept : $"*** Not restored: the function library {name}, which may have been deleted since.");
+            return true;
+        }
+
+        if ((Replaces || !differs) && RivalOf(library) is { } rival)
+        {
+            LacksLibrary |= Replaces || request.OnlyDefinitions;
+            WarnOnce($"*** Not restored: the function library {name}, since the library {rival} of the cluster has one of its functions. "
+                + "These commands delete that library, and take the one of the backup:\n"
+                + $"{log.Commands.Tool($"call {map.Nodes[0].Address} FUNCTION DELETE {rival} {log.Option("only-masters")}")}\n"
+                + Command + (differs ? $" {log.Option("replace")}" : ""));
+            return true;
+        }
+
+        if (request.DryRun)
+        {
+            if (differs) WarnOnce(Replaces ? replaced : kept);
             return true;
         }
 
@@ -84,7 +121,7 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
 
         if (refusals > (Replaces ? 0 : present.Count(static other => other is not null)))
             WarnOnce($"*** Not restored: the function library {name}, since the cluster has its name or that of one of its functions.");
-        else if (differs) WarnOnce(Replaces ? $"*** The function library {name} of the backup replaces that of the cluster." : kept);
+        else if (differs) WarnOnce(Replaces ? replaced : kept);
         return true;
     }
 

@@ -114,6 +114,7 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
         Action<string> warn = Warn ?? (text => log.Warn(text));
         foreach (string name in differing)
             warn($"*** The cluster has another index named {QuotedText.Quote(Encoding.Latin1.GetBytes(name))}, which stays as it is.");
+        WarnOfAliases(list, existing, target, warn);
         HashSet<string> temporary = [.. Creations(list).Where(command => CreatesNoTemporary && IsTemporary(command)).Select(IndexOf)];
         List<byte[][]> commands = [], present = [.. existing.Elements.Select(Words)];
         foreach (Reply command in list.Elements)
@@ -133,6 +134,23 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
             }
         }
 
-        return target.InDatabase(0, () => target.CallAll(commands, IsKept) is not null);
+        return request.DryRun || target.InDatabase(0, () => target.CallAll(commands, IsKept) is not null);
+    }
+
+    private void WarnOfAliases(Reply list, Reply existing, ClusterNode target, Action<string> warn)
+    {
+        Dictionary<string, Reply> taken = Aliases(existing).ToDictionary(NameOf);
+        foreach (Reply wanted in Aliases(list))
+        {
+            if (!taken.TryGetValue(NameOf(wanted), out Reply? present) || IndexOf(wanted) == IndexOf(present)) continue;
+            string update = $"FT.ALIASUPDATE {Invocation.Word(wanted.Elements[1].Text)} {Invocation.Word(wanted.Elements[2].Text)}";
+            warn($"*** The alias {QuotedText.Quote(wanted.Elements[1].Bytes)} stays with the index "
+                + $"{QuotedText.Quote(present.Elements[2].Bytes)}. This points it to the one that it had:\n"
+                + log.Commands.Node(target.Endpoint.Host, target.Endpoint.Port, update));
+        }
+
+        static IEnumerable<Reply> Aliases(Reply all) => all.Elements.Where(static command => command.Elements[0].Text == "FT.ALIASADD");
+
+        static string NameOf(Reply alias) => Encoding.Latin1.GetString(alias.Elements[1].Bytes);
     }
 }

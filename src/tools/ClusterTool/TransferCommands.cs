@@ -260,6 +260,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     private bool Transfer(ClusterNode source, KeyImport import, StateFile state)
     {
         if (import.Run(source, [0], state)) return true;
+        if (import.IsOutOfMemory)
+            log.Bad($"[ERR] The import is partial: {import.KeyCount} keys have arrived. Raise maxmemory or add shards, and run it again.");
         if (!import.FoundExisting) return false;
         log.Bad($"The cluster has this key already. With {log.Option("replace")}, the values of {source.Address} overwrite those of the "
             + "cluster, also newer ones.");

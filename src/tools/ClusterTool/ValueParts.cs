@@ -37,8 +37,17 @@ internal static class ValueParts
         if (target.Call(Step(key, "BEGIN"u8, replace)) is not { } begun) return null;
         if (!begun.IsError)
         {
-            return Parts(key, payload).Chunk(PartsInFlight).All(parts => target.CallAll(parts) is not null)
-                ? target.CallAll([Step(key, "END"u8, [restore[2], .. options])], isAccepted)?[0] : null;
+            foreach (byte[][][] parts in Parts(key, payload).Chunk(PartsInFlight))
+            {
+                // The first error ends the value, and the later ones follow from it.
+                if (target.CallAll(parts, static _ => true) is not { } replies) return null;
+                if (replies.Find(static reply => reply.IsError) is not { } error) continue;
+                if (isAccepted(error)) return error;
+                log.Bad($"Node {target.Address} replied with error:\n{error.Text}");
+                return null;
+            }
+
+            return target.CallAll([Step(key, "END"u8, [restore[2], .. options])], isAccepted)?[0];
         }
 
         if (isAccepted(begun)) return begun;

@@ -10,9 +10,9 @@ namespace Hexad.Clustering;
 /// <summary>CLUSTER KEY-GROUPS.</summary>
 public static class KeyGroupsCommand
 {
-    /// <summary>Replies when the change has begun. INFO cluster shows its end.</summary>
-    [Command("CLUSTER|KEY-GROUPS", arity: 4, Flags.Admin | Flags.Stale | Flags.NoScript | Flags.NoMulti | Flags.NoAsyncLoading,
-        Group.Cluster, since: "8.4.0", syntax: "action:(ADD groups | REMOVE name)",
+    /// <summary>Replies when the change has begun. INFO cluster shows its end. CHECK only returns why none could begin now.</summary>
+    [Command("CLUSTER|KEY-GROUPS", arity: -3, Flags.Admin | Flags.Stale | Flags.NoScript | Flags.NoMulti | Flags.NoAsyncLoading,
+        Group.Cluster, since: "8.4.0", syntax: "action:(ADD groups | REMOVE name | CHECK)",
         Summary = "Begins to add key groups, which keep all keys with certain prefixes in one hash slot, or to remove one.",
         Complexity = "O(1). Afterwards each node looks at all its keys and rewrites its files, in the background.")]
     public static void Run(ref CommandContext call, Session session, ClusterModule? cluster)
@@ -20,12 +20,20 @@ public static class KeyGroupsCommand
         if (!ClusterCommands.IsReady(ref call, cluster, out ClusterModule part)) return;
         GroupStatus own = part.Machine.KeyGroups.Stored;
         KeyGroups present = own.Stage == GroupStage.Open ? own.Groups : own.Target;
-        if (call[3].Length > KeyGroups.MaxTextLength) call.Reply.Error($"ERR {KeyGroups.TooLong}");
+        if (call.Count == 3 && call.IsKeyword(2, "CHECK"u8)) Check(ref call, part);
+        else if (call.Count != 4) call.Reply.Error(ErrorReplies.Syntax);
+        else if (call[3].Length > KeyGroups.MaxTextLength) call.Reply.Error($"ERR {KeyGroups.TooLong}");
         else if (call.IsKeyword(2, "REMOVE"u8)) Begin(ref call, session, part, present.Without(Encoding.UTF8.GetString(call[3])));
         else if (!call.IsKeyword(2, "ADD"u8)) call.Reply.Error(ErrorReplies.Syntax);
         else if (present.TryAdd(Encoding.UTF8.GetString(call[3]), out KeyGroups? target, out string? error))
             Begin(ref call, session, part, target);
         else call.Reply.Error($"ERR {error}");
+    }
+
+    private static void Check(ref CommandContext call, ClusterModule cluster)
+    {
+        if (cluster.KeyGroups.WhyNotNow() is { } obstacle) call.Reply.Error($"ERR {obstacle}");
+        else call.Reply.Ok();
     }
 
     private static void Begin(ref CommandContext call, Session session, ClusterModule cluster, KeyGroups target) =>

@@ -93,11 +93,16 @@ public sealed class KeyGroupsModule : IModule
     {
         GroupStatus own = Membership.Stored;
         if (target.Equals(own.Stage == GroupStage.Open ? own.Groups : own.Target)) return null;
+        return WhyNotNow() ?? (Membership.IsAlone && Membership.IsEmpty
+            ? op.AdoptKeyGroups(GroupStatus.Settled(own.Version + 1, target)) : op.StoreKeyGroups(GroupChange.Begin(own, target)));
+    }
+
+    /// <summary>The error with which this node would refuse to begin a change, or null.</summary>
+    internal string? WhyNotNow()
+    {
         if (IsChanging) return "Another change of the key groups has not ended yet";
-        if (Membership.IsAlone && Membership.IsEmpty) return op.AdoptKeyGroups(GroupStatus.Settled(own.Version + 1, target));
-        return GroupCheck.WhyNotNow(_node, _cluster) is { } obstacle
-            ? FaultCode.Add($"The key groups cannot be changed now: {obstacle}", FaultCode.NotNow)
-            : op.StoreKeyGroups(GroupChange.Begin(own, target));
+        return !(Membership.IsAlone && Membership.IsEmpty) && GroupCheck.WhyNotNow(_node, _cluster) is { } obstacle
+            ? FaultCode.Add($"The key groups cannot be changed now: {obstacle}", FaultCode.NotNow) : null;
     }
 
     /// <summary>The node acts on another status from now on.</summary>

@@ -16,7 +16,9 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
         OrderKind.Stop => OnNode(endpoint, node => Stop(node, order)),
         OrderKind.Fetch => OnNode(endpoint, node => Fetch(node, order.Arguments[0])),
         OrderKind.Restore => new RestoreCommand(For("restore") with { OnlyMissing = true, OnlySlots = order.Arguments[1] }, log)
-            .Run(endpoint, order.Arguments[0]) == 0,
+        {
+            AreSlotsOfSource = true,
+        }.Run(endpoint, order.Arguments[0]) == 0,
         OrderKind.Add => Endpoint.TryParse(order.Arguments[0], out Endpoint added)
             && new NodeCommands(For("add-node") with { Slave = true, MasterId = order.Arguments[1] }, log).Add(added, endpoint) == 0,
         OrderKind.Remove => new NodeCommands(For("del-node"), log).Remove(endpoint, order.Arguments[0]) == 0,

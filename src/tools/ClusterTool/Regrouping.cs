@@ -1,0 +1,71 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>The keys that a change of the key groups would give another slot. They are deleted, and come back from a backup.</summary>
+internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups target, ClusterLog log)
+{
+    private const int NamedRules = 10;
+
+    private readonly ClusterNode?[] _owners = KeyImport.Owners(map);
+    private readonly Dictionary<ClusterNode, long> _addedBytes = map.Masters.ToDictionary(static master => master, static _ => 0L);
+    private readonly List<SeriesRule> _splitRules = [];
+
+    /// <summary>The number of keys that <see cref="CanCarryOver"/> has found.</summary>
+    public long KeyCount { get; private set; }
+
+    /// <summary>Whether a node may have deleted keys.</summary>
+    public bool HasDeleted { get; private set; }
+
+    /// <summary>Whether a restore after the change would bring back everything. Prints the obstacles, and changes nothing.</summary>
+    public bool CanCarryOver(ClusterRequest request)
+    {
+        if (!TransferCommands.CanTakeKeys(map, log, request, quiet: true)) return Refuse("A restore needs a cluster without these errors.");
+        var memory = new ShardMemory(map.Nodes, request.AllowEviction);
+        if (!map.Masters.All(master => master.InEachDatabase(_ => Survey(master))) || !memory.TryRead()) return false;
+        if (_splitRules.Count > 0)
+        {
+            return Refuse($"The keys of {_splitRules.Count} compaction rules would be in two slots, which ends such a rule: "
+                + $"{string.Join(", ", _splitRules.Take(NamedRules))}. Give the group the prefixes of both keys, or end the rules with "
+                + "TS.DELETERULE.");
+        }
+
+        string? lack = _addedBytes.Where(static added => added.Value > 0).Select(added => memory.Lack(added.Key.Id, added.Value))
+            .FirstOrDefault(static text => text is not null);
+        return lack is null || Refuse($"The {KeyCount} keys that would get another slot do not fit there: {lack}. Raise maxmemory. "
+            + $"For a cache that may evict keys, add {log.Option("allow-eviction")}.");
+    }
+
+    /// <summary>False after an error, which is printed.</summary>
+    public bool DeleteOn(ClusterNode master) => master.InEachDatabase(_ => KeyScan.Run(master, page =>
+    {
+        byte[][][] commands = [.. page.Where(Moves).Select(static key => (byte[][])["UNLINK"u8.ToArray(), key])];
+        HasDeleted |= commands.Length > 0;
+        return master.CallAll(commands) is not null;
+    }));
+
+    private bool Moves(byte[] key) => present.SlotOf(key) != target.SlotOf(key);
+
+    private bool Survey(ClusterNode master)
+    {
+        if (SeriesRule.SplitBy(target, master) is not { } rules) return false;
+        _splitRules.AddRange(rules);
+        return KeyScan.Run(master, page =>
+        {
+            byte[][] keys = [.. page.Where(Moves)];
+            if (KeyImport.SizesOf(master, keys) is not { } sizes) return false;
+            KeyCount += keys.Length;
+            _addedBytes[master] -= sizes.Sum();
+            foreach ((byte[] key, long bytes) in keys.Zip(sizes)) _addedBytes[_owners[target.SlotOf(key).Value]!] += bytes;
+            return true;
+        });
+    }
+
+    private bool Refuse(string reason)
+    {
+        log.Bad($"[ERR] {reason} Nothing was changed.");
+        return false;
+    }
+}
