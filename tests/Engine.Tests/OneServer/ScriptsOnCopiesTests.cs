@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Text;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Groups;
 using Hexad.Options;
 using Hexad.Scripting;
 using Hexad.Serving;
@@ -53,6 +54,16 @@ public sealed class ScriptsOnCopiesTests
         Assert.DoesNotContain("message", cluster.Talk(subscriber, "PING"), StringComparison.Ordinal);
         Assert.DoesNotContain(cluster[0].Lines, static line => line.EndsWith("written", StringComparison.Ordinal));
         cluster.Until(() => cluster.Net.Hosts.All(static host => host.Node.CrossShard!.IsIdle));
+    }
+
+    [Fact]
+    public void The_group_that_an_error_names_lets_the_script_run_in_place()
+    {
+        const string Call = "EVAL return(redis.call('INCR','job:mail:9')) 3 job:mail:wait job:id job:mail:active";
+        ShardedCluster cluster = PortScene.Start();
+        Assert.EndsWith("add job=job:", cluster.Talk(Call), StringComparison.Ordinal);
+        cluster.Change("ADD job=job:");
+        Assert.Equal(":1", cluster.Talk(Call));
     }
 
     [Fact]
@@ -236,7 +247,7 @@ public sealed class ScriptsOnCopiesTests
     {
         ShardedCluster cluster = PortScene.Start();
         cluster.Talk($"MSET acct,\r\n1 5 acct,\r\n2 5; {Transfer} 2 acct,\r\n1 acct,\r\n2 1; {Transfer} 2 acct,\r\n1 acct,\r\n2 1");
-        Assert.Matches($"script {Sha} .* copies of them: [1-9][0-9]* bytes .* acct%2C%0D%0A$",
+        Assert.Matches($"script {Sha} .* copies of them: [1-9][0-9]* bytes .* 'acct%2C%0D%0A'.$",
             Assert.Single(cluster[0].Lines, static line => line.Contains("runs on copies", StringComparison.Ordinal)));
         cluster.Talk(string.Join("; ", Enumerable.Range(0, 100).Select(static i => $"EVAL return({i}) 2 a b")));
         string[] lines = cluster.Ask(cluster[0], "INFO transactions").Split("\r\n");

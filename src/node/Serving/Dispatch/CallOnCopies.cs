@@ -1,6 +1,5 @@
 using Hexad.Commands;
 using Hexad.Core;
-using Hexad.Serving.Seam;
 using Hexad.Wire;
 
 namespace Hexad.Serving;

@@ -41,7 +41,7 @@ public sealed class CopyingScripts
         if (isFull && now - _loggedAt < LogEveryMs) return null;
         (entry.NextLineBytes, _loggedAt) = (Math.Max(LargeBytes, bytes * GrowthBetweenLines), now);
         return $"The script {name} has keys in several slots, and runs on copies of them: {bytes} bytes in this call. "
-            + (entry.Prefix.Length == 0 ? "They have no common prefix." : $"They begin with {KeyGroup.Escape(entry.Prefix)}")
+            + (entry.Prefix.Length == 0 ? "They have no common prefix." : $"They begin with '{KeyGroup.Escape(entry.Prefix)}'.")
             + (bytes < LargeBytes ? "" : " A key group or a hash tag would save these copies.");
     }
 
