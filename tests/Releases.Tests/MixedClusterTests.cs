@@ -90,9 +90,9 @@ public sealed class MixedClusterTests
         Endpoint StartAfter(string verb, string group)
         {
             ServerProcess node = today.StartProcess("0", today.Port, "--cluster-enabled", "yes", "--appendonly", "yes");
-            Assert.Equal("OK", node.Call("CLUSTER", "KEY-GROUPS", verb, group).Text);
+            Assert.Equal("OK", node.Endpoint.Call("CLUSTER", "KEY-GROUPS", verb, group).Text);
             Patience.Until(() => Shell.Run("grep", ["-rq", "rq=rq:", today.PathTo("0/appendonlydir")]).Code == (verb == "ADD" ? 0 : 1)
-                && node.Field("aof_rewrite_in_progress", "INFO") == "0" && !node.Call("SAVE").IsError, "the files are written");
+                && node.Field("aof_rewrite_in_progress", "INFO") == "0" && !node.Endpoint.Call("SAVE").IsError, "the files are written");
             today.StopLast();
             Directory.CreateDirectory(older.PathTo(verb));
             Assert.Equal(0, Shell.Run("cp", ["-r", today.PathTo($"0/{file}"), older.PathTo(verb)]).Code);
