@@ -76,7 +76,7 @@ public sealed class RestoreTests : IDisposable
         string[] shard = ["restore", Address, backup, "--cluster-only-slots", "0-5460", "--cluster-only-missing"];
         string output = Tool(shard).Output;
         Assert.Equal(("old", 0, 0), (Ask(0, "GET", "{b}lost"), Count("FT._LIST"), Count("FUNCTION", "LIST")));
-        Assert.Matches("(?s)Not restored.*\"brief\".*Not restored: the function library l,", output);
+        Assert.Matches("(?s)Not created.*\"brief\".*Not restored: the function library l,", output);
 
         Assert.Equal(0, Tool("restore", Address, backup, "--cluster-only-missing").Code);
         Assert.Equal((1, 1), (Count("FT._LIST"), Count("FUNCTION", "LIST")));
@@ -141,6 +141,29 @@ public sealed class RestoreTests : IDisposable
         Assert.Contains("keys=41,", Ask(0, "INFO", "keyspace"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_import_stops_when_the_cluster_evicts_and_creates_no_temporary_index_beside_its_keys()
+    {
+        const int KeyCount = 40;
+        Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
+        Patience.Until(() => Ask(2, "SET", "{a}old", "old") == "OK", "the third shard serves");
+        var endpoint = new Endpoint("127.0.0.1", FreePorts.Take(1));
+        using ServerProcess source = StartSource(endpoint);
+        using var old = Connection.Open(endpoint);
+        for (int i = 0; i < KeyCount; i++) old.Call("SETRANGE", $"{{b}}{i}", "500000", "x");
+        Assert.Equal("OK", old.Call("FT.CREATE", "i", "TEMPORARY", "1000", "SCHEMA", "t", "TEXT").Text);
+        long limit = InfoText.Number(Ask(0, "INFO", "memory"), "used_memory") + 2_000_000;
+        Assert.Equal("OK", Ask(0, "CONFIG", "SET", "maxmemory", $"{limit}", "maxmemory-policy", "allkeys-lru"));
+        string[] import = ["import", Address, "--cluster-from", $"127.0.0.1:{endpoint.Port}"];
+        Outcome stopped = Tool(import);
+        Assert.True(stopped.Code == 1 && stopped.Output.Contains("has evicted", StringComparison.Ordinal), stopped.ToString());
+        Assert.InRange(old.Call("DBSIZE").Integer, KeyCount / 2, KeyCount);
+        Outcome allowed = Tool([.. import, "--cluster-allow-eviction"]);
+        Assert.True(allowed.Code == 0 && allowed.Output.Contains("has evicted", StringComparison.Ordinal), allowed.ToString());
+        Assert.Contains("Not created, as a TEMPORARY index", allowed.Output, StringComparison.Ordinal);
+        Assert.Equal((0, 0), (old.Call("DBSIZE").Integer, Count("FT._LIST")));
+    }
+
     // Without FT._DEFINITIONS the source is like Redis, whose dump has them.
     [Theory]
     [InlineData("FT._DEFINITIONS", "+ft._definitions")]
@@ -149,10 +172,7 @@ public sealed class RestoreTests : IDisposable
     {
         Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
         var endpoint = new Endpoint("127.0.0.1", FreePorts.Take(1));
-        using var source = new ServerProcess([SourceTree.Hexad, "server", "--port", $"{endpoint.Port}", "--bind", "127.0.0.1",
-            "--dir", _folder, "--repl-diskless-sync-delay", "0"], _folder, endpoint);
-        source.Start();
-        source.AwaitAnswer();
+        using ServerProcess source = StartSource(endpoint);
         using var old = Connection.Open(endpoint);
         string[] lines =
             ["FT.CREATE i SCHEMA t TEXT", "FT.ALIASADD a i", "FT.SYNUPDATE i 1 red rot", "HSET k t red", "ACL SETUSER default " + rule];
@@ -254,6 +274,15 @@ public sealed class RestoreTests : IDisposable
         node.Start();
         node.AwaitAnswer();
         return node;
+    }
+
+    private ServerProcess StartSource(Endpoint endpoint)
+    {
+        var source = new ServerProcess([SourceTree.Hexad, "server", "--port", $"{endpoint.Port}", "--bind", "127.0.0.1",
+            "--dir", _folder, "--repl-diskless-sync-delay", "0"], _folder, endpoint);
+        source.Start();
+        source.AwaitAnswer();
+        return source;
     }
 
     private void LoadLibrary(string version)

@@ -57,6 +57,9 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// <summary>The first of them.</summary>
     public IReadOnlyList<byte[]> Differing => _differing;
 
+    /// <summary>If it is set, the transfer stops when a node that gets keys evicts. The caller prints that error.</summary>
+    internal Evictions? StopsAt { get; init; }
+
     /// <summary>
     /// Transfers the keys of databases to the same ones of the cluster; false after an error, which is printed. The state file stays for
     /// the next run, unless the error is an existing key.
@@ -123,7 +126,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         ILookup<bool, (byte[] Key, long Bytes)> byIsLarge = values.ToLookup(static value => value.Bytes > ValueParts.WholeBytes);
         foreach (byte[][] batch in byIsLarge[false].Select(static value => value.Key).Chunk(Math.Max(1, request.Pipeline)))
         {
-            if (!(Moves ? Migrate(route, batch) : Copy(route, batch))) return false;
+            if (!(Moves ? Migrate(route, batch) : Copy(route, batch)) || Evicts(route)) return false;
             run.Advance(batch.Length);
         }
 
@@ -132,12 +135,14 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
             // A payload can be larger than its value in memory.
             bool isDone = !Moves ? Copy(route, [key])
                 : bytes > ValueParts.LimitOf(route.Target) / 2 ? CopyAndDelete(route, key) : Migrate(route, [key]);
-            if (!isDone) return false;
+            if (!isDone || Evicts(route)) return false;
             run.Advance();
         }
 
         return true;
     }
+
+    private bool Evicts(Route route) => StopsAt?.HaveBegunOn(route.Target) == true;
 
     private bool Migrate(Route route, byte[][] keys)
     {

@@ -55,7 +55,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             KeepsDeadlines = true,
         };
         var shared = new RestoredDefinitions(request, map, log, path, IsOfOneShard(path));
-        long evictedBefore = EvictedKeys(map);
+        var evictions = new Evictions(map);
         string which = request.OnlySlots is null ? "" : $" in slots {Layout.Text(slots, brackets: false)}";
         IEnumerable<PlanStep> steps = source.Dumps.Select(dump => new PlanStep("restore",
             $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {map.Masters.Count()} masters", () =>
@@ -70,7 +70,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (!Preview(map, source.Dumps, shared)) return 1;
         int exitCode = _run.Run(new Plan([.. adoption, .. steps]) { Unit = "keys" });
         if (request.DryRun) return exitCode;
-        long evicted = EvictedKeys(map) - evictedBefore;
+        long evicted = evictions.Count();
         if (exitCode != 0)
         {
             if (!import.FoundExisting && (import.KeyCount > 0 || import.IsOutOfMemory)) ReportPart(import, address, path, evicted);
@@ -262,9 +262,6 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             + $"keys back. {log.Option("replace")} overwrites such keys, and so undoes all writes to them since the backup.");
         return false;
     }
-
-    private static long EvictedKeys(ClusterMap map) => map.Masters.Sum(static master =>
-        master.TryRequest(out Reply info, out _, "INFO", "stats") ? InfoText.Number(info.Text, "evicted_keys") : 0);
 
     /// <summary><paramref name="IsComplete"/>: whether the dumps have the keys of all chosen slots.</summary>
     private sealed record Source(string Path, List<BackupDump> Dumps, bool IsComplete);

@@ -58,7 +58,13 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         if (!request.Copy) log.Note($"*** The keys are deleted from {source.Address}. To keep them there, add {log.Option("copy")}.");
         source.SetTimeout(2 * request.TimeoutMs);
         var state = new StateFile(request, log, map.Identity, request.From, request.Copy.ToString());
-        var import = new KeyImport(request, map, log, _run) { Moves = !request.Copy, KeepsExisting = state.Exists };
+        Evictions evictions = new(map);
+        var import = new KeyImport(request, map, log, _run)
+        {
+            Moves = !request.Copy,
+            KeepsExisting = state.Exists,
+            StopsAt = request.AllowEviction ? null : evictions,
+        };
         string route = $"keys from {source.Address} to {map.Masters.Count()} masters";
         string text = request.Copy ? $"Copy {size.Integer} {route}" : $"Move {size.Integer} {route}, and delete them from the source";
         var step = new PlanStep("import", text, () => Transfer(source, import, state))
@@ -67,8 +73,9 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             Size = size.Integer,
         };
         var definitions = new PlanStep("definitions", $"Create the search indexes of {source.Address} that the cluster lacks",
-            () => new SearchDefinitions(request, map, log).CopyFrom(source)) { Facts = [("from", source.Address)] };
+            () => CopyDefinitions(source, map)) { Facts = [("from", source.Address)] };
         int exitCode = _run.Run(new Plan(SearchDefinitions.AreOn(source) ? [definitions, step] : [step]) { Unit = "keys" });
+        if (!request.DryRun) ReportEvictions(evictions.Count(), hasFailed: exitCode != 0);
         if (exitCode != 0) return exitCode;
         WarnOfTheRest(info.Text);
         if (request.DryRun) return 0;
@@ -76,12 +83,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         WarnOfKeptKeys(import, log);
         log.Good($"[OK] {(request.Copy ? "Copied" : "Moved")} {import.KeyCount} {route}.");
         log.Report.Results.Add([("keys", import.KeyCount)]);
-        if (!request.Copy && source.Ask(out Reply rest, "DBSIZE") && rest.Integer > 0)
-        {
-            log.Warn($"*** Meanwhile, clients have written {rest.Integer} keys to {source.Address}. "
-                + "Let them use the cluster, then run this command again.");
-        }
-
+        if (!request.Copy) WarnOfNewKeys(source);
         return 0;
     }
 
@@ -90,6 +92,30 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         if (import.KeptCount == 0) return;
         log.Warn($"*** {import.KeptCount} keys were in the cluster already, as after an interrupted run, and keep their values. "
             + $"With {log.Option("replace")}, this command overwrites them, and so undoes what clients have written to them since.");
+    }
+
+    // A TEMPORARY index would take the keys that the cluster has already along when it expires.
+    private bool CopyDefinitions(ClusterNode source, ClusterMap map) =>
+        new SearchDefinitions(request, map, log) { CreatesNoTemporary = map.Masters.Any(static master => master.CountKeys() != 0) }
+            .CopyFrom(source);
+
+    private void ReportEvictions(long count, bool hasFailed)
+    {
+        if (count == 0) return;
+        string fact = $"The cluster has evicted {count} keys during the import.";
+        if (!hasFailed || request.AllowEviction) log.Warn($"*** {fact}");
+        else
+        {
+            log.Bad($"[ERR] {fact} Raise maxmemory or add shards, and run this command again. If keys may be lost, add "
+                + $"{log.Option("allow-eviction")}.");
+        }
+    }
+
+    private void WarnOfNewKeys(ClusterNode source)
+    {
+        if (!source.Ask(out Reply rest, "DBSIZE") || rest.Integer == 0) return;
+        log.Warn($"*** Meanwhile, clients have written {rest.Integer} keys to {source.Address}. "
+            + "Let them use the cluster, then run this command again.");
     }
 
     /// <summary>Names what an import leaves behind, as INFO of the source shows it.</summary>
