@@ -246,6 +246,7 @@ public sealed class RecoveryPageTests : PageScene
         test $(count 30) = 30
         hexad cli --cluster recover $port --cluster-json | grep '"ok":true'
         hexad cli --cluster add-node $port $port | grep 'Name each node by its ordinary port'
+        hexad cli --cluster copy-config $port | grep 'Name each node by its ordinary port'
         """);
 
     // The steps for the ports 6701 to 6703 are repeated for those of two other shards.

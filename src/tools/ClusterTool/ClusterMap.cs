@@ -44,9 +44,12 @@ public sealed class ClusterMap : IDisposable
         .Where(static view => !view.InHandshake).Min(static view => view.Id)!;
 
     /// <summary>Loads a cluster from one of its nodes, or from its <c>primary-port</c>; null after an error, which is printed.</summary>
-    public static ClusterMap? Load(Endpoint endpoint, ClusterLog log, Credentials credentials)
+    public static ClusterMap? Load(Endpoint endpoint, ClusterLog log, Credentials credentials) =>
+        From(ClusterNode.LoadAny(endpoint, log, credentials), log, credentials);
+
+    /// <summary>The same from a loaded node, which the map then owns; null without one.</summary>
+    public static ClusterMap? From(ClusterNode? start, ClusterLog log, Credentials credentials)
     {
-        ClusterNode? start = ClusterNode.LoadAny(endpoint, log, credentials);
         if (start is null) return null;
         var map = new ClusterMap();
         map._nodes.Add(start);

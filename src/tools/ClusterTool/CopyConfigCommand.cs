@@ -25,7 +25,8 @@ public sealed class CopyConfigCommand(ClusterRequest request, ClusterLog log)
     /// <summary>Runs the command; returns the exit code, which is 1 if a node still differs.</summary>
     public int Run(Endpoint endpoint)
     {
-        using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
+        // A shared primary-port would lead to any node, also to one that has missed the deletion of a user.
+        using ClusterMap? map = ClusterMap.From(ClusterNode.Load(endpoint, log, request.Credentials), log, request.Credentials);
         if (map is null) return 1;
         ClusterNode model = map.Nodes[0];
         List<PlanStep> steps = [];

@@ -14,7 +14,7 @@ internal static class OptionComparison
     private static readonly string[] FixedAtStart =
     [
         "cluster-enabled", "cluster-databases", "enable-debug-command", "enable-module-command", "enable-protected-configs", "hash-seed",
-        "mptcp", "repl-mptcp", "rdbchecksum", "tcp-backlog", "cluster-single-shard",
+        "mptcp", "repl-mptcp", "rdbchecksum", "tcp-backlog", "cluster-single-shard", "redis-version", "ts-num-threads",
     ];
 
     /// <summary>Whether copy-config sets an option. The secrets of the bus have to change in an order.</summary>

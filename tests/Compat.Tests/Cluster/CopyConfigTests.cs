@@ -57,6 +57,19 @@ public sealed class CopyConfigTests : IDisposable
         Assert.DoesNotContain("Change", Tool(["copy-config", address, .. login]).Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_option_that_is_fixed_at_the_start_keeps_nothing_else_from_being_copied()
+    {
+        Server member = _nodes[0];
+        using Server added = Server.Ours("--cluster-enabled", "yes", "--redis-version", "7.2.4", "--ts-num-threads", "2");
+        member.Call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        added.Call("ACL", "SETUSER", "former", "on", "nopass", "+@all");
+        Assert.Equal(0, Tool("add-node", $"127.0.0.1:{added.Port}", $"127.0.0.1:{member.Port}").Code);
+        Outcome copied = Tool("copy-config", $"127.0.0.1:{member.Port}", "--cluster-yes");
+        Assert.Contains("cannot be copied: redis-version, ts-num-threads.", copied.Output, StringComparison.Ordinal);
+        Assert.Equal(["default"], Texts(added, "ACL", "USERS"));
+    }
+
     public void Dispose() => Array.ForEach(_nodes, node => node.Dispose());
 
     private static Outcome Tool(params string[] arguments) => Shell.Run(SourceTree.Hexad, ["cli", "--cluster", .. arguments]);
