@@ -102,6 +102,8 @@ public sealed class TypedTextTests
     {
         using IndexedKeys keys = AllPages("french");
         Assert.All(["L’école", "\"l’école ouvre\"", "élèves\u00A0visitent"], query => Assert.Equal("french", keys.Find(query)));
+        keys.Write("HSET", "greek", "t", "ΟΔΟΣ");
+        Assert.Equal("greek", keys.Find("οδος"));
         Assert.Contains("L’<b>école</b>", keys.Reply("école", "HIGHLIGHT"), StringComparison.Ordinal);
     }
 

@@ -13,6 +13,7 @@ namespace Hexad.Search;
 internal static class UnicodeWords
 {
     private const int ZeroWidthSpace = 0x200B, ModifierApostrophe = 0x02BC, ArabicTatweel = 0x0640, FullWidthOffset = 0xFEE0;
+    private const int FinalSigma = 0x03C2;
     private const int FirstLigature = 0xFB00, FirstHalfKana = 0xFF66, HalfVoicing = 0xFF9E, HalfSemiVoicing = 0xFF9F, KanaBytes = 3;
 
     // The usual forms, in the order of the half-width ones.
@@ -67,7 +68,7 @@ internal static class UnicodeWords
                 length += Encoding.ASCII.GetBytes(Ligatures[code - FirstLigature], room[length..]);
             else if (code is >= FirstHalfKana and < HalfVoicing)
                 length += new Rune(FullKanaOf(code, word[used..], ref used)).EncodeToUtf8(room[length..]);
-            else foreach (byte part in word[..used]) room[length++] = part;
+            else foreach (byte part in code == FinalSigma ? "σ"u8 : word[..used]) room[length++] = part;
         }
 
         return room.Slice(length, CaseFolding.Fold(room[..length], room[length..]));
