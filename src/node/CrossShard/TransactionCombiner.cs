@@ -36,7 +36,9 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
         TransactionCall first = plan.Calls[0];
         if (node.Commands.Find(first.Arguments) is not { } row || !(plan.IsPipelined || row.NamesAllKeys)) return false;
         int keyCount = plan.IsPipelined ? plan.Calls.Count : first.Ranges.Length / row.KeyStep;
-        var kind = new Kind(submission.Caller with { ClientId = 0, RoomBytes = MaxReplyBytes }, plan.IsPipelined, row.MayWrite);
+        // Reads whose replies are too long are repeated, each by itself. Writes cannot be.
+        int roomBytes = row.MayWrite ? submission.Caller.RoomBytes : MaxReplyBytes;
+        var kind = new Kind(submission.Caller with { ClientId = 0, RoomBytes = roomBytes }, plan.IsPipelined, row.MayWrite);
         if (keyCount > kind.MaxKeys / 2 || plan.Bytes > MaxRequestBytes) return false;
         if (_arrived.Count == 0) calls.Soon(BeginAll);
         _arrived.Add((submission, kind, keyCount));
@@ -61,13 +63,15 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
     {
         int shardCount = 0;
         for (int i = 0; i < calls.Nodes.Count; i++) shardCount += calls.Nodes[i].ServesSlots ? 1 : 0;
-        Dictionary<Kind, Combination> open = [];
+        Dictionary<(Kind, ClusterNode? Coordinator), Combination> open = [];
         List<Combination> all = [];
         foreach ((Submission submission, Kind kind, int keyCount) in _arrived)
         {
             FindOwners(submission.Plan, shardCount);
-            if (!open.TryGetValue(kind, out Combination? last) || !last.Admits(keyCount, _owners))
-                all.Add(last = open[kind] = new Combination(kind, [.. _owners]));
+            // A run keeps its coordinator. One that hangs would hold up the calls that precede its own, and leave their outcome unknown.
+            ClusterNode? coordinator = kind is { IsPipelined: true, Writes: true } && !_owners.Contains(calls.Myself) ? _owners[0] : null;
+            if (!open.TryGetValue((kind, coordinator), out Combination? last) || !last.Admits(keyCount, _owners))
+                all.Add(last = open[(kind, coordinator)] = new Combination(kind, [.. _owners]));
             last.Members.Add(submission);
             last.KeyCount += keyCount;
         }

@@ -96,6 +96,33 @@ public sealed class CombinedTransactionTests
         Assert.Equal((19, 19), (retries, Counts.Retries));
     }
 
+    [Fact]
+    public void The_long_replies_of_other_writers_cost_no_client_its_own()
+    {
+        const string Run = "INCR a; INCR b; INCR c; INCR d";
+        NetClient[] clients = WithRuns(20, Run);
+        PostTogether(clients, i => i == 0 ? Run : $"EXPIRE a 1 {new string('x', 60_000)}; DEL f; DEL g; DEL {{a}}none");
+        Assert.Equal((":21 :21 :21 :21", 20), (_cluster.Hear(clients[0], 4), Counts.Combined));
+    }
+
+    [Fact]
+    public void A_run_does_not_get_the_hung_coordinator_of_another()
+    {
+        _cluster = PortScene.Start(change: static options => options.ClusterNodeTimeoutMs = 15_000);
+        NetClient[] clients = WithRuns(2, "SET c 0; SET a 0; SET g 0; SET d 0");
+        _cluster[2].IsFrozen = true;
+        PostTogether(clients, static i => i == 0 ? "INCR a; INCR c; INCR d; INCR g" : "INCR c; INCR a; INCR g; INCR d");
+        Assert.Equal(":1", _cluster.Hear(clients[1]));
+    }
+
+    // Their next pipelines are collected whole.
+    private NetClient[] WithRuns(int count, string run)
+    {
+        NetClient[] clients = [.. Enumerable.Range(0, count).Select(_ => _cluster.Port())];
+        foreach (NetClient client in clients) _cluster.Talk(client, "DEL {a}x; DEL {c}x; DEL {a}x; DEL {c}x; " + run);
+        return clients;
+    }
+
     private void PostTogether(NetClient[] clients, Func<int, string> callsOf) => _cluster[0].Step(() =>
     {
         for (int i = 0; i < clients.Length; i++) clients[i].Deliver(PortScene.Encode(callsOf(i)));
