@@ -40,7 +40,7 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         }
 
         work.Rows = rows;
-        if (part is { IsPipelined: true, Writes: true } && serving.KeyWaits.Any && RepeatsAwaitedKey(work))
+        if (part is { IsPipelined: true, Writes: true } && serving.KeyWaits.Any && FollowsAwaitedKey(work))
             return Response.Later("a blocked client has to be served between two of its commands");
         return ByConditions(does) ?? ((does & Flags.RunsScript) == 0 ? null : AddScripts(ref part, work));
     }
@@ -79,17 +79,16 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         return hasKeys ? null : Response.Refused(PartRunner.NotAllowed(row));
     }
 
-    private bool RepeatsAwaitedKey(PartWork work)
+    // A client that is blocked on a key may also use any other key of its slot, as BLMOVE does.
+    private bool FollowsAwaitedKey(PartWork work)
     {
-        HashSet<Resource>? awaited = null;
+        HashSet<int>? awaited = null;
         for (int i = 0; i < work.Calls.Length; i++)
         {
+            if (awaited?.Contains(work.Calls[i].Slot) == true) return true;
             Arguments call = work.Calls[i].Arguments;
             for (var keys = new CallKeys(work.Rows![i], call); keys.MoveNext();)
-            {
-                ReadOnlySpan<byte> key = call[keys.Position];
-                if (serving.KeyWaits.HasWaiters(work.Calls[i].Database, key) && !(awaited ??= []).Add(Resource.OfKey(0, key))) return true;
-            }
+                if (serving.KeyWaits.HasWaiters(work.Calls[i].Database, call[keys.Position])) (awaited ??= []).Add(work.Calls[i].Slot);
         }
 
         return false;

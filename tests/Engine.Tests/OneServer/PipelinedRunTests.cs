@@ -69,6 +69,17 @@ public sealed class PipelinedRunTests
         Assert.Equal("*2 $1 c $3 job", cluster.Hear(worker));
     }
 
+    [Theory]
+    [InlineData("BLMOVE c {c}2 LEFT LEFT 0", "RPUSH c job; DEL {c}2", ":1 :1", "$3 job")]
+    [InlineData("BLPOP {c}2 c 0", "RPUSH c job; RPUSH {c}2 later", ":1 :1", "*2 $1 c $3 job")]
+    public void A_blocked_client_is_served_before_a_write_to_its_other_key(string blocks, string calls, string replies, string served)
+    {
+        ShardedCluster cluster = PortScene.Start();
+        NetClient worker = cluster.Blocked(blocks);
+        Assert.Equal(":1 :1 :1 :2 :2 :2 " + replies, cluster.Talk("INCR f; INCR g; INCR d; INCR f; INCR g; INCR d; " + calls));
+        Assert.Equal(served, cluster.Hear(worker));
+    }
+
     [Fact]
     public void A_shard_that_hangs_holds_up_only_the_calls_from_its_own_on()
     {
