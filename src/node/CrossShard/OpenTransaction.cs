@@ -116,6 +116,12 @@ public sealed class OpenTransaction : IClientNode
     void IClientNode.HasRead(byte[][] results)
     {
         Invariant.That(_state == State.Attempting);
+        if (_parts.IsOutdated)
+        {
+            _attempt!.GiveUp(Response.Later("the key groups have changed"));
+            return;
+        }
+
         if (_phase.Next is { } next)
         {
             if (RepliesOf(results) is not { } replies) return;

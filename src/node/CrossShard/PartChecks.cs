@@ -15,6 +15,7 @@ namespace Hexad.CrossShard;
 internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts scripts, PartRunner runner)
 {
     private static readonly Response Malformed = Response.Refused("ERR A node has sent a malformed part of a transaction");
+    private static readonly Response CrossSlot = Response.Refused("CROSSSLOT Keys in request don't hash to the same slot");
 
     /// <summary>Leaves the part with its work decoded.</summary>
     public Response? Check(ref Part part, UnixMs time)
@@ -70,13 +71,16 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         {
             ReadOnlySpan<byte> key = arguments[keys.Position];
             int slot = keys.SlotBy(node.KeySlots);
-            if (call.Slot >= 0 && slot != call.Slot) return Response.Refused("CROSSSLOT Keys in request don't hash to the same slot");
-            if (!part.Locks.Covers(call.ResourceOf(row, slot, key), writes)) return Malformed;
+            if (call.Slot >= 0 && slot != call.Slot) return Misplaced(CrossSlot);
+            if (!part.Locks.Covers(call.ResourceOf(row, slot, key), writes)) return Misplaced(Malformed);
             if (!writes && LockWaits.MeetsExpired(node.Databases, call.Database, slot, key, time))
                 return Response.Later("a key expires while another transaction reads it");
         }
 
         return hasKeys ? null : Response.Refused(PartRunner.NotAllowed(row));
+
+        // The client's node may have computed the slot before a change of the key groups.
+        Response Misplaced(Response otherwise) => node.KeySlots.HasHadGroups ? Response.Refused(GroupedCalls.Closed) : otherwise;
     }
 
     // A client that is blocked on a key may also use any other key of its slot, as BLMOVE does.

@@ -11,6 +11,7 @@ using System.Runtime.InteropServices;
 using Hexad.Calls;
 using Hexad.Cluster;
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Serving;
 using Hexad.TransactionRules;
 using Hexad.Wire;
@@ -30,6 +31,7 @@ internal sealed class ShardParts
     private readonly CallsModule _calls;
     private readonly PartFormat _format;
     private readonly bool _isPipelined;
+    private readonly KeyGroups _groups;
     private readonly List<Shard> _shards = [];
     private IReadOnlyList<TransactionCall> _assigned = [];
     private Shard? _firstWritten;
@@ -37,7 +39,7 @@ internal sealed class ShardParts
     /// <summary>Lists the locks that the plan and the watched keys need, and assigns the calls of its first phase.</summary>
     public ShardParts(NodeState node, CallsModule calls, PartFormat format, Plan first, IReadOnlyList<KeyName> watched)
     {
-        (_node, _calls, _format, _isPipelined) = (node, calls, format, first.IsPipelined);
+        (_node, _calls, _format, _isPipelined, _groups) = (node, calls, format, first.IsPipelined, node.KeySlots.Groups);
         for (int i = 0; i < first.Locks.Count; i++) AddLock(first.Locks[i].Resource, first.Locks[i].IsExclusive);
         for (int i = 0; i < watched.Count; i++)
         {
@@ -52,6 +54,9 @@ internal sealed class ShardParts
     }
 
     public int Count => _shards.Count;
+
+    /// <summary>Whether the key groups have changed, so that a key may have a slot that no part has locked.</summary>
+    public bool IsOutdated => !ReferenceEquals(_groups, _node.KeySlots.Groups);
 
     /// <summary>The number of keys and slots that all parts lock.</summary>
     public int LockCount { get; }
