@@ -177,7 +177,7 @@ public sealed class OpenTransaction : IClientNode
         Attempt attempt = _attempt = new Attempt(this, _module.NewId(), waitMs) { StepTimeoutMs = stepTimeoutMs };
         // A watched key must not expire before the time of the transaction, which is known only when all locks are granted.
         bool coordinatorLocks = _parts.Count == 1 || (_locking == Locking.Optimistic && _parts.AllWrite && Watched.Count == 0);
-        if (_parts.Count > 1 && SilentSlot(stepTimeoutMs) is { } slot) _calls.Soon(() => Failed(TransactionTransport.NoAnswer(slot)));
+        if (Obstacle(format, stepTimeoutMs) is { } failure) _calls.Soon(() => Failed(failure));
         else if (_first.Next is not null) attempt.Lock(_parts.ForLocking(_caller, withCalls: true));
         else if (coordinatorLocks) attempt.Finish(_parts.ForLocking(_caller, withCalls: true), _parts.PreferredCoordinator);
         else attempt.Lock(_parts.ForLocking(_caller, withCalls: false));
@@ -208,12 +208,18 @@ public sealed class OpenTransaction : IClientNode
         CheckShardsLater(attempt);
     }
 
-    private int? SilentSlot(int stepTimeoutMs)
+    // Why an attempt must not send its parts, or null.
+    private Response? Obstacle(PartFormat format, int stepTimeoutMs)
     {
+        // The format of 0.4.0 can neither name the clients of a combined write nor mark a run. These have another way.
+        if (format == PartFormat.SlotLocks && _parts.Writes && Retries != Retries.UntilTimeout)
+            return Response.Later("a node has an older release");
         for (int i = 0; i < _parts.Count; i++)
         {
             int slot = _parts.SlotOf(i);
-            if (Transport.IsSilent(slot) || (_failures == 0 && Transport.UnansweredMs(slot) >= stepTimeoutMs)) return slot;
+            if (format == PartFormat.KeyLocks && Transport.IsOfUnknownRelease(slot)) return TransactionTransport.NotServed(slot);
+            bool isSilent = Transport.IsSilent(slot) || (_failures == 0 && Transport.UnansweredMs(slot) >= stepTimeoutMs);
+            if (isSilent && _parts.Count > 1) return TransactionTransport.NoAnswer(slot);
         }
 
         return null;

@@ -41,6 +41,9 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
         }
     }
 
+    /// <summary>Whether the owner of a slot has not been heard since this node has started. It may turn out to have 0.4.0.</summary>
+    public bool IsOfUnknownRelease(int slot) => calls.OwnerOf(slot) is { TakesCalls: false, RefusesCalls: false };
+
     public bool IsSilent(int slot) => _silent.Count > 0 && calls.OwnerOf(slot) is { } owner && _silent.Contains(owner);
 
     /// <summary>How long the recent steps at the owner of a slot have taken, on average.</summary>
@@ -58,6 +61,8 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
     {
         if (calls.OwnerOf(slot) is { } owner) SendSharedProbe(owner, slot);
     }
+
+    public static Response NotServed(int slot) => Response.Later($"hash slot {slot} is being moved, or has no primary that serves");
 
     public static Response NoAnswer(int slot) => Response.Unknown($"the primary of hash slot {slot} has not answered");
 
@@ -111,7 +116,7 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
     private static Response ResponseOf(RpcResponse response, int slot) => response.Fault switch
     {
         CallFault.None => Response.Decode(response.Body),
-        CallFault.Refused => Response.Later($"hash slot {slot} is being moved, or has no primary that serves"),
+        CallFault.Refused => NotServed(slot),
         CallFault.Error => Response.Refused(response.Error!),
         _ => NoAnswer(slot),
     };

@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Hexad.Commands;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Serving;
 using Xunit;
@@ -113,6 +114,17 @@ public sealed class CombinedTransactionTests
         _cluster[2].IsFrozen = true;
         PostTogether(clients, static i => i == 0 ? "INCR a; INCR c; INCR d; INCR g" : "INCR c; INCR a; INCR g; INCR d");
         Assert.Equal(":1", _cluster.Hear(clients[1]));
+    }
+
+    [Fact]
+    public void An_older_replica_gets_no_intent_of_several_clients_or_of_a_run()
+    {
+        NetClient replica = _cluster[1].Connect();
+        replica.Run("REPLCONF capa hexad capa features=" + Features.OfVersion04.ToString()!.Replace(' ', ','));
+        replica.Run("PSYNC ? -1");
+        Assert.Equal(["+OK", "+OK"], Together("MSET a 1 b 1 c 1", "MSET d 1 f 1 g 1"));
+        Assert.Equal(":2 :2 :2 :2 :2 :2", _cluster.Talk("INCR a; INCR b; INCR c; INCR d; INCR f; INCR g"));
+        Assert.Equal((0, 2), (Counts.Combined, Counts.Committed));
     }
 
     // Their next pipelines are collected whole.
