@@ -108,6 +108,21 @@ public static class CommandRouting
         return slot;
     }
 
+    /// <summary>By how much a call with several slots can grow: the call for each key repeats the arguments that belong to none.</summary>
+    internal static long RepeatedBytes(CommandRow row, Route route, in Arguments call, out int keyCount)
+    {
+        const long ArgumentOverheadBytes = 16;
+        int first = 0, end = 0;
+        keyCount = 0;
+        for (var keys = new CallKeys(row, call); keys.MoveNext(); end = keys.Position + row.Keys[0].Step)
+            if (keyCount++ == 0) first = keys.Position;
+        long bytes = 0;
+        for (int i = 1; i < call.Count && route is Route.SplitByKey or Route.Conditional; i++)
+            if (i < first || (i >= end && row.AcrossSlots != AcrossSlots.ReadStreams))
+                bytes += (call[i].Length + ArgumentOverheadBytes) * (keyCount - 1);
+        return bytes;
+    }
+
     private static Route OfKeys(CommandRow row)
     {
         if (row.Group == Group.PubSub) return Route.Channels;

@@ -58,4 +58,16 @@ public sealed class TransactionAttemptTests
         Assert.Contains("TRYAGAIN The key groups", cluster.Hear(client, 5), StringComparison.Ordinal);
         Assert.EndsWith("*3 :1 :1 :1", cluster.Talk(client, Calls), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("JSON.MGET KEYS LONG")]
+    [InlineData("XREADGROUP GROUP LONG me STREAMS KEYS KEYS")]
+    public void Arguments_that_are_repeated_for_each_key_count_in_the_whole_transaction(string form)
+    {
+        ShardedCluster cluster = PortScene.Start(change: static options => options.ClusterTransactionMaxBytes = 100_000);
+        string call = form.Replace("LONG", new string('x', 600), StringComparison.Ordinal)
+            .Replace("KEYS", string.Join(' ', Enumerable.Range(0, 100).Select(static i => $"k{i}")), StringComparison.Ordinal);
+        Assert.Contains("+QUEUED *1 ", cluster.Talk($"MULTI; {call}; EXEC"), StringComparison.Ordinal);
+        Assert.Matches("QUEUED -EXECABORT .* would move more than 100000 bytes", cluster.Talk($"MULTI; {call}; {call}; EXEC"));
+    }
 }

@@ -16,8 +16,6 @@ namespace Hexad.OneServer;
 /// <summary>A session on <c>primary-port</c> of a sharded cluster.</summary>
 internal sealed class PortClient : IPortClient
 {
-    private const long ArgumentOverheadBytes = 16;
-
     private readonly OneServerModule _port;
     private readonly ServingModule _serving;
     private readonly Session _session;
@@ -92,17 +90,12 @@ internal sealed class PortClient : IPortClient
             ?? (slot == CommandRouting.SeveralSlots ? ExceededLimit(row, route, call) : null),
     };
 
-    // Before anything is copied. The call for each key repeats the arguments that belong to none.
+    // Before anything is copied.
     private string? ExceededLimit(CommandRow row, Route route, in Arguments call)
     {
-        int count = 0, first = 0, end = 0;
-        for (var keys = new CallKeys(row, call); keys.MoveNext(); end = keys.Position + row.Keys[0].Step)
-            if (count++ == 0) first = keys.Position;
-        if (count > BlockedCall.MaxKeys && MayBlock(row, call)) return PortErrors.TooManyKeys(row);
-        long bytes = _serving.Dispatcher.RunningBytes, maxBytes = _serving.State.Options.ClusterTransactionMaxBytes;
-        for (int i = 1; i < call.Count && route is Route.SplitByKey or Route.Conditional; i++)
-            if (i < first || (i >= end && row.AcrossSlots != AcrossSlots.ReadStreams))
-                bytes += (call[i].Length + ArgumentOverheadBytes) * (count - 1);
+        long bytes = _serving.Dispatcher.RunningBytes + CommandRouting.RepeatedBytes(row, route, call, out int keyCount);
+        long maxBytes = _serving.State.Options.ClusterTransactionMaxBytes;
+        if (keyCount > BlockedCall.MaxKeys && MayBlock(row, call)) return PortErrors.TooManyKeys(row);
         return bytes > maxBytes ? PortErrors.TooLarge(row, maxBytes) : null;
     }
 

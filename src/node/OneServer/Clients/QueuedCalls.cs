@@ -62,8 +62,22 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     {
         if ((_session.Flags & SessionFlags.DirtyExec) != 0) Fail("EXECABORT Transaction discarded because of previous errors.");
         else if ((_session.Flags & SessionFlags.DirtyWatch) != 0 || watches is { IsInDoubt: true }) End(RawReply.NullArray(_session.Resp3));
-        else if (Sort() is { } error) Fail(error);
+        else if ((ExceededLimit() ?? Sort()) is { } error) Fail(error);
         else Broadcast(before: _watched.Count > 0 || _keyed.Count == 0 ? 0 : _keyed[0].Index, Transact);
+    }
+
+    // Before anything is copied. Each call has passed this check alone.
+    private string? ExceededLimit()
+    {
+        long bytes = 0, maxBytes = serving.State.Options.ClusterTransactionMaxBytes;
+        foreach ((CommandRow row, SavedCall call) in _calls)
+        {
+            if (CommandRouting.SlotOf(row, call.Words, _slots) != CommandRouting.SeveralSlots) continue;
+            bytes += CommandRouting.RepeatedBytes(row, port.RouteById[row.Id], call.Words, out _);
+            if (bytes > maxBytes) return PortErrors.Aborted(PortErrors.TooLarge(row, maxBytes));
+        }
+
+        return null;
     }
 
     private string? Sort()
