@@ -34,7 +34,8 @@ public sealed class OneServerTests
     {
         await using HexadCluster cluster = await HexadCluster.StartAsync(shards: 2, replicasPerShard: 0, configure: static options =>
         {
-            options.OneServer = true;
+            // The runtime compiles the Lua interpreter at the first script, and a busy machine takes seconds for that.
+            (options.OneServer, options.NodeTimeout) = (true, TimeSpan.FromSeconds(60));
             options.KeyGroups.Add("known");
             options.KeyGroups.Add("mail=mail:");
         });
