@@ -130,7 +130,7 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
             else if (!present.Exists(other => AreEqual(other, words)))
             {
                 HasLeftOut |= !isTemporary;
-                warn(isTemporary ? $"*** Not created, as a TEMPORARY index would delete keys of the cluster when it expires: {Line(words)}"
+                warn(isTemporary ? $"*** Not created, as a TEMPORARY index takes the cluster's keys along when it expires: {Line(words)}"
                     : $"*** Not restored, as it may have been dropped since: {Line(words)}");
             }
         }

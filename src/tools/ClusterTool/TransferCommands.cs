@@ -16,25 +16,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     /// </summary>
     public int Import(Endpoint endpoint)
     {
-        if (request.From is null)
-        {
-            log.Refuse("[ERR] Option '--cluster-from' is required for subcommand 'import'.");
-            return 1;
-        }
-
-        if (request is { OnlySlots: not null } or { OnlyMissing: true } or { OnlyDefinitions: true })
-        {
-            log.Refuse($"[ERR] {log.Option("only-slots")}, {log.Option("only-missing")} and {log.Option("only-definitions")} are options "
-                + "of restore.");
-            return 1;
-        }
-
-        if (!Endpoint.TryParse(request.From, out Endpoint from))
-        {
-            log.Refuse("[ERR] Invalid --cluster-from host. You need to pass a valid address (ie. 120.0.0.1:7000).");
-            return 1;
-        }
-
+        if (ChosenSource() is not { } from) return 1;
         log.Step($">>> Importing data from {from.Host}:{from.Port} to cluster {endpoint.Host}:{endpoint.Port}");
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !CanTakeKeys(map, log, request, quiet: false)) return 1;
@@ -57,7 +39,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         log.Note($"*** Importing {size.Integer} keys from DB 0");
         if (!request.Copy) log.Note($"*** The keys are deleted from {source.Address}. To keep them there, add {log.Option("copy")}.");
         source.SetTimeout(2 * request.TimeoutMs);
-        var state = new StateFile(request, log, map.Identity, request.From, request.Copy.ToString());
+        var state = new StateFile(request, log, map.Identity, request.From!, request.Copy.ToString());
         Evictions evictions = new(map);
         var import = new KeyImport(request, map, log, _run)
         {
@@ -92,6 +74,31 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         if (import.KeptCount == 0) return;
         log.Warn($"*** {import.KeptCount} keys were in the cluster already, as after an interrupted run, and keep their values. "
             + $"With {log.Option("replace")}, this command overwrites them, and so undoes what clients have written to them since.");
+    }
+
+    // Null if the options of an import are refused.
+    private Endpoint? ChosenSource()
+    {
+        if (request.From is null)
+        {
+            log.Refuse("[ERR] Option '--cluster-from' is required for subcommand 'import'.");
+            return null;
+        }
+
+        if (request is { OnlySlots: not null } or { OnlyMissing: true } or { OnlyDefinitions: true })
+        {
+            log.Refuse($"[ERR] {log.Option("only-slots")}, {log.Option("only-missing")} and {log.Option("only-definitions")} are options "
+                + "of restore.");
+            return null;
+        }
+
+        if (!Endpoint.TryParse(request.From, out Endpoint from))
+        {
+            log.Refuse("[ERR] Invalid --cluster-from host. You need to pass a valid address (ie. 120.0.0.1:7000).");
+            return null;
+        }
+
+        return from;
     }
 
     // A TEMPORARY index would take the keys that the cluster has already along when it expires.
