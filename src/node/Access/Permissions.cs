@@ -3,6 +3,7 @@
 // Most sessions belong to a user that may do everything: SessionFlags.Restricted is not set, and nobody asks here. Otherwise each call is
 // checked when it arrives, again when EXEC runs it, when a client that waited for a key is served, and for each command of a script.
 using System;
+using System.Buffers;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
@@ -76,7 +77,7 @@ public sealed class Permissions(NodeState node, ServingModule serving) : IAccess
     public Denial Check(Session session, CommandRow row, in Arguments call, CallOrigin origin, out int position)
     {
         Denial denial = Check(session.User, row, call, Transactions.DatabaseOf(session), out position);
-        if (denial == Denial.None || MayStandForEvalSha(session, row)) return Denial.None;
+        if (denial == Denial.None || (MayStandForEvalSha(session, row) && AllowsAsEvalSha(session, row, call))) return Denial.None;
         ReadOnlySpan<byte> subject = position == 0 ? Encoding.ASCII.GetBytes(row.FullName) : call[position];
         string client = SessionText.Of(serving.Dispatcher.ClientOf(session));
         Log.Add(client, denial, origin, subject, Encoding.Latin1.GetBytes(session.User!.Name));
@@ -99,11 +100,30 @@ public sealed class Permissions(NodeState node, ServingModule serving) : IAccess
         return false;
     }
 
-    // The node of a client of primary-port sends EVAL for EVALSHA if this one may lack the script. It has checked the client's own
-    // call, and the commands of the script are checked here. A part of a transaction across shards runs in a session without a link.
+    // The node of a client of primary-port sends EVAL for EVALSHA if this one may lack the script. Which of the two the client has sent,
+    // only that node has checked. A part of a transaction across shards runs in a session without a link.
     private static bool MayStandForEvalSha(Session session, CommandRow row) =>
         (row.Flags & Flags.RunsScript) != 0 && !row.Has(Traits.NamesScript | Traits.NamesFunction)
         && (session.Link is null || session is { IsForwarded: true, CallerId: null });
+
+    // A rule may name the SHA-1 of a script.
+    private bool AllowsAsEvalSha(Session session, CommandRow eval, in Arguments call)
+    {
+        Span<byte> digest = stackalloc byte[Sha1.Length];
+        Sha1.Of(call[1], digest);
+        byte[] name = Encoding.ASCII.GetBytes(Convert.ToHexString(digest));
+        var words = new ArrayBufferWriter<byte>();
+        var ranges = new ArgumentRange[call.Count];
+        for (int i = 0; i < ranges.Length; i++)
+        {
+            ReadOnlySpan<byte> word = i == 1 ? name : call[i];
+            ranges[i] = new ArgumentRange(words.WrittenCount, word.Length);
+            words.Write(word);
+        }
+
+        CommandRow row = serving.State.Commands[(eval.Flags & Flags.ReadOnly) != 0 ? "evalsha_ro"u8 : "evalsha"u8];
+        return Check(session.User, row, new Arguments(words.WrittenSpan, ranges), Transactions.DatabaseOf(session), out _) == Denial.None;
+    }
 
     private static KeyAccess?[] FindSimpleAccess(CommandSet commands)
     {

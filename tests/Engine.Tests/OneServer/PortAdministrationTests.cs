@@ -275,6 +275,20 @@ public sealed class PortAdministrationTests
         Assert.EndsWith(end, _cluster.Talk($"AUTH u x; {calls}".Replace("#", sha, StringComparison.Ordinal)), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("-@scripting")]
+    [InlineData("-@scripting +evalsha_ro")]
+    [InlineData("-@scripting +evalsha|0000000000000000000000000000000000000000")]
+    [InlineData("resetkeys ~b")]
+    public void An_owner_runs_no_script_that_its_own_rules_forbid(string rules)
+    {
+        _cluster = PortScene.Start();
+        Assert.Equal("+OK", _cluster.Talk("ACL SETUSER u on nopass ~* +@all"));
+        Assert.Equal("+OK", _cluster.Talk(_cluster[2].Connect(), $"ACL SETUSER u {rules}"));
+        Assert.StartsWith("+OK -NOPERM", _cluster.Talk("AUTH u x; EVAL return(1) 1 a"), StringComparison.Ordinal);
+        Assert.Matches("-EXECABORT .*NOPERM", _cluster.Talk("AUTH u x; MULTI; SET b 1; EVAL return(1) 1 a; EXEC"));
+    }
+
     [Fact]
     public void The_error_for_a_second_database_names_the_option_that_adds_it()
     {
