@@ -7,6 +7,9 @@ namespace Hexad.OneServer;
 /// <summary>Why calls cannot run on copies. Each error says that nothing has run, since it can come in the middle of a script.</summary>
 internal static class CopyErrors
 {
+    /// <summary>Its keys were locked for a function that only reads.</summary>
+    public const string Replaced = "TRYAGAIN The function has been replaced by one that writes while its call waited. Nothing has run";
+
     private const int MaxShownBytes = 64;
     private const string Subject = "A script or transaction that runs on copies of keys in several slots";
     private const string Hint = ". Nothing has run. Give the keys the same hash tag, as in {user1}:a and {user1}:b";

@@ -148,9 +148,9 @@ internal sealed class CopyRun(
         {
             string name = Encoding.Latin1.GetString(call[keys.Position]);
             scratch.Subject = (database, name);
-            if (!plan.Declared.TryGetValue(name, out (CallKey Key, bool IsWritable) declared)
-                || (!declared.IsWritable && ClientCall.MayWrite(row, keys.Flags)))
+            if (!plan.Declared.TryGetValue(name, out (CallKey Key, bool IsWritable) declared))
                 Refuse(CopyErrors.Undeclared(call[keys.Position]) + plan.AdviceFor(call[keys.Position]));
+            else if (!declared.IsWritable && ClientCall.MayWrite(row, keys.Flags)) Refuse(CopyErrors.Replaced);
             else if (!known.Contains((database, name))) Miss(database);
             else if (otherDatabase >= 0 && !known.Contains((otherDatabase, name))) Miss(otherDatabase);
         }
