@@ -166,7 +166,8 @@ public sealed class OpenTransaction : IClientNode
     {
         MoveTo(State.Attempting);
         PartFormat format = Transport.AllKnowKeyLocks ? _newestFormat : PartFormat.SlotLocks;
-        (_parts, _phase, _attemptedAt) = (new ShardParts(_node, _calls, format, _first, Watched), _first, _node.Now.Monotonic);
+        _phase = format == PartFormat.SlotLocks && _first.ForOlderNodes is { } older ? older() : _first;
+        (_parts, _attemptedAt) = (new ShardParts(_node, _calls, format, _phase, Watched), _node.Now.Monotonic);
         Invariant.That(_parts.Count > 0);
         _lockedAt = null;
         _locking = _failures > 0 || _parts.Count == 1 || (IsLargeWrite && _module.OptimisticLocking.SkipsNext())
@@ -178,7 +179,7 @@ public sealed class OpenTransaction : IClientNode
         // A watched key must not expire before the time of the transaction, which is known only when all locks are granted.
         bool coordinatorLocks = _parts.Count == 1 || (_locking == Locking.Optimistic && _parts.AllWrite && Watched.Count == 0);
         if (Obstacle(format, stepTimeoutMs) is { } failure) _calls.Soon(() => Failed(failure));
-        else if (_first.Next is not null) attempt.Lock(_parts.ForLocking(_caller, withCalls: true));
+        else if (_phase.Next is not null) attempt.Lock(_parts.ForLocking(_caller, withCalls: true));
         else if (coordinatorLocks) attempt.Finish(_parts.ForLocking(_caller, withCalls: true), _parts.PreferredCoordinator);
         else attempt.Lock(_parts.ForLocking(_caller, withCalls: false));
         if (_locking == Locking.InOrder) CheckShardsLater(attempt);

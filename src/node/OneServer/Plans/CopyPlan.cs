@@ -51,12 +51,13 @@ internal sealed class CopyPlan
 
     private long MaxBytes => _scratch.Options.ClusterTransactionMaxBytes;
 
-    /// <summary>The first phase.</summary>
-    public Plan Begin()
+    /// <summary>The first phase. Only an attempt finds out about an older node that is a replica, or has not been heard yet.</summary>
+    public Plan Begin(bool hasOlderNodes)
     {
         CallKey[] keys = [.. Calls.SelectMany(static call => call.Keys).DistinctBy(static key => key.Identity)];
         KeyLock[] locks = [.. Declared.Values.Select(each => _module.LockOf(each.Key, each.IsWritable))];
-        return Plan.Read(locks, ReadsOf(keys), seen => Measured(new Progress(), keys, seen));
+        return Plan.Read(locks, ReadsOf(keys, hasOlderNodes), seen => Measured(new Progress(hasOlderNodes), keys, seen),
+            forOlderNodes: hasOlderNodes ? null : () => Begin(hasOlderNodes: true));
     }
 
     /// <summary>The declared key that has least in common with another. An empty key is passed over: it stands for "none".</summary>
@@ -81,9 +82,9 @@ internal sealed class CopyPlan
     /// <summary>The longest declared key.</summary>
     public byte[] LongestKey() => Declared.Values.MaxBy(static each => each.Key.Name.Length).Key.Name;
 
-    private TransactionCall[] ReadsOf(CallKey[] keys)
+    private TransactionCall[] ReadsOf(CallKey[] keys, bool hasOlderNodes)
     {
-        if (_module.HasOlderNodes) return Array.ConvertAll(keys, static key => key.Call("MEMORY USAGE"));
+        if (hasOlderNodes) return Array.ConvertAll(keys, static key => key.Call("MEMORY USAGE"));
         byte[] share = ClientCall.Word(Math.Min(MaxFirstReadBytes, MaxBytes) / keys.Length);
         return Array.ConvertAll(keys, key => key.Call("DUMP-SOURCE", share));
     }
@@ -150,7 +151,7 @@ internal sealed class CopyPlan
             progress.CpuNs = run.CpuNs;
             CallKey[] more = [.. Declared.Values.Select(each => each.Key with { Database = database })
                 .Where(key => !progress.Known.Contains(key.Identity))];
-            return Plan.ReadMore(ReadsOf(more), seen => Measured(progress, more, seen));
+            return Plan.ReadMore(ReadsOf(more, progress.HasOlderNodes), seen => Measured(progress, more, seen));
         }
 
         if (run.Refusal is { } refusal) return Plan.Refusal(refusal);
@@ -159,7 +160,8 @@ internal sealed class CopyPlan
         {
             // A new time series can bring others. A read can remove expired fields, which is left to the owner.
             if (!progress.Known.Contains((index, name))) return Plan.Refusal(CopyErrors.Unavailable("a time series with rules"));
-            if (Declared[name] is (var key, true)) stores.Add(_module.StoreOf(key with { Database = index }, changes, run.NeedsMemory));
+            if (Declared[name] is (var key, true))
+                stores.Add(_module.StoreOf(key with { Database = index }, changes, run.NeedsMemory, progress.HasOlderNodes));
         }
 
         return Plan.Of(stores, stored =>
@@ -179,8 +181,11 @@ internal sealed class CopyPlan
     }
 
     /// <summary>What one attempt has read and spent so far.</summary>
-    private sealed class Progress
+    private sealed class Progress(bool hasOlderNodes)
     {
+        /// <summary>Whether a node has 0.4.0, which lacks DUMP-SOURCE, RESTORE-ALLOW-OOM and the options of RESTORE-RESULT.</summary>
+        public bool HasOlderNodes => hasOlderNodes;
+
         /// <summary>The keys that exist.</summary>
         public List<KeyCopy> Copies { get; } = [];
 

@@ -32,9 +32,6 @@ internal sealed class ScriptsOnCopies
 
     public ScratchKeyspace Scratch => _port.Scratch;
 
-    /// <summary>Whether a node has 0.4.0, which lacks DUMP-SOURCE, RESTORE-ALLOW-OOM and the options of RESTORE-RESULT.</summary>
-    public bool HasOlderNodes => !_port.CrossShard.HasKeyLocks;
-
     public UnixMs Now => _node.Now.Wall;
 
     /// <summary>The plan of one script.</summary>
@@ -42,7 +39,7 @@ internal sealed class ScriptsOnCopies
 
     /// <summary>The plan of calls with keys. <paramref name="reply"/> makes the client's reply of theirs.</summary>
     public Plan PlanOf(Session client, ClientCall[] calls, Func<byte[][], byte[][]> reply) =>
-        new CopyPlan(this, client, calls, reply).Begin();
+        new CopyPlan(this, client, calls, reply).Begin(hasOlderNodes: false);
 
     /// <summary>Whether a script may write, by its command and its flags.</summary>
     public bool MayWrite(ClientCall script) =>
@@ -65,10 +62,10 @@ internal sealed class ScriptsOnCopies
     }
 
     /// <summary>The call that gives a key its value in the scratch keyspace.</summary>
-    public TransactionCall StoreOf(CallKey key, KeyChanges changes, bool needsMemory)
+    public TransactionCall StoreOf(CallKey key, KeyChanges changes, bool needsMemory, bool hasOlderNodes)
     {
         (long expiry, byte[] payload) = Scratch.Dump(key, _persistence);
-        return HasOlderNodes
+        return hasOlderNodes
             ? ResultCommand.CallOf(key, expiry, payload, changes.Events.FindAll(static each => each.Message is null))
             : ResultCommand.CallOf(key, expiry, payload, changes.Events, !changes.IsSignalled, !needsMemory || payload.Length == 0);
     }
