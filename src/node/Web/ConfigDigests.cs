@@ -15,7 +15,7 @@ internal sealed class ConfigDigests(NodeOptions options, UserTable users)
 {
     private const int UserBytes = 2, OptionBytes = 4;
 
-    public string OfUsers => Of(users.All.Select(static user => UserRules.Sorted(user.ToString())), UserBytes);
+    public string OfUsers => Of(users.All.Select(static user => AclLines.Sorted(user.ToString())), UserBytes);
 
     public string OfOptions
     {

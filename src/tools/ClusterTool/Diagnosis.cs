@@ -369,7 +369,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
         {
             List<Patient> without = known.FindAll(node => !node.Users!.ContainsKey(name));
             List<IGrouping<string, Patient>>? rules = known.Except(without).GroupBy(static node => node.Version)
-                .Select(version => version.GroupBy(node => UserRules.Sorted(node.Users![name])).ToList())
+                .Select(version => version.GroupBy(node => AclLines.Sorted(node.Users![name])).ToList())
                 .FirstOrDefault(static groups => groups.Count > 1);
             if (without.Count == 0 && rules is null) continue;
             yield return new Finding(

@@ -5,7 +5,6 @@ using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Wire.Resp;
 using Xunit;
-using UserRules = Hexad.Access.UserRules;
 
 namespace Hexad.Engine.Tests.Users;
 

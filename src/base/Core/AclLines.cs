@@ -5,7 +5,7 @@ using System.Linq;
 namespace Hexad.Core;
 
 /// <summary>Makes lines of ACL LIST comparable. A server prints the rules of a user in the order in which it has got them.</summary>
-public static class UserRules
+public static class AclLines
 {
     /// <summary>
     /// Sorts what has no order: passwords, patterns, selectors, and adjacent rules that all allow or all deny. The result is only for

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Hexad.Core.Tests;
 
-public sealed class UserRulesTests
+public sealed class AclLinesTests
 {
     [Theory]
     [InlineData("#1 #2 ~a %R~b &c &d -@all +get +set", "#2 #1 %R~b ~a &d &c -@all +set +get", true)]
@@ -10,5 +10,5 @@ public sealed class UserRulesTests
     [InlineData("-@all +@read -get", "-@all -get +@read", false)]
     [InlineData("-@all (~a +get) (~b +set)", "-@all (~a +set) (~b +get)", false)]
     public void Rules_are_equal_only_if_their_order_has_no_effect(string one, string other, bool areEqual) =>
-        Assert.Equal(areEqual, UserRules.Sorted($"user u on {one}") == UserRules.Sorted($"user u on {other}"));
+        Assert.Equal(areEqual, AclLines.Sorted($"user u on {one}") == AclLines.Sorted($"user u on {other}"));
 }
