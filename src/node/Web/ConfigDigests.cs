@@ -8,14 +8,14 @@ using Hexad.Options;
 namespace Hexad.Web;
 
 /// <summary>
-/// Digests by which the dashboard finds a node whose users or shared options differ. They must not confirm a guessed password: that of the
-/// users has 16 bits, and of a secret option only counts whether it is set.
+/// Digests by which the dashboard finds a node whose users or shared options differ. Every viewer gets them, so no password is a part of
+/// them: even a short digest would rule out nearly all guesses. Of a secret option only counts whether it is set.
 /// </summary>
 internal sealed class ConfigDigests(NodeOptions options, UserTable users)
 {
-    private const int UserBytes = 2, OptionBytes = 4;
+    private const int DigestBytes = 4;
 
-    public string OfUsers => Of(users.All.Select(static user => AclLines.Sorted(user.ToString())), UserBytes);
+    public string OfUsers => Of(users.All.Select(WithoutPasswords));
 
     public string OfOptions
     {
@@ -29,10 +29,16 @@ internal sealed class ConfigDigests(NodeOptions options, UserTable users)
                 lines.Add(row.Is(OptionTraits.Sensitive) && text.Length > 0 ? "set" : text);
             }
 
-            return Of(lines, OptionBytes);
+            return Of(lines);
         }
     }
 
-    private static string Of(IEnumerable<string> lines, int bytes) =>
-        Convert.ToHexStringLower(Sha256.Of(LosslessUtf8.GetBytes(string.Join('\n', lines))), 0, bytes);
+    private static string WithoutPasswords(User user)
+    {
+        IEnumerable<string> rules = user.Rights.ToString().Split(' ').Where(static rule => rule is not (['#', ..] or "nopass"));
+        return $"{user.Name} {AclLines.Sorted(string.Join(' ', rules))}";
+    }
+
+    private static string Of(IEnumerable<string> lines) =>
+        Convert.ToHexStringLower(Sha256.Of(LosslessUtf8.GetBytes(string.Join('\n', lines))), 0, DigestBytes);
 }

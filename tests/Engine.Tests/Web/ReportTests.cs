@@ -18,6 +18,7 @@ public sealed class ReportTests
     [InlineData("CONFIG SET replica-priority 7", 1, 1)]
     [InlineData("CONFIG SET maxmemory-policy allkeys-lru", 1, 2)]
     [InlineData("ACL SETUSER former on nopass", 2, 1)]
+    [InlineData("ACL SETUSER default (~a +get)", 2, 1)]
     public void A_node_with_other_users_or_shared_options_reports_other_digests(string change, int userDigests, int optionDigests)
     {
         WebScene page = WebScene.Three();
@@ -27,6 +28,16 @@ public sealed class ReportTests
 
         int Count(string name) => page.Net.Hosts.DistinctBy(host => page.StatusOf(host).GetProperty("report").GetProperty(name).ToString())
             .Count();
+    }
+
+    [Fact]
+    public void The_digest_of_the_users_tells_nothing_about_their_passwords()
+    {
+        WebScene page = WebScene.Three();
+        string[] passwords = [">one", ">two >three", "nopass"];
+        for (int i = 0; i < passwords.Length; i++) page.Net.Hosts[i].Connect().Run($"ACL SETUSER app on ~* +get {passwords[i]}");
+        page.Watch(3);
+        Assert.Single(page.Net.Hosts.DistinctBy(host => page.StatusOf(host).GetProperty("report").GetProperty("usersDigest").ToString()));
     }
 
     [Fact]
