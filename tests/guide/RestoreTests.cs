@@ -164,6 +164,43 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal((0, 0), (old.Call("DBSIZE").Integer, Count("FT._LIST")));
     }
 
+    [Fact]
+    public void An_import_that_copies_sends_all_keys_to_a_cluster_that_evicts_and_then_fails()
+    {
+        const int KeyCount = 40;
+        Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
+        Patience.Until(() => Ask(0, "SET", "{b}old", "old") == "OK", "the first shard serves");
+        var endpoint = new Endpoint("127.0.0.1", FreePorts.Take(1));
+        using ServerProcess source = StartSource(endpoint);
+        using var old = Connection.Open(endpoint);
+        string[] keys = [.. Enumerable.Range(0, KeyCount).Select(static i => $"{{b}}{i}")];
+        foreach (string key in keys) old.Call("SETRANGE", key, "500000", "x");
+        long limit = InfoText.Number(Ask(0, "INFO", "memory"), "used_memory") + 12_000_000;
+        Assert.Equal("OK", Ask(0, "CONFIG", "SET", "maxmemory", $"{limit}", "maxmemory-policy", "allkeys-lru"));
+        string[] import = ["import", Address, "--cluster-from", $"127.0.0.1:{endpoint.Port}", "--cluster-copy", "--cluster-pipeline", "1"];
+        Outcome evicted = Tool(import);
+        Assert.True(evicted.Code == 1 && evicted.Output.Contains("has evicted", StringComparison.Ordinal), evicted.ToString());
+        Assert.All(keys, key => Assert.Contains($"Migrating {key} to", evicted.Output, StringComparison.Ordinal));
+        Assert.Equal("OK", Ask(0, "CONFIG", "SET", "maxmemory", "0"));
+        Assert.Equal(0, Tool(import).Code);
+        Assert.All(keys, key => Assert.Equal("string", Ask(0, "TYPE", key)));
+    }
+
+    [Fact]
+    public void An_import_of_time_series_needs_no_right_to_their_commands()
+    {
+        Assert.Equal(0, Tool("create", Address, $"127.0.0.1:{_port + 1}", $"127.0.0.1:{_port + 2}").Code);
+        Patience.Until(() => Ask(0, "SET", "{b}old", "old") == "OK", "the first shard serves");
+        var endpoint = new Endpoint("127.0.0.1", FreePorts.Take(1));
+        using ServerProcess source = StartSource(endpoint);
+        using var old = Connection.Open(endpoint);
+        Assert.Equal("OK", old.Call("TS.CREATE", "{b}series").Text);
+        Assert.Equal("OK", old.Call("ACL", "SETUSER", "default", "-ts.info").Text);
+        Outcome imported = Tool("import", Address, "--cluster-from", $"127.0.0.1:{endpoint.Port}", "--cluster-copy");
+        Assert.True(imported.Code == 0, imported.ToString());
+        Assert.Equal("TSDB-TYPE", Ask(0, "TYPE", "{b}series"));
+    }
+
     // Without FT._DEFINITIONS the source is like Redis, whose dump has them.
     [Theory]
     [InlineData("FT._DEFINITIONS", "+ft._definitions")]

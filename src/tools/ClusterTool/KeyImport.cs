@@ -93,7 +93,8 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
             || known.Elements is not [{ IsNull: false }]) return true;
         // Redis 5 can have time series, but its SCAN has no TYPE.
         if (!source.TryRequest(out _, out _, "SCAN", "0", "TYPE", "string")) return true;
-        if (SeriesRule.SplitBy(_groups, source) is not { } rules) return false;
+        // A warning must not need a right that the transfer does not need.
+        if (SeriesRule.SplitBy(_groups, source, skipsRefused: true) is not { } rules) return false;
         foreach (SeriesRule rule in rules.Where(rule => IsWanted(rule.Source) || IsWanted(rule.Destination)))
             log.Warn($"*** The compaction rule {rule} is not in force in this cluster, where these keys have two slots.");
         return true;

@@ -45,7 +45,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         {
             Moves = !request.Copy,
             KeepsExisting = state.Exists,
-            StopsAt = request.AllowEviction ? null : evictions,
+            // A copy leaves every key at its source, so it can go to its end.
+            StopsAt = request.AllowEviction || request.Copy ? null : evictions,
         };
         string route = $"keys from {source.Address} to {map.Masters.Count()} masters";
         string text = request.Copy ? $"Copy {size.Integer} {route}" : $"Move {size.Integer} {route}, and delete them from the source";
@@ -57,7 +58,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         var definitions = new PlanStep("definitions", $"Create the search indexes of {source.Address} that the cluster lacks",
             () => CopyDefinitions(source, map)) { Facts = [("from", source.Address)] };
         int exitCode = _run.Run(new Plan(SearchDefinitions.AreOn(source) ? [definitions, step] : [step]) { Unit = "keys" });
-        if (!request.DryRun) ReportEvictions(evictions.Count(), hasFailed: exitCode != 0);
+        if (!request.DryRun && !AcceptsEvictions(evictions.Count(), hasFailed: exitCode != 0)) return 1;
         if (exitCode != 0) return exitCode;
         WarnOfTheRest(info.Text);
         if (request.DryRun) return 0;
@@ -106,16 +107,20 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         new SearchDefinitions(request, map, log) { CreatesNoTemporary = map.Masters.Any(static master => master.CountKeys() != 0) }
             .CopyFrom(source);
 
-    private void ReportEvictions(long count, bool hasFailed)
+    // Prints them, as an error or as a warning. A move that has come to its end has seen none on the nodes that got its keys.
+    private bool AcceptsEvictions(long count, bool hasFailed)
     {
-        if (count == 0) return;
+        if (count == 0) return true;
         string fact = $"The cluster has evicted {count} keys during the import.";
-        if (!hasFailed || request.AllowEviction) log.Warn($"*** {fact}");
-        else
+        if (request.AllowEviction || !(hasFailed || request.Copy))
         {
-            log.Bad($"[ERR] {fact} Raise maxmemory or add shards, and run this command again. If keys may be lost, add "
-                + $"{log.Option("allow-eviction")}.");
+            log.Warn($"*** {fact}");
+            return true;
         }
+
+        log.Bad($"[ERR] {fact} Raise maxmemory or add shards, and run this command again. If keys may be lost, add "
+            + $"{log.Option("allow-eviction")}.");
+        return false;
     }
 
     private void WarnOfNewKeys(ClusterNode source)
