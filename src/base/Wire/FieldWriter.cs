@@ -129,18 +129,15 @@ public sealed class FieldWriter(int capacity = FieldWriter.InitialBytes)
 
     public byte[] ToArray()
     {
-        ReadOnlySpan<byte> buffered = _buffer.AsSpan(0, _used);
-        if (_long is null) return buffered.ToArray();
+        if (_long is null) return _buffer.AsSpan(0, _used).ToArray();
         byte[] all = GC.AllocateUninitializedArray<byte>(Length);
-        int from = 0, shift = 0;
-        foreach ((int position, ReadOnlyMemory<byte> bytes) in _long)
+        int at = 0;
+        foreach (ReadOnlyMemory<byte> piece in ToPieces())
         {
-            buffered[from..position].CopyTo(all.AsSpan(from + shift));
-            bytes.CopyTo(all.AsMemory(position + shift));
-            (from, shift) = (position, shift + bytes.Length);
+            piece.CopyTo(all.AsMemory(at));
+            at += piece.Length;
         }
 
-        buffered[from..].CopyTo(all.AsSpan(from + shift));
         return all;
     }
 
