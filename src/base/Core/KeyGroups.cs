@@ -108,7 +108,7 @@ public sealed class KeyGroups : IEquatable<KeyGroups>
 
     public KeyGroup? Find(string name) => All.FirstOrDefault(group => group.Name == name);
 
-    /// <summary>These groups without one. <see cref="KnownWord"/> stands for the known ones that have not been replaced.</summary>
+    /// <summary>These groups without one. <see cref="KnownWord"/> means the known ones that have not been replaced.</summary>
     public KeyGroups Without(string name) => name == KnownWord && Find(name) is null
         ? new(All.Where(static group => Known.Find(group.Name)?.ToString() != group.ToString()))
         : new(All.Where(group => group.Name != name));

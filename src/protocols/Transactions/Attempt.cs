@@ -94,7 +94,7 @@ public sealed class Attempt(IClientNode node, TransactionId id, int waitMs)
         (Step, Results) = (null, []);
     }
 
-    /// <summary>Releases its locks, and fails. If a coordinator has the transaction, only that one can tell the outcome.</summary>
+    /// <summary>Releases its locks, and fails. If a coordinator has the transaction, only that one can report the outcome.</summary>
     public void GiveUp(Response failure)
     {
         Invariant.That(HasClaims);

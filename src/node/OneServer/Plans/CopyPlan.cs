@@ -60,7 +60,7 @@ internal sealed class CopyPlan
             forOlderNodes: hasOlderNodes ? null : () => Begin(hasOlderNodes: true));
     }
 
-    /// <summary>The declared key that has least in common with another. An empty key is passed over: it stands for "none".</summary>
+    /// <summary>The declared key that has least in common with another. An empty key is skipped: it means "none".</summary>
     public ReadOnlySpan<byte> FarthestFrom(ReadOnlySpan<byte> key)
     {
         ReadOnlySpan<byte> farthest = key;

@@ -27,7 +27,7 @@ internal sealed class KeyChanges
 {
     public List<KeyEvent> Events { get; } = [];
 
-    /// <summary>Whether watchers and caches are to be told.</summary>
+    /// <summary>Whether watchers and caches are to be notified.</summary>
     public bool IsSignalled { get; set; }
 }
 
@@ -46,7 +46,7 @@ internal sealed class ScratchKeyspace(NodeState node, Databases databases) : Com
     /// <summary>The keys that the command has changed, with their events.</summary>
     public Dictionary<(int Database, string Name), KeyChanges> Changed { get; } = [];
 
-    /// <summary>Counts the changes that watchers are to be told of.</summary>
+    /// <summary>Counts the changes that watchers are to be notified of.</summary>
     public long Signals { get; private set; }
 
     /// <summary>The key of the running command, to which a notification about fields belongs.</summary>
