@@ -242,6 +242,16 @@ public sealed class DurableShardTests
     }
 
     [Fact]
+    public void A_cluster_with_a_node_that_shuts_down_is_not_at_rest()
+    {
+        using var scene = new DurableScene(InMemory);
+        Assert.Null(scene.Cluster.WhyNot());
+        scene[0].Process!.Terminate();
+        scene.World.RunFor(100);
+        Assert.Equal("n0 shuts down", scene.Cluster.WhyNot());
+    }
+
+    [Fact]
     public void A_lost_witness_is_replaced_unless_a_machine_would_get_the_majority()
     {
         using var scene = new DurableScene(InMemory);

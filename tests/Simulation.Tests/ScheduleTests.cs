@@ -104,6 +104,14 @@ public sealed class ScheduleTests
         Assert.Contains(output.Split('\n').First(static line => line.StartsWith("VIOLATION")), Run(again.Split(' ')).Output);
     }
 
+    // A side load adds faults with later numbers to the beginning of each episode.
+    [Fact]
+    public void A_result_has_every_fault_that_has_begun_whatever_its_number()
+    {
+        Scenario scenario = new(1, new ClusterPlan(), [new(7, 0, FaultKind.ClockDrift), new(0, 0, FaultKind.ClockDrift)]);
+        Assert.Equal(scenario.Faults, new Schedule(scenario).Run().Scenario.Faults);
+    }
+
     [Fact]
     public void A_long_run_fails_if_it_has_not_reached_everything()
     {

@@ -25,6 +25,9 @@ public abstract class ClusterOccupant : Occupant
     /// <summary>Whether what was on disk at the start has been loaded.</summary>
     public abstract bool HasLoaded { get; }
 
+    /// <summary>Whether it has begun to shut down, or keeps a signal for the end of its script.</summary>
+    public abstract bool IsShuttingDown { get; }
+
     /// <summary>The state that its history came out of, as it says itself; none when it came out of nothing.</summary>
     public abstract DataState Origin { get; }
 

@@ -98,6 +98,8 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public override bool HasLoaded => _node.Storage.Persistence.IsReady;
 
+    public override bool IsShuttingDown => _node.State.IsStopping || _node.Serving.LongScripts.HasEffects;
+
     public override DataState Origin => new(_node.Replication.History.Id2, _node.Replication.History.SecondOffset + -1);
 
     public override long FullResyncs => _node.State.Statistics.FullSyncs;

@@ -40,7 +40,7 @@ public sealed class Schedule
     private const int Slowdown = 25;
     private readonly Scenario _scenario;
     private readonly Coverage _coverage = new();
-    private int _lastBegun = -1;
+    private readonly HashSet<PlannedFault> _begun = [];
 
     public Schedule(Scenario scenario)
     {
@@ -76,7 +76,7 @@ public sealed class Schedule
         Cluster.End();
         _coverage.Add(Cluster);
         foreach (ExcusedLoss loss in Cluster.Judgment?.Losses ?? []) Tell($"excused: {loss.Writes} writes lost by {loss.Excuse}");
-        return new ScheduleResult(_scenario.Only(fault => fault.Number <= _lastBegun), Cluster.Verdict.Violations, Cluster.Verdict.Kind,
+        return new ScheduleResult(_scenario.Only(_begun.Contains), Cluster.Verdict.Violations, Cluster.Verdict.Kind,
             _coverage, World.Trace.Value, World.NowUs, World.EventCount, Cluster.Inspector.Story.ToString());
     }
 
@@ -104,7 +104,7 @@ public sealed class Schedule
             if (mends.Count == 0 && pace.Below(3) != 0) await Timeline.Delay(Second + pace.Below(4 * Second));
             await Hurry();
             bool wasWell = faults.Length == 1 && IsWell();
-            _lastBegun = fault.Number;
+            _begun.Add(fault);
             Cluster.ActiveFaults++;
             Cluster.Load.Hurry(HurryUs);
             Mend? mend = await FaultTable.Begin(fault, Cluster, random);

@@ -340,6 +340,7 @@ public sealed class VirtualCluster
         {
             if (!seat.ShouldRun) continue;
             if (seat.View is not { } view) return $"{seat.Name} does not run";
+            if (Occupant(seat).IsShuttingDown) return $"{seat.Name} shuts down";
             if (!view.IsHealthy) return $"{seat.Name} sees the cluster fail";
             if (view.Nodes.Count != Seats.Count) return $"{seat.Name} knows {view.Nodes.Count} nodes";
             first ??= view;
