@@ -44,6 +44,17 @@ public sealed class DoctorTests : IDisposable
     }
 
     [Fact]
+    public void Of_many_scripts_on_copies_those_are_listed_that_copy_most_in_all_or_in_one_call()
+    {
+        static string Line(int i) => $"copying_script_s{i}:calls=9,bytes={9_000_000 - i},max_bytes={(i == 20 ? 1_000_000 : 9)},prefix=\r\n";
+        _a.Replies["INFO transactions"] = Bulk(string.Concat(Enumerable.Range(0, 30).Select(Line)));
+        string output = Examine();
+        Assert.Equal("s0 s1 s2 s3 s4 s5 s6 s7 s8 s9 s20", string.Join(' ', Lines(output, " calls | ").Select(line => line.Split(' ')[0])));
+        Assert.Contains("... and 19 that have copied less", output, StringComparison.Ordinal);
+        Assert.Single(Lines(output, "copies large values"));
+    }
+
+    [Fact]
     public void A_node_that_does_not_list_its_users_is_named()
     {
         (_a.Replies["ACL LIST"], _b.Replies["ACL LIST"]) = (ArrayOf("user shop on"), "-NOPERM no\r\n");

@@ -10,9 +10,10 @@ namespace Hexad.ClusterTool;
 public static class CopyingScripts
 {
     private const string Field = "copying_script_";
+    private const int MaxListed = 10;
     private const long LargeBytes = 256 << 10;
 
-    /// <summary>Prints those of all nodes, and warns of the ones that copy much.</summary>
+    /// <summary>Prints those that have copied most on all nodes, and warns of the ones that copy much.</summary>
     public static void Show(ClusterMap map, ClusterLog log)
     {
         List<Script> all = [];
@@ -21,7 +22,9 @@ public static class CopyingScripts
         if (all.Count == 0) return;
         log.Step(">>> Scripts with keys in several slots. Each call copies these keys");
         KeyGroups groups = GroupState.Of(map.Nodes[0])?.Groups ?? KeyGroups.None;
-        foreach (Script script in all.GroupBy(static each => each.Name).Select(Merge).OrderByDescending(static each => each.Bytes))
+        Script[] merged = [.. all.GroupBy(static each => each.Name).Select(Merge).OrderByDescending(static each => each.Bytes)];
+        Script[] listed = [.. merged.Where(static (each, place) => place < MaxListed || each.MaxBytes >= LargeBytes)];
+        foreach (Script script in listed)
         {
             string keys = script.Prefix.Length == 0 ? "no common prefix" : $"prefix {script.Prefix}";
             log.Line($"{script.Name} | {script.Calls} calls | {script.Bytes} bytes | at most {script.MaxBytes} in a call | {keys}");
@@ -32,6 +35,8 @@ public static class CopyingScripts
                     ? $"A key group avoids that: {log.Commands.Tool($"key-groups {map.Nodes[0].Address} add {group}")}"
                     : "A common hash tag avoids that."));
         }
+
+        if (listed.Length < merged.Length) log.Line($"... and {merged.Length - listed.Length} that have copied less");
     }
 
     private static IEnumerable<Script> Read(string info)
