@@ -35,7 +35,7 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
         if (plan.Next is not null || (!plan.IsPipelined && plan.Calls is not [{ Slot: TransactionCall.SeveralSlots }])) return false;
         TransactionCall first = plan.Calls[0];
         if (node.Commands.Find(first.Arguments) is not { } row || !(plan.IsPipelined || row.NamesAllKeys)) return false;
-        int keyCount = plan.IsPipelined ? plan.Calls.Count : first.Ranges.Length / row.KeyStep;
+        int keyCount = plan.IsPipelined ? plan.Calls.Count : row.KeyCountOf(first.Arguments.Count);
         // Reads whose replies are too long are repeated, each by itself. Writes cannot be.
         int roomBytes = row.MayWrite ? submission.Caller.RoomBytes : MaxReplyBytes;
         var kind = new Kind(submission.Caller with { ClientId = 0, RoomBytes = roomBytes }, plan.IsPipelined, row.MayWrite);
