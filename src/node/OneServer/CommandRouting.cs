@@ -73,7 +73,7 @@ public static class CommandRouting
         if (row.Has(Traits.NeedsOrdinaryPort)) return Route.Refused;
         if (row.Keys.Length > 0) return OfKeys(row);
         if ((row.Flags & Flags.Blocking) != 0) return Route.WrittenShards;
-        return (row.Flags & DataFlags.Uses) == 0 || row.Has(Traits.UsesNoData) ? Route.Here : Route.None;
+        return row.UsesAllKeys ? Route.None : Route.Here;
     }
 
     /// <summary>The error for a call that one server would run, but that has no route across slots; otherwise null.</summary>

@@ -185,11 +185,12 @@ public static class ReplicationCommands
         Categories = Acl.Connection, Tips = "request_policy:all_shards response_policy:agg_min",
         Summary = "Blocks until enough replicas have acknowledged the writes of this connection, or a timeout expires.",
         Complexity = "O(1)")]
-    public static void Wait(ref CommandContext call, Session session, NodeState node, StorageModule storage, ReplicationModule replication)
+    public static void Wait(
+        ref CommandContext call, Session session, ServingModule serving, StorageModule storage, ReplicationModule replication)
     {
-        if (!MayWait(ref call, session, storage, replication, "WAIT")) return;
+        if (!serving.OnCopies.IsRunning && !MayWait(ref call, session, storage, replication, "WAIT")) return;
         if (!NumberText.TryInt64(call[1], out long replicas)) call.Reply.Error(ErrorReplies.NotAnInteger);
-        else Wait(ref call, session, node, storage, replication, new WaitGoal(WaitTable.OffsetOf(session), replicas), 2);
+        else Wait(ref call, session, serving, storage, replication, new WaitGoal(WaitTable.OffsetOf(session), replicas), 2);
     }
 
     [Command("WAITAOF", arity: 4, Flags.Blocking, Group.Generic, since: "7.2.0",
@@ -200,9 +201,9 @@ public static class ReplicationCommands
             "timeout expires.",
         Complexity = "O(1)")]
     public static void WaitAof(
-        ref CommandContext call, Session session, NodeState node, StorageModule storage, ReplicationModule replication)
+        ref CommandContext call, Session session, ServingModule serving, StorageModule storage, ReplicationModule replication)
     {
-        if (!MayWait(ref call, session, storage, replication, "WAITAOF")) return;
+        if (!serving.OnCopies.IsRunning && !MayWait(ref call, session, storage, replication, "WAITAOF")) return;
         if (!NumberText.TryInt64(call[1], out long local) || !NumberText.TryInt64(call[2], out long replicas))
         {
             call.Reply.Error(ErrorReplies.NotAnInteger);
@@ -216,14 +217,14 @@ public static class ReplicationCommands
         }
 
         if (!call.TryTimeoutMs(3, out _)) return;
-        if (local == 1 && !node.Options.AppendOnly)
+        if (local == 1 && !serving.State.Options.AppendOnly && !serving.OnCopies.IsRunning)
         {
             call.Reply.Error(WaitTable.WithoutFile);
             return;
         }
 
         long? position = local == 1 ? session.LoggedTo : null;
-        Wait(ref call, session, node, storage, replication,
+        Wait(ref call, session, serving, storage, replication,
             new WaitGoal(WaitTable.OffsetOf(session), replicas, Synced: true, position), 3);
     }
 
@@ -241,9 +242,10 @@ public static class ReplicationCommands
     }
 
     private static void Wait(
-        ref CommandContext call, Session session, NodeState node, StorageModule storage, ReplicationModule replication, in WaitGoal goal,
-        int timeoutAt)
+        ref CommandContext call, Session session, ServingModule serving, StorageModule storage, ReplicationModule replication,
+        in WaitGoal goal, int timeoutAt)
     {
+        NodeState node = serving.State;
         if (!NumberText.TryInt64(call[timeoutAt], out long timeoutMs))
         {
             call.Reply.Error("ERR timeout is not an integer or out of range"u8);
@@ -262,7 +264,8 @@ public static class ReplicationCommands
             return;
         }
 
-        if (WaitTable.IsInDoubt(session))
+        // What a script writes to copies of keys has not even reached their primaries, which are other nodes.
+        if (WaitTable.IsInDoubt(session) || serving.OnCopies.IsRunning)
         {
             goal.ReplyNone(call.Reply);
             return;

@@ -29,8 +29,7 @@ public class ScriptRun(
 
     private const long MaxCommandBytes = 1L << 30;
     private const string BeyondSlot = "CROSSSLOT On primary-port, a script may use only keys in the slot of those that it declares. Pass a "
-        + "key in KEYS, and give the others its hash tag. Commands on all keys, such as KEYS and SCAN, work only outside scripts, "
-        + "or with a pattern within the key group of the script";
+        + "key in KEYS, and give the others its hash tag";
 
     private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
     private readonly bool _isShortOfMemory = (node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && serving.Eviction.HasFailed;
@@ -259,7 +258,7 @@ public class ScriptRun(
     {
         if (caller.Port is not null || caller.IsForwarded)
         {
-            if (LeavesSlot(row, call)) return BeyondSlot + Aftermath + Advice(row, call);
+            if (LeavesSlot(row, call)) return (row.Keys.Length > 0 ? BeyondSlot : OnAllKeys(row)) + Aftermath + Advice(row, call);
             if (GroupedCalls.SlotOfPattern(row, call, node.KeySlots) >= 0 && serving.Router?.HasAllKeysOf(_slot) == false)
                 return "TRYAGAIN A script cannot list the keys of a group while its hash slot moves key by key" + Aftermath;
         }
@@ -288,11 +287,15 @@ public class ScriptRun(
     private bool? LeavesCopies(CommandRow row, in Arguments call)
     {
         if (_copied is null) return null;
-        if (row.Keys.Length == 0) return (row.Flags & DataFlags.Uses) != 0 && !row.Has(Traits.UsesNoData);
+        if (row.UsesAllKeys) return true;
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
             if ((keys.Flags & KeyFlags.NotKey) == 0 && !_copied.Contains(Encoding.Latin1.GetString(call[keys.Position]))) return true;
         return false;
     }
+
+    private static string OnAllKeys(CommandRow row) =>
+        $"CROSSSLOT On primary-port, a script cannot use {row.FullName.ToUpperInvariant()}, which works on all keys. Call it by itself"
+        + (row.Has(Traits.ListsKeys) ? ", or with a pattern within the key group of the script" : "");
 
     private string Aftermath => HasWritten ? ". What the script has written before stays" : ". The script has written nothing";
 

@@ -83,9 +83,11 @@ public sealed class PortCommandTests
         string[] refused =
         [
             "EVAL return(redis.call('GET','f')) 1 b", "EVAL return(redis.call('GET','d')) 1 a",
-            "EVAL return(redis.call('GET','b')) 0", "EVAL return(redis.call('KEYS','*')) 1 b", "SORT b BY w*", "SORT b GET {b}* STORE f",
+            "EVAL return(redis.call('GET','b')) 0", "SORT b BY w*", "SORT b GET {b}* STORE f",
         ];
         Assert.All(refused, calls => Assert.Matches("-CROSSSLOT .*hash tag", cluster.Talk(calls)));
+        Assert.Matches("^-CROSSSLOT .*cannot use DBSIZE.*Call it by itself. The", cluster.Talk("EVAL return(redis.call('DBSIZE')) 1 b"));
+        Assert.Matches("^-CROSSSLOT .*cannot use KEYS.*within the key group", cluster.Talk("EVAL return(redis.call('KEYS','*')) 1 b"));
         Assert.Contains("-CROSSSLOT DBSIZE", cluster.Talk("MULTI; SET b 1; DBSIZE; SET f 1; EXEC"), StringComparison.Ordinal);
         Assert.Equal(":0 $-1 *0", cluster.Talk("EXISTS b f; EVAL return(redis.call('GET','{a}x')) 1 a; SORT a BY {a}* GET #"));
         Assert.Matches("^-ERR This instance has cluster support disabled.* -ERR SYNC concerns", cluster.Talk("CLUSTER SLOTS; SYNC"));

@@ -34,12 +34,12 @@ public sealed class ScriptsOnCopiesTests
     [InlineData("redis.pcall('GET','job:9')", "only those that it declares, and not 'job:9'.*add job=job:$")]
     [InlineData("pcall(redis.call,'GET','x\\r\\n')", "not 'x%0D%0A'.*hash tag$")]
     [InlineData("coroutine.resume(coroutine.create(function()redis.call('GET','{job:1}x')end))", "only those that it declares")]
-    [InlineData("redis.pcall('KEYS','*')", "cannot use KEYS")]
+    [InlineData("redis.pcall('KEYS','*')", "cannot use KEYS.*Call it by itself$")]
     [InlineData("redis.pcall('FLUSHALL')", "cannot use FLUSHALL")]
-    [InlineData("redis.pcall('SLOWLOG','RESET')", "cannot use SLOWLOG RESET")]
+    [InlineData("redis.pcall('SLOWLOG','RESET')", "cannot use SLOWLOG RESET.*Call it by itself$")]
     [InlineData("redis.pcall('SORT',KEYS[2],'BY','{job:2}*')", "cannot use SORT with patterns")]
-    [InlineData("redis.pcall('TS.CREATERULE',KEYS[1],KEYS[2],'AGGREGATION','sum',1)", "cannot use TS.CREATERULE")]
-    [InlineData("pcall(redis.set_repl,redis.REPL_NONE)", "cannot use redis.set_repl")]
+    [InlineData("redis.pcall('TS.CREATERULE',KEYS[1],KEYS[2],'AGGREGATION','sum',1)", "cannot use TS.CREATERULE.*hash tag")]
+    [InlineData("pcall(redis.set_repl,redis.REPL_NONE)", "cannot use redis.set_repl. Nothing has run$")]
     public void What_copies_cannot_serve_ends_the_script_and_nothing_has_run(string step, string reason)
     {
         ShardedCluster cluster = PortScene.Start();
@@ -164,6 +164,29 @@ public sealed class ScriptsOnCopiesTests
         cluster.Talk(watcher, "WATCH b");
         cluster.Talk($"{Transfer} 2 a b 0");
         Assert.Equal("+OK *-1", cluster.Talk(watcher, "MULTI; EXEC"));
+    }
+
+    [Theory]
+    [InlineData($"{Transfer} 2 a b 1")]
+    [InlineData("BITOP OR a a b")]
+    public void A_stored_key_keeps_its_frequency_also_on_the_replica(string call)
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true,
+            change: static o => (o.MaxMemoryPolicy, o.LfuLogFactor, o.LfuDecayMinutes) = (EvictionPolicy.AllKeysLfu, 0, 0));
+        cluster.Talk($"MSET a 1 b 1{string.Concat(Enumerable.Repeat("; GET a", 100))}; {call}");
+        Assert.Matches(@"^:1\d\d$", cluster.Talk("OBJECT FREQ a"));
+        Assert.Matches(@"^\+OK :1\d\d$", cluster.Talk(cluster[5].Connect(), "READONLY; OBJECT FREQ a"));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(4)]
+    public void Nothing_of_a_script_is_replicated_before_its_end_whichever_node_runs_it(int node)
+    {
+        const string Script = $"EVAL {Write}return{{redis.call('WAIT',1,0),redis.call('WAITAOF',ARGV[1],0,0)}} 2 a b";
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true);
+        Assert.Equal("*2 :0 *2 :0 :0", cluster.Talk(cluster.Port(node), $"{Script} 0"));
+        Assert.Equal("*2 :0 *2 :0 :0", cluster.Talk(cluster.Port(node), $"{Script} 1"));
     }
 
     [Fact]

@@ -102,6 +102,9 @@ public sealed unsafe class CommandRow
     /// <summary>Whether a call may change data. The flags in the first line of a script are not looked at.</summary>
     public bool MayWrite => (Flags & Flags.Write) != 0 || (Flags & (Flags.RunsScript | Flags.ReadOnly)) == Flags.RunsScript;
 
+    /// <summary>Whether it shows or changes data without naming a key, as KEYS, FLUSHALL and FT.SEARCH do.</summary>
+    public bool UsesAllKeys => Keys.Length == 0 && (Flags & DataFlags.Uses) != 0 && !Has(Traits.UsesNoData);
+
     /// <summary>
     /// Whether a call uses only the keys that it names. Scripts, the rules of time series and the patterns of SORT reach other keys of
     /// their slot.

@@ -10,6 +10,8 @@ internal static class CopyErrors
     /// <summary>Its keys were locked for a function that only reads.</summary>
     public const string Replaced = "TRYAGAIN The function has been replaced by one that writes while its call waited. Nothing has run";
 
+    public const string RestrictsPropagation = $"CROSSSLOT {Subject} cannot use redis.set_repl. Nothing has run";
+
     private const int MaxShownBytes = 64;
     private const string Subject = "A script or transaction that runs on copies of keys in several slots";
     private const string Hint = ". Nothing has run. Give the keys the same hash tag, as in {user1}:a and {user1}:b";
@@ -18,7 +20,9 @@ internal static class CopyErrors
         $"CROSSSLOT A script with keys in several slots may use only those that it declares, and not '{Shown(key)}'. "
         + "Nothing has run. Pass that key in KEYS, or give all keys the same hash tag";
 
-    public static string Unavailable(CommandRow row) => Unavailable(PortErrors.NameOf(row));
+    public static string Unavailable(CommandRow row) => row.Keys.Length > 0
+        ? Unavailable(PortErrors.NameOf(row))
+        : $"CROSSSLOT {Subject} cannot use {PortErrors.NameOf(row)}. Nothing has run. Call it by itself";
 
     public static string Unavailable(string what) => $"CROSSSLOT {Subject} cannot use {what}{Hint}";
 

@@ -100,15 +100,14 @@ internal sealed class CopyRun(
         Keep(text.Length * sizeof(char));
     }
 
-    void IScriptCopies.RestrictPropagation() => Refuse(CopyErrors.Unavailable("redis.set_repl"));
+    void IScriptCopies.RestrictPropagation() => Refuse(CopyErrors.RestrictsPropagation);
 
     void IScriptCopies.Killed(string reason) => Refuse(CopyErrors.Killed(reason));
 
     // Commands that work on other data than their keys, or on the node. A run may be repeated, and these cannot be undone.
     private static bool IsUnavailable(CommandRow row) =>
         (row.Flags & (Flags.NoScript | Flags.Admin | Flags.Asking)) != 0 || row.AcrossSlots == AcrossSlots.Refused
-        || row.Has(Traits.MigratesKeys | Traits.NeedsSlots)
-        || (row.Keys.Length == 0 && (row.Flags & DataFlags.Uses) != 0 && !row.Has(Traits.UsesNoData));
+        || row.Has(Traits.MigratesKeys | Traits.NeedsSlots) || row.UsesAllKeys;
 
     private byte[] RunScript(Scripts scripts, ClientCall call)
     {

@@ -15,7 +15,7 @@ namespace Hexad.OneServer;
 /// <summary>
 /// RESTORE-RESULT: RESTORE with REPLACE and ABSTTL, or DEL if the payload is empty, and propagated as these. Its notifications are those of
 /// the commands that have computed the value. With QUIET, watchers and caches are not notified, as after XACK. Version 0.4.0 knows neither
-/// that nor MESSAGE, which is a notification about fields.
+/// that nor MESSAGE, which is a notification about fields. A key that is replaced keeps its LFU counter, as after any other write.
 /// </summary>
 public static class ResultCommand
 {
@@ -114,14 +114,20 @@ public static class ResultCommand
 
         // What has expired is kept or replaced here as on the replicas.
         Database database = call.Db.With(ExpiredKeys.Ignore);
+        int? frequency = call.Services.Databases.Eviction.IsLfu && database.PeekRaw(call[1]) is { Found: true } replaced
+            ? database.Frequency(replaced) : null;
         database.Delete(call[1], FreeMode.Later);
-        value.Store(database, call[1], LifetimeOf(expiry));
+        EntryRef entry = value.Store(database, call[1], LifetimeOf(expiry));
         Propagation instead = call.Propagation;
-        instead.Instead(call.Db.Index, 6);
+        instead.Instead(call.Db.Index, frequency is null ? 6 : 8);
         instead.Add("RESTORE"u8);
         for (int i = 1; i <= 3; i++) instead.Add(call[i]);
         instead.Add("REPLACE"u8);
         instead.Add("ABSTTL"u8);
+        if (frequency is not { } kept) return true;
+        if (entry.Found) database.SetFrequency(entry, kept);
+        instead.Add("FREQ"u8);
+        instead.Add(kept);
         return true;
     }
 }

@@ -14,6 +14,9 @@ public sealed class CallOnCopies(NodeState node, ServingModule serving, IEngineC
     private (StepTime Present, StepTime Own) _clock;
     private (OutputQueue? Queue, long RoomBytes) _output;
 
+    /// <summary>Whether the present command runs on copies.</summary>
+    public bool IsRunning => _client is not null;
+
     /// <summary>Begins it between two commands. A reply in <paramref name="output"/> is cut when it exceeds its room.</summary>
     public void Begin(Session client, UnixMs time, OutputQueue output, long roomBytes)
     {
