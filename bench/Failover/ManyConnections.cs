@@ -1,15 +1,13 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Threading;
-using Hexad.Client;
 using Hexad.Processes;
 
-namespace Hexad.Failover;
+namespace Hexad.Bench.Failover;
 
 /// <summary>The CPU time of one server with many connections: while they are idle, and when XADD wakes them in XREADGROUP.</summary>
 internal sealed class ManyConnections : IDisposable
@@ -18,20 +16,11 @@ internal sealed class ManyConnections : IDisposable
     private const int Rounds = 7;
     private const int PauseMs = 250;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("hexad-connections-").FullName;
     private readonly List<Socket> _clients = [];
     private readonly byte[] _reply = new byte[1024];
-    private readonly ServerProcess _server;
-    private readonly Connection _control;
-    private readonly int _process;
+    private readonly MeasuredServer _server;
 
-    private ManyConnections(string[] server, int clients)
-    {
-        _server = ServerProcess.At(server, _folder, "127.0.0.1", FreePorts.Take(), "--save", "", "--maxclients", $"{clients + 100}");
-        _server.Start();
-        _process = Scale.ProcessIdOf(_server);
-        _control = Connection.Open(_server.Endpoint);
-    }
+    private ManyConnections(string[] server, int clients) => _server = new MeasuredServer(server, "--maxclients", $"{clients + 100}");
 
     public static List<Figure> Compare(string[] ours, string[] peer, int clients)
     {
@@ -47,10 +36,8 @@ internal sealed class ManyConnections : IDisposable
 
     public void Dispose()
     {
-        _control.Dispose();
         _server.Dispose();
         foreach (Socket client in _clients) client.Dispose();
-        Directory.Delete(_folder, recursive: true);
     }
 
     private static double[] Measure(string[] server, int clients)
@@ -80,28 +67,28 @@ internal sealed class ManyConnections : IDisposable
     // Each entry serves one consumer; the calls of all others find nothing.
     private double OneGroup()
     {
-        Require("XGROUP", "CREATE", "one", "group", "$", "MKSTREAM");
+        _server.Call("XGROUP", "CREATE", "one", "group", "$", "MKSTREAM");
         Block(static i => $"group consumer{i}", "one");
-        double ms = Scale.Median(Enumerable.Range(0, Rounds).Select(_ => CpuMsOf(() =>
+        double ms = Statistics.Median(Enumerable.Range(0, Rounds).Select(_ => CpuMsOf(() =>
         {
-            Require("XADD", "one", "*", "field", "value");
-            Require("PING");
+            _server.Call("XADD", "one", "*", "field", "value");
+            _server.Call("PING");
         })));
-        Require("EVAL", $"for i = 1, {_clients.Count} do redis.call('XADD', KEYS[1], '*', 'field', 'value') end", "1", "one");
+        _server.Call("EVAL", $"for i = 1, {_clients.Count} do redis.call('XADD', KEYS[1], '*', 'field', 'value') end", "1", "one");
         ReadEntries();
         return ms;
     }
 
     private double ManyGroups()
     {
-        Require("EVAL", $"for i = 0, {_clients.Count} do redis.call('XGROUP', 'CREATE', KEYS[1], 'group' .. i, '$', 'MKSTREAM') end", "1",
-            "many");
-        return Scale.Median(Enumerable.Range(0, Rounds).Select(_ =>
+        _server.Call("EVAL", $"for i = 0, {_clients.Count} do redis.call('XGROUP', 'CREATE', KEYS[1], 'group' .. i, '$', 'MKSTREAM') end",
+            "1", "many");
+        return Statistics.Median(Enumerable.Range(0, Rounds).Select(_ =>
         {
             Block(static i => $"group{i} consumer", "many");
             return CpuMsOf(() =>
             {
-                Require("XADD", "many", "*", "field", "value");
+                _server.Call("XADD", "many", "*", "field", "value");
                 ReadEntries();
             });
         }));
@@ -111,7 +98,7 @@ internal sealed class ManyConnections : IDisposable
     {
         for (int i = 0; i < _clients.Count; i++)
             _clients[i].Send(Encoding.ASCII.GetBytes($"XREADGROUP GROUP {groupAndConsumer(i)} COUNT 1 BLOCK 600000 STREAMS {key} >\r\n"));
-        Patience.Until(() => _server.Field("blocked_clients", "INFO", "clients") == $"{_clients.Count}", "all clients are blocked");
+        Patience.Until(() => _server.Process.Field("blocked_clients", "INFO", "clients") == $"{_clients.Count}", "all are blocked");
     }
 
     private void ReadEntries()
@@ -123,17 +110,12 @@ internal sealed class ManyConnections : IDisposable
         }
     }
 
-    private void Require(params string[] call)
-    {
-        if (_control.Call(call) is { IsError: true } error) throw new InvalidOperationException($"{call[0]}: {error.Text}");
-    }
-
     // The kernel adds the time of a running thread late, and freeing buffers belongs to the work: both need a pause.
     private double CpuMsOf(Action work)
     {
-        double before = Scale.CpuMs(_process);
+        double before = Scale.CpuMs(_server.Process.ProcessId);
         work();
         Thread.Sleep(PauseMs);
-        return Scale.CpuMs(_process) - before;
+        return Scale.CpuMs(_server.Process.ProcessId) - before;
     }
 }

@@ -8,7 +8,7 @@ using System.Threading;
 using Hexad.Client;
 using Hexad.Processes;
 
-namespace Hexad.Failover;
+namespace Hexad.Bench.Failover;
 
 /// <summary>Clusters on one address with the default node timeout, in which each primary has one replica.</summary>
 internal sealed class ManyNodes(string[] ours, string[] peer)
@@ -40,13 +40,13 @@ internal sealed class ManyNodes(string[] ours, string[] peer)
         double[] mine = [.. Enumerable.Range(0, runs).Select(_ => MsToWriteAgain(ours))];
         double theirs = MsToWriteAgain(peer);
         string name = $"{Killed} of {Primaries} primaries killed: ms until all shards take writes";
-        return [new($"{name}, median of {runs}", Scale.Median(mine), theirs), new($"{name}, slowest", mine.Max(), theirs)];
+        return [new($"{name}, median of {runs}", Statistics.Median(mine), theirs), new($"{name}, slowest", mine.Max(), theirs)];
     }
 
     private double[] IdleRates(string[] server, int nodes, int seconds)
     {
         using ProcessCluster cluster = Create(server, nodes);
-        int[] processes = [.. cluster.Nodes.Select(Scale.ProcessIdOf)];
+        int[] processes = [.. cluster.Nodes.Select(static node => node.ProcessId)];
         Scale.Progress($"letting it settle for {NodeTimeoutMs / 1000} s");
         Thread.Sleep(NodeTimeoutMs);
         Scale.Progress($"measuring for {seconds} s");
@@ -62,15 +62,10 @@ internal sealed class ManyNodes(string[] ours, string[] peer)
 
     private ProcessCluster Create(string[] server, int nodes)
     {
-        var cluster = new ProcessCluster();
+        Scale.Progress($"creating a cluster of {nodes} nodes of {server[0]}");
+        var cluster = ProcessCluster.Of(server, [ours[0], "cli"], FreePorts.Take(nodes), nodes, replicas: 1, NodeTimeoutMs, CreateMs);
         try
         {
-            int firstPort = FreePorts.Take(nodes);
-            for (int i = 0; i < nodes; i++) cluster.Add(server, "127.0.0.1", firstPort + i, NodeTimeoutMs);
-            Scale.Progress($"starting {nodes} nodes of {server[0]}");
-            cluster.Start();
-            Scale.Progress("creating their cluster");
-            cluster.Create([ours[0], "cli"], nodes, replicas: 1, CreateMs);
             Scale.Progress("waiting until it is healthy");
             cluster.AwaitHealth();
             return cluster;
@@ -100,7 +95,7 @@ internal sealed class ManyNodes(string[] ours, string[] peer)
         List<ServerProcess> primaries = [.. cluster.Nodes.Where(static node => node.Field("role", "INFO", "replication") == "master")];
         List<(Connection Next, string Key)> shards = [.. primaries.Select((primary, i) =>
             (Connection.Open((i < Killed ? ReplicaOf(primary, cluster) : primary).Endpoint), WrittenKey(primary)))];
-        List<Process> victims = primaries[..Killed].ConvertAll(static primary => Process.GetProcessById(Scale.ProcessIdOf(primary)));
+        List<Process> victims = primaries[..Killed].ConvertAll(static primary => Process.GetProcessById(primary.ProcessId));
         Scale.Progress($"killing {Killed} primaries");
         Thread.Sleep(1_000);
         long start = Stopwatch.GetTimestamp();

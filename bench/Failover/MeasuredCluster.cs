@@ -5,7 +5,7 @@ using System.IO;
 using System.Threading;
 using Hexad.Processes;
 
-namespace Hexad.Failover;
+namespace Hexad.Bench.Failover;
 
 /// <summary>
 /// Three primaries and three replicas of one kind of server; the time until the next write after the loss of the first primary is measured.

@@ -5,7 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Text;
 
-namespace Hexad.Failover;
+namespace Hexad.Bench.Failover;
 
 /// <summary>How a primary is lost.</summary>
 internal enum Way
@@ -92,7 +92,7 @@ internal sealed class SampleFile
             string figures = sorted.Length == 0
                 ? "| | | | "
                 : string.Create(CultureInfo.InvariantCulture,
-                $"{sorted[0]:F0} | {(sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2:F0} "
+                $"{sorted[0]:F0} | {Statistics.Median(sorted):F0} "
                 + $"| {sorted[(int)Math.Ceiling(0.95 * sorted.Length) - 1]:F0} | {sorted[^1]:F0} ");
             Case of = group.Key;
             page.Append(CultureInfo.InvariantCulture,

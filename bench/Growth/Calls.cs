@@ -1,8 +1,9 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Client;
+using Hexad.Processes;
 
-namespace Hexad.GrowthBench;
+namespace Hexad.Bench.Growth;
 
 /// <summary>Calls that must succeed.</summary>
 internal static class Calls
@@ -30,7 +31,7 @@ internal static class Calls
 
     /// <summary>A field of INFO.</summary>
     public static string Info(this Connection connection, string section, string name) =>
-        Meter.Field(connection.Run("INFO " + section).Text, name);
+        ServerProcess.FieldOf(connection.Run("INFO " + section).Text, name);
 
     private static Reply Checked(Reply reply, string call) =>
         reply.IsError ? throw new InvalidOperationException($"{call}: {reply.Text}") : reply;

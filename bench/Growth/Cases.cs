@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Hexad.GrowthBench;
+namespace Hexad.Bench.Growth;
 
 /// <summary>Calls with many of something, by the number of these things.</summary>
 internal static class Cases

@@ -7,7 +7,7 @@ using Hexad.Client;
 using Hexad.Engine.Tests.Growth;
 using Hexad.Processes;
 
-namespace Hexad.GrowthBench;
+namespace Hexad.Bench.Growth;
 
 /// <summary>
 /// One large value on new nodes. The first builds and saves it, and moves its slot to the second, of which the third takes a full copy.

@@ -7,7 +7,7 @@ using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.Processes;
 
-namespace Hexad.GrowthBench;
+namespace Hexad.Bench.Growth;
 
 /// <summary>
 /// Watches a node during an operation: the peak of its resident memory, and the longest wait of a client that asks every 3 ms.
@@ -18,7 +18,7 @@ namespace Hexad.GrowthBench;
 internal sealed class Meter : IDisposable
 {
     private readonly Connection _connection;
-    private readonly string _process;
+    private readonly ServerProcess _node;
     private readonly string _loop;
     private readonly long _residentBefore;
     private readonly Task<double> _longestWait;
@@ -27,24 +27,20 @@ internal sealed class Meter : IDisposable
     public Meter(ServerProcess node)
     {
         _connection = Connection.Open(node.Endpoint);
-        _process = "/proc/" + Field(_connection.Call("INFO", "server").Text, "process_id");
+        _node = node;
         double loopMs = LoopMsOf(_connection.Call("INFO", "cpu"));
-        _loop = Directory.GetDirectories(_process + "/task").MinBy(thread => Math.Abs(CpuMsOf(thread) - loopMs))!;
+        _loop = Directory.GetDirectories($"/proc/{node.ProcessId}/task").MinBy(thread => Math.Abs(CpuMsOf(thread) - loopMs))!;
         // Resets the peak.
-        File.WriteAllText(_process + "/clear_refs", "5");
-        _residentBefore = Status("VmRSS");
+        File.WriteAllText($"/proc/{node.ProcessId}/clear_refs", "5");
+        _residentBefore = node.StatusBytes("VmRSS");
         _longestWait = Task.Factory.StartNew(Probe, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
-
-    /// <summary>The value of a field in a reply of INFO, or an empty text.</summary>
-    public static string Field(string info, string name) =>
-        info.Split('\n').FirstOrDefault(line => line.StartsWith(name + ":", StringComparison.Ordinal))?[(name.Length + 1)..].Trim() ?? "";
 
     /// <summary>Ends the measurement. Returns by how much the resident memory grew at most, and the longest wait.</summary>
     public (long GrownBytes, double WaitMs) End()
     {
         _isOver = true;
-        return (Status("VmHWM") - _residentBefore, _longestWait.GetAwaiter().GetResult());
+        return (_node.StatusBytes("VmHWM") - _residentBefore, _longestWait.GetAwaiter().GetResult());
     }
 
     public void Dispose()
@@ -67,13 +63,10 @@ internal sealed class Meter : IDisposable
         return longest;
     }
 
-    private long Status(string name) =>
-        1024 * long.Parse(Field(File.ReadAllText(_process + "/status"), name).Split(' ')[0], CultureInfo.InvariantCulture);
-
     private static double CpuMsOf(string thread) => Number(File.ReadAllText(thread + "/schedstat").Split(' ')[0]) / 1e6;
 
     private static double LoopMsOf(Reply info) =>
-        1000 * (Number(Field(info.Text, "used_cpu_sys_main_thread")) + Number(Field(info.Text, "used_cpu_user_main_thread")));
+        1000 * ((string[])["sys", "user"]).Sum(kind => Number(ServerProcess.FieldOf(info.Text, $"used_cpu_{kind}_main_thread")));
 
     private static double Number(string text) => double.Parse(text, CultureInfo.InvariantCulture);
 }

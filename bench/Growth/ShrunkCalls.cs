@@ -1,4 +1,4 @@
-namespace Hexad.GrowthBench;
+namespace Hexad.Bench.Growth;
 
 /// <summary>
 /// For each type that can shrink: the commands that use a large value whole and then shrink it to 200 elements, and a round of all its

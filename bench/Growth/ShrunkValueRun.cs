@@ -5,7 +5,7 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.Engine.Tests.Growth;
 
-namespace Hexad.GrowthBench;
+namespace Hexad.Bench.Growth;
 
 /// <summary>
 /// Compares each command of a type on a value that has always been small and on one that was large, on the same node. Each type has a

@@ -6,7 +6,7 @@ using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>What the placeholders of one call stand for.</summary>
 public readonly record struct Draw(DataSize Size, long Serial, long Key, long Element)

@@ -6,7 +6,7 @@ using System.Text;
 
 using Hexad.Core;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>A number of keys, each with a number of elements or bytes. Its name ends the names of its cases.</summary>
 public sealed record DataSize(string Name, int Keys, int Elements);

@@ -2,7 +2,7 @@ using System;
 using System.Linq;
 using System.Text;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>Draws the lead of all cases as SVG, worst first, and below it the worst ones with their names and intervals.</summary>
 public static class Chart

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>Pins threads to cores.</summary>
 public static class Cores

@@ -6,7 +6,7 @@ using System.Threading;
 
 using Hexad.Client;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>
 /// The latency of GET and SET in turn, at a fixed rate. A call counts from the time at which it was due, so a stall counts for all calls

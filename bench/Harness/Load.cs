@@ -5,7 +5,7 @@ using System.Linq;
 
 using Hexad.Client;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>A case does not measure what it should.</summary>
 public sealed class CaseException(string message) : Exception(message);

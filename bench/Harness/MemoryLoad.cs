@@ -1,6 +1,6 @@
 using System.Threading;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>A case: the size of the data, and the call that adds an element. It counts keys if there are several, else elements.</summary>
 public sealed record MemoryCase(string Name, int Keys, int Elements, string Call, string Scope = "each-key");

@@ -1,7 +1,7 @@
 using System;
 using System.Text;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>
 /// Counts the RESP2 replies of a connection, and notes what shows that a case does not measure what it should: errors, and replies

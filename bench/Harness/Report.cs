@@ -4,7 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Text;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>Measurements of a server without load.</summary>
 public sealed record StillSample(string Server, double StartMs, double IdleMegabytes, double OwnMegabytes);

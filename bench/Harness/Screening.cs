@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.Linq;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>The CPU time of each server for a call, in microseconds, round by round. The first server is ours.</summary>
 public sealed record CaseResult(BenchCase Case, IReadOnlyList<(string Server, List<double> Us)> Samples, bool IsSystemBound)

@@ -3,7 +3,7 @@ using System.Linq;
 
 using Hexad.Client;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>What is measured: a server's command, its exact version, its allocator and the size of its executable.</summary>
 public sealed record ServerFacts(ServerCommand Command, string Version, string Allocator, double ProgramMegabytes)

@@ -11,7 +11,7 @@ using Hexad.Client;
 using Hexad.Processes;
 using Hexad.Tls;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>A server: its name in the report, and the command to which options are added.</summary>
 public sealed record ServerCommand(string Name, string[] Words)

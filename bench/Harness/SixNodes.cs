@@ -5,7 +5,7 @@ using System.Text;
 
 using Hexad.Core;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>Builds a cluster of three primaries with a replica each, all on one core, and knows which shard has a key.</summary>
 public static class SixNodes

@@ -5,7 +5,7 @@ using System.Threading;
 
 using Hexad.Processes;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>The running servers, ours first, and the data that they have. They are kept for as long as cases can use them.</summary>
 public sealed class Stage(IReadOnlyList<ServerCommand> commands, int serverCore, int loadCore) : IDisposable

@@ -7,7 +7,7 @@ using System.Threading.Tasks;
 
 using Hexad.Processes;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>
 /// What <c>io-threads</c> gains under GET and SET from 200 connections without pipelines. Two cores can show only what bounds the

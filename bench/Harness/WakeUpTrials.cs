@@ -5,7 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench.Harness;
 
 /// <summary>What <c>io-threads</c> costs a server with little to do: how often its threads wake up, and how long a call takes.</summary>
 public sealed class WakeUpTrials(IReadOnlyList<ServerCommand> commands, int serverCore, int loadCore)

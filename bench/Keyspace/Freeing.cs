@@ -5,11 +5,11 @@ using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Structures;
 
-namespace Hexad.Keyspace.Bench;
+namespace Hexad.Bench.Keyspace;
 
 /// <summary>
 /// Measures large collections of each type: the longest command that adds elements, the command that deletes the collection, and the
-/// longest slices in which it is moved and freed in the background. Usage: <c>… freeing [elements] [type]</c>.
+/// longest slices in which it is moved and freed in the background.
 /// </summary>
 internal static class Freeing
 {

@@ -5,7 +5,7 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.Processes;
 
-namespace Hexad.LimitsBench;
+namespace Hexad.Bench.Limits;
 
 /// <summary>The limits of calls between nodes. <see cref="ProbedCluster"/> states where the keys are.</summary>
 internal static class CallProbes

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 
-namespace Hexad.LimitsBench;
+namespace Hexad.Bench.Limits;
 
 /// <summary>The limits of requests, replies and connections.</summary>
 internal static class ClientProbes

@@ -4,7 +4,7 @@ using System.Threading;
 using Hexad.Client;
 using Hexad.Core;
 
-namespace Hexad.LimitsBench;
+namespace Hexad.Bench.Limits;
 
 /// <summary>Writes and reads keys of its own. Each value begins with its key, so that a value of another key is noticed.</summary>
 internal sealed class HonestClient(int port, int number, ulong seed)

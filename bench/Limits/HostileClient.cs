@@ -4,7 +4,7 @@ using System.Text;
 using System.Threading;
 using Hexad.Core;
 
-namespace Hexad.LimitsBench;
+namespace Hexad.Bench.Limits;
 
 /// <summary>Tries to fill the memory of the server past its keys, in one way after the other.</summary>
 internal sealed class HostileClient(int port, int attack, ulong seed)

@@ -3,7 +3,7 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.Processes;
 
-namespace Hexad.LimitsBench;
+namespace Hexad.Bench.Limits;
 
 /// <summary>
 /// The cluster of a probe. A single node has all slots. Of more, the first has the upper half, with the keys "a" and "d", the second has
@@ -11,6 +11,9 @@ namespace Hexad.LimitsBench;
 /// </summary>
 internal static class ProbedCluster
 {
+    /// <summary>How many ports in a row it may use.</summary>
+    public const int Ports = BusPortOffset + 3;
+
     private const int PrimaryPortOffset = 10, BusPortOffset = 20;
 
     /// <summary>The options of the node on a port.</summary>

@@ -1,10 +1,3 @@
-// Passes each limit of docs/limits.md on the real program.
-//
-//   limits rows [--server "out/hexad server"] [--rows TEXT,TEXT] [--first-port 21500] [--page docs/limits.md]
-//
-// Each probe has a node or a cluster of its own, on up to 23 ports. The memory of a node is capped as in a container: by prlimit, and for
-// the managed heap at three quarters. --rows chooses the rows that contain one of the texts. Ends with 1 if a row has no probe, a refusal
-// is missing or comes more than a second late, or the node does not go on.
 using System;
 using System.Collections.Generic;
 using System.Globalization;
@@ -13,14 +6,21 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.Processes;
 
-namespace Hexad.LimitsBench;
+namespace Hexad.Bench.Limits;
 
 /// <summary>Runs the probes for the rows of the page.</summary>
 internal static class RowRun
 {
+    public static readonly Subcommand Command = new("limits rows", "passes each limit of docs/limits.md", """
+        [--server "out/hexad server"] [--rows TEXT,TEXT] [--page docs/limits.md]
+        Each probe has a node or a cluster of its own. The memory of a node is capped as in a container: by prlimit, and for the managed
+        heap at three quarters. --rows chooses the rows that contain one of the texts. Ends with 1 if a row has no probe, a refusal is
+        missing or comes more than a second late, or the node does not go on.
+        """, Run);
+
     private const int AllowedMs = 1000;
 
-    public static int Run(GivenOptions given)
+    private static bool Run(GivenOptions given)
     {
         Probe[] probes =
         [
@@ -44,7 +44,7 @@ internal static class RowRun
             foreach (Probe probe in own) isGood &= Passes(given, row, probe);
         }
 
-        return isGood ? 0 : 1;
+        return isGood;
     }
 
     // The first cells of the tables whose second column is "limit".
@@ -61,7 +61,7 @@ internal static class RowRun
     private static bool Passes(GivenOptions given, string row, Probe probe)
     {
         string folder = Directory.CreateTempSubdirectory("hexad-limits").FullName;
-        ServerProcess[] nodes = [.. Enumerable.Range(given.Number("first-port", 21_500), Math.Max(1, probe.ClusterNodes))
+        ServerProcess[] nodes = [.. Enumerable.Range(FreePorts.Take(ProbedCluster.Ports), Math.Max(1, probe.ClusterNodes))
             .Select(port => NodeOf(given, probe, folder, port))];
         ServerProcess server = nodes[0];
         var trial = new Trial(nodes, probe.ClusterNodes > 0 ? ProbedCluster.PrimaryPortOf(server) : server.Endpoint);
@@ -71,11 +71,9 @@ internal static class RowRun
             foreach (ServerProcess node in nodes) node.Start();
             foreach (ServerProcess node in nodes) node.AwaitAnswer();
             if (probe.ClusterNodes > 0) ProbedCluster.Form(nodes);
-            string status = $"/proc/{server.Field("process_id", "INFO", "server")}/status";
             probe.Run(trial);
             trial.Prepare("SET", "afterwards", "1");
-            string peak = File.ReadLines(status).First(static line => line.StartsWith("VmHWM:", StringComparison.Ordinal));
-            peakMb = long.Parse(peak.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) / 1024;
+            peakMb = server.StatusBytes("VmHWM") >> 20;
         }
         catch (Exception e) when (e is ConnectionException or TimeoutException)
         {

@@ -4,7 +4,7 @@ using System.Text;
 using Hexad.Client;
 using Hexad.Processes;
 
-namespace Hexad.LimitsBench;
+namespace Hexad.Bench.Limits;
 
 /// <summary>The limits of scripts and functions. Each script takes a size as its argument.</summary>
 internal static class ScriptProbes

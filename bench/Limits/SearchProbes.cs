@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Hexad.LimitsBench;
+namespace Hexad.Bench.Limits;
 
 /// <summary>Limits of docs/search.md and docs/aggregation.md. Each call is sent at its limit, and with one more.</summary>
 internal static class SearchProbes

@@ -4,7 +4,7 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.Processes;
 
-namespace Hexad.LimitsBench;
+namespace Hexad.Bench.Limits;
 
 /// <summary>The limits of transactions across slots. <see cref="ProbedCluster"/> states where the keys are.</summary>
 internal static class TransactionProbes

@@ -5,7 +5,7 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.Processes;
 
-namespace Hexad.LimitsBench;
+namespace Hexad.Bench.Limits;
 
 /// <summary>A way to pass one limit.</summary>
 /// <param name="Row">The beginning of the limit's row in docs/limits.md.</param>

@@ -3,7 +3,7 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.Processes;
 
-namespace Hexad.LimitsBench;
+namespace Hexad.Bench.Limits;
 
 /// <summary>The limits of data types.</summary>
 internal static class ValueProbes

@@ -7,7 +7,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Hexad.PersistenceBench;
+namespace Hexad.Bench.Persistence;
 
 /// <summary>
 /// Connections that each send a batch of SET or GET, perhaps with WAIT 1 at its end, and the next batch when all replies have come. One

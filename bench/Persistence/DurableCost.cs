@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Processes;
 
-namespace Hexad.PersistenceBench;
+namespace Hexad.Bench.Persistence;
 
 /// <summary>
 /// What a durable shard with one replica costs: against the same nodes with durability off, and against a real server with WAIT 1 after
@@ -62,7 +62,7 @@ internal sealed class DurableCost(TimeSpan duration) : IDisposable
 
     private static void Print(List<Round> rounds, string title, Func<Figures, double> figure)
     {
-        double Median(Func<Round, double> of) => rounds.Select(of).Order().ElementAt(rounds.Count / 2);
+        double Median(Func<Round, double> of) => Statistics.Median(rounds.Select(of));
         string Ratio(Func<Round, Figures> other)
         {
             double Of(Round round) => figure(round.Durable) / figure(other(round));

@@ -8,7 +8,7 @@ using Hexad.Client;
 using Hexad.Core;
 using Hexad.Processes;
 
-namespace Hexad.PersistenceBench;
+namespace Hexad.Bench.Persistence;
 
 /// <summary>
 /// How long a server needs to save, to rewrite its append-only file, to synchronize a replica and to start again, and what that costs in

@@ -1,17 +1,17 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
-using System.IO;
 using System.Linq;
 using Hexad.Processes;
+using static Hexad.Bench.Statistics;
 
-namespace Hexad.PersistenceBench;
+namespace Hexad.Bench.Persistence;
 
 /// <summary>
 /// What the append-only file costs with <c>appendfsync everysec</c>: SET in pipelines of 16, on a server with the file and on one without
 /// it. They take turns, so that both meet the same state of the machine.
 /// </summary>
-internal sealed class LogCost(string generator, int port, int requests)
+internal sealed class LogCost(string generator, int requests)
 {
     private const int Keys = 1_000_000;
 
@@ -20,9 +20,7 @@ internal sealed class LogCost(string generator, int port, int requests)
     /// <summary>Measures one server and prints the medians of all rounds.</summary>
     public void Measure(string name, string[] program, int rounds)
     {
-        string folder = Directory.CreateTempSubdirectory("hexad-log").FullName;
-        using ServerProcess without = Start(program, Path.Combine(folder, "without"), port, "no");
-        using ServerProcess with = Start(program, Path.Combine(folder, "with"), port + 1, "yes");
+        using ServerProcess without = Start(program, "no"), with = Start(program, "yes");
         // The first round stores the keys.
         Run(without);
         Run(with);
@@ -33,19 +31,10 @@ internal sealed class LogCost(string generator, int port, int requests)
             $"{Median(pairs.Select(p => p.With.PerSecond)):F0}/s with it, " +
             $"median ratio {Median(pairs.Select(p => p.With.PerSecond / p.Without.PerSecond)):F3}; " +
             $"CPU time {Median(pairs.Select(p => p.Without.CpuUs)):F2} and {Median(pairs.Select(p => p.With.CpuUs)):F2} us"));
-        without.Kill();
-        with.Kill();
-        Directory.Delete(folder, recursive: true);
     }
 
-    private static ServerProcess Start(string[] program, string folder, int port, string appendOnly)
-    {
-        ServerProcess server = ServerProcess.At(program, folder, "127.0.0.1", port,
-            "--save", "", "--appendonly", appendOnly, "--appendfsync", "everysec", "--auto-aof-rewrite-percentage", "0");
-        server.Start();
-        server.AwaitAnswer();
-        return server;
-    }
+    private static ServerProcess Start(string[] program, string appendOnly) =>
+        ServerProcess.Started(program, "--appendonly", appendOnly, "--appendfsync", "everysec", "--auto-aof-rewrite-percentage", "0");
 
     private Sample Run(ServerProcess server)
     {
@@ -57,11 +46,5 @@ internal sealed class LogCost(string generator, int port, int requests)
         string line = outcome.Output.Split('\n').First(static l => l.StartsWith("\"SET\"", StringComparison.Ordinal));
         double perSecond = double.Parse(line.Split(',')[1].Trim('"'), CultureInfo.InvariantCulture);
         return new Sample(perSecond, (Durations.Cpu(server, "") - cpu) * 1e6 / requests);
-    }
-
-    private static double Median(IEnumerable<double> values)
-    {
-        double[] sorted = [.. values.Order()];
-        return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
     }
 }

@@ -8,7 +8,7 @@ using Hexad.Client;
 using Hexad.Core;
 using Hexad.Processes;
 
-namespace Hexad.Resharding;
+namespace Hexad.Bench.Resharding;
 
 /// <summary>What a move took.</summary>
 /// <param name="Seconds">From the command until the target owns all slots and has all keys.</param>
@@ -25,16 +25,14 @@ internal sealed class MovingThird : IDisposable
     private const int Counters = 1_000;
     private const int LimitMs = 1_800_000;
 
-    private readonly ProcessCluster _cluster = new();
+    private readonly ProcessCluster _cluster;
     private readonly string _tool;
     private readonly int _keys;
 
-    public MovingThird(string[] program, string tool, int firstPort, int keys, int fields)
+    public MovingThird(string[] program, string tool, int keys, int fields)
     {
         (_tool, _keys) = (tool, keys);
-        for (int i = 0; i < 3; i++) _cluster.Add(program, "127.0.0.1", firstPort + i, nodeTimeoutMs: 15_000);
-        _cluster.Start();
-        _cluster.Create([tool], 3, replicas: 0);
+        _cluster = ProcessCluster.Of(program, [tool], FreePorts.Take(3), nodes: 3, replicas: 0, nodeTimeoutMs: 15_000);
         _cluster.AwaitHealth();
         using Connection connection = Connection.Open(Source.Endpoint);
         string value = new('v', 32);

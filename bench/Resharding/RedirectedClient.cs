@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Threading;
 using Hexad.Client;
 
-namespace Hexad.Resharding;
+namespace Hexad.Bench.Resharding;
 
 /// <summary>
 /// Counts up in many keys, one after the other, and goes where MOVED and ASK send it, as every cluster client does. It writes at most

@@ -6,14 +6,14 @@ using Hexad.Core;
 using Hexad.Processes;
 using Hexad.RandomCalls;
 
-namespace Hexad.SeriesBench;
+namespace Hexad.Bench.Series;
 
 /// <summary>
 /// Sends the same random calls to both servers, in RESP2 or RESP3. In every tenth episode, one server becomes the replica of the other for
 /// a while, so it goes on from the other's dump and stream. Computed values may differ by rounding; equal ones must have the same text.
 /// What docs/time-series.md lists as different is not drawn.
 /// </summary>
-internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
+internal sealed class Comparison(MeasuredServer ours, MeasuredServer peer)
 {
     private const int Steps = 300;
 
@@ -98,7 +98,7 @@ internal sealed class Comparison(SeriesServer ours, SeriesServer peer)
         }
     }
 
-    private void Replicate(SeriesServer primary, RandomSeries calls)
+    private void Replicate(MeasuredServer primary, RandomSeries calls)
     {
         ServerProcess replica = (primary == ours ? peer : ours).Process;
         replica.Call("FLUSHALL");

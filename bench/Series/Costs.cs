@@ -2,16 +2,17 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
+using Hexad.Client;
 using Hexad.Core;
 using static System.FormattableString;
 
-namespace Hexad.SeriesBench;
+namespace Hexad.Bench.Series;
 
 /// <summary>
 /// Memory by used_memory, and CPU time of the server, with one sample a second. Both servers get the same calls, in turns, and the median
 /// of the rounds counts. The index of labels is in use throughout.
 /// </summary>
-internal sealed class Costs(SeriesServer ours, SeriesServer peer, int rounds)
+internal sealed class Costs(MeasuredServer ours, MeasuredServer peer, int rounds)
 {
     private const long Start = 1_800_000_000_000;
     private const int Million = 1_000_000, SeriesCount = 1000, SecondsPerRound = 512, NewSeries = 20_000;
@@ -77,11 +78,11 @@ internal sealed class Costs(SeriesServer ours, SeriesServer peer, int rounds)
         // Both servers give the buffers of clients back after a while.
         const int SettleMs = 3000;
         Thread.Sleep(SettleMs);
-        (double ourBefore, double peerBefore) = (ours.UsedBytes, peer.UsedBytes);
+        (double ourBefore, double peerBefore) = (ours.Info("used_memory"), peer.Info("used_memory"));
         Both(calls);
         Thread.Sleep(SettleMs);
-        double peerBytes = (peer.UsedBytes - peerBefore) / count;
-        Report($"bytes for {title}", (ours.UsedBytes - ourBefore) / count, peerBytes, goal(peerBytes));
+        double peerBytes = (peer.Info("used_memory") - peerBefore) / count;
+        Report($"bytes for {title}", (ours.Info("used_memory") - ourBefore) / count, peerBytes, goal(peerBytes));
     }
 
     private void Time(string title, double goal, int depth, Func<int, IEnumerable<string>> calls)
@@ -90,22 +91,39 @@ internal sealed class Costs(SeriesServer ours, SeriesServer peer, int rounds)
         for (int round = 0; round < rounds; round++)
         {
             string[] drawn = [.. calls(round)];
-            foreach ((SeriesServer server, List<double> us) in new[] { (ours, ourUs), (peer, peerUs) })
+            foreach ((MeasuredServer server, List<double> us) in new[] { (ours, ourUs), (peer, peerUs) })
             {
                 double before = server.CpuSeconds;
-                server.Send(drawn, depth);
+                Send(server, drawn, depth);
                 us.Add((server.CpuSeconds - before) * 1e6 / drawn.Length);
             }
         }
 
-        Report($"µs for {title}", ourUs.Order().ElementAt(rounds / 2), peerUs.Order().ElementAt(rounds / 2), goal);
+        Report($"µs for {title}", Statistics.Median(ourUs), Statistics.Median(peerUs), goal);
     }
 
     private void Both(IEnumerable<string> calls)
     {
         string[] drawn = [.. calls];
-        ours.Send(drawn, depth: 8);
-        peer.Send(drawn, depth: 8);
+        Send(ours, drawn, depth: 8);
+        Send(peer, drawn, depth: 8);
+    }
+
+    /// <summary>Sends calls in pipelines, on a connection that is closed afterwards.</summary>
+    private static void Send(MeasuredServer server, string[] calls, int depth)
+    {
+        using var connection = Connection.Open(server.Process.Endpoint);
+        foreach (string[] batch in calls.Chunk(depth))
+        {
+            foreach (string call in batch) connection.Write(call.Split(' '));
+            connection.Flush();
+            foreach (string call in batch)
+            {
+                Reply reply = connection.Read();
+                if (reply.IsError || reply is { IsAggregate: true, Elements: [] or [{ IsError: true }, ..] })
+                    throw new InvalidOperationException($"{call} has failed or found nothing: {reply.Text}");
+            }
+        }
     }
 
     private void Report(string title, double our, double peers, double goal)

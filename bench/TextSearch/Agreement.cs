@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 using Hexad.Processes;
 using Hexad.Search.Tests;
 
-namespace Hexad.TextSearchBench;
+namespace Hexad.Bench.TextSearch;
 
 /// <summary>
 /// The random documents and queries of the tests, on Hexad and on RediSearch. Where their matches differ, the naive scan says which is

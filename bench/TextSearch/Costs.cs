@@ -4,7 +4,7 @@ using System.Linq;
 using Hexad.Client;
 using Hexad.Processes;
 
-namespace Hexad.TextSearchBench;
+namespace Hexad.Bench.TextSearch;
 
 /// <summary>
 /// CPU time and memory, with pipelines of 16. The memory of an index is what used_memory has more than with the hashes alone.

@@ -5,7 +5,7 @@ using System.Linq;
 using System.Text.RegularExpressions;
 using Hexad.Processes;
 
-namespace Hexad.TextSearchBench;
+namespace Hexad.Bench.TextSearch;
 
 /// <summary>
 /// The NPL collection of Vaswani and Cameron (National Physical Laboratory), in the TREC format in which PyTerrier has it:

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Hexad.TextSearchBench;
+namespace Hexad.Bench.TextSearch;
 
 /// <summary>Documents of 40 words on average, from 100,000 words by Zipf's law, with one of 100 categories and a price.</summary>
 internal sealed class ZipfCorpus

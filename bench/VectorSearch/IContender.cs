@@ -1,6 +1,6 @@
 using System;
 
-namespace Hexad.VectorSearch;
+namespace Hexad.Bench.VectorSearch;
 
 /// <summary>Something that has indexed the images with M = 16 and 200 candidates.</summary>
 internal interface IContender : IDisposable

@@ -6,7 +6,7 @@ using System.Linq;
 using System.Numerics;
 using System.Runtime.InteropServices;
 
-namespace Hexad.VectorSearch;
+namespace Hexad.Bench.VectorSearch;
 
 /// <summary>The images of Fashion-MNIST (Zalando Research) as vectors, and the true nearest ones of each query.</summary>
 internal sealed class Images

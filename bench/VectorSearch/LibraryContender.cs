@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Linq;
 using Hexad.Processes;
 
-namespace Hexad.VectorSearch;
+namespace Hexad.Bench.VectorSearch;
 
 /// <summary>hnswlib in a process of Python: see library.py.</summary>
 internal sealed class LibraryContender : IContender

@@ -3,7 +3,7 @@ using System.Linq;
 using System.Numerics;
 using System.Runtime.InteropServices;
 
-namespace Hexad.VectorBench;
+namespace Hexad.Bench.Vectors;
 
 /// <summary>
 /// Synthetic vectors of length 1 from a fixed seed. Like embeddings of texts, they have fewer degrees of freedom than dimensions: points

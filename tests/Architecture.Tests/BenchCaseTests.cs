@@ -2,9 +2,10 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
+using Hexad.Bench;
+using Hexad.Bench.Harness;
 using Hexad.Commands;
 using Hexad.Engine;
-using Hexad.Harness;
 
 using Xunit;
 

@@ -10,9 +10,14 @@ namespace Hexad.Processes;
 /// </summary>
 public static class FreePorts
 {
+    /// <summary>Names a range in place of "others", such as 24000-24999, for a machine on which only some ports may be used.</summary>
+    public const string RangeVariable = "HEXAD_PORTS";
+
     private const int BusOffset = 10_000, SentinelOffset = 20_000;
     private static readonly PortRange WithSentinel = new(11_000, 12_000, [0, BusOffset, SentinelOffset]);
-    private static readonly PortRange Others = new(12_000, 21_000, [0, BusOffset]);
+    private static readonly PortRange Others = Environment.GetEnvironmentVariable(RangeVariable)?.Split('-') is [string first, string last]
+        ? new(int.Parse(first), int.Parse(last) + 1, [0, BusOffset]) { Outgoing = (0, 0) }
+        : new(12_000, 21_000, [0, BusOffset]);
 
     /// <summary>The first of <paramref name="count"/> free ports in a row.</summary>
     /// <exception cref="InvalidOperationException">There are none.</exception>

@@ -13,13 +13,8 @@ public sealed class GivenOptions
 {
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
 
-    public GivenOptions(string[] args)
-    {
-        for (int i = 0; i + 1 < args.Length; i += 2) _values[args[i].TrimStart('-')] = args[i + 1];
-    }
-
     /// <summary>Options of which each must have a value, and stand in the usage as <c>--name</c> with a blank after it.</summary>
-    public GivenOptions(string[] args, string usage) : this(args)
+    public GivenOptions(string[] args, string usage)
     {
         for (int i = 0; i < args.Length; i += 2)
         {
@@ -27,6 +22,7 @@ public sealed class GivenOptions
             if (!args[i].StartsWith("--", StringComparison.Ordinal) || !usage.Contains(args[i] + " ", StringComparison.Ordinal))
                 throw new UsageException($"Unknown option {args[i]}\n{usage}");
             if (i + 1 == args.Length) throw new UsageException($"{args[i]} needs a value");
+            _values[args[i][2..]] = args[i + 1];
         }
     }
 
@@ -35,15 +31,22 @@ public sealed class GivenOptions
 
     public string Text(string name, string otherwise) => Find(name) ?? otherwise;
 
+    public string Required(string name) => Find(name) ?? throw new UsageException($"--{name} is required");
+
     public int Number(string name, int otherwise, int least = int.MinValue) => Find(name) is not { } text ? otherwise
-        : !int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? throw new UsageException($"--{name} needs a whole number")
-        : number < least ? throw new UsageException($"--{name} must be at least {least}") : number;
+        : Parse(name, text) is var number && number >= least ? number : throw new UsageException($"--{name} must be at least {least}");
+
+    /// <summary>Numbers with commas between them.</summary>
+    public int[] Numbers(string name, string otherwise) => Array.ConvertAll(Text(name, otherwise).Split(','), text => Parse(name, text));
 
     /// <summary>Our own server: the path of the program, made absolute, and its first arguments.</summary>
     public string[] Server(string name)
     {
-        string[] words = Text(name, "out/hexad server").Split(' ');
+        string[] words = Find(name)?.Split(' ') ?? [Environment.GetEnvironmentVariable(SourceTree.BinaryVariable) ?? "out/hexad", "server"];
         words[0] = Path.GetFullPath(words[0]);
         return words;
     }
+
+    private static int Parse(string name, string text) => int.TryParse(text, CultureInfo.InvariantCulture, out int number)
+        ? number : throw new UsageException($"--{name} needs a whole number");
 }

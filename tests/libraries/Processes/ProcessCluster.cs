@@ -18,16 +18,22 @@ public sealed class ProcessCluster : IDisposable
     public IReadOnlyList<ServerProcess> Nodes => _nodes;
 
     /// <summary>Six on 127.0.0.1, three primaries and their replicas, made this moment: their links may not stand yet.</summary>
+    public static ProcessCluster OfSix(string[] program, string[] client, int firstPort, int nodeTimeoutMs) =>
+        Of(program, client, firstPort, nodes: 6, replicas: 1, nodeTimeoutMs);
+
+    /// <summary>A cluster on 127.0.0.1, made this moment: its links may not stand yet.</summary>
     /// <param name="program">The words that start a server.</param>
     /// <param name="client">The words that start the client that has the cluster tool.</param>
-    public static ProcessCluster OfSix(string[] program, string[] client, int firstPort, int nodeTimeoutMs)
+    /// <param name="replicas">How many each primary has.</param>
+    public static ProcessCluster Of(
+        string[] program, string[] client, int firstPort, int nodes, int replicas, int nodeTimeoutMs, int limitMs = Patience.UsualMs)
     {
         var cluster = new ProcessCluster();
         try
         {
-            for (int i = 0; i < 6; i++) cluster.Add(program, "127.0.0.1", firstPort + i, nodeTimeoutMs);
+            for (int i = 0; i < nodes; i++) cluster.Add(program, "127.0.0.1", firstPort + i, nodeTimeoutMs);
             cluster.Start();
-            cluster.Create(client, 6, replicas: 1);
+            cluster.Create(client, nodes, replicas, limitMs);
             return cluster;
         }
         catch

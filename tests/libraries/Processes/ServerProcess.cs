@@ -17,6 +17,7 @@ public sealed class ServerProcess : IDisposable
     private static readonly ConnectOptions Hasty = new() { ConnectTimeoutMs = 300, ReplyTimeoutMs = 300 };
     private readonly string[] _command;
     private Process? _process;
+    private bool _ownsFolder;
 
     /// <summary>A server that is not running yet.</summary>
     /// <param name="command">The program and all its arguments.</param>
@@ -45,6 +46,9 @@ public sealed class ServerProcess : IDisposable
     /// <summary>Whether its process runs.</summary>
     public bool Runs => _process is { HasExited: false };
 
+    /// <summary>The ID of its process, once it has been started.</summary>
+    public int ProcessId => _process!.Id;
+
     /// <summary>What it has logged so far.</summary>
     public string Log => File.Exists(LogFile) ? File.ReadAllText(LogFile) : "";
 
@@ -54,6 +58,29 @@ public sealed class ServerProcess : IDisposable
     /// <param name="program">The words that start a server, such as "hexad server".</param>
     public static ServerProcess At(string[] program, string folder, string host, int port, params string[] options) =>
         new([.. program, .. Options(folder, host, port), .. options], folder, new Endpoint(host, port));
+
+    /// <summary>A server that answers on a free port, saves no snapshots by itself, and has a folder that goes with it.</summary>
+    public static ServerProcess Started(string[] program, params string[] options)
+    {
+        string folder = Directory.CreateTempSubdirectory("hexad-server-").FullName;
+        ServerProcess server = At(program, folder, "127.0.0.1", FreePorts.Take(), ["--save", "", .. options]);
+        server._ownsFolder = true;
+        try
+        {
+            server.Start();
+            server.AwaitAnswer();
+            return server;
+        }
+        catch
+        {
+            server.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>The value in a line "name:value", as INFO has them; empty when there is none.</summary>
+    public static string FieldOf(string text, string name) =>
+        text.Split('\n').FirstOrDefault(l => l.StartsWith(name + ":", StringComparison.Ordinal))?[(name.Length + 1)..].Trim() ?? "";
 
     /// <summary>The options that give a server its place.</summary>
     public static string[] Options(string folder, string host, int port) =>
@@ -97,8 +124,11 @@ public sealed class ServerProcess : IDisposable
     }
 
     /// <summary>A field of INFO or CLUSTER INFO, of the section that the words ask for; empty when there is none.</summary>
-    public string Field(string name, params string[] words) =>
-        Ask(words).Split("\r\n").FirstOrDefault(l => l.StartsWith(name + ":", StringComparison.Ordinal))?[(name.Length + 1)..] ?? "";
+    public string Field(string name, params string[] words) => FieldOf(Ask(words), name);
+
+    /// <summary>A size in the status of its process, such as VmRSS.</summary>
+    public long StatusBytes(string name) =>
+        1024 * long.Parse(FieldOf(File.ReadAllText($"/proc/{ProcessId}/status"), name).Split(' ')[0], CultureInfo.InvariantCulture);
 
     /// <summary>Kills it, as when the machine loses power.</summary>
     public void Kill()
@@ -140,6 +170,7 @@ public sealed class ServerProcess : IDisposable
     {
         if (Runs) Kill();
         _process?.Dispose();
+        if (_ownsFolder) Directory.Delete(Folder, recursive: true);
     }
 
     private void Signal(string name) => Shell.Signal(name, _process!.Id);

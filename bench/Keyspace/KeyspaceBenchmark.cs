@@ -1,21 +1,28 @@
 using System;
 using System.Diagnostics;
-using System.IO;
 using System.Text;
 using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Options;
+using Hexad.Processes;
 using Hexad.Structures;
 
-namespace Hexad.Keyspace.Bench;
+namespace Hexad.Bench.Keyspace;
 
 /// <summary>
 /// Measures the keyspace on one thread: CPU time per operation, memory per key, the longest insertion.
-/// Usage: <c>dotnet run -c Release --project bench/Keyspace [keys] [cluster] [small-pages]</c>, or
-/// <c>… freeing</c> (see <see cref="Freeing"/>). Keys have 16 bytes, values 32.
+/// Keys have 16 bytes, values 32.
 /// </summary>
-internal static class Program
+internal static class KeyspaceBenchmark
 {
+    public static readonly Subcommand Command = new("keyspace", "the keyspace alone, in this process", """
+        [--keys 5000000] [--mode standalone | cluster] [--pages huge | small]
+        """, Run);
+
+    public static readonly Subcommand Collections = new("keyspace freeing", "the longest steps in which a large collection is freed", """
+        [--elements 10000000] [--type NAME]
+        """, RunFreeing);
+
     private const int KeyBytes = 16;
     private const int ValueBytes = 32;
     private const int Batch = 16;
@@ -35,25 +42,25 @@ internal static class Program
         }
     }
 
-    private static int Main(string[] arguments)
+    private static bool RunFreeing(GivenOptions given)
     {
-        if (arguments.Length > 0 && arguments[0] == "freeing")
-        {
-            string type = arguments.Length > 2 ? arguments[2] : "";
-            Freeing.Run(100_000, type, report: false, new Ignored());
-            Freeing.Run(arguments.Length > 1 ? int.Parse(arguments[1]) : 10_000_000, type, report: true, new Ignored());
-            return 0;
-        }
+        string type = given.Text("type", "");
+        Freeing.Run(100_000, type, report: false, new Ignored());
+        Freeing.Run(given.Number("elements", 10_000_000), type, report: true, new Ignored());
+        return true;
+    }
 
-        int count = arguments.Length > 0 ? int.Parse(arguments[0]) : 5_000_000;
-        bool cluster = Array.IndexOf(arguments, "cluster") >= 0, huge = Array.IndexOf(arguments, "small-pages") < 0;
+    private static bool Run(GivenOptions given)
+    {
+        int count = given.Number("keys", 5_000_000);
+        bool cluster = given.Find("mode") == "cluster", huge = given.Find("pages") != "small";
         for (int round = 0; round < 2; round++)
         {
             // The first round is a warm-up with fewer keys.
             Measure(round == 0 ? Math.Min(count, 200_000) : count, cluster, huge, report: round == 1);
         }
 
-        return 0;
+        return true;
     }
 
     private static void Measure(int count, bool cluster, bool huge, bool report)
@@ -304,15 +311,7 @@ internal static class Program
 
     private static double Us(long ticks) => ticks / 1000.0;
 
-    private static long ResidentBytes()
-    {
-        foreach (string line in File.ReadLines("/proc/self/status"))
-        {
-            if (line.StartsWith("VmRSS:", StringComparison.Ordinal)) return long.Parse(line.AsSpan(6, line.Length - 8).Trim()) * 1024;
-        }
-
-        return 0;
-    }
+    private static long ResidentBytes() => Environment.WorkingSet;
 }
 
 /// <summary>The CPU time of this thread, which other programs do not affect.</summary>

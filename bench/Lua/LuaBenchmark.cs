@@ -1,20 +1,22 @@
 using System;
 using System.IO;
 using System.Text;
+using Hexad.Lua;
+using Hexad.Processes;
 
-namespace Hexad.Lua.Bench;
+namespace Hexad.Bench.Lua;
 
 /// <summary>Runs a Lua file with all libraries, <c>print</c>, and <c>write</c> in place of io.write, like the command lua5.1.</summary>
-internal static class Program
+internal static class LuaBenchmark
 {
-    private static int Main(string[] arguments)
-    {
-        if (arguments is not [string file])
-        {
-            Console.Error.WriteLine("usage: Hexad.Lua.Bench FILE.lua");
-            return 2;
-        }
+    public static readonly Subcommand Command = new("lua", "runs a Lua file", """
+        --file FILE.lua
+        Those in bench/Lua/scripts measure calls, arithmetic, strings, tables and closures, and run in lua5.1 too.
+        """, Run);
 
+    private static bool Run(GivenOptions given)
+    {
+        string file = given.Required("file");
         using var output = new BufferedStream(Console.OpenStandardOutput(), 1 << 16);
         var state = new LuaState(hashSeed: 1) { Clock = static () => Environment.CpuUsage.TotalTime.TotalSeconds };
         state.Open(LuaLibraries.All);
@@ -35,9 +37,9 @@ internal static class Program
             return call.Return();
         });
         if (state.TryLoad(File.ReadAllBytes(file), "@" + file, out Closure? chunk, out LuaException? error)
-            && state.TryCall(chunk, [], out _, out error)) return 0;
+            && state.TryCall(chunk, [], out _, out error)) return true;
         output.Flush();
         Console.Error.WriteLine("lua: " + Encoding.Latin1.GetString(state.ToText(error.Value).Span));
-        return 1;
+        return false;
     }
 }

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Hexad.Harness;
+namespace Hexad.Bench;
 
 /// <summary>A ratio with its confidence interval.</summary>
 public readonly record struct Interval(double Low, double Middle, double High);
