@@ -7,8 +7,8 @@ namespace Hexad.Simulator.Schedules;
 
 /// <summary>
 /// Ends the program when a schedule stands still: a node that loops within one step, perhaps filling the memory, can be found from
-/// outside only. The time is real, and far longer than any step takes on a busy machine. Nodes that keep each other busy while hardly any
-/// virtual time passes are found by the number of events.
+/// outside only. It goes by the program's CPU time, since a machine can be busy or suspended for any length of time. Nodes that keep each
+/// other busy while hardly any virtual time passes are found by the number of events.
 /// </summary>
 internal sealed class Watchdog : IDisposable
 {
@@ -21,6 +21,7 @@ internal sealed class Watchdog : IDisposable
     private readonly TextWriter _output;
     private readonly Timer _timer;
     private long _events = -1;
+    private TimeSpan _cpuAtProgress;
 
     public Watchdog(World world, TextWriter output, string command)
     {
@@ -33,12 +34,9 @@ internal sealed class Watchdog : IDisposable
     private void Look()
     {
         long events = _world.EventCount;
-        if (events != _events && events < MaxEvents)
-        {
-            _events = events;
-            return;
-        }
-
+        TimeSpan cpu = Environment.CpuUsage.TotalTime;
+        if (events != _events) (_events, _cpuAtProgress) = (events, cpu);
+        if (events < MaxEvents && cpu - _cpuAtProgress < Period) return;
         _output.WriteLine(events < MaxEvents ? "VIOLATION one step of a node does not end"
             : $"VIOLATION the schedule has not ended after {events} events, at {_world.NowUs / 1000} ms");
         _output.WriteLine($"again: {_command}");
