@@ -48,6 +48,9 @@ public readonly record struct TransactionCall(int Slot, int Database, ReadOnlyMe
         return new TransactionCall(slot, database, bytes, ranges);
     }
 
+    /// <summary>In place of a record's own, which cannot print spans.</summary>
+    public override string ToString() => $"{Ranges.Length} words for slot {Slot} of database {Database}";
+
     /// <summary>What has to be locked for one of its keys.</summary>
     internal Resource ResourceOf(CommandRow row, int slot, ReadOnlySpan<byte> key) =>
         IsTrusted ? Resource.OfKey(slot, key) : KeyLock.ResourceOf(row, slot, key);
