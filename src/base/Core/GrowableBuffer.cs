@@ -16,7 +16,7 @@ namespace Hexad.Core;
 /// </summary>
 public sealed class GrowableBuffer : IDisposable
 {
-    private const int MinBytes = 4096;
+    private const int MinBytes = 256;
     private const int NativeFromBytes = 256 * 1024;
     private const int KeptBytes = 4 * 1024 * 1024;
     private byte[] _array = [];

@@ -5,6 +5,7 @@ using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
 using Hexad.Keyspace;
@@ -178,6 +179,21 @@ public sealed class ValuesInPartsTests
             value.Feed(Databases[0], damaged);
             Assert.False(value.IsComplete, $"byte {at}");
         }
+    }
+
+    [Theory]
+    [InlineData("SET k 12345")]
+    [InlineData("HSET k field value")]
+    public void A_small_payload_in_one_piece_takes_no_memory_from_the_system(string create)
+    {
+        _client.Run(create);
+        byte[] payload = [.. Save(compresses: true, static () => { }, out int version).SelectMany(static piece => piece)];
+        (long nativeBytes, long managedBytes) = (NativeBlock.BytesOfThread.Taken, GC.GetAllocatedBytesForCurrentThread());
+        using var value = new IncomingValue(_node.Node.Serving.Services, version);
+        bool isRead = value.Feed(Databases[0], payload) && value.IsComplete;
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - managedBytes, 0, 4000);
+        Assert.Equal(nativeBytes, NativeBlock.BytesOfThread.Taken);
+        Assert.True(isRead);
     }
 
     private void Settle() => _family.Net.Run(1000);

@@ -32,8 +32,7 @@ public sealed class IncomingValue(ValueServices services, int version) : IDispos
     /// <summary>Takes the next bytes, for a value of this database. Returns false if there is a <see cref="Fault"/>.</summary>
     public bool Feed(Database db, ReadOnlySpan<byte> piece)
     {
-        if (Fault is null) _decoder.Add(piece);
-        while (Fault is null && _decoder.TryRead(out ValuePart part))
+        while (Fault is null && _decoder.TryRead(ref piece, out ValuePart part))
         {
             Type = part.Type;
             if (!_builder.TryAdd(db, part)) Fault = DataType.Of(Type).Fault;

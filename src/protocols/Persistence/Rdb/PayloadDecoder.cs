@@ -7,7 +7,7 @@ using Hexad.Wire;
 
 namespace Hexad.Persistence.Rdb;
 
-/// <summary>Reads one DUMP payload that arrives in pieces of any size, and keeps only the element at hand.</summary>
+/// <summary>Reads one DUMP payload that arrives in pieces of any size, and keeps only an element whose end has not come.</summary>
 public sealed class PayloadDecoder : IDisposable
 {
     private const int FooterBytes = 10;
@@ -37,28 +37,32 @@ public sealed class PayloadDecoder : IDisposable
     /// <summary>Whether the footer has been read, and is right.</summary>
     public bool IsComplete { get; private set; }
 
-    /// <summary>Takes the next bytes.</summary>
-    public void Add(ReadOnlySpan<byte> piece) => _kept.Append(piece, _wantedBytes);
-
-    /// <summary>Reads the next part, which is valid until the next call. Returns false if the bytes so far have no more.</summary>
-    public bool TryRead(out ValuePart part)
+    /// <summary>
+    /// Reads the next part, which is valid until the next call, and takes what it has used from the front of the piece. Returns false if
+    /// the bytes so far have no more parts; it then needs the piece no longer.
+    /// </summary>
+    public bool TryRead(scoped ref ReadOnlySpan<byte> piece, out ValuePart part)
     {
         part = default;
-        while (Fault is null && !IsComplete && _kept.Length >= _wantedBytes)
+        if (_kept.Length > 0) Keep(ref piece);
+        while (Fault is null && !IsComplete && (long)_kept.Length + piece.Length >= _wantedBytes)
         {
-            var cursor = new RdbCursor(_kept.Waiting);
+            ReadOnlySpan<byte> unread = piece.IsEmpty ? _kept.Waiting : piece;
+            var cursor = new RdbCursor(unread);
             bool isPart = Step(ref cursor);
             _wantedBytes = cursor.Wanted;
             if (cursor.State == CursorState.Bad) Fault = cursor.Why ?? "The payload has unexpected data.";
-            if (!cursor.IsGood) return false;
-            _crc = Crc64.Continue(_crc, _kept.Waiting[..cursor.Place]);
-            _kept.Consume(cursor.Place);
+            if (!cursor.IsGood) break;
+            _crc = Crc64.Continue(_crc, unread[..cursor.Place]);
+            if (piece.IsEmpty) _kept.Consume(cursor.Place);
+            else piece = piece[cursor.Place..];
             if (!isPart) continue;
             part = new ValuePart(_value.Type, _value.Encoding, _items.Bytes, !_hasParts, !_value.IsOpen, _value.ItemCount);
             return _hasParts = true;
         }
 
-        if (IsComplete && _kept.Length > 0) (Fault, IsComplete) = ("The payload has data after its checksum.", false);
+        if (IsComplete && _kept.Length + piece.Length > 0) (Fault, IsComplete) = ("The payload has data after its checksum.", false);
+        if (Fault is null) Keep(ref piece);
         return false;
     }
 
@@ -69,6 +73,12 @@ public sealed class PayloadDecoder : IDisposable
         _scratch.Dispose();
         _otherScratch.Dispose();
         _items.Dispose();
+    }
+
+    private void Keep(scoped ref ReadOnlySpan<byte> piece)
+    {
+        _kept.Append(piece, _wantedBytes);
+        piece = default;
     }
 
     // Returns whether it has read a part.
