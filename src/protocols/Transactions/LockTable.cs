@@ -94,6 +94,7 @@ public sealed class LockTable
         bool isHolder = claim is { IsLock: true, IsGranted: true };
         if (!claim.IsGranted) WaitingCount--;
         claim.State = ClaimState.Released;
+        _resources.Prefetch(claim);
         for (int i = 0; i < claim.Entries.Length; i++)
         {
             (Resource resource, LockMode mode) = claim.Entries[i];
@@ -117,6 +118,7 @@ public sealed class LockTable
     internal bool IsFree(Claim claim)
     {
         if (IsEmpty) return true;
+        _resources.Prefetch(claim);
         foreach ((Resource resource, LockMode mode) in claim.Entries)
             if (!_resources.IsFreeFor(resource, mode)) return false;
         return true;

@@ -1,6 +1,7 @@
 // The resources that have claims. Most have one granted lock and nothing else, which fits into a cell of 16 bytes: a thin lock. It is
 // inflated to a ResourceQueue when another claim comes. The cells use open addressing, so finding a resource takes one cache line.
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Hexad.TransactionRules;
 
@@ -12,6 +13,15 @@ internal sealed class ResourceTable
     private Cell[] _cells = new Cell[InitialCells];
 
     public int Count { get; private set; }
+
+    /// <summary>Reads the cells of a claim without a branch, so that their cache misses overlap. The result keeps the reads alive.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public long Prefetch(Claim claim)
+    {
+        long bits = 0;
+        foreach (Claim.Entry entry in claim.Entries) bits ^= _cells[HomeOf(entry.Resource.Id)].Bits;
+        return bits;
+    }
 
     public bool IsLocked(Resource resource) => _cells[IndexOf(resource)].Occupant is Claim or ResourceQueue { IsLocked: true };
 
