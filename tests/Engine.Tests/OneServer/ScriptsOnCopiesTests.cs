@@ -56,6 +56,17 @@ public sealed class ScriptsOnCopiesTests
         cluster.Until(() => cluster.Net.Hosts.All(static host => host.Node.CrossShard!.IsIdle));
     }
 
+    [Theory]
+    [InlineData("GET c")]
+    [InlineData("EVAL_RO return(1) 1 c")]
+    public void A_write_to_a_key_that_only_a_reader_in_the_transaction_declares_is_not_to_be_tried_again(string reader)
+    {
+        ShardedCluster cluster = PortScene.Start();
+        string error = cluster.Talk($"MULTI; {reader}; EVAL {Write}redis.call('SET','c',1) 2 a b; EXEC");
+        Assert.Matches("-EXECABORT .*CROSSSLOT .*only those that it declares, and not 'c'", error);
+        Assert.Equal(":0", cluster.Talk("DBSIZE"));
+    }
+
     [Fact]
     public void The_group_that_an_error_names_lets_the_script_run_in_place()
     {

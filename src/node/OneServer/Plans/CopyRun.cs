@@ -28,6 +28,7 @@ internal sealed class CopyRun(
 
     private readonly long _baseBytes = scratch.EmptyBytes;
     private long _keptBytes, _beganNs, _cpuBeganNs;
+    private ClientCall? _running;
 
     /// <inheritdoc/>
     public string? Refusal { get; private set; }
@@ -68,6 +69,7 @@ internal sealed class CopyRun(
         for (int i = 0; i < Replies.Length && Refusal is null; i++)
         {
             (ClientCall call, long beganNs) = (plan.Calls[i], clock.LastReading);
+            _running = call;
             if (call.IsScript) Replies[i] = RunScript(scripts, call);
             else Replies[i] = Run(plan.Client, call.Database, call.IsResp3, call.Row, call.Whole.Arguments).ToArray();
             NeedsMemory |= (call.Row.Flags & Flags.DenyOom) != 0;
@@ -147,12 +149,20 @@ internal sealed class CopyRun(
         {
             string name = Encoding.Latin1.GetString(call[keys.Position]);
             scratch.Subject = (database, name);
-            if (!plan.Declared.TryGetValue(name, out (CallKey Key, bool IsWritable) declared))
-                Refuse(CopyErrors.Undeclared(call[keys.Position]) + plan.AdviceFor(call[keys.Position]));
-            else if (!declared.IsWritable && ClientCall.MayWrite(row, keys.Flags)) Refuse(CopyErrors.Replaced);
+            if (!plan.Declared.TryGetValue(name, out (CallKey Key, bool IsWritable) declared)
+                || (!declared.IsWritable && ClientCall.MayWrite(row, keys.Flags)))
+                Refuse(WhyNotLocked(call[keys.Position]));
             else if (!known.Contains((database, name))) Miss(database);
             else if (otherDatabase >= 0 && !known.Contains((otherDatabase, name))) Miss(otherDatabase);
         }
+    }
+
+    // In MULTI, the key may be locked only for another call, which reads it. To try again would not help then.
+    private string WhyNotLocked(ReadOnlySpan<byte> key)
+    {
+        foreach (CallKey own in _running!.Keys)
+            if (key.SequenceEqual(own.Name)) return CopyErrors.Replaced;
+        return CopyErrors.Undeclared(key) + plan.AdviceFor(key);
     }
 
     // MOVE key index, or COPY source destination [DB index]. A wrong index is an error of the command.
