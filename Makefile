@@ -12,6 +12,7 @@
 # make lint       runs the analyzers and checks the format, as CI does
 # make format     formats new C# and JavaScript files, which CI checks
 # make bench      compares its performance with Redis and Valkey, as in docs/performance.md; CASE=name runs some of its cases
+#                 RELEASE=last, or a commit, compares with that release instead, and names the cases that have become slower
 # make fuzz       fuzzes the parsers; TARGET=name SECONDS=n selects one and sets the duration
 # make sim        runs random schedules of the simulator; SCHEDULES=n sets their number, SEED=n repeats one
 # make chaos      counts the writes that real clusters of Hexad and Redis lose in faults; CHAOS="--help" lists the options
@@ -23,6 +24,7 @@ SCHEDULES ?=
 TARGET ?=
 CHAOS ?=
 CASE ?=
+RELEASE ?=
 SECONDS ?= 60
 
 export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT = 1
@@ -86,7 +88,7 @@ format:
 
 bench:
 	@scripts/prepare build bench
-	@scripts/bench $(if $(CASE),--cases "$(CASE)")
+	@scripts/bench $(if $(RELEASE),release --program "$$(scripts/build-release $(RELEASE))") $(if $(CASE),--cases "$(CASE)")
 
 sim:
 	@scripts/prepare build

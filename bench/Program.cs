@@ -22,7 +22,7 @@ internal static class Program
 {
     private static readonly Subcommand[] Subcommands =
     [
-        CompareBenchmark.Command,
+        CompareBenchmark.Command, CompareBenchmark.ReleaseCommand,
         FailoverBenchmark.Command, Scale.Command,
         GrowthBenchmark.Linear, GrowthBenchmark.Large, GrowthBenchmark.Shrunk,
         JsonBenchmark.Command,

@@ -27,6 +27,14 @@ internal sealed class CompareBenchmark(GivenOptions given)
         Ends with 1 if a case fails.
         """, static given => new CompareBenchmark(given).Compare());
 
+    public static readonly Subcommand ReleaseCommand = new("release", "the cases that are slower than in an earlier release", """
+        --program PATH [--ours "out/hexad server"] [--cases all | get-50x16,zrange,hash,…] [--every 1] [--cores SERVER,LOAD]
+        [--slice 15] [--rounds 6] [--suspect-rounds 15] [--key-groups "known a=a: b=b:"] [--table FILE]
+        The options are those of "compare". A case is named if it is behind beyond its interval in three runs, each with new processes.
+        To see what chance alone does, give this build as the program. Ends with 1 if a case fails.
+        """, static given => new CompareBenchmark(given).CompareWithRelease());
+
+    private const int RunsOfALoss = 3;
     private const string Done = "measured";
     private readonly List<string> _failures = [];
     private readonly int[] _cores = given.Numbers("cores", "0,1");
@@ -42,8 +50,7 @@ internal sealed class CompareBenchmark(GivenOptions given)
             throw new UsageException($"there is no trial {unknown}");
         string[] wantedMemory = given.Text("memory", chosen is ["all"] ? "all" : "none").Split(',');
         int starts = given.Number("starts", chosen is ["all"] ? 5 : 0);
-        var effort = new Effort(given.Number("slice", 15, 1), given.Number("rounds", 6, 1), given.Number("suspect-rounds", 15, 1));
-        var table = new CaseTable(File.ReadAllText(given.Text("table", SourceTree.PathTo("bench/Harness/cases.txt"))));
+        (Effort effort, CaseTable table) = (GivenEffort(), GivenTable());
         int every = given.Number("every", 1, 1);
         BenchCase[] cases = Choose(table, chosen, every), shallow = Choose(table, pipelined, every);
         IEnumerable<BenchCase> rows = table.Cases.SelectMany(row => (BenchCase?[])
@@ -57,6 +64,39 @@ internal sealed class CompareBenchmark(GivenOptions given)
         string[] names = ["", .. given.Text("peer-name", "").Split(',')];
         string[] peers = given.Text("peer", "redis-server").Split(',', StringSplitOptions.RemoveEmptyEntries);
         string[][] commands = [given.Server("ours"), .. peers.Select(static peer => peer.Split(' '))];
+        List<ServerFacts> servers = Prepare(commands, names);
+        ILookup<bool, CaseResult> screened = Screen(servers, rows, effort).ToLookup(static result => result.Case.IsVariant);
+        var results = new Results(machine, servers) { Cases = [.. screened[false]], Pipelines = [.. screened[true]] };
+        if (given.Find("garnet") is { } garnet && cases.Where(static row => row.Has("garnet")).ToArray() is { Length: > 0 } shared)
+            Attempt("Garnet", () => MeasureGarnet(garnet, shared, results, effort));
+        foreach (string trial in trials) Attempt(trial, () => RunTrial(trial, results, effort));
+        if (starts > 0) Attempt("starts", () => MeasureStarts(starts, results));
+        foreach (MemoryCase each in MemoryRun.Cases.Where(each => wantedMemory is ["all"] || wantedMemory.Any(each.Name.Contains)))
+            Attempt($"memory: {each.Name}", () => MeasureMemory(each, results));
+
+        Console.WriteLine(new Report(results).Write(folder));
+        Console.WriteLine($"written to {folder}");
+        return ReportFailures();
+    }
+
+    private bool CompareWithRelease()
+    {
+        BenchCase[] cases = Choose(GivenTable(), given.Text("cases", "all").Split(','), given.Number("every", 1, 1));
+        List<ServerFacts> servers = Prepare([given.Server("ours"), [given.Required("program"), "server"]], ["Hexad", "Hexad before"]);
+        List<CaseResult> all = Screen(servers, cases, GivenEffort()), slower = Behind(all);
+        for (int run = 1; run < RunsOfALoss; run++) slower = Behind(Screen(servers, slower.Select(static c => c.Case), GivenEffort()));
+        Console.WriteLine(new Report(new Results("", servers) { Cases = all }).Losses(slower));
+        return ReportFailures();
+
+        static List<CaseResult> Behind(List<CaseResult> results) => results.FindAll(static result => result.Lead?.High < 1);
+    }
+
+    private Effort GivenEffort() => new(given.Number("slice", 15, 1), given.Number("rounds", 6, 1), given.Number("suspect-rounds", 15, 1));
+
+    private CaseTable GivenTable() => new(File.ReadAllText(given.Text("table", SourceTree.PathTo("bench/Harness/cases.txt"))));
+
+    private List<ServerFacts> Prepare(string[][] commands, string[] names)
+    {
         var servers = new List<ServerFacts>();
         foreach ((int index, string[] words) in commands.Index())
         {
@@ -70,18 +110,11 @@ internal sealed class CompareBenchmark(GivenOptions given)
         // This process generates the load, on the other core.
         string[] pinning = ["-a", "-c", "-p", _cores[1].ToString(), Environment.ProcessId.ToString()];
         Process.Start(new ProcessStartInfo("taskset", pinning) { RedirectStandardOutput = true })!.WaitForExit();
+        return servers;
+    }
 
-        ILookup<bool, CaseResult> screened = Screen(servers, rows, effort).ToLookup(static result => result.Case.IsVariant);
-        var results = new Results(machine, servers) { Cases = [.. screened[false]], Pipelines = [.. screened[true]] };
-        if (given.Find("garnet") is { } garnet && cases.Where(static row => row.Has("garnet")).ToArray() is { Length: > 0 } shared)
-            Attempt("Garnet", () => MeasureGarnet(garnet, shared, results, effort));
-        foreach (string trial in trials) Attempt(trial, () => RunTrial(trial, results, effort));
-        if (starts > 0) Attempt("starts", () => MeasureStarts(starts, results));
-        foreach (MemoryCase each in MemoryRun.Cases.Where(each => wantedMemory is ["all"] || wantedMemory.Any(each.Name.Contains)))
-            Attempt($"memory: {each.Name}", () => MeasureMemory(each, results));
-
-        Console.WriteLine(new Report(results).Write(folder));
-        Console.WriteLine($"written to {folder}");
+    private bool ReportFailures()
+    {
         foreach (string failure in _failures) Console.Error.WriteLine(failure);
         return _failures.Count == 0;
     }

@@ -98,6 +98,16 @@ public sealed class Report(Results results)
             File.WriteAllLines(Path.Combine(folder, file), lines.Prepend(header));
     }
 
+    /// <summary>Beside an earlier release: the mean of all cases, and a table of those that have become slower.</summary>
+    public string Losses(List<CaseResult> slower)
+    {
+        CaseResult[] compared = [.. _worstFirst.Where(static c => c.Lead is not null)];
+        if (compared.Length == 0) return "No case could be compared.";
+        return $"{results.Servers[0].Version} has {Mean(compared):F3} of the speed of {results.Servers[1].Version}, as the geometric mean "
+            + $"of {compared.Length} cases. {slower.Count} have become slower.\n\n"
+            + (slower.Count == 0 ? "" : Markdown(Header(_names), slower.OrderBy(static c => c.Lead?.Middle).Select(c => Row(c, _names))));
+    }
+
     private void CpuTables()
     {
         CaseResult[] compared = Compared;

@@ -68,8 +68,8 @@ public sealed class Screening(Stage stage, Effort effort)
         return stage.Servers.Skip(1).Any(server => TakesPart(row, server));
     }
 
-    private static bool TakesPart(BenchCase row, ServerUnderTest server) =>
-        server.Knows(row.Calls) && server.Command.Name.StartsWith(row.Options.GetValueOrDefault("only", ""), StringComparison.Ordinal);
+    private static bool TakesPart(BenchCase row, ServerUnderTest server) => server.Knows(row.Calls) && (server.Command.IsHexad
+        || server.Command.Name.StartsWith(row.Options.GetValueOrDefault("only", ""), StringComparison.Ordinal));
 
     // Decided once, after the first rounds: to stop as soon as an interval looks good would make it too narrow.
     private bool IsSuspect(CaseResult result, int round) => round > effort.Rounds || result.Lead?.Low < 1;

@@ -19,6 +19,9 @@ public sealed record ServerCommand(string Name, string[] Words)
     /// <summary>The key groups that it gets in cluster mode, or null.</summary>
     public string? KeyGroups { get; init; }
 
+    /// <summary>Whether it is a build of Hexad.</summary>
+    public bool IsHexad => Name.StartsWith("Hexad", StringComparison.Ordinal);
+
     /// <summary>Whether it is Garnet, whose options are not those of Redis.</summary>
     public bool IsGarnet => Words[0].Contains("garnet", StringComparison.OrdinalIgnoreCase);
 }

@@ -123,7 +123,7 @@ public sealed class Stage(IReadOnlyList<ServerCommand> commands, int serverCore,
             server.Await("cluster_state:ok", "CLUSTER", "INFO");
         foreach (ServerUnderTest replica in Replicas) replica.Await("master_link_status:up", "INFO", "replication");
         foreach (ServerUnderTest first in options.Contains("six-nodes") ? Servers : [])
-            SixNodes.Complete(first, isDurable: options.Contains("durable") && first == Servers[0]);
+            SixNodes.Complete(first, isDurable: options.Contains("durable") && first.Command.IsHexad);
         _options = options;
     }
 
