@@ -28,6 +28,9 @@ public abstract class ClusterOccupant : Occupant
     /// <summary>Whether it has begun to shut down, or keeps a signal for the end of its script.</summary>
     public abstract bool IsShuttingDown { get; }
 
+    /// <summary>Whether it refuses writes after an error of its disk. It tries the disk again only every few seconds.</summary>
+    public abstract bool HasDiskError { get; }
+
     /// <summary>The state that its history came out of, as it says itself; none when it came out of nothing.</summary>
     public abstract DataState Origin { get; }
 

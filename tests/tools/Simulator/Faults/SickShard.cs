@@ -143,9 +143,10 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
         foreach (NodeSeat seat in Cluster.Seats) await Cluster.Operator.AskAsync(seat.Address, "CONFIG", "SET", Coverage, value);
     }
 
-    // No node has run a long script, and no connection was stalled, for some seconds.
+    // No node has run a long script, and no connection was stalled, for some seconds. And all have recovered from errors of disks.
     private bool IsCalm() => Cluster.FlowsSince(World.NowUs - SickUs) && Cluster.IsConverged() && Cluster.AllInSync()
-        && Cluster.AgreesOnVoters() && Cluster.Seats.TrueForAll(seat => seat.IsRunning && seat.Process!.StalledAtUs < World.NowUs - Second);
+        && Cluster.AgreesOnVoters() && Cluster.Seats.TrueForAll(
+            seat => seat.IsRunning && seat.Process!.StalledAtUs < World.NowUs - Second && !seat.Occupant.HasDiskError);
 
     /// <summary>Whether two other shards keep their majorities without this one.</summary>
     private bool CanBeSpared(NodeSeat primary)

@@ -8,6 +8,7 @@ using Hexad.Engine;
 using Hexad.Keyspace;
 using Hexad.Migration;
 using Hexad.Options;
+using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Simulator.Checks;
 using Hexad.Simulator.Load;
@@ -99,6 +100,8 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
     public override bool HasLoaded => _node.Storage.Persistence.IsReady;
 
     public override bool IsShuttingDown => _node.State.IsStopping || _node.Serving.LongScripts.HasEffects;
+
+    public override bool HasDiskError => (_node.State.Conditions & (uint)(NodeConditions.AofFailed | NodeConditions.DiskFailed)) != 0;
 
     public override DataState Origin => new(_node.Replication.History.Id2, _node.Replication.History.SecondOffset + -1);
 
