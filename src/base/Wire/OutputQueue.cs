@@ -49,6 +49,9 @@ public sealed class OutputQueue(SegmentPool pool, bool isHeld = false)
     /// <summary>Whether data is missing, because the queue was not allowed to grow. The connection must be closed at once.</summary>
     public bool IsCut { get; private set; }
 
+    /// <summary>Whether <see cref="Close"/> was called. The queue is then cut, too.</summary>
+    public bool IsClosed => _isClosed;
+
     /// <summary>The number of calls of <see cref="Consume"/>.</summary>
     public long SendCount { get; private set; }
 

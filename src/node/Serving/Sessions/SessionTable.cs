@@ -304,10 +304,14 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         else if (session.OverSoftLimitSince.Value == 0) session.OverSoftLimitSince = node.Now.Monotonic;
         bool tooLong = overSoft && node.Now.Monotonic - session.OverSoftLimitSince > limit.SoftSeconds * 1000;
         if (!tooLong && !session.Link.Output.IsCut && (limit.HardBytes == 0 || length < limit.HardBytes)) return;
-        node.Statistics.OutputBufferDisconnections++;
-        string why = session.Link.Output.IsCut ? ": one reply is too long" : "";
-        node.Host.Log(LogLevel.Warning,
-            $"Client {SessionText.Of(session)} scheduled to be closed ASAP for overcoming of output buffer limits{why}.");
+        if (!session.Link.Output.IsClosed)
+        {
+            node.Statistics.OutputBufferDisconnections++;
+            string why = session.Link.Output.IsCut ? ": one reply is too long" : "";
+            node.Host.Log(LogLevel.Warning,
+                $"Client {SessionText.Of(session)} scheduled to be closed ASAP for overcoming of output buffer limits{why}.");
+        }
+
         Close(session, CloseMode.Now);
     }
 
