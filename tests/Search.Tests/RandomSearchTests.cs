@@ -62,16 +62,41 @@ public sealed class RandomSearchTests : IDisposable
     }
 
     [Fact]
+    public void The_score_of_forms_is_BM25_of_a_word_and_its_plural_together()
+    {
+        Churn(2000, 400);
+        double average = _model.Values.Average(document => 2 * document.Title.Length + document.Body.Length);
+        for (int i = 0; i < 20; i++)
+        {
+            string word = _corpus.Word(), singular = word.TrimEnd('s'), plural = singular + "s";
+            double ShareWithout(string form) => _model.Values.Average(document => document.Words.Contains(form) ? 0 : 1);
+            double n = Math.Round(_model.Count * (1 - ShareWithout(singular) * ShareWithout(plural)));
+            SearchPart found = _keys.Search(_keys.Request(word, "SCORER BM25STD.FORMS LIMIT 0 400"));
+            Assert.Equal(_keys.Find(word), string.Join(' ', IndexedKeys.KeysOf(found).Order(StringComparer.Ordinal)));
+            foreach ((SearchHit hit, RandomDocument document) in found.Hits.Zip(IndexedKeys.KeysOf(found).Select(key => _model[key])))
+            {
+                // The index does not know in which of two fields a stem is repeated.
+                int doubled = Math.Min(document.Title.Count(plural.Equals), document.Body.Contains(plural) ? 1 : int.MaxValue)
+                    + document.Title.Count(singular.Equals);
+                double f = document.Words.Count(other => other == singular || other == plural) + doubled;
+                double norm = 1.2 * (0.25 + 0.75 * (2 * document.Title.Length + document.Body.Length) / average);
+                Assert.Equal(Math.Log(1 + (_model.Count - n + 0.5) / (n + 0.5)) * f * 2.2 / (f + norm), hit.Score, 1e-5);
+            }
+        }
+    }
+
+    [Fact]
     public void Three_shards_give_the_page_and_the_scores_of_one()
     {
         SearchScope[] shards = [.. "0-99 100-9000 9001-16383".Split(' ').Select(range => new SearchScope(SlotSet.Parse(range, ' '), null))];
-        string[] scorers = ["BM25STD", "BM25STD.NORM", "BM25STD.TANH", "BM25", "TFIDF", "TFIDF.DOCNORM", "DISMAX", "DOCSCORE"];
+        string[] scorers =
+            ["BM25STD", "BM25STD.NORM", "BM25STD.TANH", "BM25", "TFIDF", "TFIDF.DOCNORM", "DISMAX", "DOCSCORE", "BM25STD.FORMS"];
         string[] orders = ["", "EXPLAINSCORE", "SORTBY price DESC", "SORTBY title", "SORTBY tags DESC"];
         Churn(600, 400);
-        for (int i = 0; i < 200; i++, Churn(3, 400))
+        for (int i = 0; i < 225; i++, Churn(3, 400))
         {
             SearchRequest request =
-                _keys.Request(_corpus.Query(2).Text, $"WITHSCORES LIMIT {i % 7} 9 SCORER {scorers[i % 8]} {orders[i % 5]}");
+                _keys.Request(_corpus.Query(2).Text, $"WITHSCORES LIMIT {i % 7} 9 SCORER {scorers[i % scorers.Length]} {orders[i % 5]}");
             Assert.Equal(_keys.Search(request).ToBytes(), _keys.Search(request, shards).ToBytes());
         }
     }

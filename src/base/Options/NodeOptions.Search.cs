@@ -18,6 +18,7 @@ public enum SearchScorer : byte
     [OptionKeyword("DISMAX")] DisMax,
     [OptionKeyword("DOCSCORE")] DocScore,
     [OptionKeyword("HAMMING")] Hamming,
+    [OptionKeyword("BM25STD.FORMS")] Bm25StdForms,
 }
 
 // Search.

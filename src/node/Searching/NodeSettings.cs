@@ -28,6 +28,7 @@ internal sealed class NodeSettings(NodeOptions options)
     {
         List<int> values = reader.List(() => reader.UpTo());
         if (values is not [>= 1 and <= 4, _, _, _, _, <= (int)Scorer.Hamming, ..]) reader.Refuse();
+        if (values is [_, _, _, _, _, _, > (int)Scorer.Bm25StdForms, ..]) reader.Refuse();
         return !reader.IsGood || ValuesOf(Current).AsSpan().SequenceEqual([.. values]) ? _settings : new SearchSettings
         {
             DefaultDialect = values[0],
@@ -35,10 +36,12 @@ internal sealed class NodeSettings(NodeOptions options)
             MinStemLength = values[2],
             MaxExpansions = values[3],
             MaxResults = values[4],
-            DefaultScorer = (Scorer)values[5],
+            DefaultScorer = (Scorer)values[values.Count > 6 ? 6 : 5],
         };
     }
 
-    private static int[] ValuesOf(SearchSettings of) =>
-        [of.DefaultDialect, of.MinPrefix, of.MinStemLength, of.MaxExpansions, of.MaxResults, (int)of.DefaultScorer];
+    // 0.4.0 refuses a scorer that it does not know, also for commands without scores. So a newer one follows, where 0.4.0 does not read.
+    private static int[] ValuesOf(SearchSettings of) => of.DefaultScorer <= Scorer.Hamming
+        ? [of.DefaultDialect, of.MinPrefix, of.MinStemLength, of.MaxExpansions, of.MaxResults, (int)of.DefaultScorer]
+        : [of.DefaultDialect, of.MinPrefix, of.MinStemLength, of.MaxExpansions, of.MaxResults, (int)Scorer.Bm25Std, (int)of.DefaultScorer];
 }

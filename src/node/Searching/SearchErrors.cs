@@ -22,7 +22,6 @@ internal static class SearchErrors
     public const string MayNotMerge = "NOPERM FT._MERGE needs the permission to read and write all keys";
     public const string NotStorable =
         "ERR The index could not be created again from this definition: a field is named like an option, or does not fit its FILTER";
-    public const string OlderNode = "ERR UNICODEWORDS is refused: a node of the cluster runs a Hexad before 0.5.0";
     public const string TooManyIndexes = "ERR There are 10000 indexes already, which is the limit";
     public const string CatalogFull = "ERR Definitions, synonyms and dictionaries would take more than 64 MB, which is the limit";
     public const string BadMessage = "ERR A message or payload of search is damaged, or comes from a newer Hexad";
@@ -45,6 +44,8 @@ internal static class SearchErrors
     /// <summary>Has the text of each release of Redis, since every library looks for another one.</summary>
     public static string NoIndex(string name) =>
         $"SEARCH_INDEX_NOT_FOUND Index not found: {Shown(name)}: no such index (No such index, Unknown index name, Unknown Index name)";
+
+    public static string OlderNode(string feature) => $"ERR {feature} is refused: a node of the cluster runs a Hexad before 0.5.0";
 
     public static string UnknownArgument(byte[] argument) => $"Unknown argument `{Shown(LosslessUtf8.GetString(argument))}`";
 

@@ -35,6 +35,41 @@ public sealed class ClusterSearchTests
         Assert.Matches("num_docs 60 .*index_capacity [1-9]", Ask(4, "FT.INFO i"));
     }
 
+    [Theory]
+    [InlineData("FT.SEARCH i word1|walking WITHSCORES EXPLAINSCORE NOCONTENT{0}")]
+    [InlineData("FT.AGGREGATE i walking ADDSCORES{0} SORTBY 2 @__score DESC")]
+    [InlineData("FT.HYBRID i SEARCH walking{0} VSIM @v $v COMBINE LINEAR 4 ALPHA 1 BETA 0 PARAMS 2 v AAAA")]
+    public void The_scorer_of_forms_is_that_of_the_coordinator_and_needs_current_nodes(string query)
+    {
+        Start();
+        var family = new Family();
+        NetHost single = family.Add(7001);
+        family.Run(single, Create);
+        for (int i = 0; i < Documents; i++) family.Run(single, Document(i));
+        const string Alter = "FT.ALTER i SCHEMA ADD v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2";
+        Assert.Equal("OK OK", $"{Flat(family.Run(single, Alter))} {Ask(0, Alter)}");
+        string[] endings = ["", "ing", "s,walked"];
+        for (int i = 0; i < 9; i++)
+        {
+            string write = $"HSET d{i} v AAAA t walk{endings[i % 3]}{string.Concat(Enumerable.Repeat(",x", i))}";
+            family.Run(single, write);
+            _cluster.Ask(_cluster.OwnerOf(ShardedCluster.SlotOf($"d{i}")), write);
+        }
+
+        static string Results(string reply) => reply.Split(" warnings")[0];
+        string named = query.Replace("{0}", " SCORER BM25STD.FORMS"), usual = query.Replace("{0}", " SCORER BM25STD");
+        string expected = Results(Flat(family.Run(single, named)));
+        Assert.NotEqual(expected, Results(Ask(1, usual)));
+        Assert.Equal(expected, Results(Ask(1, named)));
+        Assert.Equal("OK", Ask(0, "CONFIG SET search-default-scorer BM25STD.FORMS"));
+        Assert.Equal(expected, Results(Ask(0, query.Replace("{0}", ""))));
+
+        NetScene.AnnounceVersion04(_cluster.Net, _cluster[2]);
+        foreach (string line in (string[])[named, query.Replace("{0}", "")])
+            Assert.Equal("-ERR BM25STD.FORMS is refused: a node of the cluster runs a Hexad before 0.5.0", Ask(0, line));
+        Assert.Equal(Results(Flat(family.Run(single, usual))), Results(Ask(0, usual)));
+    }
+
     [Fact]
     public void The_port_of_a_replica_defines_writes_and_searches_in_the_order_of_a_pipeline()
     {

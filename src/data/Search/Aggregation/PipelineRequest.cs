@@ -14,6 +14,9 @@ public abstract class PipelineRequest
     /// <summary>The query whose scores need the statistics of all shards, if any.</summary>
     public Query? Scored => Array.Find(Sources, static source => source.Scores && source.Query.UsesStatistics)?.Query;
 
+    /// <summary>That of its query; for FT.HYBRID, of the one for text.</summary>
+    public Scorer Scorer => Sources[0].Query.Options.Scorer;
+
     public CursorOptions? Cursor { get; private protected init; }
 
     internal Source[] Sources { get; private protected init; } = [];

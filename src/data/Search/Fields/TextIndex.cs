@@ -19,7 +19,7 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
     /// <summary>The distance between the values of a JSON array, which keeps phrases within one.</summary>
     private const int ValueGap = 100;
 
-    private const int MaxWeight = 1 << 20, MinSoundBytes = 3, KeptItems = 16_384;
+    private const int MaxWeight = 1 << 20, MinSoundBytes = 3, KeptItems = 16_384, FieldBits = 128;
 
     private readonly PagedList<Found> _found = new();
     private readonly PagedList<(int Position, int Next)> _occurrences = new();
@@ -33,10 +33,10 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
 
     public TermDictionary Words { get; } = new(memory, index.Hasher, isText: true);
 
-    /// <summary>The weights of the first fields, for <see cref="Posting.Frequency"/>.</summary>
-    public int[] WordWeights { get; } = new int[Posting.ShortFields + 1];
+    /// <summary>The weights of the fields, for <see cref="Posting.Frequency"/>.</summary>
+    public int[] WordWeights { get; } = new int[FieldBits];
 
-    public int[] StemWeights { get; } = new int[Posting.ShortFields + 1];
+    public int[] StemWeights { get; } = new int[FieldBits];
 
     public static void Reset<T>(List<T> buffer)
     {
@@ -47,7 +47,26 @@ internal sealed class TextIndex(SearchIndex index, IndexMemory memory)
     public void Define(FieldDefinition field, UInt128 bit)
     {
         int number = (int)UInt128.TrailingZeroCount(bit);
-        if (number < Posting.ShortFields) (WordWeights[number], StemWeights[number]) = (Whole(field.Weight), Whole(field.Weight / 5));
+        if (number < FieldBits) (WordWeights[number], StemWeights[number]) = (Whole(field.Weight), Whole(field.Weight / 5));
+    }
+
+    /// <summary>
+    /// The frequency that a stem would have with the weights of words. A posting of several fields does not say which of them have the
+    /// repeats, so those count for the field that gains the least.
+    /// </summary>
+    public double WholeFrequencyOfStem(Posting posting)
+    {
+        if (!posting.IsLong) return posting.Frequency(WordWeights);
+        posting.ReadLong(out int repeats, out UInt128 fields);
+        double once = 0, gain = MaxWeight;
+        for (; fields != 0; fields &= fields - 1)
+        {
+            int number = (int)UInt128.TrailingZeroCount(fields);
+            (once, repeats) = (once + WordWeights[number], repeats - StemWeights[number]);
+            gain = Math.Min(gain, (double)WordWeights[number] / Math.Max(1, StemWeights[number]));
+        }
+
+        return once + Math.Max(0, repeats) * gain;
     }
 
     public void Read(FieldDefinition field, UInt128 bit, FieldValues values, string language)

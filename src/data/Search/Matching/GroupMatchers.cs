@@ -65,7 +65,7 @@ internal sealed class AndMatcher(QueryPlan plan, QueryNode node, Matcher[] child
     }
 }
 
-internal sealed class OrMatcher(QueryPlan plan, QueryNode node, Matcher[] children) : Matcher(plan, node)
+internal class OrMatcher(QueryPlan plan, QueryNode node, Matcher[] children) : Matcher(plan, node)
 {
     private readonly UnionQueue? _queue = children.Length >= UnionQueue.MinMembers ? new(plan, children) : null;
     private long? _estimate;

@@ -286,7 +286,7 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
     {
         Scorer scorer = query.Options.Scorer;
         double[] sums = window.RentScores(), results = window.Scores;
-        if (scorer <= Scorer.DisMax) _plan.Root.Score(_found, 1, sums);
+        if (scorer is not (Scorer.DocScore or Scorer.Hamming)) _plan.Root.Score(_found, 1, sums);
         DocumentTable table = index.Documents;
         ReadOnlySpan<int> documents = Documents;
         for (int i = 0, start = window.Start; i < documents.Length; i++)
@@ -294,7 +294,7 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
             int document = documents[i];
             ref double sum = ref sums[document - start];
             DocumentWeights weights = table.WeightsOf(document);
-            double score = scorer <= Scorer.Bm25StdNorm ? sum * weights.Score : Finish(sum, document, weights);
+            double score = scorer is <= Scorer.Bm25StdNorm or Scorer.Bm25StdForms ? sum * weights.Score : Finish(sum, document, weights);
             (results[i], sum) = (double.IsNaN(score) ? 0 : score, 0);
         }
 

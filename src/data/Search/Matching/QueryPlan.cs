@@ -137,6 +137,8 @@ internal sealed class QueryPlan(SearchIndex index, Query query, SearchScope scop
                 if (slop < 0 && isInOrder) slop = int.MaxValue;
                 HasSlop |= slop >= 0;
                 return new AndMatcher(this, node, BuildAll(and.Members, keepsHits || slop >= 0, isNegated), slop, isInOrder);
+            case OrNode { IsOneWord: true } forms when query.Options.Scorer == Scorer.Bm25StdForms:
+                return new FormsMatcher(this, forms, BuildAll(node.Children, keepsHits, isNegated));
             case OrNode:
                 return new OrMatcher(this, node, BuildAll(node.Children, keepsHits, isNegated));
             case NotNode:

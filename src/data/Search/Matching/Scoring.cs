@@ -8,6 +8,7 @@ namespace Hexad.Search;
 ///
 /// <code>
 /// BM25STD   ln(1 + (N - n + 0.5) / (n + 0.5)) * f * 2.2 / (f + 1.2 * (0.25 + 0.75 * length / average length))
+/// .FORMS    the same, for all forms of a word together: see <see cref="FormsMatcher"/>
 /// BM25      floor(log2(1 + (N + 1) / n)) * f / (f + 1.2 * (0.5 + 0.5 * average length))
 /// TFIDF     floor(log2(1 + (N + 1) / n)) * f
 /// DISMAX    f
@@ -26,7 +27,9 @@ internal readonly struct Scoring
     public Scoring(Scorer scorer, long documentCount, long totalLength) =>
         (_scorer, _documentCount, _averageLength) = (scorer, documentCount, totalLength <= 0 ? 1 : (double)totalLength / documentCount);
 
-    public bool IsStandard => _scorer <= Scorer.Bm25StdTanh;
+    public bool IsStandard => _scorer is <= Scorer.Bm25StdTanh or Scorer.Bm25StdForms;
+
+    public long DocumentCount => _documentCount;
 
     public double RarityOf(long count) =>
         IsStandard ? Math.Log(1 + (Math.Max(0, _documentCount - count) + 0.5f) / (count + 0.5f))
@@ -40,5 +43,5 @@ internal readonly struct Scoring
 
     public string Explain(string term, double weight, double rarity, int frequency, int length) =>
         $"{term}: {Of(weight * rarity, frequency, length):F2} from weight {weight:F2}, IDF {rarity:F2}, frequency {frequency}"
-        + (_scorer <= Scorer.Bm25 ? $", length {length}, average length {_averageLength:F2}" : "");
+        + (IsStandard || _scorer == Scorer.Bm25 ? $", length {length}, average length {_averageLength:F2}" : "");
 }

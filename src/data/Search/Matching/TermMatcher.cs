@@ -42,6 +42,7 @@ internal sealed class TermMatcher : Matcher
         public byte[] Text;
         public int Number;
         public int DocumentCount;
+        public long WholeCount;
         public double Rarity;
         public PostingCursor Cursor;
     }
@@ -49,6 +50,12 @@ internal sealed class TermMatcher : Matcher
     public override long Estimate => _postingCount;
 
     public int TermCount => _terms.Count;
+
+    /// <summary>The term of a matcher that is no pattern.</summary>
+    public ReadOnlySpan<byte> Text => Terms[0].Text;
+
+    /// <summary>The documents of all shards that have that term, from <see cref="Weigh"/> on.</summary>
+    public long WholeCount => Terms[0].WholeCount;
 
     public bool IsCounting => _countedTerms > 0 || _countedTo > 0;
 
@@ -124,7 +131,10 @@ internal sealed class TermMatcher : Matcher
     public void Weigh(TextStatistics? whole)
     {
         foreach (ref QueryTerm term in Terms)
-            term.Rarity = Plan.Scoring.RarityOf(whole?.CountOf(_tagField, term.Text) ?? term.DocumentCount);
+        {
+            term.WholeCount = whole?.CountOf(_tagField, term.Text) ?? term.DocumentCount;
+            term.Rarity = Plan.Scoring.RarityOf(term.WholeCount);
+        }
     }
 
     public void AddWordsTo(HashSet<byte[]> words)
@@ -173,6 +183,24 @@ internal sealed class TermMatcher : Matcher
         if (best is null) return;
         foreach (ref TermHit hit in hits) (scores[hit.Offset], best[hit.Offset]) = (scores[hit.Offset] + best[hit.Offset], 0);
         Window.Return(best);
+    }
+
+    /// <summary>
+    /// For one form of a word: marks those of the documents that have it, and adds its frequencies to <paramref name="sums"/>, or without
+    /// these raises <paramref name="greatest"/> to them. A stem has the whole weight of its fields.
+    /// </summary>
+    public void AddFrequencies(in WindowBits documents, double[]? sums, double[] greatest, ref WindowBits matched)
+    {
+        TextIndex text = Plan.Index.Text;
+        bool countsOnce = Plan.Query.Definition.Has(IndexOptions.NoFrequencies), isStem = _dictionary.KindOf(Text) == TermKind.Stem;
+        foreach (ref TermHit hit in Hits)
+        {
+            if (!documents.Has(hit.Offset)) continue;
+            matched.Add(hit.Offset);
+            double frequency = countsOnce ? 1 : isStem ? text.WholeFrequencyOfStem(hit.Posting) : hit.Posting.Frequency(text.WordWeights);
+            if (sums is null || countsOnce) greatest[hit.Offset] = double.MaxNative(greatest[hit.Offset], frequency);
+            else sums[hit.Offset] += frequency;
+        }
     }
 
     public override void AddPositions(int offset)

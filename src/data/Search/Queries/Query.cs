@@ -40,7 +40,8 @@ public sealed class Query
     public IReadOnlyList<string> DistanceNames => _distanceNames;
 
     /// <summary>Whether the score of a document depends on the other documents.</summary>
-    public bool UsesStatistics => Options.Scorer < Scorer.DisMax && (_hasWeighedTerms || Options.Scorer == Scorer.Bm25);
+    public bool UsesStatistics =>
+        Options.Scorer is < Scorer.DisMax or Scorer.Bm25StdForms && (_hasWeighedTerms || Options.Scorer == Scorer.Bm25);
 
     internal string Language => Options.Language ?? Definition.Language;
 
@@ -111,7 +112,7 @@ public sealed class Query
             if (!stem[1..].SequenceEqual(word.Text)) Add(stem[1..]);
         }
 
-        return forms.Count == 1 ? word : new OrNode(forms) { TextFields = word.TextFields };
+        return forms.Count == 1 ? word : new OrNode(forms) { TextFields = word.TextFields, IsOneWord = true };
 
         void Add(ReadOnlySpan<byte> text) => forms.Add(new TermNode(text.ToArray()) { IsExpansion = true, TextFields = fields });
     }

@@ -111,7 +111,11 @@ public sealed class AndNode(List<QueryNode> members) : GroupNode(members)
     public bool? IsInOrder { get; set; }
 }
 
-public sealed class OrNode(List<QueryNode> members) : GroupNode(members);
+public sealed class OrNode(List<QueryNode> members) : GroupNode(members)
+{
+    /// <summary>Whether its members are a word of the query, and then the other forms of that word.</summary>
+    public bool IsOneWord { get; init; }
+}
 
 public sealed class NotNode(QueryNode child) : GroupNode([child]);
 

@@ -15,6 +15,7 @@ public enum Scorer : byte
     DisMax,
     DocScore,
     Hamming,
+    Bm25StdForms,
 }
 
 /// <summary>The arguments that say how a query is read and scored, in all commands that take one.</summary>
@@ -23,7 +24,7 @@ public sealed class QueryOptions(SearchSettings settings)
     private const int MaxDialect = 4, MaxTanhFactor = 10_000;
 
     private static readonly string[] ScorerNames =
-        ["BM25STD", "BM25STD.NORM", "BM25STD.TANH", "BM25", "TFIDF", "TFIDF.DOCNORM", "DISMAX", "DOCSCORE", "HAMMING"];
+        ["BM25STD", "BM25STD.NORM", "BM25STD.TANH", "BM25", "TFIDF", "TFIDF.DOCNORM", "DISMAX", "DOCSCORE", "HAMMING", "BM25STD.FORMS"];
 
     public SearchSettings Settings => settings;
 

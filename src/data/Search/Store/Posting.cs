@@ -35,6 +35,9 @@ internal readonly unsafe struct Posting(byte* start)
     /// <summary>The positions as bits; all bits if there are none, or if one is beyond 63.</summary>
     public ulong PositionBits => *start >= SingleForm ? 1UL << (*start >> 1) : CollectPositionBits();
 
+    /// <summary>Whether its frequency is stored, with the weights that it was written with.</summary>
+    public bool IsLong => *start == LongForm;
+
     internal byte* End
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -141,7 +144,8 @@ internal readonly unsafe struct Posting(byte* start)
         return at + length;
     }
 
-    private ReadOnlySpan<byte> ReadLong(out int frequency, out UInt128 fields)
+    /// <summary>Only if it <see cref="IsLong"/>. Returns the positions.</summary>
+    public ReadOnlySpan<byte> ReadLong(out int frequency, out UInt128 fields)
     {
         ReadOnlySpan<byte> bytes = Bytes;
         int at = 1;

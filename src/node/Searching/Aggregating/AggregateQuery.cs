@@ -16,6 +16,8 @@ internal sealed class AggregateQuery(bool isHybrid) : IndexQuery
 
     public override Query? Scored => _request!.Scored;
 
+    public override Scorer? Scorer => _request!.Scorer;
+
     public override long? TimeoutMs => _request!.Options.TimeoutMs;
 
     private NodeState Node => _context!.Module.Node;

@@ -41,6 +41,8 @@ internal sealed class ClusterCatalog
         calls.Handle(MergeTopic, incoming => WhenWritable(incoming, ServeMerge));
     }
 
+    public bool HasNodeBefore05 => _calls.Nodes.Any(static node => node.IsOlderHexad && !node.HasVersion05Features);
+
     private bool IsPrimary =>
         _calls.Myself.IsPrimary && (_module.Node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) == 0;
 
@@ -61,10 +63,10 @@ internal sealed class ClusterCatalog
     public void Change(Caller caller, ChangeKind kind, SearchCall call)
     {
         // Any node may have to store the definition, and the one that decides may be too old to know that.
-        if (kind == ChangeKind.Create && _calls.Nodes.Any(static node => node.IsOlderHexad && !node.HasVersion05Features)
+        if (kind == ChangeKind.Create && HasNodeBefore05
             && new CatalogChange(Catalog.Empty, kind, call, null).Entries is [{ HasUnicodeWords: true }])
         {
-            caller.Fail(SearchErrors.OlderNode);
+            caller.Fail(SearchErrors.OlderNode("UNICODEWORDS"));
             return;
         }
 

@@ -59,6 +59,9 @@ public abstract class IndexQuery : IDisposable
     /// <summary>The query whose scores need the statistics of all shards, if there is one.</summary>
     public virtual Query? Scored => null;
 
+    /// <summary>The scorer that it names, or else the default one; null for a command that takes none.</summary>
+    public virtual Scorer? Scorer => null;
+
     /// <summary>Its own TIMEOUT; 0 for no limit.</summary>
     public virtual long? TimeoutMs => null;
 

@@ -19,6 +19,8 @@ internal sealed class ProfileQuery : IndexQuery
 
     public override Query? Scored => _inner!.Scored;
 
+    public override Scorer? Scorer => _inner!.Scorer;
+
     public override long? TimeoutMs => _inner!.TimeoutMs;
 
     public override string? Parse(QueryContext context)

@@ -12,6 +12,8 @@ internal sealed class SearchQuery : IndexQuery
 
     public override Query? Scored => _request!.NeedsStatistics ? _request.Query : null;
 
+    public override Scorer? Scorer => _request!.Options.Scorer;
+
     public override long? TimeoutMs => _request!.Options.TimeoutMs;
 
     private SearchMerge Merge => _merge ??= new(_request!);
