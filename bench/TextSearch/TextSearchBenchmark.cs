@@ -15,7 +15,7 @@ internal static class TextSearchBenchmark
         --peer redis-server --module redisearch.so [--server "out/hexad server"] [--queries 5000] [--seed 1]
         """, Agreement.Run);
 
-    public static readonly Subcommand Ranking = new("text-search relevance", "nDCG@10 on Vaswani, on one and three shards", """
-        --collection DIRECTORY [--server "out/hexad server"]
+    public static readonly Subcommand Ranking = new("text-search relevance", "nDCG@10 beside SQLite, on one and three shards", """
+        --collection DIRECTORY [--sqlite sqlite3] [--server "out/hexad server"]
         """, Relevance.Run);
 }
