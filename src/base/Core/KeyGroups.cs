@@ -46,7 +46,7 @@ public sealed class KeyGroups : IEquatable<KeyGroups>
     public static KeyGroups None { get; } = new([]);
 
     /// <summary>The groups of the libraries that always use the same prefixes.</summary>
-    public static KeyGroups Known { get; } = Parse(KnownText);
+    public static KeyGroups Known => OnFirstUse.Known;
 
     public static string TooLong => $"The names and prefixes of all key groups together can have {MaxTextLength} characters";
 
@@ -217,5 +217,11 @@ public sealed class KeyGroups : IEquatable<KeyGroups>
         }
 
         return null;
+    }
+
+    // Every node needs None at its start, and few need these.
+    private static class OnFirstUse
+    {
+        public static readonly KeyGroups Known = Parse(KnownText);
     }
 }

@@ -29,7 +29,7 @@ public static class DataTypes
         new SuggestionType(),
     ];
 
-    private static readonly DataType?[] ByType = [.. Enumerable.Range(0, 256).Select(i => Array.Find(_rows, row => (int)row.Type == i))];
+    private static readonly DataType?[] ByType = IndexByType();
 
     /// <summary>All rows.</summary>
     public static IReadOnlyList<DataType> All => _rows;
@@ -41,8 +41,18 @@ public static class DataTypes
     public static ServerModule? ModuleOf(CommandRow command) =>
         Array.Find(_rows, row => row.Module is not null && row.HasCommand(command))?.Module;
 
+    /// <summary>One more than the highest number of a type.</summary>
+    internal static int TypeCount => Array.FindLastIndex(ByType, static row => row is not null) + 1;
+
     /// <summary>The row of a type.</summary>
     public static DataType Of(ObjectType type) => ByType[(int)type] ?? throw new ArgumentOutOfRangeException(nameof(type));
+
+    private static DataType?[] IndexByType()
+    {
+        var rows = new DataType?[256];
+        foreach (DataType row in _rows) rows[(int)row.Type] = row;
+        return rows;
+    }
 
     /// <summary>Adds a row from outside this assembly. Must be called before the first node of the process is made.</summary>
     public static void Add(DataType row)

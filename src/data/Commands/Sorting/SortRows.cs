@@ -15,7 +15,7 @@ internal sealed class SortRows
 
     private readonly RowOrder _order = new();
     private int _sortedCount;
-    private byte[] _chunk = new byte[ChunkBytes];
+    private byte[] _chunk = [];
     private int _used;
     private Row[] _rows = new Row[64];
 

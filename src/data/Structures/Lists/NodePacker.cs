@@ -14,7 +14,7 @@ internal sealed unsafe class NodePacker(SlabAllocator slabs)
     private const int MinBytes = 48;
     private const int MinGain = 8;
 
-    private readonly LzfCompressor _compressor = new();
+    private LzfCompressor? _compressor;
     private byte[] _scratch = [];
     private byte[] _expanded = [];
     private ListNode* _expandedNode;
@@ -25,7 +25,7 @@ internal sealed unsafe class NodePacker(SlabAllocator slabs)
         int length = node->Bytes.Length;
         if (node->IsCompressed != 0 || length < MinBytes) return;
         if (_scratch.Length < length) _scratch = new byte[Math.Max(length, 8192)];
-        int packed = _compressor.Compress(node->Bytes.Bytes, _scratch.AsSpan(0, length - MinGain - 1));
+        int packed = (_compressor ??= new()).Compress(node->Bytes.Bytes, _scratch.AsSpan(0, length - MinGain - 1));
         if (packed == 0) return;
         Forget(node);
         node->FreeBytes(slabs);

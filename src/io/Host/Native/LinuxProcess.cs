@@ -124,7 +124,8 @@ internal static unsafe class LinuxProcess
     {
         try
         {
-            return File.ReadAllText(file).Trim();
+            // Some files of control groups are always missing, and the first exception of a process is slow.
+            return File.Exists(file) ? File.ReadAllText(file).Trim() : "";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
-using System.Linq;
 
 namespace Hexad.Host.Process;
 
@@ -13,14 +12,23 @@ public static class MemoryCap
     public static long Read(Func<string, string> read)
     {
         const string DataLimit = "Max data size";
-        IEnumerable<string> ofGroups = read("/proc/self/cgroup").Split('\n').SelectMany(LimitFiles).Select(read);
-        IEnumerable<string> ofData = read("/proc/self/limits").Split('\n')
-            .Where(static line => line.StartsWith(DataLimit, StringComparison.Ordinal))
-            .Select(static line => line[DataLimit.Length..].TrimStart().Split(' ')[0]);
-        return ofGroups.Concat(ofData)
-            .Select(static text => long.TryParse(text, CultureInfo.InvariantCulture, out long bytes) && bytes > 0 ? bytes : long.MaxValue)
-            .Append(long.MaxValue).Min();
+        long cap = long.MaxValue;
+        foreach (string line in read("/proc/self/cgroup").Split('\n'))
+        {
+            foreach (string file in LimitFiles(line)) cap = Math.Min(cap, BytesOf(read(file)));
+        }
+
+        foreach (string line in read("/proc/self/limits").Split('\n'))
+        {
+            if (!line.StartsWith(DataLimit, StringComparison.Ordinal)) continue;
+            cap = Math.Min(cap, BytesOf(line[DataLimit.Length..].TrimStart().Split(' ')[0]));
+        }
+
+        return cap;
     }
+
+    private static long BytesOf(string text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out long bytes) && bytes > 0 ? bytes : long.MaxValue;
 
     // A line is "number:controllers:path", without controllers in version 2. A container may see its own group as the root.
     private static IEnumerable<string> LimitFiles(string line)

@@ -116,15 +116,7 @@ internal readonly record struct RdbScratch(GrowableBuffer First, GrowableBuffer 
 /// <summary>The codecs of all data types. They have state while they read, so every reader and writer of files has its own.</summary>
 internal sealed class RdbCodecs
 {
-    // A codec is made when it is needed. These only answer which forms they read, which changes no state.
-    private static readonly RdbCodec[] Known = [.. DataTypes.All.Select(row => row.NewCodec())];
-
-    private static readonly (RdbCodec, RdbFormat)[][] ByCode =
-        [.. Enumerable.Range(0, Known.Max(codec => codec.Formats.Max(form => form.Code)) + 1).Select(FormatsOf)];
-
-    private readonly RdbCodec?[] _byType = new RdbCodec?[HighestType + 1];
-
-    private static int HighestType { get; } = DataTypes.All.Max(row => (int)row.Type);
+    private readonly RdbCodec?[] _byType = new RdbCodec?[DataTypes.TypeCount];
 
     /// <summary>The codec of a data type.</summary>
     public RdbCodec this[ObjectType type] => _byType[(int)type] ??= DataTypes.Of(type).NewCodec();
@@ -136,23 +128,33 @@ internal sealed class RdbCodecs
     public bool TryFind(byte code, RdbFlavour flavour, RdbCursor value, out RdbCodec codec, out RdbFormat format)
     {
         RdbCodec? known = Find(code, flavour, value, out format);
-        codec = this[(known ?? Known[0]).Type];
+        codec = this[(known ?? Readable.Known[0]).Type];
         return known is not null;
     }
 
-    private static (RdbCodec, RdbFormat)[] FormatsOf(int code) =>
-        [.. Known.SelectMany(codec => codec.Formats.Where(form => form.Code == code).Select(form => (codec, form)))];
-
     private static RdbCodec? Find(byte code, RdbFlavour flavour, RdbCursor value, out RdbFormat format)
     {
-        foreach ((RdbCodec candidate, RdbFormat form) in code < ByCode.Length ? ByCode[code] : [])
+        foreach ((RdbCodec candidate, RdbFormat form) in code < Readable.ByCode.Length ? Readable.ByCode[code] : [])
         {
             format = form;
             if ((form.Only ?? flavour) == flavour && candidate.Claims(value)) return candidate;
         }
 
-        format = Known[0].Formats[0];
+        format = Readable.Known[0].Formats[0];
         return null;
+    }
+
+    // A class of its own, so that a node builds these tables when it first reads a value, and not at its start.
+    private static class Readable
+    {
+        // A codec is made when it is needed. These only answer which forms they read, which changes no state.
+        public static readonly RdbCodec[] Known = [.. DataTypes.All.Select(row => row.NewCodec())];
+
+        public static readonly (RdbCodec, RdbFormat)[][] ByCode =
+            [.. Enumerable.Range(0, Known.Max(codec => codec.Formats.Max(form => form.Code)) + 1).Select(FormatsOf)];
+
+        private static (RdbCodec, RdbFormat)[] FormatsOf(int code) =>
+            [.. Known.SelectMany(codec => codec.Formats.Where(form => form.Code == code).Select(form => (codec, form)))];
     }
 }
 
