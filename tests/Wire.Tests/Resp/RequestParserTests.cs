@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Text;
 using Hexad.Core;
 using Hexad.Wire.Resp;
@@ -32,6 +33,38 @@ public sealed class RequestParserTests
         var single = new List<byte[]>();
         foreach (byte b in input) single.Add([b]);
         Assert.Equal(words, Feed([.. single]));
+    }
+
+    [Fact]
+    public void Long_requests_are_read_however_they_are_cut()
+    {
+        var random = new SeededRandom(1);
+        string[][] calls = [.. Enumerable.Range(0, 40).Select(_ => Enumerable.Range(0, 1 + random.Below(random.Below(4) == 0 ? 1500 : 300))
+            .Select(i => new string((char)('a' + i % 26), random.Below(random.Below(200) == 0 ? 300 : 20))).ToArray())];
+        byte[] input = Encoded(calls);
+        string words = string.Join(';', calls.Select(call => string.Join('|', call)));
+        foreach (int size in (int[])[input.Length, 16_384, 1000, 77]) Assert.Equal(words, Feed([.. input.Chunk(size)]));
+    }
+
+    [Fact]
+    public void A_pipeline_of_requests_with_hundreds_of_arguments_allocates_only_once()
+    {
+        byte[] input = Encoded(Enumerable.Repeat(Enumerable.Repeat("word", 301).ToArray(), 40));
+        var parser = new RequestParser();
+        long before = 0;
+        for (int pass = 0; pass < 2; pass++)
+        {
+            before = GC.GetAllocatedBytesForCurrentThread();
+            for (int at = 0; at < input.Length;)
+            {
+                parser.Parse(input.AsSpan(at), Limits);
+                int end = parser.EndOf(parser.Count - 1);
+                parser.Shift(end);
+                at += end;
+            }
+        }
+
+        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
     }
 
     [Theory]
@@ -124,6 +157,9 @@ public sealed class RequestParserTests
         Assert.Equal(isCopied, parser.Request(0, input).TryGetEncoded(out ReadOnlySpan<byte> encoded));
         if (isCopied) Assert.Equal(request, Encoding.Latin1.GetString(encoded));
     }
+
+    private static byte[] Encoded(IEnumerable<string[]> calls) => Encoding.ASCII.GetBytes(
+        string.Concat(calls.Select(call => $"*{call.Length}\r\n{string.Concat(call.Select(word => $"${word.Length}\r\n{word}\r\n"))}")));
 
     private static string Feed(params byte[][] parts) => Feed(Limits, parts);
 

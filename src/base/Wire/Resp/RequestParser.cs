@@ -118,6 +118,8 @@ public sealed class RequestParser(SpareBlocks? memory = null)
     private const int InlineMax = 64 * 1024;
     private const int CountMax = int.MaxValue;
     private const int FewRanges = 64;
+    private const int KeptRanges = 16 * FewRanges;
+    private const int ShortRun = 10;
     private const int ShortCountMax = 9;
     private const int ShortBulkMax = 99;
     private const int NoNumber = 0;
@@ -197,7 +199,7 @@ public sealed class RequestParser(SpareBlocks? memory = null)
         FreeRanges();
     }
 
-    /// <summary>Continues parsing, until there are <see cref="Ahead"/> requests, or the data ends.</summary>
+    /// <summary>Continues parsing, until there are <see cref="Ahead"/> requests or many arguments, or the data ends.</summary>
     public ParseOutcome Parse(ReadOnlySpan<byte> bytes, in RequestLimits limits)
     {
         while (Count < Ahead)
@@ -216,9 +218,19 @@ public sealed class RequestParser(SpareBlocks? memory = null)
                     continue;
                 }
 
+                int start = _position;
                 ParseOutcome header = ParseCount(bytes, limits);
                 if (header != ParseOutcome.Full) return header;
                 if (_argumentsLeft == 0) continue;
+
+                // Parsing ahead is not worth an array that must be allocated for each batch.
+                if (Count > 0 && _argumentsLeft > KeptRanges - _rangeCount)
+                {
+                    (_position, _argumentsLeft) = (start, 0);
+                    return ParseOutcome.Full;
+                }
+
+                if (limits.MaxBulkLength >= ShortBulkMax) ParseShortRuns(bytes);
             }
 
             ParseOutcome rest = ParseArguments(bytes, limits);
@@ -249,6 +261,17 @@ public sealed class RequestParser(SpareBlocks? memory = null)
 
         (_position, _rangeCount, _firstRange, Count) = (position, first, first, count);
         return count == Ahead;
+    }
+
+    // The same for the start of a long request.
+    private void ParseShortRuns(ReadOnlySpan<byte> bytes)
+    {
+        while (_argumentsLeft >= ShortRun && _rangeCount + ShortRun <= _ranges.Length)
+        {
+            int end = ShortArguments(bytes, _position, _ranges.AsSpan(_rangeCount, ShortRun));
+            if ((uint)end > (uint)bytes.Length) return;
+            (_position, _rangeCount, _argumentsLeft) = (end, _rangeCount + ShortRun, _argumentsLeft - ShortRun);
+        }
     }
 
     // Returns the end of the last argument, which may lie beyond the data; or -1.
@@ -439,7 +462,7 @@ public sealed class RequestParser(SpareBlocks? memory = null)
 
     private void FreeRanges()
     {
-        if (_ranges.Length > 16 * FewRanges && _rangeCount < FewRanges) Resize(FewRanges);
+        if (_ranges.Length > KeptRanges && _rangeCount < FewRanges) Resize(FewRanges);
     }
 
     private void Resize(int count)
