@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 using Hexad.Core;
 using Hexad.Structures;
 
@@ -71,6 +72,7 @@ public readonly struct EntryRef
     /// <summary>The root of a collection: what its structure knows it by.</summary>
     public nint Root
     {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
         {
             Invariant.That(IsCollection);

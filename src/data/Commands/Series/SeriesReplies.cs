@@ -64,7 +64,7 @@ internal static class SeriesReplies
     {
         Span<byte> to = reply.Target.Reserve(digits.Length + 3);
         to[0] = (byte)':';
-        digits.CopyTo(to[1..]);
+        ShortBytes.Copy(digits, to[1..]);
         BinaryPrimitives.WriteUInt16LittleEndian(to[(1 + digits.Length)..], LineEnd);
         reply.Target.Advance(digits.Length + 3);
     }

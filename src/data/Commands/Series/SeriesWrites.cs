@@ -35,7 +35,8 @@ internal static class SeriesWrites
         }
 
         List<int> stored = SeriesWork.Of(call.Services).Indexes;
-        var keys = new KeysAhead(call.Count, step: 3);
+        SampleWriter writer = StoreOf(call.Db).Samples;
+        var keys = new KeysAhead(call.Count, step: 3, withValues: true);
         bool usesClock = false, usesDefault = false;
         call.Reply.Array(call.Count / 3);
         for (int i = 1; i < call.Count; i += 3)
@@ -51,7 +52,7 @@ internal static class SeriesWrites
                 continue;
             }
 
-            if (!TryStore(call, key, ref entry, series, sample, PolicyOf(call, series))) continue;
+            if (!TryStore(call, writer, key, ref entry, series, sample, PolicyOf(call, series))) continue;
             ReplyTime(call, time);
             call.Wrote(key, EventClass.Module, "ts.add");
             stored.Add(i);
@@ -109,6 +110,7 @@ internal static class SeriesWrites
     }
 
     // A number has only one valid text, so that is copied.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void ReplyTime(in CommandContext call, ReadOnlySpan<byte> text)
     {
         if (IsNow(text)) call.Reply.Integer(call.Now.Value);
@@ -131,7 +133,7 @@ internal static class SeriesWrites
         DuplicatePolicy policy = PolicyOf(call, series);
         if (!isNew && call.Count > 4 && SeriesDefinition.ReadPolicy(new SeriesArguments(call, 4), "ON_DUPLICATE"u8, ref policy) is { } bad)
             return bad;
-        if (!TryStore(call, call[1], ref entry, series, sample, policy)) return null;
+        if (!TryStore(call, StoreOf(call.Db).Samples, call[1], ref entry, series, sample, policy)) return null;
         ReplyTime(call, call[2]);
         call.Wrote(call[1], EventClass.Module, "ts.add");
         bool isOwn = policy == series.Settings.Duplicates;
@@ -172,7 +174,7 @@ internal static class SeriesWrites
         if (double.IsNaN(newest.Value)) return SeriesErrors.IncrementOfNaN;
         double value = isDown ? newest.Value - change : newest.Value + change;
         var sample = new Sample(time, double.IsNaN(value) ? Sample.NaN : value);
-        if (!TryStore(call, call[1], ref entry, SeriesOf(entry), sample, DuplicatePolicy.Last)) return null;
+        if (!TryStore(call, StoreOf(call.Db).Samples, call[1], ref entry, SeriesOf(entry), sample, DuplicatePolicy.Last)) return null;
         call.Reply.Integer(time);
         // As Redis: these two events are of the generic class.
         call.Wrote(call[1], EventClass.Generic, isDown ? "ts.decrby" : "ts.incrby");
@@ -187,8 +189,8 @@ internal static class SeriesWrites
     }
 
     // Returns whether the sample was stored. If not, it has replied.
-    private static bool TryStore(
-        in CommandContext call, ReadOnlySpan<byte> key, ref EntryRef entry, TimeSeries series, Sample sample, DuplicatePolicy policy)
+    private static bool TryStore(in CommandContext call, SampleWriter writer, ReadOnlySpan<byte> key, ref EntryRef entry,
+        TimeSeries series, Sample sample, DuplicatePolicy policy)
     {
         if (policy == DuplicatePolicy.Last && IsIgnored(series, sample))
         {
@@ -198,7 +200,7 @@ internal static class SeriesWrites
 
         if (sample.Time <= series.LastTime) return TryStoreOlder(call, key, ref entry, sample, policy);
         CollectionEdit edit = call.Db.Edit(ref entry);
-        StoreOf(call.Db).Samples.Append(series, sample);
+        writer.Append(series, sample);
         edit.Commit(ref entry);
         if (series.HasRules) Compaction.Appended(call, key, series, sample);
         return true;
