@@ -32,6 +32,19 @@ public sealed class AggregateRunTests : IDisposable
         Assert.Equal(Run($"* FILTER 1 {steps}", isAlone: false), Run($"* {steps}", isAlone: true));
     }
 
+    [Theory]
+    [InlineData("LOAD 1 __key"), InlineData("LOAD 1 __key SORTBY 1 @c"), InlineData("LOAD 1 __key SORTBY 4 @n DESC @c ASC")]
+    [InlineData("LOAD 2 __key t SORTBY 2 @t DESC"), InlineData("GROUPBY 2 @c @n REDUCE COUNT 0")]
+    [InlineData("FILTER exists(@c) APPLY format('a-long-common-start-%s',@c) AS x GROUPBY 1 @x REDUCE COUNT 0")]
+    public void Sorting_all_rows_gives_the_order_of_keeping_the_first_ones(string steps)
+    {
+        foreach ((int offset, bool isAlone) in ((int, bool)[])[(0, true), (0, false), (37, true), (Documents + 1, false)])
+        {
+            Assert.Equal(Run($"* {steps} LIMIT {offset} {2 * Documents}", isAlone),
+                Run($"* {steps} LIMIT {offset} {int.MaxValue}", isAlone));
+        }
+    }
+
     [Fact]
     public void A_document_that_stops_matching_between_slices_is_not_loaded_and_the_others_come_once()
     {

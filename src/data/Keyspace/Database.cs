@@ -137,6 +137,10 @@ public sealed class Database
         return new EntryRef(_all.Tables.Find(Set.Table(slot), _all.Tables.HashOf(key), key), slot);
     }
 
+    /// <summary>The same for a key whose hash has been computed.</summary>
+    public EntryRef PeekRaw(ReadOnlySpan<byte> key, KeyHash known) =>
+        new(_all.Tables.Find(Set.Table(known.Slot), known.Hash, key), known.Slot);
+
     /// <summary>Whether the entry is past its expiry at <see cref="Databases.Now"/>.</summary>
     public bool IsExpired(EntryRef entry) => IsExpired(entry.Entry);
 
@@ -411,6 +415,7 @@ public sealed class Database
     }
 
     /// <summary>Notes that a key has changed, if the policy is LRM.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void NoteModified(ReadOnlySpan<byte> key)
     {
         if (_all.Eviction.IsLrm && PeekRaw(key) is { Found: true } entry) SetIdleSeconds(entry, 0);

@@ -81,6 +81,15 @@ public sealed unsafe class MemberTables : ICollection, IUnorderedNodes
         return address == 0 ? default : new Member(NativeTable.BlockAt(address));
     }
 
+    /// <summary>Brings the members with one name in up to <see cref="BlockFetch.MaxCount"/> collections into the cache.</summary>
+    public void Fetch(ReadOnlySpan<nint> roots, ReadOnlySpan<byte> name)
+    {
+        var fetch = default(BlockFetch);
+        ulong hash = _tables.HashOf(name);
+        foreach (nint root in roots) _tables.Include(ref fetch, TableOf(root), hash);
+        fetch.Run();
+    }
+
     public bool Contains(nint root, ReadOnlySpan<byte> name) => Find(root, name).Found;
 
     /// <summary>Adds a member to a set. Returns false if the set already has it.</summary>

@@ -126,5 +126,7 @@ public sealed class AggregateMerge : IDisposable
             if (values is not null) _account.Fail(result.Add(values, writer));
             yield return 1;
         }
+
+        _account.Fail(result.Flush(writer));
     }
 }

@@ -11,17 +11,19 @@ namespace Hexad.Search.Aggregation;
 /// </summary>
 public sealed class AggregateResult : IDisposable
 {
-    private const int BytesPerRow = 32, BytesPerResult = 512;
+    private const int BytesPerChunk = 32, BytesPerResult = 512, ChunkBytes = 4096;
 
     // A packed value is one of these tags, or that of a list plus the number of items that follow.
     private const int NullTag = 0, TextTag = 1, ExpandedTag = 2, ListTag = 3;
 
-    private readonly Queue<byte[]> _rows = [];
+    // Each has whole rows. An array for each row would give the garbage collector most of the work.
+    private readonly Queue<byte[]> _chunks = [];
     private readonly List<Output> _outputs;
     private readonly HashSet<byte[]> _names = new(ByteStrings.Comparer);
     private readonly List<(byte[] Name, Value Value, bool IsExpanded)> _shown = [];
     private readonly Account _account;
     private readonly bool _expands;
+    private int _readBytes;
 
     internal AggregateResult(AggregateMemory memory, List<Output> outputs, bool expands)
     {
@@ -36,7 +38,7 @@ public sealed class AggregateResult : IDisposable
     /// <summary>The number of rows before the last LIMIT.</summary>
     public long Total { get; internal set; }
 
-    public int Count => _rows.Count;
+    public int Count { get; private set; }
 
     /// <summary>Writes and removes up to this many rows, as a reply of FT.AGGREGATE.</summary>
     public void Write(ReplyWriter reply, int maxRows, IReadOnlyList<string> warnings)
@@ -82,7 +84,7 @@ public sealed class AggregateResult : IDisposable
 
     public void Dispose() => _account.Dispose();
 
-    /// <summary>Returns the error if there is no room.</summary>
+    /// <summary>Returns the error if there is no room. The row may stay in the writer until <see cref="Flush"/>.</summary>
     internal string? Add(Value[] row, FieldWriter writer)
     {
         List<(byte[] Name, Value Value, bool IsExpanded)> shown = _shown;
@@ -107,8 +109,16 @@ public sealed class AggregateResult : IDisposable
         }
 
         shown.Clear();
-        _account.Charge(BytesPerRow + writer.Length);
-        _rows.Enqueue(writer.Take());
+        Count++;
+        return writer.Length < ChunkBytes ? null : Flush(writer);
+    }
+
+    /// <summary>Takes the rows that are in the writer. Returns the error if there is no room.</summary>
+    internal string? Flush(FieldWriter writer)
+    {
+        if (writer.Length == 0) return null;
+        _account.Charge(BytesPerChunk + writer.Length);
+        _chunks.Enqueue(writer.Take());
         return _account.Error;
     }
 
@@ -118,7 +128,8 @@ public sealed class AggregateResult : IDisposable
         int tag = isExpanded || isNumber ? ExpandedTag : TextTag;
         into.Number(value.IsAbsent ? NullTag : value.IsList ? ListTag + value.Items.Length : tag);
         if (value.IsList) foreach (Value item in value.Items) Pack(item, isExpanded: false, into);
-        else if (!value.IsAbsent) into.Bytes(isNumber ? ExpandedValues.Of(value.Number) : value.ToText());
+        else if (value.IsText) into.Bytes(value.Text);
+        else if (!value.IsAbsent) into.Bytes(isNumber ? ExpandedValues.Of(value.Number) : value.ToText(stackalloc byte[Value.MaxDigits]));
     }
 
     // A cursor may be read in RESP2, which can hold an expanded value only as a string.
@@ -141,14 +152,16 @@ public sealed class AggregateResult : IDisposable
 
     private void WriteRow(ReplyWriter reply)
     {
-        byte[] bytes = _rows.Dequeue();
-        _account.Charge(-BytesPerRow - bytes.Length);
-        var row = new FieldReader(bytes);
-        reply.Map(row.Number());
-        while (row.HasMore)
+        var row = new FieldReader(_chunks.Peek(), _readBytes);
+        long properties = row.Number();
+        reply.Map(properties);
+        for (; properties > 0; properties--)
         {
             reply.Bulk(row.Bytes());
             WriteValue(reply, ref row);
         }
+
+        (Count, _readBytes) = (Count - 1, row.HasMore ? row.Position : 0);
+        if (!row.HasMore) _account.Charge(-BytesPerChunk - _chunks.Dequeue().Length);
     }
 }

@@ -114,7 +114,7 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
 
         while (_position < documents.Length)
         {
-            if (row.HasReadKey && _position % BlockFetch.MaxCount == 0) index.Reader.Fetch(index.Documents, documents[_position..]);
+            if (row.HasReadKey && _position % BlockFetch.MaxCount == 0) row.Fetch(documents[_position..]);
             int document = documents[_position];
             if (matches.IsOutdated(document)) return TryUpdate(matches, document, ref budget);
             row.MoveTo(document, _position++);

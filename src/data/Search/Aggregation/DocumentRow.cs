@@ -11,6 +11,7 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
 
     // Keys of groups repeat, so short texts are shared instead of allocated.
     private readonly byte[]?[] _recentTexts = new byte[256][];
+    private readonly string? _firstPath = Array.Find(columns, static column => column.Kind == ColumnKind.Content)?.Path;
     private int _document, _position;
     private bool? _isOpen;
 
@@ -28,6 +29,10 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
         { IsJson: false } field => Value.Of(field.Text(0).ToArray()),
         var found => found.Json(0).IsNumber ? found.Json(0).Real : Value.Of(reader.Load(path, dialect: 1)),
     };
+
+    /// <summary>Brings the keys of the next rows into the cache, with the first field that they load.</summary>
+    public void Fetch(ReadOnlySpan<int> documents) =>
+        index.Reader.Fetch(index.Documents, documents, _firstPath is null ? null : index.Reader.SelectorOf(_firstPath));
 
     /// <summary>Turns to a document and its position in the batch of matches.</summary>
     public void MoveTo(int document, int position)

@@ -49,7 +49,8 @@ internal sealed record SortStage(List<Column> Columns, RowStep[] Steps, SortKey[
     /// <summary>A stage that keeps the best matches of a query, before all steps.</summary>
     public static SortStage Best(List<Column> columns, SortKey key, int count) => new(columns, [], [key, new(Row.Place)], 0, count);
 
-    public override Collector NewCollector(Account account) => new Sorter(this, account);
+    public override Collector NewCollector(Account account) =>
+        End == int.MaxValue ? new FullSorter(this, account) : new Sorter(this, account);
 }
 
 /// <summary>
@@ -110,9 +111,9 @@ internal sealed class Sorter(SortStage stage, Account account) : Collector, ICom
         }
     }
 
-    private static long BytesOf(Value[] row) => 2 * Value.OwnBytes + Value.BytesOf(row);
+    internal static long BytesOf(Value[] row) => 2 * Value.OwnBytes + Value.BytesOf(row);
 
-    private static int Compare(SortKey[] keys, Value[] a, Value[] b)
+    internal static int Compare(SortKey[] keys, Value[] a, Value[] b)
     {
         foreach (SortKey key in keys)
         {

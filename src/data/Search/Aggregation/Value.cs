@@ -20,7 +20,7 @@ internal enum ValueKind : byte
 /// <summary>A property of a row. It never changes, so rows may share its arrays.</summary>
 internal readonly struct Value : IEquatable<Value>, IComparable<Value>
 {
-    public const int OwnBytes = 24;
+    public const int OwnBytes = 24, MaxDigits = 32;
     private const int ArrayBytes = 24, MaxPackedDepth = 8;
 
     private readonly object? _contents;
@@ -103,15 +103,17 @@ internal readonly struct Value : IEquatable<Value>, IComparable<Value>
     }
 
     /// <summary>A text, or a number with all digits if it is whole and otherwise twelve. Other values are empty.</summary>
-    public byte[] ToText()
+    public byte[] ToText() => IsText ? Text : ToText(stackalloc byte[MaxDigits]).ToArray();
+
+    /// <summary>The same, with room for <see cref="MaxDigits"/>.</summary>
+    public ReadOnlySpan<byte> ToText(Span<byte> digits)
     {
         if (Kind != ValueKind.Number) return IsText ? Text : [];
-        Span<byte> digits = stackalloc byte[32];
         int length;
         if (!double.IsFinite(Number)) length = NumberText.Double(Number, digits);
         else if (double.IsInteger(Number) && Math.Abs(Number) < long.MaxValue) Utf8Formatter.TryFormat((long)Number, digits, out length);
         else Number.TryFormat(digits, out length, "g12", CultureInfo.InvariantCulture);
-        return digits[..length].ToArray();
+        return digits[..length];
     }
 
     public int CompareTo(Value other) => Kind != other.Kind ? (int)Kind - (int)other.Kind : Kind switch

@@ -50,11 +50,13 @@ public sealed class DocumentReader(ValueServices services, DocumentType type)
     }
 
     /// <summary>Brings the keys of the first <see cref="BlockFetch.MaxCount"/> documents into the cache, all at once.</summary>
-    internal void Fetch(DocumentTable table, ReadOnlySpan<int> documents)
+    /// <remarks>In hashes that are tables, it does the same for one field.</remarks>
+    internal void Fetch(DocumentTable table, ReadOnlySpan<int> documents, Selector? field)
     {
         Database db = services.Databases[0];
         Span<KeyHash> keys = stackalloc KeyHash[BlockFetch.MaxCount];
         keys = keys[..Math.Min(keys.Length, documents.Length)];
+        foreach (int document in documents[..keys.Length]) CacheLines.Prefetch(table.KeyOf(document));
         for (int i = 0; i < keys.Length; i++)
         {
             ReadOnlySpan<byte> key = table.KeyOf(documents[i]);
@@ -63,10 +65,23 @@ public sealed class DocumentReader(ValueServices services, DocumentType type)
 
         db.Fetch(keys);
         foreach (KeyHash key in keys) db.PrefetchValue(key);
+        if (field is null || type != DocumentType.Hash) return;
+        Span<nint> roots = stackalloc nint[BlockFetch.MaxCount];
+        int count = 0;
+        for (int i = 0; i < keys.Length; i++)
+        {
+            ReadOnlySpan<byte> key = table.KeyOf(documents[i]);
+            EntryRef entry = key.Length > MaxFetchedKeyBytes ? default : db.PeekRaw(key, keys[i]);
+            if (entry is { Found: true, Type: ObjectType.Hash, Encoding: ObjectEncoding.HashTable }) roots[count++] = entry.Root;
+        }
+
+        db.Collections.Members.Fetch(roots[..count], field.Name);
     }
 
     /// <summary>The values at a path, valid until the next read.</summary>
-    public FieldValues Values(string path)
+    public FieldValues Values(string path) => Read(SelectorOf(path), _values);
+
+    internal Selector SelectorOf(string path)
     {
         if (!_selectors.TryGetValue(path, out Selector? selector))
         {
@@ -75,7 +90,7 @@ public sealed class DocumentReader(ValueServices services, DocumentType type)
             if (path.Length <= MaxKeptPathLength) _selectors[path] = selector;
         }
 
-        return Read(selector, _values);
+        return selector;
     }
 
     /// <summary>A value as replies show it. Of JSON that is the first match, and from dialect 3 on an array of all.</summary>

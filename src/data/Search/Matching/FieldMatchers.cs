@@ -222,6 +222,7 @@ internal sealed class SearchMatcher(QueryPlan plan, FieldNode node) : SetMatcher
 
         if (!_hasSearched && !(_hasSearched = _search.Step(ref budget))) return false;
         Plan.Fail(_search.Error);
+        Distances?.EnsureCapacity(_search.Found.Count);
         while (_takenCount < _search.Found.Count)
         {
             (int document, double distance) = _search.Found[_takenCount++];

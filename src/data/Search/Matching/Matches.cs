@@ -165,11 +165,7 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
             _plan.OnlyFilters = true;
             while (_nearest!.Filter is { } filter && MatchWindow())
             {
-                for (int i = 0, first = _plan.Window.Start / 64; i < _width / 64; i++)
-                {
-                    if (_found[i] != 0) filter.AddWord(first + i, _found[i]);
-                }
-
+                filter.SetWords(_plan.Window.Start / 64, _found[..(_width / 64)]);
                 if (!Spend(ref budget) || Error is not null) return false;
             }
 
@@ -206,7 +202,8 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         _width = (int)Math.Clamp(TargetWindowWork / work, 64, Window.MaxWidth) & -64;
         if (query.Nearest is { } nearest)
         {
-            DocumentSet? filter = root is AllMatcher && _only is null ? null : new DocumentSet(_end + Window.MaxWidth);
+            DocumentSet? filter = root is AllMatcher && _only is null ? null : _plan.Window.Filter;
+            filter?.Reset(_end + Window.MaxWidth);
             _plan.Distances[0] = _nearest = new SearchMatcher(_plan, nearest) { Filter = filter };
         }
 

@@ -53,9 +53,22 @@ internal sealed class PickedDocuments(int end)
 
     private ReadOnlySpan<int> FewFrom(int document)
     {
-        if (!_isSorted) _few.Sort();
+        Span<int> few = CollectionsMarshal.AsSpan(_few);
+        if (!_isSorted) Sort(few);
         _isSorted = true;
-        int at = _few.BinarySearch(document);
-        return CollectionsMarshal.AsSpan(_few)[(at < 0 ? ~at : at)..];
+        int at = few.BinarySearch(document);
+        return few[(at < 0 ? ~at : at)..];
+    }
+
+    // In the native program, the library's sort makes an indirect call for each comparison. Most queries pick ten documents.
+    private static void Sort(Span<int> documents)
+    {
+        const int MaxInserted = 32;
+        if (documents.Length > MaxInserted) documents.Sort();
+        for (int next = 1; next < documents.Length; next++)
+        {
+            for (int at = next; at > 0 && documents[at] < documents[at - 1]; at--)
+                (documents[at], documents[at - 1]) = (documents[at - 1], documents[at]);
+        }
     }
 }

@@ -236,7 +236,8 @@ internal sealed class TermMatcher : Matcher
         Reopen(window.Start);
         int start = window.HitCount;
         // Tags that only filter are read whole, unless the candidates are so few that most blocks can be skipped.
-        bool marks = _tagField >= 0 && (!KeepsHits || Plan.OnlyFilters) && _terms.Count <= MaxMarkedTags && candidates.Count >= 64;
+        bool marks = _tagField >= 0 && (!KeepsHits || Plan.OnlyFilters) && _terms.Count <= MaxMarkedTags
+            && candidates.HasAtLeast(64);
         Span<QueryTerm> terms = Terms;
         for (int i = 0; i < terms.Length; i++)
         {

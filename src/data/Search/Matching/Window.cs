@@ -16,6 +16,13 @@ internal struct WindowBits
 
     public readonly bool IsEmpty => !((ReadOnlySpan<ulong>)this).ContainsAnyExcept(0UL);
 
+    /// <summary>Whether it has at least this many members. A full set tells that at once.</summary>
+    public readonly bool HasAtLeast(int count)
+    {
+        for (int word = 0; word < WordCount && count > 0; word++) count -= BitOperations.PopCount(this[word]);
+        return count <= 0;
+    }
+
     public readonly int Count
     {
         get
@@ -112,7 +119,11 @@ internal sealed class Window
     /// <summary>For each offset, the positions at which a phrase may begin, as bits.</summary>
     public ulong[] PhraseStarts => field ??= new ulong[MaxWidth];
 
-    public bool IsWorthKeeping => Hits.Length <= KeptItems && Positions.Capacity <= KeptItems && _spareScores.Count <= 4;
+    /// <summary>For the documents among which a KNN looks.</summary>
+    public DocumentSet Filter { get; } = new();
+
+    public bool IsWorthKeeping =>
+        Hits.Length <= KeptItems && Positions.Capacity <= KeptItems && Filter.Words.Length <= KeptItems && _spareScores.Count <= 4;
 
     public void MoveTo(int document, int width) => (Start, End, HitCount, Work) = (document & -64, (document & -64) + width, 0, 0);
 

@@ -28,6 +28,32 @@ public sealed class DocumentSet(int end = 0)
         return skipped < 0 ? -1 : (word + skipped) * 64 + BitOperations.TrailingZeroCount(_words[word + skipped]);
     }
 
+    /// <summary>Writes as many of the members from a number on as fit, and returns their count.</summary>
+    internal int CopyTo(Span<int> into, int from)
+    {
+        int count = 0;
+        for (; count < into.Length && (from = Next(from)) >= 0; from++) into[count++] = from;
+        return count;
+    }
+
+    /// <summary>Sets some words that are still empty, and within the size that the set was made with.</summary>
+    internal void SetWords(int index, ReadOnlySpan<ulong> words)
+    {
+        words.CopyTo(_words.AsSpan(index));
+        int count = 0;
+        foreach (ulong word in words) count += BitOperations.PopCount(word);
+        Count += count;
+    }
+
+    /// <summary>Removes all members, and makes room for the numbers before an end.</summary>
+    internal void Reset(int newEnd)
+    {
+        int wordCount = (int)((newEnd + 63L) >> 6);
+        if (wordCount > _words.Length || wordCount < _words.Length / 2) _words = new ulong[wordCount];
+        else Array.Clear(_words);
+        Count = 0;
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void AddWord(int index, ulong bits)
     {

@@ -96,6 +96,10 @@ internal sealed class VectorField : FieldIndex, IManyValues, INodeGuard
         return least;
     }
 
+    /// <summary>Brings the keys of a few documents into the cache, with the start of their vectors.</summary>
+    public void FetchVectors(ReadOnlySpan<int> documents) =>
+        Index.Reader.Fetch(Index.Documents, documents, Index.Fields[_position].Selector);
+
     /// <inheritdoc/>
     public override string? Check(FieldValues values)
     {

@@ -19,7 +19,7 @@ namespace Hexad.Search.Vectors;
 internal sealed class VectorQuery : FieldSearch, IElementFilter
 {
     private const long WorkPerStep = 256 * 1024;
-    private const int UnitsPerStep = 64, Widening = 4, FirstRangeWidth = 64, ScanLookahead = 4;
+    private const int UnitsPerStep = 64, Widening = 4, FirstRangeWidth = 64, ScanLookahead = 4, ScanBatch = 64;
 
     // About how many codes a walk compares.
     private const int BaseDistances = 200, DistancesPerCandidate = 8;
@@ -113,7 +113,6 @@ internal sealed class VectorQuery : FieldSearch, IElementFilter
     private Stage Propose(ref long work)
     {
         (VectorSet set, int count) = (_field.Set, _ranking.Walk.Found.Length);
-        if (_next == 0) FetchKeys(set, _ranking.Walk.Found);
         for (; _next < count && work > 0; work -= set.DistanceCost)
         {
             int slot = _ranking.Walk.Found[_next++].Slot;
@@ -121,18 +120,6 @@ internal sealed class VectorQuery : FieldSearch, IElementFilter
         }
 
         return _next < count ? Stage.Proposing : Stage.Judging;
-    }
-
-    private void FetchKeys(VectorSet set, ReadOnlySpan<Neighbour> found)
-    {
-        Span<int> documents = stackalloc int[BlockFetch.MaxCount];
-        int count = 0;
-        foreach (Neighbour element in found[..Math.Min(found.Length, documents.Length)])
-        {
-            if (set.Has(element.Slot)) documents[count++] = _field.DocumentOf(element.Slot);
-        }
-
-        _field.Index.Reader.Fetch(_field.Index.Documents, documents[..count]);
     }
 
     private Stage Judge()
@@ -154,26 +141,37 @@ internal sealed class VectorQuery : FieldSearch, IElementFilter
     private Stage Scan(ref long work)
     {
         VectorSet set = _field.Set;
-        int ahead = _next = FirstFrom(_next);
-        for (int i = 0; i < ScanLookahead; i++) ahead = Prefetch(ahead);
-        for (; _next >= 0 && work > 0; _next = FirstFrom(_next + 1))
+        Span<int> documents = stackalloc int[ScanBatch], slots = stackalloc int[ScanBatch], slotsBefore = stackalloc int[ScanBatch];
+        while (work > 0)
         {
-            ahead = Prefetch(ahead);
-            work -= sizeof(long) + (long)_ranking.ProposeFromScan(_next) * set.DistanceCost;
+            int count = TakeDocuments(documents);
+            if (count == 0) return Stage.Ending;
+            // Loops of their own, so that their cache misses overlap.
+            for (int i = 0; i < count; i++) slots[i] = _field.LastSlotOf(documents[i]);
+            for (int i = 0; i < count; i++) slotsBefore[i] = slots[i] == 0 ? 0 : _field.SlotBefore(slots[i]);
+            for (int ahead = 0, i = 0; i < count && work > 0; _next = documents[i++] + 1)
+            {
+                for (; ahead < Math.Min(count, i + 1 + ScanLookahead); ahead++)
+                {
+                    if (slots[ahead] != 0) set.Prefetch(slots[ahead]);
+                    if (slotsBefore[ahead] != 0) set.Prefetch(slotsBefore[ahead]);
+                }
+
+                work -= sizeof(long) + (long)_ranking.ProposeFromScan(documents[i]) * set.DistanceCost;
+            }
         }
 
-        return _next >= 0 ? Stage.Scanning : Stage.Ending;
+        return Stage.Scanning;
     }
 
-    // Returns the next document.
-    private int Prefetch(int document)
+    // The next documents of the scan; returns their number.
+    private int TakeDocuments(Span<int> into)
     {
-        if (document < 0) return document;
-        if (_field.LastSlotOf(document) is > 0 and int slot) _field.Set.Prefetch(slot);
-        return FirstFrom(document + 1);
+        if (_filter is not null) return _filter.CopyTo(into, _next);
+        int count = Math.Clamp(_field.DocumentEnd - _next, 0, into.Length);
+        for (int i = 0; i < count; i++) into[i] = _next + i;
+        return count;
     }
-
-    private int FirstFrom(int document) => document >= _field.DocumentEnd ? -1 : _filter?.Next(document) ?? document;
 
     private Stage End()
     {

@@ -83,21 +83,25 @@ internal sealed class VectorRanking : IComparer<(int Document, double Distance)>
     /// <summary>Ranks candidates until none is left, or <paramref name="work"/> is used up.</summary>
     public void Rank(Predicate<int>? isVisible, ref long work)
     {
-        while (work > 0 && _candidates.TryDequeue(out int document, out double least))
+        Span<int> documents = stackalloc int[BlockFetch.MaxCount];
+        while (work > 0 && HasCandidates)
         {
-            if (least > Limit)
+            // Until there are enough results the limit stays, so the keys of those that are missing are fetched together.
+            int count = 0, wanted = Math.Clamp(_wanted - _best.Count, 1, documents.Length);
+            while (count < wanted && work > 0 && _candidates.TryDequeue(out int document, out double least))
             {
-                _candidates.Clear();
-                return;
+                if (least > Limit)
+                {
+                    _candidates.Clear();
+                    break;
+                }
+
+                work -= KeyCost + 2L * _field.Options.VectorBytes;
+                if (_field.LastSlotOf(document) != 0 && isVisible?.Invoke(document) != false) documents[count++] = document;
             }
 
-            work -= KeyCost + 2L * _field.Options.VectorBytes;
-            if (_field.LastSlotOf(document) == 0 || isVisible?.Invoke(document) == false) continue;
-            double distance = _field.DistanceOf(document, _query, _querySquare);
-            if (double.IsNaN(distance) || distance > Limit) continue;
-            if (_best.Count < _wanted) _best.Enqueue(document, (document, distance));
-            else _best.EnqueueDequeue(document, (document, distance));
-            if (_best.Count == _wanted && _best.TryPeek(out _, out (int Document, double Distance) farthest)) Limit = farthest.Distance;
+            if (count > 1) _field.FetchVectors(documents[..count]);
+            foreach (int document in documents[..count]) Offer(document, _field.DistanceOf(document, _query, _querySquare));
         }
     }
 
@@ -145,6 +149,14 @@ internal sealed class VectorRanking : IComparer<(int Document, double Distance)>
     /// <summary>Orders from far to near. Ties are decided by keys, so the results do not depend on the shards.</summary>
     public int Compare((int Document, double Distance) x, (int Document, double Distance) y) =>
         x.Distance != y.Distance ? y.Distance.CompareTo(x.Distance) : KeyOrder.Compare(KeyOf(y.Document), KeyOf(x.Document));
+
+    private void Offer(int document, double distance)
+    {
+        if (double.IsNaN(distance) || distance > Limit) return;
+        if (_best.Count < _wanted) _best.Enqueue(document, (document, distance));
+        else _best.EnqueueDequeue(document, (document, distance));
+        if (_best.Count == _wanted && _best.TryPeek(out _, out (int Document, double Distance) farthest)) Limit = farthest.Distance;
+    }
 
     private ReadOnlySpan<byte> KeyOf(int document) =>
         _field.Index.Documents.IsLive(document) ? _field.Index.Documents.KeyOf(document) : default;
