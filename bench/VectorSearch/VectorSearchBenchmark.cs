@@ -9,7 +9,7 @@ namespace Hexad.Bench.VectorSearch;
 internal static class VectorSearchBenchmark
 {
     public static readonly Subcommand Command = new("vector-search", "FT.SEARCH for the nearest images, beside RediSearch and hnswlib", """
-        [--server "out/hexad server"] [--peer REDIS --module REDISEARCH.SO] [--python PYTHON-WITH-HNSWLIB]
+        [--server "out/hexad server"] [--peer REDIS [--module REDISEARCH.SO]] [--python PYTHON-WITH-HNSWLIB]
         [--data /usr/share/datasets/fashion-mnist] [--size 60000] [--queries 400] [--rounds 5]
         The data is Debian's dataset-fashion-mnist. For each filter, each gets the smallest EF at which it finds 95 % of the true ten. They
         then take turns, the servers with pipelines of 16, and the median of the rounds counts.
@@ -24,7 +24,8 @@ internal static class VectorSearchBenchmark
             given.Number("queries", 400));
         (string module, string python) = (given.Text("module", ""), given.Text("python", ""));
         using var ours = new ServerContender("Hexad", given.Server("server"), images);
-        using ServerContender? peer = module == "" ? null : new("RediSearch", given.Server("peer"), images, "--loadmodule", module);
+        using ServerContender? peer = module != "" ? new("RediSearch", given.Server("peer"), images, "--loadmodule", module)
+            : given.Find("peer") is null ? null : new("peer", given.Server("peer"), images);
         Load(ours, images);
         if (peer is not null) Load(peer, images);
         using LibraryContender? library = python == "" ? null : new(python, images);
