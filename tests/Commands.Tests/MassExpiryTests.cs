@@ -21,13 +21,15 @@ public sealed class MassExpiryTests
     private long Left => _node.Node.State.Databases.KeyCount;
 
     [Fact]
-    public void No_slice_holds_the_clients_up_and_the_next_one_follows_in_a_millisecond()
+    public void No_slice_holds_the_clients_up_and_the_next_one_follows_at_once()
     {
+        TestClient client = _node.Connect();
         for (int slices = 0; Left > 0; slices++)
         {
             Assert.InRange(slices, 0, 1000);
+            client.Run("PING");
             Assert.InRange(RemovedAfter(1), 0, KeysInMs / 2);
-            if (Left > 0) Assert.Equal(_node.Now.Monotonic + 1, _node.Node.NextWake);
+            if (Left > 0) Assert.Equal(_node.Now.Monotonic, _node.Node.NextWake);
         }
     }
 

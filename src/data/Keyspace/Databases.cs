@@ -321,7 +321,7 @@ public sealed class Databases : IDisposable
     {
         Invariant.That(CanStartWalk);
         SnapshotWalk walk = NewWalk();
-        walk.BeginAll();
+        walk.BeginAll(_walks);
         return walk;
     }
 
@@ -338,7 +338,8 @@ public sealed class Databases : IDisposable
     }
 
     /// <summary>Whether a walk over all databases can be started.</summary>
-    public bool CanStartWalk => !ValueWalks.Any && Array.TrueForAll(_databases, static database => !database.Set.IsWalked);
+    public bool CanStartWalk => !ValueWalks.Any
+        && (_walks.TrueForAll(static walk => walk.GivesWay) || Array.TrueForAll(_databases, static database => !database.Set.IsWalked));
 
     /// <summary>Whether a walk over a slot has to wait: for a single value, or for a snapshot that would hand over more bytes.</summary>
     public bool WouldDelayWalk(SlotIndex slot, long handOverBytes)

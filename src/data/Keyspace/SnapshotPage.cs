@@ -19,6 +19,9 @@ namespace Hexad.Keyspace;
 /// </summary>
 public sealed class SnapshotPage
 {
+    /// <summary>A target for <see cref="SnapshotWalk.Fill"/> at which a page of small keys need not grow.</summary>
+    public const int SmallBytes = 56 * 1024;
+
     internal const int HeaderBytes = 36;
     internal const byte Continues = 1, HasMore = 2, Rehearsal = 4;
 

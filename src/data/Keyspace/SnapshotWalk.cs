@@ -60,6 +60,9 @@ public sealed class SnapshotWalk
     /// </summary>
     public bool Rehearses { get; set; }
 
+    /// <summary>Of a walk over a small slot: whether a walk over all databases may begin, for which its rest is captured at once.</summary>
+    public bool GivesWay { get; set; }
+
     /// <summary>Bytes of old values that wait to be fetched, because keys were changed before the walk reached them.</summary>
     public long HeldBytes
     {
@@ -95,16 +98,25 @@ public sealed class SnapshotWalk
     public bool NextPage(SnapshotPage page, ref SliceBudget budget)
     {
         page.Clear();
-        if (IsFinished) return false;
-        if (TakeUrgent(page) || (!IsAmidLarge && TakeHeld(page))) return true;
-        while (!budget.IsSpent && page.Length < PageTargetBytes)
+        Fill(page, PageTargetBytes, ref budget);
+        return !IsFinished || page.Count > 0;
+    }
+
+    /// <summary>
+    /// Adds records to a page, which can take several calls. Returns whether the page is complete: it has about
+    /// <paramref name="targetBytes"/>, nothing else may follow in it, or the walk is finished.
+    /// </summary>
+    public bool Fill(SnapshotPage page, int targetBytes, ref SliceBudget budget)
+    {
+        if (IsFinished) return true;
+        if (page.Count > 0 ? _urgent.Count > 0 : TakeUrgent(page)) return true;
+        if (page.Count == 0 && !IsAmidLarge) TakeHeld(page);
+        while (page.Length < targetBytes)
         {
-            if (!Advance(page, ref budget))
-            {
-                if (page.Count > 0) return true;
-                End();
-                return false;
-            }
+            if (budget.IsSpent) return false;
+            if (Advance(page, ref budget)) continue;
+            if (_held.Count == 0 && _holding.Count == 0) End();
+            break;
         }
 
         return true;
@@ -127,8 +139,10 @@ public sealed class SnapshotWalk
         End();
     }
 
-    internal void BeginAll()
+    internal void BeginAll(List<SnapshotWalk> walks)
     {
+        foreach (SnapshotWalk other in walks)
+            if (other.GivesWay) other.CaptureRest();
         foreach (Database database in _all.All)
         {
             TableSet set = database.Set;
@@ -215,6 +229,12 @@ public sealed class SnapshotWalk
         _parts.Add(new Part(to, database, slot, slot + 1));
     }
 
+    private void CaptureRest()
+    {
+        foreach (Part part in _parts)
+            if (IsOurs(part, part.First)) HandOver(part.Set, part.First);
+    }
+
     private int DatabaseOf(TableSet set, int slot) =>
         _followed.TryGetValue((set, slot), out int database) ? database : set.WalkDatabase;
 
@@ -240,7 +260,7 @@ public sealed class SnapshotWalk
     /// <summary>Captures the rest of a slot at once, so that another walk can start there, or its keys can move to another set.</summary>
     internal void HandOver(TableSet set, int slot)
     {
-        Invariant.That(set.WholeWalk == this);
+        Invariant.That(set.WholeWalk == this || GivesWay);
         NativeTable table = set.Table(slot);
         var teller = new Capturer(this, null, DatabaseOf(set, slot), slot, table.Epoch);
         ulong cursor = 0;
@@ -285,18 +305,11 @@ public sealed class SnapshotWalk
         return true;
     }
 
-    private bool TakeHeld(SnapshotPage page)
+    // A full page can end in the middle of a value, but is longer than any target, so nothing is added to it.
+    private void TakeHeld(SnapshotPage page)
     {
-        if (_held.TryDequeue(out SnapshotPage? full))
-        {
-            _fullHeldBytes -= full.Length;
-            page.Swap(full);
-            return true;
-        }
-
-        if (_holding.Count == 0) return false;
-        page.Swap(_holding);
-        return true;
+        if (_held.TryDequeue(out SnapshotPage? full)) _fullHeldBytes -= full.Length;
+        if ((full ?? _holding) is { Count: > 0 } held) page.Swap(held);
     }
 
     private bool IsOurs(Part part, int slot) =>

@@ -93,8 +93,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             cluster = [.. cluster, _sharedPort = new SharedPort(State, Cluster, Listeners)];
         _modules =
         [
-            Tls, Listeners, Web, Serving.Cron, Shutdown, .. cluster, Storage.Persistence, Storage.Aof, Replication, Serving.KeyWaits,
-            Migrations, PubSub, Tracking, Search,
+            Tls, Listeners, Web, Serving.Cron, Serving.Background, Shutdown, .. cluster, Storage.Persistence, Storage.Aof, Replication,
+            Serving.KeyWaits, Migrations, PubSub, Tracking, Search,
         ];
     }
 
@@ -242,6 +242,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     public void Received(StepTime now, Link link, ReadOnlySpan<byte> bytes)
     {
         Begin(now);
+        Serving.Background.NoteInput();
         if (link.Kind == LinkKind.Client)
         {
             State.Statistics.BytesIn += bytes.Length;
@@ -353,6 +354,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Serving.Commit.Release();
         PubSub.EndBatch();
         Calls?.Flush();
+        Serving.Background.EndBatch();
         _clockStarted = false;
     }
 

@@ -1,5 +1,6 @@
 using System;
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Persistence.Rdb;
 using Hexad.Storage;
@@ -8,7 +9,7 @@ using Hexad.Wire.Resp;
 namespace Hexad.Migration;
 
 /// <summary>
-/// Writes the records of a slot's snapshot as the commands that create its keys at the target.
+/// Writes the records of a slot's snapshot as the commands that create its keys at the target. It runs on a worker.
 ///
 /// <code>
 ///                    the target's shard reads parts     it has an older member
@@ -19,8 +20,8 @@ namespace Hexad.Migration;
 /// <param name="form">The form of the payloads.</param>
 /// <param name="isLfu">Whether keys have a counter of use instead of an idle time.</param>
 /// <param name="sizes">Which values are large.</param>
-/// <param name="readsParts">Whether all members of the target's shard read parts. It is asked once for each value.</param>
-internal sealed class ExportedValues(RdbForm form, bool isLfu, PartSizes sizes, Func<bool> readsParts) : IDisposable
+/// <param name="target">The ID of the target, for messages.</param>
+internal sealed class ExportedValues(RdbForm form, bool isLfu, PartSizes sizes, NodeId target) : IDisposable
 {
     private readonly DumpPayload _payload = new() { Form = form };
     private readonly SnapshotCommands _commands = new(form, isLfu);
@@ -35,22 +36,41 @@ internal sealed class ExportedValues(RdbForm form, bool isLfu, PartSizes sizes, 
         Parts,
     }
 
-    /// <summary>The bytes that have been collected for one RESTORE.</summary>
-    public int CollectedBytes => _payload.Written.Length;
+    /// <summary>Why it has stopped; null if it has not.</summary>
+    public string? Fault { get; private set; }
 
-    /// <summary>Adds a key, or a part of one.</summary>
-    public void Add(SnapshotRecord record, CommandEncoder to)
+    // The bytes that have been collected for one RESTORE.
+    private int CollectedBytes => _payload.Written.Length;
+
+    /// <summary>Adds the records of a page. Returns the features that a reader of them needs.</summary>
+    /// <param name="page">The next page.</param>
+    /// <param name="readsParts">Whether all members of the target's shard read parts.</param>
+    /// <param name="maxWholeBytes">The longest payload of a RESTORE.</param>
+    /// <param name="to">Gets the commands, which begin with a SELECT.</param>
+    public FeatureSet Add(SnapshotPage page, bool readsParts, long maxWholeBytes, CommandEncoder to)
     {
-        if (_way == Way.Undecided)
+        FeatureSet needs = default;
+        int database = -1;
+        foreach (SnapshotRecord record in page)
         {
-            _way = WayOf(record);
-            // The source paces by the bytes that it sends. Those of a compressed part could be 88 times as much work for the target.
-            _payload.Compresses = _way == Way.Whole;
+            if (Fault is not null) break;
+            needs = needs.With(Features.Of(record));
+            ExportStream.Select(record.Database, to, ref database);
+            try
+            {
+                Add(record, readsParts, to);
+            }
+            catch (OutOfMemoryException)
+            {
+                Fault = "the source has not enough memory";
+            }
+
+            if (CollectedBytes <= maxWholeBytes) continue;
+            Fault = $"the value of '{RdbDecoder.Printable(record.Key)}' has more than {maxWholeBytes >> 20} MB, and the shard of the " +
+                $"target {target} has another server or an older Hexad without the feature '{Features.ValueParts}'. Upgrade it first";
         }
 
-        if (_way != Way.Commands) AddToPayload(record, to);
-        else if (!record.IsRehearsal) _commands.AddReadable(record, to);
-        if (record.IsLast) _way = Way.Undecided;
+        return needs;
     }
 
     /// <inheritdoc/>
@@ -60,11 +80,25 @@ internal sealed class ExportedValues(RdbForm form, bool isLfu, PartSizes sizes, 
         _commands.Dispose();
     }
 
-    private Way WayOf(SnapshotRecord first)
+    private void Add(SnapshotRecord record, bool readsParts, CommandEncoder to)
+    {
+        if (_way == Way.Undecided)
+        {
+            _way = WayOf(record, readsParts);
+            // The source paces by the bytes that it sends. Those of a compressed part could be 88 times as much work for the target.
+            _payload.Compresses = _way == Way.Whole;
+        }
+
+        if (_way != Way.Commands) AddToPayload(record, to);
+        else if (!record.IsRehearsal) _commands.AddReadable(record, to);
+        if (record.IsLast) _way = Way.Undecided;
+    }
+
+    private Way WayOf(SnapshotRecord first, bool readsParts)
     {
         bool isAll = first.IsFirst && first.IsLast;
         if (isAll && first.Value.Length <= sizes.WholeBytes) return Way.Whole;
-        if (readsParts()) return Way.WholeIfSmall;
+        if (readsParts) return Way.WholeIfSmall;
         return !isAll && DataTypes.Of(first.Type).HasCommands ? Way.Commands : Way.Whole;
     }
 

@@ -7,7 +7,6 @@ using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Keyspace;
-using Hexad.Persistence.Rdb;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Storage;
@@ -34,30 +33,23 @@ public sealed class SlotExport(
     private const long LevelBytes = 64 * 1024;
 
     private const long WindowBytes = 4L << 20;
-    private const long StepBytes = 512 * 1024;
     private const long BehindBytes = 8L << 20;
     private const long MinLimitBytes = 64L << 20;
-    private const long MaxWholeBytes = 1L << 30;
     private const int KeepAliveMs = 1_000;
 
-    // Bytes alone do not bound the work: those of a t-digest are sorted on their way.
-    private const long PageUs = 600, SliceNs = 2_000_000;
+    // Beginning and ending a walk takes as long as this many keys.
+    private const int UnitsPerSlot = 8;
 
-    private readonly ExportedValues _values = new(
-        storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu, keyMigrations.PartSizes,
-        () => takesParts && ShardReadsParts(cluster.Machine, task.Target));
+    // The rest of a slot up to this size is copied at once when a snapshot of all data begins.
+    private const long SmallSlotBytes = 1L << 20;
 
     private readonly CommandEncoder _encoded = new();
     private readonly CommandEncoder _kept = new();
     private readonly RequestParser _parser = new();
-    private readonly SnapshotPage _page = new();
-    private int _database;
     private int _keptDatabase;
     private readonly SlotSet _begun = new();
     private SnapshotWalk? _walk;
     private int _slot = -1;
-    private long _sent;
-    private MonotonicMs _sentAt = node.Now.Monotonic;
     private bool _isTargetReady;
     private ShardId _targetShard;
     private DurableGiving? _giving;
@@ -65,7 +57,7 @@ public sealed class SlotExport(
     private long _confirmed;
     private long _givenBy = long.MaxValue;
     private long _taken;
-    private long _copiedNs;
+    private SlicedJob? _copy;
     private MonotonicMs? _readySince;
     private MonotonicMs _takenAt = node.Now.Monotonic;
 
@@ -75,8 +67,9 @@ public sealed class SlotExport(
     /// <summary>Whether changes of the slots are still sent.</summary>
     public bool Follows { get; private set; } = true;
 
-    /// <summary>Whether there is something to send now.</summary>
-    public bool HasMore => task.State == SlotTaskState.Copying && Unconfirmed < WindowBytes && !WaitsForSnapshot;
+    /// <summary>Whether there is something to copy now.</summary>
+    public bool HasMore => Follows && task.State == SlotTaskState.Copying && Unconfirmed + Stream.WaitingBytes < WindowBytes
+        && !Stream.IsFull && !WaitsForSnapshot;
 
     /// <summary>
     /// Whether the next slot is left to another walk for now. Taking a slot over from a snapshot copies the rest of it in one step.
@@ -91,12 +84,21 @@ public sealed class SlotExport(
     /// <summary>Whether the target is so far behind that those who write to the slots have to wait a little.</summary>
     public bool IsBehind => Follows && Backlog > BehindBytes;
 
-    private long Unconfirmed => _sent - _confirmed;
+    /// <summary>Whether large values may be sent in parts.</summary>
+    internal bool TargetTakesParts => takesParts && ShardReadsParts(cluster.Machine, task.Target);
+
+    /// <summary>The largest value that may be sent whole.</summary>
+    internal long MaxWholeBytes => Math.Min(1L << 30, LimitBytes - 2 * WindowBytes);
+
+    private ExportStream Stream => field ??= new(node, serving, this,
+        new ExportedValues(storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu, keyMigrations.PartSizes, task.Target));
+
+    private long Unconfirmed => Stream.SentBytes - _confirmed;
 
     private long LimitBytes => Math.Max(MinLimitBytes, (long)node.Options.ClientOutputBufferLimits.Replica.HardBytes);
 
     // What is kept is sent after the last key of its slot, so it must not close the window.
-    private long Backlog => Unconfirmed + _kept.Length;
+    private long Backlog => Unconfirmed + Stream.WaitingBytes + _kept.Length;
 
     /// <summary>The target has applied this many bytes in all.</summary>
     public void Confirmed(long bytes)
@@ -113,27 +115,14 @@ public sealed class SlotExport(
         Advance();
     }
 
-    /// <summary>Begins the next slice of copying, which the confirmations until the next tick share.</summary>
-    public void Tick()
+    /// <summary>Sees that the copy goes on if the target can take more; gives the slots away when that is level.</summary>
+    public void Advance()
     {
-        _copiedNs = 0;
-        Advance();
-    }
-
-    // Sends what the target can take; gives the slots away when it is level.
-    private void Advance()
-    {
-        // A slot that has begun is finished if it is not large: while one is being copied, no snapshot of all data can begin.
-        for (long done = 0; HasMore && _copiedNs < SliceNs && done < (_walk is null ? StepBytes : 2 * StepBytes);)
-        {
-            long began = node.Host.Ticks();
-            done += Copy();
-            _copiedNs += node.Host.Ticks() - began;
-        }
-
+        if (HasMore) serving.Background.SlotMoves.Wake(_copy ??= Copy);
+        if (Follows && _kept.Length > BehindBytes / 4) serving.Background.SlotMoves.Hurry();
         bool mayBeQuiet = task.State == SlotTaskState.Copying || IsKeptWaiting;
-        if (mayBeQuiet && Unconfirmed == 0 && node.Now.Monotonic - _sentAt > KeepAliveMs) KeepAlive();
-        if (task.State == SlotTaskState.Following && _isTargetReady && Unconfirmed <= LevelBytes) Give();
+        if (mayBeQuiet && Unconfirmed == 0 && Stream.IsEmpty && node.Now.Monotonic - Stream.SentAt > KeepAliveMs) KeepAlive();
+        if (task.State == SlotTaskState.Following && _isTargetReady && Stream.IsEmpty && Unconfirmed <= LevelBytes) Give();
         if (!Follows) return;
         if (Backlog > LimitBytes) Fail("the slots are written to faster than the target can follow");
         else if (IsSilent()) Fail("the target does not answer");
@@ -210,7 +199,7 @@ public sealed class SlotExport(
         _encoded.Add("SYNCSLOTS"u8);
         _encoded.Add("GIVEN"u8);
         _encoded.Add(Encoding.ASCII.GetBytes(terms));
-        Send(_encoded);
+        Stream.Send(_encoded.Bytes);
     }
 
     /// <summary>
@@ -229,12 +218,14 @@ public sealed class SlotExport(
         if (!keys.MoveNext()) return;
         int slot = keys.SlotBy(node.KeySlots);
         if (!_begun.Has(slot) || !TargetReads(Features.Of(row, call))) return;
-        bool waits = slot == _slot && _walk is not null;
-        CommandEncoder to = waits ? _kept : _encoded;
-        if (!waits) to.Clear();
-        Select(database, to, ref (waits ? ref _keptDatabase : ref _database));
-        to.AddEncoded(command);
-        if (!waits) Send(to);
+        if (slot != _slot || _walk is null)
+        {
+            Stream.Send(database, command);
+            return;
+        }
+
+        ExportStream.Select(database, _kept, ref _keptDatabase);
+        _kept.AddEncoded(command);
     }
 
     /// <inheritdoc/>
@@ -242,77 +233,79 @@ public sealed class SlotExport(
     {
         Follows = false;
         _walk?.Cancel();
-        _values.Dispose();
+        Stream.Dispose();
     }
 
-    // The next page of a slot, or the next slot. Returns its work in bytes: a walk that sorts or measures a value may send none.
-    private long Copy()
+    /// <summary>Whether an encoded page can be sent. Fails the migration if not.</summary>
+    internal bool Accepts(FeatureSet needs, string? fault)
     {
-        if (_walk is null)
-        {
-            if (!TargetReads(storage.Indexes.Needs)) return 0;
-            _slot = task.Slots.Next(_slot + 1, present: true);
-            if (_slot == SlotIndex.Count)
-            {
-                task.Become(SlotTaskState.Following, node.Now.Wall);
-                _encoded.Clear();
-                // The source may be the last to have the definitions of search, and loses them if it becomes a replica.
-                if (!storage.Indexes.Needs.IsEmpty) storage.Indexes.AddCommand(_encoded);
-                _encoded.Begin(3);
-                _encoded.Add("CLUSTER"u8);
-                _encoded.Add("SYNCSLOTS"u8);
-                _encoded.Add("COPIED"u8);
-                Send(_encoded);
-                return 0;
-            }
+        if (TargetReads(needs) && fault is not null) Fail(fault);
+        return !task.IsOver;
+    }
 
-            Invariant.That(_kept.Length == 0);
-            _begun.Add(_slot);
-            var slot = new SlotIndex((ushort)_slot);
-            if (node.Databases.CountInSlot(slot) == 0) return 0;
-            _walk = node.Databases.StartWalk(slot);
-            _walk.Rehearses = true;
-            _keptDatabase = -1;
+    private JobState Copy(ref SliceBudget budget)
+    {
+        while (HasMore)
+        {
+            if (budget.IsSpent) return JobState.HasMore;
+            if (_walk is null) BeginSlot(ref budget);
+            else CopySlot(_walk, ref budget);
         }
 
-        var budget = new SliceBudget(1024, serving.Cron, PageUs);
-        bool more = _walk.NextPage(_page, ref budget);
-        _encoded.Clear();
-        foreach (SnapshotRecord record in _page)
+        if (Follows) Stream.EndPage();
+        return JobState.Done;
+    }
+
+    private void BeginSlot(ref SliceBudget budget)
+    {
+        budget.Spend();
+        if (!TargetReads(storage.Indexes.Needs)) return;
+        _slot = task.Slots.Next(_slot + 1, present: true);
+        if (_slot == SlotIndex.Count)
         {
-            if (!TryAdd(record)) return 0;
+            SayCopied();
+            return;
         }
 
-        Send(_encoded);
-        long work = Math.Max(_page.Length, budget.IsSpent ? StepBytes : 0);
-        if (more) return work;
+        Invariant.That(_kept.Length == 0);
+        _begun.Add(_slot);
+        var slot = new SlotIndex((ushort)_slot);
+        if (node.Databases.CountInSlot(slot) == 0) return;
+        budget.Spend(UnitsPerSlot);
+        _walk = node.Databases.StartWalk(slot);
+        (_walk.Rehearses, _walk.GivesWay) = (true, node.Databases.BytesInSlot(slot) <= SmallSlotBytes);
+        _keptDatabase = -1;
+    }
+
+    private void CopySlot(SnapshotWalk walk, ref SliceBudget budget)
+    {
+        Stream.Copy(walk, ref budget);
+        if (!walk.IsFinished) return;
         _walk = null;
-        if (_kept.Length == 0) return work;
-        Send(_kept);
+        if (_kept.Length > 0) Stream.Send(_kept.Bytes);
         _kept.Clear();
-        _database = _keptDatabase;
-        return work;
     }
 
-    private bool TryAdd(SnapshotRecord record)
+    private void SayCopied()
     {
-        if (!TargetReads(Features.Of(record))) return false;
-        Select(record.Database, _encoded, ref _database);
-        _values.Add(record, _encoded);
-        long limit = Math.Min(MaxWholeBytes, LimitBytes - 2 * WindowBytes);
-        if (_values.CollectedBytes <= limit) return true;
-        Fail($"the value of '{RdbDecoder.Printable(record.Key)}' has more than {limit >> 20} MB, and the shard of the target " +
-            $"{task.Target} has another server or an older Hexad without the feature '{Features.ValueParts}'. Upgrade it first");
-        return false;
+        task.Become(SlotTaskState.Following, node.Now.Wall);
+        _encoded.Clear();
+        // The source may be the last to have the definitions of search, and loses them if it becomes a replica.
+        if (!storage.Indexes.Needs.IsEmpty) storage.Indexes.AddCommand(_encoded);
+        _encoded.Begin(3);
+        _encoded.Add("CLUSTER"u8);
+        _encoded.Add("SYNCSLOTS"u8);
+        _encoded.Add("COPIED"u8);
+        Stream.Send(_encoded.Bytes);
     }
 
     // The target gives up when it hears nothing, as while a slot waits for a snapshot or a long string is measured.
     private void KeepAlive()
     {
+        int selected = -1;
         _encoded.Clear();
-        _database = -1;
-        Select(0, _encoded, ref _database);
-        Send(_encoded);
+        ExportStream.Select(0, _encoded, ref selected);
+        Stream.Send(_encoded.Bytes);
     }
 
     // Also a replica that is down, and a predecessor that has not returned yet: the target would refuse what they cannot read.
@@ -334,19 +327,10 @@ public sealed class SlotExport(
         return false;
     }
 
-    private static void Select(int database, CommandEncoder to, ref int selected)
-    {
-        if (selected == database) return;
-        selected = database;
-        to.Begin(2);
-        to.Add("SELECT"u8);
-        to.Add(database);
-    }
-
     // A target that has nothing to confirm has nothing to say. One that is given a large value confirms it late, but takes bytes.
     private bool IsSilent()
     {
-        long taken = _sent - session.Link!.Output.Length + _confirmed;
+        long taken = Stream.SentBytes - session.Link!.Output.Length + _confirmed;
         if (taken != _taken || Unconfirmed == 0) (_taken, _takenAt) = (taken, node.Now.Monotonic);
         return node.Now.Monotonic - _takenAt > SlotTask.SilentMs;
     }
@@ -392,15 +376,6 @@ public sealed class SlotExport(
 
         task.Become(SlotTaskState.HandingOver, node.Now.Wall);
         SayGiven(_giving.Move.ToString());
-    }
-
-    private void Send(CommandEncoder commands)
-    {
-        if (commands.Length == 0 || session.IsClosing) return;
-        session.Link!.Output.Write(commands.Bytes);
-        _sent += commands.Length;
-        _sentAt = node.Now.Monotonic;
-        serving.Commit.Send(session.Link);
     }
 }
 

@@ -12,6 +12,7 @@ using Hexad.Replicating;
 using Hexad.Replication;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.Structures;
 using Hexad.Wire.Bus;
 using Hexad.Wire.Resp;
 
@@ -37,8 +38,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private const int RefusedAgainMs = 100;
     private const long ConfirmBytes = 32 * 1024;
 
-    // One read can have 50,000 short members. What is left after this time waits for the next iteration.
-    private const long SliceNs = 1_000_000;
+    // So the clock is read after each command, which can have thousands of members.
+    private const int UnitsPerCommand = 8;
 
     private readonly NodeState _node;
     private readonly ServingModule _serving;
@@ -66,8 +67,10 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private ReplicationOffset _copiedAt;
     private MonotonicMs _replicaDueAt;
     private string? _fault;
-    private long _sliceEndNs;
-    private bool _isSliceOver;
+
+    // What is left of the running step. It is spent between steps.
+    private SliceBudget _budget;
+    private bool _hasJob;
 
     private enum Stage
     {
@@ -112,11 +115,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     public bool IsUrgent => _givenAt.Value != 0 || _applied > _confirmed
         || (_stage is Stage.Copied or Stage.Storing && _node.Now.Monotonic - _askedAt < ReplicaMs);
 
-    /// <summary>Whether commands have arrived that only wait for the next iteration.</summary>
-    public bool HasMore => _isSliceOver && _applier.Pending > 0 && MayWrite;
-
     /// <inheritdoc/>
-    public bool MayApply => MayWrite && !_isSliceOver;
+    public bool MayApply => MayWrite && !_budget.IsSpent;
 
     private bool MayWrite => _fault is null && !_replication.IsReplica && _serving.Pause.Scope == PauseScope.None;
 
@@ -141,11 +141,9 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         if (IsOutOfMemory) return Unfit("the target has no memory left");
         if ((_node.Conditions & (uint)(NodeConditions.DiskFailed | NodeConditions.AofFailed)) != 0)
             return Unfit("the target cannot write to its disk");
-        BeginSlice();
-        ApplyReceived(default);
+        // Writes may have been paused.
+        if (MayWrite && _applier.Pending > 0 && !_hasJob) ApplyFirst(default);
         if (_fault is not null) return _fault;
-        // The source has nothing to say while this node is behind.
-        if (HasMore) _heardAt = _node.Now.Monotonic;
         SayWhenReady();
         return _givenAt.Value == 0 ? WhyStalled() : Claim();
     }
@@ -179,8 +177,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
         while (_repliesAwaited > 0 && bytes.Length > 0 && _fault is null) Replied(ref bytes);
         if (_repliesAwaited > 0 || _fault is not null) return;
         _received += bytes.Length;
-        if (!HasMore) BeginSlice();
-        ApplyReceived(bytes);
+        if (_hasJob) _applier.Receive(bytes);
+        else ApplyFirst(bytes);
     }
 
     /// <inheritdoc/>
@@ -199,18 +197,34 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     public string? Apply(in Arguments call, int size)
     {
         Execute(call, size);
-        _isSliceOver = _node.Host.Ticks() >= _sliceEndNs;
+        _budget.Spend(UnitsPerCommand);
         return null;
     }
 
-    private void BeginSlice() => (_sliceEndNs, _isSliceOver) = (_node.Host.Ticks() + SliceNs, false);
-
-    private void ApplyReceived(ReadOnlySpan<byte> newBytes)
+    // A few changes are applied at once. One read can have much more, which is left to a job.
+    private void ApplyFirst(ReadOnlySpan<byte> newBytes)
     {
+        SliceBudget budget = _serving.Background.NewBudget(BackgroundScheduler.ShortStepUs);
+        if (ApplyReceived(newBytes, ref budget) == JobState.HasMore) _serving.Background.SlotMoves.Add(ApplyRest);
+    }
+
+    private JobState ApplyRest(ref SliceBudget budget)
+    {
+        // The source has nothing to say while this node is behind.
+        _heardAt = _node.Now.Monotonic;
+        return ApplyReceived(default, ref budget);
+    }
+
+    private JobState ApplyReceived(ReadOnlySpan<byte> newBytes, ref SliceBudget budget)
+    {
+        _budget = budget;
         if (newBytes.IsEmpty) _applier.Resume();
         else _applier.Receive(newBytes);
+        (budget, _budget) = (_budget, default);
         if (_applier.Fault.Length > 0) _fault ??= $"protocol error: {_applier.Fault}";
         Confirm();
+        _hasJob = budget.IsSpent && _applier.Pending > 0 && MayWrite;
+        return _hasJob ? JobState.HasMore : JobState.Done;
     }
 
     private void Execute(in Arguments call, int size)

@@ -86,7 +86,6 @@ public sealed class SlotMigrations : IModule, ISlotMoves
         get
         {
             MonotonicMs now = _node.Now.Monotonic;
-            if (Export is { HasMore: true } || _import is { HasMore: true }) return now;
             if (_import is { IsUrgent: true } || _held.Count > 0 || Export is { WaitsForSnapshot: true }) return now + 1;
             if (Export is { IsKeptWaiting: true }) return now + 1;
             bool isIdle = _import is null && Export is null && !Storage.IsPending && !_tasks.Exists(static task => !task.IsOver);
@@ -234,6 +233,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
         task.Become(SlotTaskState.Copying, _node.Now.Wall);
         session.Flags |= SessionFlags.NoEvict;
         Export = new SlotExport(_node, _serving, _storage, _cluster!, session, task, _keyMigrations, takesParts);
+        Export.Advance();
         return null;
     }
 
@@ -420,7 +420,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
     private void LookAtExport()
     {
         if (Export is not { } export) return;
-        export.Tick();
+        export.Advance();
         if (export.LookAtOutcome()) EndExport();
     }
 

@@ -23,7 +23,7 @@ namespace Hexad.Replicating;
 /// <summary>The replicas of this node.</summary>
 public sealed class PrimarySide : IReplicaSessions
 {
-    private const long MaxAheadBytes = 256 * 1024;
+    private const long MaxPartBytes = 256 * 1024;
     private const int CheckMs = 100;
 
     // Replicas acknowledge once a second.
@@ -439,10 +439,10 @@ public sealed class PrimarySide : IReplicaSessions
         Backlog backlog = _replication.Backlog!;
         OutputQueue output = session.Link!.Output;
         Invariant.That(backlog.End == _replication.Offset && backlog.Keeps(replica.Position));
-        while (output.Length < MaxAheadBytes && replica.Position < backlog.End)
+        while (output.Length < _serving.Dispatcher.Clock.FeedBytes && replica.Position < backlog.End)
         {
             ReadOnlySpan<byte> part = backlog.From(replica.Position);
-            part = part[..(int)Math.Min(part.Length, MaxAheadBytes)];
+            part = part[..(int)Math.Min(part.Length, MaxPartBytes)];
             output.Write(part);
             _node.Statistics.ReplicationBytesOut += part.Length;
             replica.Position += part.Length;
@@ -501,6 +501,9 @@ public sealed class PrimarySide : IReplicaSessions
         ulong kept = (ulong)backlog.Size;
         bool hard = limit.HardBytes > 0 && waiting > Math.Max(limit.HardBytes, kept);
         bool soft = limit.SoftBytes > 0 && waiting > Math.Max(limit.SoftBytes, kept);
+        // Until its snapshot is complete, the stream for a replica only grows.
+        bool isAtRisk = soft || (limit.HardBytes > 0 && waiting > limit.HardBytes / 4);
+        if (isAtRisk && replica.Stage == ReplicaStage.ReceivingSnapshot) _serving.Background.Snapshots.Hurry();
         if (!soft) replica.OverSoftLimitSince = default;
         else if (replica.OverSoftLimitSince.Value == 0) replica.OverSoftLimitSince = now;
         if (!hard && !(soft && now - replica.OverSoftLimitSince > limit.SoftSeconds * 1000)) return;

@@ -14,7 +14,7 @@ namespace Hexad.Replicating;
 internal sealed class SnapshotToReplica : IReplicaTransfer
 {
     private const long MaxWaitingBytes = 4L << 20;
-    private const int MaxAheadBytes = 256 * 1024;
+    private const int MaxPartBytes = 256 * 1024;
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly ReplicationModule _replication;
@@ -87,9 +87,9 @@ internal sealed class SnapshotToReplica : IReplicaTransfer
         }
 
         Link link = _session.Link!;
-        while (link.Output.Length < MaxAheadBytes && _pieces.TryPeek(out byte[]? first))
+        while (link.Output.Length < _serving.Dispatcher.Clock.FeedBytes && _pieces.TryPeek(out byte[]? first))
         {
-            int part = Math.Min(first.Length - _sentOfFirst, MaxAheadBytes);
+            int part = Math.Min(first.Length - _sentOfFirst, MaxPartBytes);
             _output.Write(first.AsSpan(_sentOfFirst, part));
             _waitingBytes -= part;
             _sentOfFirst += part;

@@ -32,7 +32,6 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     {
         (Node, Serving, _calls) = (node, serving, node.Options.IsSharded ? calls : null);
         Settings = new NodeSettings(node.Options);
-        Jobs = new SlicedJobs(node, serving);
         Indexes = new LiveIndexes(node, serving, Jobs, Settings);
         Definitions = new NodeCatalog(node, serving, Indexes);
         Cursors = new Cursors(node, _calls);
@@ -50,12 +49,12 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     public long MemoryBytes => Cursors.Bytes + (Definitions.IsEmpty ? 0 : Definitions.Current.Bytes);
 
     /// <inheritdoc/>
-    public MonotonicMs NextWake => Definitions.IsEmpty || Jobs.NextWake < _nextTick ? Jobs.NextWake : _nextTick;
+    public MonotonicMs NextWake => Definitions.IsEmpty ? new MonotonicMs(long.MaxValue) : _nextTick;
 
     internal NodeState Node { get; }
     internal ServingModule Serving { get; }
     internal NodeSettings Settings { get; }
-    internal SlicedJobs Jobs { get; }
+    internal JobQueue Jobs => Serving.Background.Search;
     internal LiveIndexes Indexes { get; }
     internal Cursors Cursors { get; }
     internal NodeCatalog Definitions { get; }
@@ -75,7 +74,6 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     {
         Indexes.Refresh();
         Cursors.Tick();
-        Jobs.Tick();
         if (Definitions.IsEmpty || Node.Now.Monotonic < _nextTick) return;
         _nextTick = Node.Now.Monotonic + TickMs;
         if (Indexes.IsLoading) return;

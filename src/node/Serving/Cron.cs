@@ -1,11 +1,14 @@
-// Periodic work: hz times a second, more often with many active clients (dynamic-hz), and every millisecond while a slice of work is left.
+// Periodic work: hz times a second, more often with many active clients (dynamic-hz).
 //
-//   expiration  expired keys are removed, for a quarter of the time while any are left
-//   rehashing   less than half a millisecond at a time, unless activerehashing is off
-//   freeing     memory of unlinked and flushed keys, for 40% of the time while any is left
 //   clients     closes idle clients and those over their output limit, and frees unused buffers
-//   defragmentation   with activedefrag, while enough memory is wasted, for a share of the CPU time; near maxmemory always
 //   sampling    operations and bytes a second, peak memory
+//
+// What can take long is started here, and runs as a job of the BackgroundScheduler:
+//
+//   expiration  removes expired keys
+//   rehashing   unless activerehashing is off
+//   freeing     memory of unlinked and flushed keys, and eviction that a command has left unfinished
+//   defragmentation   with activedefrag, while enough memory is wasted, for a share of the CPU time; near maxmemory always
 using System;
 using Hexad.Core;
 using Hexad.Keyspace;
@@ -16,13 +19,10 @@ using Hexad.Structures;
 namespace Hexad.Serving;
 
 /// <summary>The periodic work of a node.</summary>
-public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITickSource
+public sealed class Cron(NodeState node, ServingModule serving) : IModule
 {
     private const int SampleEveryMs = 100;
     private const int AgeEveryMs = 5000;
-    private const int SliceUs = 400;
-    private const int SliceEveryUs = 1000;
-    private const int MaxGapUs = 250_000;
     private const int ClientsPerHz = 200;
     private const int MaxHz = 500;
 
@@ -30,16 +30,13 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
     private const long MinWastedBytes = 16L << 20;
     private const int ShortLowerPercent = 3, ShortUpperPercent = 10;
     private MonotonicMs _next;
-    private MonotonicMs _nextSlice;
     private MonotonicMs _nextSample;
     private MonotonicMs _nextAging;
-    private bool _sliceLeft;
-    private bool _freeingLeft;
-    private long _freedAtUs;
+    private SlicedJob? _expire, _forgetProducers, _rehash, _free, _defragment;
     private bool _expiryLeft;
-    private long _expiredAtUs;
     private int _defragPercent;
     private long _defraggedAtUs;
+    private long _defragCreditUs;
     private MonotonicMs? _defragSince;
 
     /// <summary>Whether expired keys are removed in the background (DEBUG SET-ACTIVE-EXPIRE).</summary>
@@ -48,9 +45,11 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
     /// <summary>Whether periodic work is paused (DEBUG PAUSE-CRON).</summary>
     public bool IsPaused { get; set; }
 
-    public MonotonicMs NextWake => HasSlice && _nextSlice < _next ? _nextSlice : _next;
+    public MonotonicMs NextWake => LacksMemory && Background.Freeing.Count == 0 ? node.Now.Monotonic : _next;
 
-    private bool HasSlice => _sliceLeft || _expiryLeft || serving.Eviction.IsPending || serving.ClientMemory.KeepsTooMuch;
+    private BackgroundScheduler Background => serving.Background;
+
+    private bool LacksMemory => serving.Eviction.IsPending || serving.ClientMemory.KeepsTooMuch;
 
     /// <summary>Whether so little memory is wasted that activedefrag leaves it (<c>active-defrag-ignore-bytes</c>).</summary>
     public bool IgnoresWaste => WastedBytes < node.Options.DefragIgnoreBytes;
@@ -72,7 +71,7 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
 
     public void Start() => _next = node.Now.Monotonic;
 
-    public long TicksUs() => node.Host.Ticks() / 1000;
+    private long TicksUs() => Background.TicksUs();
 
     public void Tick()
     {
@@ -85,21 +84,21 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
     private void Work()
     {
         bool isDue = node.Now.Monotonic >= _next;
-        if (_expiryLeft && !isDue && node.Now.Monotonic >= _nextSlice) Expire();
-        if (HasSlice) Slice();
+        if (isDue || LacksMemory) Background.Freeing.Wake(_free ??= Free);
         if (!isDue) return;
         int configuredHz = Hz = Math.Clamp(node.Options.Hz, 1, MaxHz);
         if (node.Options.DynamicHz)
             while (serving.Sessions.Sweep.LastPass.Active / Hz > ClientsPerHz && Hz < MaxHz) Hz = Math.Min(Hz * 2, MaxHz);
         _next = node.Now.Monotonic + Math.Max(1, 1000 / Hz);
         if (Expires) serving.ReplicaExpiry.Slice();
-        if (Expires && node.Databases.HasExtendedStreams && !node.IsLoading) ForgetProducers();
+        if (node.Databases.HasExtendedStreams) Background.Expiration.Wake(_forgetProducers ??= ForgetProducers);
         // Keys are left although the period that ends here has had its share.
         if (_expiryLeft) node.Statistics.ExpireTimeCapReached++;
-        Expire();
+        Background.Expiration.SharePercent = 25 + 2 * (node.Options.ActiveExpireEffort - 1);
+        Background.Expiration.Wake(_expire ??= Expire);
+        Background.Rehashing.Wake(_rehash ??= Rehash);
         AgeUnusedMemory();
         JudgeFragmentation();
-        Slice();
         serving.Sessions.Sweep.Slice(parts: Hz / configuredHz);
         serving.Observer.HotKeys.StopDue();
         serving.ClientMemory.Trim();
@@ -107,30 +106,39 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
         if (node.Now.Monotonic >= _nextSample) Sample();
     }
 
-    // A slice that long commands have delayed is longer, up to the share of a period: otherwise keys could expire faster than they go.
-    private void Expire()
+    private JobState Expire(ref SliceBudget budget)
     {
-        bool continues = _expiryLeft;
         _expiryLeft = false;
         bool isPrimary = (node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading | NodeConditions.Importing)) == 0;
-        if (!Expires || !isPrimary || serving.Pause.Scope != PauseScope.None) return;
-        if (serving.Router is { HasYetToServe: true } || (node.Conditions & (uint)NodeConditions.NotPrimary) != 0) return;
-        int percent = 25 + 2 * (node.Options.ActiveExpireEffort - 1);
+        if (IsPaused || !Expires || !isPrimary || serving.Pause.Scope != PauseScope.None) return JobState.Done;
+        if (serving.Router is { HasYetToServe: true } || (node.Conditions & (uint)NodeConditions.NotPrimary) != 0) return JobState.Done;
         long startUs = TicksUs();
-        long shareUs = Math.Max(SliceEveryUs * percent / 100, continues ? (startUs - _expiredAtUs) * percent / (100 - percent) : 0);
-        var budget = new SliceBudget(int.MaxValue - 1, this, Math.Min(shareUs, 10_000L * percent / Hz));
         node.Databases.ActiveExpireSlice(ref budget);
-        (_expiryLeft, _expiredAtUs) = (budget.IsSpent, TicksUs());
-        long tookUs = _expiredAtUs - startUs;
+        _expiryLeft = budget.IsSpent;
+        long tookUs = TicksUs() - startUs;
         node.Statistics.ExpireCycleUs += tookUs;
         serving.Latency.Add("expire-cycle", tookUs * 1000);
+        return _expiryLeft ? JobState.HasMore : JobState.Done;
     }
 
-    private void ForgetProducers()
+    private JobState ForgetProducers(ref SliceBudget budget)
     {
-        const int Percent = 10;
-        var budget = new SliceBudget(int.MaxValue - 1, this, 10_000L * Percent / Hz);
+        if (IsPaused || !Expires || node.IsLoading) return JobState.Done;
         ProducerExpiry.Slice(node.Databases, ref budget);
+        return budget.IsSpent ? JobState.HasMore : JobState.Done;
+    }
+
+    private JobState Rehash(ref SliceBudget budget) =>
+        IsPaused || !node.Options.ActiveRehashing || node.Databases.RehashSlice(ref budget) ? JobState.Done : JobState.HasMore;
+
+    private JobState Free(ref SliceBudget budget)
+    {
+        if (IsPaused) return JobState.Done;
+        bool isDone = serving.Eviction.FreeRemoved(ref budget);
+        if (serving.Eviction.IsPending) serving.Eviction.EnsureCapacity();
+        serving.ClientMemory.GiveBack();
+        if (LacksMemory) Background.Freeing.Hurry();
+        return isDone && !LacksMemory ? JobState.Done : JobState.HasMore;
     }
 
     // The memory of deleted values is kept for new ones, unless that would exceed maxmemory.
@@ -159,6 +167,8 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
         if (!runs) EndDefrag();
         else _defragSince ??= node.Now.Monotonic;
         _defragPercent = runs ? (int)Math.Clamp(least + (percent - lower) * (most - least) / (upper - lower), least, most) : 0;
+        Background.Defragmentation.SharePercent = _defragPercent;
+        if (runs) Background.Defragmentation.Wake(_defragment ??= Defragment);
     }
 
     private long DefragMs => _defragSince is { } since ? node.Now.Monotonic - since : 0;
@@ -169,46 +179,23 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule, ITick
         _defragSince = null;
     }
 
-    // A slice that long commands have delayed is longer.
-    private void Defragment()
+    // It has no end of its own, so its share is also its limit, even on an idle node.
+    private JobState Defragment(ref SliceBudget budget)
     {
-        DefragCounts before = node.Databases.Defragmented;
+        if (IsPaused || _defragPercent == 0 || node.IsLoading) return JobState.Done;
+        const long MaxGapUs = 100_000;
         long startUs = TicksUs();
-        long sinceUs = Math.Max(SliceEveryUs, startUs - _defraggedAtUs);
+        _defragCreditUs = Math.Min(_defragCreditUs + (startUs - _defraggedAtUs) * _defragPercent / 100, MaxGapUs * _defragPercent / 100);
         _defraggedAtUs = startUs;
-        var budget = new SliceBudget(int.MaxValue - 1, this, Math.Min(SliceUs, sinceUs * _defragPercent / 100));
+        if (_defragCreditUs <= 0) return JobState.Waits;
+        DefragCounts before = node.Databases.Defragmented;
         node.Databases.DefragSlice(ref budget);
         long tookUs = TicksUs() - startUs;
+        _defragCreditUs -= tookUs;
         node.Statistics.CountDefrag(before, node.Databases.Defragmented);
         serving.Latency.Add("active-defrag-cycle", tookUs * 1000);
-    }
-
-    private void Slice()
-    {
-        _nextSlice = node.Now.Monotonic + 1;
-        bool done = true;
-        if (node.Options.ActiveRehashing)
-        {
-            var budget = new SliceBudget(int.MaxValue - 1, this, SliceUs);
-            done = node.Databases.RehashSlice(ref budget);
-        }
-
-        done &= Free();
-        if (serving.Eviction.IsPending) serving.Eviction.EnsureCapacity();
-        serving.ClientMemory.GiveBack();
-        bool defragments = _defragPercent > 0 && !node.IsLoading;
-        if (defragments) Defragment();
-        _sliceLeft = !done || defragments;
-    }
-
-    // A slice that a long command has delayed is longer: otherwise commands could remove memory faster than it is freed.
-    private bool Free()
-    {
-        long gapUs = _freeingLeft ? Math.Min(TicksUs() - _freedAtUs, MaxGapUs) : 0;
-        var budget = new SliceBudget(int.MaxValue - 1, this, Math.Max(SliceUs, gapUs * SliceUs / SliceEveryUs));
-        _freeingLeft = !serving.Eviction.FreeRemoved(ref budget);
-        _freedAtUs = TicksUs();
-        return !_freeingLeft;
+        // A pass that is complete is not repeated at once.
+        return budget.IsSpent && _defragCreditUs > 0 ? JobState.HasMore : JobState.Waits;
     }
 
     private void Sample()

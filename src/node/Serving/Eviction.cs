@@ -50,7 +50,7 @@ public sealed class Eviction(NodeState node, ServingModule serving)
     /// <summary>Bytes that count against the limit, with the room that is reserved for clients.</summary>
     public long UsedBytes => AllBytes - UncountedBytes + serving.ClientMemory.ReservedBytes;
 
-    /// <summary>Whether the last slice ended before enough was freed: the next one follows in a millisecond.</summary>
+    /// <summary>Whether the last slice ended before enough was freed: the next one is background work.</summary>
     public bool IsPending { get; private set; }
 
     /// <summary>Whether the limit was exceeded at the last command, and nothing could be evicted.</summary>
@@ -92,7 +92,7 @@ public sealed class Eviction(NodeState node, ServingModule serving)
     }
 
     /// <summary>
-    /// The limit has changed. If it is exceeded, eviction starts in the next millisecond instead of before the next command.
+    /// The limit has changed. If it is exceeded, eviction starts in the background instead of before the next command.
     /// </summary>
     public void LimitChanged()
     {

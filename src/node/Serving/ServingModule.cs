@@ -43,6 +43,7 @@ public sealed class ServingModule : IDisposable
         Observer = new CallObserver(State, this);
         Monitors = new Monitors(State, this);
         Latency = new LatencyMonitor(State);
+        Background = new BackgroundScheduler(State, this);
         Cron = new Cron(State, this);
         State.Segments.MayGrow = Sessions.MayGrow;
         State.BecamePrimary += ReplicaExpiry.Clear;
@@ -108,6 +109,9 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>The latency monitor.</summary>
     public LatencyMonitor Latency { get; }
+
+    /// <summary>Runs work that takes long in steps between those of clients.</summary>
+    public BackgroundScheduler Background { get; }
 
     /// <summary>Periodic work.</summary>
     public Cron Cron { get; }

@@ -65,6 +65,7 @@ public sealed class Statistics(int commandCount)
     public long AofNs;
     public long SnapshotNs;
     public long MaxPersistenceNs;
+    public long BackgroundSteps, BackgroundNs, MaxBackgroundStepNs;
     public long DefragMs;
     public long DefragMovedBlocks;
     public long DefragKeptBlocks;
@@ -203,6 +204,9 @@ public sealed class Statistics(int commandCount)
         text.Line("eventloop_duration_persistence_max", MaxPersistenceNs / 1000);
         text.Line("eventloop_duration_max", MaxEventLoopNs / 1000);
         text.Line("eventloop_cmd_per_cycle_max", MaxCommandsInCycle);
+        text.Line("background_steps", BackgroundSteps);
+        text.Line("background_cpu_usec", BackgroundNs / 1000);
+        text.Line("background_step_max_cpu_usec", MaxBackgroundStepNs / 1000);
     }
 
     /// <summary>

@@ -84,10 +84,12 @@ public sealed class TestNode
     }
 
     /// <summary>Advances the clocks without periodic work.</summary>
-    public void Jump(long milliseconds)
+    public void Jump(long milliseconds) => JumpUs(milliseconds * 1000);
+
+    public void JumpUs(long microseconds)
     {
-        _monotonicUs += milliseconds * 1000;
-        _wallUs += milliseconds * 1000;
+        _monotonicUs += microseconds;
+        _wallUs += microseconds;
     }
 
     public void Tick()

@@ -136,6 +136,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <inheritdoc/>
     public bool InterruptsAtEachChance { get; set; }
 
+    /// <summary>The units that end a step of background work, which takes no time here.</summary>
+    public int StepUnits { get; set; } = int.MaxValue - 1;
+
     /// <summary>Runs whenever the node lets inputs in, in the middle of a script.</summary>
     public Action? OnPump { get; set; }
 
@@ -246,8 +249,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         }
 
         Node.EndBatch(net.Time);
-        // A snapshot and calls between nodes go on in the next iteration: they do not wait for the regular tick.
-        bool isDue = Node.Storage.Persistence.NextWake <= net.Time.Monotonic || Node.Calls?.NextWake <= net.Time.Monotonic;
+        // Background work and calls between nodes go on in the next iteration: they do not wait for the regular tick.
+        bool isDue = Node.Storage.Persistence.NextWake <= net.Time.Monotonic || Node.Calls?.NextWake <= net.Time.Monotonic
+            || Node.Serving.Background.NextWake <= net.Time.Monotonic;
         if (_ticksSoon || !isDue) return;
         _ticksSoon = true;
         Later(() =>
@@ -258,6 +262,8 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     }
 
     long IHost.Ticks() => net.NowMs * 1_000_000 + TickNs * _readings++;
+
+    int IHost.StepUnits() => InterruptsAtEachChance ? 16 : StepUnits;
 
     void IHost.Pump()
     {

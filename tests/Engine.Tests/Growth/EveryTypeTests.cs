@@ -43,6 +43,7 @@ public sealed class EveryTypeTests(ITestOutputHelper output)
         NodeNet net = NetScene.Three(Configure);
         (NetHost target, NetHost source) = (net.Hosts[0], net.Hosts[1]);
         NetHost replica = net.Add(7004, Configure);
+        net.Hosts.ForEach(static host => host.StepUnits = 1024);
         net.Run(100);
         (NetClient from, NetClient to, NetClient toReplica) = (source.Connect(), target.Connect(), replica.Connect());
         toReplica.Run($"CLUSTER MEET 127.0.0.1 {target.Port}");

@@ -55,8 +55,8 @@ public sealed class SlotInPartsTests
     {
         _source.Node.Migrations.PartSizes = new PartSizes(WholeBytes: 1000, PartBytes: 9973);
         string digest = BuildStream(1 << 20);
-        // Each part takes more than a slice.
-        (isSource ? _source : _target).TickNs = 2_000_000;
+        // Each part takes more than a step.
+        (isSource ? _source : _target).StepUnits = 1;
         Import();
         long mostBytes = 0;
         for (int step = 0; step < 1_000 && !_target.Node.SlotMigrations!.Tasks[^1].IsOver; step++)
@@ -74,11 +74,11 @@ public sealed class SlotInPartsTests
     [Fact]
     public void A_target_that_is_still_applying_what_has_arrived_does_not_take_the_source_for_silent()
     {
-        // The source sends all keys at once. The target applies one in each tick of 20 ms.
-        const int Keys = SlotTask.SilentMs / 20 + 100;
+        // The source sends all keys at once. The target applies one in each millisecond.
+        const int Keys = SlotTask.SilentMs * 5 / 4;
         NetClient client = _source.Connect();
-        for (int i = 0; i < Keys; i++) client.Run($"SET {{{Key}}}{i} {string.Join('-', Enumerable.Range(i, 50))}");
-        _target.TickNs = 1_000_000;
+        for (int i = 0; i < Keys; i++) client.Run($"SET {{{Key}}}{i} {string.Join('-', Enumerable.Range(i, 20))}");
+        _target.StepUnits = 1;
         Import();
         _net.Run(SlotTask.SilentMs);
         Assert.InRange(_target.Node.State.Databases.Incoming(0).KeyCount, 1, Keys - 1);

@@ -174,6 +174,7 @@ public sealed class OwnedFileTests
     public void What_another_node_is_writing_is_left_alone()
     {
         NetHost first = _family.Add(6379, Saving);
+        first.StepUnits = 256;
         for (int i = 0; i < 3000; i++) _family.Run(first, $"SET key:{i} v");
         _family.Run(first, "BGSAVE");
         Assert.NotEqual(-1, _family.Net.RunUntil(() =>

@@ -271,6 +271,7 @@ public sealed class PersistenceTests
         const int Keys = 40_000, MostAtOnce = 2 * 2_048;
         const string Done = "current_save_keys_processed:";
         NetHost node = _family.Add(6379, static options => options.EnableDebugCommand = ProtectedAction.Yes);
+        node.StepUnits = 1024;
         _family.Run(node, $"DEBUG POPULATE {Keys}");
         _family.Run(node, "BGSAVE");
         int before = 0;

@@ -22,7 +22,6 @@ public sealed class SnapshotMemoryTests
         var job = new SnapshotJob(
             node.Node.State, node.Node.Serving, node.Node.State.Databases.StartWalk(), encoder, [target], static _ => { });
         node.Step(job.Advance);
-        node.Step(job.Resume);
         family.Net.Run(100);
         Assert.True(job.IsOver);
         Assert.Equal(["there is not enough memory"], target.Events);

@@ -10,6 +10,7 @@ namespace Hexad.Host.Loop;
 /// The background threads of a node: one for each <see cref="Worker"/>, which starts with its first work. Finished work is added to a
 /// queue, and the event loop wakes up to take it. A short append to a file is done at once if nothing waits before it: the kernel only
 /// copies the bytes, which takes less time than waking a thread. While a file is synced, the kernel can make an append wait for the disk.
+/// No reply waits for a piece of a snapshot, so those always go to their thread.
 /// </summary>
 internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Action wake, Action<Exception> crashed, Action? starts)
     : IDisposable
@@ -39,7 +40,8 @@ internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Act
         Outstanding++;
         bool isNext = _outstanding[(int)work.Worker]++ == 0;
         bool isSyncing = _outstanding[(int)Worker.Sync] > 0;
-        if (isNext && !isSyncing && work is FileWork { Verb: FileVerb.Append, Bytes.Length: <= MaxBytesAtOnce } append)
+        bool mayBeInline = isNext && !isSyncing && work.Worker != Worker.Snapshot;
+        if (mayBeInline && work is FileWork { Verb: FileVerb.Append, Bytes.Length: <= MaxBytesAtOnce } append)
         {
             _files.Do(append);
             _done.Enqueue(append);

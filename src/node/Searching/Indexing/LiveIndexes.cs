@@ -8,7 +8,7 @@ namespace Hexad.Searching;
 /// <summary>
 /// The indexes of a node: makes, builds and frees them. While data is loaded they observe nothing, and catch up afterwards.
 /// </summary>
-internal sealed class LiveIndexes(NodeState node, ServingModule serving, SlicedJobs jobs, NodeSettings settings)
+internal sealed class LiveIndexes(NodeState node, ServingModule serving, JobQueue jobs, NodeSettings settings)
 {
     private readonly Dictionary<string, LiveIndex> _byName = [];
     private readonly List<SearchIndex> _freeing = [];

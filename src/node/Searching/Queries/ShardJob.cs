@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Search;
+using Hexad.Serving;
 using Hexad.Structures;
 using Hexad.Wire.Bus;
 

@@ -25,11 +25,17 @@ public sealed class CallClock(NodeState node, ServingModule serving)
     private CommandRow? _sharing;
     private int _waiting;
     private long _iterationBegan;
+    private long _lastIterationNs;
     private long _commandsBefore;
     private long _persistenceBeforeNs;
 
     /// <summary>The last reading of the clock, in ns since an arbitrary point.</summary>
     public long LastReading { get; private set; }
+
+    /// <summary>
+    /// The output for a link that is fed once in an iteration: 256 KB for each millisecond of the last one, up to 4 MB.
+    /// </summary>
+    public long FeedBytes => Math.Clamp(_lastIterationNs / 1_000_000, 1, 16) * 256 * 1024;
 
     /// <summary>
     /// Whether a call of this size may share a reading with the next call of the same command: it does little work on one key and never
@@ -56,7 +62,7 @@ public sealed class CallClock(NodeState node, ServingModule serving)
     {
         if (_waiting > 0) Settle();
         Statistics statistics = node.Statistics;
-        long took = node.Host.Ticks() - _iterationBegan;
+        long took = _lastIterationNs = node.Host.Ticks() - _iterationBegan;
         statistics.EventLoopCycles++;
         statistics.EventLoopNs += took;
         statistics.MaxEventLoopNs = Math.Max(statistics.MaxEventLoopNs, took);

@@ -21,8 +21,8 @@ public interface IHost
     MonotonicMs ReadClock(MonotonicMs estimate) => estimate;
 
     /// <summary>
-    /// The CPU time of this thread in nanoseconds, only for statistics: unlike <see cref="Ticks"/>, it stands still while the node waits
-    /// for input and, if the host can tell, while another thread has the CPU.
+    /// The CPU time of this thread in nanoseconds, for statistics and the shares of background work: unlike <see cref="Ticks"/>, it
+    /// stands still while the node waits for input and, if the host can tell, while another thread has the CPU.
     /// </summary>
     long CpuTicks() => Ticks();
 
@@ -49,6 +49,9 @@ public interface IHost
     /// each of its commands, and a command that yields takes its smallest slices. A simulator finds rare orders of events with this.
     /// </summary>
     bool InterruptsAtEachChance => false;
+
+    /// <summary>The units of work after which the next step of background work ends, if its time lasts. A simulator draws this.</summary>
+    int StepUnits() => InterruptsAtEachChance ? 16 : int.MaxValue - 1;
 
     /// <summary>Writes a line to the node's log.</summary>
     void Log(LogLevel level, string text);

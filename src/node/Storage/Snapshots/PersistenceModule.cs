@@ -64,7 +64,6 @@ public sealed class PersistenceModule : IModule
             // Without a snapshot, it is enough to look when the node wakes up for other periodic work.
             MonotonicMs wake = _job is null && _reload is null ? new MonotonicMs(long.MaxValue) : _nextTick;
             if (DelayedLoad is { } load && load.DelayedUntil < wake) wake = load.DelayedUntil;
-            if (_job is { IsHeldBack: true }) wake = _node.Now.Monotonic;
             if (_job is { IsDelayed: true } job && job.DelayedUntil < wake) wake = job.DelayedUntil;
             return wake;
         }
@@ -159,7 +158,6 @@ public sealed class PersistenceModule : IModule
     public void Tick()
     {
         DelayedLoad?.Resume();
-        _job?.Resume();
         if (_node.Options.RdbKeySaveDelayUs > 0) _job?.Advance();
         if (_node.Now.Monotonic < _nextTick) return;
         _nextTick = _node.Now.Monotonic + TickMs;

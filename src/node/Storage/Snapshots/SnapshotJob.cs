@@ -2,9 +2,8 @@
 //
 //   walk ─▶ page (raw copies) ─▶ worker encodes ─▶ bytes ─▶ every target: a file, replicas
 //
-// At most four pages are on their way, so a snapshot needs a fixed amount of memory besides the old values that the walk holds. One is made
-// from one tick to the next, so at most two in an iteration. Each takes about a quarter of a millisecond if the keys are in no cache, and
-// ends early if it takes longer, as when the system has to bring back memory that was not used for long.
+// The walk is a job of the background scheduler, and a page can take several of its steps. Few pages are on their way, so a snapshot needs
+// a fixed amount of memory besides the old values that the walk holds. Pages come back once in an iteration, so a long step may have more.
 // The walk pauses while a target is full; what it holds meanwhile is bounded by dropping that target.
 using System;
 using System.Collections.Generic;
@@ -68,9 +67,8 @@ public interface IReplicaTransfer : ISnapshotTarget
 /// <summary>One snapshot.</summary>
 internal sealed class SnapshotJob
 {
-    private const int MaxInFlight = 4;
-    private const int UnitsPerPage = 1024;
-    private const long MaxPageUs = 600;
+    private const int MinInFlight = 4;
+    private const long InFlightBytesPerUs = 1024, MaxInFlightBytes = 16L << 20;
     private const string NoMemory = "there is not enough memory";
     private readonly NodeState _node;
     private readonly ServingModule _serving;
@@ -80,10 +78,12 @@ internal sealed class SnapshotJob
     private readonly Action<SnapshotJob> _whenOver;
     private readonly Stack<SnapshotPage> _free = new();
     private readonly List<SnapshotPage> _pages = [];
+    private readonly SlicedJob _step;
+    private SnapshotPage? _filling;
     private int _onTheWay;
+    private long _bytesOnTheWay;
     private bool _ending;
     private bool _hasAllKeys;
-    private bool _hasMadePage;
 
     /// <param name="node">The node.</param>
     /// <param name="walk">The walk over all databases, or null for a snapshot without keys.</param>
@@ -99,7 +99,7 @@ internal sealed class SnapshotJob
         _whenOver = whenOver;
         _targets.AddRange(targets);
         StartedAt = node.Now.Monotonic;
-        (_walk, _encoding) = (walk, new Encoding(encoder));
+        (_walk, _encoding, _step) = (walk, new Encoding(encoder), Step);
     }
 
     /// <summary>The parts of indexes that follow the keys. Each takes the place of a page.</summary>
@@ -116,9 +116,6 @@ internal sealed class SnapshotJob
 
     /// <summary>When that delay ends.</summary>
     public MonotonicMs DelayedUntil { get; private set; }
-
-    /// <summary>Whether the next page has to wait for the next tick: see <see cref="Resume"/>.</summary>
-    public bool IsHeldBack { get; private set; }
 
     /// <summary>How many keys it has, and how many of them are done.</summary>
     public (long Done, long All) Progress => (_walk?.KeysDone ?? 0, _walk?.KeyCount ?? 0);
@@ -138,15 +135,7 @@ internal sealed class SnapshotJob
     /// <summary>The most that <see cref="UsedBytes"/> has been.</summary>
     public long PeakBytes { get; private set; }
 
-    /// <summary>A tick: goes on if it was held back.</summary>
-    public void Resume()
-    {
-        if (!IsHeldBack) return;
-        _hasMadePage = false;
-        Advance();
-    }
-
-    /// <summary>Goes on as far as it can.</summary>
+    /// <summary>Sees that it goes on if it can: it is new, or what it has waited for may have changed.</summary>
     public void Advance()
     {
         if (IsOver) return;
@@ -157,30 +146,10 @@ internal sealed class SnapshotJob
             return;
         }
 
-        IsHeldBack = false;
-        while (_onTheWay < MaxInFlight && !_ending && !AnyFull() && !IsDelayed)
-        {
-            IsHeldBack = _hasMadePage;
-            if (IsHeldBack) break;
-            _hasMadePage = true;
-            long began = _node.Host.CpuTicks();
-            if (!TryNextPage(out SnapshotPage? page))
-            {
-                Cancel(NoMemory);
-                return;
-            }
-
-            _hasAllKeys = page is null;
-            SearchRecord? image = _hasAllKeys && Images?.MoveNext() == true ? Images.Current : null;
-            _ending = _hasAllKeys && image is null;
-            _onTheWay++;
-            _node.Host.Submit(
-                new EncodeWork(_encoding, page, image) { Worker = Worker.Compute, WhenDone = work => Encoded((EncodeWork)work) });
-            _node.Statistics.SnapshotNs += _node.Host.CpuTicks() - began;
-        }
-
+        if (MayMakePage(MaxInFlightBytes)) _serving.Background.Snapshots.Wake(_step);
         PeakBytes = Math.Max(PeakBytes, UsedBytes);
-        if (_walk is not null && !IsOver && _walk.HeldBytes > MaxHeldBytes) DropSlowest();
+        if (_walk?.HeldBytes > MaxHeldBytes / 4) _serving.Background.Snapshots.Hurry();
+        if (_walk?.HeldBytes > MaxHeldBytes) DropSlowest();
     }
 
     /// <summary>Gives the snapshot up.</summary>
@@ -197,28 +166,64 @@ internal sealed class SnapshotJob
         Math.Max(64L << 20, _node.Databases.UsedBytes / 2),
         (long)Math.Min(_node.Options.ClientOutputBufferLimits.Replica.HardBytes, long.MaxValue));
 
-    // The page is null at the end. Returns false if there is no memory for it.
-    private bool TryNextPage(out SnapshotPage? page)
+    private bool MayMakePage(long maxBytes) =>
+        !IsOver && (_onTheWay < MinInFlight || (!_hasAllKeys && _bytesOnTheWay < maxBytes)) && !_ending && !AnyFull() && !IsDelayed;
+
+    private JobState Step(ref SliceBudget budget)
     {
-        page = null;
-        if (_walk is null || _hasAllKeys) return true;
+        long maxBytes = Math.Min(MaxInFlightBytes, _serving.Background.StepUs * InFlightBytesPerUs);
+        while (MayMakePage(maxBytes))
+        {
+            if (budget.IsSpent) return JobState.HasMore;
+            if (_hasAllKeys) EncodeRest(ref budget);
+            else if (!TryWalk(ref budget)) Cancel(NoMemory);
+        }
+
+        return JobState.Done;
+    }
+
+    // Fills a page, and passes it on if it is complete. Returns false if there is no memory for it.
+    private bool TryWalk(ref SliceBudget budget)
+    {
         try
         {
-            if (!_free.TryPop(out page)) _pages.Add(page = new SnapshotPage());
-            var budget = new SliceBudget(UnitsPerPage, _serving.Cron, MaxPageUs);
-            if (!_walk.NextPage(page, ref budget)) page = null;
-            else DelayedUntil = _node.Now.Monotonic + (long)page.Count * _node.Options.RdbKeySaveDelayUs / 1000;
-            return true;
+            if (_filling is null && !_free.TryPop(out _filling)) _pages.Add(_filling = new SnapshotPage());
+            if (_walk?.Fill(_filling, SnapshotPage.SmallBytes, ref budget) == false) return true;
         }
         catch (OutOfMemoryException)
         {
             return false;
         }
+
+        (SnapshotPage page, _filling) = (_filling, null);
+        _hasAllKeys = _walk is not { IsFinished: false };
+        DelayedUntil = _node.Now.Monotonic + (long)page.Count * _node.Options.RdbKeySaveDelayUs / 1000;
+        Encode(page, null);
+        return true;
+    }
+
+    // The next part of an index, or the end.
+    private void EncodeRest(ref SliceBudget budget)
+    {
+        const int UnitsPerImage = 1024;
+        SearchRecord? image = Images?.MoveNext() == true ? Images.Current : null;
+        _ending = image is null;
+        budget.Spend(UnitsPerImage);
+        Encode(null, image);
+    }
+
+    private void Encode(SnapshotPage? page, SearchRecord? image)
+    {
+        _onTheWay++;
+        _bytesOnTheWay += page?.Capacity ?? 0;
+        _node.Host.Submit(new EncodeWork(_encoding, page, image) { Worker = Worker.Compute, WhenDone = work => Encoded((EncodeWork)work) });
     }
 
     private void Encoded(EncodeWork work)
     {
         _onTheWay--;
+        _bytesOnTheWay -= work.Page?.Capacity ?? 0;
+        work.Page?.Clear();
         if (work.Page is { } page) _free.Push(page);
         if (work.Fault is { } fault) Cancel(fault);
         if (IsOver) return;

@@ -43,6 +43,7 @@ public sealed class Process : IHost, IStation, IScheduled
     private readonly List<LinkTag> _clients = [];
     private readonly Occupant _occupant;
     private readonly DiskQueue _disk;
+    private readonly SeededRandom _stepDice;
     private long _ticksNs;
     private long _busyUntilUs;
     private long _runAtUs = long.MaxValue;
@@ -67,7 +68,9 @@ public sealed class Process : IHost, IStation, IScheduled
         (_disk, OldMessages) = (new DiskQueue(world, this), new OldMessages(world));
         _ticksNs = world.NowUs * 1000;
         StalledAtUs = StartedAtUs = world.NowUs;
-        _occupant = make(this, world.ChanceOfProcesses.Next());
+        ulong seed = world.ChanceOfProcesses.Next();
+        _stepDice = new SeededRandom(seed + 1);
+        _occupant = make(this, seed);
         _inputs.Enqueue(new Input(InputKind.Start, null, null, default));
         RunAt(world.NowUs);
     }
@@ -453,6 +456,9 @@ public sealed class Process : IHost, IStation, IScheduled
     }
 
     public bool InterruptsAtEachChance => _world.InterruptsAtEachChance;
+
+    /// <summary>Every other step of background work ends at a random place.</summary>
+    public int StepUnits() => InterruptsAtEachChance || _stepDice.Below(2) == 0 ? 8 + _stepDice.Below(57) : int.MaxValue - 1;
 
     public void Pump()
     {

@@ -1,0 +1,73 @@
+using System;
+using System.Linq;
+using System.Text;
+using Hexad.Core;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Migration;
+using Xunit;
+
+namespace Hexad.Engine.Tests.Migration;
+
+/// <summary>What happens between the steps in which a source copies its slots.</summary>
+public sealed class SlotCopyTests
+{
+    private const int LastSlot = 5000;
+
+    private static readonly string[] Keys = [.. Enumerable.Range(0, 300).Select(static i => $"key{i}")
+        .Where(static key => SlotIndex.Of(Encoding.ASCII.GetBytes(key)).Value <= LastSlot)];
+
+    private readonly NodeNet _net = NetScene.Three();
+    private readonly NetHost _source;
+    private readonly NetHost _target;
+    private readonly NetClient _from;
+    private readonly NetClient _to;
+
+    public SlotCopyTests()
+    {
+        (_source, _target) = (_net.Hosts[0], _net.Hosts[1]);
+        (_from, _to) = (_source.Connect(), _target.Connect());
+        _source.StepUnits = 256;
+    }
+
+    [Fact]
+    public void Writes_to_copied_slots_follow_the_page_that_has_their_keys()
+    {
+        foreach (string key in Keys) _from.Run($"SET {key} 0");
+        _to.Run($"CLUSTER MIGRATION IMPORT 0 {LastSlot}");
+        Assert.NotEqual(-1, _net.RunUntil(() => _source.Node.SlotMigrations!.Export is not null, 1_000));
+        int rounds = 0;
+        for (; _source.Node.SlotMigrations!.Export!.Task.State == SlotTaskState.Copying; rounds++, _net.Run(1))
+        {
+            foreach (string key in Keys) _from.Run($"INCR {key}");
+        }
+
+        Assert.InRange(rounds, 5, 1000);
+        Finish();
+        foreach (string key in Keys) Assert.Equal($":{rounds + 1}\r\n", _to.Run($"INCR {key}"));
+    }
+
+    [Fact]
+    public void A_snapshot_can_begin_in_the_middle_of_a_small_slot_that_is_being_copied()
+    {
+        const int Count = 6000;
+        string tag = $"{{{Keys[0]}}}";
+        for (int i = 0; i < Count; i++) _from.Run($"SET {tag}{i} 1");
+        _to.Run($"CLUSTER MIGRATION IMPORT 0 {LastSlot}");
+        Assert.NotEqual(-1, _net.RunUntil(() => _target.Node.State.Databases.IncomingCount > 0, 1_000));
+        Assert.InRange(_target.Node.State.Databases.IncomingCount, 1, Count / 3);
+        for (int i = 0; i < Count; i += 10) _from.Run($"INCR {tag}{i}");
+        Assert.Equal("+Background saving started\r\n", _from.Run("BGSAVE"));
+        Assert.Contains($"current_save_keys_total:{Count}\r\n", _from.Run("INFO persistence"), StringComparison.Ordinal);
+        for (int i = 0; i < Count; i += 5) _from.Run($"INCR {tag}{i}");
+        Finish();
+        for (int i = 0; i < Count; i++) Assert.Equal($"$1\r\n{(i % 10 == 0 ? 3 : i % 5 == 0 ? 2 : 1)}\r\n", _to.Run($"GET {tag}{i}"));
+        _source.Node.State.Databases.Validate();
+    }
+
+    private void Finish()
+    {
+        SlotTask task = _target.Node.SlotMigrations!.Tasks[^1];
+        Assert.NotEqual(-1, _net.RunUntil(() => task.IsOver, 20_000));
+        Assert.True(task.State == SlotTaskState.Completed, task.Message);
+    }
+}
