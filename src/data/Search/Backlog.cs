@@ -118,10 +118,15 @@ internal interface IManyValues
     IEnumerable<int> Replace(int document, FieldValues values);
 }
 
-/// <summary>The indexing that may still be done at once, for one command or one slice of a scan. The rest is left to backlogs.</summary>
+/// <summary>The indexing that may still be done at once, for one command or one key of a scan. The rest is left to backlogs.</summary>
 public struct Allowance
 {
+    private const int ScannedKeyBytes = 512;
+
     private long _spentBytes;
+
+    /// <summary>For one key of a scan, which has no other way to keep its steps short.</summary>
+    public static Allowance OfScannedKey => new() { _spentBytes = Backlog.LargeBytes - ScannedKeyBytes };
 
     /// <summary>Whether it has not sufficed for a document since this was cleared.</summary>
     public bool HasPostponed { get; set; }

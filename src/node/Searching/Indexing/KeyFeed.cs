@@ -31,7 +31,6 @@ internal sealed class KeyFeed(LiveIndexes all, ServingModule serving, IndexesByP
     private readonly NotedKeys _removed = new();
     private Action? _afterCall;
     private Allowance _ofCommand;
-    private Allowance _ofScan;
     private bool _isScanning;
 
     /// <summary>False when the database has got other contents, by a load or SWAPDB.</summary>
@@ -40,7 +39,7 @@ internal sealed class KeyFeed(LiveIndexes all, ServingModule serving, IndexesByP
     /// <summary>Indexes keys that have not been reported yet.</summary>
     public void Scan(ref SliceBudget budget)
     {
-        (_isScanning, _ofScan) = (true, default);
+        _isScanning = true;
         CatchUp(ref budget);
         _isScanning = false;
     }
@@ -72,7 +71,7 @@ internal sealed class KeyFeed(LiveIndexes all, ServingModule serving, IndexesByP
         foreach (LiveIndex live in indexes.Of(entry.Key))
         {
             live.WasUsed |= live.Type == entry.Type;
-            if (_isScanning) live.Index.Update(entry.Key, ref _ofScan);
+            if (_isScanning) live.IndexScanned(entry.Key);
             else Note(_changed, live, entry.Key);
         }
     }

@@ -111,6 +111,13 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
         if (isBuilding) BuildTicket = index.Ticket;
     }
 
+    /// <summary>Indexes a key that a scan has found, or leaves it to the backlog unless it is small.</summary>
+    public void IndexScanned(ReadOnlySpan<byte> key)
+    {
+        Allowance allowance = Allowance.OfScannedKey;
+        index.Update(key, ref allowance);
+    }
+
     public void Drop()
     {
         EndScan();
@@ -126,12 +133,11 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
     /// <summary>Takes only the keys that its scan finds: the feed has the changes.</summary>
     private sealed class FirstScan(LiveIndex live) : KeyObserver(live.Type)
     {
-        private Allowance _allowance;
         private bool _isAdvancing;
 
         public bool Advance(ref SliceBudget budget)
         {
-            (_isAdvancing, _allowance) = (true, default);
+            _isAdvancing = true;
             CatchUp(ref budget);
             _isAdvancing = false;
             return IsComplete;
@@ -139,7 +145,7 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
 
         protected override void Changed(EntryRef entry)
         {
-            if (_isAdvancing) live.Index.Update(entry.Key, ref _allowance);
+            if (_isAdvancing) live.IndexScanned(entry.Key);
         }
 
         protected override void Removed(EntryRef entry)
