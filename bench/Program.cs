@@ -1,4 +1,5 @@
 using System.Linq;
+using Hexad.Bench.Background;
 using Hexad.Bench.Failover;
 using Hexad.Bench.Growth;
 using Hexad.Bench.Harness;
@@ -22,6 +23,7 @@ internal static class Program
 {
     private static readonly Subcommand[] Subcommands =
     [
+        BackgroundBenchmark.Command,
         CompareBenchmark.Command, CompareBenchmark.ReleaseCommand,
         FailoverBenchmark.Command, Scale.Command,
         GrowthBenchmark.Linear, GrowthBenchmark.Large, GrowthBenchmark.Shrunk,

@@ -108,8 +108,7 @@ internal sealed class CompareBenchmark(GivenOptions given)
         }
 
         // This process generates the load, on the other core.
-        string[] pinning = ["-a", "-c", "-p", _cores[1].ToString(), Environment.ProcessId.ToString()];
-        Process.Start(new ProcessStartInfo("taskset", pinning) { RedirectStandardOutput = true })!.WaitForExit();
+        Cores.PinProcess(_cores[1]);
         return servers;
     }
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.IO;
 using System.Runtime.InteropServices;
 
 namespace Hexad.Bench.Harness;
@@ -15,6 +16,12 @@ public static class Cores
         foreach (int core in cores) mask[core / 8] |= (byte)(1 << (core % 8));
         if (SetAffinity(thread, mask.Length, mask) != 0 && Marshal.GetLastPInvokeError() is var error and not NoSuchThread)
             throw new Win32Exception(error);
+    }
+
+    /// <summary>Lets this process, with the threads that it will start, run only on one core.</summary>
+    public static void PinProcess(int core)
+    {
+        foreach (string path in Directory.GetDirectories("/proc/self/task")) Pin(int.Parse(Path.GetFileName(path)), [core]);
     }
 
     [DllImport("libc", EntryPoint = "sched_setaffinity", SetLastError = true)]
