@@ -76,7 +76,7 @@ public sealed class LossJudgementTests
         VirtualCluster cluster = MadeWithClients(1, AppendFsync.Always);
         (NodeSeat primary, NodeSeat replica) = (cluster.Seats[0], cluster.Seats[3]);
         cluster.World.Network.Cut(primary.Machine, replica.Machine, 1);
-        cluster.World.RunFor(Second / 2);
+        cluster.World.RunFor(3 * Second / 2);
         StopClients(cluster);
         primary.Process!.Kill();
         Assert.True(cluster.World.RunUntil(() => cluster.Server(0) == replica, 20 * Second));
