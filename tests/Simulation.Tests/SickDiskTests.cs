@@ -63,6 +63,20 @@ public sealed class SickDiskTests
         scene.AwaitValue("new", Second, 0);
     }
 
+    [Fact]
+    public void No_third_member_overtakes_the_one_that_a_primary_hands_over_to()
+    {
+        using var scene = new DurableScene(Three with { Log = AppendFsync.Always });
+        Assert.Equal("OK", scene.Ask(0, "SET", Key, "kept"));
+        for (int turn = 1; turn <= 60; turn++)
+        {
+            scene.World.RunFor(Second / 4);
+            scene.AwaitStatus(turn % 3, "state", "in-sync", 10 * Second);
+            Assert.Equal("OK", scene.Ask(turn % 3, "CLUSTER", "FAILOVER"));
+            scene.AwaitValue("kept", Second, turn % 3);
+        }
+    }
+
     [Theory]
     [InlineData(1, false)]
     [InlineData(2, false)]

@@ -64,6 +64,13 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
 
     private MessageTraits Traits => IsForced ? MessageTraits.Forced : 0;
 
+    /// <summary>
+    /// This node has handed over to another. Its inquiry would tell all members that the term has ended, and one of them could overtake
+    /// the successor, so that gets a head start.
+    /// </summary>
+    public void HoldBack(int durationMs) =>
+        (HoldsBackUntil, _askAt, _asked) = (host.Now + durationMs, host.Now + Math.Min(SiblingsMs, durationMs), Record.Stamp);
+
     public void Answered(NodeId sender, ShardMessage answer)
     {
         if (answer.Term > _latest) _latest = answer.Term;
