@@ -439,7 +439,8 @@ public sealed class PrimarySide : IReplicaSessions
         Backlog backlog = _replication.Backlog!;
         OutputQueue output = session.Link!.Output;
         Invariant.That(backlog.End == _replication.Offset && backlog.Keeps(replica.Position));
-        while (output.Length < _serving.Dispatcher.Clock.FeedBytes && replica.Position < backlog.End)
+        session.Link.FeedBytes = _serving.Dispatcher.Clock.FeedBytes;
+        while (output.Length < session.Link.FeedBytes && replica.Position < backlog.End)
         {
             ReadOnlySpan<byte> part = backlog.From(replica.Position);
             part = part[..(int)Math.Min(part.Length, MaxPartBytes)];

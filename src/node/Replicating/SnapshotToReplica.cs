@@ -87,7 +87,8 @@ internal sealed class SnapshotToReplica : IReplicaTransfer
         }
 
         Link link = _session.Link!;
-        while (link.Output.Length < _serving.Dispatcher.Clock.FeedBytes && _pieces.TryPeek(out byte[]? first))
+        link.FeedBytes = _serving.Dispatcher.Clock.FeedBytes;
+        while (link.Output.Length < link.FeedBytes && _pieces.TryPeek(out byte[]? first))
         {
             int part = Math.Min(first.Length - _sentOfFirst, MaxPartBytes);
             _output.Write(first.AsSpan(_sentOfFirst, part));

@@ -477,15 +477,12 @@ internal sealed class Links : IDisposable
         else state.Port.Orders.Add(new Order(OrderKind.EndOutput, state.Socket));
     }
 
-    /// <summary>The most that one link sends in an iteration.</summary>
-    internal long SendBytesPerIteration { get; set; } = SendBytesAtOnce;
-
     /// <summary>
     /// Sends what may be sent of a queue. Returns 0 if that was all, 1 if the rest waits until the socket is writable, or a negative error.
     /// </summary>
     internal int Transmit(LinkState state, OutputQueue output)
     {
-        long limit = output.Sent + SendBytesPerIteration;
+        long limit = output.Sent + Math.Max(SendBytesAtOnce, state.Link!.FeedBytes);
         while (output.Sendable > 0)
         {
             // A fast reader with much output must not delay the other connections.

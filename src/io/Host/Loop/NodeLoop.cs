@@ -211,9 +211,7 @@ public sealed class NodeLoop : IHost, IDisposable
     private void RunIteration(int timeoutMs)
     {
         long waitsSinceNs = Clock.GetTimestamp();
-        // A megabyte for each 4 ms of the last iteration: otherwise long iterations would starve the links of replicas.
-        _links!.SendBytesPerIteration = Math.Clamp((waitsSinceNs - _readAtNs) / 4_000_000, 1, 4) * Links.SendBytesAtOnce;
-        _links.Wait(_ready[0], timeoutMs);
+        _links!.Wait(_ready[0], timeoutMs);
         ReadClocks();
         if (timeoutMs > 0) _idleNs += _readAtNs - waitsSinceNs;
         if (_sockets.WasWoken) DeliverPosted();

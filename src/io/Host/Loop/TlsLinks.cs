@@ -208,7 +208,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     /// <summary>Encrypts and sends output. Returns the same as <see cref="Links.Transmit"/>.</summary>
     internal int Send(LinkState state, OutputQueue output)
     {
-        long limit = output.Sent + _links.SendBytesPerIteration;
+        long limit = output.Sent + Math.Max(Links.SendBytesAtOnce, state.Link!.FeedBytes);
         while (true)
         {
             if (!Encrypt(state)) return -(int)SystemError.BrokenPipe;

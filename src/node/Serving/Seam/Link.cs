@@ -98,6 +98,11 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     public bool WantsDrained { get; set; }
 
     /// <summary>
+    /// Of a link that is fed once in an iteration: how much it gets. The host may send that much at once, even above its usual limit.
+    /// </summary>
+    public long FeedBytes { get; set; }
+
+    /// <summary>
     /// Whether its output is sent before that of other connections. A write is sent to replicas before the reply is sent to the client, so
     /// that a process killed between the two does not lose an acknowledged write.
     /// </summary>
