@@ -12,15 +12,20 @@ internal static class RequestSlot
     public static int? Of(ReadOnlySpan<byte> commands, NodeState node)
     {
         var parser = new RequestParser();
-        parser.Parse(commands, new RequestLimits { MaxBulkLength = int.MaxValue });
-        for (int i = 0; i < parser.Count; i++)
+        while (true)
         {
-            Arguments call = parser.Request(i, commands);
-            if (node.Commands.Find(call) is not { } row) continue;
-            var keys = new CallKeys(row, call);
-            if (keys.MoveNext()) return keys.SlotBy(node.KeySlots);
-        }
+            parser.Reset();
+            parser.Parse(commands, new RequestLimits { MaxBulkLength = int.MaxValue });
+            if (parser.Count == 0) return null;
+            for (int i = 0; i < parser.Count; i++)
+            {
+                Arguments call = parser.Request(i, commands);
+                if (node.Commands.Find(call) is not { } row) continue;
+                var keys = new CallKeys(row, call);
+                if (keys.MoveNext()) return keys.SlotBy(node.KeySlots);
+            }
 
-        return null;
+            commands = commands[parser.EndOf(parser.Count - 1)..];
+        }
     }
 }
