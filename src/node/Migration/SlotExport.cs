@@ -248,8 +248,11 @@ public sealed class SlotExport(
         while (HasMore)
         {
             if (budget.IsSpent) return JobState.HasMore;
-            if (_walk is null) BeginSlot(ref budget);
-            else CopySlot(_walk, ref budget);
+            SnapshotWalk? walk = _walk;
+            if (walk is null) BeginSlot(ref budget);
+            else CopySlot(walk, ref budget);
+            // A snapshot of all data cannot begin within a large slot, so it gets its chance after each.
+            if (walk is { IsFinished: true, GivesWay: false }) return JobState.HasMore;
         }
 
         if (Follows) Stream.EndPage();

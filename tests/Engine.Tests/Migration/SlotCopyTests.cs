@@ -3,6 +3,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Keyspace;
 using Hexad.Migration;
 using Xunit;
 
@@ -62,6 +63,27 @@ public sealed class SlotCopyTests
         Finish();
         for (int i = 0; i < Count; i++) Assert.Equal($"$1\r\n{(i % 10 == 0 ? 3 : i % 5 == 0 ? 2 : 1)}\r\n", _to.Run($"GET {tag}{i}"));
         _source.Node.State.Databases.Validate();
+    }
+
+    [Fact]
+    public void A_full_copy_begins_between_two_large_slots_instead_of_after_the_move()
+    {
+        string value = new('v', 1000);
+        foreach (string key in Keys[..4])
+        {
+            for (int i = 0; i < 1200; i++) _from.Run($"SET {{{key}}}{i} {value}");
+        }
+
+        _from.Run("CONFIG SET repl-diskless-sync-delay 0");
+        _to.Run($"CLUSTER MIGRATION IMPORT 0 {LastSlot}");
+        Databases databases = _source.Node.State.Databases;
+        Assert.NotEqual(-1, _net.RunUntil(() => !databases.CanStartWalk, 1_000));
+        // No step ends by its units, so none ends between two slots by chance.
+        _source.StepUnits = int.MaxValue - 1;
+        _source.Connect().Run("PSYNC ? -1");
+        Assert.NotEqual(-1, _net.RunUntil(() => _source.Node.Storage.Persistence.IsSnapshotting, 1_000));
+        Assert.Equal(SlotTaskState.Copying, _source.Node.SlotMigrations!.Export?.Task.State);
+        Finish();
     }
 
     private void Finish()
