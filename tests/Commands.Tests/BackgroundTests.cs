@@ -103,6 +103,19 @@ public sealed class BackgroundTests
         }
     }
 
+    [Theory]
+    [InlineData("2mb 0 0")]
+    [InlineData("0 2mb 0")]
+    public void Long_iterations_do_not_push_a_full_copy_over_the_output_limit_of_its_replica(string limit)
+    {
+        _client.Call("CONFIG", "SET", "client-output-buffer-limit", $"replica {limit}", "rdbcompression", "no");
+        Begin("full copy");
+        (TestClient slow, _replica) = (_replica!, null);
+        for (int i = 0; i < 200; i++) Iterate(20_000);
+        Assert.False(slow.IsClosed);
+        Assert.InRange(slow.Link.Output.Length, 1, 1 << 20);
+    }
+
     // Returns what tells that the work is done.
     private Func<bool> Begin(string kind)
     {

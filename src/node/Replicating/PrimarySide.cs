@@ -80,6 +80,17 @@ public sealed class PrimarySide : IReplicaSessions
     /// <summary>Whether a snapshot for waiting replicas may be possible now.</summary>
     internal bool MayBegin { get; set; }
 
+    /// <summary>How much output a replica's link may have before it is fed no more. That counts against its output buffer limits.</summary>
+    internal long FeedBytes
+    {
+        get
+        {
+            OutputBufferLimit limit = _node.Options.ClientOutputBufferLimits.Replica;
+            return Within(limit.HardBytes, Within(limit.SoftBytes, _serving.Dispatcher.Clock.FeedBytes));
+            static long Within(ulong most, long bytes) => most == 0 ? bytes : Math.Min(bytes, Math.Max(MaxPartBytes, (long)(most / 4)));
+        }
+    }
+
     /// <summary>Since when there has been no replica.</summary>
     internal MonotonicMs NoReplicasSince { get; set; }
 
@@ -439,7 +450,7 @@ public sealed class PrimarySide : IReplicaSessions
         Backlog backlog = _replication.Backlog!;
         OutputQueue output = session.Link!.Output;
         Invariant.That(backlog.End == _replication.Offset && backlog.Keeps(replica.Position));
-        session.Link.FeedBytes = _serving.Dispatcher.Clock.FeedBytes;
+        session.Link.FeedBytes = FeedBytes;
         while (output.Length < session.Link.FeedBytes && replica.Position < backlog.End)
         {
             ReadOnlySpan<byte> part = backlog.From(replica.Position);

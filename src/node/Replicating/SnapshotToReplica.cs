@@ -87,7 +87,7 @@ internal sealed class SnapshotToReplica : IReplicaTransfer
         }
 
         Link link = _session.Link!;
-        link.FeedBytes = _serving.Dispatcher.Clock.FeedBytes;
+        link.FeedBytes = _replication.Primary.FeedBytes;
         while (link.Output.Length < link.FeedBytes && _pieces.TryPeek(out byte[]? first))
         {
             int part = Math.Min(first.Length - _sentOfFirst, MaxPartBytes);
