@@ -116,6 +116,20 @@ public sealed class BackgroundTests
         Assert.InRange(slow.Link.Output.Length, 1, 1 << 20);
     }
 
+    [Fact]
+    public void An_index_build_stops_near_maxmemory_however_long_its_steps_are()
+    {
+        const long RoomBytes = 1 << 20;
+        Script("for i = 1, 10000 do local t = {} for w = 1, 80 do t[w] = 'w' .. (i * 80 + w) end "
+            + "redis.call('HSET', i, 't', table.concat(t, ' ')) end");
+        _node.Pass(1000);
+        long limit = _node.Node.Serving.Eviction.UsedBytes + RoomBytes;
+        _client.Run($"CONFIG SET maxmemory {limit}");
+        _client.Run("FT.CREATE i SCHEMA t TEXT");
+        for (int i = 0; i < 50; i++) Iterate(100_000);
+        Assert.InRange(_node.Node.Serving.Eviction.UsedBytes, limit, limit + RoomBytes);
+    }
+
     // Returns what tells that the work is done.
     private Func<bool> Begin(string kind)
     {

@@ -68,10 +68,14 @@ public abstract class KeyObserver
         for (int slot = _set.NextSlot(0); slot >= 0; slot = _set.NextSlot(slot + 1)) Expect(slot);
     }
 
-    /// <summary>Reports keys that have not been reported; true when none is left. One unit of budget is a key or a bucket.</summary>
-    public bool CatchUp(ref SliceBudget budget)
+    /// <summary>
+    /// Reports keys that have not been reported, up to about <paramref name="maxKeys"/>; true when none is left. One unit of budget is a
+    /// key or a bucket.
+    /// </summary>
+    public bool CatchUp(ref SliceBudget budget, long maxKeys = long.MaxValue)
     {
-        while (!IsComplete && !budget.IsSpent)
+        long before = _keysScanned;
+        while (!IsComplete && !budget.IsSpent && _keysScanned - before < maxKeys)
         {
             int slot = _unseenSlots.Min;
             if (slot != _scanSlot) (_scanSlot, _scanCursor) = (slot, 0);

@@ -133,12 +133,15 @@ internal sealed class LiveIndex(LiveIndexes all, Database db, CatalogEntry entry
     /// <summary>Takes only the keys that its scan finds: the feed has the changes.</summary>
     private sealed class FirstScan(LiveIndex live) : KeyObserver(live.Type)
     {
+        // What it has found is indexed whether there is memory or not, so the builder checks that after this many keys.
+        private const int KeysAtOnce = 64;
+
         private bool _isAdvancing;
 
         public bool Advance(ref SliceBudget budget)
         {
             _isAdvancing = true;
-            CatchUp(ref budget);
+            CatchUp(ref budget, KeysAtOnce);
             _isAdvancing = false;
             return IsComplete;
         }

@@ -123,12 +123,17 @@ internal sealed class LiveIndexes(NodeState node, ServingModule serving, JobQueu
     /// <summary>One slice of a build. It waits while memory is over the limit and nothing can be evicted.</summary>
     public JobState Advance(LiveIndex live, ref SliceBudget budget)
     {
-        // The backlog can have the removals that make room.
-        if (!live.Index.CatchUp(live.BuildTicket, ref budget)) return JobState.HasMore;
         Eviction eviction = serving.Eviction;
-        live.LacksMemory =
-            live.IsNewBuild && eviction.IsOverLimit && (serving.Dispatcher.Depth > 0 ? eviction.HasFailed : !eviction.EnsureCapacity());
-        if (!live.LacksMemory) live.CatchUp(ref budget);
+        do
+        {
+            // The backlog can have the removals that make room.
+            if (!live.Index.CatchUp(live.BuildTicket, ref budget)) return JobState.HasMore;
+            live.LacksMemory =
+                live.IsNewBuild && eviction.IsOverLimit && (serving.Dispatcher.Depth > 0 ? eviction.HasFailed : !eviction.EnsureCapacity());
+            if (!live.LacksMemory) live.CatchUp(ref budget);
+        }
+        while (live.IsNewBuild && !live.LacksMemory && !budget.IsSpent);
+
         if (!live.Index.WorkOff(ref budget)) return JobState.HasMore;
         return live.LacksMemory ? JobState.Waits : live.IsComplete ? JobState.Done : JobState.HasMore;
     }
