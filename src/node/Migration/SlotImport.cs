@@ -38,6 +38,9 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private const int RefusedAgainMs = 100;
     private const long ConfirmBytes = 32 * 1024;
 
+    // More than the window in which the source sends copied keys: the rest are writes.
+    private const long CopiedAheadBytes = 5L << 20;
+
     // So the clock is read after each command, which can have thousands of members.
     private const int UnitsPerCommand = 8;
 
@@ -212,6 +215,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     {
         // The source has nothing to say while this node is behind.
         _heardAt = _node.Now.Monotonic;
+        // The move ends only if this node applies writes faster than the source takes them.
+        if (_stage != Stage.Copying || _applier.Pending > CopiedAheadBytes) _serving.Background.SlotMoves.Hurry();
         return ApplyReceived(default, ref budget);
     }
 

@@ -5,6 +5,7 @@ using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Keyspace;
 using Hexad.Migration;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Migration;
@@ -83,6 +84,30 @@ public sealed class SlotCopyTests
         _source.Connect().Run("PSYNC ? -1");
         Assert.NotEqual(-1, _net.RunUntil(() => _source.Node.Storage.Persistence.IsSnapshotting, 1_000));
         Assert.Equal(SlotTaskState.Copying, _source.Node.SlotMigrations!.Export?.Task.State);
+        Finish();
+    }
+
+    [Theory]
+    [InlineData(SlotTaskState.Copying, 400)]
+    [InlineData(SlotTaskState.Following, 1)]
+    public void A_busy_target_hurries_when_writes_to_the_slots_pile_up(SlotTaskState state, int valueBytes)
+    {
+        const int MeasuredMs = 20;
+        // Its slot has been copied while the source is still at the others.
+        string key = Keys.MinBy(static key => SlotIndex.Of(Encoding.ASCII.GetBytes(key)).Value)!;
+        _from.Run($"SET {key} 0");
+        _to.Run($"CLUSTER MIGRATION IMPORT 0 {LastSlot}");
+        Assert.NotEqual(-1, _net.RunUntil(() => _source.Node.SlotMigrations!.Export?.Task.State == state, 1_000));
+        if (state == SlotTaskState.Copying) _net.Run(3);
+        // Time is counted work: a command takes some readings of the clock, and every millisecond of the net is one of clients.
+        _target.ForgetReadings();
+        _target.TickNs = 10_000;
+        for (int i = 0; i < 16_000; i++) _from.Run($"SET {key} {new string('v', valueBytes)}");
+        _net.Run(3);
+        long beforeNs = _target.Node.State.Statistics.BackgroundNs, clientsBeforeNs = ((IHost)_target).Ticks() - beforeNs;
+        for (int i = 0; i < MeasuredMs; i++, _net.Run(1)) _to.Run("PING");
+        long afterNs = _target.Node.State.Statistics.BackgroundNs, clientsNs = ((IHost)_target).Ticks() - afterNs - clientsBeforeNs;
+        Assert.InRange(afterNs - beforeNs, clientsNs, 3 * clientsNs);
         Finish();
     }
 
