@@ -14,7 +14,7 @@ internal sealed class ResourceTable
 
     public int Count { get; private set; }
 
-    /// <summary>Reads the cells of a claim without a branch, so that their cache misses overlap. The result keeps the reads alive.</summary>
+    /// <summary>Reads the cells of a claim without a branch, so their cache misses overlap. The result keeps the reads alive.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public long Prefetch(Claim claim)
     {
