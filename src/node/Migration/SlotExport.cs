@@ -36,6 +36,7 @@ public sealed class SlotExport(
     private const long BehindBytes = 8L << 20;
     private const long MinLimitBytes = 64L << 20;
     private const int KeepAliveMs = 1_000;
+    private const int HalvingMs = 200;
 
     // Beginning and ending a walk takes as long as this many keys.
     private const int UnitsPerSlot = 8;
@@ -50,7 +51,7 @@ public sealed class SlotExport(
     private readonly SlotSet _begun = new();
     private SnapshotWalk? _walk;
     private int _slot = -1;
-    private bool _isTargetReady;
+    private MonotonicMs? _targetReadyAt;
     private ShardId _targetShard;
     private DurableGiving? _giving;
     private bool _asksToKeep;
@@ -82,7 +83,7 @@ public sealed class SlotExport(
     public bool IsKeptWaiting => _readySince is not null && task.State == SlotTaskState.Following;
 
     /// <summary>Whether the target is so far behind that those who write to the slots have to wait a little.</summary>
-    public bool IsBehind => Follows && Backlog > BehindBytes;
+    public bool IsBehind => Follows && Backlog > ToleratedBytes;
 
     /// <summary>Whether large values may be sent in parts.</summary>
     internal bool TargetTakesParts => takesParts && ShardReadsParts(cluster.Machine, task.Target);
@@ -96,6 +97,10 @@ public sealed class SlotExport(
     private long Unconfirmed => Stream.SentBytes - _confirmed;
 
     private long LimitBytes => Math.Max(MinLimitBytes, (long)node.Options.ClientOutputBufferLimits.Replica.HardBytes);
+
+    // Under a steady load a target never gets level by itself, so less and less is tolerated once it is ready.
+    private long ToleratedBytes => _targetReadyAt is not { } readyAt ? BehindBytes
+        : Math.Max(LevelBytes, BehindBytes >> (int)Math.Min(32, (node.Now.Monotonic - readyAt) / HalvingMs));
 
     // What is kept is sent after the last key of its slot, so it must not close the window.
     private long Backlog => Unconfirmed + Stream.WaitingBytes + _kept.Length;
@@ -111,7 +116,7 @@ public sealed class SlotExport(
     /// <summary>What has been copied is safe at the target, which names its shard if that is durable.</summary>
     public void Ready(ShardId target)
     {
-        (_isTargetReady, _targetShard) = (true, target);
+        (_targetReadyAt, _targetShard) = (_targetReadyAt ?? node.Now.Monotonic, target);
         Advance();
     }
 
@@ -122,7 +127,7 @@ public sealed class SlotExport(
         if (Follows && _kept.Length > BehindBytes / 4) serving.Background.SlotMoves.Hurry();
         bool mayBeQuiet = task.State == SlotTaskState.Copying || IsKeptWaiting;
         if (mayBeQuiet && Unconfirmed == 0 && Stream.IsEmpty && node.Now.Monotonic - Stream.SentAt > KeepAliveMs) KeepAlive();
-        if (task.State == SlotTaskState.Following && _isTargetReady && Stream.IsEmpty && Unconfirmed <= LevelBytes) Give();
+        if (task.State == SlotTaskState.Following && _targetReadyAt is not null && Stream.IsEmpty && Unconfirmed <= LevelBytes) Give();
         if (!Follows) return;
         if (Backlog > LimitBytes) Fail("the slots are written to faster than the target can follow");
         else if (IsSilent()) Fail("the target does not answer");

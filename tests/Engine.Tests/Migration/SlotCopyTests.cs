@@ -111,6 +111,23 @@ public sealed class SlotCopyTests
         Finish();
     }
 
+    [Fact]
+    public void A_move_ends_although_more_is_always_on_its_way_than_a_level_target_may_lack()
+    {
+        string key = Keys.First(), value = new('v', 100_000);
+        _to.Run($"CLUSTER MIGRATION IMPORT 0 {LastSlot}");
+        SlotTask task = _target.Node.SlotMigrations!.Tasks[^1];
+        NetClient writer = _source.Connect();
+        bool isAnswered = true;
+        for (int ms = 0; ms < 3_000 && !task.IsOver; ms++)
+        {
+            if (isAnswered || writer.Read().Length > 0) isAnswered = writer.Call("SET", key, value).Length > 0;
+            _net.Run(1);
+        }
+
+        Assert.Equal(SlotTaskState.Completed, task.State);
+    }
+
     private void Finish()
     {
         SlotTask task = _target.Node.SlotMigrations!.Tasks[^1];
