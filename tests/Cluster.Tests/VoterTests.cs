@@ -132,6 +132,7 @@ public sealed class VoterTests
         }
 
         Assert.True(network.RunUntil(() => nodes[4].Machine.Voters is { IsSettled: false, Members.Length: 5 }, 60_000) >= 0);
+        Assert.Matches("cluster_former_voters:[0-9a-f]{40}(,[0-9a-f]{40}){2}\r\n", nodes[4].Machine.DescribeHealth());
         // Three of the five new ones here, two of the three old ones there.
         foreach (TestNode here in nodes.Take(2))
             foreach (TestNode there in nodes.Skip(2)) network.Cut(here, there);

@@ -71,16 +71,19 @@ public sealed class DurableShardsTests : IDisposable
         Assert.EndsWith($"[OK] Node {_replica.Address} has been removed from the cluster.\n", output, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_voter_of_a_small_asynchronous_cluster_stays_until_a_removed_one_has_been_replaced()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_voter_of_a_small_asynchronous_cluster_stays_until_a_removed_one_has_been_replaced(bool hasUnsettledList)
     {
         foreach (ScriptedNode node in (ScriptedNode[])[_a, _b, _c, _replica]) node.Replies.Remove(Status);
         int looks = 0;
         _a.OnCommand = command =>
         {
             if (command != "CLUSTER INFO" || _replica.Changes.Count > 0) return;
-            string third = ++looks < 3 ? new string('e', 40) : _b.Id;
-            _a.Replies[command] = ScriptedCluster.Bulk($"cluster_voters:{_a.Id},{_replica.Id},{third}\r\n");
+            string old = $"{_a.Id},{_replica.Id},{new string('e', 40)}\r\n", next = $"{_a.Id},{_replica.Id},{_b.Id}\r\n";
+            _a.Replies[command] = ScriptedCluster.Bulk(
+                "cluster_voters:" + (++looks >= 3 ? next : hasUnsettledList ? $"{next}cluster_former_voters:{old}" : old));
         };
         (int code, string output) = ScriptedCluster.Run("del-node", _a.Address, _replica.Id);
         Assert.True(code == 0, output);

@@ -22,6 +22,7 @@ internal static class InfoText
         Line(text, "cluster_size", state.Size);
         VoterList voters = state.Voters.List;
         if (voters.Members.Length > 0) Line(text, "cluster_voters", string.Join(',', voters.Members));
+        if (voters.Former is { Length: > 0 } former) Line(text, "cluster_former_voters", string.Join(',', former));
         Line(text, "cluster_current_epoch", state.CurrentEpoch);
         Line(text, "cluster_my_epoch", myEpoch);
         Messages(text, "sent", sent);
