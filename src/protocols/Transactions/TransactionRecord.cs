@@ -9,6 +9,9 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
 {
     private const int HeadBytes = 64;
 
+    /// <summary>The stamp that its shard had in the log of changes; 0 while that is off, and then it is not stored.</summary>
+    public long Stamp { get; init; }
+
     /// <summary>Null if the bytes are no record. The work of an intent stays in them.</summary>
     public static TransactionRecord? Decode(ReadOnlyMemory<byte> bytes)
     {
@@ -22,6 +25,7 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
             TransactionRecordKind.Decision => new Decision(id, time, fields.Slots()),
             _ => null,
         };
+        if (record is not null && fields.HasMore) record = record with { Stamp = ReadTime(ref fields).Value };
         return fields.IsComplete ? record : null;
     }
 
@@ -36,6 +40,8 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
 
     private protected FieldWriter Begin(TransactionRecordKind kind, int moreBytes) =>
         Id.Write(new FieldWriter(HeadBytes + moreBytes).Byte((byte)kind)).Number(Time.Value);
+
+    private protected FieldWriter End(FieldWriter fields) => Stamp == 0 ? fields : fields.Number(Stamp);
 }
 
 /// <summary>A prepared part, which runs if its coordinator decides so. It keeps its locks, which it has had since its time.</summary>
@@ -44,13 +50,13 @@ public sealed record Intent(PartId Id, UnixMs Time, int CoordinatorSlot, Part Pa
     private TransactionRecordKind Kind =>
         Part.Format == PartFormat.SlotLocks ? TransactionRecordKind.SlotIntent : TransactionRecordKind.KeyIntent;
 
-    public override FieldWriter Write() => Part.Write(Begin(Kind, Part.BufferedBytes).Number(CoordinatorSlot));
+    public override FieldWriter Write() => End(Part.Write(Begin(Kind, Part.BufferedBytes).Number(CoordinatorSlot)));
 }
 
 /// <summary>The coordinator has run its part, and the intents at the slots <paramref name="Others"/> must run too, at its time.</summary>
 public sealed record Decision(PartId Id, UnixMs Time, int[] Others) : TransactionRecord(Id, Time)
 {
-    public override FieldWriter Write() => Begin(TransactionRecordKind.Decision, Others.Length * sizeof(int)).Slots(Others);
+    public override FieldWriter Write() => End(Begin(TransactionRecordKind.Decision, Others.Length * sizeof(int)).Slots(Others));
 }
 
 /// <summary>A record is stored under an id, or deleted if it is null.</summary>

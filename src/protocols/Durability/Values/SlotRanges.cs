@@ -34,6 +34,9 @@ public sealed class SlotRanges
         return new SlotRanges([.. ranges]);
     }
 
+    /// <summary>Consecutive slots, of generation 1.</summary>
+    public static SlotRanges Between(int first, int last) => new([new SlotRange(first, last, 1)]);
+
     public static bool TryParse(string text, [NotNullWhen(true)] out SlotRanges? slots)
     {
         slots = null;
@@ -60,7 +63,13 @@ public sealed class SlotRanges
 
     public bool Has(int slot) => GenerationOf(slot) > 0;
 
-    public bool Overlaps(SlotRanges other) => !Combine(other, static (mine, theirs) => theirs > 0 ? mine : 0).IsEmpty;
+    public bool Overlaps(SlotRanges other) => !Common(other).IsEmpty;
+
+    /// <summary>The slots that are also in <paramref name="other"/>.</summary>
+    public SlotRanges Common(SlotRanges other) => Combine(other, static (mine, theirs) => theirs > 0 ? mine : 0);
+
+    /// <summary>The same slots, all of one generation.</summary>
+    public SlotRanges WithGeneration(long generation) => Combine(Empty, (mine, _) => mine > 0 ? generation : 0);
 
     /// <summary>The slots of both sets, each with the greater generation.</summary>
     public SlotRanges With(SlotRanges other) => Combine(other, Math.Max);

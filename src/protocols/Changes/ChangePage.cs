@@ -1,0 +1,96 @@
+using System.Collections.Generic;
+using Hexad.Durability;
+
+namespace Hexad.ChangeRules;
+
+/// <summary>A change at its position, and the bytes that it takes in a reply.</summary>
+public readonly record struct PlacedChange<T>(ChangePosition Position, T Change, int Bytes);
+
+/// <summary>What a reader asks of a member.</summary>
+/// <param name="Slots">Those of a <see cref="Source"/>.</param>
+/// <param name="After">The position that the reader has.</param>
+/// <param name="End">The last one that it wants.</param>
+/// <param name="MaxCount">A limit on the changes.</param>
+/// <param name="MaxBytes">A limit on their bytes, which the last one may exceed.</param>
+public sealed record PageRequest(SlotRanges Slots, ChangePosition After, ChangePosition End, int MaxCount, long MaxBytes);
+
+/// <summary>
+/// The first changes behind a position. It gets the writes in the order of the stream, from before the first that has the position's
+/// stamp or a later one. Their stamps are not in order, so it keeps the lowest, and is complete when a mark has closed them.
+/// </summary>
+public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, ChangeRule disabled = ChangeRule.None)
+{
+    private readonly Dictionary<(long Stamp, int Slot), int> _counts = [];
+    private readonly List<PlacedChange<T>> _changes = [];
+    private long _bytes;
+
+    /// <summary>The page has all changes up to this position.</summary>
+    public ChangePosition End { get; private set; } = request.End;
+
+    /// <summary>The slots of which a flush is a change.</summary>
+    public IEnumerable<int> FlushedSlots
+    {
+        get
+        {
+            foreach (SlotRange range in request.Slots.Ranges)
+                for (int slot = range.First; slot <= range.Last; slot++)
+                    if (slot == 0 || (!isSingleShard && (disabled & ChangeRule.FlushEachSlot) == 0)) yield return slot;
+        }
+    }
+
+    /// <summary>Whether writes with this stamp have to be counted.</summary>
+    public bool Concerns(long stamp) => stamp >= request.After.NextStamp && stamp <= End.Stamp;
+
+    /// <summary>Counts a write, whose slot is that of its keys, or 0 without keys. True if it belongs into the page.</summary>
+    public bool TryPlace(long stamp, int slot, out ChangePosition position)
+    {
+        position = default;
+        // Sorted by slot, RENAME a b could come before SET b.
+        if (isSingleShard && (disabled & ChangeRule.OneSlot) == 0) slot = 0;
+        if (!Concerns(stamp) || request.Slots.GenerationOf(slot) is var first && (first == 0 || stamp < first)) return false;
+        position = ChangePosition.Of(stamp, slot, _counts[(stamp, slot)] = _counts.GetValueOrDefault((stamp, slot)) + 1);
+        return position > request.After && position <= End;
+    }
+
+    /// <summary>Adds a change that has got its position from <see cref="TryPlace"/>, or from another page.</summary>
+    public void Add(PlacedChange<T> change)
+    {
+        if (change.Position > End) return;
+        _changes.Add(change);
+        _bytes += change.Bytes;
+        if (_changes.Count > 2L * request.MaxCount || _bytes > 2 * request.MaxBytes) Trim();
+    }
+
+    /// <summary>Whether no more writes are needed, now that a mark names this stamp as closed.</summary>
+    public bool IsCompleteAt(long closed)
+    {
+        if (_changes.Count > request.MaxCount || _bytes > request.MaxBytes) Trim();
+        return closed >= End.Stamp;
+    }
+
+    /// <summary>Ends the page earlier, as where one of those ends that it is merged from.</summary>
+    public void EndAt(ChangePosition end)
+    {
+        if (end < End) End = end;
+    }
+
+    /// <summary>The changes up to <see cref="End"/>, in order.</summary>
+    public IReadOnlyList<PlacedChange<T>> Finish()
+    {
+        Trim();
+        return _changes;
+    }
+
+    private void Trim()
+    {
+        _changes.Sort(static (a, b) => a.Position.CompareTo(b.Position));
+        int kept = 0;
+        for (_bytes = 0; kept < _changes.Count && _changes[kept].Position <= End; kept++)
+        {
+            if (kept < request.MaxCount && _bytes < request.MaxBytes) _bytes += _changes[kept].Bytes;
+            else End = _changes[--kept].Position;
+        }
+
+        _changes.RemoveRange(kept, _changes.Count - kept);
+    }
+}
