@@ -73,6 +73,45 @@ public sealed class MixedClusterTests
         Assert.All(cluster.Nodes, static node => Assert.Equal(Versions.Hexad, node.Field("hexad_version", "INFO", "server")));
     }
 
+    [Fact]
+    public void The_log_of_changes_needs_all_nodes_upgraded_and_after_its_end_they_can_be_downgraded()
+    {
+        string? release = Environment.GetEnvironmentVariable(Variable);
+        Assert.SkipWhen(release is null, $"{Variable} names no program of a release (run scripts/test-release COMMIT)");
+        using var workspace = new Workspace(SourceTree.Hexad);
+        string link = workspace.PathTo("hexad");
+        void Link(string program)
+        {
+            File.Delete(link);
+            File.CreateSymbolicLink(link, program);
+        }
+
+        Link(release!);
+        using var cluster = new ProcessCluster();
+        int port = FreePorts.Take(3);
+        for (int i = 0; i < 3; i++) cluster.Add([link, "server", "--appendonly", "yes"], "127.0.0.1", port + i, NodeTimeoutMs);
+        cluster.Start();
+        Endpoint first = cluster.Nodes[0].Endpoint;
+        Assert.SkipUnless(first.Has("CLUSTER|DURABILITY") && !first.Has("XCHANGES"), "the release has no durable shards, or has the log");
+        Outcome Tool(string command, string mode) =>
+            Shell.Run(SourceTree.Hexad, ["cli", "--cluster", command, $"{first}", mode, "--cluster-yes"]);
+        cluster.Create([link, "cli"], 3, replicas: 0);
+        cluster.AwaitHealth();
+        Assert.Equal(0, Tool("durability", "on").Code);
+        Assert.Contains("Upgrade them first", Tool("changes", "on").ToString());
+
+        Link(SourceTree.Hexad);
+        cluster.Nodes.ToList().ForEach(node => Restart(cluster, node));
+        Patience.Until(() => Tool("changes", "on").Code == 0, "the log is on");
+        string[] keys = [.. Enumerable.Range(0, 20).Select(static i => $"key{i}")];
+        foreach (string key in keys) Patience.Until(() => TryWrite(first, key), "a key is written");
+        Assert.Equal(0, Tool("changes", "off").Code);
+
+        Link(release!);
+        cluster.Nodes.ToList().ForEach(node => Restart(cluster, node));
+        Assert.All(keys, key => Assert.Equal("kept", first.Require("GET", key).Text));
+    }
+
     [Theory]
     [InlineData("nodes.conf", "--cluster-enabled", "Remove all key groups before a downgrade")]
     [InlineData("dump.rdb", null, "keygroups")]

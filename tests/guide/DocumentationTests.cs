@@ -16,6 +16,7 @@ public sealed partial class DocumentationTests : PageScene
     [Theory]
     [InlineData("docs/modes.md")]
     [InlineData("docs/key-groups.md")]
+    [InlineData("docs/changes.md")]
     [InlineData("docs/single-shard.md")]
     [InlineData("docs/migrate.md")]
     [InlineData("docs/monitoring.md")]

@@ -65,6 +65,25 @@ public sealed class UpAndDownTests : IDisposable
     }
 
     [Fact]
+    public void Changes_gives_a_cluster_a_stream_that_a_restart_keeps()
+    {
+        int port = FreePorts.Take(3);
+        string[] up = ["up", "--detach", "--changes", "--nodes", "3", "--replicas", "0", "--dir", _folder, "--port", $"{port}"];
+        try
+        {
+            Run(up);
+            Run("cli", "-p", $"{port}", "SET", "b", "kept");
+            Run("down", "--dir", _folder);
+            Run(up);
+            Assert.Contains("\"keys\":[\"b\"]", Run("cli", "-p", $"{port}", "--changes", "--since", "oldest"), StringComparison.Ordinal);
+        }
+        finally
+        {
+            Shell.Run(SourceTree.Hexad, ["down", "--dir", _folder]);
+        }
+    }
+
+    [Fact]
     public void Durable_switches_the_log_of_an_existing_cluster_on_or_says_that_it_stays_off()
     {
         int port = FreePorts.Take(3);

@@ -16,6 +16,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using Hexad.Access;
 using Hexad.Calls;
 using Hexad.Clustering;
@@ -56,6 +57,12 @@ public sealed class CrossShardModule : IModule, IMemoryUser
 
     /// <summary>The client for which a part is running here, or null.</summary>
     public (NodeId Origin, long ClientId)? RunningFor => _runner.Running is { } caller ? (caller.Origin, caller.ClientId) : null;
+
+    /// <inheritdoc cref="PartRunner.RunningLocks"/>
+    public LockSet? RunningLocks => _runner.RunningLocks;
+
+    /// <summary>The intents that this node has stored.</summary>
+    public IEnumerable<Intent> Intents => Shard.Parts.All.Count == 0 ? Array.Empty<Intent>() : Shard.Parts.Records.OfType<Intent>();
 
     /// <summary>Whether transactions lock keys: no node has an older release.</summary>
     public bool HasKeyLocks => Transport.AllKnowKeyLocks;

@@ -43,6 +43,9 @@ internal sealed class PartRunner
     /// <summary>The client of the part that is running.</summary>
     public Caller? Running { get; private set; }
 
+    /// <summary>The locks of the part that is running, if it has an intent or a decision.</summary>
+    public LockSet? RunningLocks { get; private set; }
+
     /// <summary>The limit on the commands and on the replies of a transaction, of which a node has several copies at a time.</summary>
     public long RoomBytes => Math.Min(Response.MaxResultBytes, _serving.Services.Propagation.AssuredBytes / 3);
 
@@ -94,13 +97,15 @@ internal sealed class PartRunner
         _beganNs = _serving.Dispatcher.Clock.LastReading;
         if (change is { } record)
         {
+            RunningLocks = part.Locks;
+            _serving.ChangeLog?.LabelPart(record.Stamps.OfIntent, record.Stamps.OfDecision);
             Propagate(record);
             _serving.Atomic.Writes();
         }
 
         FieldWriter? result = RunCalls(session, work, mayLackSlots: part.Writes && part.Locks.HasSlot(IsLost));
         _serving.Part.End();
-        (Running, _hasRecord) = (null, false);
+        (Running, RunningLocks, _hasRecord) = (null, null, false);
         // After a long script, the clock has the time of its end.
         if (_node.Now == then) _node.SetClock(present);
         if (session.IsClosing) InterruptedParts++;

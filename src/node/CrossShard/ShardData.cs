@@ -41,6 +41,8 @@ internal sealed class ShardData(
         }
     }
 
+    public long Stamp => serving.ChangeLog?.ReadStamp() ?? 0;
+
     public bool Serves(int slot) => calls.Serves(slot);
 
     public bool IsLeaving(int slot)

@@ -103,7 +103,9 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
     /// <summary>Switches durability on or off. <paramref name="done"/> gets null when that holds, or an error without a prefix.</summary>
     public void Switch(bool isOn, Action<string?> done)
     {
-        string? error = Machine is null ? "This node is starting" : isOn ? Machine.SwitchOn(done) : Machine.SwitchOff(done);
+        string? error = Machine is null ? "This node is starting"
+            : !isOn && serving.ChangeLog is not null ? "The log of changes needs durable shards. Switch it off first"
+            : isOn ? Machine.SwitchOn(done) : Machine.SwitchOff(done);
         if (error is not null) done(error);
     }
 

@@ -10,6 +10,7 @@ using System;
 using System.Collections.Generic;
 using Hexad.Access;
 using Hexad.Calls;
+using Hexad.ChangeLog;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Core;
@@ -70,6 +71,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             CrossShard = new CrossShardModule(State, Serving, Users, Scripts, Replication, Cluster, Calls);
             Durable = new DurableModule(State, Serving, Replication, Cluster);
             SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
+            Changes = new ChangesModule(State, Serving, Storage, Replication, Cluster, Calls, CrossShard, SlotMigrations);
             if (options.ClusterSingleShard)
                 SingleShard = new SingleShardModule(State, Serving, Users, Permissions, Cluster) { TryRewriteLog = TryRewriteLog };
             else OneServer = new OneServerModule(Serving, Scripts, Storage, Cluster, Calls, CrossShard, PubSub, Tracking);
@@ -84,7 +86,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Listeners = new Listeners(State);
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable);
         Connect();
-        IModule[] cluster = Cluster is null ? [] : [Cluster, Cluster.KeyGroups, Durable!, SlotMigrations!, Calls!, CrossShard!];
+        IModule[] cluster = Cluster is null ? [] : [Cluster, Cluster.KeyGroups, Durable!, SlotMigrations!, Calls!, CrossShard!, Changes!];
         if (SingleShard is not null) cluster = [.. cluster, SingleShard];
         if (OneServer is not null) cluster = [.. cluster, OneServer];
         if (options is { IsSharded: true, PrimaryPort: > 0 })
@@ -154,6 +156,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     /// <summary>Atomic migrations of slots; null outside cluster mode.</summary>
     public SlotMigrations? SlotMigrations { get; }
+
+    /// <summary>The log of changes; null outside cluster mode.</summary>
+    public ChangesModule? Changes { get; }
 
     /// <summary>What clients see of a cluster that stays one shard; null for others.</summary>
     public SingleShardModule? SingleShard { get; }
@@ -340,6 +345,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         // 4. No command runs from here on. Invalidations and expired keys join the output and the stream, and the log gets the stream.
         Tracking.EndBatch();
         Serving.Dispatcher.PropagatePending();
+        if (Serving.ChangeLog is not null) Changes!.EndBatch();
         Storage.Aof.Writer.EndBatch();
         if (_clockStarted)
         {

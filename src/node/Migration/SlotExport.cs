@@ -194,16 +194,17 @@ public sealed class SlotExport(
         Dispose();
     }
 
-    // The terms are the config epoch of this node, or the move of its durable shard.
-    private void SayGiven(string terms)
+    // The terms are the config epoch of this node, or the move of its durable shard. The log of changes adds where their history ends.
+    private void SayGiven(string terms, string? history = null)
     {
         Follows = false;
         _encoded.Clear();
-        _encoded.Begin(4);
+        _encoded.Begin(history is null ? 4 : 5);
         _encoded.Add("CLUSTER"u8);
         _encoded.Add("SYNCSLOTS"u8);
         _encoded.Add("GIVEN"u8);
         _encoded.Add(Encoding.ASCII.GetBytes(terms));
+        if (history is not null) _encoded.Add(Encoding.ASCII.GetBytes(history));
         Stream.Send(_encoded.Bytes);
     }
 
@@ -375,6 +376,8 @@ public sealed class SlotExport(
 
     private void GiveByRecord()
     {
+        if (serving.ChangeLog is not null && !TargetReads(Features.Changes)) return;
+        string? history = serving.ChangeLog?.Give(task.Slots);
         _giving = DurableGiving.Begin(cluster, task.Slots, _targetShard, node.Now.Monotonic);
         if (_giving is null)
         {
@@ -383,7 +386,7 @@ public sealed class SlotExport(
         }
 
         task.Become(SlotTaskState.HandingOver, node.Now.Wall);
-        SayGiven(_giving.Move.ToString());
+        SayGiven(_giving.Move.ToString(), history);
     }
 }
 

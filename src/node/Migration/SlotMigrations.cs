@@ -268,6 +268,9 @@ public sealed class SlotMigrations : IModule, ISlotMoves
     /// <summary>This node's figures, for the dashboards of released nodes, which ask with CLUSTER SYNCSLOTS REPORT.</summary>
     public Func<string> NodeReport { get; set; } = null!;
 
+    /// <summary>Takes what a source says about the log of changes of its slots. Returns why they cannot come here, or null.</summary>
+    public Func<SlotSet, string, string?> ContinueHistory { get; set; } = null!;
+
     /// <summary>This node has been elected the owner of slots whose keys are here.</summary>
     public void Taken(SlotSet slots, ulong epoch)
     {

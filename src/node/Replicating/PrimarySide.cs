@@ -77,6 +77,8 @@ public sealed class PrimarySide : IReplicaSessions
     /// <summary>Whether every connected replica has these features.</summary>
     public bool AllRead(Commands.FeatureSet features) => Screen.AllRead(features);
 
+    internal bool Reads(Replica replica, Commands.FeatureSet features) => features.Without(Screen.ReachOf(replica).Features).IsEmpty;
+
     /// <summary>Whether a snapshot for waiting replicas may be possible now.</summary>
     internal bool MayBegin { get; set; }
 

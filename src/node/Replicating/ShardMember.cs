@@ -11,6 +11,7 @@
 // with or without a primary: it does not expire, evict or append anything.
 using System;
 using System.Text;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Options;
@@ -179,6 +180,15 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         if (IsLeading) replication.Append("*1\r\n$4\r\nping\r\n"u8);
     }
 
+    /// <summary>Adds a unit to a primary's stream that is no command for the append-only file.</summary>
+    public void AppendNote(ReadOnlySpan<byte> unit)
+    {
+        Invariant.That(!replication.IsReplica);
+        if (replication.Backlog is null) return;
+        replication.OwnHistory();
+        replication.Append(unit);
+    }
+
     /// <summary>The data has changed outside the stream, so it is in no history that others know, and the life is over.</summary>
     public void DataDiffers(string why)
     {
@@ -277,6 +287,8 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         if (replica.Claim is null && (!IsJoined || replica.Has(ReplicaCapabilities.SnapshotOnly))) return null;
         if (replica.Claim is not { } claim) return "NOMASTERLINK This shard is durable: only its members may replicate it";
         if (claim.Shard != _shard || !IsLeading) return "NOMASTERLINK This node is not the primary of that durable shard";
+        if ((node.Conditions & (uint)NodeConditions.LogsChanges) != 0 && !replication.Primary.Reads(replica, Features.Changes))
+            return "NOMASTERLINK The log of changes is on, which this member lacks. Upgrade it, or switch the log off";
         replication.Primary.DropLinksOf(claim.Member.Node);
         replica.IsAdmitted = _rules!.Admit(claim.Member, claim.Position, replication.Primary.CanContinue(replica, history, next));
         return replica.IsAdmitted ? null : "NOMASTERLINK The record of the shard does not admit this member yet";

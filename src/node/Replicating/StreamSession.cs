@@ -20,6 +20,7 @@ internal sealed class StreamSession(
 {
     private readonly StreamErrors _errors = new(node, serving, scripts);
     private readonly RareWarnings _warnings = new();
+    private readonly CommandEncoder _copy = new();
     private Session? _session;
     private bool _hasReplacedWrite;
     private int? _missingDatabase;
@@ -82,8 +83,10 @@ internal sealed class StreamSession(
         Session session = Current;
         session.LastActive = node.Now.Monotonic;
         long changes = serving.Services.Changes, ofClients = node.Statistics.ClientCommands;
+        bool isCopied = storage.Aof.Writer.IsMuted = serving.ChangeLog?.IsCopied(call) == true;
         string? fault = replication.Software.Json.IsForeign && node.Commands.Find(call) is { } row && ForeignWrites.Concerns(row)
             ? ApplyForeign(row, call, size) : _errors.Watch(session, call, size);
+        if (isCopied) EndCopy(call, hasRun: fault is null);
         node.Statistics.CountAsNodeCommands(ofClients);
         if (fault is not null) LeaveHistoryIfChanged(changes);
         return fault;
@@ -110,6 +113,7 @@ internal sealed class StreamSession(
         else replication.Append(unit);
         _hasReplacedWrite = false;
         if (TermMarker.TryRead(unit, out TermMarker marker)) replication.History.Marker = marker;
+        else if (unit.StartsWith(TermMarker.Command)) storage.ChangeMarks?.Follow(unit);
         if (serving.KeyWaits.IsHeld) EndTransaction();
     }
 
@@ -117,6 +121,21 @@ internal sealed class StreamSession(
     {
         session.Flags = SessionFlags.Primary;
         return session;
+    }
+
+    private void EndCopy(in Arguments call, bool hasRun)
+    {
+        AofWriter writer = storage.Aof.Writer;
+        writer.IsMuted = false;
+        if (!hasRun || !writer.WantsOwn) return;
+        if (!call.TryGetEncoded(out ReadOnlySpan<byte> encoded))
+        {
+            _copy.Add(call);
+            encoded = _copy.Bytes;
+        }
+
+        writer.Append(Database, encoded, PropagationTarget.AppendOnlyFile);
+        _copy.Clear();
     }
 
     private string? ApplyForeign(CommandRow row, in Arguments call, int size)

@@ -118,6 +118,9 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     public override bool YieldsAtEachChance => node.Host.InterruptsAtEachChance;
 
     /// <inheritdoc/>
+    public override bool LogsChanges => serving.ChangeLog is not null;
+
+    /// <inheritdoc/>
     public override bool RunsOnAllShards => serving.Dispatcher.Outermost is { } session
         && (session.IsForwarded ? serving.Dispatcher.Depth == 1 : (session.Flags & SessionFlags.Primary) != 0 || node.IsLoading);
 

@@ -28,6 +28,7 @@ internal sealed class RemovedKeys(ServingModule serving) : IKeyspaceEvents
         EngineServices services = serving.Services;
         services.ExpiredFields += fields.Count;
         Propagation propagation = services.Propagation;
+        serving.ChangeLog?.LabelRemoval(database, key, isEviction: false);
         propagation.Also(database, 2 + fields.Count, PropagationTarget.Always);
         propagation.Add("HDEL"u8);
         propagation.Add(key);
@@ -43,6 +44,7 @@ internal sealed class RemovedKeys(ServingModule serving) : IKeyspaceEvents
     {
         EngineServices services = serving.Services;
         Propagation propagation = services.Propagation;
+        serving.ChangeLog?.LabelRemoval(database, key, isEviction: eventClass == EventClass.Evicted);
         propagation.Also(database, 2, PropagationTarget.Always);
         propagation.Add(serving.State.Options.LazyExpire ? "UNLINK"u8 : "DEL"u8);
         propagation.Add(key);

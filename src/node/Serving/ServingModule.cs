@@ -140,6 +140,9 @@ public sealed class ServingModule : IDisposable
     /// <summary>Their locks; null while none of them is open here.</summary>
     public ITransactionLocks? Locks { get; set; }
 
+    /// <summary>The log of changes; null while it is off.</summary>
+    public IChangeLog? ChangeLog { get; set; }
+
     /// <summary>Checks the writes of the running script; null unless that comes from the log or the stream of another server.</summary>
     public IScriptScreen? ScriptScreen { get; set; }
 

@@ -56,6 +56,9 @@ public sealed class StorageModule
     /// <summary>A file has other key groups than this node: returns whether its keys may get other slots here than they had.</summary>
     public Func<KeyGroups, bool> PlacesFreely { get; set; } = static _ => true;
 
+    /// <summary>The marks of the log of changes; null outside cluster mode.</summary>
+    public IChangeMarks? ChangeMarks { get; set; }
+
     /// <summary>Migrations of keys and slots.</summary>
     public IOpenMigrations? OpenMigrations { get; set; }
 }

@@ -1,8 +1,10 @@
 using System;
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Linq;
 using Hexad.Durability;
+using Hexad.Wire.Bus;
 
 namespace Hexad.ChangeRules;
 
@@ -56,10 +58,10 @@ public enum MoveSide
 /// <summary>Slots that are moving, and the stamp at which the source has ended their history.</summary>
 public sealed record OpenMove(MoveSide Side, long End, SlotRanges Slots)
 {
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{(int)Side}:{End}:{Slots}");
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{(int)Side}:{End}:{LogState.TextOf(Slots)}");
 
     internal static OpenMove? Parse(string text) => text.Split(':') is [("0" or "1") and var side, var stamp, var ranges]
-        && LogMark.TryNumber(stamp, out long end) && SlotRanges.TryParse(ranges, out SlotRanges? slots)
+        && LogMark.TryNumber(stamp, out long end) && LogState.SlotsOf(ranges) is { } slots
             ? new OpenMove(side == "0" ? MoveSide.Source : MoveSide.Target, end, slots)
             : null;
 }
@@ -77,13 +79,26 @@ public sealed record LogState(LogSettings Settings, long Since, string Lineage, 
     public bool IsOn => Settings.Era > 0;
 
     public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture, $"{Settings};{Since};{Lineage};{Held};{string.Join('+', Moves)}");
+        string.Create(CultureInfo.InvariantCulture, $"{Settings};{Since};{Lineage};{TextOf(Held)};{string.Join('+', Moves)}");
+
+    // A line of an append-only file has a limit, which thousands of ranges would exceed.
+    internal static string TextOf(SlotRanges slots) =>
+        slots.Ranges.Length <= SlotSet.Bytes / 8 ? $"{slots}" : "x" + Convert.ToHexString(slots.ToSet().Bits);
+
+    internal static SlotRanges? SlotsOf(string text)
+    {
+        if (!text.StartsWith('x')) return SlotRanges.TryParse(text, out SlotRanges? slots) ? slots : null;
+        byte[] bits = new byte[SlotSet.Bytes];
+        return Convert.FromHexString(text.AsSpan(1), bits, out _, out int length) == OperationStatus.Done && length == bits.Length
+            ? SlotRanges.Of(slot => SlotSet.Has(bits, slot) ? 1 : 0)
+            : null;
+    }
 
     internal static LogState? Parse(string text)
     {
         if (text.Split(';') is not [var first, var second, var lineage, var ranges, var list]
             || LogSettings.Parse(first) is not { } settings || !LogMark.TryNumber(second, out long since)
-            || !SlotRanges.TryParse(ranges, out SlotRanges? held)) return null;
+            || SlotsOf(ranges) is not { } held) return null;
         OpenMove?[] moves = [.. list.Split('+', StringSplitOptions.RemoveEmptyEntries).Select(OpenMove.Parse)];
         return moves.Contains(null) ? null : new LogState(settings, since, lineage, held, [.. moves.OfType<OpenMove>()]);
     }

@@ -49,9 +49,10 @@ public sealed record ReadPlan(Availability Availability, IReadOnlyList<Source> S
         return later.Length == 0 ? new ReadPlan(Availability.Open, [], stamp - 1) : new ReadPlan(Availability.Gap, [], later.Min());
     }
 
-    /// <summary>The position before the oldest change from which on there is no gap.</summary>
+    /// <summary>The position before the oldest change from which on there is no gap; 0-0 without slots.</summary>
     public static ChangePosition Oldest(IReadOnlyList<Offer> offers, SlotRanges slots)
     {
+        if (slots.IsEmpty) return default;
         long missing = 0;
         for (ReadPlan plan = Of(offers, slots, 1); plan.Availability != Availability.Open; plan = Of(offers, slots, plan.Through + 1))
             if (plan.Availability == Availability.Gap) missing = plan.Through;

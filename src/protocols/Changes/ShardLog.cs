@@ -48,10 +48,13 @@ public sealed class ShardLog
 
     private long Owed => Obeys(ChangeRule.FollowUp) ? Math.Max(_last.Written, _wanted) : 0;
 
+    /// <summary>Whether a write needs no new mark.</summary>
+    public bool IsMarked(StepTime now) => _clock.Read(now) <= _last.Written;
+
     /// <summary>Precedes each unit of writes. Returns their stamp.</summary>
     public long BeforeWrite(StepTime now)
     {
-        if (_clock.Read(now) > _last.Written && Obeys(ChangeRule.MarkWrites)) Mark(now, written: _clock.Last);
+        if (!IsMarked(now) && Obeys(ChangeRule.MarkWrites)) Mark(now, written: _clock.Last);
         return _last.Stamp;
     }
 

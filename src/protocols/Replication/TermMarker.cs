@@ -13,7 +13,8 @@ public readonly record struct TermMarker(ShardId Shard, Term Term)
 {
     private const string Name = "term=";
 
-    private static ReadOnlySpan<byte> Command => "*2\r\n$4\r\nPING\r\n$"u8;
+    /// <summary>How each PING with an argument begins.</summary>
+    public static ReadOnlySpan<byte> Command => "*2\r\n$4\r\nPING\r\n$"u8;
 
     /// <summary>Reads a unit of the stream; false if it is something else.</summary>
     public static bool TryRead(ReadOnlySpan<byte> unit, out TermMarker marker)

@@ -22,8 +22,9 @@ internal sealed class Coordinator(OpenParts parts, IShardData data, IShardLinks 
     {
         Invariant.That(part is { Stage: Stage.Decided, CommitsUnderWay: 0 });
         part.CommitsUnderWay = part.AwaitedSlots.Count;
+        (UnixMs time, long stamp) = (part.Record!.Time, part.Record.Stamp);
         foreach (int slot in part.AwaitedSlots)
-            send(new Request(Verb.Commit, part.Id with { Slot = slot }, []) { FromSlot = part.Id.Slot, Time = part.Record!.Time });
+            send(new Request(Verb.Commit, part.Id with { Slot = slot }, []) { FromSlot = part.Id.Slot, Time = time, Stamp = stamp });
     }
 
     /// <summary>Takes the response of a participant, if that is "yes".</summary>
@@ -114,10 +115,11 @@ internal sealed class Coordinator(OpenParts parts, IShardData data, IShardLinks 
         if (others.Length > 0)
         {
             part.MoveTo(Stage.Decided);
-            parts.Keep(part, new Decision(part.Id, time, others));
+            parts.Keep(part, new Decision(part.Id, time, others) { Stamp = data.Stamp });
         }
 
-        part.Results[request.IndexOf(own.Slot)] = data.Run(own, time, part.Record is null ? null : new RecordChange(part.Id, part.Record));
+        RecordChange? change = part.Record is { } decision ? new RecordChange(part.Id, decision) { Stamps = (0, decision.Stamp) } : null;
+        part.Results[request.IndexOf(own.Slot)] = data.Run(own, time, change);
         parts.Unlock(part);
         if (others.Length > 0)
         {

@@ -10,6 +10,9 @@ public interface IShardData
     /// <summary>Whether it may add to its stream now: it is the primary, and writes are not paused.</summary>
     bool CanWrite { get; }
 
+    /// <summary>The stamp for a record that is stored now; 0 while the log of changes is off.</summary>
+    long Stamp => 0;
+
     bool Serves(int slot);
 
     /// <summary>Whether a slot gets no new locks, because it is about to move.</summary>

@@ -92,11 +92,11 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     }
 
     /// <summary>Runs an intent at the time of its transaction and deletes it, in one step. Returns its result.</summary>
-    public byte[] Commit(OpenPart part, UnixMs time = default)
+    public byte[] Commit(OpenPart part, UnixMs time = default, long stamp = 0)
     {
         Invariant.That(part.Stage == Stage.Prepared);
         part.Claim!.Time = part.TimeFor(time, data.Now.Wall);
-        byte[] result = data.Run(part.Part!, part.Claim.Time, new RecordChange(part.Id, null));
+        byte[] result = data.Run(part.Part!, part.Claim.Time, new RecordChange(part.Id, null) { Stamps = (part.Record!.Stamp, stamp) });
         parts.Remove(part);
         return result;
     }
@@ -192,7 +192,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     private void Prepare(OpenPart part, Request request)
     {
         part.MoveTo(Stage.Prepared);
-        parts.Keep(part, new Intent(part.Id, part.Claim!.Time, request.FromSlot, part.Part!));
+        parts.Keep(part, new Intent(part.Id, part.Claim!.Time, request.FromSlot, part.Part!) { Stamp = data.Stamp });
         data.Store(new RecordChange(part.Id, part.Record));
         RespondOnceReplicated(request, Response.Yes with { LockTime = LockTimeOf(part) });
     }
@@ -225,7 +225,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
             Drop(part);
             RespondOnceReplicated(request, Response.Yes);
         }
-        else RespondOnceReplicated(request, new Response(Verdict.Yes, [Commit(part, request.Time)]));
+        else RespondOnceReplicated(request, new Response(Verdict.Yes, [Commit(part, request.Time, request.Stamp)]));
     }
 
     private void End(OpenPart part, Response refusal)

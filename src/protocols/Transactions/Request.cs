@@ -57,6 +57,9 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
     /// <summary>The time at which all parts run, which is that of the latest lock; 0 until all locks are granted.</summary>
     public UnixMs Time { get; init; }
 
+    /// <summary>With <see cref="Verb.Commit"/>: the stamp of the decision. 0 is not sent.</summary>
+    public long Stamp { get; init; }
+
     /// <summary>Where the receiver sends its response. It is not a part of the message.</summary>
     public object? Sender { get; init; }
 
@@ -85,6 +88,7 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
             WaitMs = waitMs,
             StepTimeoutMs = stepTimeoutMs,
             Time = extension == 0 ? default : TransactionRecord.ReadTime(ref fields),
+            Stamp = extension != 0 && fields.HasMore ? TransactionRecord.ReadStamp(ref fields) : 0,
             Sender = sender,
         };
         if (!fields.IsComplete || request.Verb > Verb.Inquire || (request.HasParts && request.IndexOf(id.Slot) < 0)) return null;
@@ -96,11 +100,12 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
         const int HeadBytes = 64;
         int capacity = HeadBytes;
         foreach (Part part in Parts) capacity += part.BufferedBytes;
-        bool isExtended = Parts.Length == 0 ? Time != default : Parts[0].Format == PartFormat.KeyLocks;
+        bool isExtended = Parts.Length == 0 ? Time != default || Stamp != 0 : Parts[0].Format == PartFormat.KeyLocks;
         FieldWriter fields = Id.Write(new FieldWriter(capacity).Number((int)Verb + (isExtended ? Extended : 0)));
         fields.Number(Parts.Length).Number(FromSlot).Flag(IsLocked).Number(WaitMs).Number(StepTimeoutMs);
         foreach (Part part in Parts) part.Write(fields);
-        return isExtended ? fields.Number(Time.Value) : fields;
+        if (isExtended) fields.Number(Time.Value);
+        return Stamp == 0 ? fields : fields.Number(Stamp);
     }
 
     internal static int IndexOf(Part[] parts, int slot)

@@ -25,7 +25,7 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
             TransactionRecordKind.Decision => new Decision(id, time, fields.Slots()),
             _ => null,
         };
-        if (record is not null && fields.HasMore) record = record with { Stamp = ReadTime(ref fields).Value };
+        if (record is not null && fields.HasMore) record = record with { Stamp = ReadStamp(ref fields) };
         return fields.IsComplete ? record : null;
     }
 
@@ -36,6 +36,13 @@ public abstract record TransactionRecord(PartId Id, UnixMs Time)
         long ms = fields.Number();
         fields.Require(ms is >= 0 and < long.MaxValue / 1000);
         return new UnixMs(ms);
+    }
+
+    internal static long ReadStamp(ref FieldReader fields)
+    {
+        long stamp = fields.Number();
+        fields.Require(stamp is > 0 and < 1L << 52);
+        return stamp;
     }
 
     private protected FieldWriter Begin(TransactionRecordKind kind, int moreBytes) =>
@@ -60,4 +67,8 @@ public sealed record Decision(PartId Id, UnixMs Time, int[] Others) : Transactio
 }
 
 /// <summary>A record is stored under an id, or deleted if it is null.</summary>
-public readonly record struct RecordChange(PartId Id, TransactionRecord? Record);
+public readonly record struct RecordChange(PartId Id, TransactionRecord? Record)
+{
+    /// <summary>If a part runs with the change: the stamps of its intent and of its decision, as far as they have one.</summary>
+    public (long OfIntent, long OfDecision) Stamps { get; init; }
+}

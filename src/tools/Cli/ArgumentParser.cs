@@ -121,6 +121,7 @@ public sealed class ArgumentParser
             case "--slave" or "--replica": return TakeMode(CliMode.Replica);
             case "--stat": return TakeMode(CliMode.Stat);
             case "--scan": return TakeMode(CliMode.Scan);
+            case "--changes": return TakeMode(CliMode.Changes);
             case "--pipe": return TakeMode(CliMode.Pipe);
             case "--bigkeys": return TakeMode(CliMode.BigKeys);
             case "--memkeys": return TakeMode(CliMode.MemoryKeys);
@@ -172,6 +173,7 @@ public sealed class ArgumentParser
                 _options.Pattern = QuotedText.Unquote(LosslessUtf8.GetBytes(value));
                 if (_options.Pattern is null) End(ParseOutcome.Wrong("Invalid quoted string specified for --quoted-pattern.\n"));
                 break;
+            case "--since": _options.Since = value; break;
             case "--count": _options.ScanCount = CNumber.Int32(value); break;
             case "--intrinsic-latency":
                 TakeMode(CliMode.IntrinsicLatency);

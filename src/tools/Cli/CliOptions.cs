@@ -22,6 +22,7 @@ public enum CliMode
     HotKeys,
     Stat,
     Scan,
+    Changes,
     LruTest,
     Hints,
     Cluster,
@@ -111,6 +112,9 @@ public sealed record CliOptions
 
     /// <summary>The key pattern for SCAN.</summary>
     public byte[]? Pattern { get; set; }
+
+    /// <summary>The start of <c>--changes</c>, as it was typed.</summary>
+    public string? Since { get; set; }
 
     /// <summary>The COUNT option of SCAN. 0 means the default of the server.</summary>
     public int ScanCount { get; set; }

@@ -74,7 +74,7 @@ public static class CliProgram
         if (!session.Connect(quiet: false)) return 1;
         Connection connection = session.Connection!;
         console.NeedsReader = options.Mode is CliMode.Latency or CliMode.LatencyHistory or CliMode.LatencyDistribution or CliMode.Replica
-            or CliMode.Stat or CliMode.LruTest or CliMode.Scan;
+            or CliMode.Stat or CliMode.LruTest or CliMode.Scan or CliMode.Changes;
         try
         {
             return options.Mode switch
@@ -89,6 +89,7 @@ public static class CliProgram
                 CliMode.KeyStatistics => new KeyStatistics(connection, options, console).Run(),
                 CliMode.HotKeys => new HotKeys(connection, options, console).Run(),
                 CliMode.Stat => new StatMode(connection, options, console).Run(),
+                CliMode.Changes => new ChangesMode(connection, options, console).Run(),
                 CliMode.LruTest => new LruTest(connection, options, console).Run(),
                 _ => KeyScan.PrintAll(connection, options, console),
             };

@@ -68,6 +68,8 @@ internal static class UsageText
           --latency-dist         Show the latency of PING as a spectrum of colors (--mono: shades of gray).
           --intrinsic-latency <sec>  Measure for this many seconds how long the system interrupts a running process.
           --scan                 List all keys. Options: --pattern <glob>, --quoted-pattern <text>, --count <n>.
+          --changes              Print the stream of changes as lines of JSON until interrupted. Options: --pattern <glob>,
+                                 --since <time> (a date, 15m, a position or oldest: prints what has changed, and ends).
           --bigkeys, --memkeys   Find the largest key of each type, by number of elements or by memory usage.
           --memkeys-samples <n>  Like --memkeys, but sample this many elements of each key.
           --keystats             Report the memory and length of all keys: the largest, their distribution, totals for each type.

@@ -78,6 +78,9 @@ public static class ClusterCommands
         new("set-timeout", 2, "host:port milliseconds", "Sets cluster-node-timeout on all nodes."),
         new("copy-config", -1, AnyNode, "Gives all nodes the users and the shared options of this node."),
         new("durability", 2, "host:port on|off", "Makes all shards durable, so that no acknowledged write is lost, or ends that."),
+        new("changes", -2, "host:port on | off | purge time", "Switches the log of changes, or deletes its history before a time.",
+            ("max-age <arg>", "For how long each node keeps it, such as 90m or 7d (default: 24h)"),
+            ("max-size <arg>", "How much each node keeps of it, such as 10gb (default: 1gb)")),
         new("key-groups", -1, "host:port [add known|name=prefix,... | remove name]",
             "Lists or changes the prefixes whose keys share a slot.",
             ("delete-keys", "Deletes the keys that would get another slot; make a backup first"),
@@ -181,7 +184,7 @@ public static class ClusterCommands
             case "add-node":
                 return TryEndpoint([arguments[0]], log, out Endpoint added) && TryEndpoint([arguments[1]], log, out Endpoint existing)
                     ? new NodeCommands(request, log).Add(added, existing) : 1;
-            case "del-node" or "call" or "set-timeout" or "durability" or "key-groups" or "backup" or "restore":
+            case "del-node" or "call" or "set-timeout" or "durability" or "changes" or "key-groups" or "backup" or "restore":
                 return TryEndpoint([arguments[0]], log, out Endpoint first) ? OnNode(request, log, first) : 1;
             default:
                 return TryEndpoint(arguments, log, out Endpoint any) ? OnCluster(request, log, any) : 1;
@@ -195,6 +198,7 @@ public static class ClusterCommands
         "set-timeout" => new NodeCommands(request, log).SetTimeout(node, request.Arguments[1]),
         "key-groups" => new KeyGroupsCommand(request, log).Run(node, [.. request.Arguments.Skip(1)]),
         "durability" => new DurabilityCommand(request, log).Run(node, request.Arguments[1]),
+        "changes" => new ChangesCommand(request, log).Run(node, [.. request.Arguments.Skip(1)]),
         "backup" => new TransferCommands(request, log).Backup(node, request.Arguments[1]),
         _ => new TransferCommands(request, log).Restore(node, request.Arguments[1]),
     };

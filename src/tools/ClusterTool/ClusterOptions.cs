@@ -46,6 +46,8 @@ public static class ClusterOptions
         "patience" => request with { PatienceSeconds = int.TryParse(value, out int seconds) ? seconds : -1 },
         "uptime" => request with { UptimeSeconds = int.TryParse(value, out int uptime) ? uptime : -1 },
         "key-group" => request with { KeyGroups = $"{request.KeyGroups};{value}" },
+        "max-age" => request with { MaxAge = value },
+        "max-size" => request with { MaxSize = value },
         "when" => request with { When = value },
         "require" => request with { Require = value },
         "master-id" => request with { MasterId = value },

@@ -39,6 +39,12 @@ public sealed record ClusterRequest
     /// <summary>Whether the shards of a new cluster are durable.</summary>
     public bool Durable { get; init; }
 
+    /// <summary>For how long nodes keep the log of changes, as it was typed.</summary>
+    public string? MaxAge { get; init; }
+
+    /// <summary>How much each node keeps of it.</summary>
+    public string? MaxSize { get; init; }
+
     /// <summary>The key groups of a new cluster, as text.</summary>
     public string KeyGroups { get; init; } = "";
 

@@ -137,6 +137,14 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
         return RunTool(log => new DurabilityCommand(request, log) { PatienceMs = ConnectTimeoutMs }.Run(plain.Endpoint, "on"), stop);
     }
 
+    /// <summary>The same for switching the log of changes on.</summary>
+    public bool LogChanges(ManualResetEventSlim stop)
+    {
+        console.WriteLine("Switching the log of changes on");
+        console.Flush();
+        return RunTool(log => new ChangesCommand(new ClusterRequest { Command = "changes" }, log).Run(nodes[0].Endpoint, ["on"]), stop);
+    }
+
     private bool AddKeyGroups(KeyGroups groups, ManualResetEventSlim stop) => RunTool(log =>
         new KeyGroupsCommand(new ClusterRequest { Command = "key-groups" }, log) { PatienceMs = ConnectTimeoutMs }
             .Run(nodes[0].Endpoint, ["add", groups.ToString()]), stop);

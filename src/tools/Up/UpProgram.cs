@@ -23,6 +23,9 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     /// <summary>Whether the shards are made durable, also those of an existing cluster.</summary>
     public bool Durable { get; init; }
 
+    /// <summary>Whether the log of changes is switched on.</summary>
+    public bool LogsChanges { get; init; }
+
     /// <summary>Whether the cluster is one shard that looks like a standalone server.</summary>
     public bool SingleShard { get; init; }
 
@@ -153,6 +156,7 @@ public static class UpProgram
         Option<int?> timeout = NumberOption("--node-timeout", "cluster-node-timeout, in milliseconds [default: 15000]");
         var detach = new Option<bool>("--detach") { Description = "Return once all nodes are healthy, and leave the cluster running" };
         var durable = new Option<bool>("--durable") { Description = "Make the shards durable: no acknowledged write is lost" };
+        var changes = new Option<bool>("--changes") { Description = "Keep a log of changes that XREAD reads; implies --durable" };
         var single = new Option<bool>("--single-shard")
         {
             Description = "One shard of three nodes that looks like a standalone server, for clients without cluster support",
@@ -165,7 +169,7 @@ public static class UpProgram
             + "The directory keeps the cluster: run the same command again to restart it.";
         var command = new Command("up", summary)
         {
-            nodes, replicas, port, primaryPort, databases, folder, timeout, durable, single, known, groups, detach, server,
+            nodes, replicas, port, primaryPort, databases, folder, timeout, durable, changes, single, known, groups, detach, server,
         };
         command.SetAction(parsed => Up(
             new UpRequest(
@@ -173,7 +177,8 @@ public static class UpProgram
                     FullPath(parsed.GetValue(folder) ?? DefaultFolder),
                 parsed.GetValue(timeout), parsed.GetValue(detach), parsed.GetValue(server))
             {
-                Durable = parsed.GetValue(durable),
+                Durable = parsed.GetValue(durable) || parsed.GetValue(changes),
+                LogsChanges = parsed.GetValue(changes),
                 SingleShard = parsed.GetValue(single),
                 PrimaryPort = parsed.GetValue(primaryPort),
                 KeyGroups = string.Join(';', [parsed.GetValue(known) ? KeyGroups.KnownWord : "", .. parsed.GetValue(groups) ?? []]),
@@ -272,7 +277,8 @@ public static class UpProgram
             request.RenewRemoved(folder, nodes, console);
             if (request.PrimaryPort is { } port) new OneServerPort(nodes, folder).Write(port);
             if (!cluster.Start(program, leading, stop) || !cluster.Form(KeyGroups.Parse(request.KeyGroups), stop)
-                || (request.Durable && !(cluster.MakeDurable(stop) && new SyncedWrites(nodes, folder, console).SwitchOn(stop))))
+                || (request.Durable && !(cluster.MakeDurable(stop) && new SyncedWrites(nodes, folder, console).SwitchOn(stop)))
+                || (request.LogsChanges && !cluster.LogChanges(stop)))
             {
                 cluster.StopStarted();
                 return 1;

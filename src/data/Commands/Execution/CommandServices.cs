@@ -110,6 +110,9 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// <summary>Whether all shards run the present call, or it is repeated from a primary or a log.</summary>
     public virtual bool RunsOnAllShards => false;
 
+    /// <summary>Whether the log of changes is on.</summary>
+    public virtual bool LogsChanges => false;
+
     /// <summary>Whether the present call is for a client of <c>primary-port</c> of a sharded cluster.</summary>
     public virtual bool ShowsOneServer => false;
 

@@ -36,7 +36,7 @@ public static class Features
         new("key-locks", int.MaxValue),
         .. DataTypes.All.Where(static type => type.Feature is not null)
             .Select(static type => new Feature(type.Feature!, type.OldestRedis)).Distinct(),
-        new("unicode-words", int.MaxValue),
+        new("unicode-words", int.MaxValue), new("changes", int.MaxValue),
     ];
 
     /// <summary>What this release has.</summary>
@@ -69,6 +69,9 @@ public static class Features
 
     /// <summary>Indexes with UNICODEWORDS.</summary>
     public static FeatureSet UnicodeWords { get; } = FeatureSet.Parse("unicode-words");
+
+    /// <summary>The marks of the log of changes, and stamps in the records of transactions.</summary>
+    public static FeatureSet Changes { get; } = FeatureSet.Parse("changes");
 
     private static FeatureSet NewerPayloads { get; } = FeatureSet.Parse("newer-payloads");
 

@@ -126,6 +126,12 @@ internal static class KeySearch
             return;
         }
 
+        if (call.Services is { Options.IsSharded: true, LogsChanges: true })
+        {
+            call.Reply.Error("ERR SWAPDB is refused while the log of changes is on: it would be no change of one hash slot"u8);
+            return;
+        }
+
         if (!TryIndex(ref call, 1, ErrorReplies.InvalidFirstDb, out int first)
             || !TryIndex(ref call, 2, ErrorReplies.InvalidSecondDb, out int second))
             return;

@@ -1,4 +1,5 @@
 using System;
+using System.Buffers.Binary;
 using System.Collections.Generic;
 using Hexad.Cluster;
 using Hexad.Core;
@@ -21,6 +22,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     // Long messages take turns, and leave the buffer short for the frames of others.
     private readonly Queue<(Frame Frame, Queue<ReadOnlyMemory<byte>> Unsent)> _long = new();
     private bool _awaitsFlush;
+    private long _sentStamp;
 
     public ClusterNode Peer => peer;
 
@@ -153,9 +155,22 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
 
     private void WriteHeader(Frame frame, int payloadBytes)
     {
+        if (serving.ChangeLog is { } log && log.LastStamp > _sentStamp) WriteStamp(log.LastStamp);
         frame.Write(_output.Reserve(Frame.HeaderBytes), payloadBytes);
         _output.Advance(Frame.HeaderBytes);
     }
+
+    private void WriteStamp(long stamp)
+    {
+        _sentStamp = stamp;
+        if (link is null || peer.IsOlderHexad) return;
+        Span<byte> payload = stackalloc byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(payload, stamp);
+        Write(new Frame(FrameKind.Stamp, 0), payload);
+    }
+
+    private bool TakeAny(Frame frame, ReadOnlySpan<byte> payload) => frame.Kind != FrameKind.Stamp ? Take(frame, payload)
+        : BinaryPrimitives.TryReadInt64LittleEndian(payload, out long stamp) && serving.ChangeLog?.TryHear(stamp) != false;
 
     private void FlushLater()
     {
@@ -198,7 +213,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
             Frame frame = Frame.Read(bytes[used..], out int length);
             bool isValid = (uint)length <= Frame.MaxPayloadBytes && frame.Slot is >= -1 and < SlotIndex.Count;
             if (isValid && bytes.Length - used - Frame.HeaderBytes < length) break;
-            if (isValid && Take(frame, bytes.Slice(used + Frame.HeaderBytes, length)))
+            if (isValid && TakeAny(frame, bytes.Slice(used + Frame.HeaderBytes, length)))
             {
                 used += Frame.HeaderBytes + length;
                 continue;

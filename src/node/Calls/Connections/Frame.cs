@@ -61,6 +61,9 @@ internal enum FrameKind : byte
 
     /// <summary>A request has no outcome yet, because it waits for a key or for replicas.</summary>
     Blocked,
+
+    /// <summary>Both ways, and only while the log of changes is on: the sender's stamp, for all frames that follow.</summary>
+    Stamp,
 }
 
 [Flags]

@@ -52,6 +52,8 @@ internal sealed class GroupCheck(NodeState node, ServingModule serving, StorageM
     {
         ClusterMachine machine = cluster.Machine;
         if (node.IsLoading) return "a node is loading its data";
+        if ((node.Conditions & (uint)NodeConditions.LogsChanges) != 0)
+            return "the log of changes is on, whose positions name hash slots. Switch it off first, and on again afterwards";
         if (machine.Layout is { Stage: not ShardStage.Lasting }) return "the single shard is being converted";
         if (cluster.Routing.Obstacle?.Invoke() is not null || machine.IsDecidingSlots || cluster.View.HasOpenMoves)
             return "hash slots are being moved";

@@ -117,6 +117,12 @@ internal sealed class ConfigChange(Node node, Session session, List<(string Name
 
     private void TakeAofFolder()
     {
+        if (Changed(OptionId.AppendOnly) && !_node.State.Options.AppendOnly && _node.Serving.ChangeLog is not null)
+        {
+            Refuse(Failed("appendonly", "The append-only file is the log of changes. Switch that off first"));
+            return;
+        }
+
         if (!Changed(OptionId.AppendOnly) || !_node.State.Options.AppendOnly)
         {
             LoadCertificates();

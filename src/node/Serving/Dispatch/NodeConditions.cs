@@ -44,4 +44,6 @@ public enum NodeConditions : uint
     OlderMember = 1 << 15,
     /// <summary>A node of a single shard is not its primary, or cannot be sure that it still is.</summary>
     NotPrimary = 1 << 16,
+    /// <summary>The log of changes is on, and a call may name its stream.</summary>
+    LogsChanges = 1 << 17,
 }

@@ -55,7 +55,7 @@ internal sealed class PropagationWriter(ServingModule serving)
         if (said.Count == 0) return;
         foreach (IPropagationSink sink in serving.Sinks)
         {
-            if (sink.WantsOwn) Items(sink, said);
+            if (sink.WantsOwn) Items(sink, said, isTransaction: MayHaveLabels(said));
         }
 
         said.Clear();
@@ -105,19 +105,19 @@ internal sealed class PropagationWriter(ServingModule serving)
     {
         if (itself) said.Also(session.Db.Index, call);
         // Expired keys that a scan has removed on its way are no transaction.
-        bool several = said.Count > 1 && (row.Flags & Flags.TouchesArbitraryKeys) == 0;
+        bool several = (said.Count > 1 && (row.Flags & Flags.TouchesArbitraryKeys) == 0) || MayHaveLabels(said);
         foreach (IPropagationSink sink in serving.Sinks)
-        {
-            if (!sink.Wants(session)) continue;
-            if (several) sink.BeginTransaction();
-            Items(sink, said);
-            if (several) sink.EndTransaction();
-        }
+            if (sink.Wants(session)) Items(sink, said, several);
     }
 
-    private static void Items(IPropagationSink sink, Propagation said)
+    // A label of the log of changes must stay with its command.
+    private bool MayHaveLabels(Propagation said) => said.Count > 1 && serving.ChangeLog is not null;
+
+    private static void Items(IPropagationSink sink, Propagation said, bool isTransaction)
     {
+        if (isTransaction) sink.BeginTransaction();
         foreach (PropagatedCommand item in said.Items)
             sink.Append(item.Database, said.Bytes.Slice(item.Start, item.Length), item.Target);
+        if (isTransaction) sink.EndTransaction();
     }
 }

@@ -57,7 +57,7 @@ public sealed class ReplyGate(NodeState node, ServingModule serving) : IReplyGat
     public long EndedTerms { get; private set; }
 
     /// <summary>The offset up to which output may leave.</summary>
-    internal long Committed => _term is null ? long.MaxValue : _term.Committed.Value;
+    public long Committed => _term is null ? long.MaxValue : _term.Committed.Value;
 
     /// <summary>While this node's log has failed: output that waits for a later offset would wait until the disk is mended.</summary>
     internal long? CommitLimit => _term?.CommitLimit?.Value;

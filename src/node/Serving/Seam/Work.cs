@@ -22,6 +22,9 @@ public enum Worker
 
     /// <summary>The records of durable shards, which must not wait for nodes.conf.</summary>
     Records,
+
+    /// <summary>Reading the log of changes, which must delay no write.</summary>
+    Changes,
 }
 
 /// <summary>

@@ -23,7 +23,7 @@ namespace Hexad.Storage;
 /// <param name="node">The node.</param>
 /// <param name="whenChanged">Called when another manifest is on disk.</param>
 /// <param name="whenFailed">Called when the manifest could not be written.</param>
-internal sealed class AofFiles(NodeState node, StorageModule storage, Action whenChanged, Action<FileWork> whenFailed)
+public sealed class AofFiles(NodeState node, StorageModule storage, Action whenChanged, Action<FileWork> whenFailed)
 {
     /// <summary>What the name of the mark of a failed sync adds to that of its increment.</summary>
     public const string UnsyncedSuffix = ".unsynced";
@@ -204,7 +204,8 @@ internal sealed class AofFiles(NodeState node, StorageModule storage, Action whe
     public void RemoveHistory()
     {
         if (IsRemovingHistory || !IsTaken || !IsSaved) return;
-        AofFile[] old = [.. Manifest.History.Where(file => file.KeptIn is not null || !node.Options.AppendKeepHistory)];
+        bool Stays(AofFile file) => node.Options.AppendKeepHistory || storage.ChangeMarks?.Keeps(file) == true;
+        AofFile[] old = [.. Manifest.History.Where(file => file.KeptIn is not null || !Stays(file))];
         if (old.Length == 0) return;
         IsRemovingHistory = true;
         string folder = Folder;

@@ -162,6 +162,7 @@ internal sealed class AofLoad : IStreamTarget
     {
         Authors.Read(unit);
         _groups.Read(unit);
+        if (unit[0] == '#') _storage.ChangeMarks?.Load(unit);
         if (unit[0] != '#') Place = Place with { IsPassed = true };
         else if (ReplicationPlace.TryRead(unit, _history, out ReplicationPlace place)) Reached(place, namesId: unit.Count((byte)':') > 2);
         else if (MemberNote.TryRead(unit, out MemberNote note)) _announced = note;

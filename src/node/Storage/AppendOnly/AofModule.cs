@@ -116,6 +116,9 @@ public sealed class AofModule : IModule
     /// <summary>See <see cref="AofFiles.ManifestPath"/>.</summary>
     public string ManifestPath => _files.ManifestPath;
 
+    /// <summary>The files, for the log of changes.</summary>
+    public AofFiles Files => _files;
+
     private long CurrentBytes => _otherBytes + (Writer.IsOpen ? Writer.FileBytes : 0);
 
     /// <inheritdoc/>

@@ -135,6 +135,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <summary>The most bytes that a replica lets wait for a disk that has failed or stalled.</summary>
     public int MaxWaitingBytes { get; set; } = 64 << 20;
 
+    /// <summary>Whether it ignores what the running command propagates: a replica appends that command itself.</summary>
+    public bool IsMuted { get; set; }
+
     /// <summary>For tests that need a slow disk: how long each append is delayed.</summary>
     public long FlushDelayMs { get; set; }
 
@@ -155,7 +158,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private bool SyncsEachSecond => node.Options.AppendFsync == AppendFsync.EverySecond;
 
     /// <inheritdoc/>
-    public bool Wants(Session session) => IsOpen && !storage.Aof.IsLoading;
+    public bool Wants(Session session) => IsOpen && !storage.Aof.IsLoading && !IsMuted;
 
     /// <inheritdoc/>
     public void NotePosition(Session session) => session.LoggedTo = End;
@@ -172,17 +175,20 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         _dropped = 0;
         HasFailed = CanRetry = _isRetrying = _needsNewFile = false;
         Continue(path, fileBytes);
+        storage.ChangeMarks?.FileBegins(continues: false);
     }
 
     /// <summary>Puts the rest of the commands so far on disk, and continues with another file.</summary>
     public void SwitchTo(string path)
     {
+        storage.ChangeMarks?.FileEnds();
         NotePlace();
         Flush();
         // With any policy: a power failure must not keep commands of the next file, and lose earlier ones.
         if (IsOpen && !HasFailed && node.Options.AppendFsync == AppendFsync.No) SyncAppended();
         _switchedAt = _submitted;
         Continue(path, 0);
+        storage.ChangeMarks?.FileBegins(continues: true);
     }
 
     /// <summary>Puts the rest on disk and ends.</summary>
@@ -280,6 +286,14 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <summary>Appends an annotation.</summary>
     public void Note(ReadOnlySpan<byte> line) => _filling.AddEncoded(line);
 
+    /// <summary>Appends an annotation from which on the file can be read: the next command names its database.</summary>
+    public void NoteStart(ReadOnlySpan<byte> line)
+    {
+        Invariant.That(!_transactionBegun);
+        Note(line);
+        _selected = -1;
+    }
+
     /// <summary>Tries again to append what could not be written, for example because the disk was full.</summary>
     public void Retry()
     {
@@ -310,6 +324,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
             {
                 if (path != Path) return;
                 _reservedTo = ((FileWork)work).Size;
+                if (((FileWork)work).Fault == FileFault.NoSpace) storage.ChangeMarks?.DiskIsShort();
                 IsShortOfSpace = ((FileWork)work).Fault == FileFault.NoSpace && _reservedTo < needed;
                 if (IsShortOfSpace) Report((FileWork)work);
                 else whenSafer();

@@ -322,6 +322,8 @@ public sealed class RdbLoad
     {
         if (fault is null && !OnlyChecks && IsFirstData && _serving.OpenTransactions?.TryLoad(Decoder.Facts.Transactions) == false)
             fault = "Bad data format: the record of a transaction across shards";
+        if (fault is null && !OnlyChecks && IsFirstData && _storage.ChangeMarks?.TryLoad(Decoder.Facts.ChangeMark) == false)
+            fault = "Bad data format: the mark of the log of changes";
         if (fault is null && !_storage.Persistence.IsReady)
         {
             // The base of a log may have no key.

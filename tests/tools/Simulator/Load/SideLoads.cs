@@ -26,11 +26,12 @@ public static class SideLoads
             ["series"] = static cluster => new SeriesLoad(cluster),
             [GroupLoad.Name] = static cluster => new GroupLoad(cluster),
             [GroupChanges.Name] = static cluster => new GroupChanges(cluster),
+            [ChangeLoad.Name] = static cluster => new ChangeLoad(cluster),
             [PortTransactions.Name] = static cluster => new PortTransactions(cluster),
         };
 
     /// <summary>Draws each by itself, so that a new one changes only the schedules that get it.</summary>
-    /// <remarks>Changes of the key groups are not drawn: they keep the faults that move slots and members from happening.</remarks>
-    public static string[] Draw(ulong seed) => [.. All.Keys.Where(name => name != GroupChanges.Name
+    /// <remarks>Changes of the key groups and the log of changes are not drawn: they keep some faults from happening.</remarks>
+    public static string[] Draw(ulong seed) => [.. All.Keys.Where(name => name is not (GroupChanges.Name or ChangeLoad.Name)
         && new SeededRandom(name.Aggregate(seed, static (hash, letter) => (hash * 31) + letter)).Below(Odds) == 0)];
 }

@@ -81,6 +81,11 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public Databases Keyspace => _node.State.Databases;
 
+    /// <summary>The name of the stream of changes; empty while the log is off.</summary>
+    public string ChangeStream => _node.Changes!.StreamName;
+
+    public long ChangeStamp => _node.Serving.ChangeLog?.LastStamp ?? 0;
+
     public override SegmentPool Segments => _node.State.Segments;
 
     public override ClusterMachine? Cluster => _node.Cluster is { IsStarted: true } part ? part.Machine : null;

@@ -66,7 +66,9 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
         IEnumerable<PlannedFault> added = Cluster.Primaries == 1 || !names.Contains(Load.PortTransactions.Name) ? []
             : usual.Where(static fault => fault.Kind != FaultKind.SickShard).Select(static fault => fault.Episode).Distinct()
                 .Select(episode => new PlannedFault(usual[^1].Number + 1 + episode, episode, aimed[random.Below(aimed.Length)]));
-        return this with { Cluster = Cluster with { SideLoads = names }, Faults = [.. added.Concat(usual).OrderBy(static f => f.Episode)] };
+        ClusterPlan plan = !names.Contains(Load.ChangeLoad.Name) ? Cluster
+            : Cluster with { HasPrimaryPort = true, Log = Cluster.Log ?? Options.AppendFsync.EverySecond };
+        return this with { Cluster = plan with { SideLoads = names }, Faults = [.. added.Concat(usual).OrderBy(static f => f.Episode)] };
     }
 
     /// <summary>The same with only some of its faults.</summary>

@@ -162,7 +162,7 @@ public sealed class Disk
         _journal.Add(new NameChange(path, _names[path]) { Gone = other, InPlaceOfGone = _names[other] });
     }
 
-    internal void Delete(string path)
+    public void Delete(string path)
     {
         _locks.Remove(path);
         if (!_names.Remove(path, out DiskFile? file)) return;

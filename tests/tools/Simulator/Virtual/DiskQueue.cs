@@ -94,7 +94,9 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
         world.At(world.NowUs + us, this, lane, ++_generation[lane]);
     }
 
+    // Readers of changes would never catch up if all their reads were slow.
     private bool IsSlowRead(FileWork work) => Disk.LoadsSlowly && work.Verb == FileVerb.Read
+        && (work.Worker != Worker.Changes || work.Offset % 4 == 1)
         && (work.Path.EndsWith(".rdb", StringComparison.Ordinal) || work.Path.EndsWith(".aof", StringComparison.Ordinal));
 
     private static bool IsSync(FileVerb verb, int step) => verb switch

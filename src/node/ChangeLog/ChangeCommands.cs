@@ -1,0 +1,86 @@
+using Hexad.Access;
+using Hexad.ChangeRules;
+using Hexad.Clustering;
+using Hexad.Commands;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.ChangeLog;
+
+/// <summary>The commands that switch the log of changes, and read it.</summary>
+public static class ChangeCommands
+{
+    private const Flags Usual = Flags.Admin | Flags.Stale | Flags.NoScript | Flags.NoMulti;
+    private const string IsOff = "the log of changes is off";
+
+    [Command("CLUSTER|CHANGES", arity: -3, Usual, Group.Cluster, since: "8.4.0",
+        syntax: "action:(ON on:{era:integer max-age-ms:integer max-bytes:integer} | OFF | PURGE unix-time-ms:integer)",
+        Summary = "Switches the log of changes on or off for this shard, or deletes its history before a time.", Complexity = "O(1)")]
+    public static void Switch(
+        ref CommandContext call, Session session, ServingModule serving, ClusterModule? cluster, ChangesModule? changes)
+    {
+        if (!ClusterCommands.IsReady(ref call, cluster, out _)) return;
+        string? reason;
+        if (call.Count == 3 && call.IsKeyword(2, "OFF"u8))
+        {
+            reason = changes!.SwitchOff();
+        }
+        else if (call.Count == 6 && call.IsKeyword(2, "ON"u8))
+        {
+            if (!TryNumber(ref call, 3, out long era) || !TryNumber(ref call, 4, out long ageMs) || !TryNumber(ref call, 5, out long bytes))
+                return;
+            reason = changes!.Configure(new LogSettings(era, ageMs, bytes));
+        }
+        else if (call.Count == 4 && call.IsKeyword(2, "PURGE"u8))
+        {
+            if (!TryNumber(ref call, 3, out long before)) return;
+            reason = changes!.IsOn ? changes.Configure(changes.Settings with { Purged = before - 1 }) : IsOff;
+        }
+        else
+        {
+            call.Reply.Error(ErrorReplies.Syntax);
+            return;
+        }
+
+        if (reason is not null)
+        {
+            call.Reply.Error($"ERR The log of changes stays as it is: {reason}");
+            return;
+        }
+
+        serving.Commit.Gate.ReadsEverything(session);
+        call.Reply.Ok();
+    }
+
+    // XREAD and XRANGE run as this command if they name the stream. So its permission is theirs, and no slot routes them.
+    [Command("XCHANGES", arity: -4, Usual, Group.Server, since: "8.4.0",
+        syntax: "[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS stream:{name id}", Tips = "nondeterministic_output",
+        Summary = "Returns the changes of all shards after a position, as XREAD does for the stream of changes.",
+        Complexity = "O(N+M) where N is the number of changes that are returned, and M that of the shards.")]
+    public static void Read(ref CommandContext call, Session session, NodeState node, ChangesModule? changes)
+    {
+        if (changes is not { IsOn: true }) call.Reply.Error($"ERR There is no stream of changes: {IsOff}");
+        else if (!MayReadEverything(session.User, call.Row, call.Arguments))
+            call.Reply.Error("NOPERM The stream of changes needs the permission to read all keys of all databases"u8);
+        else if (!call.MayBlock) call.Reply.Error("ERR The stream of changes cannot be read by a call that must not wait"u8);
+        else if (StreamCall.Parse(call.Arguments, node.Options.IsSharded, out string error) is not { } wanted) call.Reply.Error(error);
+        else if (!changes.Reads.TryBegin(session, wanted))
+            call.Reply.Error($"TRYAGAIN This node has {ChangeReads.MaxCount} readers of the stream of changes already");
+    }
+
+    private static bool MayReadEverything(SessionUser? user, CommandRow row, in Arguments call)
+    {
+        if (user is null || user.IsUnrestricted) return true;
+        foreach (Selector selector in ((User)user).Rights.Selectors)
+            if (selector is { AllowsReadingAllKeys: true, AllowsAllDatabases: true } && selector.Allows(row, call)) return true;
+        return false;
+    }
+
+    private static bool TryNumber(ref CommandContext call, int index, out long number)
+    {
+        if (!call.TryLong(index, out number)) return false;
+        if (number is > 0 and <= ChangesModule.MaxStamp) return true;
+        call.Reply.Error($"ERR value is out of range, must be between 1 and {ChangesModule.MaxStamp}");
+        return false;
+    }
+}

@@ -1,0 +1,209 @@
+// The log of changes in a node. The rules are in the project Changes, and decision 190 has the argument.
+//
+//   a primary     PrimaryMarks: stamps and marks ─▶ the stream ─▶ its replicas
+//   each member   ShardMarks ─▶ LogFiles: the increments of the append-only file, kept and indexed
+//   any node      XREAD ─▶ ChangeRead ─ which files cover what? ─▶ Surveys at the members
+//                                     ─ the next changes ────────▶ PageScans at those that cover them
+//
+// While the log is off, no other module knows this one, except to load a mark.
+using System;
+using System.Linq;
+using Hexad.Calls;
+using Hexad.ChangeRules;
+using Hexad.Clustering;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.CrossShard;
+using Hexad.Migration;
+using Hexad.Replicating;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
+using Hexad.TransactionRules;
+using Hexad.Wire.Bus;
+using Hexad.Wire.Resp;
+
+namespace Hexad.ChangeLog;
+
+/// <summary>The log of changes and its stream.</summary>
+public sealed class ChangesModule : IModule, IChangeLog
+{
+    /// <summary>Leaves room for all stamps and eras that follow from one that an operator or another node names.</summary>
+    internal const long MaxStamp = StampClock.Limit / 4;
+
+    private const int UpkeepMs = 250;
+
+    private readonly NodeState _node;
+    private readonly ServingModule _serving;
+    private readonly ClusterModule _cluster;
+    private readonly CrossShardModule _crossShard;
+    private readonly LogFiles _files;
+    private readonly ShardMarks _marks;
+    private readonly PrimaryMarks _primary;
+    private readonly Surveys _surveys;
+    private readonly CommandRow _read, _range, _own;
+    private MonotonicMs _upkeepAt = Never;
+    private long _partStamp;
+
+    public ChangesModule(
+        NodeState node, ServingModule serving, StorageModule storage, ReplicationModule replication, ClusterModule cluster,
+        CallsModule calls, CrossShardModule crossShard, SlotMigrations migrations)
+    {
+        (_node, _serving, _cluster, _crossShard) = (node, serving, cluster, crossShard);
+        (_read, _range, _own) = (node.Commands["xread"u8], node.Commands["xrange"u8], node.Commands["xchanges"u8]);
+        _files = new LogFiles(node, storage);
+        storage.ChangeMarks = _marks = new ShardMarks(node, _files);
+        _primary = new PrimaryMarks(node, serving, replication, cluster, crossShard, migrations, _marks);
+        _surveys = new Surveys(node, calls, _marks, _primary, _files);
+        Reads = new ChangeReads(node, serving, calls);
+        calls.Handle(PageScans.Topic, new PageScans(node, _files).Add);
+        migrations.ContinueHistory = ContinueHistory;
+        _marks.Switched += Switched;
+    }
+
+    /// <summary>The name of the stream; empty while the log is off.</summary>
+    public string StreamName => IsOn ? StreamCall.NameOf(Settings.Era) : "";
+
+    /// <inheritdoc/>
+    public MonotonicMs NextWake => _upkeepAt == Never ? Never : new MonotonicMs(Math.Min(
+        Math.Min(_upkeepAt.Value, Reads.NextWake.Value), _primary.OwesMarks ? _node.Now.Monotonic.Value + 2 : long.MaxValue));
+
+    long IChangeLog.LastStamp => _primary.Clock.Last;
+
+    internal static MonotonicMs Never => new(long.MaxValue);
+
+    internal ChangeReads Reads { get; }
+
+    internal bool IsOn => _marks.State.IsOn;
+
+    internal LogSettings Settings => _marks.State.Settings;
+
+    /// <inheritdoc/>
+    public void Start()
+    {
+    }
+
+    /// <inheritdoc/>
+    public void Tick()
+    {
+        if (_upkeepAt == Never) return;
+        Reads.Tick();
+        if (_node.Now.Monotonic < _upkeepAt) return;
+        _upkeepAt = _node.Now.Monotonic + UpkeepMs;
+        if (!_files.IsUsable) return;
+        if (IsOn && _primary.MayAppend && !_node.IsDurableMember && _cluster is { IsStarted: true, Machine.Myself.IsPrimary: true })
+        {
+            _node.Host.Log(LogLevel.Warning, "This node is the primary of no durable shard, so the log of changes ends here.");
+            _primary.SwitchOff();
+        }
+
+        _surveys.Upkeep();
+        if (IsOn)
+        {
+            _primary.LookAtMoves();
+            _files.Upkeep(Settings);
+            return;
+        }
+
+        _files.DropAll();
+        _upkeepAt = Never;
+    }
+
+    /// <summary>All writes of the iteration have been propagated.</summary>
+    public void EndBatch()
+    {
+        _primary.EndBatch();
+        _files.FollowWriter();
+        _surveys.AnswerDue();
+    }
+
+    /// <summary>The section of INFO.</summary>
+    public void AddSection(InfoText text)
+    {
+        text.Section("Changes");
+        text.Line("changes_enabled", IsOn);
+        if (!IsOn) return;
+        Cover[] covers = [.. _files.CoversOf(Settings.Era, from: 0)];
+        ChangePosition oldest = ReadPlan.Oldest([.. covers.Select(static cover => new Offer(0, cover))], _marks.State.Held);
+        text.Line("changes_stream", StreamName);
+        text.Line("changes_oldest_position", $"{(covers.Length == 0 ? default : oldest)}");
+        text.Line("changes_newest_position", $"{ChangePosition.EndOf(_marks.Last.Closed)}");
+        text.Line("changes_stamp_ahead_ms", Math.Max(0, _primary.Clock.Last - _node.Now.Wall.Value));
+        text.Line("changes_max_age_ms", Settings.MaxAgeMs);
+        text.Line("changes_max_bytes", Settings.MaxBytes);
+        text.Line("changes_kept_files", _files.Kept.Count());
+        text.Line("changes_kept_bytes", _files.Kept.Sum(static file => file.Bytes));
+        text.Line("changes_open_reads", Reads.Count);
+    }
+
+    long IChangeLog.ReadStamp() => _primary.Log is null ? 0 : _primary.Clock.Read(_node.Now);
+
+    bool IChangeLog.TryHear(long stamp)
+    {
+        if (stamp > MaxStamp) return false;
+        _primary.Clock.Hear(stamp, _node.Now);
+        return true;
+    }
+
+    CommandRow IChangeLog.RowFor(CommandRow row, in Arguments call) =>
+        (ReferenceEquals(row, _read) || ReferenceEquals(row, _range)) && StreamCall.NamesStream(row, call) ? _own : row;
+
+    bool IChangeLog.IsCopied(in Arguments call) =>
+        LogNotes.IsChange(_node.Commands.Find(call)) || LogNotes.LabelOf(call, out _) != Label.None;
+
+    void IChangeLog.LabelRemoval(int database, ReadOnlySpan<byte> key, bool isEviction)
+    {
+        if (_primary.Log is not { } log) return;
+        var resource = Resource.OfKey(_node.KeySlots.Of(key).Value, key);
+        long stamp = _crossShard.RunningLocks?.Covers(resource, writes: true) == true ? _partStamp
+            : log.StampOfRemoval(resource, _crossShard.Intents);
+        LogNotes.Propagate(_serving.Services.Propagation, database, isEviction ? Label.Evicted : Label.Expired, stamp);
+    }
+
+    void IChangeLog.LabelPart(long intentStamp, long decisionStamp)
+    {
+        _partStamp = _primary.Log?.StampOfPart(intentStamp, decisionStamp, _node.Now) ?? 0;
+        LogNotes.Propagate(_serving.Services.Propagation, database: 0, Label.Part, _partStamp);
+    }
+
+    string IChangeLog.Give(SlotSet slots) => $"{_primary.Give(slots)} {Settings}";
+
+    /// <summary>Switches the log on for this shard, or changes its settings. Returns why that is impossible, or null.</summary>
+    internal string? Configure(LogSettings settings)
+    {
+        if (_primary.WhyNot() is { } reason) return reason;
+        if (settings.Purged > Settings.Purged && settings.Purged >= _primary.Clock.Read(_node.Now)) return "that time has not passed yet";
+        _primary.Configure(settings);
+        return null;
+    }
+
+    /// <summary>Switches the log off for this shard. Returns why that is impossible, or null.</summary>
+    internal string? SwitchOff()
+    {
+        if (!IsOn) return null;
+        if (_primary.WhyNot() is { } reason) return reason;
+        _primary.SwitchOff();
+        return null;
+    }
+
+    // A shard that has joined the cluster later gets the log with its first slots.
+    private string? ContinueHistory(SlotSet slots, string text)
+    {
+        if (text.Split(' ') is not [var first, var second] || !long.TryParse(first, out long end) || end is <= 0 or > MaxStamp
+            || LogSettings.Parse(second) is not { Era: > 0 and <= MaxStamp } settings) return "the source names no valid stamp";
+        if (_primary.WhyNot() is { } reason) return $"the target cannot continue the log of changes: {reason}";
+        _primary.Configure(settings);
+        _primary.Expect(slots, end);
+        return null;
+    }
+
+    private void Switched()
+    {
+        _serving.ChangeLog = IsOn ? this : null;
+        _node.Set(NodeConditions.LogsChanges, IsOn);
+        if (IsOn) _serving.Sinks.Insert(0, _primary);
+        else _serving.Sinks.Remove(_primary);
+        _upkeepAt = _node.Now.Monotonic;
+        if (!IsOn) Reads.FailAll("ERR The log of changes has been switched off");
+    }
+}

@@ -1,0 +1,127 @@
+using System;
+using System.Buffers.Text;
+using Hexad.Commands;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire;
+using Hexad.Wire.Resp;
+
+namespace Hexad.ChangeLog;
+
+/// <summary>Gets the annotations and commands of a file.</summary>
+internal interface IScanTarget
+{
+    /// <summary>Whether the scan goes on.</summary>
+    bool WantsMore { get; }
+
+    void TakeLine(ReadOnlySpan<byte> line);
+
+    void TakeCommand(in Arguments call);
+
+    /// <summary>All before this offset has been taken.</summary>
+    void Reach(long offset);
+
+    /// <summary>The scan is over, with the reason if the file cannot be read. A file may end within a command.</summary>
+    void End(string? fault);
+}
+
+/// <summary>Passes a part of an increment to a target. It begins with a command or an annotation, and a worker reads the pieces.</summary>
+internal sealed class FileScan(NodeState node, string path, long offset, long end, IScanTarget target)
+{
+    // Short enough for one step of the node, and for the heap of small objects.
+    private const int PieceBytes = 64 << 10;
+
+    private const long MaxCommandBytes = Propagation.HighestLimitBytes + (64 << 20);
+
+    private const int CutOff = 0, Damaged = -1;
+
+    // The beginning of a command that the next pieces complete.
+    private readonly InputBuffer _begun = new();
+    private ArgumentRange[] _ranges = new ArgumentRange[16];
+    private long _offset = offset;
+    private long _neededBytes;
+
+    public void Begin() => node.Host.Submit(new FileWork
+    {
+        Worker = Worker.Changes,
+        Verb = FileVerb.Read,
+        Path = path,
+        Offset = _offset + _begun.Length,
+        MaxBytes = (int)Math.Min(PieceBytes, end - _offset - _begun.Length),
+        WhenDone = work => Take((FileWork)work),
+    });
+
+    private void Take(FileWork work)
+    {
+        bool isLast = work.Result.Length == 0 || work.Offset + work.Result.Length >= Math.Min(end, work.Size), isIntact = true;
+        if (_begun.Length == 0)
+        {
+            isIntact = TakeAll(work.Result, out int used);
+            _begun.Append(work.Result.AsSpan(used));
+        }
+        else
+        {
+            _begun.Append(work.Result);
+            int used = 0;
+            if (isLast || _begun.Length >= _neededBytes) isIntact = TakeAll(_begun.Waiting, out used);
+            _begun.Consume(used);
+        }
+
+        target.Reach(_offset);
+        string? fault = work.Fault != FileFault.None ? $"{path}: {work.Error}" : isIntact ? null : $"{path} is damaged at byte {_offset}";
+        if (fault is null && !isLast && target.WantsMore)
+        {
+            Begin();
+            return;
+        }
+
+        _begun.Release();
+        target.End(fault);
+    }
+
+    // A command of very many arguments is parsed again only when twice as much of it is there.
+    private bool TakeAll(ReadOnlySpan<byte> bytes, out int used)
+    {
+        int length = CutOff;
+        for (used = 0; target.WantsMore && used < bytes.Length && (length = TakeNext(bytes[used..])) > 0; used += length) _neededBytes = 0;
+        _offset += used;
+        _neededBytes = Math.Max(_neededBytes, Math.Min(2L * (bytes.Length - used), bytes.Length - used + (16L << 20)));
+        return length != Damaged && _neededBytes < MaxCommandBytes;
+    }
+
+    // Returns the length of the first command or annotation.
+    private int TakeNext(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes[0] == '#')
+        {
+            int length = bytes.IndexOf((byte)'\n') + 1;
+            if (length > 0) target.TakeLine(bytes[..length]);
+            return length;
+        }
+
+        int at = Header(bytes, 0, (byte)'*', out int count);
+        for (int i = 0; i < count && at > 0; i++)
+        {
+            if ((at = Header(bytes, at, (byte)'$', out int length)) <= 0) break;
+            _neededBytes = at + 2L + length;
+            if (_neededBytes > bytes.Length) return CutOff;
+            if (bytes[at + length] != '\r') return Damaged;
+            if (i == _ranges.Length) Array.Resize(ref _ranges, 2 * i);
+            _ranges[i] = new ArgumentRange(at, length);
+            at += length + 2;
+        }
+
+        if (at > 0 && count > 0) target.TakeCommand(new Arguments(bytes, _ranges.AsSpan(0, count)));
+        return at;
+    }
+
+    // Returns the index behind "*3\r\n" or "$5\r\n".
+    private static int Header(ReadOnlySpan<byte> bytes, int at, byte sign, out int number)
+    {
+        number = 0;
+        if (at < bytes.Length && bytes[at] != sign) return Damaged;
+        if (bytes.Length - at < 4) return CutOff;
+        if (!Utf8Parser.TryParse(bytes[(at + 1)..], out number, out int digits) || number < 0) return Damaged;
+        return at + digits + 3 > bytes.Length ? CutOff : bytes[at + digits + 1] == '\r' ? at + digits + 3 : Damaged;
+    }
+}

@@ -1,0 +1,300 @@
+// The log is the append-only file. An increment that a rewrite has replaced stays in the manifest as history, up to an age and a size:
+//
+//   appendonly.aof.7.incr.aof   type h   with appendonly.aof.7.incr.aof.index
+//   appendonly.aof.8.incr.aof   type h   the same
+//   appendonly.aof.9.incr.aof   type i   its index is in memory, and follows the writer
+//
+// So a node without the log, and any other server, deletes them as it does all history. An index is only a shortcut: without one, or
+// with one of another length, the file is scanned.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.ChangeRules;
+using Hexad.Core;
+using Hexad.Persistence.Aof;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
+using Hexad.Wire.Resp;
+
+namespace Hexad.ChangeLog;
+
+/// <summary>The files of this node that have changes: what they cover, and for how long they stay.</summary>
+internal sealed class LogFiles(NodeState node, StorageModule storage)
+{
+    private const string IncrementSuffix = ".incr.aof", IndexSuffix = ".index";
+
+    // Readers that are up to date have a position of the last ten seconds.
+    private const int LeastAgeMs = 30_000;
+    private const int RewriteEveryMs = 10_000;
+
+    // The oldest first.
+    private readonly List<LogFile> _files = [];
+    private readonly HashSet<string> _dropped = [];
+    private HashSet<string> _history = [];
+    private AofManifest? _manifest;
+    private Coverage? _coverage;
+    private LogFile? _written;
+    private string _writtenPath = "";
+    private MonotonicMs _rewriteAt;
+
+    /// <summary>Whether the node has loaded its data, so that files may be deleted.</summary>
+    public bool IsUsable => storage.Persistence.IsReady && !node.IsLoading;
+
+    /// <summary>Whether it is known what all files cover.</summary>
+    public bool IsIndexed => (_manifest is not null || !node.Options.AppendOnly)
+        && _files.TrueForAll(static file => file.Stage >= IndexStage.Following);
+
+    /// <summary>The files that only the log needs.</summary>
+    public IEnumerable<LogFile> Kept => _files.Where(file => file.Stage == IndexStage.Complete && _history.Contains(file.Name));
+
+    /// <summary>The last stamp that the present file names as closed; null without such a file.</summary>
+    public long? Closed => Writer.IsOpen ? _written?.Last.Closed : null;
+
+    private AofWriter Writer => storage.Aof.Writer;
+
+    private AofFiles Directory => storage.Aof.Files;
+
+    /// <summary>Whether the node has yet to load its data for the first time, and so to learn whether the log is on.</summary>
+    public bool IsStarting => node.IsLoading && !storage.Persistence.IsReady;
+
+    public bool Keeps(AofFile file) => IsIncrement(file) && !_dropped.Contains(file.Name);
+
+    public string PathOf(LogFile file) => Directory.PathOf(file.Name);
+
+    /// <summary>The writer has opened a file. Returns whether that is empty.</summary>
+    public bool BeginFile(bool continues)
+    {
+        // What a file that was given up has not got by now may never reach it.
+        if (!continues) _files.ForEach(static file => file.Unwritten.Clear());
+        Attach();
+        return Writer.FileBytes == 0;
+    }
+
+    /// <summary>Appends an annotation. The index gets it when the system has taken it.</summary>
+    public void Write(byte[] line, LogMark? mark = null)
+    {
+        if (!Writer.IsOpen) return;
+        if (_written is null || _writtenPath != Writer.Path) Attach();
+        Writer.NoteStart(line);
+        _written!.Unwritten.Enqueue((Writer.End, mark, line));
+    }
+
+    /// <summary>Lets the indexes have what the writer has appended.</summary>
+    public void FollowWriter()
+    {
+        if (Writer.HasFailed) return;
+        for (int i = _files.Count - 1; i >= 0 && (_files[i] == _written || _files[i].Stage != IndexStage.Complete); i--)
+        {
+            LogFile file = _files[i];
+            if (file.Stage != IndexStage.Following) continue;
+            while (file.Unwritten.TryPeek(out (long End, LogMark? Mark, byte[] Line) next) && next.End <= Writer.Written)
+            {
+                file.Unwritten.Dequeue();
+                if (next.Mark is { } mark) file.Add(mark);
+                else file.Add(next.Line);
+                if (next.Mark is not { State: null } || file != _written) _coverage = null;
+            }
+
+            if (file == _written && Writer.IsOpen) file.Reach(Writer.FileBytes);
+        }
+    }
+
+    /// <summary>What the files cover, or will.</summary>
+    public IEnumerable<Cover> CoversOf(long era, long from)
+    {
+        if (!IsIndexed) return [];
+        _coverage ??= NewCoverage();
+        if (_files is [.., var last] && last.States.Count > 0) _coverage.Add(last.Last with { State = null });
+        return _coverage.CoversOf(era, from);
+    }
+
+    /// <summary>The files of a run from the one in which a read of a stamp begins, and its offset there.</summary>
+    public (Queue<LogFile> Files, long Offset) Seek(int run, long stamp)
+    {
+        List<LogFile> files = _files.FindAll(file => file.States.Count > 0 && file.Runs.First <= run && run <= file.Runs.Last);
+        int first = files.FindLastIndex(file => file.StartFor(stamp) is not null);
+        return (new Queue<LogFile>(files.Skip(first)), first < 0 ? 0 : files[first].StartFor(stamp)!.Value);
+    }
+
+    /// <summary>Follows the manifest, completes indexes, and deletes what is too old, too much or purged.</summary>
+    public void Upkeep(LogSettings settings)
+    {
+        if (!Directory.IsTaken) return;
+        if (!ReferenceEquals(_manifest, Directory.Manifest)) FollowManifest();
+        foreach (LogFile file in _files.Where(file => file is { Stage: IndexStage.Following, Unwritten.Count: 0 } && file != _written))
+            End(file);
+        LogFile[] kept = [.. Kept];
+        long bytes = kept.Sum(static file => file.Bytes);
+        foreach (LogFile file in kept)
+        {
+            long ageMs = node.Now.Wall.Value - file.EndedAt.Value;
+            bool isDue = ageMs > settings.MaxAgeMs || bytes > settings.MaxBytes || HasPurged(file, settings);
+            if (file.States.Count > 0 && (!isDue || ageMs is >= 0 and < LeastAgeMs)) break;
+            bytes -= file.Bytes;
+            Drop(file);
+        }
+
+        if (!IsIndexed || node.Now.Monotonic < _rewriteAt || storage.Aof.IsRewriting) return;
+        if (!_files.Any(file => HasPurged(file, settings) && !_history.Contains(file.Name))) return;
+        _rewriteAt = node.Now.Monotonic + RewriteEveryMs;
+        storage.Aof.Rewrite(atOnce: false);
+    }
+
+    public void DropOldest()
+    {
+        if (Kept.FirstOrDefault() is not { } oldest) return;
+        node.Host.Log(LogLevel.Warning, $"The disk is short of space, so the log of changes loses its oldest file, {oldest.Name}.");
+        Drop(oldest);
+    }
+
+    /// <summary>The log is off. A rewrite leaves files that any release can load.</summary>
+    public void DropAll()
+    {
+        _files.Clear();
+        (_manifest, _coverage, _written) = (null, null, null);
+        if (!Directory.IsTaken) return;
+        foreach (AofFile file in Directory.Manifest.Files.Where(IsIncrement)) DeleteIndex(file.Name);
+        Directory.RemoveHistory();
+        storage.Aof.Rewrite(atOnce: false);
+    }
+
+    private static bool IsIncrement(AofFile file) => file.Name.EndsWith(IncrementSuffix, StringComparison.Ordinal);
+
+    // A file from before the log may have anything.
+    private static bool HasPurged(LogFile file, LogSettings settings) =>
+        settings.Purged > 0 && file.States.Count > 0 && (file.Token.Length == 0 || file.States[0].Stamp <= settings.Purged);
+
+    private Coverage NewCoverage()
+    {
+        var coverage = new Coverage();
+        LogFile? before = null;
+        // A file that has just begun has yet to get its first mark.
+        foreach (LogFile file in _files.Where(static file => file.States.Count > 0))
+        {
+            if (file.Token.Length == 0 || file.Token != before?.NextToken) coverage.Break();
+            coverage.Add(file.States[0]);
+            int first = coverage.LastRun;
+            foreach (LogMark mark in file.States.Skip(1)) coverage.Add(mark);
+            coverage.Add(file.Last with { State = null });
+            (file.Runs, before) = ((first, coverage.LastRun), file);
+        }
+
+        if (before != _written && before?.NextToken is "" or null) coverage.Break();
+        return coverage;
+    }
+
+    private void Attach()
+    {
+        _writtenPath = Writer.Path;
+        string name = _writtenPath[(_writtenPath.LastIndexOf('/') + 1)..];
+        _files.RemoveAll(file => file.Name == name);
+        _files.Add(_written = new LogFile(name) { Stage = IndexStage.Following });
+        _coverage = null;
+        if (Writer.FileBytes > 0) Scan(_written, Writer.FileBytes);
+    }
+
+    private void FollowManifest()
+    {
+        _manifest = Directory.Manifest;
+        string[] names = [.. _manifest.Files.Where(IsIncrement).OrderBy(static file => file.Sequence).Select(static file => file.Name)];
+        _history = [.. _manifest.History.Select(static file => file.Name)];
+        _dropped.IntersectWith(names);
+        foreach (LogFile gone in _files.Where(file => file != _written && !names.Contains(file.Name))) DeleteIndex(gone.Name);
+        LogFile[] named = [.. names.Where(name => !_dropped.Contains(name) && name != _written?.Name)
+            .Select(name => _files.Find(file => file.Name == name) ?? new LogFile(name))];
+        _files.Clear();
+        _files.AddRange(_written is null ? named : [.. named, _written]);
+        _coverage = null;
+        foreach (LogFile file in named.Where(static file => file.Stage == IndexStage.Unread)) Load(file);
+    }
+
+    private void Load(LogFile file)
+    {
+        file.Stage = IndexStage.Reading;
+        Read(PathOf(file) + IndexSuffix, int.MaxValue, index => Read(PathOf(file), 1, start =>
+        {
+            int at = _files.IndexOf(file);
+            if (at < 0) return;
+            if (LogFile.Decode(file.Name, index.Result) is { } known && known.Bytes == start.Size) (_files[at], _coverage) = (known, null);
+            else Scan(file, long.MaxValue);
+        }));
+    }
+
+    private void Scan(LogFile file, long end)
+    {
+        file.Stage = IndexStage.Reading;
+        new FileScan(node, PathOf(file), 0, end, new Indexer(this, file)).Begin();
+    }
+
+    private void End(LogFile file)
+    {
+        (file.Stage, file.EndedAt) = (IndexStage.Ending, node.Now.Wall);
+        Read(PathOf(file), 1, start =>
+        {
+            if (!_files.Contains(file)) return;
+            (file.Bytes, file.Stage) = (start.Size, IndexStage.Complete);
+            // Without the index, the next start scans the file.
+            node.Host.Submit(new FileWork
+            {
+                Worker = Worker.Changes,
+                Verb = FileVerb.Replace,
+                Path = PathOf(file) + IndexSuffix,
+                Bytes = file.Encode(),
+            });
+        });
+    }
+
+    private void Drop(LogFile file)
+    {
+        _files.Remove(file);
+        _dropped.Add(file.Name);
+        _coverage = null;
+        DeleteIndex(file.Name);
+        Directory.RemoveHistory();
+    }
+
+    private void DeleteIndex(string name) =>
+        node.Host.Submit(new FileWork { Worker = Worker.Changes, Verb = FileVerb.Delete, Path = Directory.PathOf(name) + IndexSuffix });
+
+    private void Read(string path, int maxBytes, Action<FileWork> then) => node.Host.Submit(new FileWork
+    {
+        Worker = Worker.Changes,
+        Verb = FileVerb.Read,
+        Path = path,
+        MaxBytes = maxBytes,
+        WhenDone = work => then((FileWork)work),
+    });
+
+    // A read that comes to the fault gets an error, too.
+    private void Scanned(LogFile file, string? fault)
+    {
+        if (!_files.Contains(file)) return;
+        if (fault is not null)
+        {
+            node.Host.Log(LogLevel.Warning, $"The log of changes lacks a part of a file: {fault}");
+            if (file == _written) storage.Aof.Rewrite(atOnce: false);
+        }
+
+        (file.Stage, _coverage) = (IndexStage.Following, null);
+    }
+
+    private sealed class Indexer(LogFiles files, LogFile file) : IScanTarget
+    {
+        public bool WantsMore { get; private set; } = true;
+
+        public void TakeLine(ReadOnlySpan<byte> line) => file.Add(line);
+
+        public void TakeCommand(in Arguments call)
+        {
+        }
+
+        public void Reach(long offset)
+        {
+            file.Reach(offset);
+            WantsMore = files._files.Contains(file);
+        }
+
+        public void End(string? fault) => files.Scanned(file, fault);
+    }
+}

@@ -1,0 +1,157 @@
+using System;
+using System.Linq;
+using Hexad.ChangeRules;
+using Hexad.Cluster;
+using Hexad.Clustering;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.CrossShard;
+using Hexad.Durability;
+using Hexad.Migration;
+using Hexad.Replicating;
+using Hexad.Serving;
+using Hexad.Wire.Bus;
+
+namespace Hexad.ChangeLog;
+
+/// <summary>
+/// Runs the <see cref="ShardLog"/> while this node is the primary. It is the first of the sinks, so its marks reach the stream and the
+/// file before the unit that they precede.
+/// </summary>
+internal sealed class PrimaryMarks(
+    NodeState node, ServingModule serving, ReplicationModule replication, ClusterModule cluster, CrossShardModule crossShard,
+    SlotMigrations migrations, ShardMarks marks) : IPropagationSink
+{
+    private readonly SlotMap _slots = cluster.Machine.Slots;
+    private ShardLog? _log;
+    private (Term Term, long ForeignCount) _origin;
+    private (ShardRecord? Record, long MapVersion) _aligned;
+    private bool _isInUnit;
+
+    /// <summary>The stamp of this node, in any role.</summary>
+    public StampClock Clock { get; } = new();
+
+    public bool WantsOwn => !replication.IsReplica && !node.IsLoading;
+
+    /// <summary>Whether marks may be appended that precede no write. In a pause, the stream must stand still.</summary>
+    public bool MayAppend => WantsOwn && serving.Pause.Scope == PauseScope.None && !node.IsStopping && !serving.Atomic.IsRunning;
+
+    public bool OwesMarks => _log is { OwesMarks: true } && MayAppend;
+
+    /// <summary>The rules of the present term, which know what the shard serves; null unless this node is its primary.</summary>
+    public ShardLog? Log
+    {
+        get
+        {
+            if (!WantsOwn || !node.IsDurableMember) return _log = null;
+            if (_log is null || _origin != Origin) (_log, _origin, _aligned) = (NewLog(), Origin, default);
+            if (marks.State.IsOn && cluster.Shards!.Leading is { } record && !IsAlignedWith(record)) Align(_log, record);
+            return _log;
+        }
+    }
+
+    private (Term, long) Origin => (replication.History.Marker.Term, marks.ForeignCount);
+
+    public bool Wants(Session session) => WantsOwn;
+
+    public void BeginTransaction()
+    {
+        BeforeWrite();
+        _isInUnit = true;
+    }
+
+    public void EndTransaction() => _isInUnit = false;
+
+    public void Append(int database, ReadOnlySpan<byte> encoded, PropagationTarget target)
+    {
+        if (!_isInUnit && (target & PropagationTarget.AppendOnlyFile) != 0) BeforeWrite();
+    }
+
+    /// <summary>All writes of the iteration are in the stream.</summary>
+    public void EndBatch()
+    {
+        if (!MayAppend || !serving.Commit.Gate.IsOn || Log is not { } log) return;
+        log.Commit(serving.Commit.Gate.Committed);
+        log.FollowUp(node.Now);
+        log.Seal(replication.Offset.Value, crossShard.Intents);
+    }
+
+    /// <summary>The end of a move that the record has never had changes neither the record nor the map of slots.</summary>
+    public void LookAtMoves()
+    {
+        if (!marks.State.Moves.IsEmpty) _aligned = default;
+    }
+
+    /// <summary>Why the log cannot be switched on or changed here, or null.</summary>
+    public string? WhyNot() =>
+        !MayAppend || !serving.Commit.Gate.IsOn || cluster.Shards!.Leading is not { Mode: ShardMode.On }
+            ? "this node is not the primary of a durable shard, or its writes are paused"
+        : marks.State.IsOn ? null
+        : !node.Options.AppendOnly ? "it is the append-only file, so each node needs appendonly yes"
+        : cluster.Machine.KeyGroups.Active.Stage != GroupStage.Open ? "the key groups are being changed"
+        : cluster.Machine.Nodes.All.FirstOrDefault(static it => !it.InHandshake && !it.IsMyself && !it.HasVersion05Features) is { } older
+            ? $"{older.Address}:{older.Port} is another server, or is older than version 0.5.0"
+        : !replication.Primary.AllRead(Features.Changes) ? "a replica is another server, or an older Hexad"
+        : null;
+
+    /// <summary>Switches the log on or changes its settings, unless <see cref="WhyNot"/> has a reason.</summary>
+    public void Configure(LogSettings settings)
+    {
+        ShardRecord record = cluster.Shards!.Leading!;
+        Log!.Configure(settings, LineageOf(record), record.Slots.WithGeneration(1), node.Now);
+    }
+
+    public void SwitchOff() => (Log ?? NewLog()).SwitchOff(node.Now);
+
+    public long Give(SlotSet slots)
+    {
+        serving.Dispatcher.PropagatePending();
+        long end = Log?.Give(RangesOf(slots), node.Now) ?? 0;
+        _aligned = default;
+        return end;
+    }
+
+    public void Expect(SlotSet slots, long end) => Log!.Expect(RangesOf(slots), end, node.Now);
+
+    private static SlotRanges RangesOf(SlotSet slots) => SlotRanges.Of(slot => slots.Has(slot) ? 1 : 0);
+
+    private static SlotRanges Where(SlotRanges slots, Func<int, bool> holds) =>
+        SlotRanges.Of(slot => slots.Has(slot) && holds(slot) ? 1 : 0);
+
+    // Most writes have the stamp and the slots of the one before.
+    private void BeforeWrite()
+    {
+        bool isMarked = _log?.IsMarked(node.Now) == true && _origin.ForeignCount == marks.ForeignCount;
+        if (!isMarked || _aligned.MapVersion != _slots.Version) Log?.BeforeWrite(node.Now);
+    }
+
+    private bool IsAlignedWith(ShardRecord record) =>
+        ReferenceEquals(_aligned.Record, record) && _aligned.MapVersion == _slots.Version;
+
+    // A takeover may lose writes, the files of another shard have another history, and a single shard counts its changes in another way.
+    private string LineageOf(ShardRecord record) => $"{record.Shard}.{record.Term.TakeoverTime}.{(node.Options.IsSharded ? 's' : '1')}";
+
+    private void Align(ShardLog log, ShardRecord record)
+    {
+        _aligned = (record, _slots.Version);
+        SlotRanges owned = record.Slots.WithGeneration(1), undecided = SlotRanges.Empty;
+        foreach (OpenMove move in log.State.Moves)
+        {
+            undecided = undecided.With(move.Side == MoveSide.Source ? Where(move.Slots.Common(owned), _slots.IsWithheld)
+                : MayArrive(move.Slots.Without(owned)) ? move.Slots.Without(owned) : SlotRanges.Empty);
+        }
+
+        log.Align(LineageOf(record), owned.Without(undecided), undecided, node.Now);
+    }
+
+    // The slots of a move arrive together.
+    private bool MayArrive(SlotRanges slots) => slots.Ranges is [{ First: var slot }, ..] && (cluster.Shards!.IsOpen(slot)
+        || migrations.Tasks.Any(task => task is { IsImport: true, IsOver: false } && task.Slots.Has(slot)));
+
+    private ShardLog NewLog() => new(Clock, marks.Last, node.Now, mark =>
+    {
+        string text = mark.ToString();
+        replication.Member.AppendNote(LogNotes.Unit(text));
+        marks.Add(mark, text);
+    });
+}

@@ -1,0 +1,312 @@
+// One XREAD or XRANGE, at the client's node. It has nothing but the call, so any node can take the next one.
+//
+//   survey of the primaries ─▶ plan ─┬─ covered ───▶ a page from each source, merged ─▶ reply, or plan again behind the page
+//      ▲                             ├─ open ──────▶ the primaries close the stamp; then all members are asked
+//      │                             ├─ gap ───────▶ all members are asked twice, since slots may have moved meanwhile ─▶ error
+//      └──── a write, or time ────── └─ caught up ─▶ reply, or wait at the primaries
+//
+// It has caught up when it has passed all that was written before its first survey.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Calls;
+using Hexad.ChangeRules;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.ChangeLog;
+
+internal sealed class ChangeRead(NodeState node, CallsModule calls, Session session, StreamCall call, Action ended)
+{
+    /// <summary>A reply ends with the entry that reaches this length.</summary>
+    public const int MaxBytes = 4 << 20;
+
+    private const int ProgressMs = 10_000, RetryMs = 20;
+    private const string Malformed = "ERR A node has sent a malformed message about the log of changes";
+
+    private readonly List<PendingRpc> _rpcs = [];
+    private readonly List<ReadOnlyMemory<byte>> _entries = [];
+    private readonly List<(ClusterNode Node, Survey Survey)> _members = [];
+    private readonly HashSet<ClusterNode> _unable = [];
+    private readonly MonotonicMs _blocksUntil = call.BlockMs is > 0 and { } ms ? node.Now.Monotonic + ms : ChangesModule.Never;
+    private ChangePosition _position = call.After;
+    private Beginning _beginning = call.Beginning;
+    private Scope _scope;
+    private bool _isWatching, _isSurveyComplete, _owesProgress;
+    private long? _target;
+    private long _newestEra, _bytes;
+    private MonotonicMs _advancedAt = node.Now.Monotonic;
+
+    // Each stands for a survey that asks for more than the one before.
+    private enum Scope
+    {
+        Primaries,
+        Closing,
+        AllMembers,
+        AllMembersAgain,
+    }
+
+    public MonotonicMs WakeAt { get; private set; } = ChangesModule.Never;
+
+    private int Room => (call.Count ?? StreamCall.MaxCount) - _entries.Count;
+
+    private bool HasProgress => _owesProgress && _position != call.After;
+
+    public void Begin()
+    {
+        _owesProgress = _beginning == Beginning.Now;
+        Ask(_beginning == Beginning.Oldest ? Scope.AllMembers : Scope.Primaries);
+    }
+
+    public void Wake()
+    {
+        if (_isWatching) Reply();
+        else Ask(_scope);
+    }
+
+    /// <summary>CLIENT UNBLOCK. A range has no reply that says that it is not complete.</summary>
+    public void Interrupt(string? error)
+    {
+        if (error is null && !call.IsRange) Reply();
+        else Fail(error ?? "TRYAGAIN The read was unblocked");
+    }
+
+    public void Fail(string error) => End(reply => reply.Error(error));
+
+    public void Cancel()
+    {
+        EndStep();
+        ended();
+    }
+
+    private void EndStep()
+    {
+        _rpcs.ForEach(static rpc => rpc.Cancel());
+        _rpcs.Clear();
+        (WakeAt, _isWatching) = (ChangesModule.Never, false);
+    }
+
+    private RpcRequest SurveyOf(long wanted = 0, long writtenAbove = 0) => new(
+        Surveys.Topic,
+        new SurveyRequest(call.Era, _position.NextStamp) { NewestEra = _newestEra, Wanted = wanted, WrittenAbove = writtenAbove }.Encode());
+
+    private void Ask(Scope scope)
+    {
+        EndStep();
+        _scope = scope;
+        RpcRequest request = SurveyOf(wanted: scope == Scope.Primaries ? 0 : _target ?? 0) with
+        {
+            IsRepeatable = true,
+            TimeoutMs = calls.TimeoutMs + 2 * Surveys.PatienceMs,
+        };
+        _rpcs.Add(calls.RequestFromSlots(call.Slots.ToSet(), request, responses =>
+        {
+            _members.Clear();
+            _isSurveyComplete = true;
+            if (responses.Error is { } error) Fail(error);
+            else if (!responses.Parts.All(TryTake)) Fail(Malformed);
+            else if (!HasEra()) return;
+            else if (scope >= Scope.AllMembers) AskOthers();
+            else Plan();
+        }));
+    }
+
+    private bool TryTake(RpcResponse response)
+    {
+        if (response.Error is not null || Survey.Decode(response.Body) is not { } survey) return false;
+        if (_unable.Contains(response.Node!)) survey = survey with { IsIndexed = false, Covers = [] };
+        _members.Add((response.Node!, survey));
+        _isSurveyComplete &= survey.IsIndexed;
+        return true;
+    }
+
+    // Only primaries have answered so far.
+    private bool HasEra()
+    {
+        _newestEra = _members.Max(static member => member.Survey.Era);
+        if (_members.Any(static member => member.Survey.Era == 0)) Fail("ERR The log of changes is off for a shard");
+        else if (_newestEra != call.Era)
+            Fail($"CHANGESLOST The stream of changes is {StreamCall.NameOf(_newestEra)} now, where no older position counts");
+        else if (_members.Any(member => member.Survey.Era < call.Era)) Retry("a shard has yet to enter the era of this stream");
+        else
+        {
+            SetTarget();
+            return true;
+        }
+
+        return false;
+    }
+
+    private void SetTarget()
+    {
+        if (_target is not null) return;
+        long now = _members.Max(static member => member.Survey.Stamp);
+        if (_beginning == Beginning.Now) (_position, _beginning) = (ChangePosition.EndOf(now - 1), Beginning.AfterPosition);
+        _owesProgress |= !call.IsRange && _beginning == Beginning.AfterPosition && now - _position.Stamp >= ProgressMs;
+        _target = Math.Min(_owesProgress ? now : _members.Max(static member => member.Survey.Written), call.End.Stamp);
+        _owesProgress |= !call.IsRange && !_position.EndsStamp && _beginning == Beginning.AfterPosition;
+    }
+
+    private void AskOthers()
+    {
+        ClusterNode[] others = [.. calls.Nodes.Where(it => !it.InHandshake && !_members.Exists(member => member.Node == it))];
+        int left = others.Length;
+        if (left == 0) Plan();
+        foreach (ClusterNode other in others)
+        {
+            _rpcs.Add(calls.RequestFromNode(other, SurveyOf() with { TimeoutMs = 2 * Surveys.PatienceMs }, response =>
+            {
+                // A node that does not know the topic has no log.
+                if (!TryTake(response) && response.Fault != CallFault.Error) _isSurveyComplete = false;
+                if (--left == 0) Plan();
+            }));
+        }
+    }
+
+    private void Plan()
+    {
+        Offer[] offers = [.. _members.SelectMany(static (member, i) => member.Survey.Covers.Select(cover => new Offer(i, cover)))];
+        if (_beginning == Beginning.Oldest && offers.Length > 0)
+            (_position, _beginning) = (ReadPlan.Oldest(offers, call.Slots), Beginning.AfterPosition);
+        if (Room == 0 || _position >= call.End || (_position.NextStamp > _target && _beginning != Beginning.Oldest))
+        {
+            CatchUp();
+            return;
+        }
+
+        var plan = ReadPlan.Of(offers, call.Slots, _position.NextStamp);
+        if (plan.Availability == Availability.Covered) Fetch(plan);
+        else if (plan.Availability == Availability.Gap && _scope < Scope.AllMembers) Ask(Scope.AllMembers);
+        else if (_scope < Scope.AllMembersAgain) Ask(_scope + 1);
+        else if (plan.Availability == Availability.Open) Retry($"the changes after {_position} are not final in all shards yet");
+        else if (!_isSurveyComplete) Retry($"no node that answers has the changes after {_position}");
+        else
+        {
+            Fail($"CHANGESLOST No node has the changes after {_position} any more. The oldest position is " +
+                $"{ReadPlan.Oldest(offers, call.Slots)}");
+        }
+    }
+
+    private void Retry(string reason)
+    {
+        EndStep();
+        if (node.Now.Monotonic - _advancedAt > calls.TimeoutMs) Fail($"TRYAGAIN The stream of changes cannot be read now: {reason}");
+        else WakeAt = node.Now.Monotonic + RetryMs;
+    }
+
+    // The sources share the room, and the page ends where the first of theirs does.
+    private void Fetch(ReadPlan plan)
+    {
+        EndStep();
+        var whole = new PageRequest(call.Slots, _position, ChangePosition.EndOf(plan.Through), Room, MaxBytes - _bytes);
+        var merged = new ChangePage<ReadOnlyMemory<byte>>(whole, isSingleShard: false);
+        merged.EndAt(call.End);
+        int left = plan.Sources.Count;
+        PageRequest share = whole with
+        {
+            End = merged.End,
+            MaxCount = Math.Min(Room, 2 * Room / left + 1),
+            MaxBytes = Math.Min(whole.MaxBytes, 2 * whole.MaxBytes / left + 1),
+        };
+        foreach (Source source in plan.Sources)
+        {
+            byte[] body = new FetchRequest(call.Era, call.WithArguments, share with { Slots = source.Slots }).Encode();
+            var request = new RpcRequest(PageScans.Topic, body) { IsRepeatable = true, TimeoutMs = 10 * calls.TimeoutMs };
+            ClusterNode member = _members[source.Member].Node;
+            _rpcs.Add(calls.RequestFromNode(member, request, response =>
+            {
+                if (response.Error is not null) Avoid(member);
+                else if (!PageMessage.TryMerge(response.Body, merged)) Fail(Malformed);
+                else if (--left == 0) Take(merged);
+            }));
+        }
+    }
+
+    // Another member may have the same changes.
+    private void Avoid(ClusterNode member)
+    {
+        _unable.Add(member);
+        Retry($"{member.Address}:{member.Port} does not serve its files");
+    }
+
+    private void Take(ChangePage<ReadOnlyMemory<byte>> page)
+    {
+        foreach (PlacedChange<ReadOnlyMemory<byte>> change in page.Finish())
+        {
+            _entries.Add(change.Change);
+            _bytes += change.Bytes;
+        }
+
+        (_position, _advancedAt, _scope) = (page.End, node.Now.Monotonic, Scope.Primaries);
+        if (_bytes >= MaxBytes || (!call.IsRange && _entries.Count > 0)) Reply();
+        else Plan();
+    }
+
+    private void CatchUp()
+    {
+        if (call.IsRange || HasProgress || call.BlockMs is null || node.Now.Monotonic >= _blocksUntil)
+        {
+            Reply();
+            return;
+        }
+
+        // Any response is a reason to look again.
+        long written = Math.Max(_target!.Value, 1);
+        ClusterNode[] primaries = [.. calls.Nodes.Where(it => it.ServesSlots && _members.Exists(member => member.Node == it))];
+        EndStep();
+        _unable.Clear();
+        (_target, _owesProgress, _scope, _isWatching) = (null, false, Scope.Primaries, primaries.Length > 0);
+        WakeAt = _isWatching ? _blocksUntil : node.Now.Monotonic + RetryMs;
+        foreach (ClusterNode primary in primaries)
+        {
+            RpcRequest watch = SurveyOf(writtenAbove: written) with { TimeoutMs = 3 * Surveys.PatienceMs };
+            _rpcs.Add(calls.RequestFromNode(primary, watch, _ =>
+            {
+                _advancedAt = node.Now.Monotonic;
+                Ask(Scope.Primaries);
+            }));
+        }
+    }
+
+    private void Reply()
+    {
+        if (call is { IsRange: true, Count: null } && (Room == 0 || _bytes >= MaxBytes))
+        {
+            Fail("ERR The range is too long for one reply. Read it in parts, with COUNT");
+            return;
+        }
+
+        if (!call.IsRange && Room > 0 && _position.EndsStamp && (_entries.Count > 0 || HasProgress))
+            _entries.Add(ChangeEntries.Progress(_position));
+        End(Write);
+    }
+
+    private void Write(ReplyWriter reply)
+    {
+        if (call.IsRange) WriteEntries(reply);
+        else if (_entries.Count == 0) reply.NullArray();
+        else
+        {
+            reply.BeginCounted();
+            reply.Pair();
+            reply.Bulk(Encoding.Latin1.GetBytes(call.Name));
+            WriteEntries(reply);
+            reply.EndCountedPairs(1);
+        }
+    }
+
+    private void WriteEntries(ReplyWriter reply)
+    {
+        reply.Array(_entries.Count);
+        foreach (ReadOnlyMemory<byte> entry in _entries) reply.Raw(entry.Span);
+    }
+
+    private void End(Action<ReplyWriter> write)
+    {
+        Cancel();
+        session.EndWait(write);
+    }
+}

@@ -1,0 +1,58 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Calls;
+using Hexad.Core;
+using Hexad.Serving;
+
+namespace Hexad.ChangeLog;
+
+/// <summary>The reads of this node's clients that have no reply yet.</summary>
+internal sealed class ChangeReads : ISessionWait
+{
+    public const int MaxCount = 256;
+
+    private readonly NodeState _node;
+    private readonly CallsModule _calls;
+    private readonly Dictionary<Session, ChangeRead> _open = [];
+
+    public ChangeReads(NodeState node, ServingModule serving, CallsModule calls)
+    {
+        (_node, _calls) = (node, calls);
+        serving.Sessions.Ended += session => _open.GetValueOrDefault(session)?.Cancel();
+    }
+
+    public int Count => _open.Count;
+
+    public MonotonicMs NextWake
+    {
+        get
+        {
+            MonotonicMs next = ChangesModule.Never;
+            foreach (ChangeRead read in _open.Values)
+                if (read.WakeAt < next) next = read.WakeAt;
+            return next;
+        }
+    }
+
+    /// <summary>False if there are too many.</summary>
+    public bool TryBegin(Session session, StreamCall call)
+    {
+        if (_open.Count == MaxCount) return false;
+        session.Wait(this);
+        _open.Add(session, new ChangeRead(_node, _calls, session, call, () => _open.Remove(session)));
+        _open[session].Begin();
+        return true;
+    }
+
+    public void Tick()
+    {
+        if (_node.Now.Monotonic < NextWake) return;
+        foreach (ChangeRead read in _open.Values.Where(read => read.WakeAt <= _node.Now.Monotonic).ToArray()) read.Wake();
+    }
+
+    public void FailAll(string error) => Array.ForEach([.. _open.Values], read => read.Fail(error));
+
+    public void Unblock(Session session, bool withError) =>
+        _open[session].Interrupt(withError ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null);
+}

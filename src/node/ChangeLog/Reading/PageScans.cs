@@ -1,0 +1,200 @@
+using System;
+using System.Buffers.Text;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Calls;
+using Hexad.ChangeRules;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.ChangeLog;
+
+/// <summary>Reads pages of changes from this node's files, a few at a time.</summary>
+internal sealed class PageScans(NodeState node, LogFiles files)
+{
+    public const string Topic = "changes.page";
+
+    private const int MaxRunning = 4;
+
+    // A reader of few slots gets a shorter page, and no long wait.
+    private const long MaxScannedBytes = 16 << 20;
+
+    private readonly Queue<IncomingRpc> _waiting = new();
+    private int _running;
+
+    public void Add(IncomingRpc rpc)
+    {
+        _waiting.Enqueue(rpc);
+        BeginNext();
+    }
+
+    private void BeginNext()
+    {
+        while (_running < MaxRunning && _waiting.TryDequeue(out IncomingRpc? rpc))
+        {
+            if (FetchRequest.Decode(rpc.Body) is { } request) Begin(rpc, request);
+            else rpc.Fail("ERR A node has sent a malformed message about the log of changes");
+        }
+    }
+
+    // Files may have come and gone since the survey.
+    private void Begin(IncomingRpc rpc, FetchRequest request)
+    {
+        long stamp = request.Page.After.NextStamp;
+        ReadPlan? plan = files.CoversOf(request.Era, stamp).GroupBy(static cover => cover.Run)
+            .Select(run => ReadPlan.Of([.. run.Select(static cover => new Offer(0, cover))], request.Page.Slots, stamp))
+            .Where(static plan => plan.Availability == Availability.Covered).MaxBy(static plan => plan.Through);
+        if (plan is null || rpc.IsCancelled)
+        {
+            rpc.Refuse();
+            return;
+        }
+
+        _running++;
+        var page = new ChangePage<ReadOnlyMemory<byte>>(request.Page with { Slots = plan.Sources[0].Slots }, !node.Options.IsSharded);
+        page.EndAt(ChangePosition.EndOf(plan.Through));
+        (Queue<LogFile> run, long offset) = files.Seek(plan.Sources[0].Run, stamp);
+        new Scan(node, this, rpc, request, page, new Queue<string>(run.Select(files.PathOf))).Next(offset);
+    }
+
+    private sealed class Scan(
+        NodeState node, PageScans scans, IncomingRpc rpc, FetchRequest request, ChangePage<ReadOnlyMemory<byte>> page, Queue<string> paths)
+        : IScanTarget
+    {
+        private readonly CommandEncoder _entry = new();
+
+        // Null before the first mark: what precedes that is older than the page.
+        private long? _marked;
+        private long _partStamp, _closed, _scannedBytes, _offset;
+        private (Label Kind, long Stamp) _removal;
+        private int _database;
+        private bool _isComplete;
+
+        public bool WantsMore => !_isComplete && !rpc.IsCancelled;
+
+        public void Next(long offset) => new FileScan(node, paths.Dequeue(), _offset = offset, long.MaxValue, this).Begin();
+
+        public void TakeLine(ReadOnlySpan<byte> line)
+        {
+            if (LogNotes.MarkOfLine(line) is not { } mark) return;
+            (_marked, _closed) = (mark.Stamp, mark.Closed);
+            if (_scannedBytes > MaxScannedBytes && _closed >= request.Page.After.NextStamp) page.EndAt(ChangePosition.EndOf(_closed));
+            _isComplete = page.IsCompleteAt(_closed);
+        }
+
+        public void TakeCommand(in Arguments call)
+        {
+            if (_marked is not { } marked) return;
+            (Label cause, long stamp) = _removal.Kind != Label.None ? _removal : (Label.None, _partStamp);
+            _removal = default;
+            CommandRow? row = node.Commands.Find(call);
+            if (!LogNotes.IsChange(row)) TakeOther(row, call);
+            else if (_database < node.Databases.VisibleCount && page.Concerns(stamp > 0 ? stamp : marked))
+                TakeChange(row!, call, stamp > 0 ? stamp : marked, cause);
+        }
+
+        public void Reach(long offset) => (_scannedBytes, _offset) = (_scannedBytes + offset - _offset, offset);
+
+        public void End(string? fault)
+        {
+            if (fault is null && WantsMore && paths.Count > 0)
+            {
+                Next(offset: 0);
+                return;
+            }
+
+            if (_isComplete) rpc.RespondAtOnce(PageMessage.Encode(page));
+            else rpc.Refuse($"TRYAGAIN A node cannot read its log of changes: {fault ?? "a file ends early"}");
+            scans._running--;
+            scans.BeginNext();
+        }
+
+        private void TakeOther(CommandRow? row, in Arguments call)
+        {
+            Label label = LogNotes.LabelOf(call, out long stamp);
+            if (label == Label.Part) _partStamp = stamp;
+            else if (label != Label.None) _removal = (label, stamp);
+            else if (row?.Group == Group.Transactions) _partStamp = 0;
+            else if (row?.Has(Traits.SelectsDatabase) == true && NumberText.TryInt64(call[1], out long index)) _database = (int)index;
+        }
+
+        private void TakeChange(CommandRow row, in Arguments call, long stamp, Label cause)
+        {
+            ChangePosition position;
+            if (row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases))
+            {
+                foreach (int slot in page.FlushedSlots)
+                    if (page.TryPlace(stamp, slot, out position)) Add(position, row, call, cause, node.Options.IsSharded ? slot : null);
+                return;
+            }
+
+            var keys = new CallKeys(row, call);
+            if (page.TryPlace(stamp, keys.MoveNext() ? keys.SlotBy(node.KeySlots) : 0, out position)) Add(position, row, call, cause, null);
+        }
+
+        // The same in RESP2 and RESP3. Clients make a map of the fields, so no name is repeated.
+        private void Add(ChangePosition position, CommandRow row, in Arguments call, Label cause, int? flushedSlot)
+        {
+            int keyCount = 0, argumentCount = request.WithArguments ? call.Count - 1 : 0;
+            for (var keys = new CallKeys(row, call); keys.MoveNext();) keyCount++;
+            _entry.Clear();
+            ChangeEntries.Begin(_entry, position, 3 + keyCount + argumentCount + (flushedSlot is null ? 0 : 1),
+                cause switch { Label.Expired => "expired"u8, Label.Evicted => "evicted"u8, _ => "write"u8 });
+            _entry.Add("db"u8);
+            _entry.Add(_database);
+            _entry.Add("command"u8);
+            Span<byte> name = stackalloc byte[row.FullName.Length];
+            _entry.Add(name[..Encoding.ASCII.GetBytes(row.FullName, name)]);
+            if (flushedSlot is { } slot)
+            {
+                _entry.Add("slot"u8);
+                _entry.Add(slot);
+            }
+
+            keyCount = 0;
+            for (var keys = new CallKeys(row, call); keys.MoveNext();)
+                AddNumbered("key"u8, keyCount++ == 0 ? 0 : keyCount, call[keys.Position]);
+            for (int i = 1; i <= argumentCount; i++) AddNumbered("arg"u8, i, call[i]);
+            page.Add(new PlacedChange<ReadOnlyMemory<byte>>(position, _entry.Bytes.ToArray(), _entry.Length));
+        }
+
+        private void AddNumbered(ReadOnlySpan<byte> name, int number, ReadOnlySpan<byte> value)
+        {
+            Span<byte> field = stackalloc byte[16];
+            name.CopyTo(field);
+            int digits = 0;
+            if (number > 0) Utf8Formatter.TryFormat(number, field[name.Length..], out digits);
+            _entry.Add(field[..(name.Length + digits)]);
+            _entry.Add(value);
+        }
+    }
+}
+
+/// <summary>The entries of the stream.</summary>
+internal static class ChangeEntries
+{
+    /// <summary>Writes the id and the first of its fields.</summary>
+    public static void Begin(CommandEncoder entry, ChangePosition position, int fieldCount, ReadOnlySpan<byte> eventName)
+    {
+        Span<byte> id = stackalloc byte[48];
+        Utf8Formatter.TryFormat(position.Stamp, id, out int first);
+        id[first] = (byte)'-';
+        Utf8Formatter.TryFormat(position.Number, id[(first + 1)..], out int second);
+        entry.Begin(2);
+        entry.Add(id[..(first + 1 + second)]);
+        entry.Begin(2 * fieldCount);
+        entry.Add("event"u8);
+        entry.Add(eventName);
+    }
+
+    /// <summary>The entry that says that a stamp is complete.</summary>
+    public static byte[] Progress(ChangePosition position)
+    {
+        var entry = new CommandEncoder();
+        Begin(entry, position, fieldCount: 1, "progress"u8);
+        return entry.Bytes.ToArray();
+    }
+}

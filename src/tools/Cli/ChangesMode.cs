@@ -1,0 +1,97 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Threading;
+using Hexad.Client;
+using Hexad.Core;
+
+namespace Hexad.Cli;
+
+/// <summary>Prints the stream of changes as lines of JSON: from now on until interrupted, or from a time up to now.</summary>
+public sealed class ChangesMode(Connection connection, CliOptions options, ToolConsole console)
+{
+    private const int RetryMs = 200;
+
+    private readonly ReplyFormatter _formatter = new(options.ElementDelimiter, options.ReplyDelimiter);
+
+    /// <summary>Returns the exit code.</summary>
+    public int Run()
+    {
+        if (StartOf(options.Since) is not { } position) return Fail($"--since takes oldest, a position, or {TimeText.Forms}");
+        Reply info = connection.Call("INFO", "changes");
+        if (info.IsError) return Fail(info.Text);
+        if (InfoText.Field(info.Text, "changes_stream") is not { } stream)
+            return Fail("The log of changes is off. To switch it on: hexad cli --cluster changes HOST:PORT on");
+
+        // A cluster that is written to has no end, so a look back ends with the first stamp after its start.
+        string end = options.Since is null ? "" : Read(stream, "$") is [.., var now] ? now.Elements[0].Text : "";
+        while (options.Since is null || end.Length > 0)
+        {
+            if (Read(stream, position) is not { } entries) return 1;
+            foreach (Reply entry in entries.Where(IsWanted)) Print(entry);
+            console.Flush();
+            if (entries.Count > 0) position = entries[^1].Elements[0].Text;
+            if (end.Length > 0 && (entries.Count == 0 || StampOf(position) > StampOf(end))) return 0;
+        }
+
+        return 1;
+    }
+
+    private static long StampOf(string position) => long.Parse(position.Split('-')[0], CultureInfo.InvariantCulture);
+
+    private static IEnumerable<(string Name, Reply Value)> FieldsOf(Reply entry) =>
+        entry.Elements[1].Elements.Chunk(2).Select(static pair => (pair[0].Text, pair[1]));
+
+    private static bool IsKey((string Name, Reply Value) field) => field.Name.StartsWith("key", StringComparison.Ordinal);
+
+    private string? StartOf(string? since)
+    {
+        if (since is null or "oldest") return since is null ? "$" : "0";
+        if (since.Split('-') is [var stamp, var number] && ulong.TryParse(stamp, out _) && ulong.TryParse(number, out _)) return since;
+        if (TimeText.UnixMsOf(since) is not { } unixMs) return null;
+        console.WriteError($"Changes since {TimeText.Of(unixMs)}\n");
+        return $"{unixMs}-0";
+    }
+
+    // Null after an error.
+    private IReadOnlyList<Reply>? Read(string stream, string position)
+    {
+        string[] blocks = options.Since is null ? ["BLOCK", "1000"] : [];
+        for (; ; Thread.Sleep(RetryMs))
+        {
+            Reply reply = connection.Call(["XREAD", .. blocks, "STREAMS", stream, position]);
+            if (reply.IsNull) return [];
+            if (!reply.IsError) return (reply.Kind == ReplyKind.Map ? reply : reply.Elements[0]).Elements[1].Elements;
+            console.WriteError($"{reply.Text}\n");
+            if (!reply.StartsWith("TRYAGAIN"u8)) return null;
+        }
+    }
+
+    // A flush deletes keys of any pattern. Of its entries for all slots, one is enough: that of the key, or the first.
+    private bool IsWanted(Reply entry)
+    {
+        (string Name, Reply Value)[] fields = [.. FieldsOf(entry)];
+        if (fields[0].Value.Text == "progress") return false;
+        if (options.Pattern is not { } pattern) return true;
+        if (!fields[2].Value.StartsWith("flush"u8)) return fields.Any(field => IsKey(field) && Glob.Matches(pattern, field.Value.Bytes));
+        int slot = Glob.LiteralLength(pattern) == pattern.Length ? SlotIndex.Of(pattern).Value : 0;
+        return fields is not [.., ("slot", var flushed)] || flushed.Text == $"{slot}";
+    }
+
+    private void Print(Reply entry)
+    {
+        static Reply Text(string text) => Reply.Scalar(ReplyKind.Bulk, text);
+        List<Reply> pairs = [Text("id"), entry.Elements[0], Text("time"), Text(TimeText.Of(StampOf(entry.Elements[0].Text)))];
+        foreach ((string name, Reply value) in FieldsOf(entry).Where(static field => !IsKey(field)))
+            pairs.AddRange(Text(name), name is "db" or "slot" ? Reply.Number(CNumber.Integer(value.Text)) : value);
+        pairs.AddRange(Text("keys"), Reply.Aggregate(ReplyKind.Array, [.. FieldsOf(entry).Where(IsKey).Select(static key => key.Value)]));
+        console.Write(_formatter.Format(Reply.Aggregate(ReplyKind.Map, pairs), OutputMode.Json, verbatim: false).Bytes);
+    }
+
+    private int Fail(string text)
+    {
+        console.WriteError($"{text}\n");
+        return 1;
+    }
+}

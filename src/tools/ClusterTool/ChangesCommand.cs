@@ -1,0 +1,122 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// changes host:port on | off | purge TIME — switches the log of changes for every shard, or deletes its history before a time. After an
+/// interruption or an error it can be repeated.
+/// </summary>
+public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
+{
+    private const long DefaultAgeMs = 24 * 3_600_000L, DefaultBytes = 1L << 30;
+
+    /// <summary>Runs the command; returns the exit code.</summary>
+    public int Run(Endpoint endpoint, string[] arguments)
+    {
+        string action = arguments[0].ToLowerInvariant();
+        if ((action, arguments.Length) is not (("on" or "off", 1) or ("purge", 2)))
+            return Refuse($"The log of changes is switched on or off, or purged before a time, not '{string.Join(' ', arguments)}'.");
+        long? before = action == "purge" ? TimeText.UnixMsOf(arguments[1]) : 0;
+        if (before is null) return Refuse($"'{arguments[1]}' is no time. It can be {TimeText.Forms}.");
+        if (request.MaxAge is { } age && TimeText.DurationMsOf(age) is null) return Refuse($"'{age}' is no age such as 90m, 24h or 7d.");
+        if (request.MaxSize is { } size && BytesOf(size) is null) return Refuse($"'{size}' is no size such as 500mb or 10gb.");
+
+        using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
+        if (map is null) return 1;
+        string[] silent = [.. map.Missing.Where(view => action == "on" || !view.IsSlave).Select(static view => $"{view.Host}:{view.Port}")];
+        if (silent.Length > 0) return Stop($"These nodes do not respond: {string.Join(", ", silent)}. Start them first.");
+        Dictionary<ClusterNode, string> states = [];
+        foreach (ClusterNode node in map.Nodes)
+        {
+            if (!node.Ask(out Reply info, "INFO", "changes", "persistence", "durability")) return 1;
+            states[node] = info.Text;
+        }
+
+        ClusterNode[] logging = [.. map.Masters.Where(node => InfoText.Number(states[node], "changes_enabled") == 1)];
+        return action == "on" ? SwitchOn(map, states, logging) : action == "off" ? SwitchOff(logging) : Purge(logging, before.Value);
+    }
+
+    private static long? BytesOf(string text)
+    {
+        int shift = text.Length < 3 ? 0 : text[^2..].ToLowerInvariant() switch { "kb" => 10, "mb" => 20, "gb" => 30, "tb" => 40, _ => 0 };
+        return long.TryParse(shift == 0 ? text : text[..^2], NumberStyles.None, CultureInfo.InvariantCulture, out long count)
+            && count > 0 && count <= 1L << (50 - shift) ? count << shift : null;
+    }
+
+    private static long EraOf(string state) =>
+        long.Parse(InfoText.Field(state, "changes_stream")!.Split(':')[1], CultureInfo.InvariantCulture);
+
+    private int SwitchOn(ClusterMap map, Dictionary<ClusterNode, string> states, ClusterNode[] logging)
+    {
+        string Where(Func<ClusterNode, bool> holds) => string.Join(", ", map.Nodes.Where(holds).Select(static node => node.Address));
+        bool IsShard(ClusterNode node) => !node.IsReplica && (node.Slots.Count > 0 || logging.Contains(node));
+        if (Where(node => InfoText.Field(states[node], "changes_enabled") is null) is [_, ..] older)
+            return Stop($"These nodes are other servers, or releases of Hexad without the log of changes: {older}. Upgrade them first.");
+        if (Where(node => InfoText.Number(states[node], "aof_enabled") == 0) is [_, ..] unlogged)
+            return Stop($"The log of changes is the append-only file, so these nodes need appendonly yes: {unlogged}.");
+        if (Where(node => IsShard(node) && DurabilityStatus.TryAsk(node, out DurabilityStatus? it) && it is not { IsOn: true }) is [_, ..])
+            return Stop($"The log of changes needs durable shards: {log.Commands.Tool($"durability {map.Nodes[0].Address} on")}.");
+
+        string? present = logging.Select(node => states[node]).MaxBy(EraOf);
+        long era = present is null ? DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() : EraOf(present);
+        long ageMs = TimeText.DurationMsOf(request.MaxAge ?? "")
+            ?? (present is null ? DefaultAgeMs : InfoText.Number(present, "changes_max_age_ms"));
+        long bytes = BytesOf(request.MaxSize ?? "") ?? (present is null ? DefaultBytes : InfoText.Number(present, "changes_max_bytes"));
+        log.Line($"Each node keeps files that a rewrite has replaced for {TimeSpan.FromMilliseconds(ageMs).TotalHours:0.##} hours, "
+            + $"and up to {bytes / (double)(1 << 20):0.##} MB.");
+        log.Note("While the log is on, these are refused: " + (map.Nodes[0].IsSingleShard ? "" : "SWAPDB, ")
+            + "changes of the key groups, appendonly no, switching durability off, and replicas of older releases.");
+        return Apply(Steps(map.Nodes.Where(IsShard), "Switch the log of changes on", "ON", $"{era}", $"{ageMs}", $"{bytes}"),
+            $"The log of changes is on. Its stream is __changes__:{era}");
+    }
+
+    private int SwitchOff(ClusterNode[] logging) => Apply(
+        Steps(logging, "Switch the log of changes off", "OFF") with { Question = logging.Length == 0 ? null : "Delete the whole history?" },
+        "The log of changes is off. Before a downgrade, wait until each node has rewritten its append-only file.");
+
+    private int Purge(ClusterNode[] logging, long before)
+    {
+        if (logging.Length == 0) return Stop("The log of changes is off.");
+        Plan plan = Steps(logging, "Purge the log of changes", "PURGE", $"{before}");
+        return Apply(plan with { Question = $"Delete the history before {TimeText.Of(before)}, and the rest of the files that have it?" },
+            $"No change before {TimeText.Of(before)} is served. Each node deletes its files half a minute after it has rewritten them.");
+    }
+
+    private Plan Steps(IEnumerable<ClusterNode> primaries, string text, params string[] words) => new(
+    [
+        .. primaries.Select(primary => new PlanStep("changes", $"{text} for the shard of {primary.Address}", () => Send(primary, words))
+        {
+            Facts = [("node", primary.Address), ("id", primary.Id), ("mode", words[0].ToLowerInvariant())],
+        }),
+    ]);
+
+    private bool Send(ClusterNode primary, string[] words)
+    {
+        if (primary.TryRequest(out _, out string fault, ["CLUSTER", "CHANGES", .. words])) return true;
+        log.Bad($"[ERR] Node {primary.Address}: {fault}\nShards that have been changed stay so. To go on, run the command again.");
+        return false;
+    }
+
+    private int Apply(Plan plan, string result)
+    {
+        int exitCode = new PlanRun(request, log).Run(plan);
+        if (exitCode == 0 && !request.DryRun) log.Good($"[OK] {result}");
+        return exitCode;
+    }
+
+    private int Refuse(string text)
+    {
+        log.Refuse($"[ERR] {text}");
+        return 1;
+    }
+
+    private int Stop(string text)
+    {
+        log.Bad($"[ERR] {text} Nothing was changed.");
+        return 1;
+    }
+}
