@@ -50,6 +50,7 @@ public sealed class HexadCluster : IAsyncDisposable
             throw new ArgumentException("The option NodeTimeout must be between a millisecond and 24 days.");
         if (_options.Durable && shards * (replicasPerShard + 1) < MinDurableNodes)
             throw new ArgumentException($"A durable cluster needs {MinDurableNodes} nodes or more, so that a majority outlives each one.");
+        if (_options is { LogsChanges: true, Durable: false }) throw new ArgumentException("The option LogsChanges needs Durable.");
         if (_options.SingleShard && shards != 1) throw new ArgumentException("The option SingleShard needs shards: 1.", nameof(shards));
         if (!KeyGroups.TryParse(string.Join(';', _options.KeyGroups), out KeyGroups? groups, out string? error))
             throw new ArgumentException($"{error}.");
@@ -95,6 +96,8 @@ public sealed class HexadCluster : IAsyncDisposable
             await Task.WhenAll(_group.Nodes.GroupBy(static node => node.Shard)
                 .Select(members => DurableStart.SwitchOnAsync(members, _options.Patience, cancellationToken))).ConfigureAwait(false);
             await WaitAsync(cancellationToken).ConfigureAwait(false);
+            if (!_options.LogsChanges) return;
+            await ChangesStart.SwitchOnAsync(_group.Nodes, _options.Patience, cancellationToken).ConfigureAwait(false);
         }
         catch
         {

@@ -19,6 +19,12 @@ public sealed class HexadClusterOptions : HexadServerOptions
     public bool Durable { get; set; }
 
     /// <summary>
+    /// Whether the cluster keeps a log of changes, whose stream <c>INFO changes</c> names and <c>XREAD</c> reads. It needs
+    /// <see cref="Durable"/>, and gives the nodes an append-only file.
+    /// </summary>
+    public bool LogsChanges { get; set; }
+
+    /// <summary>
     /// Whether the cluster, which must have one shard, is a standalone server to clients: any keys may meet in a command, and there are
     /// several databases. Each node has a <see cref="HexadNode.PrimaryPort"/> and a <see cref="HexadNode.SentinelPort"/>.
     /// </summary>

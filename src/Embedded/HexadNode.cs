@@ -190,6 +190,8 @@ public sealed class HexadNode
             own += $"cluster-enabled yes\ncluster-port {_busPort}\ncluster-node-timeout {(int)cluster.NodeTimeout.TotalMilliseconds}\n";
         if (_group.Options is HexadClusterOptions { Durable: true } durable && !durable.Settings.ContainsKey(DurableTimeout))
             own += $"{DurableTimeout} {(int)durable.NodeTimeout.TotalMilliseconds}\n";
+        if (_group.Options is HexadClusterOptions { LogsChanges: true } logging && !logging.Settings.ContainsKey("appendonly"))
+            own += "appendonly yes\n";
         if (PrimaryPort is not null) own += $"primary-port {PrimaryPort}\n";
         if (SentinelPort is not null) own += $"cluster-single-shard yes\nsentinel-port {SentinelPort}\n";
         NodeOptions options = _group.Options.Build(own);

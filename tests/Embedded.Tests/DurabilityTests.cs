@@ -42,6 +42,23 @@ public sealed class DurabilityTests
     }
 
     [Fact]
+    public async Task A_cluster_client_reads_the_stream_of_changes_through_a_failover()
+    {
+        await using HexadCluster cluster = await HexadCluster.StartAsync(shards: 2, replicasPerShard: 1,
+            static options => (options.Durable, options.LogsChanges) = (true, true));
+        await using ConnectionMultiplexer redis = await Clients.ConnectAsync(cluster.Configuration);
+        string info = (await redis.GetServer(cluster.Nodes[^1].EndPoint).InfoRawAsync("changes"))!;
+        string stream = info.Split("changes_stream:")[1].Split('\r')[0];
+        await Clients.RetryAsync(() => redis.GetDatabase().SetAddAsync("b", 1));
+        await cluster.KillPrimaryAsync(shard: 0);
+        await cluster.WaitUntilHealthyAsync();
+        await Clients.RetryAsync(() => redis.GetDatabase().KeyDeleteAsync("b"));
+        StreamEntry[] changes = await Clients.RetryAsync(() => redis.GetDatabase().StreamRangeAsync(stream));
+        Assert.Equal(["b", "b"], Array.ConvertAll(changes, static change => $"{change["key"]}"));
+        Assert.Throws<ArgumentException>(static () => new HexadCluster(shards: 3, replicasPerShard: 0, static o => o.LogsChanges = true));
+    }
+
+    [Fact]
     public void Two_nodes_are_too_few() =>
         Assert.Throws<ArgumentException>(static () => new HexadCluster(shards: 1, replicasPerShard: 1, static o => o.Durable = true));
 }

@@ -40,6 +40,10 @@ public sealed class ChangeToolTests : TransferScene
 
         Succeed("changes", first, "purge", $"{long.Parse($"{lines[1].GetProperty("id")}".Split('-')[0]) + 1}");
         Assert.Empty(Lines(Changes(nodes[0], "--since", "oldest")));
+        Call([nodes[1]], 0, "CLUSTER", "CHANGES", "OFF");
+        Assert.Contains("is off for this shard", Tool("doctor", first).Output);
+        Assert.DoesNotContain(stream, Succeed("changes", first, "on"));
+        Assert.DoesNotContain("is off for this shard", Tool("doctor", first).Output);
         Succeed("changes", first, "off");
         Assert.All(nodes, static node => Assert.Equal("0", node.Field("changes_enabled", "INFO", "changes")));
     }
@@ -78,6 +82,10 @@ public sealed class ChangeToolTests : TransferScene
         using var http = new HttpClient();
         Assert.Contains("\nhexad_changes_oldest_timestamp_seconds 1",
             await http.GetStringAsync($"http://127.0.0.1:{metricsPort}/metrics", TestContext.Current.CancellationToken));
+        if (isSingleShard) return;
+        ServerProcess replica = nodes.Last(static node => node.Field("role", "INFO", "replication") == "slave");
+        string removal = Tool("del-node", nodes[2].Address, replica.Ask("CLUSTER", "MYID"), "--cluster-dry-run").ToString();
+        Assert.Contains("only copy of some changes", removal);
 
         // A write that is repeated changes nothing.
         void Write(string key)

@@ -1,5 +1,4 @@
 using Hexad.Access;
-using Hexad.ChangeRules;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Serving;
@@ -29,7 +28,7 @@ public static class ChangeCommands
         {
             if (!TryNumber(ref call, 3, out long era) || !TryNumber(ref call, 4, out long ageMs) || !TryNumber(ref call, 5, out long bytes))
                 return;
-            reason = changes!.Configure(new LogSettings(era, ageMs, bytes));
+            reason = changes!.SwitchOn(era, ageMs, bytes);
         }
         else if (call.Count == 4 && call.IsKeyword(2, "PURGE"u8))
         {

@@ -168,7 +168,10 @@ public sealed class ChangesModule : IModule, IChangeLog
 
     string IChangeLog.Give(SlotSet slots) => $"{_primary.Give(slots)} {Settings}";
 
-    /// <summary>Switches the log on for this shard, or changes its settings. Returns why that is impossible, or null.</summary>
+    /// <summary>Switches the log on for this shard, or changes its limits. Returns why that is impossible, or null.</summary>
+    public string? SwitchOn(long era, long maxAgeMs, long maxBytes) => Configure(new LogSettings(era, maxAgeMs, maxBytes));
+
+    /// <summary>The same with any settings.</summary>
     internal string? Configure(LogSettings settings)
     {
         if (_primary.WhyNot() is { } reason) return reason;
@@ -192,6 +195,7 @@ public sealed class ChangesModule : IModule, IChangeLog
         if (text.Split(' ') is not [var first, var second] || !long.TryParse(first, out long end) || end is <= 0 or > MaxStamp
             || LogSettings.Parse(second) is not { Era: > 0 and <= MaxStamp } settings) return "the source names no valid stamp";
         if (_primary.WhyNot() is { } reason) return $"the target cannot continue the log of changes: {reason}";
+        _primary.Clock.Hear(end, _node.Now);
         _primary.Configure(settings);
         _primary.Expect(slots, end);
         return null;

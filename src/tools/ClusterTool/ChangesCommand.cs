@@ -62,7 +62,9 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
             return Stop($"The log of changes needs durable shards: {log.Commands.Tool($"durability {map.Nodes[0].Address} on")}.");
 
         string? present = logging.Select(node => states[node]).MaxBy(EraOf);
-        long era = present is null ? DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() : EraOf(present);
+        // A shard without the log may have lost it with its data, and readers must learn of that.
+        long era = present is null ? 0 : EraOf(present);
+        if (map.Nodes.Where(IsShard).Except(logging).Any()) era = Math.Max(era + 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         long ageMs = TimeText.DurationMsOf(request.MaxAge ?? "")
             ?? (present is null ? DefaultAgeMs : InfoText.Number(present, "changes_max_age_ms"));
         long bytes = BytesOf(request.MaxSize ?? "") ?? (present is null ? DefaultBytes : InfoText.Number(present, "changes_max_bytes"));

@@ -38,6 +38,9 @@ public sealed record Patient(
     /// <summary>The durability of its shard; null if its server has no durable shards.</summary>
     public DurabilityStatus? Durability { get; init; }
 
+    /// <summary>Its section about the log of changes in INFO; empty unless it is a member of a durable shard.</summary>
+    public string Changes { get; init; } = "";
+
     /// <summary>The state of its disk and its files; null if it is unknown.</summary>
     public StorageHealth? Storage { get; init; }
 
@@ -124,7 +127,7 @@ public sealed class Diagnosis(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeVi
     [
         .. Durability(), .. missing.Select(Missing), .. BusPorts(), .. Slots(), .. Down(), .. OldKeys(), .. FewVoters(), .. Replicas(),
         .. Outages.Findings(), .. Load(), .. Threads(), .. Memory(), .. Clocks(), .. Logins(), .. Users(),
-        .. OptionComparison.Findings(nodes, commands),
+        .. OptionComparison.Findings(nodes, commands), .. ChangeFindings.Of(nodes, commands),
     ];
 
     /// <summary>What the loss of a zone or a machine would do.</summary>

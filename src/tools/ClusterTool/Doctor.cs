@@ -84,6 +84,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             IsUp = InfoText.Field(state.Text, "cluster_state") != "fail",
             IsInStep = isInStep,
             Durability = durability,
+            Changes = ChangeFindings.InfoOf(node, durability),
             Storage = new StorageHealth($"{info}\n{durability?.Info}"),
             Server = InfoText.Field(info, "hexad_version") is not null ? ServerKind.Hexad
                 : InfoText.Field(info, "valkey_version") is not null ? ServerKind.Valkey : ServerKind.Redis,

@@ -156,6 +156,8 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         if (!new DurableShards(map, log).MayRemove(leaving)) return 1;
         if (map.Find(leaving.View.MasterId ?? "") is { ReplicaCount: 1, Slots.Count: > 0 } alone)
             log.Warn($"[WARNING] This is the last replica of {alone.Address}. If that master is lost, nobody takes its place.");
+        if (DurabilityStatus.TryAsk(leaving, out DurabilityStatus? status) && ChangeFindings.IsOn(ChangeFindings.InfoOf(leaving, status)))
+            log.Warn($"[WARNING] {leaving.Address} may have the only copy of some changes. Readers that are behind would get an error.");
         var steps = new List<PlanStep>();
         foreach (ClusterNode orphan in map.Nodes.Where(node => node.IsReplica && node.View.MasterId == leaving.Id))
         {
