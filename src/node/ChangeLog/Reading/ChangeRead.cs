@@ -234,7 +234,9 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, Session sess
 
     private void Take(ChangePage<ReadOnlyMemory<byte>> page)
     {
-        foreach (PlacedChange<ReadOnlyMemory<byte>> change in page.Finish())
+        // "$" only finds a cut. The first stamp of an era may have the last part of a transaction from before it.
+        IReadOnlyList<PlacedChange<ReadOnlyMemory<byte>>> changes = page.Finish();
+        foreach (PlacedChange<ReadOnlyMemory<byte>> change in call.Beginning == Beginning.Now ? [] : changes)
         {
             _entries.Add(change.Change);
             _bytes += change.Bytes;
