@@ -99,6 +99,8 @@ public sealed class ChangeStreamTests : ChangeScene
     [Fact]
     public void A_blocked_reader_gets_the_next_change_and_an_idle_stream_gives_progress_without_growing_much()
     {
+        // Some syncs of a virtual disk take 150 ms.
+        for (int seat = 0; seat < 6; seat++) Assert.Equal("OK", Scene.Ask(seat, "CONFIG", "SET", "appendfsync", "everysec"));
         Assert.Equal("", Scene.Ask(4, "XREAD", "BLOCK", "300", "STREAMS", Stream, Position));
         List<string> replies = Scene.Send(4, "XREAD", "BLOCK", "0", "STREAMS", Stream, Position);
         Scene.World.RunFor(2 * Second + Second / 2);
