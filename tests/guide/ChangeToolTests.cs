@@ -25,7 +25,7 @@ public sealed class ChangeToolTests : TransferScene
         Assert.Contains("The log of changes is off", Changes(nodes[0], "--since", "1h").ToString());
         Succeed("durability", first, "on");
         Assert.Contains("SWAPDB", Succeed("changes", first, "on", "--cluster-max-size", "2gb"));
-        string stream = nodes[1].Field("changes_stream", "INFO", "changes");
+        string stream = StreamOf(nodes[1]);
         Assert.Contains(stream, Succeed("changes", first, "on", "--cluster-max-age", "90m"));
         Assert.Contains("changes_max_age_ms:5400000\r\nchanges_max_bytes:2147483648", nodes[2].Ask("INFO", "changes"));
 
@@ -63,7 +63,7 @@ public sealed class ChangeToolTests : TransferScene
         string[] addresses = [.. nodes.Select(static node => node.Address)];
         Succeed(["create", .. addresses, "--cluster-replicas", isSingleShard ? "2" : "1", "--cluster-durable"]);
         Succeed("changes", nodes[0].Address, "on");
-        string stream = nodes[0].Field("changes_stream", "INFO", "changes");
+        string stream = StreamOf(nodes[0]);
         using ConnectionMultiplexer port = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{ports[2]},syncTimeout=60000");
         IDatabase database = port.GetDatabase();
         RedisValue last = (await database.StreamReadAsync(stream, StreamPosition.Beginning)).Select(static it => it.Id).LastOrDefault("0");
@@ -84,8 +84,9 @@ public sealed class ChangeToolTests : TransferScene
             await http.GetStringAsync($"http://127.0.0.1:{metricsPort}/metrics", TestContext.Current.CancellationToken));
         if (isSingleShard) return;
         ServerProcess replica = nodes.Last(static node => node.Field("role", "INFO", "replication") == "slave");
-        string removal = Tool("del-node", nodes[2].Address, replica.Ask("CLUSTER", "MYID"), "--cluster-dry-run").ToString();
-        Assert.Contains("only copy of some changes", removal);
+        string Removal() => Tool("del-node", nodes[2].Address, replica.Ask("CLUSTER", "MYID"), "--cluster-dry-run").ToString();
+        // The tool refuses until the member that was killed is in sync again.
+        Patience.Until(() => Removal().Contains("only copy of some changes", StringComparison.Ordinal), "it warns", explanation: Removal);
 
         // A write that is repeated changes nothing.
         void Write(string key)
@@ -102,6 +103,13 @@ public sealed class ChangeToolTests : TransferScene
                 last = newest.Id;
             }
         }
+    }
+
+    private static string StreamOf(ServerProcess node)
+    {
+        string info = Call([node], 0, "INFO", "changes").Text;
+        Assert.Contains("changes_stream:", info);
+        return ServerProcess.FieldOf(info, "changes_stream");
     }
 
     private static bool Succeeds(Action call)
