@@ -157,6 +157,20 @@ public sealed class ChangeStreamTests : ChangeScene
         Read("~*", "&*", "+@all");
     }
 
+    [Theory]
+    [InlineData("-xchanges")]
+    [InlineData("resetkeys")]
+    public void A_blocked_reader_that_has_lost_its_permission_gets_no_change(string rule)
+    {
+        List<string> replies = Scene.Send(4, "XREAD", "BLOCK", "0", "STREAMS", Stream, Position);
+        Scene.World.RunFor(Second / 10);
+        Assert.Equal("OK", Scene.Ask(4, "ACL", "SETUSER", "default", rule));
+        Assert.Equal("OK", Scene.Ask(0, "SET", "b", "1"));
+        Scene.Await(() => replies.Count > 0, 5 * Second, "the reader has a reply");
+        Assert.Equal("OK", Scene.Ask(4, "ACL", "SETUSER", "default", "~*", "+@all"));
+        Assert.StartsWith("NOPERM", Assert.Single(replies));
+    }
+
     [Fact]
     public void A_node_takes_a_limited_number_of_readers_and_each_can_be_unblocked()
     {

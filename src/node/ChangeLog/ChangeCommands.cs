@@ -2,13 +2,14 @@ using Hexad.Access;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Serving;
-using Hexad.Wire.Resp;
 
 namespace Hexad.ChangeLog;
 
 /// <summary>The commands that switch the log of changes, and read it.</summary>
 public static class ChangeCommands
 {
+    internal const string NoPermission = "NOPERM The stream of changes needs the permission to read all keys of all databases";
+
     private const Flags Usual = Flags.Admin | Flags.Stale | Flags.NoScript | Flags.NoMulti;
     private const string IsOff = "the log of changes is off";
 
@@ -59,19 +60,20 @@ public static class ChangeCommands
     public static void Read(ref CommandContext call, Session session, NodeState node, ChangesModule? changes)
     {
         if (changes is not { IsOn: true }) call.Reply.Error($"ERR There is no stream of changes: {IsOff}");
-        else if (!MayReadEverything(session.User, call.Row, call.Arguments))
-            call.Reply.Error("NOPERM The stream of changes needs the permission to read all keys of all databases"u8);
+        else if (!MayRead(session, node)) call.Reply.Error(NoPermission);
         else if (!call.MayBlock) call.Reply.Error("ERR The stream of changes cannot be read by a call that must not wait"u8);
         else if (StreamCall.Parse(call.Arguments, node.Options.IsSharded, out string error) is not { } wanted) call.Reply.Error(error);
         else if (!changes.Reads.TryBegin(session, wanted))
             call.Reply.Error($"TRYAGAIN This node has {ChangeReads.MaxCount} readers of the stream of changes already");
     }
 
-    private static bool MayReadEverything(SessionUser? user, CommandRow row, in Arguments call)
+    /// <summary>Whether a client may read the stream of changes, by the rights that its user has now.</summary>
+    internal static bool MayRead(Session session, NodeState node)
     {
-        if (user is null || user.IsUnrestricted) return true;
-        foreach (Selector selector in ((User)user).Rights.Selectors)
-            if (selector is { AllowsReadingAllKeys: true, AllowsAllDatabases: true } && selector.Allows(row, call)) return true;
+        if (session.User is not User { IsUnrestricted: false } user) return true;
+        CommandRow row = node.Commands["xchanges"u8];
+        foreach (Selector selector in user.Rights.Selectors)
+            if (selector is { AllowsReadingAllKeys: true, AllowsAllDatabases: true } && selector.Allows(row, default)) return true;
         return false;
     }
 

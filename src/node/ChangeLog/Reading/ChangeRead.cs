@@ -275,6 +275,13 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, Session sess
 
     private void Reply()
     {
+        // The user may have lost rights while the read waited.
+        if (!ChangeCommands.MayRead(session, node))
+        {
+            Fail(ChangeCommands.NoPermission);
+            return;
+        }
+
         if (call is { IsRange: true, Count: null } && (Room == 0 || _bytes >= MaxBytes))
         {
             Fail("ERR The range is too long for one reply. Read it in parts, with COUNT");
