@@ -11,7 +11,7 @@
 # make test-packages  builds a release, and runs a cluster from each package and archive
 # make lint       runs the analyzers and checks the format, as CI does
 # make format     formats new C# and JavaScript files, which CI checks
-# make bench      compares its performance with Redis and Valkey, as in docs/performance.md; CASE=name runs some of its cases
+# make bench      compares its performance with Redis and Valkey, as in docs/reference/performance.md; CASE=name runs some of its cases
 #                 RELEASE=last, or a commit, compares with that release instead, and names the cases that have become slower
 # make fuzz       fuzzes the parsers; TARGET=name SECONDS=n selects one and sets the duration
 # make sim        runs random schedules of the simulator; SCHEDULES=n sets their number, SEED=n repeats one

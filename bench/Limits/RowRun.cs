@@ -11,8 +11,8 @@ namespace Hexad.Bench.Limits;
 /// <summary>Runs the probes for the rows of the page.</summary>
 internal static class RowRun
 {
-    public static readonly Subcommand Command = new("limits rows", "passes each limit of docs/limits.md", """
-        [--server "out/hexad server"] [--rows TEXT,TEXT] [--page docs/limits.md]
+    public static readonly Subcommand Command = new("limits rows", "passes each limit of docs/reference/limits.md", """
+        [--server "out/hexad server"] [--rows TEXT,TEXT] [--page docs/reference/limits.md]
         Each probe has a node or a cluster of its own. The memory of a node is capped as in a container: by prlimit, and for the managed
         heap at three quarters. --rows chooses the rows that contain one of the texts. Ends with 1 if a row has no probe, a refusal is
         missing or comes more than a second late, or the node does not go on.
@@ -26,7 +26,7 @@ internal static class RowRun
         [
             .. ClientProbes.All, .. ValueProbes.All, .. SearchProbes.All, .. ScriptProbes.All, .. TransactionProbes.All, .. CallProbes.All,
         ];
-        string[] rows = [.. RowsOf(File.ReadLines(given.Text("page", "docs/limits.md")))];
+        string[] rows = [.. RowsOf(File.ReadLines(given.Text("page", "docs/reference/limits.md")))];
         string[] chosen = given.Text("rows", "").Split(',');
         bool isGood = true;
         foreach (Probe probe in probes.Where(probe => !rows.Any(row => row.StartsWith(probe.Row, StringComparison.Ordinal))))

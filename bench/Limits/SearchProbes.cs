@@ -4,7 +4,9 @@ using System.Linq;
 
 namespace Hexad.Bench.Limits;
 
-/// <summary>Limits of docs/search.md and docs/aggregation.md. Each call is sent at its limit, and with one more.</summary>
+/// <summary>
+/// Limits of docs/applications/search.md and docs/applications/aggregation.md. Each call is sent at its limit, and with one more.
+/// </summary>
 internal static class SearchProbes
 {
     private const string Row = "an index or a query of search";

@@ -8,7 +8,7 @@ using Hexad.Processes;
 namespace Hexad.Bench.Limits;
 
 /// <summary>A way to pass one limit.</summary>
-/// <param name="Row">The beginning of the limit's row in docs/limits.md.</param>
+/// <param name="Row">The beginning of the limit's row in docs/reference/limits.md.</param>
 /// <param name="Options">The options of the node, with spaces between them.</param>
 /// <param name="Run">What is sent to the node.</param>
 internal sealed record Probe(string Row, string Options, Action<Trial> Run)

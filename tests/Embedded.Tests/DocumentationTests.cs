@@ -14,7 +14,7 @@ namespace Hexad.Embedded.Tests;
 public sealed partial class DocumentationTests
 {
     [Theory]
-    [InlineData("docs/embedding.md", 5)]
+    [InlineData("docs/start/embedding.md", 5)]
     [InlineData("src/Embedded/README.md", 2)]
     public void The_code_samples_of_the_page_are_compiled_and_run(string page, int count)
     {

@@ -65,7 +65,7 @@ public sealed class LoadTests
                 continue; // needs the table of commands, see below
             Assert.True(error is not null, lines);
             string advised = expected.Replace("not in sentinel mode", "not in sentinel mode. Hexad needs no sentinel.conf: the nodes of a "
-                + "single shard answer as sentinels (cluster-single-shard yes, sentinel-port; see docs/single-shard.md)",
+                + "single shard answer as sentinels (cluster-single-shard yes, sentinel-port; see docs/operations/single-shard.md)",
                 StringComparison.Ordinal);
             Assert.Equal(advised.Replace("KEtmdn", "KEtmdnocaSTIV", StringComparison.Ordinal),
                 error.Replace("(in /etc/main.conf)\n", "", StringComparison.Ordinal).Trim('\n'));

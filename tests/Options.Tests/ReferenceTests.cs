@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Hexad.Options.Tests;
 
-/// <summary>docs/configuration.md is written from the declarations of the options.</summary>
+/// <summary>docs/reference/configuration.md is written from the declarations of the options.</summary>
 public sealed class ReferenceTests
 {
     [Fact]
@@ -19,7 +19,7 @@ public sealed class ReferenceTests
             if (!row.Is(OptionTraits.Hidden)) Assert.Contains($"`{row.Name}`", page, StringComparison.Ordinal);
         if (Environment.GetEnvironmentVariable("HEXAD_WRITE_REFERENCE") is { Length: > 0 } path) File.WriteAllText(path, page);
         else Assert.True(page == LoadTests.Data("configuration.md"),
-            "docs/configuration.md is outdated. Run this test with HEXAD_WRITE_REFERENCE=FILE to write it anew.");
+            "docs/reference/configuration.md is outdated. Run this test with HEXAD_WRITE_REFERENCE=FILE to write it anew.");
     }
 
     private static string Write()
@@ -31,11 +31,11 @@ public sealed class ReferenceTests
             These are the options of `hexad server`. Each can stand in a configuration file (`maxmemory 4gb`), on the command line
             (`--maxmemory 4gb`) and in `CONFIG GET`. `CONFIG SET` changes an option while the node runs, unless *restart* stands beside
             it, and `CONFIG REWRITE` saves the changes in the configuration file. For *protected* options, `enable-protected-configs` has
-            to allow that. [hexad.conf](../hexad.conf) is a sample file with the same options. An option whose default is `yes` or
+            to allow that. [hexad.conf](../../hexad.conf) is a sample file with the same options. An option whose default is `yes` or
             `no` takes both, and a number is 0 or more, unless its text or the brackets after its default name other values.
 
             Memory sizes accept units: `1k` is 1000 bytes, `1kb` is 1024 bytes, and likewise `m`, `mb`, `g` and `gb`. In a configuration
-            file, `include FILE` inserts another file, `user NAME RULE…` defines an [ACL user](security.md), and
+            file, `include FILE` inserts another file, `user NAME RULE…` defines an [ACL user](../operations/security.md), and
             `rename-command NAME NEWNAME` renames a command, or disables it if `NEWNAME` is `""`.
 
             | In a configuration file | Rule |

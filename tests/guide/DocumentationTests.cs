@@ -14,25 +14,25 @@ namespace Hexad.Guide;
 public sealed partial class DocumentationTests : PageScene
 {
     [Theory]
-    [InlineData("docs/modes.md")]
-    [InlineData("docs/key-groups.md")]
-    [InlineData("docs/changes.md")]
-    [InlineData("docs/single-shard.md")]
-    [InlineData("docs/migrate.md")]
-    [InlineData("docs/monitoring.md")]
-    [InlineData("docs/persistence.md")]
-    [InlineData("docs/caching.md", "invalidate")]
-    [InlineData("docs/aggregation.md")]
-    [InlineData("docs/scripts.md")]
-    [InlineData("docs/search.md")]
-    [InlineData("docs/vector-sets.md")]
-    [InlineData("docs/vector-search.md")]
-    [InlineData("docs/time-series.md")]
-    [InlineData("docs/security.md", "NOPERM No permissions to access a key", "User report has no permissions to run the 'set' command",
-        "over TLS", "shop")]
+    [InlineData("docs/start/modes.md")]
+    [InlineData("docs/applications/key-groups.md")]
+    [InlineData("docs/applications/changes.md")]
+    [InlineData("docs/operations/single-shard.md")]
+    [InlineData("docs/start/migrate.md")]
+    [InlineData("docs/operations/monitoring.md")]
+    [InlineData("docs/operations/persistence.md")]
+    [InlineData("docs/applications/caching.md", "invalidate")]
+    [InlineData("docs/applications/aggregation.md")]
+    [InlineData("docs/applications/scripts.md")]
+    [InlineData("docs/applications/search.md")]
+    [InlineData("docs/applications/vector-sets.md")]
+    [InlineData("docs/applications/vector-search.md")]
+    [InlineData("docs/applications/time-series.md")]
+    [InlineData("docs/operations/security.md", "NOPERM No permissions to access a key",
+        "User report has no permissions to run the 'set' command", "over TLS", "shop")]
     public void The_commands_of_the_page_work(string page, params string[] expected)
     {
-        Assert.SkipUnless(page != "docs/security.md" || Shell.Run("/bin/sh", ["-c", "command -v openssl"]).Code == 0,
+        Assert.SkipUnless(page != "docs/operations/security.md" || Shell.Run("/bin/sh", ["-c", "command -v openssl"]).Code == 0,
             "There is no openssl here (Debian: apt-get install openssl)");
         string output = Run(Commands(Read(page)));
         Assert.All(expected, text => Assert.Contains($"\n{text}\n", output, StringComparison.Ordinal));
@@ -58,7 +58,7 @@ public sealed partial class DocumentationTests : PageScene
     [Fact]
     public void A_cluster_by_hand_is_durable_without_a_warning()
     {
-        string output = Run(Commands(Read("docs/cluster.md")));
+        string output = Run(Commands(Read("docs/start/cluster.md")));
         Assert.Contains("3 durable shards serve", output, StringComparison.Ordinal);
         Assert.DoesNotContain("[WARNING]", output, StringComparison.Ordinal);
     }
@@ -76,7 +76,7 @@ public sealed partial class DocumentationTests : PageScene
     /// </summary>
     private void Operate(Func<string, string> adapt)
     {
-        IEnumerable<string> commands = Sections("docs/operations.md").SelectMany(static IEnumerable<string> (section) =>
+        IEnumerable<string> commands = Sections("docs/operations/operations.md").SelectMany(static IEnumerable<string> (section) =>
             Heading(section) switch
             {
                 "The example cluster" => [.. Commands(section), Writer],
@@ -121,7 +121,7 @@ public sealed partial class DocumentationTests : PageScene
         string sample = SampleText().Match(source).Groups[1].Value.Replace("\n            ", "\n", StringComparison.Ordinal)
             .Replace("(node)", "(\"127.0.0.1:6379\")", StringComparison.Ordinal);
         sample = "using StackExchange.Redis;\n\n" + sample.Trim();
-        Assert.Equal([sample], Blocks(Read("docs/clients.md")).Where(b => b.Language == "csharp").Select(b => b.Text.Trim()));
+        Assert.Equal([sample], Blocks(Read("docs/applications/clients.md")).Where(b => b.Language == "csharp").Select(b => b.Text.Trim()));
 
         int port = FreePorts.Take(3);
         string cluster = Path.Combine(Folder, "cluster");
@@ -149,18 +149,18 @@ public sealed partial class DocumentationTests : PageScene
     [Theory]
     [InlineData("README.md")]
     [InlineData("CONTRIBUTING.md")]
-    [InlineData("docs/cluster.md")]
-    [InlineData("docs/migrate.md")]
-    [InlineData("docs/operations.md")]
-    [InlineData("docs/persistence.md")]
-    [InlineData("docs/security.md")]
-    [InlineData("docs/caching.md")]
-    [InlineData("docs/configuration.md")]
-    [InlineData("docs/embedding.md")]
-    [InlineData("docs/monitoring.md")]
-    [InlineData("docs/packages.md")]
-    [InlineData("docs/recovery.md")]
-    [InlineData("docs/testing.md")]
+    [InlineData("docs/start/cluster.md")]
+    [InlineData("docs/start/migrate.md")]
+    [InlineData("docs/operations/operations.md")]
+    [InlineData("docs/operations/persistence.md")]
+    [InlineData("docs/operations/security.md")]
+    [InlineData("docs/applications/caching.md")]
+    [InlineData("docs/reference/configuration.md")]
+    [InlineData("docs/start/embedding.md")]
+    [InlineData("docs/operations/monitoring.md")]
+    [InlineData("docs/start/packages.md")]
+    [InlineData("docs/operations/recovery.md")]
+    [InlineData("docs/internals/testing.md")]
     public void What_a_sentence_names_exists(string page)
     {
         string text = Read(page);

@@ -7,10 +7,10 @@ using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>Plays docs/packages.md on plain processes. The package managers and the machines are those of stand-ins.sh.</summary>
+/// <summary>Plays docs/start/packages.md on plain processes. The package managers and the machines are those of stand-ins.sh.</summary>
 public sealed partial class InstallationPageTests : PageScene
 {
-    private const string Page = "docs/packages.md";
+    private const string Page = "docs/start/packages.md";
 
     private static string StandIns => $"SOURCE='{SourceTree.Root}'\n. \"$SOURCE/tests/guide/stand-ins.sh\"";
 

@@ -35,8 +35,8 @@ public sealed partial class LinkTests
 
     [Fact]
     public void The_README_links_to_every_page() => Assert.All(
-        Directory.GetFiles(SourceTree.PathTo("docs"), "*.md"),
-        page => Assert.Contains($"](docs/{Path.GetFileName(page)}", Prose(SourceTree.PathTo("README.md")), StringComparison.Ordinal));
+        AllPages().Where(static page => page.Split('/') is ["docs", not "decisions", ..]),
+        page => Assert.Contains($"]({page}", Prose(SourceTree.PathTo("README.md")), StringComparison.Ordinal));
 
     [Fact]
     public void The_index_of_the_decisions_links_to_each() => Assert.All(
@@ -47,12 +47,12 @@ public sealed partial class LinkTests
     /// <summary>The generated pages quote the names and help of Redis's options.</summary>
     [Fact]
     public void The_roles_are_called_primary_and_replica() => Assert.All(
-        AllPages().Except(["docs/configuration.md", "docs/compatibility.md"]),
+        AllPages().Except(["docs/reference/configuration.md", "docs/reference/compatibility.md"]),
         page => Assert.DoesNotMatch(OtherRole(), Prose(SourceTree.PathTo(page))));
 
     [Theory]
     [InlineData("README.md")]
-    [InlineData("docs/testing.md")]
+    [InlineData("docs/internals/testing.md")]
     public void Tests_that_a_page_names_exist(string page)
     {
         MatchCollection names = TestClass().Matches(File.ReadAllText(SourceTree.PathTo(page)));

@@ -4,10 +4,12 @@ using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>Brings a cluster into the states of docs/recovery.md, does what the page or a tool says, and counts the data.</summary>
+/// <summary>
+/// Brings a cluster into the states of docs/operations/recovery.md, does what the page or a tool says, and counts the data.
+/// </summary>
 public sealed class RecoveryPageTests : PageScene
 {
-    private const string Page = "docs/recovery.md";
+    private const string Page = "docs/operations/recovery.md";
 
     // The third shard has the slots 10923-16383, on 127.0.0.3-6381 and 127.0.0.1-6381.
     private const string Tools = """
@@ -253,7 +255,7 @@ public sealed class RecoveryPageTests : PageScene
     [Trait("length", "long")]
     public void The_way_back_from_a_flush_shard_by_shard_ends_with_all_keys_and_their_index()
     {
-        string[] blocks = Commands(Section("docs/persistence.md", "In a cluster"));
+        string[] blocks = Commands(Section("docs/operations/persistence.md", "In a cluster"));
         string start = blocks[0][..(blocks[0].IndexOf("\n}\n", StringComparison.Ordinal) + 3)];
         Run([Tools, start, """
             for shard in 670 671 672; do for n in 1 2 3; do start $shard$n; done; done

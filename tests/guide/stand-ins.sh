@@ -1,4 +1,4 @@
-# Stand-ins for the machines and programs that docs/packages.md needs. They run Hexad as a plain process, with the configuration and the
+# Stand-ins for the machines and programs that docs/start/packages.md needs. They run Hexad as a plain process, with the configuration and the
 # arguments of the packages. SOURCE is the source tree, and ROOT the directory that stands for the root of a machine.
 
 # machines COUNT: network namespaces m1, m2, … with the addresses 10.0.0.1, 10.0.0.2, …

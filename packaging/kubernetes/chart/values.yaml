@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains these values.
+# docs/operations/kubernetes.md explains these values.
 
 # There are shards × (replicas + 1) pods, three at least. A change of either grows or shrinks the cluster.
 shards: 3

@@ -15,7 +15,7 @@ internal static class OptionErrors
     public const string BadDirective = "Bad directive or wrong number of arguments";
     public const string NoModuleValue = "Module config specified without value";
     public const string SentinelDirective = "sentinel directive while not in sentinel mode. Hexad needs no sentinel.conf: the nodes of a "
-        + "single shard answer as sentinels (cluster-single-shard yes, sentinel-port; see docs/single-shard.md)";
+        + "single shard answer as sentinels (cluster-single-shard yes, sentinel-port; see docs/operations/single-shard.md)";
     public const string ReplicaOfInCluster = "replicaof directive not allowed in cluster mode";
     public const string BadSave = "Invalid save parameters";
     public const string BadLimitCount = "Wrong number of arguments in buffer limit configuration.";

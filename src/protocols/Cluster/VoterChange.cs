@@ -7,8 +7,8 @@ using Hexad.Wire.Bus;
 namespace Hexad.Cluster;
 
 /// <summary>
-/// Changes the list of voters of a cluster with one or two shards (docs/cluster-protocol.md). One or two primaries cannot replace one that
-/// is lost, so replicas vote too, and every node has the list:
+/// Changes the list of voters of a cluster with one or two shards (docs/internals/cluster-protocol.md). One or two primaries cannot replace
+/// one that is lost, so replicas vote too, and every node has the list:
 ///
 ///     a primary                                            voters
 ///     needs another list: ASKS in a new epoch E ─────────▶ no newer list, no later epoch? promise, on disk

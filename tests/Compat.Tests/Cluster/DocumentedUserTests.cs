@@ -14,7 +14,9 @@ using Xunit;
 
 namespace Hexad.Compat.Tests.Cluster;
 
-/// <summary>The features of a cluster, each used by the user that docs/security.md has for it, with the rules of that page.</summary>
+/// <summary>
+/// The features of a cluster, each used by the user that docs/operations/security.md has for it, with the rules of that page.
+/// </summary>
 [Collection("six nodes")]
 public sealed partial class DocumentedUserTests : IDisposable
 {
@@ -64,7 +66,7 @@ public sealed partial class DocumentedUserTests : IDisposable
 
     private void Start(string? nodeRules)
     {
-        string page = File.ReadAllText(SourceTree.PathTo("docs/security.md"));
+        string page = File.ReadAllText(SourceTree.PathTo("docs/operations/security.md"));
         string client = ClientRules().Match(page).Groups[1].Value;
         List<string> users =
             [.. UserWithPassword().Matches(page).Select(user => user.Value.Replace("$client", client, StringComparison.Ordinal))];

@@ -18,7 +18,7 @@ public sealed class CoverageTests
     public void Every_command_keyword_and_option_of_a_real_server_is_here_or_documented_as_missing(string version)
     {
         using Server real = Server.OfVersion(version), ours = Server.Ours();
-        string page = File.ReadAllText(SourceTree.PathTo("docs/compatibility.md"));
+        string page = File.ReadAllText(SourceTree.PathTo("docs/reference/compatibility.md"));
         HashSet<string> theirs = Keywords(real);
         Assert.True(theirs.Count > 700);
 

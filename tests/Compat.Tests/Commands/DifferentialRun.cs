@@ -115,7 +115,7 @@ internal sealed class DifferentialRun(RawClient real, RawClient ours, SeededRand
     private static bool IsChance(string command) =>
         command == "SPOP" || command.Contains("RAND", StringComparison.Ordinal) || command.Contains("SCAN", StringComparison.Ordinal);
 
-    // What docs/compatibility.md lists.
+    // What docs/reference/compatibility.md lists.
     private static bool IsKnown(string[] words, string expected, string actual) =>
         new Differential.Comparison(MaxSecondsApart * 1000, excuses: true)
             .Agree(new Differential.Call(words), Differential.Value.Parse(expected), Differential.Value.Parse(actual));

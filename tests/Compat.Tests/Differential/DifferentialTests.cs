@@ -1,5 +1,5 @@
 // The same random calls go to a real server and to ours. Replies, keyspace notifications, the state of streams after each of their
-// commands, and in the end all data must be the same, except for what docs/compatibility.md lists.
+// commands, and in the end all data must be the same, except for what docs/reference/compatibility.md lists.
 //
 // HEXAD_DIFF_SEED sets the seed of the first episode, HEXAD_DIFF_EPISODES their number. A failure prints the seed and the few calls
 // that reproduce it.
@@ -97,7 +97,7 @@ public sealed class DifferentialTests
     [Fact]
     public void The_known_differences_are_those_of_the_documentation()
     {
-        IEnumerable<string> rows = File.ReadLines(SourceTree.PathTo("docs/compatibility.md"))
+        IEnumerable<string> rows = File.ReadLines(SourceTree.PathTo("docs/reference/compatibility.md"))
             .SkipWhile(line => line != "## Replies that differ from Redis 8.8").Skip(1).TakeWhile(line => !line.StartsWith('#'))
             .Where(line => line.StartsWith("| ", StringComparison.Ordinal)).Skip(1);
         Assert.Equal(KnownDifferences.All.Select(known => known.Title), rows.Select(row => row.Split('|')[1].Trim()));

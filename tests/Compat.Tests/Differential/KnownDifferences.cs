@@ -4,7 +4,7 @@ using System.Linq;
 
 namespace Hexad.Compat.Tests.Differential;
 
-/// <summary>A row of the table "Replies that differ from Redis 8.8" in docs/compatibility.md.</summary>
+/// <summary>A row of the table "Replies that differ from Redis 8.8" in docs/reference/compatibility.md.</summary>
 /// <param name="Title">The first cell of the row.</param>
 /// <param name="Example">Calls that show the difference, separated by "; ".</param>
 /// <param name="Concerns">The calls that may show it. Without <see cref="Rest"/> and <see cref="Shows"/>, they are not drawn.</param>

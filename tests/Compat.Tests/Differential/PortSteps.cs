@@ -1,5 +1,5 @@
-// The steps that docs/one-server.md lists as different on the primary-port of a sharded cluster. They are not drawn for it. This does not
-// ask the port for its ways, so that a call which it refuses by mistake is a mismatch.
+// The steps that docs/applications/one-server.md lists as different on the primary-port of a sharded cluster. They are not drawn for it.
+// This does not ask the port for its ways, so that a call which it refuses by mistake is a mismatch.
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;

@@ -39,7 +39,7 @@ public sealed class SentinelDifferentialTests
         "SENTINEL HELP", "SENTINEL DEBUG", "SENTINEL INFO-CACHE mymaster", "ACL CAT", "ACL LIST", "ACL GETUSER default", "ACL HELP",
     ];
 
-    // The list of docs/single-shard.md.
+    // The list of docs/operations/single-shard.md.
     private static readonly string[] Refused =
     [
         "SENTINEL MONITOR other 127.0.0.1 1 2", "SENTINEL REMOVE mymaster", "SENTINEL RESET *", "SENTINEL SET mymaster quorum 1",

@@ -7,7 +7,9 @@ using Xunit;
 
 namespace Hexad.Engine.Tests.Introspection;
 
-/// <summary>docs/compatibility.md: our commands beside the recorded ones of other servers, and what is known of the rest.</summary>
+/// <summary>
+/// docs/reference/compatibility.md: our commands beside the recorded ones of other servers, and what is known of the rest.
+/// </summary>
 internal sealed class CompatibilityPage
 {
     private static readonly (string Table, string Name)[] servers =

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Hexad.Engine.Tests.Introspection;
 
-/// <summary>docs/compatibility.md, and that it leaves nothing out.</summary>
+/// <summary>docs/reference/compatibility.md, and that it leaves nothing out.</summary>
 public sealed class CompatibilityTests
 {
     private const string Variable = "HEXAD_WRITE_COMPATIBILITY";
@@ -19,7 +19,7 @@ public sealed class CompatibilityTests
             File.WriteAllText(path, page);
         else
             Assert.True(page == Conversation.Data("compatibility.md"),
-                $"docs/compatibility.md is stale: run this test with {Variable} set to the path of the page");
+                $"docs/reference/compatibility.md is stale: run this test with {Variable} set to the path of the page");
     }
 
     [Fact]

@@ -4,7 +4,9 @@ using System.Linq;
 
 namespace Hexad.Histories;
 
-/// <summary>An event after which other data than before serves a slot. These are the rows of the tables in docs/durability.md.</summary>
+/// <summary>
+/// An event after which other data than before serves a slot. These are the rows of the tables in docs/operations/durability.md.
+/// </summary>
 public enum Fault
 {
     /// <summary>A replica replaces a primary that has died, hangs or is cut off.</summary>
@@ -32,7 +34,7 @@ public enum Fault
     OptOut,
 }
 
-/// <summary>Which acknowledged writes a fault may cost. These are the cells of the tables in docs/durability.md.</summary>
+/// <summary>Which acknowledged writes a fault may cost. These are the cells of the tables in docs/operations/durability.md.</summary>
 public enum Loss
 {
     Nothing,
@@ -75,7 +77,7 @@ public sealed record Promise(string Name, IReadOnlyDictionary<Fault, Loss> Losse
     /// <summary>Plain linearizability, without any excuse.</summary>
     public static Promise Strict { get; } = new("linearizability", new Dictionary<Fault, Loss>()) { IsExpiryFinal = true };
 
-    /// <summary>The modes that Hexad has, which are the columns of the table in docs/durability.md.</summary>
+    /// <summary>The modes that Hexad has, which are the columns of the table in docs/operations/durability.md.</summary>
     public static IReadOnlyList<Promise> Modes { get; } = [NoPersistence, Snapshots, EverySecond, Always];
 
     private static Dictionary<Promise, Promise> DurableModes { get; } = Modes.ToDictionary(static mode => mode, DurableOf);

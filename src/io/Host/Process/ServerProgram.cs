@@ -25,7 +25,7 @@ public static class ServerProgram
     private const int ExitAborted = 128 + 6;
     private const string NoSentinel = "Sentinel mode is not available: Hexad needs no separate sentinels. Three nodes with "
         + "cluster-single-shard yes fail over by themselves, and answer as sentinels on their sentinel-port. "
-        + "Try 'hexad up --single-shard', and see docs/single-shard.md.\n";
+        + "Try 'hexad up --single-shard', and see docs/operations/single-shard.md.\n";
 
     /// <summary>Runs the program; its exit code.</summary>
     /// <param name="programName">The name it was started under, for the help.</param>
