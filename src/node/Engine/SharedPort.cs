@@ -20,7 +20,10 @@ internal sealed class SharedPort(NodeState node, ClusterModule cluster, Listener
     private bool _wasFit;
     private MonotonicMs _nextLook;
 
-    public MonotonicMs NextWake => new(long.MaxValue);
+    // A tool that has seen the node ready expects the port to be open.
+    public MonotonicMs NextWake => _openingCount == 0 && IsFit != _wasFit ? node.Now.Monotonic : new(long.MaxValue);
+
+    private bool IsFit => listeners.IsReady && !node.IsStopping && cluster.IsStarted && cluster.Machine.Slots.Assigned > 0;
 
     public void Start()
     {
@@ -28,7 +31,7 @@ internal sealed class SharedPort(NodeState node, ClusterModule cluster, Listener
 
     public void Tick()
     {
-        bool isFit = listeners.IsReady && !node.IsStopping && cluster.IsStarted && cluster.Machine.Slots.Assigned > 0;
+        bool isFit = IsFit;
         if (_openingCount > 0 || (isFit == _wasFit && node.Now.Monotonic < _nextLook)) return;
         (_wasFit, _nextLook) = (isFit, node.Now.Monotonic + LookEveryMs);
         Listener[] wanted = isFit ? [.. listeners.OfPrimaryPort()] : [];

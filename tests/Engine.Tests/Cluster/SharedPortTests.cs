@@ -20,4 +20,23 @@ public sealed class SharedPortTests
         net.Run(200);
         Assert.True(host.ListensOn(6380));
     }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(7)]
+    [InlineData(12)]
+    public void A_node_that_starts_joins_the_port_as_soon_as_it_is_ready(int readMs)
+    {
+        NodeNet net = NetScene.Three(static options => (options.PrimaryPort, options.PrimaryPortShared) = (6380, true));
+        NetHost host = net.Hosts[0];
+        host.Kill();
+        host.Lines.Clear();
+        host.ReadMs = readMs;
+        host.Boot();
+        Assert.NotEqual(-1, net.RunUntil(() => host.Lines.Exists(static line => line.Contains("Ready to accept")), 1000));
+        // As the real host does.
+        if (host.Node.NextWake <= net.Time.Monotonic) host.Step(() => host.Node.Tick(net.Time));
+        net.Run(2);
+        Assert.True(host.ListensOn(6380));
+    }
 }
