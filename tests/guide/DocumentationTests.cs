@@ -20,6 +20,7 @@ public sealed partial class DocumentationTests : PageScene
     [InlineData("docs/operations/single-shard.md")]
     [InlineData("docs/start/migrate.md")]
     [InlineData("docs/operations/monitoring.md")]
+    [InlineData("docs/operations/dashboard.md")]
     [InlineData("docs/operations/persistence.md")]
     [InlineData("docs/applications/caching.md", "invalidate")]
     [InlineData("docs/applications/aggregation.md")]
