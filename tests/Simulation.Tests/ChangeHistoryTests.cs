@@ -191,7 +191,7 @@ public sealed class ChangeHistoryTests() : ChangeScene(new ClusterPlan { Backlog
         OnPort(2, "SET", "b", "1");
         Scene.Ask(1, "CLUSTER", "MIGRATION", "IMPORT", "0", "5460");
         Scene.Await(() => Scene.Ask(1, "GET", "b") == "1", 10 * Second, "the slots have moved");
-        Assert.Equal("0-0", Info(0, "changes_oldest_position"));
+        Assert.True(StampOf(Info(0, "changes_oldest_position")) <= StampOf(Position));
         OnPort(2, "DEL", "b");
         Scene.World.RunFor(5 * Second);
         Assert.Equal(["write 0 set b", "write 0 del b"], Read(seat: 2));

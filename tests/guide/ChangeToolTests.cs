@@ -40,6 +40,9 @@ public sealed class ChangeToolTests : TransferScene
 
         Succeed("changes", first, "purge", $"{long.Parse($"{lines[1].GetProperty("id")}".Split('-')[0]) + 1}");
         Assert.Empty(Lines(Changes(nodes[0], "--since", "oldest")));
+        Assert.Contains("No continuous backup reads", Tool("doctor", first).Output);
+        nodes[0].Ask("XREAD", "STREAMS", stream, "1-1");
+        Patience.Until(() => Tool("doctor", first).Output.Contains("Readers that need changes", StringComparison.Ordinal), "it warns");
         Call([nodes[1]], 0, "CLUSTER", "CHANGES", "OFF");
         Assert.Contains("is off for this shard", Tool("doctor", first).Output);
         Assert.DoesNotContain(stream, Succeed("changes", first, "on"));
@@ -80,8 +83,9 @@ public sealed class ChangeToolTests : TransferScene
         Assert.Equal(60, (await database.StreamRangeAsync(stream)).Length);
         Assert.Equal(60, Lines(Changes(nodes[^1], "--since", "oldest")).Length);
         using var http = new HttpClient();
-        Assert.Contains("\nhexad_changes_oldest_timestamp_seconds 1",
-            await http.GetStringAsync($"http://127.0.0.1:{metricsPort}/metrics", TestContext.Current.CancellationToken));
+        string metrics = await http.GetStringAsync($"http://127.0.0.1:{metricsPort}/metrics", TestContext.Current.CancellationToken);
+        Assert.Contains("\nhexad_changes_oldest_timestamp_seconds 1", metrics);
+        Assert.Contains("\nhexad_changes_warning{kind=\"no-backup\"} 1", metrics);
         if (isSingleShard) return;
         ServerProcess replica = nodes.Last(static node => node.Field("role", "INFO", "replication") == "slave");
         string Removal() => Tool("del-node", nodes[2].Address, replica.Ask("CLUSTER", "MYID"), "--cluster-dry-run").ToString();

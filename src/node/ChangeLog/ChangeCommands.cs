@@ -65,6 +65,8 @@ public static class ChangeCommands
         else if (StreamCall.Parse(call.Arguments, node.Options.IsSharded, out string error) is not { } wanted) call.Reply.Error(error);
         else if (!changes.Reads.TryBegin(session, wanted))
             call.Reply.Error($"TRYAGAIN This node has {ChangeReads.MaxCount} readers of the stream of changes already");
+        else if (wanted is { IsRange: false, Beginning: Beginning.AfterPosition } && wanted.Era == changes.Settings.Era)
+            changes.Readers.Note(session, ReaderKind.Plain, wanted.Slots, wanted.After);
     }
 
     /// <summary>Whether a client may read the stream of changes, by the rights that its user has now.</summary>

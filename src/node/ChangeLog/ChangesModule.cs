@@ -41,6 +41,7 @@ public sealed class ChangesModule : IModule, IChangeLog
     private readonly ShardMarks _marks;
     private readonly PrimaryMarks _primary;
     private readonly Surveys _surveys;
+    private readonly Overview _overview;
     private readonly CommandRow _read, _range, _own;
     private MonotonicMs _upkeepAt = Never;
     private long _partStamp;
@@ -55,6 +56,7 @@ public sealed class ChangesModule : IModule, IChangeLog
         storage.ChangeMarks = _marks = new ShardMarks(node, _files);
         _primary = new PrimaryMarks(node, serving, replication, cluster, crossShard, migrations, _marks);
         _surveys = new Surveys(node, calls, _marks, _primary, _files);
+        _overview = new Overview(node, calls, _marks, _files);
         Reads = new ChangeReads(node, serving, calls);
         calls.Handle(PageScans.Topic, new PageScans(node, _files).Add);
         migrations.ContinueHistory = ContinueHistory;
@@ -73,6 +75,15 @@ public sealed class ChangesModule : IModule, IChangeLog
     internal static MonotonicMs Never => new(long.MaxValue);
 
     internal ChangeReads Reads { get; }
+
+    internal Readers Readers
+    {
+        get
+        {
+            _overview.FollowEra();
+            return _overview.Readers;
+        }
+    }
 
     internal bool IsOn => _marks.State.IsOn;
 
@@ -98,6 +109,7 @@ public sealed class ChangesModule : IModule, IChangeLog
         }
 
         _surveys.Upkeep();
+        _overview.Upkeep();
         if (IsOn)
         {
             _primary.LookAtMoves();
@@ -123,11 +135,8 @@ public sealed class ChangesModule : IModule, IChangeLog
         text.Section("Changes");
         text.Line("changes_enabled", IsOn);
         if (!IsOn) return;
-        Cover[] covers = [.. _files.CoversOf(Settings.Era, from: 0)];
-        ChangePosition oldest = ReadPlan.Oldest([.. covers.Select(static cover => new Offer(0, cover))], _marks.State.Held);
         text.Line("changes_stream", StreamName);
-        text.Line("changes_oldest_position", $"{(covers.Length == 0 ? default : oldest)}");
-        text.Line("changes_newest_position", $"{ChangePosition.EndOf(_marks.Last.Closed)}");
+        _overview.AddInfo(text, Math.Max(_node.Now.Wall.Value, Math.Max(_primary.Clock.Last, _marks.Last.Stamp)));
         text.Line("changes_stamp_ahead_ms", Math.Max(0, _primary.Clock.Last - _node.Now.Wall.Value));
         text.Line("changes_max_age_ms", Settings.MaxAgeMs);
         text.Line("changes_max_bytes", Settings.MaxBytes);

@@ -1,3 +1,4 @@
+using System;
 using System.Globalization;
 
 namespace Hexad.Web;
@@ -8,9 +9,17 @@ internal static class ChangeMetrics
     /// <summary>Adds a line, whose name is given without <c>changes_</c>.</summary>
     public static void Add(Exposition page, string field, string value)
     {
-        if (field.Split('_') is [var end, "position"]) page.Add($"hexad_changes_{end}_timestamp_seconds", Seconds(value.Split('-')[0]));
+        if (field == "warnings") AddWarnings(page, value.Split(','));
+        else if (field.Split('_') is [var end, "position"])
+            page.Add($"hexad_changes_{end}_timestamp_seconds", Seconds(value.Split('-')[0]));
         else if (field.Split('_') is [.., "ms"]) page.Add($"hexad_changes_{field[..^"ms".Length]}seconds", Seconds(value));
-        else if (field != "stream") page.Add($"hexad_changes_{field}", value);
+        else if (field != "stream" && !value.Contains('=')) page.Add($"hexad_changes_{field}", value);
+    }
+
+    private static void AddWarnings(Exposition page, string[] present)
+    {
+        foreach (string kind in (string[])["reader-at-risk", "no-backup"])
+            page.Add("hexad_changes_warning", Array.IndexOf(present, kind) >= 0 ? "1" : "0", ("kind", kind));
     }
 
     private static string Seconds(string ms) =>

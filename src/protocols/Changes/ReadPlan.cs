@@ -53,8 +53,13 @@ public sealed record ReadPlan(Availability Availability, IReadOnlyList<Source> S
     public static ChangePosition Oldest(IReadOnlyList<Offer> offers, SlotRanges slots)
     {
         if (slots.IsEmpty) return default;
+        // An idle shard has yet to close the stamps at which another one has a gap.
+        offers = [.. offers.Select(it => it with { Cover = it.Cover with { Through = Math.Min(it.Cover.Until, StampClock.Limit) } })];
         long missing = 0;
-        for (ReadPlan plan = Of(offers, slots, 1); plan.Availability != Availability.Open; plan = Of(offers, slots, plan.Through + 1))
+        SlotRanges left = slots;
+        foreach (Offer offer in offers.OrderBy(BeginningOf))
+            if (offer.Cover.Slots.Overlaps(left)) (missing, left) = (offer.Cover.After, left.Without(offer.Cover.Slots));
+        for (long stamp = missing + 1; Of(offers, slots, stamp) is { Availability: not Availability.Open } plan; stamp = plan.Through + 1)
             if (plan.Availability == Availability.Gap) missing = plan.Through;
         return ChangePosition.EndOf(missing);
     }

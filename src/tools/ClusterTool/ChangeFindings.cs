@@ -15,6 +15,14 @@ internal static class ChangeFindings
 
     public static bool IsOn(string info) => InfoText.Number(info, "changes_enabled") == 1;
 
+    /// <summary>A warning that is no finding, since a cluster may have the log for its stream alone; or null.</summary>
+    public static string? WarningOf(IEnumerable<Patient> nodes, CommandText commands) =>
+        nodes.FirstOrDefault(static node => node.Serves && IsOn(node.Changes)) is { } first
+        && LacksBackup(first.Changes) && InfoText.Field(first.Changes, "changes_backup_position") is null
+            ? "No continuous backup reads the log of changes, so the data cannot be restored to a time. To start one: "
+                + commands.Tool($"backup {first.Address} FOLDER --cluster-continuous")
+            : null;
+
     public static IEnumerable<Finding> Of(IReadOnlyList<Patient> nodes, CommandText commands)
     {
         if (!nodes.Any(static node => node.Serves && IsOn(node.Changes))) yield break;
@@ -31,6 +39,24 @@ internal static class ChangeFindings
                 "appendonly yes, also in its configuration file");
         }
 
+        Patient first = nodes.First(static node => node.Serves && IsOn(node.Changes));
+        if (InfoText.Number(first.Changes, "changes_readers_at_risk") is > 0 and var count)
+        {
+            string name = InfoText.Field(first.Changes, "changes_reader0")!.Split("name=", 2)[1];
+            long lagMs = InfoText.Number(first.Changes, "changes_slowest_lag_ms");
+            yield return new Finding(
+                $"Readers that need changes which are deleted or will be soon: {count}. The slowest, {name}, is {lagMs / 1000} s behind.",
+                "A reader that falls out of the history has to copy all keys again.",
+                "let it catch up, or keep more history: "
+                    + commands.Tool($"changes {first.Address} on --cluster-max-age AGE --cluster-max-size SIZE"));
+        }
+
+        if (LacksBackup(first.Changes) && InfoText.Number(first.Changes, "changes_backup_idle_ms") is > 0 and var idleMs)
+        {
+            yield return new Finding($"The continuous backup has not read the log of changes for {idleMs / 60_000} minutes.",
+                "No later time can be restored from its folder.", "start it again, with the same folder");
+        }
+
         if (nodes.Max(static node => InfoText.Number(node.Changes, "changes_stamp_ahead_ms")) is > AheadToleranceMs and var aheadMs)
         {
             yield return new Finding($"The stamps of the log of changes are {aheadMs / 1000} s ahead of a clock.",
@@ -38,4 +64,6 @@ internal static class ChangeFindings
                 "synchronize the clocks. Stamps never go back, so they are right again when that time has passed");
         }
     }
+
+    private static bool LacksBackup(string info) => InfoText.Field(info, "changes_warnings")?.Split(',').Contains("no-backup") == true;
 }

@@ -37,6 +37,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             log.Report.Results.Add([("problem", problem), ("reason", reason), ("remedy", remedy)]);
         }
 
+        if (ChangeFindings.WarningOf(patients, log.Commands) is { } warning) log.Note(warning);
         if (diagnosis.Outages.SingleZone is { } note) log.Note(note);
         if (findings.Count == 0) log.Good($"[OK] Nothing is wrong with the {map.Nodes.Count} nodes.");
         return findings.Count == 0 ? 0 : 1;

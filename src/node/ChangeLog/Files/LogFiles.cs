@@ -141,6 +141,21 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
         storage.Aof.Rewrite(atOnce: false);
     }
 
+    /// <summary>The last stamp that this node deletes soon: what three quarters of the limits would not keep after a rewrite.</summary>
+    public long EndingStamp(LogSettings settings)
+    {
+        long bytes = 0, now = node.Now.Wall.Value;
+        foreach (LogFile file in Enumerable.Reverse(_files))
+        {
+            bool isOld = file.Stage == IndexStage.Complete && now - file.EndedAt.Value > settings.MaxAgeMs / 4 * 3;
+            if ((bytes += file.Bytes) <= settings.MaxBytes / 4 * 3 && !isOld) continue;
+            // Any file stays long enough for a reader that is up to date.
+            return Math.Clamp(now - LeastAgeMs / 2, 0, file.Last.Written);
+        }
+
+        return 0;
+    }
+
     public void DropOldest()
     {
         if (Kept.FirstOrDefault() is not { } oldest) return;

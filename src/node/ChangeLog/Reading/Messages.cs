@@ -107,7 +107,7 @@ internal static class PageMessage
     }
 }
 
-file static class Fields
+internal static class Fields
 {
     public static long Stamp(this ref FieldReader fields)
     {

@@ -1,0 +1,81 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.ChangeRules;
+using Hexad.Durability;
+using Hexad.Serving;
+
+namespace Hexad.ChangeLog;
+
+internal enum ReaderKind
+{
+    Plain,
+    Backup,
+    Standby,
+}
+
+/// <summary>The last read of a reader.</summary>
+/// <param name="Kind">What reads.</param>
+/// <param name="Name">The name of its client, or else its address.</param>
+/// <param name="Slots">What it reads.</param>
+/// <param name="Position">What it had before that read.</param>
+/// <param name="ReadAtMs">The Unix time of the read.</param>
+/// <param name="KeptMs">For how long it is remembered.</param>
+internal sealed record Reader(ReaderKind Kind, string Name, SlotRanges Slots, ChangePosition Position, long ReadAtMs, long KeptMs);
+
+/// <summary>The recent readers of the present era, at this node and at others. They are only reported: no file waits for one.</summary>
+internal sealed class Readers(NodeState node)
+{
+    public const int MaxCount = 256, MaxNameLength = 100;
+
+    // A client without a name has another address after each reconnect, so its record soon means nothing.
+    private const long UnnamedMs = 60_000, NamedMs = 3_600_000, CopyMs = 24 * NamedMs;
+
+    private readonly Dictionary<(ReaderKind, string), List<Reader>> _byName = [];
+
+    public IEnumerable<Reader> All => _byName.Values.SelectMany(static readers => readers);
+
+    /// <summary>A client asks for the changes after a position.</summary>
+    public void Note(Session session, ReaderKind kind, SlotRanges slots, ChangePosition after)
+    {
+        ReadOnlySpan<byte> name = session.Name.AsSpan(0, Math.Min(session.Name.Length, MaxNameLength));
+        if (name.StartsWith("hexad-backup"u8)) kind = ReaderKind.Backup;
+        long keptMs = name.IsEmpty ? UnnamedMs : kind == ReaderKind.Plain ? NamedMs : CopyMs;
+        string text = !name.IsEmpty ? Encoding.Latin1.GetString(name)
+            : (session.Flags & SessionFlags.Unix) != 0 ? $"unix:{session.Id}" : session.PeerText;
+        Put(new Reader(kind, text, slots, after, Now, keptMs), static (_, _) => true);
+    }
+
+    /// <summary>Takes the records of another node. The later of two reads counts, and no clock may keep one for longer.</summary>
+    public void Merge(IEnumerable<Reader> others)
+    {
+        foreach (Reader other in others)
+            Put(other with { ReadAtMs = Math.Min(other.ReadAtMs, Now) }, static (next, old) => next.ReadAtMs > old.ReadAtMs);
+        Prune();
+    }
+
+    /// <summary>Forgets readers whose time has passed. Of too many, it forgets those whose time passes first.</summary>
+    public void Prune()
+    {
+        Reader[] kept = [.. All.Where(it => it.ReadAtMs + it.KeptMs > Now).OrderByDescending(static it => it.ReadAtMs + it.KeptMs)];
+        _byName.Clear();
+        foreach (Reader reader in kept.Take(MaxCount)) Named(reader).Add(reader);
+    }
+
+    public void Clear() => _byName.Clear();
+
+    private long Now => node.Now.Wall.Value;
+
+    private void Put(Reader next, Func<Reader, Reader, bool> replaces)
+    {
+        List<Reader> readers = Named(next);
+        if (readers.Exists(old => old.Slots.Overlaps(next.Slots) && !replaces(next, old))) return;
+        readers.RemoveAll(old => old.Slots.Overlaps(next.Slots));
+        readers.Add(next);
+        if (Math.Max(_byName.Count, readers.Count) > 2 * MaxCount) Prune();
+    }
+
+    private List<Reader> Named(Reader reader) =>
+        _byName.TryGetValue((reader.Kind, reader.Name), out List<Reader>? known) ? known : _byName[(reader.Kind, reader.Name)] = [];
+}
