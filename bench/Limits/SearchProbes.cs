@@ -5,7 +5,7 @@ using System.Linq;
 namespace Hexad.Bench.Limits;
 
 /// <summary>
-/// Limits of docs/applications/search.md and docs/applications/aggregation.md. Each call is sent at its limit, and with one more.
+/// The limits of search in docs/reference/limits.md. Each call is sent at its limit, and with one more.
 /// </summary>
 internal static class SearchProbes
 {

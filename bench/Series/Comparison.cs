@@ -11,7 +11,7 @@ namespace Hexad.Bench.Series;
 /// <summary>
 /// Sends the same random calls to both servers, in RESP2 or RESP3. In every tenth episode, one server becomes the replica of the other for
 /// a while, so it goes on from the other's dump and stream. Computed values may differ by rounding; equal ones must have the same text.
-/// What docs/applications/time-series.md lists as different is not drawn.
+/// What docs/reference/differences.md lists as different is not drawn.
 /// </summary>
 internal sealed class Comparison(MeasuredServer ours, MeasuredServer peer)
 {

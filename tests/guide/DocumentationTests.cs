@@ -15,6 +15,11 @@ public sealed partial class DocumentationTests : PageScene
 {
     [Theory]
     [InlineData("docs/start/modes.md")]
+    [InlineData("docs/applications/one-server.md")]
+    [InlineData("docs/applications/search-cluster.md")]
+    [InlineData("docs/applications/json.md")]
+    [InlineData("docs/applications/sketches.md")]
+    [InlineData("docs/operations/durability.md")]
     [InlineData("docs/applications/key-groups.md")]
     [InlineData("docs/applications/changes.md")]
     [InlineData("docs/operations/single-shard.md")]
@@ -47,13 +52,14 @@ public sealed partial class DocumentationTests : PageScene
         Run($"{{\n{blocks[0]}}} > printed", blocks[1], """
             hint() { sed -n "s/^$1: *//p" printed | grep .; }
             write=$(hint 'Write a key'); kill=$(hint 'Kill its primary'); read=$(hint 'Read the key')
+            out/hexad cli -h 127.0.0.1 -p 6379 get alice # prints 100
+            out/hexad cli -h 127.0.0.1 -p 6379 get bob | grep MOVED
             $write # prints OK
             out/hexad cli -h 127.0.0.1 -p 6379 get hello # prints world
             test "${kill##* }" = "$(out/hexad cli -h 127.0.0.1 -p 6379 info server | sed -n 's/^process_id:\([0-9]*\).*/\1/p')"
             $kill
-            until out/hexad cli -h 127.0.0.2 -p 6379 cluster nodes | grep '127.0.0.1:6379.*fail'; do sleep 0.1; done
-            until $read | grep world; do sleep 0.1; done
-            """, string.Join('\n', blocks[2..]));
+            while out/hexad cli -e -h 127.0.0.1 -p 6379 ping; do sleep 0.01; done
+            """, string.Join('\n', blocks[2..]), "$read # prints world");
     }
 
     [Fact]
@@ -82,6 +88,7 @@ public sealed partial class DocumentationTests : PageScene
             {
                 "The example cluster" => [.. Commands(section), Writer],
                 "Restore a backup into another number of shards" => ["cp acknowledged before", .. Commands(section), "verify before 11"],
+                "Downgrade" => [], // DowngradePageTests plays it.
                 "Stop all nodes" => ["touch stop; wait $writer || :", "verify acknowledged 2", .. Commands(section)],
                 _ => Commands(section),
             });

@@ -20,7 +20,7 @@ public sealed class JsonCommandTests
 
     private Databases Databases => _node.Node.State.Databases;
 
-    // Recorded from RedisJSON 8.8.0 in Redis 8.8, without the differences that docs/applications/json.md lists. The last payload is one of
+    // Recorded from RedisJSON 8.8.0 in Redis 8.8, without what docs/reference/differences.md lists. The last payload is one of
     // valkey-json 1.0.2.
     [Theory]
     [InlineData("json-resp2.tsv")]

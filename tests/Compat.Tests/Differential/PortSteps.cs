@@ -1,4 +1,4 @@
-// The steps that docs/applications/one-server.md lists as different on the primary-port of a sharded cluster. They are not drawn for it.
+// The steps that docs/reference/primary-port.md lists as different on that port of a sharded cluster. They are not drawn for it.
 // This does not ask the port for its ways, so that a call which it refuses by mistake is a mismatch.
 using System.Collections.Generic;
 using System.Linq;

@@ -3,7 +3,7 @@ using Hexad.Core;
 
 namespace Hexad.Search.Aggregation;
 
-/// <summary>The fixed limits, which docs/applications/aggregation.md states.</summary>
+/// <summary>The fixed limits, which docs/reference/limits.md states.</summary>
 internal static class AggregateLimits
 {
     public const int Steps = 256;

@@ -40,7 +40,7 @@ public sealed class SearchSettings
     }
 }
 
-/// <summary>The fixed limits, which docs/applications/search.md states.</summary>
+/// <summary>The fixed limits, which docs/reference/limits.md states.</summary>
 public static class SearchLimits
 {
     public const int Fields = 1024;
