@@ -15,7 +15,7 @@ public static class SampleConfig
     public static IReadOnlyList<(string Section, string Title)> Sections { get; } =
     [
         ("Network", "Network and access control"), ("Process", "Process, logging and monitoring"), ("Cluster", "Cluster"),
-        ("SingleShard", "Single shard"),
+        ("SingleShard", "Single shard"), ("Standby", "Standby in another region"),
         ("Replication", "Replication"), ("Persistence", "Persistence"), ("Memory", "Memory and data types"), ("Tls", "TLS"),
         ("Filters", "Bloom and cuckoo filters"), ("Series", "Time series"), ("Search", "Search"),
     ];

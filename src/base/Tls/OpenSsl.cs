@@ -127,6 +127,10 @@ internal static unsafe partial class OpenSsl
         StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
     internal static partial long Control(nint ssl, int command, long number, string text);
 
+    [LibraryImport(Tls, EntryPoint = "SSL_set1_host",
+        StringMarshalling = StringMarshalling.Custom, StringMarshallingCustomType = typeof(LosslessUtf8Marshaller))]
+    internal static partial int SetExpectedHost(nint ssl, string host);
+
     [LibraryImport(Tls, EntryPoint = "SSL_do_handshake")]
     internal static partial int Handshake(nint ssl);
 

@@ -13,6 +13,7 @@ internal sealed unsafe class OpenSslConnection : TlsConnection
     private nint _ssl;
     private nint _input;
     private nint _output;
+    private bool _hasBadName;
 
     private OpenSslConnection(OpenSslContext context, bool isServer)
     {
@@ -53,6 +54,10 @@ internal sealed unsafe class OpenSslConnection : TlsConnection
 
     public override int OutputLength => (int)OpenSsl.LengthOf(_output);
 
+    // OpenSSL takes an empty name for none, and one with a leading dot for all names below it.
+    public override void RequireName(string host) =>
+        _hasBadName = host is "" or ['.', ..] || host.Contains('\0') || OpenSsl.SetExpectedHost(_ssl, host) != 1;
+
     public override void Feed(ReadOnlySpan<byte> received)
     {
         fixed (byte* start = received)
@@ -69,6 +74,12 @@ internal sealed unsafe class OpenSslConnection : TlsConnection
 
     public override HandshakeState Handshake()
     {
+        if (_hasBadName)
+        {
+            Fault = "no certificate can have that host name";
+            return HandshakeState.Failed;
+        }
+
         int result = OpenSsl.Handshake(_ssl);
         if (result == 1) return CheckPeer() ? HandshakeState.Done : HandshakeState.Failed;
         if (OpenSsl.ErrorOf(_ssl, result) == OpenSsl.ErrorWantRead) return HandshakeState.Waits;

@@ -23,7 +23,7 @@ internal sealed class PortableConnection : TlsConnection
     private Task? _handshake;
     private Task<int>? _read;
     private byte[]? _plain;
-    private string? _distrust;
+    private string? _distrust, _requiredName;
 
     internal PortableConnection(PeerCheck check, bool namesPeer, Func<SslStream, RemoteCertificateValidationCallback, Task> authenticate)
     {
@@ -37,6 +37,8 @@ internal sealed class PortableConnection : TlsConnection
     public override bool HasInput => !_transport.NeedsInput;
 
     public override int OutputLength => _transport.OutputLength;
+
+    public override void RequireName(string host) => _requiredName = host;
 
     public override void Feed(ReadOnlySpan<byte> received) => _transport.Feed(received);
 
@@ -121,6 +123,11 @@ internal sealed class PortableConnection : TlsConnection
         else if ((errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) != SslPolicyErrors.None)
         {
             _distrust = $"certificate verify failed ({string.Join(", ", chain?.ChainStatus.Select(static each => each.Status) ?? [])})";
+        }
+        else if (_requiredName is { } name
+            && (Uri.CheckHostName(name) == UriHostNameType.Unknown || !((X509Certificate2)certificate).MatchesHostname(name)))
+        {
+            _distrust = "certificate verify failed (hostname mismatch)";
         }
         else if (_namesPeer)
         {

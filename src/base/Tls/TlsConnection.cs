@@ -53,6 +53,9 @@ public abstract class TlsConnection : IDisposable
     /// <summary>The client's side of a connection. <paramref name="serverName"/> is sent to the server (SNI), unless it is null.</summary>
     public static TlsConnection Connect(TlsContext context, string? serverName) => context.Connect(serverName);
 
+    /// <summary>Before a client's handshake: the certificate of the server must have this host name or IP address.</summary>
+    public abstract void RequireName(string host);
+
     /// <summary>Why the handshake or <see cref="Read"/> has failed.</summary>
     public string Fault { get; private protected set; } = "";
 

@@ -326,8 +326,8 @@ public sealed class Databases : IDisposable
     }
 
     /// <summary>
-    /// Begins a snapshot of one slot in all databases, in cluster mode. No other walk over that slot alone may be running;
-    /// one over all databases hands the slot over first, by copying it whole.
+    /// Begins a snapshot of one slot in all databases, in cluster mode. A walk that runs over it hands the slot over first, by
+    /// copying it whole; see <see cref="WouldDelayWalk"/>.
     /// </summary>
     public SnapshotWalk StartWalk(SlotIndex slot)
     {
@@ -341,11 +341,19 @@ public sealed class Databases : IDisposable
     public bool CanStartWalk => !ValueWalks.Any
         && (_walks.TrueForAll(static walk => walk.GivesWay) || Array.TrueForAll(_databases, static database => !database.Set.IsWalked));
 
-    /// <summary>Whether a walk over a slot has to wait: for a single value, or for a snapshot that would hand over more bytes.</summary>
+    /// <summary>
+    /// Whether a walk over a slot has to wait: for a single value, for another one over that slot that does not give way, or for a snapshot
+    /// that would hand over more bytes.
+    /// </summary>
     public bool WouldDelayWalk(SlotIndex slot, long handOverBytes)
     {
         foreach (Database database in Visible)
-            if (database.Set.Table(slot.Value).IsWalked) handOverBytes -= database.BytesInSlot(slot);
+        {
+            if (!database.Set.Table(slot.Value).IsWalked) continue;
+            if (database.Set.WalkAt(slot.Value) is { GivesWay: false } walk && walk != database.Set.WholeWalk) return true;
+            handOverBytes -= database.BytesInSlot(slot);
+        }
+
         return handOverBytes < 0 || ValueWalks.Any;
     }
 

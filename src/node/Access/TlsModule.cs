@@ -25,7 +25,7 @@ public sealed class TlsModule(NodeState node, UserTable users, Permissions permi
     private bool _isChecking;
 
     /// <summary>Whether an option needs TLS.</summary>
-    public bool IsUsed => node.Options.TlsPort != 0 || node.Options.TlsCluster || node.Options.TlsReplication;
+    public bool IsUsed => node.Options.TlsPort != 0 || node.Options.TlsCluster || node.Options.TlsReplication || node.Options.StandbyTls;
 
     /// <summary>Whether connections can be opened: the certificates are loaded, or there is no need for any.</summary>
     public bool IsReady => _loaded is not null || !IsUsed;
@@ -173,7 +173,7 @@ public sealed class TlsModule(NodeState node, UserTable users, Permissions permi
                 AuthorityFile = options.TlsCaCertFile,
                 AuthorityFolder = options.TlsCaCertDirectory,
                 ClientAuthentication = options.TlsAuthClients,
-                ConnectsToNodes = options.TlsCluster || options.TlsReplication,
+                ConnectsToNodes = options.TlsCluster || options.TlsReplication || options.StandbyTls,
                 Protocols = options.TlsProtocols,
                 Ciphers = options.TlsCiphers,
                 CipherSuites = options.TlsCipherSuites,

@@ -9,6 +9,7 @@ namespace Hexad.ChangeLog;
 public static class ChangeCommands
 {
     internal const string NoPermission = "NOPERM The stream of changes needs the permission to read all keys of all databases";
+    internal const string NoStream = "ERR There is no stream of changes";
 
     private const Flags Usual = Flags.Admin | Flags.Stale | Flags.NoScript | Flags.NoMulti;
     private const string IsOff = "the log of changes is off";
@@ -54,14 +55,18 @@ public static class ChangeCommands
 
     // XREAD and XRANGE run as this command if they name the stream. So its permission is theirs, and no slot routes them.
     [Command("XCHANGES", arity: -4, Usual, Group.Server, since: "8.4.0",
-        syntax: "[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS stream:{name id}", Tips = "nondeterministic_output",
+        syntax: "call:(read:{[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS stream:{name id}} " +
+            "| LINK link:{version:integer request+})",
+        Tips = "nondeterministic_output",
         Summary = "Returns the changes of all shards after a position, as XREAD does for the stream of changes.",
         Complexity = "O(N+M) where N is the number of changes that are returned, and M that of the shards.")]
     public static void Read(ref CommandContext call, Session session, NodeState node, ChangesModule? changes)
     {
-        if (changes is not { IsOn: true }) call.Reply.Error($"ERR There is no stream of changes: {IsOff}");
+        bool isLink = call.IsKeyword(0, "XCHANGES"u8) && call.IsKeyword(1, "LINK"u8);
+        if (changes is null || (!changes.IsOn && !isLink)) call.Reply.Error($"{NoStream}: {IsOff}");
         else if (!MayRead(session, node)) call.Reply.Error(NoPermission);
         else if (!call.MayBlock) call.Reply.Error("ERR The stream of changes cannot be read by a call that must not wait"u8);
+        else if (isLink) changes.Links.Begin(ref call, session);
         else if (StreamCall.Parse(call.Arguments, node.Options.IsSharded, out string error) is not { } wanted) call.Reply.Error(error);
         else if (!changes.Reads.TryBegin(session, wanted))
             call.Reply.Error($"TRYAGAIN This node has {ChangeReads.MaxCount} readers of the stream of changes already");

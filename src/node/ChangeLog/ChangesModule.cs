@@ -4,6 +4,7 @@
 //   each member   ShardMarks ─▶ LogFiles: the increments of the append-only file, kept and indexed
 //   any node      XREAD ─▶ ChangeRead ─ which files cover what? ─▶ Surveys at the members
 //                                     ─ the next changes ────────▶ PageScans at those that cover them
+//   a standby     SourceLink ═▶ LinkCalls at any node ─▶ ChangeRead, or CopyExports at the primaries
 //
 // While the log is off, no other module knows this one, except to load a mark.
 using System;
@@ -42,6 +43,7 @@ public sealed class ChangesModule : IModule, IChangeLog
     private readonly PrimaryMarks _primary;
     private readonly Surveys _surveys;
     private readonly Overview _overview;
+    private readonly CopyExports _exports;
     private readonly CommandRow _read, _range, _own;
     private MonotonicMs _upkeepAt = Never;
     private long _partStamp;
@@ -58,7 +60,10 @@ public sealed class ChangesModule : IModule, IChangeLog
         _surveys = new Surveys(node, calls, _marks, _primary, _files);
         _overview = new Overview(node, calls, _marks, _files);
         Reads = new ChangeReads(node, serving, calls);
-        calls.Handle(PageScans.Topic, new PageScans(node, _files).Add);
+        calls.Handle(PageScans.Topic, new PageScans(node, _files, new LargeChanges(node, calls)).Add);
+        calls.Handle(Descriptions.Topic, rpc => Descriptions.Answer(rpc, node, Settings, _primary.Clock));
+        _exports = new CopyExports(node, serving, storage, calls, crossShard, _primary);
+        Links = new LinkCalls(node, serving, calls, this);
         migrations.ContinueHistory = ContinueHistory;
         _marks.Switched += Switched;
     }
@@ -67,8 +72,8 @@ public sealed class ChangesModule : IModule, IChangeLog
     public string StreamName => IsOn ? StreamCall.NameOf(Settings.Era) : "";
 
     /// <inheritdoc/>
-    public MonotonicMs NextWake => _upkeepAt == Never ? Never : new MonotonicMs(Math.Min(
-        Math.Min(_upkeepAt.Value, Reads.NextWake.Value), _primary.OwesMarks ? _node.Now.Monotonic.Value + 2 : long.MaxValue));
+    public MonotonicMs NextWake => new(Math.Min(Math.Min(Links.NextWake.Value, _exports.NextWake.Value), _upkeepAt == Never ? long.MaxValue
+        : Math.Min(Math.Min(_upkeepAt.Value, Reads.NextWake.Value), _primary.OwesMarks ? _node.Now.Monotonic.Value + 2 : long.MaxValue)));
 
     long IChangeLog.LastStamp => _primary.Clock.Last;
 
@@ -85,6 +90,8 @@ public sealed class ChangesModule : IModule, IChangeLog
         }
     }
 
+    internal LinkCalls Links { get; }
+
     internal bool IsOn => _marks.State.IsOn;
 
     internal LogSettings Settings => _marks.State.Settings;
@@ -97,6 +104,8 @@ public sealed class ChangesModule : IModule, IChangeLog
     /// <inheritdoc/>
     public void Tick()
     {
+        Links.Tick();
+        _exports.Tick();
         if (_upkeepAt == Never) return;
         Reads.Tick();
         if (_node.Now.Monotonic < _upkeepAt) return;
@@ -178,7 +187,9 @@ public sealed class ChangesModule : IModule, IChangeLog
     string IChangeLog.Give(SlotSet slots) => $"{_primary.Give(slots)} {Settings}";
 
     /// <summary>Switches the log on for this shard, or changes its limits. Returns why that is impossible, or null.</summary>
-    public string? SwitchOn(long era, long maxAgeMs, long maxBytes) => Configure(new LogSettings(era, maxAgeMs, maxBytes));
+    /// <remarks>With an identity of 0, it keeps its own or draws one.</remarks>
+    public string? SwitchOn(long era, long maxAgeMs, long maxBytes, long identity = 0) =>
+        Configure(new LogSettings(era, maxAgeMs, maxBytes, Identity: identity));
 
     /// <summary>The same with any settings.</summary>
     internal string? Configure(LogSettings settings)
@@ -205,7 +216,7 @@ public sealed class ChangesModule : IModule, IChangeLog
             || LogSettings.Parse(second) is not { Era: > 0 and <= MaxStamp } settings) return "the source names no valid stamp";
         if (_primary.WhyNot() is { } reason) return $"the target cannot continue the log of changes: {reason}";
         _primary.Clock.Hear(end, _node.Now);
-        _primary.Configure(settings);
+        _primary.Configure(slots.Has(0) ? settings : settings with { Identity = 0 });
         _primary.Expect(slots, end);
         return null;
     }

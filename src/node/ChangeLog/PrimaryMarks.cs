@@ -98,6 +98,8 @@ internal sealed class PrimaryMarks(
     public void Configure(LogSettings settings)
     {
         ShardRecord record = cluster.Shards!.Leading!;
+        if (!marks.State.IsOn && settings.Identity == 0)
+            settings = settings with { Identity = 1 + node.SeededRandom.Below(ChangesModule.MaxStamp) };
         Log!.Configure(settings, LineageOf(record), record.Slots.WithGeneration(1), node.Now);
     }
 

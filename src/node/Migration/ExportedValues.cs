@@ -21,7 +21,7 @@ namespace Hexad.Migration;
 /// <param name="isLfu">Whether keys have a counter of use instead of an idle time.</param>
 /// <param name="sizes">Which values are large.</param>
 /// <param name="target">The ID of the target, for messages.</param>
-internal sealed class ExportedValues(RdbForm form, bool isLfu, PartSizes sizes, NodeId target) : IDisposable
+public sealed class ExportedValues(RdbForm form, bool isLfu, PartSizes sizes, NodeId target) : IDisposable
 {
     private readonly DumpPayload _payload = new() { Form = form };
     private readonly SnapshotCommands _commands = new(form, isLfu);

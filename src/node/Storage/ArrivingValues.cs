@@ -55,6 +55,9 @@ public sealed class ArrivingValues(NodeState node, ServingModule serving)
     private bool MayPropagate => (node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.NotPrimary)) == 0
         && serving.Pause.Scope == PauseScope.None && serving.Router is not { HasYetToServe: true };
 
+    /// <summary>Whether a value of a slot is open.</summary>
+    public bool IsOpenIn(int slot) => _open.Exists(value => node.KeySlots.Of(value.Key).Value == slot);
+
     /// <summary>Opens a value. One that was open under this key is dropped.</summary>
     public void Begin(int database, ReadOnlySpan<byte> key, Session session)
     {

@@ -2,15 +2,19 @@ using System;
 using Hexad.Core;
 using Hexad.Scripting;
 using Hexad.Serving;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Storage;
 
 /// <summary>The data on disk: snapshots, the append-only file, and the locks and temporary files of both.</summary>
 public sealed class StorageModule
 {
+    private readonly Functions _functions;
+
     /// <summary>Snapshots contain the libraries of <paramref name="functions"/>, and old logs contain scripts.</summary>
     public StorageModule(NodeState node, ServingModule serving, Functions functions, Scripts scripts)
     {
+        _functions = functions;
         Files = new OwnedFiles(node, this);
         TemporaryFiles = new TemporaryFiles(node);
         LastDump = new LastDump(node, this);
@@ -61,4 +65,17 @@ public sealed class StorageModule
 
     /// <summary>Migrations of keys and slots.</summary>
     public IOpenMigrations? OpenMigrations { get; set; }
+
+    /// <summary>Adds the commands that create the definitions of indexes and the libraries of functions.</summary>
+    public void AddDefinitions(CommandEncoder commands)
+    {
+        Indexes.AddCommand(commands);
+        foreach (FunctionLibrary library in _functions.Libraries.All)
+        {
+            commands.Begin(3);
+            commands.Add("FUNCTION"u8);
+            commands.Add("LOAD"u8);
+            commands.Add(library.Source);
+        }
+    }
 }

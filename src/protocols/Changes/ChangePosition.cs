@@ -15,6 +15,12 @@ public readonly record struct ChangePosition(long Stamp, long Number) : ICompara
     /// <summary>Whether no change of its stamp lies behind it.</summary>
     public bool EndsStamp => Number >= EndNumber;
 
+    /// <summary>The slot of a change.</summary>
+    public int Slot => (int)(Number / PerSlot);
+
+    /// <summary>The count of a change among those of its slot and stamp, from 1.</summary>
+    public int Count => (int)(Number % PerSlot);
+
     /// <summary>The first stamp that can have a change behind it.</summary>
     public long NextStamp => EndsStamp ? Stamp + 1 : Stamp;
 

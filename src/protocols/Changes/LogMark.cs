@@ -39,13 +39,18 @@ public readonly record struct LogMark(long Stamp, long Written, long Closed, Log
 /// <param name="MaxAgeMs">For how long a member keeps a file that it no longer writes to.</param>
 /// <param name="MaxBytes">How much it keeps of such files.</param>
 /// <param name="Purged">No change up to this stamp is served.</param>
-public readonly record struct LogSettings(long Era, long MaxAgeMs, long MaxBytes, long Purged = 0)
+/// <param name="Identity">A random number that outlasts eras. That of the shard with slot 0 is the cluster's, and moves with it.</param>
+public readonly record struct LogSettings(long Era, long MaxAgeMs, long MaxBytes, long Purged = 0, long Identity = 0)
 {
-    public static LogSettings? Parse(string text) => text.Split(':') is [var first, var second, var third, var fourth]
+    public static LogSettings? Parse(string text) =>
+        text.Split(':') is [var first, var second, var third, var fourth, .. { Length: <= 1 } fifth]
         && LogMark.TryNumber(first, out long era) && LogMark.TryNumber(second, out long ageMs) && LogMark.TryNumber(third, out long bytes)
-        && LogMark.TryNumber(fourth, out long purged) ? new LogSettings(era, ageMs, bytes, purged) : null;
+        && LogMark.TryNumber(fourth, out long purged) && LogMark.TryNumber(fifth.FirstOrDefault("0"), out long identity)
+            ? new LogSettings(era, ageMs, bytes, purged, identity)
+            : null;
 
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Era}:{MaxAgeMs}:{MaxBytes}:{Purged}");
+    public override string ToString() =>
+        string.Create(CultureInfo.InvariantCulture, $"{Era}:{MaxAgeMs}:{MaxBytes}:{Purged}{(Identity == 0 ? "" : $":{Identity}")}");
 }
 
 /// <summary>The side of a shard in a slot move.</summary>

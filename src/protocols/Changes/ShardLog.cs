@@ -118,6 +118,7 @@ public sealed class ShardLog
     {
         LogSettings old = State.Settings;
         settings = settings with { Era = Math.Max(settings.Era, old.Era), Purged = Math.Max(settings.Purged, old.Purged) };
+        if (settings.Identity == 0) settings = settings with { Identity = old.Identity };
         Invariant.That(settings.Era > 0);
         if (settings == old) return;
         Change(State.IsOn ? State with { Settings = settings } : new LogState(settings, 0, lineage, served, []), now);
@@ -160,13 +161,17 @@ public sealed class ShardLog
         Change(State with { Moves = MovesOf(other => other.Without(slots)).Add(new OpenMove(MoveSide.Target, end, slots)) }, now);
     }
 
+    /// <summary>Whether a slot can be copied now.</summary>
+    public bool MayCopy(int slot, IEnumerable<Intent> intents) =>
+        !Obeys(ChangeRule.CopyWithoutIntent) || !intents.Any(intent => intent.Part.Locks.HasSlot(slot));
+
     /// <summary>
     /// For a copy of a slot that is made now: the stamp up to which it has all changes, and above which it has none, once the stream so
-    /// far is committed. Null if the slot cannot be copied now.
+    /// far is committed. Null if the slot cannot be copied now. The stamp also holds for all other slots that can.
     /// </summary>
     public long? BeginCopy(int slot, IEnumerable<Intent> intents, StepTime now)
     {
-        if (Obeys(ChangeRule.CopyWithoutIntent) && intents.Any(intent => intent.Part.Locks.HasSlot(slot))) return null;
+        if (!MayCopy(slot, intents)) return null;
         long stamp = _clock.Read(now);
         if (Obeys(ChangeRule.CopyEndsStamp)) _clock.RaiseTo(stamp + 1, now);
         Mark(now, _last.Written);

@@ -81,7 +81,7 @@ internal sealed class ShardedCluster
     {
         Assert.StartsWith("$", Ask(to, $"CLUSTER MIGRATION IMPORT {slot} {slot}"), StringComparison.Ordinal);
         Until(() => to.Node.Calls!.Serves(slot) && Net.Hosts.All(host =>
-            !host.IsUp || host.IsFrozen || host.Node.Calls!.OwnerOf(slot)?.Id == to.Node.Calls.Myself.Id));
+            !host.IsUp || host.IsFrozen || host.Node.Calls is not { } calls || calls.OwnerOf(slot)?.Id == to.Node.Calls.Myself.Id));
     }
 
     /// <summary>Begins to move a slot key by key.</summary>

@@ -99,6 +99,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
 
         string address = state.Link!.Remote.Address;
         state.Tls = new TlsLink(TlsConnection.Connect(_contexts.Client, IPAddress.TryParse(address, out _) ? null : address), _pool);
+        if (state.Link.ChecksHostName) state.Tls.Connection.RequireName(address);
         _workers.Continue(state, isClient: false);
     }
 

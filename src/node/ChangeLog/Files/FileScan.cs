@@ -16,7 +16,8 @@ internal interface IScanTarget
 
     void TakeLine(ReadOnlySpan<byte> line);
 
-    void TakeCommand(in Arguments call);
+    /// <summary>A command, its bytes, and where they begin in the file.</summary>
+    void TakeCommand(in Arguments call, ReadOnlySpan<byte> encoded, long offset);
 
     /// <summary>All before this offset has been taken.</summary>
     void Reach(long offset);
@@ -28,10 +29,10 @@ internal interface IScanTarget
 /// <summary>Passes a part of an increment to a target. It begins with a command or an annotation, and a worker reads the pieces.</summary>
 internal sealed class FileScan(NodeState node, string path, long offset, long end, IScanTarget target)
 {
+    public const int MaxCommandBytes = (int)Propagation.HighestLimitBytes + (64 << 20);
+
     // Short enough for one step of the node, and for the heap of small objects.
     private const int PieceBytes = 64 << 10;
-
-    private const long MaxCommandBytes = Propagation.HighestLimitBytes + (64 << 20);
 
     private const int CutOff = 0, Damaged = -1;
 
@@ -83,8 +84,8 @@ internal sealed class FileScan(NodeState node, string path, long offset, long en
     private bool TakeAll(ReadOnlySpan<byte> bytes, out int used)
     {
         int length = CutOff;
-        for (used = 0; target.WantsMore && used < bytes.Length && (length = TakeNext(bytes[used..])) > 0; used += length) _neededBytes = 0;
-        _offset += used;
+        for (used = 0; target.WantsMore && used < bytes.Length && (length = TakeNext(bytes[used..])) > 0; used += length)
+            (_offset, _neededBytes) = (_offset + length, 0);
         _neededBytes = Math.Max(_neededBytes, Math.Min(2L * (bytes.Length - used), bytes.Length - used + (16L << 20)));
         return length != Damaged && _neededBytes < MaxCommandBytes;
     }
@@ -111,7 +112,7 @@ internal sealed class FileScan(NodeState node, string path, long offset, long en
             at += length + 2;
         }
 
-        if (at > 0 && count > 0) target.TakeCommand(new Arguments(bytes, _ranges.AsSpan(0, count)));
+        if (at > 0 && count > 0) target.TakeCommand(new Arguments(bytes, _ranges.AsSpan(0, count)), bytes[..at], _offset);
         return at;
     }
 

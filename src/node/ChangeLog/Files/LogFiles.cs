@@ -300,7 +300,7 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
 
         public void TakeLine(ReadOnlySpan<byte> line) => file.Add(line);
 
-        public void TakeCommand(in Arguments call)
+        public void TakeCommand(in Arguments call, ReadOnlySpan<byte> encoded, long offset)
         {
         }
 

@@ -1,4 +1,4 @@
-// One XREAD or XRANGE, at the client's node. It has nothing but the call, so any node can take the next one.
+// One XREAD, XRANGE or pull of a standby, at the client's node. It has nothing but the call, so any node can take the next one.
 //
 //   survey of the primaries ─▶ plan ─┬─ covered ───▶ a page from each source, merged ─▶ reply, or plan again behind the page
 //      ▲                             ├─ open ──────▶ the primaries close the stamp; then all members are asked
@@ -9,26 +9,50 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Text;
 using Hexad.Calls;
 using Hexad.ChangeRules;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Serving;
-using Hexad.Wire.Resp;
 
 namespace Hexad.ChangeLog;
 
-internal sealed class ChangeRead(NodeState node, CallsModule calls, Session session, StreamCall call, Action ended)
+/// <summary>How a read has ended.</summary>
+/// <param name="Changes">In the form that was asked for.</param>
+/// <param name="End">The position up to which they are all.</param>
+/// <param name="Error">Null, or the reply in place of all that.</param>
+internal sealed record ReadResult(List<PlacedChange<ReadOnlyMemory<byte>>> Changes, ChangePosition End, string? Error)
+{
+    /// <summary>Whether the changes have reached the limit of their count or their bytes.</summary>
+    public bool IsFull { get; init; }
+
+    /// <summary>Whether the reader should learn the end even without changes.</summary>
+    public bool HasProgress { get; init; }
+
+    /// <summary>The greatest era that a primary has named, or 0 if one has no log; null if they have not answered.</summary>
+    public long? Era { get; init; }
+
+    /// <summary>The greatest stamp of the primaries.</summary>
+    public long Stamp { get; init; }
+
+    /// <summary>An estimate of the changes after the end, for <see cref="ChangeForm.Command"/>.</summary>
+    public long BytesBehind { get; init; }
+}
+
+internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall call, Action<ReadResult> ended)
 {
     /// <summary>A reply ends with the entry that reaches this length.</summary>
     public const int MaxBytes = 4 << 20;
 
+    public const string Malformed = "ERR A node has sent a malformed message about the log of changes";
+
     private const int ProgressMs = 10_000, RetryMs = 20;
-    private const string Malformed = "ERR A node has sent a malformed message about the log of changes";
+
+    // A pull that is level has the primaries close their stamps, unless they have just done so.
+    private const int FreshMs = 50, LevelMs = 1_000;
 
     private readonly List<PendingRpc> _rpcs = [];
-    private readonly List<ReadOnlyMemory<byte>> _entries = [];
+    private readonly List<PlacedChange<ReadOnlyMemory<byte>>> _entries = [];
     private readonly List<(ClusterNode Node, Survey Survey)> _members = [];
     private readonly HashSet<ClusterNode> _unable = [];
     private readonly MonotonicMs _blocksUntil = call.BlockMs is > 0 and { } ms ? node.Now.Monotonic + ms : ChangesModule.Never;
@@ -36,8 +60,8 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, Session sess
     private Beginning _beginning = call.Beginning;
     private Scope _scope;
     private bool _isWatching, _isSurveyComplete, _owesProgress;
-    private long? _target;
-    private long _newestEra, _bytes;
+    private long? _target, _namedEra;
+    private long _newestEra, _bytes, _stamp, _bytesBehind;
     private MonotonicMs _advancedAt = node.Now.Monotonic;
 
     // Each stands for a survey that asks for more than the one before.
@@ -55,9 +79,11 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, Session sess
 
     private bool HasProgress => _owesProgress && _position != call.After;
 
+    private bool IsPull => call.Form == ChangeForm.Command;
+
     public void Begin()
     {
-        _owesProgress = _beginning == Beginning.Now;
+        _owesProgress = _beginning == Beginning.Now || IsPull;
         Ask(_beginning == Beginning.Oldest ? Scope.AllMembers : Scope.Primaries);
     }
 
@@ -74,13 +100,9 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, Session sess
         else Fail(error ?? "TRYAGAIN The read was unblocked");
     }
 
-    public void Fail(string error) => End(reply => reply.Error(error));
+    public void Fail(string error) => End(error);
 
-    public void Cancel()
-    {
-        EndStep();
-        ended();
-    }
+    public void Cancel() => EndStep();
 
     private void EndStep()
     {
@@ -127,7 +149,8 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, Session sess
     private bool HasEra()
     {
         _newestEra = _members.Max(static member => member.Survey.Era);
-        if (_members.Any(static member => member.Survey.Era == 0)) Fail("ERR The log of changes is off for a shard");
+        _namedEra = _members.Any(static member => member.Survey.Era == 0) ? 0 : _newestEra;
+        if (_namedEra == 0) Fail("ERR The log of changes is off for a shard");
         else if (_newestEra != call.Era)
             Fail($"CHANGESLOST The stream of changes is {StreamCall.NameOf(_newestEra)} now, where no older position counts");
         else if (_members.Any(member => member.Survey.Era < call.Era)) Retry("a shard has yet to enter the era of this stream");
@@ -142,8 +165,8 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, Session sess
 
     private void SetTarget()
     {
+        long now = _stamp = _members.Max(static member => member.Survey.Stamp);
         if (_target is not null) return;
-        long now = _members.Max(static member => member.Survey.Stamp);
         if (_beginning == Beginning.Now) (_position, _beginning) = (ChangePosition.EndOf(now - 1), Beginning.AfterPosition);
         _owesProgress |= !call.IsRange && _beginning == Beginning.AfterPosition && now - _position.Stamp >= ProgressMs;
         _target = Math.Min(_owesProgress ? now : _members.Max(static member => member.Survey.Written), call.End.Stamp);
@@ -178,7 +201,8 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, Session sess
         }
 
         var plan = ReadPlan.Of(offers, call.Slots, _position.NextStamp);
-        if (plan.Availability == Availability.Covered) Fetch(plan);
+        bool isStale = IsPull && _scope == Scope.Primaries && _target - plan.Through > FreshMs && _target - _position.Stamp < LevelMs;
+        if (plan.Availability == Availability.Covered && !isStale) Fetch(plan);
         else if (plan.Availability == Availability.Gap && _scope < Scope.AllMembers) Ask(Scope.AllMembers);
         else if (_scope < Scope.AllMembersAgain) Ask(_scope + 1);
         else if (plan.Availability == Availability.Open) Retry($"the changes after {_position} are not final in all shards yet");
@@ -205,6 +229,7 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, Session sess
         var merged = new ChangePage<ReadOnlyMemory<byte>>(whole, isSingleShard: false);
         merged.EndAt(call.End);
         int left = plan.Sources.Count;
+        long offeredBytes = 0;
         PageRequest share = whole with
         {
             End = merged.End,
@@ -213,14 +238,14 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, Session sess
         };
         foreach (Source source in plan.Sources)
         {
-            byte[] body = new FetchRequest(call.Era, call.WithArguments, share with { Slots = source.Slots }).Encode();
+            byte[] body = new FetchRequest(call.Era, call.Form, share with { Slots = source.Slots }).Encode();
             var request = new RpcRequest(PageScans.Topic, body) { IsRepeatable = true, TimeoutMs = 10 * calls.TimeoutMs };
             ClusterNode member = _members[source.Member].Node;
             _rpcs.Add(calls.RequestFromNode(member, request, response =>
             {
                 if (response.Error is not null) Avoid(member);
-                else if (!PageMessage.TryMerge(response.Body, merged)) Fail(Malformed);
-                else if (--left == 0) Take(merged);
+                else if (!PageMessage.TryMerge(response.Body, merged, ref offeredBytes)) Fail(Malformed);
+                else if (--left == 0) Take(merged, offeredBytes);
             }));
         }
     }
@@ -232,18 +257,15 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, Session sess
         Retry($"{member.Address}:{member.Port} does not serve its files");
     }
 
-    private void Take(ChangePage<ReadOnlyMemory<byte>> page)
+    private void Take(ChangePage<ReadOnlyMemory<byte>> page, long offeredBytes)
     {
         // "$" only finds a cut. The first stamp of an era may have the last part of a transaction from before it.
         IReadOnlyList<PlacedChange<ReadOnlyMemory<byte>>> changes = page.Finish();
-        foreach (PlacedChange<ReadOnlyMemory<byte>> change in call.Beginning == Beginning.Now ? [] : changes)
-        {
-            _entries.Add(change.Change);
-            _bytes += change.Bytes;
-        }
-
+        if (call.Beginning != Beginning.Now) _entries.AddRange(changes);
+        long bytes = call.Beginning == Beginning.Now ? 0 : changes.Sum(static change => (long)change.Bytes);
+        (_bytes, _bytesBehind) = (_bytes + bytes, Math.Max(0, offeredBytes - bytes));
         (_position, _advancedAt, _scope) = (page.End, node.Now.Monotonic, Scope.Primaries);
-        if (_bytes >= MaxBytes || (!call.IsRange && _entries.Count > 0)) Reply();
+        if (IsPull || _bytes >= MaxBytes || (!call.IsRange && _entries.Count > 0)) Reply();
         else Plan();
     }
 
@@ -273,49 +295,18 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, Session sess
         }
     }
 
-    private void Reply()
+    private void Reply() => End(error: null);
+
+    private void End(string? error)
     {
-        // The user may have lost rights while the read waited.
-        if (!ChangeCommands.MayRead(session, node))
+        EndStep();
+        ended(new ReadResult(_entries, _position, error)
         {
-            Fail(ChangeCommands.NoPermission);
-            return;
-        }
-
-        if (call is { IsRange: true, Count: null } && (Room == 0 || _bytes >= MaxBytes))
-        {
-            Fail("ERR The range is too long for one reply. Read it in parts, with COUNT");
-            return;
-        }
-
-        if (!call.IsRange && Room > 0 && _position.EndsStamp && (_entries.Count > 0 || HasProgress))
-            _entries.Add(ChangeEntries.Progress(_position));
-        End(Write);
-    }
-
-    private void Write(ReplyWriter reply)
-    {
-        if (call.IsRange) WriteEntries(reply);
-        else if (_entries.Count == 0) reply.NullArray();
-        else
-        {
-            reply.BeginCounted();
-            reply.Pair();
-            reply.Bulk(Encoding.Latin1.GetBytes(call.Name));
-            WriteEntries(reply);
-            reply.EndCountedPairs(1);
-        }
-    }
-
-    private void WriteEntries(ReplyWriter reply)
-    {
-        reply.Array(_entries.Count);
-        foreach (ReadOnlyMemory<byte> entry in _entries) reply.Raw(entry.Span);
-    }
-
-    private void End(Action<ReplyWriter> write)
-    {
-        Cancel();
-        session.EndWait(write);
+            IsFull = Room == 0 || _bytes >= MaxBytes,
+            HasProgress = HasProgress,
+            Era = _namedEra,
+            Stamp = _stamp,
+            BytesBehind = _bytesBehind,
+        });
     }
 }

@@ -19,7 +19,10 @@ internal sealed class ChangeReads : ISessionWait
     public ChangeReads(NodeState node, ServingModule serving, CallsModule calls)
     {
         (_node, _calls) = (node, calls);
-        serving.Sessions.Ended += session => _open.GetValueOrDefault(session)?.Cancel();
+        serving.Sessions.Ended += session =>
+        {
+            if (_open.Remove(session, out ChangeRead? read)) read.Cancel();
+        };
     }
 
     public int Count => _open.Count;
@@ -40,7 +43,11 @@ internal sealed class ChangeReads : ISessionWait
     {
         if (_open.Count == MaxCount) return false;
         session.Wait(this);
-        _open.Add(session, new ChangeRead(_node, _calls, session, call, () => _open.Remove(session)));
+        _open.Add(session, new ChangeRead(_node, _calls, call, result =>
+        {
+            _open.Remove(session);
+            session.EndWait(reply => StreamReply.Write(reply, call, result, ChangeCommands.MayRead(session, _node)));
+        }));
         _open[session].Begin();
         return true;
     }

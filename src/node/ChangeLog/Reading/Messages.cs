@@ -66,41 +66,63 @@ internal sealed record Survey(long Era, long Stamp, long Written, bool IsIndexed
     }
 }
 
+/// <summary>What a page has of each change.</summary>
+internal enum ChangeForm
+{
+    Entry,
+    EntryWithArguments,
+
+    /// <summary>A <see cref="LinkRecord"/>.</summary>
+    Command,
+}
+
 /// <summary>Asks a member for changes.</summary>
-internal sealed record FetchRequest(long Era, bool WithArguments, PageRequest Page)
+internal sealed record FetchRequest(long Era, ChangeForm Form, PageRequest Page)
 {
     public static FetchRequest? Decode(ReadOnlySpan<byte> bytes)
     {
         var fields = new FieldReader(bytes);
-        var request = new FetchRequest(fields.Stamp(), fields.Flag(), new PageRequest(
-            fields.Ranges(), fields.Place(), fields.Place(), fields.UpTo(StreamCall.MaxCount), fields.UpTo(ChangeRead.MaxBytes)));
+        var request = new FetchRequest(fields.Stamp(), (ChangeForm)fields.UpTo((int)ChangeForm.Command), new PageRequest(
+            fields.Ranges(), fields.Place(), fields.Place(), fields.UpTo(LinkPages.MaxCount), fields.UpTo(ChangeRead.MaxBytes)));
         return fields.IsComplete && request.Page is { MaxCount: > 0, MaxBytes: > 0, Slots.IsEmpty: false } ? request : null;
     }
 
-    public byte[] Encode() => new FieldWriter().Number(Era).Flag(WithArguments).Text($"{Page.Slots}").Place(Page.After).Place(Page.End)
+    public byte[] Encode() => new FieldWriter().Number(Era).Number((int)Form).Text($"{Page.Slots}").Place(Page.After).Place(Page.End)
         .Number(Page.MaxCount).Number(Page.MaxBytes).ToArray();
 }
 
-/// <summary>A page on its way: its end, and each change as its position and its entry in RESP.</summary>
+/// <summary>A page on its way: its end, the bytes behind that, and each change with its position and what it counts for.</summary>
 internal static class PageMessage
 {
-    public static byte[] Encode(ChangePage<ReadOnlyMemory<byte>> page)
+    private const int MaxFieldBytes = 32;
+
+    public static byte[] Encode(IReadOnlyList<PlacedChange<ReadOnlyMemory<byte>>> changes, ChangePosition end, long bytesBehind)
     {
-        IReadOnlyList<PlacedChange<ReadOnlyMemory<byte>>> changes = page.Finish();
-        FieldWriter fields = new FieldWriter().Place(page.End);
-        foreach (PlacedChange<ReadOnlyMemory<byte>> change in changes) fields.Place(change.Position).Bytes(change.Change);
+        int capacity = MaxFieldBytes;
+        for (int i = 0; i < changes.Count; i++) capacity += MaxFieldBytes + FieldWriter.BufferedBytes(changes[i].Change.Length);
+        FieldWriter fields = new FieldWriter(capacity + MaxFieldBytes).Place(end).Number(bytesBehind);
+        long stamp = 0;
+        for (int i = 0; i < changes.Count; i++)
+        {
+            (ChangePosition position, ReadOnlyMemory<byte> change, int bytes) = changes[i];
+            fields.Step(ref stamp, position).Number(bytes - change.Length).Bytes(change);
+        }
+
         return fields.ToArray();
     }
 
-    /// <summary>False if the bytes are malformed.</summary>
-    public static bool TryMerge(byte[] bytes, ChangePage<ReadOnlyMemory<byte>> merged)
+    /// <summary>False if the bytes are malformed. Adds the bytes of all changes that the member has, in the page and behind it.</summary>
+    public static bool TryMerge(byte[] bytes, ChangePage<ReadOnlyMemory<byte>> merged, ref long offeredBytes)
     {
         var fields = new FieldReader(bytes);
         merged.EndAt(fields.Place());
-        while (fields.HasMore)
+        offeredBytes += fields.Stamp();
+        for (long stamp = 0; fields.HasMore;)
         {
-            (ChangePosition position, int length) = (fields.Place(), fields.Bytes().Length);
-            merged.Add(new PlacedChange<ReadOnlyMemory<byte>>(position, bytes.AsMemory(fields.Position - length, length), length));
+            (ChangePosition position, int more) = (fields.Step(ref stamp), fields.UpTo(FileScan.MaxCommandBytes));
+            int length = fields.Bytes().Length;
+            merged.Add(new PlacedChange<ReadOnlyMemory<byte>>(position, bytes.AsMemory(fields.Position - length, length), length + more));
+            offeredBytes += length + more;
         }
 
         return fields.IsComplete;
@@ -120,6 +142,21 @@ internal static class Fields
 
     public static FieldWriter Place(this FieldWriter fields, ChangePosition position) =>
         fields.Number(position.Stamp).Number(position.Number);
+
+    /// <summary>The position of a change, by its distance from the stamp of the one before.</summary>
+    public static ChangePosition Step(this ref FieldReader fields, ref long stamp)
+    {
+        stamp += fields.Stamp();
+        fields.Require(stamp <= ChangesModule.MaxStamp);
+        return ChangePosition.Of(stamp, fields.Slot(), fields.UpTo(999_999_999));
+    }
+
+    public static FieldWriter Step(this FieldWriter fields, ref long stamp, ChangePosition position)
+    {
+        fields.Number(position.Stamp - stamp).Number(position.Slot).Number(position.Count);
+        stamp = position.Stamp;
+        return fields;
+    }
 
     public static SlotRanges Ranges(this ref FieldReader fields)
     {

@@ -7,13 +7,15 @@ using Hexad.Calls;
 using Hexad.ChangeRules;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Serving;
+using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.ChangeLog;
 
 /// <summary>Reads pages of changes from this node's files, a few at a time.</summary>
-internal sealed class PageScans(NodeState node, LogFiles files)
+internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges large)
 {
     public const string Topic = "changes.page";
 
@@ -36,7 +38,7 @@ internal sealed class PageScans(NodeState node, LogFiles files)
         while (_running < MaxRunning && _waiting.TryDequeue(out IncomingRpc? rpc))
         {
             if (FetchRequest.Decode(rpc.Body) is { } request) Begin(rpc, request);
-            else rpc.Fail("ERR A node has sent a malformed message about the log of changes");
+            else rpc.Fail(ChangeRead.Malformed);
         }
     }
 
@@ -60,11 +62,46 @@ internal sealed class PageScans(NodeState node, LogFiles files)
         new Scan(node, this, rpc, request, page, new Queue<string>(run.Select(files.PathOf))).Next(offset);
     }
 
+    // An estimate: the rest of the files, by the reader's share of their slots.
+    private long BytesBehind(FetchRequest request, ChangePosition end)
+    {
+        SlotRanges slots = request.Page.Slots, all = SlotRanges.Empty;
+        Cover[] covers = [.. files.CoversOf(request.Era, end.NextStamp).Where(cover => cover.Through >= end.NextStamp)];
+        if (Array.Find(covers, cover => cover.Slots.Overlaps(slots)) is not { } next) return 0;
+        foreach (Cover cover in covers) all = all.With(cover.Slots);
+        (Queue<LogFile> run, long offset) = files.Seek(next.Run, end.NextStamp);
+        return Math.Max(0, run.Sum(static file => file.Bytes) - offset) * CountOf(all.Common(slots)) / CountOf(all);
+
+        static int CountOf(SlotRanges slots) => slots.Ranges.Sum(static range => range.Last - range.First + 1);
+    }
+
+    private LargeChange Offer(string path, long offset, int length) => large.Offer(path, offset, length);
+
+    // A change as a file has it.
+    private readonly ref struct Found(CommandRow row, Arguments call, Label cause, ReadOnlySpan<byte> encoded, long offset)
+    {
+        public CommandRow Row => row;
+
+        public Arguments Call { get; } = call;
+
+        public Label Cause => cause;
+
+        public ReadOnlySpan<byte> Encoded { get; } = encoded;
+
+        public long Offset => offset;
+    }
+
     private sealed class Scan(
         NodeState node, PageScans scans, IncomingRpc rpc, FetchRequest request, ChangePage<ReadOnlyMemory<byte>> page, Queue<string> paths)
         : IScanTarget
     {
+        // Below the heap of large objects.
+        private const int BlockBytes = 64 << 10;
+
         private readonly CommandEncoder _entry = new();
+        private readonly FieldWriter _record = new();
+        private Memory<byte> _room;
+        private string _path = "";
 
         // Null before the first mark: what precedes that is older than the page.
         private long? _marked;
@@ -75,7 +112,7 @@ internal sealed class PageScans(NodeState node, LogFiles files)
 
         public bool WantsMore => !_isComplete && !rpc.IsCancelled;
 
-        public void Next(long offset) => new FileScan(node, paths.Dequeue(), _offset = offset, long.MaxValue, this).Begin();
+        public void Next(long offset) => new FileScan(node, _path = paths.Dequeue(), _offset = offset, long.MaxValue, this).Begin();
 
         public void TakeLine(ReadOnlySpan<byte> line)
         {
@@ -85,15 +122,16 @@ internal sealed class PageScans(NodeState node, LogFiles files)
             _isComplete = page.IsCompleteAt(_closed);
         }
 
-        public void TakeCommand(in Arguments call)
+        public void TakeCommand(in Arguments call, ReadOnlySpan<byte> encoded, long offset)
         {
             if (_marked is not { } marked) return;
             (Label cause, long stamp) = _removal.Kind != Label.None ? _removal : (Label.None, _partStamp);
             _removal = default;
             CommandRow? row = node.Commands.Find(call);
+            if (stamp <= 0) stamp = marked;
             if (!LogNotes.IsChange(row)) TakeOther(row, call);
-            else if (_database < node.Databases.VisibleCount && page.Concerns(stamp > 0 ? stamp : marked))
-                TakeChange(row!, call, stamp > 0 ? stamp : marked, cause);
+            else if (_database < node.Databases.VisibleCount && page.Concerns(stamp))
+                TakeChange(new Found(row!, call, cause, encoded, offset), stamp);
         }
 
         public void Reach(long offset) => (_scannedBytes, _offset) = (_scannedBytes + offset - _offset, offset);
@@ -106,10 +144,17 @@ internal sealed class PageScans(NodeState node, LogFiles files)
                 return;
             }
 
-            if (_isComplete) rpc.RespondAtOnce(PageMessage.Encode(page));
+            if (_isComplete) Respond();
             else rpc.Refuse($"TRYAGAIN A node cannot read its log of changes: {fault ?? "a file ends early"}");
             scans._running--;
             scans.BeginNext();
+        }
+
+        private void Respond()
+        {
+            IReadOnlyList<PlacedChange<ReadOnlyMemory<byte>>> changes = page.Finish();
+            bool isAll = request.Form != ChangeForm.Command || page.End == request.Page.End;
+            rpc.RespondAtOnce(PageMessage.Encode(changes, page.End, isAll ? 0 : scans.BytesBehind(request, page.End)));
         }
 
         private void TakeOther(CommandRow? row, in Arguments call)
@@ -121,24 +166,54 @@ internal sealed class PageScans(NodeState node, LogFiles files)
             else if (row?.Has(Traits.SelectsDatabase) == true && NumberText.TryInt64(call[1], out long index)) _database = (int)index;
         }
 
-        private void TakeChange(CommandRow row, in Arguments call, long stamp, Label cause)
+        private void TakeChange(in Found found, long stamp)
         {
             ChangePosition position;
-            if (row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases))
+            if (found.Row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases))
             {
                 foreach (int slot in page.FlushedSlots)
-                    if (page.TryPlace(stamp, slot, out position)) Add(position, row, call, cause, node.Options.IsSharded ? slot : null);
+                    if (page.TryPlace(stamp, slot, out position)) Add(position, found, node.Options.IsSharded ? slot : null);
                 return;
             }
 
-            var keys = new CallKeys(row, call);
-            if (page.TryPlace(stamp, keys.MoveNext() ? keys.SlotBy(node.KeySlots) : 0, out position)) Add(position, row, call, cause, null);
+            var keys = new CallKeys(found.Row, found.Call);
+            if (page.TryPlace(stamp, keys.MoveNext() ? keys.SlotBy(node.KeySlots) : 0, out position)) Add(position, found, null);
+        }
+
+        private void Add(ChangePosition position, in Found found, int? flushedSlot)
+        {
+            int length = found.Encoded.Length;
+            if (request.Form != ChangeForm.Command)
+            {
+                WriteEntry(position, found.Row, found.Call, found.Cause, flushedSlot);
+                Keep(position, _entry.Bytes, [], _entry.Length);
+            }
+            else if (length <= LargeChanges.PartBytes)
+            {
+                Keep(position, LinkRecord.Head(_record, _database), found.Encoded, _record.Length + length);
+            }
+            else
+            {
+                Keep(position, LinkRecord.Of(_record, _database, scans.Offer(_path, found.Offset, length)), [], length);
+            }
+        }
+
+        // Short changes share blocks, which are freed when the page has dropped them all.
+        private void Keep(ChangePosition position, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest, int bytes)
+        {
+            int length = head.Length + rest.Length;
+            if (length > _room.Length) _room = GC.AllocateUninitializedArray<byte>(length > BlockBytes / 8 ? length : BlockBytes);
+            Span<byte> room = _room.Span;
+            head.CopyTo(room);
+            rest.CopyTo(room[head.Length..]);
+            page.Add(new PlacedChange<ReadOnlyMemory<byte>>(position, _room[..length], bytes));
+            _room = _room[length..];
         }
 
         // The same in RESP2 and RESP3. Clients make a map of the fields, so no name is repeated.
-        private void Add(ChangePosition position, CommandRow row, in Arguments call, Label cause, int? flushedSlot)
+        private void WriteEntry(ChangePosition position, CommandRow row, in Arguments call, Label cause, int? flushedSlot)
         {
-            int keyCount = 0, argumentCount = request.WithArguments ? call.Count - 1 : 0;
+            int keyCount = 0, argumentCount = request.Form == ChangeForm.EntryWithArguments ? call.Count - 1 : 0;
             for (var keys = new CallKeys(row, call); keys.MoveNext();) keyCount++;
             _entry.Clear();
             ChangeEntries.Begin(_entry, position, 3 + keyCount + argumentCount + (flushedSlot is null ? 0 : 1),
@@ -158,7 +233,6 @@ internal sealed class PageScans(NodeState node, LogFiles files)
             for (var keys = new CallKeys(row, call); keys.MoveNext();)
                 AddNumbered("key"u8, keyCount++ == 0 ? 0 : keyCount, call[keys.Position]);
             for (int i = 1; i <= argumentCount; i++) AddNumbered("arg"u8, i, call[i]);
-            page.Add(new PlacedChange<ReadOnlyMemory<byte>>(position, _entry.Bytes.ToArray(), _entry.Length));
         }
 
         private void AddNumbered(ReadOnlySpan<byte> name, int number, ReadOnlySpan<byte> value)

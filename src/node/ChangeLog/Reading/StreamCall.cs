@@ -19,7 +19,7 @@ internal enum Beginning
 }
 
 /// <summary>XREAD or XRANGE on <c>__changes__:ERA[:FIRST-LAST][:arguments]</c>.</summary>
-internal sealed record StreamCall(string Name, long Era, SlotRanges Slots, bool WithArguments)
+internal sealed record StreamCall(string Name, long Era, SlotRanges Slots, ChangeForm Form)
 {
     /// <summary>The most entries in a reply.</summary>
     public const int MaxCount = 10_000;
@@ -45,6 +45,10 @@ internal sealed record StreamCall(string Name, long Era, SlotRanges Slots, bool 
     public long? BlockMs { get; private init; }
 
     public static string NameOf(long era) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{era}");
+
+    /// <summary>The read of a standby.</summary>
+    public static StreamCall OfPull(long era, SlotRanges slots, ChangePosition after) =>
+        new(NameOf(era), era, slots, ChangeForm.Command) { After = after, Count = LinkPages.MaxCount };
 
     public static bool NamesStream(CommandRow row, in Arguments call)
     {
@@ -81,13 +85,13 @@ internal sealed record StreamCall(string Name, long Era, SlotRanges Slots, bool 
     {
         if (!name.StartsWith(Prefix, StringComparison.Ordinal)) return null;
         string[] parts = name[Prefix.Length..].Split(':');
-        bool withArguments = parts is [_, .., "arguments"];
-        if (withArguments) parts = parts[..^1];
+        ChangeForm form = parts is [_, .., "arguments"] ? ChangeForm.EntryWithArguments : ChangeForm.Entry;
+        if (form == ChangeForm.EntryWithArguments) parts = parts[..^1];
         (long first, long last) = (0, SlotIndex.Count - 1);
         bool hasSlots = parts.Length == 1 || (isSharded && parts is [_, var range] && range.Split('-') is [var from, var to]
             && TryNumber(from, out first) && TryNumber(to, out last) && first <= last && last < SlotIndex.Count);
         return hasSlots && TryNumber(parts[0], out long era)
-            ? new StreamCall(name, era, SlotRanges.Between((int)first, (int)last), withArguments)
+            ? new StreamCall(name, era, SlotRanges.Between((int)first, (int)last), form)
             : null;
     }
 

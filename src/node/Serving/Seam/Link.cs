@@ -82,6 +82,9 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>Whether the connection is encrypted. The host does that: the node writes and receives plain text.</summary>
     public bool UsesTls { get; init; }
 
+    /// <summary>Whether the certificate of the server must have the host name or IP address in <see cref="Remote"/>.</summary>
+    public bool ChecksHostName { get; init; }
+
     /// <summary>The names in the certificate of a client; null if there is none. Set before the link is opened.</summary>
     public PeerNames? PeerNames { get; set; }
 

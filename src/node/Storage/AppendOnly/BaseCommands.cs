@@ -4,7 +4,6 @@ using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
-using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
 
@@ -32,7 +31,7 @@ internal sealed class BaseCommands : ISnapshotEncoder
     private long _valueBytes;
 
     /// <summary>Begins a base of the current data.</summary>
-    public BaseCommands(NodeState node, ServingModule serving, Functions functions, StorageModule storage)
+    public BaseCommands(NodeState node, ServingModule serving, StorageModule storage)
     {
         _values = new SnapshotCommands(storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu);
         _place = storage.DataHistory.Place;
@@ -51,14 +50,7 @@ internal sealed class BaseCommands : ISnapshotEncoder
             _commands.Add(record);
         }
 
-        storage.Indexes.AddCommand(_commands);
-        foreach (FunctionLibrary library in functions.Libraries.All)
-        {
-            _commands.Begin(3);
-            _commands.Add("FUNCTION"u8);
-            _commands.Add("LOAD"u8);
-            _commands.Add(library.Source);
-        }
+        storage.AddDefinitions(_commands);
     }
 
     /// <inheritdoc/>

@@ -198,7 +198,7 @@ public sealed class PersistenceModule : IModule
 
     /// <summary>Begins a snapshot as commands. No other one may be on its way.</summary>
     internal void BeginCommands(ISnapshotTarget target) =>
-        BeginSnapshot(_node.Databases.StartWalk(), new BaseCommands(_node, _serving, _functions, _storage), [target]);
+        BeginSnapshot(_node.Databases.StartWalk(), new BaseCommands(_node, _serving, _storage), [target]);
 
     private void BeginSnapshot(
         SnapshotWalk? walk, ISnapshotEncoder encoder, IReadOnlyList<ISnapshotTarget> targets, IEnumerator<SearchRecord>? images = null)

@@ -1,0 +1,18 @@
+namespace Hexad.Options;
+
+// A cluster that follows another one.
+public sealed partial class NodeOptions
+{
+    [Option("standby-user", null, Live = true,
+        Help = "Hexad only. User as which a standby logs in at its source, who needs %R~* +xchanges. Empty means the default user.")]
+    public partial string? StandbyUser { get; set; }
+
+    [Option("standby-password-file", null, Live = true, Protected = true,
+        Help = "Hexad only. File whose one line is the password of standby-user. It is read for each new connection. Empty means none.")]
+    public partial string? StandbyPasswordFile { get; set; }
+
+    [Option("standby-tls", false, Live = true, Updates = OptionUpdates.Tls,
+        Help = "Hexad only. Whether a standby uses TLS to connect to its source, with the certificates of the tls- options. The "
+            + "source's certificate must have the host name or IP address that the standby uses for it.")]
+    public partial bool StandbyTls { get; set; }
+}

@@ -1,0 +1,64 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Text;
+using Hexad.Core;
+
+namespace Hexad.ChangeLog;
+
+/// <summary>The one source that a standby follows.</summary>
+public readonly record struct SourcePin(long Identity, long Era);
+
+/// <summary>What a source says of itself. On the link it has a line <c>name:value</c> for each, and a reader skips other lines.</summary>
+/// <param name="Identity">A random number, which stays for as long as the log of changes is on.</param>
+/// <param name="Era">0 if the log is off for any shard.</param>
+/// <param name="IsSharded">False for a single shard.</param>
+/// <param name="KeyGroups">They decide the slots of its keys.</param>
+/// <param name="Databases">Their number.</param>
+/// <param name="Stamp">The present one.</param>
+/// <param name="MaxAgeMs">A limit of its history.</param>
+/// <param name="MaxBytes">The other limit.</param>
+/// <param name="KeyCount">The keys in the slots that were named.</param>
+/// <param name="Bytes">The memory that these take.</param>
+public sealed record SourceDescription(
+    long Identity, long Era, bool IsSharded, KeyGroups KeyGroups, int Databases, long Stamp, long MaxAgeMs, long MaxBytes, long KeyCount,
+    long Bytes)
+{
+    internal const int MaxTextBytes = 64 << 10;
+
+    private const int MaxDatabases = 1 << 24;
+
+    public SourcePin Pin => new(Identity, Era);
+
+    /// <summary>That of the link.</summary>
+    internal long Version { get; init; } = LinkProtocol.Version;
+
+    /// <summary>Null if the text is something else.</summary>
+    internal static SourceDescription? Decode(ReadOnlySpan<byte> text)
+    {
+        Dictionary<string, string> lines = [];
+        foreach (string line in Encoding.Latin1.GetString(text).Split("\r\n"))
+            if (line.Split(':', 2) is [var name, var value]) lines[name] = value;
+        if (!lines.TryGetValue("key_groups", out string? list) || !KeyGroups.TryParse(list, out KeyGroups? groups, out _)) return null;
+        bool isValid = true;
+        var description = new SourceDescription(
+            Number("identity"), Number("era"), Number("sharded", 1) == 1, groups, (int)Number("databases", MaxDatabases), Number("stamp"),
+            Number("max_age_ms"), Number("max_bytes"), Number("keys"), Number("bytes"))
+        {
+            Version = Number("version"),
+        };
+        return isValid && description.Databases > 0 ? description : null;
+
+        long Number(string name, long max = ChangesModule.MaxStamp + 1)
+        {
+            isValid &= long.TryParse(lines.GetValueOrDefault(name), NumberStyles.None, CultureInfo.InvariantCulture, out long number);
+            isValid &= number <= max;
+            return number;
+        }
+    }
+
+    internal byte[] Encode() => Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture,
+        $"version:{Version}\r\nidentity:{Identity}\r\nera:{Era}\r\nsharded:{(IsSharded ? 1 : 0)}\r\nkey_groups:{KeyGroups}\r\n" +
+        $"databases:{Databases}\r\nstamp:{Stamp}\r\nmax_age_ms:{MaxAgeMs}\r\nmax_bytes:{MaxBytes}\r\n" +
+        $"keys:{KeyCount}\r\nbytes:{Bytes}\r\n"));
+}
