@@ -26,7 +26,7 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
         if (request.MaxSize is { } size && BytesOf(size) is null) return Refuse($"'{size}' is no size such as 500mb or 10gb.");
 
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
-        if (map is null) return 1;
+        if (map is null || !StandbyGuard.IsWritable(map, log)) return 1;
         string[] silent = [.. map.Missing.Where(view => action == "on" || !view.IsSlave).Select(static view => $"{view.Host}:{view.Port}")];
         if (silent.Length > 0) return Stop($"These nodes do not respond: {string.Join(", ", silent)}. Start them first.");
         Dictionary<ClusterNode, string> states = [];
@@ -37,6 +37,8 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
         }
 
         ClusterNode[] logging = [.. map.Masters.Where(node => InfoText.Number(states[node], "changes_enabled") == 1)];
+        if (action != "on" && logging is [var first, ..])
+            StandbyGuard.WarnOfHistory(states[first], action == "off" ? long.MaxValue : before.Value, log);
         return action == "on" ? SwitchOn(map, states, logging) : action == "off" ? SwitchOff(logging) : Purge(logging, before.Value);
     }
 

@@ -86,6 +86,9 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
             isGood &= isUp && isInStep && unreached.Length == 0;
         }
 
+        // A rolling restart waits for this check, and must not depend on the other region.
+        foreach (Finding lag in new StandbyFindings(StandbyGuard.Witness(map), request, log).Show(compares: false))
+            log.Warn($"[WARNING] {lag.ToLine()}");
         return ShardHealth.Of(map, log.Commands)?.Show(log, isCovered) == true && isGood;
     }
 

@@ -67,6 +67,7 @@ public static class ClusterCommands
         new("del-node", 2, "host:port node_id", "Removes a node that has no slots."),
         new("scale", -1, "host1:port1 ... hostN:portN", "Creates, grows or regroups a cluster until these nodes are equal shards.",
             KeptReplicas, ("durable", "Makes every shard durable"), KnownGroups, OwnGroup, Patience, Require, Uptime, Eviction,
+            ("standby-of <arg>", "Makes a new cluster the standby of this host:port"),
             ("follow", "Waits while the latest run of scale or shrink has asked for another shape"),
             ("when <option=value>", "Moves no data until all nodes have this value, as after a rolling update")),
         new("shrink", -1, "host1:port1 ... hostN:portN", "Moves slots, replicas and votes to these nodes, and removes all others.",
@@ -85,6 +86,13 @@ public static class ClusterCommands
             "Lists or changes the prefixes whose keys share a slot.",
             ("delete-keys", "Deletes the keys that would get another slot; make a backup first"),
             ("allow-eviction", "Deletes them although their new shard would have to evict keys to take them back")),
+        new("standby", 2, "host:port source_host:port", "Makes an empty durable cluster the standby of another, and waits for its copy.",
+            ("replace", "Deletes all its keys first"), Patience),
+        new("lag", -1, AnyNode, "Shows how far a standby is behind, on either side, and what a promotion would lose."),
+        new("switch", 2, "source_host:port standby_host:port", "Exchanges the roles of a source and its standby, without loss.",
+            ("via <arg>", "host:port at which the old source follows the new one (default: the second argument)"), Patience),
+        new("promote", -1, AnyNode, "Lets a standby accept writes after its source is lost.", Patience),
+        new("lost", 2, "promoted_host:port old_host:port", "Lists the changes that the old source has beyond a promotion."),
         new("import", 1, "host:port", "Moves the keys in database 0 of a single server to the cluster.",
             ("from <arg>", "host:port of that server"), ("from-user <arg>", "Username for that server"),
             ("from-pass <arg>", "Password for that server"), ("from-askpass", "Asks for that password"),
@@ -99,7 +107,9 @@ public static class ClusterCommands
             ("only-missing", "Copies only the keys that the cluster lacks"),
             ("only-definitions", "Copies no keys, only the search indexes and function libraries that the cluster lacks"),
             ("replace", "Overwrites existing keys, which undoes all writes to them since the backup")),
-        new("doctor", -1, AnyNode, "Reports what is wrong with a cluster, and how to mend it."),
+        new("doctor", -1, AnyNode, "Reports what is wrong with a cluster, and how to mend it.",
+            ("from <arg>", "host:port of a standby's source, to compare the two (default: the one that it follows)"),
+            ("from-user <arg>", "Username for that source"), ("from-pass <arg>", "Password for that source")),
         new("recover", -1, AnyNode, "Explains why a shard does not serve and what each way out loses, and takes the best one.",
             ("from <arg>", "host:port of the member to go on with (default: the one with the most data)"),
             ("to <arg>", "host:port of an empty node that replaces a lost one"), Patience),
@@ -181,15 +191,23 @@ public static class ClusterCommands
                 return 0;
             case "backup-check":
                 return new TransferCommands(request, log).CheckBackup(arguments[0]);
-            case "add-node":
-                return TryEndpoint([arguments[0]], log, out Endpoint added) && TryEndpoint([arguments[1]], log, out Endpoint existing)
-                    ? new NodeCommands(request, log).Add(added, existing) : 1;
+            case "add-node" or "standby" or "switch" or "lost":
+                return TryEndpoint([arguments[0]], log, out Endpoint one) && TryEndpoint([arguments[1]], log, out Endpoint other)
+                    ? OnPair(request, log, one, other) : 1;
             case "del-node" or "call" or "set-timeout" or "durability" or "changes" or "key-groups" or "backup" or "restore":
                 return TryEndpoint([arguments[0]], log, out Endpoint first) ? OnNode(request, log, first) : 1;
             default:
                 return TryEndpoint(arguments, log, out Endpoint any) ? OnCluster(request, log, any) : 1;
         }
     }
+
+    private static int OnPair(ClusterRequest request, ClusterLog log, Endpoint first, Endpoint second) => request.Command switch
+    {
+        "add-node" => new NodeCommands(request, log).Add(first, second),
+        "standby" => new StandbyCommand(request, log).Run(first, second),
+        "switch" => new SwitchCommand(request, log).Run(first, second),
+        _ => new LostCommand(request, log).Run(first, second),
+    };
 
     private static int OnNode(ClusterRequest request, ClusterLog log, Endpoint node) => request.Command switch
     {
@@ -209,6 +227,8 @@ public static class ClusterCommands
         "rebalance" => new ReshardCommands(request, log).Rebalance(node),
         "import" => new TransferCommands(request, log).Import(node),
         "copy-config" => new CopyConfigCommand(request, log).Run(node),
+        "lag" => new LagCommand(request, log).Run(node),
+        "promote" => new PromoteCommand(request, log).Run(node),
         "doctor" => new Doctor(request, log).Run(node),
         "recover" => new RecoverCommand(request, log, node).Run(),
         "info" => Check(request, log, node, summaryOnly: true),

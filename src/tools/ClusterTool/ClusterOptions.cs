@@ -53,6 +53,8 @@ public static class ClusterOptions
         "master-id" => request with { MasterId = value },
         "from" => request with { From = value },
         "to" => request with { To = value },
+        "via" => request with { Via = value },
+        "standby-of" => request with { StandbyOf = value },
         "slots" => request with { Slots = CNumber.Int32(value) },
         "only-slots" => request with { OnlySlots = value },
         "regrouped-by" => request with { OnlyRegrouped = true, RegroupedBy = value },

@@ -96,6 +96,12 @@ public sealed record ClusterRequest
     /// <summary>The source of slots (reshard) or keys (import), or the member to go on with (recover).</summary>
     public string? From { get; init; }
 
+    /// <summary>The address at which the old source reaches the new one after a switch; null for the one that the tool uses.</summary>
+    public string? Via { get; init; }
+
+    /// <summary>The source whose standby a new cluster becomes at the end of scale.</summary>
+    public string? StandbyOf { get; init; }
+
     /// <summary>The node that receives slots.</summary>
     public string? To { get; init; }
 

@@ -29,6 +29,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         };
         List<Finding> findings = [.. diagnosis.Findings(), .. GroupFindings(map)];
         if (!GroupState.Show(map, log)) return 1;
+        findings.AddRange(new StandbyFindings(StandbyGuard.Witness(map), request, log).Show(compares: true));
         CopyingScripts.Show(map, log);
         foreach ((string problem, string reason, string remedy) in findings)
         {

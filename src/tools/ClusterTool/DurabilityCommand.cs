@@ -44,7 +44,7 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
 
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         bool isOn = mode.Equals("on", StringComparison.OrdinalIgnoreCase);
-        if (map is null || Steps(map, isOn) is not { } steps) return 1;
+        if (map is null || (!isOn && !StandbyGuard.IsWritable(map, log)) || Steps(map, isOn) is not { } steps) return 1;
         int exitCode = new PlanRun(request, log).Run(new Plan(steps));
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (isOn && ShardHealth.Of(map, log.Commands)?.Show(log) is null) return 1;

@@ -52,6 +52,7 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
             return verb == "add" || wasChanging ? 0 : Fail($"The cluster has no key group {Invocation.Word(argument)}. It has: {names}.");
         }
 
+        if (!StandbyGuard.IsWritable(map, log)) return 1;
         if (map.Missing.FirstOrDefault() is { } silent)
             return Fail($"Key groups change only while all nodes are up. {map.WhyMissing(silent, log.Commands)}");
         if (map.Nodes.FirstOrDefault(static node => !node.Knows("CLUSTER|KEY-GROUPS")) is { } older)

@@ -9,6 +9,9 @@ namespace Hexad.ClusterTool;
 /// </summary>
 public sealed class PlanRun(ClusterRequest request, ClusterLog log)
 {
+    /// <summary>The error in the report if the user has not accepted the plan.</summary>
+    public const string NotConfirmed = "The plan was not confirmed.";
+
     private Progress? _progress;
 
     /// <summary>Carries out a plan; returns the exit code.</summary>
@@ -24,7 +27,7 @@ public sealed class PlanRun(ClusterRequest request, ClusterLog log)
 
         if (plan.Question is { } question && !request.Yes && !Question.IsAccepted(log, question))
         {
-            log.Report.Errors.Add("The plan was not confirmed.");
+            log.Report.Errors.Add(NotConfirmed);
             return 1;
         }
 

@@ -85,6 +85,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             return $"{_endpoints.Count} nodes do not make whole shards with {request.Replicas} replicas each.";
         if (request.PatienceSeconds < 0) return $"{log.Option("patience")} needs a number of seconds.";
         if (request.UptimeSeconds < 0) return $"{log.Option("uptime")} needs a number of seconds.";
+        if (request.StandbyOf is { } source && !Endpoint.TryParse(source, out _)) return $"{log.Option("standby-of")} needs HOST:PORT.";
         if (request.Require?.IndexOf('=') < 1) return $"{log.Option("require")} needs OPTION=VALUE.";
         return request.When?.IndexOf('=') < 1 ? $"{log.Option("when")} needs OPTION=VALUE." : null;
     }
@@ -227,8 +228,13 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         if (step?.Action == ScaleAction.Balance && Crowding(survey, steps.Moves(plan)) is { } crowding) return crowding;
         if (step is not null) return new Verdict(steps.Of(step, plan));
         Verdict done = Done($"The cluster has {_endpoints.Count} nodes in {Count(shards, "shard")}, and all are in sync.");
-        return request.KeyGroups.Length == 0 ? done : new Verdict(End: () => AddKeyGroups(survey) ? done.End!() : 1);
+        return new Verdict(End: () => Complete(survey) ? done.End!() : 1);
     }
+
+    // A standby takes the key groups of its source.
+    private bool Complete(ScaleSurvey survey) => Endpoint.TryParse(request.StandbyOf ?? "", out Endpoint source)
+        ? new StandbyCommand(request with { Replace = false }, log).Ensure(survey.Reference!.Endpoint, source) == 0
+        : request.KeyGroups.Length == 0 || AddKeyGroups(survey);
 
     // This is no step, which would be repeated: keys that are in the way do not go by themselves.
     private bool AddKeyGroups(ScaleSurvey survey) => new KeyGroupsCommand(request with { DeleteKeys = false }, log)

@@ -146,7 +146,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     {
         if (!IsUsable(folder)) return 1;
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
-        if (map is null) return 1;
+        if (map is null || !StandbyGuard.MayBackUp(map, log)) return 1;
         if (request.DryRun) return Backup(map, folder);
         FileStream? folderLock = null;
         if (!Change(folder, () => folderLock = BackupFolder.TryLock(folder))) return 1;
@@ -289,7 +289,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
     internal static bool CanTakeKeys(ClusterMap map, ClusterLog log, ClusterRequest request, bool quiet)
     {
-        if (!map.IsUnformed) return new ClusterCheck(map, log, request).Run(quiet);
+        if (!map.IsUnformed) return StandbyGuard.IsWritable(map, log) && new ClusterCheck(map, log, request).Run(quiet);
         log.Bad($"[ERR] Node {map.Nodes[0].Address} is not in a cluster. Create one first: "
             + log.Commands.Tool("create HOST:PORT HOST:PORT HOST:PORT"));
         return false;

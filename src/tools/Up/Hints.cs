@@ -23,6 +23,9 @@ public sealed record Hints(string Program, string Folder)
     /// <summary>Where a sharded cluster is a standalone server, by the address of each instance that has a <c>primary-port</c>.</summary>
     public IReadOnlyDictionary<string, Endpoint> PrimaryPorts { get; init; } = new Dictionary<string, Endpoint>();
 
+    /// <summary>The commands for its standby, if it has one.</summary>
+    public IReadOnlyList<string> Standby { get; init; } = [];
+
     /// <summary>The hints for a cluster in this state. <paramref name="isAttached"/>: the program that shows them keeps running.</summary>
     public IReadOnlyList<string> For(ClusterStatus status, bool isAttached)
     {
@@ -54,6 +57,7 @@ public sealed record Hints(string Program, string Folder)
 
         if (client is not null && (isNodeDown || victim is not null)) hints.Add($"Read the key:      {client} get {SampleKey}");
         if (isNodeDown) hints.Add($"Restart the node:  {Program} up --detach{Folder}");
+        hints.AddRange(Standby);
         hints.Add($"Stop the cluster:  {(isAttached ? "Ctrl-C" : $"{Program} down{Folder}")}");
         return hints;
     }

@@ -26,6 +26,9 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     /// <summary>The instances.</summary>
     public IReadOnlyList<LocalNode> Nodes => nodes;
 
+    /// <summary>Their directory.</summary>
+    public ClusterFolder Folder => folder;
+
     /// <summary>Whether the process of at least one instance is alive.</summary>
     public bool IsRunning => nodes.Any(n => folder.ReadPid(n) is { } pid && ServerProcess.IsAlive(pid));
 
@@ -150,7 +153,7 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
             .Run(nodes[0].Endpoint, ["add", groups.ToString()]), stop);
 
     // The output of the cluster tool is shown only if it fails.
-    private bool RunTool(Func<ClusterLog, int> tool, ManualResetEventSlim stop)
+    internal bool RunTool(Func<ClusterLog, int> tool, ManualResetEventSlim stop)
     {
         using var steps = new MemoryStream();
         var quiet = new ToolConsole(Stream.Null, steps, steps);

@@ -26,6 +26,9 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     /// <summary>Whether the log of changes is switched on.</summary>
     public bool LogsChanges { get; init; }
 
+    /// <summary>Whether the cluster gets a standby.</summary>
+    public bool HasStandby { get; init; }
+
     /// <summary>Whether the cluster is one shard that looks like a standalone server.</summary>
     public bool SingleShard { get; init; }
 
@@ -59,6 +62,7 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     /// <summary>Why the port or the databases do not fit these instances, which may not exist yet; null if they do.</summary>
     public string? Misfit(ClusterFolder folder, IReadOnlyList<LocalNode> nodes)
     {
+        if (HasStandby && Server is not null) return "--standby needs Hexad on both sides, so it does not work with --server.";
         if (Databases is < 1 or > MaxDatabases) return $"--databases must be between 1 and {MaxDatabases}.";
         if (!Core.KeyGroups.TryParse(KeyGroups, out _, out string? error)) return $"{error}.";
         string usual = LocalPlan.IsSingleShard(nodes) ? "16" : "1";
@@ -114,7 +118,7 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
                 + $"set-timeout {existing[0]} {NodeTimeoutMs}\n" : "");
     }
 
-    private static string DatabasesOption(IReadOnlyList<LocalNode> nodes) =>
+    internal static string DatabasesOption(IReadOnlyList<LocalNode> nodes) =>
         LocalPlan.IsSingleShard(nodes) ? "databases" : "cluster-databases";
 }
 
@@ -157,6 +161,7 @@ public static class UpProgram
         var detach = new Option<bool>("--detach") { Description = "Return once all nodes are healthy, and leave the cluster running" };
         var durable = new Option<bool>("--durable") { Description = "Make the shards durable: no acknowledged write is lost" };
         var changes = new Option<bool>("--changes") { Description = "Keep a log of changes that XREAD reads; implies --durable" };
+        var standby = new Option<bool>("--standby") { Description = "Start a standby too, 100 ports higher; implies --changes" };
         var single = new Option<bool>("--single-shard")
         {
             Description = "One shard of three nodes that looks like a standalone server, for clients without cluster support",
@@ -169,7 +174,8 @@ public static class UpProgram
             + "The directory keeps the cluster: run the same command again to restart it.";
         var command = new Command("up", summary)
         {
-            nodes, replicas, port, primaryPort, databases, folder, timeout, durable, changes, single, known, groups, detach, server,
+            nodes, replicas, port, primaryPort, databases, folder, timeout, durable, changes, standby, single, known, groups,
+            detach, server,
         };
         command.SetAction(parsed => Up(
             new UpRequest(
@@ -177,7 +183,8 @@ public static class UpProgram
                     FullPath(parsed.GetValue(folder) ?? DefaultFolder),
                 parsed.GetValue(timeout), parsed.GetValue(detach), parsed.GetValue(server))
             {
-                Durable = parsed.GetValue(durable) || parsed.GetValue(changes),
+                Durable = parsed.GetValue(durable) || parsed.GetValue(changes) || parsed.GetValue(standby),
+                HasStandby = parsed.GetValue(standby),
                 LogsChanges = parsed.GetValue(changes),
                 SingleShard = parsed.GetValue(single),
                 PrimaryPort = parsed.GetValue(primaryPort),
@@ -229,7 +236,9 @@ public static class UpProgram
 
         using FileStream? access = folder.TryLock();
         if (access is null) return Busy(folder, console);
-        return new LocalCluster(nodes, folder, console).StopAll() ? 0 : 1;
+        ClusterFolder second = LocalStandby.FolderIn(folder);
+        bool isClean = second.ReadList() is null || Down(second, console) == 0;
+        return new LocalCluster(nodes, folder, console).StopAll() && isClean ? 0 : 1;
     }
 
     private static int Busy(ClusterFolder folder, ToolConsole console)
@@ -240,13 +249,40 @@ public static class UpProgram
 
     private static int Up(UpRequest request, ToolConsole console)
     {
+        if (Prepare(request, console) is not { } cluster) return 1;
+        UpRequest? second = LocalStandby.RequestFor(request, cluster);
+        LocalStandby? standby = second is not null && Prepare(second, console) is { } other ? new LocalStandby(cluster, other) : null;
+        if (second is not null && standby is null) return 1;
+
+        // From here on, Ctrl-C stops the nodes that were started.
+        using var stop = new ManualResetEventSlim();
+        using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, context => Stop(context, stop));
+        using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, context => Stop(context, stop));
+        using (FileStream? access = cluster.Folder.TryLock())
+        {
+            if (access is null) return Busy(cluster.Folder, console);
+            if (!Start(request, cluster, console, stop)
+                || (standby is not null && !(Start(second!, standby.Cluster, console, stop) && standby.Pair(console, stop))))
+            {
+                standby?.Cluster.StopStarted();
+                cluster.StopStarted();
+                return 1;
+            }
+        }
+
+        return Serve(request, cluster, standby, console, stop);
+    }
+
+    /// <summary>Reads the directory of a cluster, or writes a new one; null after an error, which is printed.</summary>
+    private static LocalCluster? Prepare(UpRequest request, ToolConsole console)
+    {
         var folder = new ClusterFolder(request.Folder);
         IReadOnlyList<LocalNode>? nodes = folder.ReadList();
         int? nodeTimeoutMs = nodes?.Select(folder.ReadNodeTimeoutMs).FirstOrDefault(static found => found is not null);
         if (nodes is not null && request.Contradiction(nodes, nodeTimeoutMs) is { } contradiction)
         {
             console.WriteError(contradiction);
-            return 1;
+            return null;
         }
 
         bool isNew = nodes is null;
@@ -255,46 +291,37 @@ public static class UpProgram
         if (nodes is null || (fault = request.Misfit(folder, nodes)) is not null)
         {
             console.WriteError(fault + "\n");
-            return 1;
+            return null;
         }
 
         if (isNew)
         {
             // Checked before anything is written, so that the directory does not get a cluster whose ports are in use.
-            if (!new LocalCluster(nodes, folder, console).HasRoom()) return 1;
+            if (!new LocalCluster(nodes, folder, console).HasRoom()) return null;
             request.Write(folder, nodes);
         }
 
-        // From here on, Ctrl-C stops the nodes that were started.
-        using var stop = new ManualResetEventSlim();
-        using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, context => Stop(context, stop));
-        using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, context => Stop(context, stop));
-        var cluster = new LocalCluster(nodes, folder, console);
-        (string program, string[] leading) = request.Server is { } other ? (other, Array.Empty<string>()) : Invocation.Server;
-        using (FileStream? access = folder.TryLock())
-        {
-            if (access is null) return Busy(folder, console);
-            request.RenewRemoved(folder, nodes, console);
-            if (request.PrimaryPort is { } port) new OneServerPort(nodes, folder).Write(port);
-            if (!cluster.Start(program, leading, stop) || !cluster.Form(KeyGroups.Parse(request.KeyGroups), stop)
-                || (request.Durable && !(cluster.MakeDurable(stop) && new SyncedWrites(nodes, folder, console).SwitchOn(stop)))
-                || (request.LogsChanges && !cluster.LogChanges(stop)))
-            {
-                cluster.StopStarted();
-                return 1;
-            }
-        }
-
-        return Serve(request, cluster, console, stop);
+        return new LocalCluster(nodes, folder, console);
     }
 
-    private static int Serve(UpRequest request, LocalCluster cluster, ToolConsole console, ManualResetEventSlim stop)
+    private static bool Start(UpRequest request, LocalCluster cluster, ToolConsole console, ManualResetEventSlim stop)
+    {
+        (string program, string[] leading) = request.Server is { } other ? (other, Array.Empty<string>()) : Invocation.Server;
+        request.RenewRemoved(cluster.Folder, cluster.Nodes, console);
+        if (request.PrimaryPort is { } port) new OneServerPort(cluster.Nodes, cluster.Folder).Write(port);
+        return cluster.Start(program, leading, stop) && cluster.Form(KeyGroups.Parse(request.KeyGroups), stop)
+            && (!request.Durable || (cluster.MakeDurable(stop) && new SyncedWrites(cluster.Nodes, cluster.Folder, console).SwitchOn(stop)))
+            && (!request.LogsChanges || cluster.LogChanges(stop));
+    }
+
+    private static int Serve(UpRequest request, LocalCluster cluster, LocalStandby? standby, ToolConsole console, ManualResetEventSlim stop)
     {
         Hints hints = Hints.Of(Invocation.Typed, request.Folder, DefaultFolder) with
         {
             Program = Invocation.Command,
-            PrimaryPorts = new OneServerPort(cluster.Nodes, new ClusterFolder(request.Folder)).Configured,
-            DashboardUrls = Dashboards.Open(cluster.Nodes, new ClusterFolder(request.Folder)),
+            PrimaryPorts = new OneServerPort(cluster.Nodes, cluster.Folder).Configured,
+            DashboardUrls = Dashboards.Open(cluster.Nodes, cluster.Folder),
+            Standby = standby?.Hints(Invocation.Command) ?? [],
         };
         using var watch = new StatusWatch(cluster, hints, console);
         if (request.Detach)
@@ -308,7 +335,8 @@ public static class UpProgram
         }
 
         if (!stop.IsSet) watch.Run(stop);
-        return cluster.StopAll() ? 0 : 1;
+        bool isClean = standby?.Cluster.StopAll() != false;
+        return cluster.StopAll() && isClean ? 0 : 1;
     }
 
     private static void Stop(PosixSignalContext context, ManualResetEventSlim stop)

@@ -1,0 +1,65 @@
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>lag host:port — shows, on either side, how far the standby is behind. It changes nothing.</summary>
+public sealed class LagCommand(ClusterRequest request, ClusterLog log)
+{
+    // A standby asks several times a second, and the source's nodes exchange what they know each second.
+    private const long SilenceMs = 10_000;
+
+    /// <summary>Runs the command; returns the exit code, which is 1 unless a standby follows.</summary>
+    public int Run(Endpoint endpoint)
+    {
+        using var side = new Side(endpoint, request, log);
+        if (side.Open() is not { } status) return 1;
+        log.Line(StandbyText.Role($"{side}", status));
+        if (status.State is StandbyState.None or StandbyState.Promoted) return side.Changes() is { } changes && OfSource(changes) ? 0 : 1;
+        log.Report.Results.Add(status.Facts);
+        if (status.IsStandby) log.Line(StandbyText.Lag(status));
+        if (StandbyText.Trouble($"{side}", status, log.Commands) is { } trouble)
+        {
+            log.Bad($"[ERR] {trouble.ToLine()}");
+            return 1;
+        }
+
+        log.Line(StandbyText.Loss(status));
+        return 0;
+    }
+
+    /// <summary>Whether INFO changes has a standby that has read lately.</summary>
+    internal static bool HasStandby(string changes) => InfoText.Field(changes, "changes_standby_position") is not null;
+
+    /// <summary>What is wrong with the standby of a source, as far as that can tell; null if nothing is.</summary>
+    internal static Finding? Trouble(string changes, CommandText commands)
+    {
+        long idleMs = InfoText.Number(changes, "changes_standby_idle_ms"), lagMs = InfoText.Number(changes, "changes_standby_lag_ms");
+        return idleMs < SilenceMs && lagMs < StandbyText.LagToleranceMs ? null : new Finding(
+            idleMs < SilenceMs ? $"The standby is {lagMs / 1000} s behind."
+                : $"The standby has not asked for changes for {idleMs / 1000} s.",
+            "A disaster would lose what has been written since.", $"it knows the cause: {commands.Tool("lag STANDBY-NODE")}");
+    }
+
+    private bool OfSource(string changes)
+    {
+        if (!HasStandby(changes))
+        {
+            log.Bad("[ERR] No standby has read from it lately.");
+            return false;
+        }
+
+        long stamp = InfoText.Number(changes, "changes_standby_position");
+        bool isKnown = InfoText.Number(changes, "changes_standby_idle_ms") < SilenceMs;
+        var seen = new StandbyStatus(StandbyState.None, IsWritable: true)
+        {
+            Stamp = stamp,
+            LagMs = isKnown ? InfoText.Number(changes, "changes_standby_lag_ms") : null,
+            LagBytes = isKnown && InfoText.Field(changes, "changes_standby_lag_bytes") is { } bytes ? CNumber.Integer(bytes) : null,
+        };
+        log.Report.Results.Add(seen.Facts);
+        log.Line($"{StandbyText.Lag(seen)}\n{StandbyText.Loss(seen)}");
+        if (Trouble(changes, log.Commands) is not { } trouble) return true;
+        log.Bad($"[ERR] {trouble.ToLine()}");
+        return false;
+    }
+}

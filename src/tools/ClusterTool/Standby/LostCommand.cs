@@ -1,0 +1,65 @@
+using System;
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>lost promoted old — lists the changes that the old side has beyond a promotion. It changes nothing.</summary>
+public sealed class LostCommand(ClusterRequest request, ClusterLog log)
+{
+    /// <summary>Runs the command; returns the exit code.</summary>
+    public int Run(Endpoint promoted, Endpoint former)
+    {
+        using Side side = new(promoted, request, log), old = new(former, request, log);
+        if (side.Open() is not { } status) return 1;
+        if (status.State != StandbyState.Promoted) return Fail($"{side} is no promoted standby. {StandbyText.Role($"{side}", status)}");
+        if (old.Open() is not { } oldStatus || old.Changes() is not { } changes) return 1;
+        if (InfoText.Field(changes, "changes_stream") != status.SourceStream)
+        {
+            return Fail($"{old} does not have the stream {status.SourceStream}, which {side} has followed. It is another cluster, or its "
+                + $"history has ended with a takeover or a new copy. {StandbyText.Role($"{old}", oldStatus)}");
+        }
+
+        log.Step($">>> The changes of {old} after {TimeText.Of(status.Stamp)}: time, database and command");
+        if (List(old, $"{status.SourceStream}:arguments", status.Stamp) is not { } count) return 1;
+        log.Good($"[OK] {old} has {count} changes that {side} lacks.");
+        log.Line($"To make it the standby, which deletes all its data: "
+            + log.Commands.Tool($"standby {old} {side} {log.Option("replace")}"));
+        return 0;
+    }
+
+    // The list ends with the present stamp, also if clients still write there.
+    private long? List(Side old, string stream, long stamp)
+    {
+        if (!old.Ask(out Reply now, "XREAD", "STREAMS", stream, "$")) return null;
+        string end = now.Elements[0].Elements[1].Elements[^1].Elements[0].Text, start = $"{stamp + 1}";
+        for (long count = 0; ;)
+        {
+            if (!old.Ask(out Reply page, "XRANGE", stream, start, end)) return null;
+            if (page.Elements.Count == 0) return count;
+            foreach (Reply entry in page.Elements) Print(entry);
+            count += page.Elements.Count;
+            start = $"({page.Elements[^1].Elements[0].Text}";
+        }
+    }
+
+    private void Print(Reply entry)
+    {
+        (string id, Reply fields) = (entry.Elements[0].Text, entry.Elements[1]);
+        string time = TimeText.Of(CNumber.Integer(id));
+        long database = CNumber.Integer(fields.Find("db")!.Text);
+        string command = string.Join(' ', fields.Elements.Chunk(2)
+            .Where(static pair => pair[0].Text == "command" || pair[0].Text.StartsWith("arg", StringComparison.Ordinal))
+            .Select(static pair => pair[0].Text == "command" ? pair[1].Text.Split('|')[0] : QuotedText.Quote(pair[1].Bytes)));
+        (string kind, string? slot) = (fields.Find("event")!.Text, fields.Find("slot")?.Text);
+        if (request.Json)
+            log.Report.Results.Add([("id", id), ("time", time), ("event", kind), ("db", database), ("slot", slot), ("command", command)]);
+        else log.Line($"{time} {database} {command}{(slot is not null ? $" # in slot {slot}" : kind != "write" ? $" # {kind}" : "")}");
+    }
+
+    private int Fail(string text)
+    {
+        log.Bad($"[ERR] {text}");
+        return 1;
+    }
+}

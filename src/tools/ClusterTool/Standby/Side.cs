@@ -1,0 +1,88 @@
+using System;
+using System.Diagnostics;
+using System.Threading;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// A source or a standby, reached at one address: any node, or a load balancer. The node that answers acts for its whole cluster. Every
+/// call here can be repeated, and is, through failovers and lost connections. The methods print their errors.
+/// </summary>
+internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog log) : IDisposable
+{
+    private const int RetryMs = 20, LongestRetryMs = 500;
+
+    // Twice the default of cluster-call-timeout, for which the node tries by itself.
+    private const int ReplyTimeoutMs = 60_000;
+    private ClusterNode? _node;
+
+    public Endpoint Endpoint => endpoint;
+
+    /// <summary>The connection; null before <see cref="Open"/>, and after a call that has lost it.</summary>
+    public ClusterNode? Node => _node;
+
+    /// <summary>Connects, and returns the state; null after an error.</summary>
+    public StandbyStatus? Open()
+    {
+        _node = ClusterNode.Connect(endpoint, log, request.Credentials);
+        if (_node is null || !Ask(out Reply info, "INFO", "standby")) return null;
+        if (InfoText.Field(info.Text, "standby_state") is not null) return Status();
+        log.Bad($"[ERR] {endpoint} knows no standby. It needs Hexad 0.5.0 or later, in a cluster or as a single shard.");
+        return null;
+    }
+
+    /// <summary>Null after an error.</summary>
+    public StandbyStatus? Status()
+    {
+        if (!Order(out Reply reply, "STATUS")) return null;
+        StandbyStatus? status = StandbyStatus.Of(reply);
+        if (status is null) log.Bad($"[ERR] {endpoint} is in a state that this program does not know. Use the program of its release.");
+        return status;
+    }
+
+    /// <summary>INFO changes; null after an error.</summary>
+    public string? Changes() => Ask(out Reply info, "INFO", "changes") ? info.Text : null;
+
+    /// <summary>Sends a subcommand of CLUSTER STANDBY.</summary>
+    public bool Order(out Reply reply, params string[] words) => Ask(out reply, ["CLUSTER", "STANDBY", .. words]);
+
+    /// <summary>Sends a command until it has a final reply, or the patience is over.</summary>
+    public bool Ask(out Reply reply, params string[] command)
+    {
+        long start = Stopwatch.GetTimestamp();
+        while (!Try(out reply, out string fault, command))
+        {
+            TimeSpan waited = Stopwatch.GetElapsedTime(start);
+            if (!IsTransient(reply) || waited.TotalSeconds >= request.PatienceSeconds)
+            {
+                log.Bad($"[ERR] {endpoint}: {fault}");
+                return false;
+            }
+
+            Thread.Sleep((int)Math.Clamp(waited.TotalMilliseconds / 10, RetryMs, LongestRetryMs));
+        }
+
+        return true;
+    }
+
+    public void Dispose() => _node?.Dispose();
+
+    public override string ToString() => endpoint.ToString();
+
+    private static bool IsTransient(Reply reply) =>
+        !reply.IsError || reply.Text.Split(' ')[0] is "TRYAGAIN" or "CLUSTERDOWN" or "UNCOMMITTED" or "MASTERDOWN" or "LOADING" or "BUSY";
+
+    private bool Try(out Reply reply, out string fault, string[] command)
+    {
+        (reply, fault) = (Reply.Null(), "it does not respond");
+        _node ??= ClusterNode.Connect(endpoint, ClusterLog.Quiet(), request.Credentials);
+        if (_node is null) return false;
+        _node.SetTimeout(ReplyTimeoutMs);
+        if (_node.TryRequest(out reply, out fault, command)) return true;
+        if (reply.IsError) return false;
+        _node.Dispose();
+        _node = null;
+        return false;
+    }
+}

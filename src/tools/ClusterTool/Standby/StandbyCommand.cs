@@ -1,0 +1,168 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Linq;
+using System.Threading;
+using Hexad.Client;
+using Hexad.Core;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// standby host:port source — makes an empty durable cluster the standby of another, and waits for its first copy. The nodes finish that
+/// copy by themselves. On a standby of that source, the command only changes the address.
+/// </summary>
+public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
+{
+    private const int LookEveryMs = 100;
+
+    /// <summary>
+    /// The same for a program that runs at each upgrade. It leaves a cluster alone that has changed its role since, or follows that
+    /// address already, since the source may be lost.
+    /// </summary>
+    public int Ensure(Endpoint node, Endpoint source)
+    {
+        using var side = new Side(node, request, log);
+        if (side.Open() is not { } status) return 1;
+        bool isDue = status.State switch
+        {
+            StandbyState.None or StandbyState.Copying => true,
+            StandbyState.Mixed => status.Stamp == 0,
+            StandbyState.Following => Endpoint.TryParse(status.Source, out Endpoint present) && present != source,
+            _ => false,
+        };
+        if (isDue) return Run(node, source);
+        log.Line(StandbyText.Role($"{side}", status));
+        return 0;
+    }
+
+    /// <summary>Runs the command; returns the exit code.</summary>
+    public int Run(Endpoint node, Endpoint source)
+    {
+        using ClusterMap? map = ClusterMap.Load(node, log, request.Credentials);
+        if (map is null) return 1;
+        if (map.IsUnformed || !map.Masters.Where(static master => master.Slots.Count > 0).All(DurableShards.IsOn))
+        {
+            return Stop("A standby must be a durable cluster: " + log.Commands.Tool(map.IsUnformed
+                ? $"create HOST:PORT HOST:PORT HOST:PORT {log.Option("durable")}" : $"durability {map.Nodes[0].Address} on"));
+        }
+
+        using var side = new Side(node, request, log);
+        if (side.Open() is not { } status) return 1;
+        if (!side.Order(out Reply described, "DESCRIBE", source.Host, $"{source.Port}")) return Stop("The standby cannot read its source.");
+        if (Prepare(map, side, status, described) is not { } plan) return 1;
+        List<PlanStep> steps =
+        [
+            .. plan.Steps,
+            new("follow", $"Let {side} refuse writes, and follow {source}",
+                () => side.Order(out _, "FOLLOW", source.Host, $"{source.Port}"))
+            {
+                Facts = [("node", $"{side}"), ("source", $"{source}")],
+            },
+            new("copy", "Wait until it has all keys, and can be promoted", () => AwaitCopy(side)),
+        ];
+        foreach (PlanStep step in steps) log.Line(step.Text);
+        int exitCode = new PlanRun(request, log).Run(plan with { Steps = steps, IsShown = true });
+        if (exitCode != 0 || request.DryRun) return exitCode;
+        if (side.Status() is not { } now) return 1;
+        log.Report.Results.Add(now.Facts);
+        log.Good($"[OK] {StandbyText.Role($"{side}", now)} {StandbyText.Lag(now)}");
+        log.Line($"Users and options are not copied. To compare them: {log.Commands.Tool($"doctor {side}")}");
+        return 0;
+    }
+
+    /// <summary>The steps before the cluster can follow; null after a refusal, which is printed.</summary>
+    private Plan? Prepare(ClusterMap map, Side side, StandbyStatus status, Reply source)
+    {
+        if (Misfit(map, source, side.Changes()) is { } misfit) return Refuse(misfit);
+        bool hasRead = status.SourceStream == source.Find("stream")?.Text;
+        bool isResumed = hasRead && (status.IsStandby || status.State == StandbyState.Mixed);
+        if (isResumed && !(status.NeedsNewCopy && request.Replace)) return new Plan([]);
+
+        long[] counts = [.. map.Masters.Select(KeyCount)];
+        if (counts.Contains(-1) || GroupState.Of(map.Nodes[0]) is not { } own) return null;
+        List<PlanStep> steps = [];
+        bool mustEmpty = counts.Sum() > 0 || status.State is not (StandbyState.None or StandbyState.Promoted);
+        if (mustEmpty && !request.Replace)
+        {
+            return Refuse($"{StandbyText.Role($"{side}", status)} It has {counts.Sum()} keys, which may be the only copy. To delete them "
+                + $"and copy those of the source, add {log.Option("replace")}.");
+        }
+
+        if (mustEmpty && hasRead && status.State == StandbyState.Promoted)
+            log.Warn($"[WARNING] {side} was promoted in place of this source. All that clients have written to it since will be lost.");
+        if (mustEmpty) steps.Add(new PlanStep("empty", $"Delete the {counts.Sum()} keys of {side}", () => Empty(map, side, status)));
+        if (!KeyGroups.TryParse(source.Find("key-groups")?.Text ?? "", out KeyGroups? groups, out string? error))
+            return Refuse($"{error}.");
+        if (!groups.Equals(own.Groups))
+            steps.Add(new PlanStep("key-groups", $"Give it the key groups '{groups}'", () => Regroup(side, own.Groups, groups)));
+        return new Plan(steps) { Question = mustEmpty ? $"Delete all data of {side}? (type 'yes' to accept): " : null };
+    }
+
+    // FOLLOW refuses these too, but only after the keys are gone.
+    private string? Misfit(ClusterMap map, Reply source, string? changes)
+    {
+        ClusterNode node = map.Nodes[0];
+        if (map.Missing.FirstOrDefault(static view => view.Slots.Count > 0) is { } silent) return map.WhyMissing(silent, log.Commands);
+        if (source.Find("era")?.Integer is null or 0)
+            return $"The source is a standby itself, or needs its log of changes: {log.Commands.Tool("changes SOURCE-NODE on")}";
+        if (changes is null) return "The standby does not respond.";
+        if (source.Find("stream")?.Text == InfoText.Field(changes, "changes_stream")) return "Both addresses lead to the same cluster.";
+        if (source.Find("sharded")?.Integer == 1 == node.IsSingleShard)
+            return "Either both sides are single shards (cluster-single-shard yes), or neither is.";
+        long databases = source.Find("databases")?.Integer ?? 1;
+        return node.Databases() is { } count && count != databases ? $"The source has {databases} databases, and this cluster has {count}."
+            : null;
+    }
+
+    private static long KeyCount(ClusterNode master) => master.Ask(out Reply info, "INFO", "keyspace")
+        ? InfoText.Databases(info.Text).Sum(database => InfoText.KeyCount(info.Text, database, "keys")) : -1;
+
+    private static bool Empty(ClusterMap map, Side side, StandbyStatus status) =>
+        side.Order(out _, status.IsSealed ? "UNSEAL" : "RESET") && map.Masters.All(static master => master.Do("FLUSHALL", "ASYNC"));
+
+    // The log of an empty cluster is in the way of this change, and a standby has none anyway.
+    private bool Regroup(Side side, KeyGroups own, KeyGroups wanted)
+    {
+        ClusterRequest inner = request with { Yes = true, DeleteKeys = false };
+        var quiet = ClusterLog.Quiet();
+        bool Change(params string[] words) => new KeyGroupsCommand(inner, quiet).Run(side.Endpoint, words) == 0;
+        if (new ChangesCommand(inner, quiet).Run(side.Endpoint, ["off"]) == 0 && own.All.All(group => Change("remove", group.Name))
+            && (wanted.IsEmpty || Change("add", $"{wanted}")))
+            return true;
+        foreach (string error in quiet.Report.Errors) log.Bad(error);
+        return false;
+    }
+
+    private bool AwaitCopy(Side side)
+    {
+        var progress = new Progress(log, "slots", Layout.SlotCount);
+        (long slots, long bytes, long leastLagMs, long since) = (0, 0, long.MaxValue, Stopwatch.GetTimestamp());
+        for (; side.Status() is { } status; Thread.Sleep(LookEveryMs))
+        {
+            // A copy that begins anew, after a failover, counts slots and bytes again.
+            if (status.CopiedSlots != slots || status.CopiedBytes != bytes || status.LagMs < leastLagMs) since = Stopwatch.GetTimestamp();
+            progress.Advance(status.CopiedSlots - slots);
+            (slots, bytes, leastLagMs) = (status.CopiedSlots, status.CopiedBytes, Math.Min(leastLagMs, status.LagMs ?? leastLagMs));
+            if (status is { State: StandbyState.Following, Stamp: > 0, LagMs: not null, NeedsOperator: false }) return true;
+            if (!status.NeedsOperator && Stopwatch.GetElapsedTime(since).TotalSeconds < request.PatienceSeconds) continue;
+            log.Bad($"[ERR] {StandbyText.Role($"{side}", status)} {StandbyText.Trouble($"{side}", status, log.Commands)?.ToLine()}\n"
+                + "To go on waiting, run this command again.");
+            break;
+        }
+
+        return false;
+    }
+
+    private Plan? Refuse(string text)
+    {
+        Stop(text);
+        return null;
+    }
+
+    private int Stop(string text)
+    {
+        log.Bad($"[ERR] {text}\nNothing was changed.");
+        return 1;
+    }
+}

@@ -1,0 +1,54 @@
+using System.Collections.Generic;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>What <c>check</c> and <c>doctor</c> show and find on a standby, and on a source that has one.</summary>
+internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, ClusterLog log)
+{
+    /// <summary>Prints role and lag, and returns what is wrong. <paramref name="compares"/>: also what differs at the source.</summary>
+    public List<Finding> Show(bool compares)
+    {
+        if (!StandbyGuard.RefusesWrites(node)) return OfSource();
+        // One attempt: a shard that does not answer is reported by the other checks.
+        if (!node.TryRequest(out Reply reply, out string fault, "CLUSTER", "STANDBY", "STATUS")
+            || StandbyStatus.Of(reply) is not { } status)
+        {
+            return [new Finding($"This cluster refuses writes, and its lag is unknown: {fault}",
+                "It neither follows nor can be promoted while a shard is missing.", "bring all its shards back")];
+        }
+
+        log.Step($">>> {StandbyText.Role(node.Address, status)}{(status.IsStandby ? $" {StandbyText.Lag(status)}" : "")}");
+        List<Finding> findings = StandbyText.Trouble(node.Address, status, log.Commands) is { } trouble ? [trouble] : [];
+        if (compares && status.IsStandby) findings.AddRange(Differences(request.From ?? status.Source));
+        return findings;
+    }
+
+    private List<Finding> OfSource()
+    {
+        if (!node.TryRequest(out Reply info, out _, "INFO", "changes") || !LagCommand.HasStandby(info.Text)) return [];
+        log.Step($">>> This cluster has a standby. Lag: {StandbyText.Seconds(InfoText.Number(info.Text, "changes_standby_lag_ms"))}. "
+            + "On the standby, doctor compares the two sides.");
+        return LagCommand.Trouble(info.Text, log.Commands) is { } trouble ? [trouble] : [];
+    }
+
+    private IEnumerable<Finding> Differences(string address)
+    {
+        ClusterLog quiet = ClusterLog.Quiet();
+        Credentials login = request.FromCredentials.Password is null ? request.Credentials : request.FromCredentials;
+        using ClusterNode? source = Endpoint.TryParse(address, out Endpoint endpoint) ? ClusterNode.Connect(endpoint, quiet, login) : null;
+        string fault = quiet.Report.Errors is [var first, ..] ? first.ReplaceLineEndings(" ") : $"'{address}' is no address";
+        if (source is null || SideComparison.Of(node, source, out fault) is not { } difference)
+        {
+            log.Warn($"*** Users, options and versions are not compared with those of the source: {fault}. For another address or login, "
+                + $"add {log.Option("from")}, {log.Option("from-user")} or {log.Option("from-pass")}.");
+            yield break;
+        }
+
+        if (difference.UserNames.Length > 0) yield return difference.UsersFinding;
+        if (difference.OptionNames.Length > 0) yield return difference.OptionsFinding;
+        if (difference.StandbyVersion < difference.SourceVersion) yield return difference.VersionsFinding;
+        if (difference.IsStandbyNewer)
+            log.Note($"*** The source has Hexad {difference.SourceVersion}. Upgrade it to {difference.StandbyVersion} before a switch.");
+    }
+}

@@ -1,0 +1,52 @@
+using System;
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>What the other commands refuse or warn of on a standby, before they change anything.</summary>
+internal static class StandbyGuard
+{
+    /// <summary>The state of a node's shard. Other servers and older releases have none.</summary>
+    public static StandbyState StateOf(ClusterNode node) => node.TryRequest(out Reply info, out _, "INFO", "standby")
+        && Enum.TryParse(InfoText.Field(info.Text, "standby_state"), ignoreCase: true, out StandbyState state) ? state : default;
+
+    public static bool RefusesWrites(ClusterNode node) => StateOf(node) is not (StandbyState.None or StandbyState.Promoted);
+
+    /// <summary>The node to ask about a cluster. A primary without slots has no state.</summary>
+    public static ClusterNode Witness(ClusterMap map) => map.Masters.FirstOrDefault(static node => node.Slots.Count > 0) ?? map.Nodes[0];
+
+    /// <summary>Whether a cluster accepts writes; prints the refusal otherwise.</summary>
+    public static bool IsWritable(ClusterMap map, ClusterLog log)
+    {
+        StandbyState state = StateOf(Witness(map));
+        if (state is StandbyState.None or StandbyState.Promoted) return true;
+        log.Bad(state is StandbyState.Sealing or StandbyState.Sealed
+            ? "[ERR] This cluster is in the middle of a switch. Finish that first. Nothing was changed."
+            : "[ERR] This cluster is a standby. It stays durable, and gets its keys, key groups and changes only from its source. "
+                + "Nothing was changed.");
+        return false;
+    }
+
+    /// <summary>Whether the keys of a cluster are worth a backup; prints the refusal or a warning otherwise.</summary>
+    public static bool MayBackUp(ClusterMap map, ClusterLog log)
+    {
+        StandbyState[] states = [.. map.Masters.Select(StateOf)];
+        if (states.Contains(StandbyState.Copying))
+        {
+            log.Bad("[ERR] This standby has not finished its first copy, so a backup would lack keys.");
+            return false;
+        }
+
+        if (states.Length > 1 && states.Any(static state => state is StandbyState.Following or StandbyState.Stopped))
+            log.Warn("[WARNING] The shards of a standby apply changes at different times, so its backup can have half of a transaction.");
+        return true;
+    }
+
+    /// <summary>Warns before the history of a source goes: all of it, or what lies before a time.</summary>
+    public static void WarnOfHistory(string changes, long beforeMs, ClusterLog log)
+    {
+        if (LagCommand.HasStandby(changes) && InfoText.Number(changes, "changes_standby_position") < beforeMs)
+            log.Warn("[WARNING] A standby still needs this history. It will stop, and follow again only after a new copy of all keys.");
+    }
+}

@@ -1,0 +1,125 @@
+using System.Collections.Generic;
+using System.Diagnostics;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>switch from to — exchanges the roles of a source and its standby, without loss and without a copy.</summary>
+public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
+{
+    // Writes pause for as long as the standby needs to catch up.
+    private const long LongestLagMs = 1000;
+    private const int LagPatienceMs = 10_000;
+
+    // The source's last stamp, and then that of the promotion.
+    private long _stamp;
+
+    /// <summary>Runs the command; returns the exit code.</summary>
+    public int Run(Endpoint source, Endpoint standby)
+    {
+        Endpoint via = standby;
+        if (request.Via is { } text && !Endpoint.TryParse(text, out via))
+            return Stop($"{log.Option("via")} needs HOST:PORT, not '{text}'.");
+        using Side from = new(source, request, log), to = new(standby, request, log);
+        if (Look(from) is not { } old || Look(to) is not { } next) return 1;
+        var plan = SwitchPlan.Of(old, next, log.Commands);
+        if (plan.Stage == SwitchStage.Refused)
+            return Stop($"{plan.Refusal}\n{StandbyText.Role(old.Address, old.Status)}\n{StandbyText.Role(next.Address, next.Status)}");
+        if (plan.Stage == SwitchStage.Begin && !IsReady(from, to, via)) return Stop("The switch has not begun.");
+        if (plan.Stage is SwitchStage.Seal or SwitchStage.Follow) log.Note("*** An earlier run was interrupted. This one finishes it.");
+        _stamp = next.Status.Stamp;
+        List<PlanStep> steps = Steps(plan.Stage, from, to, via);
+        foreach (PlanStep step in steps) log.Line(step.Text);
+        string? question = plan.Stage == SwitchStage.Begin ? "Switch now? (type 'yes' to accept): " : null;
+        int exitCode = new PlanRun(request, log).Run(new Plan(steps) { Question = question, IsShown = true });
+        if (request.DryRun) return exitCode;
+        return exitCode == 0 ? Conclude(from, to) : Explain(from, to);
+    }
+
+    private static SwitchSide? Look(Side side) => side.Open() is { } status && side.Changes() is { } changes
+        ? new SwitchSide($"{side}", status, InfoText.Field(changes, "changes_stream")) : null;
+
+    // Whatever could fail after the seal is tried before it.
+    private bool IsReady(Side from, Side to, Endpoint via)
+    {
+        if (SideComparison.Of(to.Node!, from.Node!, out string fault) is not { } difference)
+            return Fail($"The users of the two sides cannot be compared: {fault}");
+        if (difference.UserNames.Length > 0) return Fail(difference.UsersFinding.ToLine());
+        if (difference.OptionNames.Length > 0) log.Warn($"[WARNING] {difference.OptionsFinding.Problem}");
+        if (difference.IsStandbyNewer) return Fail($"{from} has an older release than {to}, so it could not be its standby. Upgrade it.");
+        if (!from.Order(out Reply described, "DESCRIBE", via.Host, $"{via.Port}"))
+            return Fail($"{from} could not follow {via}. If its nodes need another address, add {log.Option("via")} HOST:PORT.");
+        if (described.Find("era")?.Integer > 0) return Fail($"At {via}, the nodes of {from} reach a cluster that is no standby.");
+
+        StandbyStatus? status = null;
+        bool IsClose() => status is { State: StandbyState.Following, Stamp: > 0, LagMs: <= LongestLagMs, NeedsOperator: false };
+        Polling.Until(() => (status = to.Status()) is null or { NeedsOperator: true } || IsClose(), LagPatienceMs);
+        if (status is null || IsClose()) return status is not null;
+        return Fail(StandbyText.Trouble($"{to}", status, log.Commands)?.ToLine()
+            ?? $"{StandbyText.Lag(status)}. Writes would pause for that long. Try again when it is below a second.");
+    }
+
+    private List<PlanStep> Steps(SwitchStage stage, Side from, Side to, Endpoint via)
+    {
+        long sealedAt = 0;
+        List<PlanStep> steps =
+        [
+            new("seal", $"Let {from} finish its transactions, and refuse writes", () =>
+            {
+                sealedAt = Stopwatch.GetTimestamp();
+                return Advance(from, "SEAL");
+            }) { Facts = [("node", $"{from}")] },
+            new("promote", $"Let {to} apply all changes, and accept writes", () =>
+            {
+                if (!Advance(to, "PROMOTE", "ATLEAST", $"{_stamp}")) return false;
+                long pauseMs = (long)Stopwatch.GetElapsedTime(sealedAt).TotalMilliseconds;
+                if (stage == SwitchStage.Begin) log.Line($"Writes have paused for {StandbyText.Seconds(pauseMs)}.");
+                return true;
+            }) { Facts = [("node", $"{to}")] },
+            new("follow", $"Let {from} follow {via}, without a copy",
+                () => from.Order(out _, "FOLLOW", via.Host, $"{via.Port}", "AFTER", $"{_stamp}"))
+            {
+                Facts = [("node", $"{from}"), ("source", $"{via}")],
+            },
+        ];
+        return stage switch { SwitchStage.Done => [], SwitchStage.Follow => steps[2..], _ => steps };
+    }
+
+    private bool Advance(Side side, params string[] words)
+    {
+        if (!side.Order(out Reply stamp, words)) return false;
+        _stamp = stamp.Integer;
+        return true;
+    }
+
+    private int Conclude(Side from, Side to)
+    {
+        if (from.Status() is not { } status) return 1;
+        log.Report.Results.Add([("writes", $"{to}"), ("standby", $"{from}"), ("stamp", _stamp)]);
+        log.Good($"[OK] {to} accepts writes, and has all that {from} had. Send the clients there.\n{StandbyText.Role($"{from}", status)}");
+        return 0;
+    }
+
+    // After a failed step, the states are not asked for: the side that has failed would keep the operator waiting again.
+    private int Explain(Side from, Side to)
+    {
+        if (log.Report.Errors is [.., PlanRun.NotConfirmed]) return 1;
+        log.Bad(log.Report.Steps[log.Report.DoneSteps].Action == "follow"
+            ? $"[ERR] {to} accepts writes, and has all that {from} had. It has no standby yet: mend the cause, and run this command again."
+            : $"[ERR] The switch is not finished, and both sides may refuse writes. Run this command again. If {to} is lost, and no "
+                + $"client can write there, this opens the old side: {log.Commands.Tool($"promote {from}")}");
+        return 1;
+    }
+
+    private bool Fail(string text)
+    {
+        log.Bad($"[ERR] {text}");
+        return false;
+    }
+
+    private int Stop(string text)
+    {
+        log.Bad($"[ERR] {text} Nothing was changed.");
+        return 1;
+    }
+}

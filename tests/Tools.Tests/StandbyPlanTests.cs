@@ -1,0 +1,77 @@
+using System;
+using System.Linq;
+using Hexad.ClusterTool;
+using Xunit;
+using static Hexad.ClusterTool.StandbyState;
+using static Hexad.Tools.Tests.ScriptedCluster;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>Where a switch goes on, and what it does when nodes fail it.</summary>
+public sealed class StandbyPlanTests
+{
+    [Theory]
+    [InlineData(None, true, Following, false, SwitchStage.Begin)]
+    [InlineData(Promoted, true, Copying, false, SwitchStage.Begin)]
+    [InlineData(Mixed, true, Following, false, SwitchStage.Seal)]
+    [InlineData(Sealing, false, Following, false, SwitchStage.Seal)]
+    [InlineData(Sealed, false, Stopped, false, SwitchStage.Seal)]
+    [InlineData(Sealed, false, Mixed, true, SwitchStage.Seal)]
+    [InlineData(Sealed, false, Promoted, true, SwitchStage.Follow)]
+    [InlineData(Mixed, false, Promoted, true, SwitchStage.Follow)]
+    [InlineData(None, true, Promoted, true, SwitchStage.Refused)]
+    [InlineData(None, true, Mixed, true, SwitchStage.Refused)]
+    public void A_switch_goes_on_where_it_has_ended(StandbyState from, bool fromWrites, StandbyState to, bool toWrites, SwitchStage stage)
+    {
+        var standby = new SwitchSide("b", new StandbyStatus(to, toWrites) { SourceStream = "first" }, toWrites ? "second" : null);
+        Assert.Equal(stage, SwitchPlan.Of(new SwitchSide("a", new(from, fromWrites), "first"), standby, CommandText.Plain).Stage);
+    }
+
+    [Fact]
+    public void A_source_is_never_sealed_for_the_standby_of_another_and_a_repetition_does_not_switch_back()
+    {
+        var source = new SwitchSide("a", new StandbyStatus(Promoted, true) { SourceStream = "first" }, "second");
+        var standby = new SwitchSide("b", new StandbyStatus(Following, false) { SourceStream = "second" }, null);
+        Assert.Equal(SwitchStage.Done, SwitchPlan.Of(standby, source, CommandText.Plain).Stage);
+        Assert.Equal(SwitchStage.Refused, SwitchPlan.Of(source with { Stream = "third" }, standby, CommandText.Plain).Stage);
+        Assert.Equal(SwitchStage.Refused, SwitchPlan.Of(standby, source with { Stream = "third" }, CommandText.Plain).Stage);
+    }
+
+    [Fact]
+    public void A_switch_repeats_a_call_after_a_failover_and_opens_nothing_after_a_refusal()
+    {
+        int seals = 0;
+        using ScriptedServer source = Side("sealing", "changes_stream:first",
+            _ => ++seals switch { 1 => null, 2 => "-TRYAGAIN\r\n", _ => ":7\r\n" });
+        using ScriptedServer standby = Side("following", "", static _ => "-BEHIND it was promoted at 5\r\n");
+        (int code, string output) = Run("switch", $"127.0.0.1:{source.Port}", $"127.0.0.1:{standby.Port}");
+        Assert.True(code == 1 && output.Contains("both sides may refuse writes", StringComparison.Ordinal), output);
+        Assert.Equal(["STATUS", "SEAL", "SEAL", "SEAL"], Orders(source));
+        Assert.Equal(["STATUS", "PROMOTE ATLEAST 7"], Orders(standby));
+    }
+
+    [Fact]
+    public void The_lag_is_unknown_while_the_source_cannot_be_reached_and_nobody_promotes_unasked()
+    {
+        using ScriptedServer standby = Side("following", "", static _ => ":5\r\n");
+        (int code, string output) = Run("lag", $"127.0.0.1:{standby.Port}");
+        Assert.Equal(1, code);
+        Assert.Matches("(?s)Lag: unknown.*cannot read from its source.*would lose what the source has written after", output);
+        Assert.Equal(1, Run("promote", $"127.0.0.1:{standby.Port}").Code);
+        Assert.DoesNotContain("PROMOTE", Orders(standby));
+    }
+
+    private static string[] Orders(ScriptedServer server) =>
+        [.. server.Asked.Select(static call => call.Split(' ', 3)).Where(static words => words[0] == "CLUSTER").Select(static it => it[2])];
+
+    private static ScriptedServer Side(string state, string changes, Func<string[], string?> order)
+    {
+        string[] status = ["state", state, "source-stream", "first", "stamp", "5", "lag-ms", "-1", "cause", "source-unreachable"];
+        return new ScriptedServer(words => words switch
+        {
+            ["INFO", ..] => Bulk($"standby_state:{state}\r\n{changes}\r\n"),
+            [_, _, "STATUS"] => $"*{status.Length}\r\n{string.Concat(status.Select(Bulk))}",
+            _ => order(words),
+        });
+    }
+}
