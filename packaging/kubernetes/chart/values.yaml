@@ -14,6 +14,14 @@ durable: false
 # adds them if no key would change its slot.
 keyGroups: []
 
+# A second region: docs/operations/second-region.md. It needs durable: true.
+standby:
+  # On both sides. With auth.secret, the nodes get the user "standby", and log in at the other side with the key "standby-password".
+  # With tls.secret, they use TLS there.
+  enabled: false
+  # On the standby: HOST:PORT of the source's Service RELEASE-server. An upgrade leaves a cluster alone that has been promoted since.
+  source: ""
+
 # The Service RELEASE-server, at which the cluster looks like one server to any client.
 oneServer:
   enabled: true

@@ -92,6 +92,21 @@ public sealed partial class ChartTests
     }
 
     [Fact]
+    public void A_standby_reads_the_password_of_its_user_from_a_file_and_its_job_names_the_source()
+    {
+        List<object> objects = Chart.Render("durable=true,auth.secret=a,tls.secret=t,standby.enabled=true,standby.source=east:6379");
+        V1PodSpec pod = objects.OfType<V1StatefulSet>().Single().Spec.Template.Spec;
+        V1SecretVolumeSource secret = pod.Volumes.Single(static volume => volume.Name == "standby").Secret;
+        string folder = pod.Containers[0].VolumeMounts.Single(static mount => mount.Name == "standby").MountPath;
+        Assert.Contains($"-user standby\nstandby-source-password-file {folder}/{secret.Items[0].Path}\nstandby-source-tls yes",
+            objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
+        Assert.Contains("--user standby on >$(PASSWORD_0) %R~* +xchanges", string.Join(' ', pod.Containers[0].Args));
+        V1SecretKeySelector password = pod.Containers[0].Env.Single(static each => each.Name == "PASSWORD_0").ValueFrom.SecretKeyRef;
+        Assert.Equal((password.Name, password.Key), (secret.SecretName, secret.Items[0].Key));
+        Assert.Contains("--standby-of east:6379", string.Join(' ', Chart.Job(objects).Spec.Template.Spec.Containers[0].Args));
+    }
+
+    [Fact]
     public void Only_the_Service_without_redirects_is_opened_to_the_outside()
     {
         string[] values =
@@ -106,6 +121,9 @@ public sealed partial class ChartTests
     [Theory]
     [InlineData("oneServer.service.type=NodePort", "would open the data to everyone")]
     [InlineData("oneServer.service.nodePort=30379", "need oneServer.service.type")]
+    [InlineData("standby.source=east:6379", "standby.source needs standby.enabled")]
+    [InlineData("standby.enabled=true", "standby.enabled needs durable")]
+    [InlineData("durable=true,standby.enabled=true,standby.source=east", "/standby/source")]
     [InlineData("shard=4", "'shard' not allowed")]
     [InlineData("shards=0", "/shards")]
     [InlineData("durable=maybe", "/durable")]

@@ -24,6 +24,12 @@
 {{- if hasKey .Values.auth.users "default" -}}
   {{- fail "auth.users cannot change the user default: the nodes and the jobs log in with it" -}}
 {{- end -}}
+{{- if and (dig "source" "" (default dict .Values.standby)) (not (include "hexad.standby" .)) -}}
+  {{- fail "standby.source needs standby.enabled" -}}
+{{- end -}}
+{{- if and (include "hexad.standby" .) (not (and .Values.durable (include "hexad.oneServer" .))) -}}
+  {{- fail "standby.enabled needs durable and oneServer.enabled" -}}
+{{- end -}}
 {{- if hasKey (default dict .Values.podLabels) "app" -}}
   {{- fail "podLabels cannot set the label app: it selects the pods" -}}
 {{- end -}}

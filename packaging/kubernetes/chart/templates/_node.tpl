@@ -20,6 +20,10 @@ yes
 {{ if dig "enabled" true (default dict .Values.oneServer) }}yes{{ end }}
 {{- end -}}
 
+{{- define "hexad.standby" -}}
+{{ if dig "enabled" false (default dict .Values.standby) }}yes{{ end }}
+{{- end -}}
+
 {{/* Whether the Service -client leads to primary-port. */}}
 {{- define "hexad.standalone" -}}
 {{ if or .Values.singleShard .Values.formerSingleShard }}yes{{ end }}
@@ -85,6 +89,13 @@ tls-key-file /etc/hexad-tls/tls.key
 tls-ca-cert-file /etc/hexad-tls/ca.crt
 tls-auto-reload-interval 60
 {{- end }}
+{{- if and (include "hexad.standby" .) .Values.auth.secret }}
+standby-source-user standby
+standby-source-password-file /etc/hexad-standby/password
+{{- end }}
+{{- if and (include "hexad.standby" .) .Values.tls.secret }}
+standby-source-tls yes
+{{- end }}
 {{- range $name, $values := .Values.config }}
 {{- range ternary $values (list $values) (kindIs "slice" $values) }}
 {{- /* YAML reads 0770 as 504. With the digits of a mode, a number below 512 would not let the owner use the socket. */}}
@@ -102,6 +113,9 @@ tls-auto-reload-interval 60
 {{- $users := deepCopy .Values.auth.users -}}
 {{- if and .Values.serviceMonitor.enabled .Values.auth.secret -}}
   {{- $users = set $users "monitor" (print (get $users "monitor") " +info") -}}
+{{- end -}}
+{{- if and (include "hexad.standby" .) .Values.auth.secret -}}
+  {{- $users = set $users "standby" (print (get $users "standby") " %R~* +xchanges") -}}
 {{- end -}}
 {{ toJson $users }}
 {{- end -}}
@@ -330,6 +344,10 @@ spec:
         - name: tls
           mountPath: /etc/hexad-tls
         {{- end }}
+        {{- if and (include "hexad.standby" .) .Values.auth.secret }}
+        - name: standby
+          mountPath: /etc/hexad-standby
+        {{- end }}
   volumes:
     - name: config
       {{- if .Values.plainManifests }}
@@ -350,6 +368,14 @@ spec:
       {{- end }}
     {{- if include "hexad.zoneLookup" . }}
     {{- include "hexad.zoneVolume" . | nindent 4 }}
+    {{- end }}
+    {{- if and (include "hexad.standby" .) .Values.auth.secret }}
+    - name: standby
+      secret:
+        secretName: {{ quote .Values.auth.secret }}
+        items:
+          - key: standby-password
+            path: password
     {{- end }}
     {{- with .Values.tls.secret }}
     - name: tls

@@ -1,6 +1,7 @@
 {{- $options := list $ "scale" "--follow" "--when" (print "proc-title-template=" (include "hexad.title" .)) -}}
 {{- if .Values.durable }}{{ $options = append $options "--durable" }}{{ end -}}
 {{- range .Values.keyGroups }}{{ $options = concat $options (list "--key-group" .) }}{{ end -}}
+{{- with dig "source" "" (default dict .Values.standby) }}{{ $options = concat $options (list "--standby-of" .) }}{{ end -}}
 {{- $spec := include "hexad.job" $options -}}
 {{- $name := print .Release.Name "-scale" -}}
 {{- if not .Values.plainManifests }}{{ $name = print $name "-" (print .Release.Revision $spec | sha256sum | trunc 8) }}{{ end -}}
