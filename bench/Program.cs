@@ -11,6 +11,7 @@ using Hexad.Bench.Pauses;
 using Hexad.Bench.Persistence;
 using Hexad.Bench.Resharding;
 using Hexad.Bench.Series;
+using Hexad.Bench.Standby;
 using Hexad.Bench.TextSearch;
 using Hexad.Bench.Vectors;
 using Hexad.Bench.VectorSearch;
@@ -35,6 +36,7 @@ internal static class Program
         PersistenceBenchmark.Duration, PersistenceBenchmark.Log, PersistenceBenchmark.Durable,
         ReshardingBenchmark.Command,
         SeriesBenchmark.Command,
+        StandbyBenchmark.Lag, StandbyBenchmark.Switch, StandbyBenchmark.Stall,
         TextSearchBenchmark.Speed, TextSearchBenchmark.Growth, TextSearchBenchmark.Queries, TextSearchBenchmark.Ranking,
         VectorsBenchmark.Command,
         VectorSearchBenchmark.Command,

@@ -59,6 +59,8 @@ public sealed partial class AdviceTests
         ["tools/ClusterTool/ShardHealth.cs"] = (1, "A_replica_of_another_server_is_removed"),
         ["tools/ClusterTool/SlotImport.cs"] = (2, "After_CLUSTER_FORGET_the_slots_move"),
         ["tools/ClusterTool/SlotMover.cs"] = (2, "With_replace_fix_and_reshard_keep_the_values"),
+        ["tools/ClusterTool/Standby/StandbyCommand.cs"] = (2, "A_cluster_gives_up_its_keys_for_a_new_copy"),
+        ["tools/ClusterTool/Standby/StandbyText.cs"] = (1, "A_cluster_gives_up_its_keys_for_a_new_copy"),
         ["tools/ClusterTool/TransferCommands.cs"] = (3, "An_import_overwrites_a_key_of_the_cluster_only"),
     };
 

@@ -14,7 +14,8 @@ public sealed partial class RecipeTests : PageScene
     [Fact]
     public void A_block_of_commands_is_run_or_says_why_not()
     {
-        string[] tests = [.. Directory.GetFiles(SourceTree.PathTo("tests/guide"), "*Tests.cs").Select(File.ReadAllText)];
+        string[] tests =
+            [.. Directory.GetFiles(SourceTree.PathTo("tests/guide"), "*Tests.cs", SearchOption.AllDirectories).Select(File.ReadAllText)];
         IEnumerable<string> pages = Directory.GetFiles(SourceTree.PathTo("docs"), "*.md", SearchOption.AllDirectories)
             .Select(static file => Path.GetRelativePath(SourceTree.Root, file)).Append("README.md");
         Assert.Empty(
