@@ -98,7 +98,7 @@ public sealed partial class ChartTests
         V1PodSpec pod = objects.OfType<V1StatefulSet>().Single().Spec.Template.Spec;
         V1SecretVolumeSource secret = pod.Volumes.Single(static volume => volume.Name == "standby").Secret;
         string folder = pod.Containers[0].VolumeMounts.Single(static mount => mount.Name == "standby").MountPath;
-        Assert.Contains($"-user standby\nstandby-source-password-file {folder}/{secret.Items[0].Path}\nstandby-source-tls yes",
+        Assert.Contains($"-user standby\nstandby-password-file {folder}/{secret.Items[0].Path}\nstandby-tls yes",
             objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
         Assert.Contains("--user standby on >$(PASSWORD_0) %R~* +xchanges", string.Join(' ', pod.Containers[0].Args));
         V1SecretKeySelector password = pod.Containers[0].Env.Single(static each => each.Name == "PASSWORD_0").ValueFrom.SecretKeyRef;

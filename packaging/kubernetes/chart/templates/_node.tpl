@@ -90,11 +90,11 @@ tls-ca-cert-file /etc/hexad-tls/ca.crt
 tls-auto-reload-interval 60
 {{- end }}
 {{- if and (include "hexad.standby" .) .Values.auth.secret }}
-standby-source-user standby
-standby-source-password-file /etc/hexad-standby/password
+standby-user standby
+standby-password-file /etc/hexad-standby/password
 {{- end }}
 {{- if and (include "hexad.standby" .) .Values.tls.secret }}
-standby-source-tls yes
+standby-tls yes
 {{- end }}
 {{- range $name, $values := .Values.config }}
 {{- range ternary $values (list $values) (kindIs "slice" $values) }}
