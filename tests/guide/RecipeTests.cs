@@ -16,15 +16,21 @@ public sealed partial class RecipeTests : PageScene
     {
         string[] tests =
             [.. Directory.GetFiles(SourceTree.PathTo("tests/guide"), "*Tests.cs", SearchOption.AllDirectories).Select(File.ReadAllText)];
-        IEnumerable<string> pages = Directory.GetFiles(SourceTree.PathTo("docs"), "*.md", SearchOption.AllDirectories)
-            .Select(static file => Path.GetRelativePath(SourceTree.Root, file)).Append("README.md");
         Assert.Empty(
-            from page in pages.Except(PagesOfTheTheory())
+            from page in Pages().Except(PagesOfTheTheory())
             from section in Sections(page)
             from block in Opening().Matches(section).Index()
             where !block.Item.Groups["reason"].Success && !tests.Any(test => Plays(test, page, Heading(section), block.Index))
             select $"{page}: block {block.Index} of \"{Heading(section)}\"");
     }
+
+    /// <summary>A block without an end would not be run.</summary>
+    [Fact]
+    public void Every_block_is_closed() => Assert.DoesNotContain(
+        Pages(), static page => Opening().Count(Read(page)) != Commands(Read(page)).Length);
+
+    private static IEnumerable<string> Pages() => Directory.GetFiles(SourceTree.PathTo("docs"), "*.md", SearchOption.AllDirectories)
+        .Select(static file => Path.GetRelativePath(SourceTree.Root, file)).Append("README.md");
 
     private static IEnumerable<string> PagesOfTheTheory() => typeof(DocumentationTests)
         .GetMethod(nameof(DocumentationTests.The_commands_of_the_page_work))!.GetCustomAttributes(inherit: false)
