@@ -62,9 +62,9 @@ public abstract class TlsScene : IDisposable
         Assert.Null(work.Error);
     }
 
-    private protected TlsWork Work(TlsClientAuth authentication)
+    private protected TlsWork Work(TlsClientAuth authentication, string? host = null)
     {
-        (string certificate, string key) = Certificates.Issue(ServerName, commonName: "server");
+        (string certificate, string key) = Certificates.Issue(ServerName, commonName: "server", host: host);
         return new TlsWork
         {
             Worker = Worker.State,

@@ -295,6 +295,25 @@ public sealed class TlsTests : TlsScene
     }
 
     [Theory]
+    [InlineData("localhost", "localhost", true)]
+    [InlineData("127.0.0.1", "127.0.0.1", true)]
+    [InlineData("localhost", "127.0.0.1", false)]
+    [InlineData("127.0.0.2", "127.0.0.1", false)]
+    [InlineData("other.example", "localhost", false)]
+    public void A_link_that_checks_the_host_name_opens_only_if_the_certificate_has_it(string certified, string host, bool opens)
+    {
+        using ScriptedNode node = Start("portable", static it => it.OnOpened = static (self, link) =>
+        {
+            if (link.Listener is null) self.Note("connected");
+        });
+        node.Do(n => n.Host.Submit(Work(TlsClientAuth.No, certified)));
+        Assert.Equal("done", node.Next());
+        node.Do(n => n.Host.Connect(
+            new Link(LinkKind.AsClient, n.Pool) { Remote = new Endpoint(host, Port), UsesTls = true, ChecksHostName = true }));
+        Assert.Equal(opens ? "connected" : "closed Tls", node.Next());
+    }
+
+    [Theory]
     [InlineData("nosuch.crt", null, null, "Failed to load certificate: ")]
     [InlineData(null, "TLSv9", null, "Invalid tls-protocols specified.")]
     [InlineData(null, null, "no cipher", "Failed to configure ciphers: no cipher")]

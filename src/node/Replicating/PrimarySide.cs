@@ -395,10 +395,9 @@ public sealed class PrimarySide : IReplicaSessions
         Invariant.That(_serving.LongScripts.Running is null);
         MayBegin = false;
         NodeOptions options = _node.Options;
-        if (_storage.Persistence.IsSnapshotting || _storage.Persistence.IsLoading || !_node.Databases.CanStartWalk) return;
-        if (_storage.ArrivingValues.Count > 0) return;
+        if (_storage.Persistence.IsSnapshotting || _storage.Persistence.IsLoading || _storage.ArrivingValues.Count > 0) return;
         if (!Table.ShouldStartSnapshot(_node.Now.Monotonic, _replication.ExpectedReplicas, options.DisklessSyncDelaySeconds,
-            options.DisklessSyncMaxReplicas))
+            options.DisklessSyncMaxReplicas) || !_storage.Persistence.ClaimWalk())
             return;
         Screen.RefuseWhoCannotLoad();
         var targets = new List<IReplicaTransfer>();

@@ -73,11 +73,13 @@ public sealed class LinkCopyTests
         }
     }
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [InlineData("connection", 1)]
     [InlineData("failover", 2)]
     [InlineData("move", 2)]
     [InlineData("hang", 2)]
+    [InlineData("replica", 2)]
+    [InlineData("shutdown", 2)]
     public void The_copy_of_a_large_slot_goes_on_or_begins_anew(string fault, int beginnings)
     {
         (LoggingCluster source, Follower standby) = Scene(replicas: fault == "failover" ? 1 : 0);
@@ -92,6 +94,8 @@ public sealed class LinkCopyTests
         // The move waits until the copy has been given up.
         if (fault == "move") Move(source, slot);
         if (fault == "hang") source.Cluster.Until(() => source[0].Node.State.Databases.CanStartWalk);
+        if (fault == "replica") AddReplica(source);
+        if (fault == "shutdown") Restart(source);
         standby.CatchUp();
         AssertSame(source, standby);
         Assert.Equal(beginnings, standby.Pieces.Count(piece => piece.IsFirst && piece.Slots.Has(slot)));
@@ -127,6 +131,21 @@ public sealed class LinkCopyTests
         standby.Host.ReceivesAtMs = source.Net.NowMs + 6_000;
         source.Cluster.Until(() => standby.Problems.Count > 0);
         Assert.Equal(SourceFault.Unreachable, standby.Problems[0].Fault);
+    }
+
+    // Each comes before the source gives up a standby that hangs.
+    private static void AddReplica(LoggingCluster source)
+    {
+        NetScene.AddReplica(source.Net, source[0], 7010, source.Cluster.Configure);
+        Assert.InRange(source.Net.RunUntil(() => source.Net.Hosts[^1].Node.State.Databases.KeyCount == 3, 10_000), 0, 10_000);
+    }
+
+    private static void Restart(LoggingCluster source)
+    {
+        source[0].Connect().Run("SHUTDOWN SAVE");
+        source.Net.RunUntil(() => !source[0].IsUp, 5_000);
+        Assert.Equal(0, source[0].ExitCode);
+        source[0].Boot();
     }
 
     private static void Move(LoggingCluster source, int slot)

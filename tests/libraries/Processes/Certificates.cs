@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -40,7 +41,7 @@ public sealed class Certificates : IDisposable
 
     /// <summary>Makes a certificate and its key; returns the files. An earlier one of this name is replaced.</summary>
     public (string Certificate, string Key) Issue(string name, string? uri = null, double validDays = 30, string? password = null,
-        string? commonName = null)
+        string? commonName = null, string? host = null)
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var subject = new X500DistinguishedNameBuilder();
@@ -49,6 +50,8 @@ public sealed class Certificates : IDisposable
         var request = new CertificateRequest(subject.Build(), key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName(name + ".example");
+        if (IPAddress.TryParse(host, out IPAddress? address)) names.AddIpAddress(address);
+        else if (host is not null) names.AddDnsName(host);
         if (uri is not null) names.AddUri(new Uri(uri));
         request.CertificateExtensions.Add(names.Build());
         using X509Certificate2 issued = request.Create(_authority, DateTimeOffset.UtcNow.AddHours(-1),

@@ -15,7 +15,7 @@ internal static class Instrumentation
     private static readonly string[] Assemblies =
     [
         "Hexad.Wire.dll", "Hexad.Lua.dll", "Hexad.Options.dll", "Hexad.Structures.dll", "Hexad.Keyspace.dll", "Hexad.Commands.dll",
-        "Hexad.Cluster.dll", "Hexad.Persistence.dll", "Hexad.Search.dll",
+        "Hexad.Cluster.dll", "Hexad.Persistence.dll", "Hexad.Search.dll", "Hexad.ChangeLog.dll",
     ];
 
     /// <summary>Whether this process runs on instrumented copies.</summary>

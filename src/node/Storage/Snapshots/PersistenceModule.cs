@@ -207,6 +207,16 @@ public sealed class PersistenceModule : IModule
         _job.Advance();
     }
 
+    /// <summary>Raised for a snapshot that matters more than the copy for a standby, which can take hours.</summary>
+    public event Action? WalkClaimed;
+
+    /// <summary>Ends the walks that give way to an urgent snapshot. Returns whether one can begin.</summary>
+    public bool ClaimWalk()
+    {
+        if (!_node.Databases.CanStartWalk) WalkClaimed?.Invoke();
+        return _node.Databases.CanStartWalk;
+    }
+
     /// <summary>Begins to save in the background; false while a snapshot is on its way already.</summary>
     public bool BeginSave(Action<string?>? whenSaved = null)
     {
@@ -285,6 +295,7 @@ public sealed class PersistenceModule : IModule
         _exiting = true;
         _job?.Cancel("the server is shutting down");
         _storage.OpenMigrations?.FailExport("the server is shutting down");
+        ClaimWalk();
         if (IsSaving)
         {
             // The last snapshot is whole and on its way to its name: the next one waits for that.

@@ -45,7 +45,7 @@ internal abstract class FuzzTarget
         new ListpackTarget(), new IntegerSetTarget(), new QuicklistTarget(), new HyperLogLogTarget(), new StreamTarget(), new LuaTarget(),
         new StartTarget(), new SketchTarget(), new ExpressionTarget(),
         new JsonTextTarget(), new JsonCborTarget(), new JsonPathTarget(), new JsonPatternTarget(),
-        new VectorSetTarget(), new FilterTarget(), new QueryTarget(), new SeriesTarget(),
+        new VectorSetTarget(), new FilterTarget(), new QueryTarget(), new SeriesTarget(), new LinkTarget(),
     ];
 
     /// <summary>Seeds that are made, not read.</summary>

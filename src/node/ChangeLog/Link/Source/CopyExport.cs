@@ -6,6 +6,7 @@
 // the first slot that this shard does not have: the next request goes to that one's owner.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Calls;
 using Hexad.ChangeRules;
 using Hexad.Core;
@@ -56,6 +57,8 @@ internal sealed class CopyExport(
     public long Era => first.Era;
 
     public bool IsAbandoned => node.Now.Monotonic - _askedAt > AbandonedMs;
+
+    public bool DelaysSnapshots => _batch is { } batch && batch.Walks.Any(static walk => !walk.GivesWay);
 
     private bool HasSlots => _batch is not null || (_notBegun.Ranges is [{ First: var slot }, ..] && exports.Has(log, slot));
 

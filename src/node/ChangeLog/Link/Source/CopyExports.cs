@@ -63,6 +63,11 @@ internal sealed class CopyExports
     {
         (_node, _serving, _storage, _calls, _crossShard, _primary) = (node, serving, storage, calls, crossShard, primary);
         calls.Handle(Topic, Add);
+        storage.Persistence.WalkClaimed += () =>
+        {
+            foreach ((long id, CopyExport export) in _open.ToArray())
+                if (export.DelaysSnapshots) End(id);
+        };
     }
 
     public MonotonicMs NextWake => _open.Count == 0 ? ChangesModule.Never : _tickAt;
