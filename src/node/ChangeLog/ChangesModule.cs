@@ -66,6 +66,7 @@ public sealed class ChangesModule : IModule, IChangeLog
         Links = new LinkCalls(node, serving, calls, this);
         migrations.ContinueHistory = ContinueHistory;
         _marks.Switched += Switched;
+        _marks.SnapshotBegins += () => ShardLog.EndStamp(_primary.Clock, _marks.Last, node.Now);
     }
 
     /// <summary>The name of the stream; empty while the log is off.</summary>

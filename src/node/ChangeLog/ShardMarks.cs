@@ -14,6 +14,9 @@ internal sealed class ShardMarks(NodeState node, LogFiles files) : IChangeMarks
     /// <summary>Raised when the log has been switched on or off.</summary>
     public event Action? Switched;
 
+    /// <summary>Raised before a snapshot takes the last mark.</summary>
+    public event Action? SnapshotBegins;
+
     /// <summary>The last mark, with the state.</summary>
     public LogMark Last { get; private set; } = new(0, 0, 0, LogState.Off);
 
@@ -22,7 +25,12 @@ internal sealed class ShardMarks(NodeState node, LogFiles files) : IChangeMarks
     /// <summary>Counts the marks that have not been appended here. A primary cannot go on from what it knew before one.</summary>
     public long ForeignCount { get; private set; }
 
-    public string Describe() => State.IsOn ? $"{Last}" : "";
+    public string BeginSnapshot()
+    {
+        if (!State.IsOn) return "";
+        SnapshotBegins?.Invoke();
+        return $"{Last}";
+    }
 
     public bool TryLoad(string text)
     {

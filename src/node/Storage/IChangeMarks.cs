@@ -6,8 +6,8 @@ namespace Hexad.Storage;
 /// <summary>The marks of the log of changes. They are data, and make the increments of the append-only file that log.</summary>
 public interface IChangeMarks
 {
-    /// <summary>The last mark, for a snapshot that begins now; empty while the log is off.</summary>
-    string Describe();
+    /// <summary>Returns the last mark for a snapshot that begins now, and ends its stamp; empty while the log is off.</summary>
+    string BeginSnapshot();
 
     /// <summary>Takes the mark of a snapshot. False if it is malformed.</summary>
     bool TryLoad(string text);

@@ -178,6 +178,12 @@ public sealed class ShardLog
         return stamp;
     }
 
+    /// <summary>
+    /// For a snapshot that begins now and has the last mark: later writes get a stamp above its <see cref="LogMark.Written"/>, except the
+    /// parts of intents that the snapshot has, too.
+    /// </summary>
+    public static void EndStamp(StampClock clock, LogMark last, StepTime now) => clock.RaiseTo(last.Written + 1, now);
+
     private bool Obeys(ChangeRule rule) => (_disabled & rule) == 0;
 
     // An intent from before the era must not write below it.

@@ -138,7 +138,7 @@ internal sealed class AofLoad : IStreamTarget
 
     private string? Run(in Arguments call, int size)
     {
-        if (SlotNotes.TryApply(_node.Databases, _groups.Present, call)) return null;
+        if (SlotNotes.TryApply(_node.Databases, _storage.Indexes, _groups.Present, call)) return null;
         if (StreamErrors.Execute(_serving, _session, call, size) is not { } error) return null;
         string name = _node.Commands.Find(call)!.FullName;
         if (name == "select") return $"The file uses more than the {_node.Databases.VisibleCount} databases of the configuration";
