@@ -12,7 +12,13 @@ internal static class FirstProcess
     public static Func<string, string[], int> EndsOnSigterm(Func<string, string[], int> tool) => (name, arguments) =>
     {
         using PosixSignalRegistration? terminate = Environment.ProcessId == 1
-            ? PosixSignalRegistration.Create(PosixSignal.SIGTERM, static _ => Environment.Exit(128 + 15)) : null;
+            ? PosixSignalRegistration.Create(PosixSignal.SIGTERM, End) : null;
         return tool(name, arguments);
     };
+
+    // A handler that the tool has registered runs first, and cancels the signal if the tool ends in its own way.
+    private static void End(PosixSignalContext context)
+    {
+        if (!context.Cancel) Environment.Exit(128 + 15);
+    }
 }

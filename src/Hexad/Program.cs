@@ -61,6 +61,8 @@ internal static class Program
                 foreach (SubProgram program in Programs)
                     foreach (string other in program.OtherNames) Console.WriteLine(other);
                 return 0;
+            case ScratchFolder.Verb:
+                return ScratchFolder.Own();
             case "sample-config":
                 Console.Write(SampleConfig.Write());
                 return 0;

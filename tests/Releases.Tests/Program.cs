@@ -6,7 +6,8 @@ namespace Hexad.Releases.Tests;
 
 /// <summary>
 /// Runs the tests. With <c>record NAME PROGRAM SOURCES</c>, it records a release instead (scripts/record-release), and with
-/// <c>record-downgrade NAME PROGRAM</c> only what that makes of today's nodes.conf.
+/// <c>record-downgrade NAME PROGRAM</c> only what that makes of today's nodes.conf. <c>record-next PROGRAM</c> records
+/// <see cref="Release.Next"/>.
 /// </summary>
 internal static class Program
 {
@@ -15,6 +16,13 @@ internal static class Program
         if (arguments is ["record-downgrade", string older, string olderProgram])
         {
             Downgrade.Record(new Release(older), olderProgram);
+            return 0;
+        }
+
+        if (arguments is ["record-next", string nextProgram])
+        {
+            if (Directory.Exists(Release.Next.Folder)) Directory.Delete(Release.Next.Folder, recursive: true);
+            new StoredFiles(Release.Next, nextProgram).ContinuousBackup();
             return 0;
         }
 

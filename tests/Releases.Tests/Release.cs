@@ -12,14 +12,17 @@ internal sealed record Release(string Name)
 {
     private static readonly string Data = SourceTree.PathTo("tests/Releases.Tests/data");
 
+    /// <summary>Files in formats that no release has yet. They are recorded, so that none changes unnoticed.</summary>
+    public static Release Next { get; } = new("../next");
+
     public static IEnumerable<Release> All =>
         Directory.GetDirectories(Data).Order(StringComparer.Ordinal).Select(static folder => new Release(Path.GetFileName(folder)));
 
-    public string Folder => Path.Combine(Data, Name);
+    public string Folder => Path.GetFullPath(Path.Combine(Data, Name));
 
     /// <summary>The releases that have a file or folder. An early one may lack the feature that writes it.</summary>
     public static TheoryData<string> With(string path) =>
-        [.. All.Where(release => Path.Exists(release.PathTo(path))).Select(static release => release.Name)];
+        [.. All.Append(Next).Where(release => Path.Exists(release.PathTo(path))).Select(static release => release.Name)];
 
     public string PathTo(string relative) => Path.Combine(Folder, relative);
 }

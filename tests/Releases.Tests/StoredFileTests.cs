@@ -95,6 +95,20 @@ public sealed class StoredFileTests
         AssertContents(backup, node, ignored: @"(?<=^PEXPIRETIME \S+ => \d{7})\d{6}");
     }
 
+    [Theory]
+    [MemberData(nameof(With), "history")]
+    public void A_continuous_backup_is_restored(string release)
+    {
+        string folder = new Release(release).PathTo("history");
+        using var workspace = new Workspace(SourceTree.Hexad);
+        Endpoint node = workspace.Start("node", workspace.Port, "--cluster-enabled", "yes");
+        node.Require("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        node.AwaitLine("cluster_state:ok", "CLUSTER", "INFO");
+        workspace.Run("cli", "--cluster", "restore", $"{node}", folder, "--cluster-until", "latest");
+        File.Copy(Path.Combine(folder, Transcript.FileName), workspace.PathTo(Transcript.FileName));
+        AssertContents(workspace, node);
+    }
+
     private static Workspace Open(string release, string folder)
     {
         var workspace = new Workspace(SourceTree.Hexad);

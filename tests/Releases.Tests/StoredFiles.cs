@@ -1,4 +1,6 @@
+using System;
 using System.Collections.Generic;
+using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using Hexad.Client;
@@ -16,6 +18,7 @@ namespace Hexad.Releases.Tests;
 /// backup        what "--cluster backup" has saved of that cluster
 /// durable       the folder of "hexad up --durable" after a slot has moved, with the logs, records and lives of six nodes
 /// transaction   the folders of three durable shards after a crash, with a decision and an intent
+/// history       a continuous backup of three shards: a snapshot, and the changes after it with a flush of one shard
 /// </code>
 /// </summary>
 internal sealed class StoredFiles(Release release, string program)
@@ -49,6 +52,25 @@ internal sealed class StoredFiles(Release release, string program)
         Cluster();
         if (hasDurability) DurableCluster();
         if (hasTransactions) OpenTransaction.Record(release, program);
+        if (Shell.Run(program, ["trib", "help"]).Output.Contains("--continuous", StringComparison.Ordinal)) ContinuousBackup();
+    }
+
+    /// <summary>Its files have checksums, so their ports stay as they are.</summary>
+    public void ContinuousBackup()
+    {
+        using var workspace = new Workspace(program);
+        Endpoint node = workspace.Up("--port", $"{workspace.Port}", "--changes", "--nodes", "3", "--replicas", "0");
+        string folder = release.PathTo("history");
+        List<string> reads = [.. SampleData.Write(node, "a"), "GET {b}flushed", "FCALL answer 0"];
+        node.Require("SET", "{b}flushed", "value");
+        using Process backup = Shell.Start(program, ["trib", "backup", "--continuous", $"{node}", folder]);
+        while (backup.StandardOutput.ReadLine()?.StartsWith("[OK]", StringComparison.Ordinal) == false) continue;
+        node.Require("FLUSHALL");
+        node.Require("FUNCTION", "LOAD", "#!lua name=sample\nredis.register_function('answer', function() return 42 end)");
+        reads.AddRange(SampleData.Write(node, "b"));
+        Shell.Signal("TERM", backup.Id);
+        backup.WaitForExit();
+        Transcript.Record(node, reads, Path.Combine(folder, Transcript.FileName));
     }
 
     private (bool HasUsers, bool HasLog, bool HasDurability, bool HasTransactions) Features()

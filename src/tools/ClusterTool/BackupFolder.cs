@@ -26,6 +26,12 @@ internal sealed record BackupDump(string File, long Keys, SlotSet Slots)
 
     /// <summary>Whether <c>check</c> has found errors in the cluster before the backup.</summary>
     public bool HadErrors { get; init; }
+
+    /// <summary>A file with the commands that bring it to a later time; null if it is restored as it is.</summary>
+    public string? Changes { get; init; }
+
+    /// <summary>Whether its indexes and functions count. In the log of changes, those are of slot 0.</summary>
+    public bool HasDefinitions => Changes is null || Slots.Has(0);
 }
 
 /// <summary>The files of a backup, as those of redis-cli: an RDB file for each primary, and a manifest that lists the nodes.</summary>

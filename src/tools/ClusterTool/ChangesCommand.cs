@@ -22,8 +22,7 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
             return Refuse($"The log of changes is switched on or off, or purged before a time, not '{string.Join(' ', arguments)}'.");
         long? before = action == "purge" ? TimeText.UnixMsOf(arguments[1]) : 0;
         if (before is null) return Refuse($"'{arguments[1]}' is no time. It can be {TimeText.Forms}.");
-        if (request.MaxAge is { } age && TimeText.DurationMsOf(age) is null) return Refuse($"'{age}' is no age such as 90m, 24h or 7d.");
-        if (request.MaxSize is { } size && BytesOf(size) is null) return Refuse($"'{size}' is no size such as 500mb or 10gb.");
+        if (FaultOfLimits() is { } fault) return Refuse(fault);
 
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !StandbyGuard.IsWritable(map, log)) return 1;
@@ -41,6 +40,39 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
             StandbyGuard.WarnOfHistory(states[first], action == "off" ? long.MaxValue : before.Value, log);
         return action == "on" ? SwitchOn(map, states, logging) : action == "off" ? SwitchOff(logging) : Purge(logging, before.Value);
     }
+
+    /// <summary>Runs a command that forms a cluster of the listed nodes, and then switches the log on if the request asks for it.</summary>
+    internal int After(Func<int> command)
+    {
+        if (!request.LogsChanges) return command();
+        if (FaultOfLimits() is { } fault) return Refuse(fault);
+        int exitCode = command();
+        if (exitCode != 0 || request.DryRun) return exitCode;
+        return Endpoint.TryParse(request.Arguments[0], out Endpoint first) ? Run(first, ["on"]) : 1;
+    }
+
+    /// <summary>The step that gives the stream a new name and keeps its limits; none while the log is off.</summary>
+    internal PlanStep[] NewEra(ClusterMap map)
+    {
+        (ClusterNode Node, string State)[] logging = [.. map.Masters
+            .Select(static node => (Node: node, State: node.TryRequest(out Reply info, out _, "INFO", "changes") ? info.Text : ""))
+            .Where(static it => InfoText.Number(it.State, "changes_enabled") == 1)];
+        return logging.Length == 0 ? [] : [new PlanStep("changes", "Give the stream of changes a new name", Begin)];
+
+        bool Begin()
+        {
+            long era = Math.Max(logging.Max(static it => EraOf(it.State)) + 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            if (!logging.All(it => it.Node.Do("CLUSTER", "CHANGES", "ON", $"{era}", InfoText.Field(it.State, "changes_max_age_ms")!,
+                InfoText.Field(it.State, "changes_max_bytes")!))) return false;
+            log.Note($"*** The stream of changes is __changes__:{era} now. Its readers get an error, and have to start anew.");
+            return true;
+        }
+    }
+
+    private string? FaultOfLimits() =>
+        request.MaxAge is { } age && TimeText.DurationMsOf(age) is null ? $"'{age}' is no age such as 90m, 24h or 7d."
+        : request.MaxSize is { } size && BytesOf(size) is null ? $"'{size}' is no size such as 500mb or 10gb."
+        : null;
 
     private static long? BytesOf(string text)
     {

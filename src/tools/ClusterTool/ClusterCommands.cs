@@ -40,13 +40,14 @@ public static class ClusterCommands
         Uptime = ("uptime <arg>", "Waits until all nodes have run for this many seconds, as for caches of the DNS"),
         KnownGroups = ("key-groups", "Gives the cluster the key groups of BullMQ, RQ, Dramatiq and other job queues"),
         OwnGroup = ("key-group <name=prefix,...>", "Gives the cluster a key group: all keys with these prefixes share a slot"),
+        Changes = ("changes", "Switches the log of changes on; takes max-age and max-size as the command changes"),
         Eviction = ("allow-eviction", "Moves slots although their target has to evict keys"),
         MissingReplicas = ("allow-missing-replicas", "Moves slots although a replica of the target could be elected without them");
 
     private static readonly Row[] Rows =
     [
         new("create", -2, "host1:port1 ... hostN:portN", "Makes a cluster of empty nodes.", ShardReplicas,
-            ("durable", "Makes every shard durable: no acknowledged write is lost"), KnownGroups, OwnGroup),
+            ("durable", "Makes every shard durable: no acknowledged write is lost"), Changes, KnownGroups, OwnGroup),
         new("check", -1, AnyNode, "Checks that all slots are served, and that the nodes agree and are ready.", Owners),
         new("info", -1, AnyNode, "Lists the masters with their numbers of keys, slots and replicas."),
         new("fix", -1, AnyNode, "Finishes half-moved slots, and assigns slots that have no master.", Owners,
@@ -66,7 +67,7 @@ public static class ClusterCommands
             ("master-id <arg>", "ID or address of its master (default: one with the fewest replicas, far from the new node)")),
         new("del-node", 2, "host:port node_id", "Removes a node that has no slots."),
         new("scale", -1, "host1:port1 ... hostN:portN", "Creates, grows or regroups a cluster until these nodes are equal shards.",
-            KeptReplicas, ("durable", "Makes every shard durable"), KnownGroups, OwnGroup, Patience, Require, Uptime, Eviction,
+            KeptReplicas, ("durable", "Makes every shard durable"), Changes, KnownGroups, OwnGroup, Patience, Require, Uptime, Eviction,
             ("standby-of <arg>", "Makes a new cluster the standby of this host:port"),
             ("follow", "Waits while the latest run of scale or shrink has asked for another shape"),
             ("when <option=value>", "Moves no data until all nodes have this value, as after a rolling update")),
@@ -98,9 +99,16 @@ public static class ClusterCommands
             ("from-pass <arg>", "Password for that server"), ("from-askpass", "Asks for that password"),
             ("copy", "Keeps the keys on that server instead of deleting them"), Replace,
             ("allow-eviction", "Goes on although the cluster evicts keys")),
-        new("backup", 2, "host:port backup_directory", "Saves an RDB file of each master, and the list of nodes."),
-        new("backup-check", 1, "backup_directory", "Checks without a cluster that a backup has all slots, and that its files load."),
+        new("backup", 2, "host:port backup_directory", "Saves an RDB file of each master, and the list of nodes.",
+            ("continuous", "Keeps the directory current from the log of changes, until it is stopped"),
+            ("max-age <arg>", "How far back a continuous backup reaches, such as 36h or 30d (default: 7d)"),
+            ("snapshot-every <arg>", "The time between its snapshots (default: 24h)")),
+        new("backup-check", 1, "backup_directory", "Checks without a cluster that a backup is whole, and says which times it covers."),
         new("restore", 2, "host:port backup_directory", "Copies the keys of a backup, or of one RDB file, to a cluster.",
+            ("until <time>", "Of a continuous backup, the data just before this time or position, or the latest"),
+            ("before-flush", "Of a continuous backup, the data just before the last flush"),
+            ("pattern <glob>", "Puts only these keys back into a running cluster, and first shows what would change"),
+            ("delete-keys", "With a pattern, also deletes the matching keys that the backup lacks"),
             ("only-slots <arg>", "Copies only the keys of these slots, such as 0-5460,7000"),
             ("only-regrouped", "Copies only the keys that a change of the key groups has given another slot"),
             ("regrouped-by <groups>", "The same for a change to these groups that has failed or has been undone"),
@@ -183,9 +191,9 @@ public static class ClusterCommands
         switch (request.Command)
         {
             case "create":
-                return new CreateCommand(request, log).Run();
+                return new ChangesCommand(request, log).After(new CreateCommand(request, log).Run);
             case "scale" or "shrink":
-                return new ScaleCommand(request, log).Run();
+                return new ChangesCommand(request, log).After(new ScaleCommand(request, log).Run);
             case "help":
                 log.Console.Write(Help(log.Form));
                 return 0;

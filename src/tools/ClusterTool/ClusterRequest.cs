@@ -39,7 +39,25 @@ public sealed record ClusterRequest
     /// <summary>Whether the shards of a new cluster are durable.</summary>
     public bool Durable { get; init; }
 
-    /// <summary>For how long nodes keep the log of changes, as it was typed.</summary>
+    /// <summary>Whether create and scale end by switching the log of changes on.</summary>
+    public bool LogsChanges { get; init; }
+
+    /// <summary>Whether backup keeps its directory current until it is stopped.</summary>
+    public bool Continuous { get; init; }
+
+    /// <summary>The time between its snapshots, as it was typed.</summary>
+    public string? SnapshotEvery { get; init; }
+
+    /// <summary>The time to which restore goes back, as it was typed.</summary>
+    public string? Until { get; init; }
+
+    /// <summary>Whether restore goes back to just before the last flush.</summary>
+    public bool BeforeFlush { get; init; }
+
+    /// <summary>The glob of the keys that restore puts back into a running cluster; null for a restore of all keys.</summary>
+    public string? Pattern { get; init; }
+
+    /// <summary>For how long nodes keep the log of changes, or a continuous backup its history, as it was typed.</summary>
     public string? MaxAge { get; init; }
 
     /// <summary>How much each node keeps of it.</summary>
@@ -51,7 +69,7 @@ public sealed record ClusterRequest
     /// <summary>Whether rebalance counts the slot of a key group as one like any other, whatever its bytes.</summary>
     public bool CountsSlotsAlike { get; init; }
 
-    /// <summary>Whether key-groups deletes the keys that would get another slot.</summary>
+    /// <summary>Whether key-groups deletes the keys that would get another slot, and restore those that only the cluster has.</summary>
     public bool DeleteKeys { get; init; }
 
     /// <summary>Whether restore copies only the keys that have another slot in the cluster than in the backup.</summary>

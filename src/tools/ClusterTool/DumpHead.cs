@@ -1,5 +1,6 @@
 using System;
 using System.Buffers.Binary;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
@@ -17,13 +18,26 @@ namespace Hexad.ClusterTool;
 public sealed class DumpHead(Func<byte> next)
 {
     private const byte Function = 0xF5, ModuleAux = 0xF7, Aux = 0xFA, End = 0xFF;
-    private const int MagicBytes = 9, ChecksumBytes = 8, MaxBytes = 256 << 20;
+    private const int MagicBytes = 9, ChecksumBytes = 8, MaxBytes = 256 << 20, MaxTextBytes = 1 << 20;
     private const int FloatTag = 3, DoubleTag = 4, StringTag = 5, Compressed = 3;
 
     private readonly System.Buffers.ArrayBufferWriter<byte> _taken = new();
 
     /// <summary>The key groups that the head has named.</summary>
     public KeyGroups KeyGroups { get; private set; } = KeyGroups.None;
+
+    /// <summary>The AUX fields that the head has named; empty for one that is a number, or too long.</summary>
+    public Dictionary<string, string> Fields { get; } = [];
+
+    /// <summary>Reads the head of an RDB file.</summary>
+    /// <exception cref="InvalidDataException">It is too long.</exception>
+    public static DumpHead Of(string file)
+    {
+        using var reader = new BinaryReader(File.OpenRead(file));
+        var head = new DumpHead(reader.ReadByte);
+        head.Read();
+        return head;
+    }
 
     /// <summary>The key groups of an RDB file, or of the append-only file in a directory. Loading reports a damaged file.</summary>
     public static KeyGroups KeyGroupsOf(string path)
@@ -33,11 +47,7 @@ public sealed class DumpHead(Func<byte> next)
             string? name = DumpServer.ManifestIn(path) is not { } manifest ? path : File.ReadLines(manifest)
                 .Select(line => line.Split(' ') is ["file", var file, _, _, "type", "b", ..] ? Path.Combine(path, file) : null)
                 .FirstOrDefault(static file => file is not null);
-            if (name is null) return KeyGroups.None;
-            using var reader = new BinaryReader(File.OpenRead(name));
-            var head = new DumpHead(reader.ReadByte);
-            head.Read();
-            return head.KeyGroups;
+            return name is null ? KeyGroups.None : Of(name).KeyGroups;
         }
         catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException)
         {
@@ -52,8 +62,8 @@ public sealed class DumpHead(Func<byte> next)
         Take(MagicBytes);
         for (byte kind; (kind = Take(1)[0]) is Function or ModuleAux or Aux;)
         {
-            if (kind == Aux) SkipString();
-            if (kind == ModuleAux) SkipModule();
+            if (kind == Aux) Fields[TakeText()] = TakeText();
+            else if (kind == ModuleAux) SkipModule();
             else SkipString();
         }
 
@@ -77,12 +87,24 @@ public sealed class DumpHead(Func<byte> next)
         if (KeyGroups.TryParse(Encoding.Latin1.GetString(Take(Length(out _))), out KeyGroups? groups, out _)) KeyGroups = groups;
     }
 
-    private void SkipString()
+    private string TakeText()
     {
+        ReadOnlySpan<byte> bytes = TakeString(out ulong expandedLength);
+        byte[] expanded = new byte[Math.Min(expandedLength, MaxTextBytes)];
+        return Encoding.Latin1.GetString(expandedLength == 0 ? bytes : Lzf.TryExpand(bytes, expanded) ? expanded : []);
+    }
+
+    private void SkipString() => TakeString(out _);
+
+    // Returns nothing for a number.
+    private ReadOnlySpan<byte> TakeString(out ulong expandedLength)
+    {
+        expandedLength = 0;
         ulong length = Length(out bool isEncoded);
-        if (isEncoded && length == Compressed) (length, _) = (Length(out _), Length(out _));
-        else if (isEncoded) length = 1ul << (int)length;
-        Take(length);
+        bool isNumber = isEncoded && length != Compressed;
+        if (isEncoded) (length, expandedLength) = isNumber ? (1ul << (int)length, 0) : (Length(out _), Length(out _));
+        ReadOnlySpan<byte> bytes = Take(length);
+        return isNumber ? [] : bytes;
     }
 
     private ulong Length(out bool isEncoded)

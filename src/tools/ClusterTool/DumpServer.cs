@@ -1,6 +1,8 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
+using System.Linq;
 using System.Threading;
 using Hexad.Client;
 
@@ -15,29 +17,15 @@ internal sealed class DumpServer : IDisposable
     private const int LookEveryMs = 50;
     private const int LogEndBytes = 2000;
 
-    // $0 is the program, $1 its folder, the rest are its arguments. The pipe to the standard input closes when this process ends.
-    private const string Launch = """
-        exec 2>/dev/null
-        trap '' INT
-        folder=$1; shift
-        "$0" "$@" </dev/null >/dev/null 2>&1 &
-        server=$!
-        exec 3<&0
-        { cat <&3; kill -9 $server; rm -rf "$folder"; } >/dev/null 2>&1 &
-        wait $server
-        """;
-
-    private readonly string _folder = Directory.CreateTempSubdirectory("hexad-restore-").FullName;
+    private readonly ScratchFolder _scratch;
+    private readonly string _folder;
     private readonly Process _process;
 
-    private DumpServer(string file, int databases)
+    private DumpServer(ScratchFolder scratch, string file, string? changes, int databases)
     {
-        (string program, string[] leading) = Invocation.Server;
-        var start = new ProcessStartInfo("/bin/sh") { RedirectStandardInput = true, UseShellExecute = false };
-        string[] options = ["--port", "0", "--unixsocket", Socket, "--save", "", .. Provide(file), "--logfile", LogFile,
-            "--databases", databases.ToString(), "--dir", _folder];
-        foreach (string word in (string[])["-c", Launch, program, _folder, .. leading, .. options]) start.ArgumentList.Add(word);
-        _process = Process.Start(start)!;
+        (_scratch, _folder) = (scratch, scratch.Root);
+        _process = scratch.StartServer(["--port", "0", "--unixsocket", Socket, "--save", "", "--logfile", LogFile,
+            "--databases", databases.ToString(), "--dir", _folder, .. changes is null ? Provide(file) : Provide(file, changes)]);
     }
 
     private string Socket => Path.Combine(_folder, "socket");
@@ -48,23 +36,29 @@ internal sealed class DumpServer : IDisposable
     public static string? ManifestIn(string path) =>
         Directory.Exists(path) && Directory.GetFiles(path, "*.manifest", new EnumerationOptions()) is [string manifest] ? manifest : null;
 
-    /// <summary>Loads a file and connects to the server; null after an error, which is printed.</summary>
-    public static DumpServer? Load(string file, int databases, ClusterLog log, out ClusterNode? node)
+    /// <summary>What its log says about commands of <c>changes</c> that have failed.</summary>
+    public IEnumerable<string> Failures => File.ReadLines(LogFile).Select(static line => line.Split("== CRITICAL == ", 2))
+        .Where(static parts => parts.Length == 2).Select(static parts => parts[1]);
+
+    /// <summary>Loads a file, and the commands that follow it, and connects; null after an error, which is printed.</summary>
+    public static DumpServer? Load(string file, int databases, ClusterLog log, out ClusterNode? node, string? changes = null)
     {
         node = null;
         if (OperatingSystem.IsWindows())
         {
-            log.Bad($"[ERR] {file} cannot be loaded on Windows: the temporary server needs /bin/sh. Run this command in WSL.");
+            log.Bad($"[ERR] {file} cannot be loaded on Windows: the temporary server needs a Unix socket. Run this command in WSL.");
             return null;
         }
 
         DumpServer server;
+        ScratchFolder? scratch = null;
         try
         {
-            server = new DumpServer(file, databases);
+            server = new DumpServer(scratch = new ScratchFolder(), file, changes, databases);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
+            scratch?.Dispose();
             log.Bad($"[ERR] {file} cannot be loaded: {e.Message}");
             return null;
         }
@@ -84,12 +78,7 @@ internal sealed class DumpServer : IDisposable
         return null;
     }
 
-    public void Dispose()
-    {
-        _process.StandardInput.Close();
-        _process.WaitForExit();
-        _process.Dispose();
-    }
+    public void Dispose() => _scratch.Dispose();
 
     // Returns the options that load it. A server creates a lock file beside its dump, and writes to its append-only file.
     private string[] Provide(string path)
@@ -103,6 +92,18 @@ internal sealed class DumpServer : IDisposable
         string copy = Directory.CreateDirectory(Path.Combine(_folder, "appendonlydir")).FullName;
         foreach (string file in Directory.GetFiles(path)) File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
         return ["--appendonly", "yes", "--appendfilename", Path.GetFileNameWithoutExtension(manifest)];
+    }
+
+    // As an append-only file, in which nothing expires before its end. The server writes only to the last file.
+    private string[] Provide(string dump, string changes)
+    {
+        string folder = Directory.CreateDirectory(Path.Combine(_folder, "appendonlydir")).FullName;
+        File.CreateSymbolicLink(Path.Combine(folder, "replay.1.base.rdb"), Path.GetFullPath(dump));
+        File.CreateSymbolicLink(Path.Combine(folder, "replay.1.incr.aof"), changes);
+        File.WriteAllText(Path.Combine(folder, "replay.2.incr.aof"), "");
+        File.WriteAllText(Path.Combine(folder, "replay.manifest"),
+            "file replay.1.base.rdb seq 1 type b\nfile replay.1.incr.aof seq 1 type i\nfile replay.2.incr.aof seq 2 type i\n");
+        return ["--appendonly", "yes", "--appendfilename", "replay", "--appendfsync", "no", "--auto-aof-rewrite-percentage", "0"];
     }
 
     private bool IsLoaded()

@@ -16,20 +16,39 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 {
     private const int DefaultDatabases = 16;
     private readonly PlanRun _run = new(request, log);
+    private Replay? _replay;
 
     /// <summary>Whether <c>only-slots</c> refers to the key groups of the files, and not to those of the cluster.</summary>
     public bool AreSlotsOfSource { get; init; }
+
+    // The option for the same time in another command.
+    private string Time => _replay is null ? "" : $" {log.Option("until")} {StreamPosition.EndOf(_replay.Stamp)}";
 
     /// <summary>Returns the exit code.</summary>
     public int Run(Endpoint endpoint, string path)
     {
         if (ChosenSlots() is not { } slots) return 1;
         log.Step($">>> Restoring {path} to cluster {endpoint.Host}:{endpoint.Port}");
+        var history = new HistoryFolder(path);
+        if (!history.Exists && request is { Until: null, BeforeFlush: false }) return Run(endpoint, path, slots);
+        using (_replay = new RestoreTime(request, log, history).Prepare())
+        {
+            int exitCode = _replay is null ? 1 : Run(endpoint, path, slots);
+            if (_replay is not { Failures.Count: > 0 }) return exitCode;
+            log.Bad($"[ERR] Changes could not be replayed, so their keys may have wrong values:\n{string.Join('\n', _replay.Failures)}");
+            return 1;
+        }
+    }
+
+    private int Run(Endpoint endpoint, string path, SlotSet slots)
+    {
         if (CheckedDumps(path, slots, out bool isComplete) is not { } dumps) return 1;
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !TransferCommands.CanTakeKeys(map, log, request, quiet: true)) return 1;
         foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
-        if (request.OnlyDefinitions) return RestoreDefinitions(map, path, dumps);
+        if (request.OnlyDefinitions) return RestoreDefinitions(map, path, dumps.FindAll(static dump => dump.HasDefinitions));
+        if (request.Pattern is not null)
+            return new PatternRestore(request, map, log, (dump, action) => WithLoaded(map, dump, action)).Run(path, dumps, isComplete);
         KeyGroups saved = dumps.Count == 0 ? KeyGroups.None : DumpHead.KeyGroupsOf(dumps[0].File);
         if (GroupState.Of(map.Nodes[0]) is not { } cluster || Adoption(map, cluster, saved) is not { } adoption) return 1;
         KeyGroups groups = adoption.Length > 0 ? saved : cluster.Groups;
@@ -47,28 +66,29 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     {
         (string path, string address) = (source.Path, map.Nodes[0].Address);
         WarnOfWhatIsUndone();
-        string[] key = [map.Identity, Path.GetFullPath(path), .. request.OnlySlots is null ? (string[])[] : [request.OnlySlots]];
+        string[] key = [map.Identity, Path.GetFullPath(path) + Time, .. request.OnlySlots is null ? (string[])[] : [request.OnlySlots]];
         var state = new StateFile(request, log, key);
+        if (_replay is not null && !state.Exists && !MayMix(map)) return 1;
         var import = new KeyImport(request, map, log, _run)
         {
             KeepsExisting = state.Exists || request.OnlyMissing || request.OnlyRegrouped,
             KeepsDeadlines = true,
         };
-        var shared = new RestoredDefinitions(request, map, log, path, IsOfOneShard(path));
+        var shared = new RestoredDefinitions(request, map, log, Invocation.Word(path) + Time, IsOfOneShard(path));
         var evictions = new Evictions(map);
         string which = request.OnlySlots is null ? "" : $" in slots {Layout.Text(slots, brackets: false)}";
         IEnumerable<PlanStep> steps = source.Dumps.Select(dump => new PlanStep("restore",
             $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {map.Masters.Count()} masters", () =>
             {
                 import.IsWanted = Selection(slots, DumpHead.KeyGroupsOf(dump.File), groups);
-                return Restore(map, dump.File, import, shared, state);
+                return Restore(map, dump, import, shared, state);
             })
         {
             Facts = [("file", dump.File), ("keys", dump.Keys)],
             Size = dump.Keys,
         });
         if (!Preview(map, source.Dumps, shared)) return 1;
-        int exitCode = _run.Run(new Plan([.. adoption, .. steps]) { Unit = "keys" });
+        int exitCode = _run.Run(new Plan([.. adoption, .. steps, .. new ChangesCommand(request, log).NewEra(map)]) { Unit = "keys" });
         if (request.DryRun) return exitCode;
         long evicted = evictions.Count();
         if (exitCode != 0)
@@ -85,6 +105,16 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         }
 
         return Report(import, address, source, evicted, shared.LacksLibrary);
+    }
+
+    // Keys that were written later would make it the data of no time.
+    private bool MayMix(ClusterMap map)
+    {
+        if (request.Replace || request.OnlyMissing || request.OnlyRegrouped || request.OnlySlots is not null) return true;
+        if (map.Masters.All(static master => master.CountKeys() == 0)) return true;
+        log.Bad("[ERR] A restore to a time needs a cluster without keys. Nothing was changed. To bring the missing keys back into this "
+            + $"one, add {log.Option("only-missing")}. To choose keys and see what would change, add {log.Option("pattern")} GLOB.");
+        return false;
     }
 
     private Func<byte[], bool> Selection(SlotSet slots, KeyGroups saved, KeyGroups groups)
@@ -116,16 +146,17 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 
     // A dry run shows what would become of the definitions that the cluster has.
     private bool Preview(ClusterMap map, List<BackupDump> dumps, RestoredDefinitions shared) =>
-        !request.DryRun || dumps.Count == 0 || !shared.AreOnCluster || WithLoaded(map, dumps[0].File, (dump, _) => shared.TakeFrom(dump));
+        !request.DryRun || dumps.Find(static dump => dump.HasDefinitions) is not { } first || !shared.AreOnCluster
+        || WithLoaded(map, first, (dump, _) => shared.TakeFrom(dump));
 
     // Every shard has all definitions, but a dump may have missed a change that the others have.
     private int RestoreDefinitions(ClusterMap map, string path, List<BackupDump> dumps)
     {
-        var shared = new RestoredDefinitions(request, map, log, path, isOfOneShard: false);
+        var shared = new RestoredDefinitions(request, map, log, Invocation.Word(path) + Time, isOfOneShard: false);
         if (!Preview(map, dumps, shared)) return 1;
         int exitCode = _run.Run(new Plan([.. dumps.Select(dump => new PlanStep("definitions",
             $"Create the search indexes and function libraries of {dump.File} that the cluster lacks",
-            () => WithLoaded(map, dump.File, (source, _) => shared.TakeFrom(source))) { Facts = [("file", dump.File)] })]));
+            () => WithLoaded(map, dump, (source, _) => shared.TakeFrom(source))) { Facts = [("file", dump.File)] })]));
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (shared.LacksLibrary) log.Bad($"[ERR] Not all function libraries of {path} have been restored.");
         else log.Good($"[OK] Restored the definitions from {path}.");
@@ -148,6 +179,10 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             log.Refuse($"[ERR] {log.Option("only-definitions")} copies no keys, so it takes no {log.Option("only-slots")}.");
         else if (request.RegroupedBy is { } groups && !KeyGroups.TryParse(groups, out _, out string? error))
             log.Refuse($"[ERR] {log.Option("regrouped-by")} takes key groups. {error}.");
+        else if (request is { Pattern: not null } and ({ OnlyDefinitions: true } or { OnlySlots: not null } or { OnlyRegrouped: true }))
+            log.Refuse($"[ERR] {log.Option("pattern")} alone chooses the keys. It takes no slots, groups or definitions.");
+        else if (request is { DeleteKeys: true } and ({ Pattern: null } or { OnlyMissing: true }))
+            log.Refuse($"[ERR] {log.Option("delete-keys")} needs {log.Option("pattern")}, and takes no {log.Option("only-missing")}.");
         else return slots;
         return null;
     }
@@ -163,7 +198,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             return [new BackupDump(path, 0, slots)];
         }
 
-        List<BackupDump>? dumps = File.Exists(path) ? [new BackupDump(path, 0, slots)] : new BackupFolder(path).Read(out unreadable);
+        List<BackupDump>? dumps = _replay is not null ? [.. _replay.Dumps]
+            : File.Exists(path) ? [new BackupDump(path, 0, slots)] : new BackupFolder(path).Read(out unreadable);
         if (request.OnlySlots is not null) dumps?.RemoveAll(dump => !dump.Slots.Overlaps(slots.Bits));
         List<string> faults = dumps is null ? [unreadable] : [.. dumps.Select(BackupFolder.FaultOf).OfType<string>()];
         foreach (string fault in faults) log.Bad($"[ERR] {fault}");
@@ -223,7 +259,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         string slots = request.OnlySlots is null ? "" : $" {log.Option("only-slots")} {request.OnlySlots}";
         string regrouped = request.RegroupedBy is { } groups ? $" {log.Option("regrouped-by")} {Invocation.Word(groups)}"
             : request.OnlyRegrouped ? $" {log.Option("only-regrouped")}" : "";
-        return log.Commands.Tool($"restore {address} {Invocation.Word(path)}{slots}{regrouped} {log.Option(option)}");
+        return log.Commands.Tool($"restore {address} {Invocation.Word(path)}{Time}{slots}{regrouped} {log.Option(option)}");
     }
 
     // The file may be the newer one: that of a member which returns after a backup has been restored.
@@ -234,13 +270,15 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             + Repetition(address, path, "replace"));
 
     /// <summary>Runs an action with a temporary server that has loaded a file, and with its databases that have keys.</summary>
-    private bool WithLoaded(ClusterMap map, string file, Func<ClusterNode, List<int>, bool> action)
+    private bool WithLoaded(ClusterMap map, BackupDump dump, Func<ClusterNode, List<int>, bool> action)
     {
-        log.Step($">>> Loading {file}");
+        string file = dump.File;
+        log.Step($">>> Loading {file}{(dump.Changes is null ? "" : " and the changes after it")}");
         int most = map.Masters.Min(static master => master.Databases() ?? 0);
         if (most == 0) return false;
-        using DumpServer? server = DumpServer.Load(file, Math.Max(DefaultDatabases, most), log, out ClusterNode? source);
+        using DumpServer? server = DumpServer.Load(file, Math.Max(DefaultDatabases, most), log, out ClusterNode? source, dump.Changes);
         if (server is null) return false;
+        _replay?.Failures.UnionWith(server.Failures);
         using (source)
         {
             source!.SetTimeout(2 * request.TimeoutMs);
@@ -253,9 +291,10 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         }
     }
 
-    private bool Restore(ClusterMap map, string file, KeyImport import, RestoredDefinitions shared, StateFile state)
+    private bool Restore(ClusterMap map, BackupDump dump, KeyImport import, RestoredDefinitions shared, StateFile state)
     {
-        if (WithLoaded(map, file, (source, databases) => shared.TakeFrom(source) && import.Run(source, databases, state))) return true;
+        Func<ClusterNode, bool> define = dump.HasDefinitions ? shared.TakeFrom : SearchDefinitions.DropFrom;
+        if (WithLoaded(map, dump, (source, databases) => define(source) && import.Run(source, databases, state))) return true;
         if (!import.FoundExisting) return false;
         log.Bad($"The cluster has this key already, and its value may be newer. To keep such keys, add {log.Option("only-missing")}. "
             + $"After the loss of a shard, also name its slots with {log.Option("only-slots")}, so that other shards do not get deleted "

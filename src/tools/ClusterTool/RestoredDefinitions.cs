@@ -15,7 +15,8 @@ using Hexad.Core;
 namespace Hexad.ClusterTool;
 
 /// <summary>Is created before the first key is restored. In a dry run, it only prints its warnings.</summary>
-internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map, ClusterLog log, string path, bool isOfOneShard)
+/// <remarks><paramref name="source"/> names the backup as in a command line.</remarks>
+internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map, ClusterLog log, string source, bool isOfOneShard)
 {
     private readonly bool _hasKeys = map.Masters.Any(static master => master.CountKeys() != 0);
     private readonly HashSet<string> _warnings = [];
@@ -27,7 +28,7 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
     public bool LacksLibrary { get; private set; }
 
     /// <summary>The command that creates the missing definitions.</summary>
-    public string Command => log.Commands.Tool($"restore {map.Nodes[0].Address} {Invocation.Word(path)} {log.Option("only-definitions")}");
+    public string Command => log.Commands.Tool($"restore {map.Nodes[0].Address} {source} {log.Option("only-definitions")}");
 
     /// <summary>Whether the cluster has definitions that those of a backup could meet.</summary>
     public bool AreOnCluster => map.Masters.Any(static master => LibrariesOn(master).Count > 0 || SearchDefinitions.AreOn(master));

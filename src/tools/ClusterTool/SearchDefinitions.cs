@@ -32,9 +32,11 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
         (source.TryRequest(out Reply list, out _, List) || source.TryRequest(out list, out _, "FT._LIST")) && list.Elements.Count > 0;
 
     /// <summary>Takes them from a temporary server, and drops its indexes: a TEMPORARY one would delete keys that wait there.</summary>
-    public bool MoveFrom(ClusterNode dump) => dump.Ask(out Reply commands, List) && dump.Ask(out Reply names, "FT._LIST")
-        && dump.CallAll([.. names.Elements.Select(static name => new[] { "FT.DROPINDEX"u8.ToArray(), name.Bytes })]) is not null
-        && Create(commands);
+    public bool MoveFrom(ClusterNode dump) => dump.Ask(out Reply commands, List) && DropFrom(dump) && Create(commands);
+
+    /// <summary>Only drops them.</summary>
+    public static bool DropFrom(ClusterNode dump) => dump.Ask(out Reply names, "FT._LIST")
+        && dump.CallAll([.. names.Elements.Select(static name => new[] { "FT.DROPINDEX"u8.ToArray(), name.Bytes })]) is not null;
 
     /// <summary>Copies them from a running server. Returns false after an error of the cluster, and warns of one of the source.</summary>
     public bool CopyFrom(ClusterNode source)

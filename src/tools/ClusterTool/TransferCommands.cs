@@ -145,6 +145,13 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     public int Backup(Endpoint endpoint, string folder)
     {
         if (!IsUsable(folder)) return 1;
+        if (request.Continuous) return new ContinuousBackup(request, log, endpoint, new HistoryFolder(folder)).Run();
+        if ((request.MaxAge ?? request.SnapshotEvery) is not null || new HistoryFolder(folder).Exists)
+        {
+            log.Refuse($"[ERR] This directory or these options are those of a continuous backup. Add {log.Option("continuous")}.");
+            return 1;
+        }
+
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !StandbyGuard.MayBackUp(map, log)) return 1;
         if (request.DryRun) return Backup(map, folder);
@@ -282,7 +289,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>backup-check folder — see <see cref="BackupCheck"/>; returns the exit code.</summary>
-    public int CheckBackup(string folder) => IsUsable(folder) ? new BackupCheck(log).Run(folder) : 1;
+    public int CheckBackup(string folder) => !IsUsable(folder) ? 1
+        : new HistoryFolder(folder) is { Exists: true } history ? new HistoryCheck(history, log).Run() : new BackupCheck(log).Run(folder);
 
     /// <summary>restore host:port path — see <see cref="RestoreCommand"/>; returns the exit code.</summary>
     public int Restore(Endpoint endpoint, string folder) => IsUsable(folder) ? new RestoreCommand(request, log).Run(endpoint, folder) : 1;

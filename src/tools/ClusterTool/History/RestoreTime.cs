@@ -1,0 +1,73 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>Finds the stamp that <c>until</c> or <c>before-flush</c> means, and says what it has understood.</summary>
+internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, HistoryFolder history)
+{
+    private const int ListedFlushCount = 10;
+
+    /// <summary>
+    /// The last stamp before a time, or before the change with a position; null for other text. The other changes of that stamp may be
+    /// parts of the same transaction.
+    /// </summary>
+    public static long? StampBefore(string text) =>
+        // "2026-03" is no position.
+        StreamPosition.Parse(text.Trim()) is { Stamp: > int.MaxValue } position ? position.WholeStamp : TimeText.UnixMsOf(text) - 1;
+
+    /// <summary>Checks all files that the restore needs, and prepares their replay; null after an error, which is printed.</summary>
+    public Replay? Prepare()
+    {
+        Replay? replay = null;
+        try
+        {
+            if (!history.Exists) throw new InvalidDataException($"{history.Root} is not the directory of a continuous backup.");
+            HistoryIndex index = history.ReadIndex();
+            long stamp = Choose(index);
+            log.Line($"The data until {TimeText.Of(stamp + 1)}, which is position {StreamPosition.EndOf(stamp)}.");
+            if (index.Find(stamp) is not var (span, snapshot)) throw Uncovered(index, "The backup does not cover that time.");
+            replay = new Replay(stamp);
+            log.Line($"That is {history.FolderOf(snapshot)} and {replay.Fill(history, span, snapshot)} later writes.");
+            log.Report.Results.Add([("until", TimeText.Of(stamp + 1)), ("position", StreamPosition.EndOf(stamp))]);
+            return replay;
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            replay?.Dispose();
+            log.Bad($"[ERR] {e.Message}\nNothing was changed.");
+            return null;
+        }
+    }
+
+    private static InvalidDataException Uncovered(HistoryIndex index, string text) => new($"{text} It covers "
+        + $"{string.Join(",\nand ", index.Covering.Select(static span => $"the times {span.Times}").DefaultIfEmpty("no time yet"))}.");
+
+    private long Choose(HistoryIndex index)
+    {
+        if (request.BeforeFlush == request.Until is not null)
+            throw Uncovered(index, $"A continuous backup needs either {log.Option("until")} TIME or {log.Option("before-flush")}.");
+        if (request.Until is not { } text) return LastFlush(index).Stamp - 1;
+        if (text.Trim().ToLowerInvariant() is "latest" or "now")
+            return index.Covering.LastOrDefault()?.Last ?? throw new InvalidDataException("The backup covers no time yet.");
+        return StampBefore(text) ?? throw new InvalidDataException($"'{text}' is no time. It can be latest, a position, {TimeText.Forms}.");
+    }
+
+    private Flush LastFlush(HistoryIndex index)
+    {
+        List<Flush> flushes = [.. index.Spans.Reverse().SelectMany(span =>
+            Flush.In(history.Read(span, span.Snapshots[0].Start, long.MaxValue, wantsOnlyFlushes: true))).Take(ListedFlushCount)];
+        if (flushes.Count == 0) throw Uncovered(index, "The backup has no flush.");
+        log.Line($"The last flushes, each with the position that {log.Option("until")} takes to stop before it:");
+        foreach ((long stamp, int? database, var slots) in Enumerable.Reverse(flushes))
+        {
+            log.Line($"  {TimeText.Of(stamp)}  {StreamPosition.EndOf(stamp - 1)}  {(database is null ? "flushall" : $"flushdb {database}")}"
+                + $" in {(slots.Count == Layout.SlotCount ? "all" : slots.Count)} slots");
+        }
+
+        return flushes[0];
+    }
+}

@@ -1,0 +1,184 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+using Hexad.ClusterTool;
+using Hexad.Wire.Bus;
+using Xunit;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>The directory of a continuous backup, and the order of a replay, without a cluster.</summary>
+public sealed class HistoryTests : IDisposable
+{
+    private readonly HistoryFolder _folder = new(Directory.CreateTempSubdirectory("hexad-history-").FullName);
+
+    public void Dispose() => Directory.Delete(_folder.Root, recursive: true);
+
+    [Fact]
+    public void Each_changed_missing_or_swapped_part_of_the_changes_is_noticed()
+    {
+        using (HistoryWriter writer = Begin())
+        {
+            for (int stamp = 11; stamp <= 16; stamp++)
+            {
+                Append(writer, stamp);
+                if (stamp is 12 or 14) Snapshot(writer, stamp);
+            }
+
+            writer.Commit();
+        }
+
+        Assert.Equal([11, 12, 13, 14, 15, 16], Stamps());
+        foreach (string file in Directory.GetFiles(_folder.Root, "changes-*"))
+        {
+            byte[] whole = File.ReadAllBytes(file);
+            for (int i = 0; i < whole.Length; i++)
+            {
+                Refused(file, whole[..i]);
+                Refused(file, [.. whole[..i], (byte)(whole[i] ^ 1), .. whole[(i + 1)..]]);
+            }
+
+            File.Delete(file);
+            Assert.Equal($"{file} is missing.", Assert.Throws<InvalidDataException>(Stamps).Message);
+            File.WriteAllBytes(file, whole);
+        }
+
+        Refused(_folder.SegmentOf(2), File.ReadAllBytes(_folder.SegmentOf(3)));
+        Assert.Equal([11, 12], Stamps(through: 12));
+
+        void Refused(string file, byte[] bytes)
+        {
+            File.WriteAllBytes(file, bytes);
+            Assert.Contains(file, Assert.Throws<InvalidDataException>(Stamps).Message);
+        }
+    }
+
+    [Fact]
+    public void After_a_crash_the_writer_goes_on_from_its_last_commit()
+    {
+        using (HistoryWriter crashed = Begin())
+        {
+            Append(crashed, 11);
+            crashed.Commit();
+            Append(crashed, 12);
+            crashed.BeginSnapshot();
+            Append(crashed, 13);
+        }
+
+        Assert.Equal([11], Stamps());
+        using var writer = new HistoryWriter(_folder);
+        writer.Resume();
+        Assert.False(File.Exists(_folder.SegmentOf(2)));
+        Assert.False(writer.TryAddSnapshot(13));
+        Append(writer, 14);
+        writer.Commit();
+        Assert.Equal([11, 14], Stamps());
+    }
+
+    [Fact]
+    public void A_directory_that_has_lost_its_index_is_left_as_it_is()
+    {
+        Begin().Dispose();
+        File.Delete(Path.Combine(_folder.Root, "history.txt"));
+        Assert.Contains("history.txt is missing", Assert.Throws<InvalidDataException>(() => new HistoryWriter(_folder)).Message);
+        Assert.Equal(2, Directory.GetFileSystemEntries(_folder.Root).Length);
+    }
+
+    [Fact]
+    public void The_index_may_get_other_line_ends_but_no_other_content()
+    {
+        Begin().Dispose();
+        string file = Path.Combine(_folder.Root, "history.txt"), text = File.ReadAllText(file);
+        File.WriteAllText(file, "\uFEFF" + text.ReplaceLineEndings("\r\n") + "\r\n");
+        Assert.Equal(text, $"{_folder.ReadIndex()}");
+        Assert.Contains("Use a newer release", Refusal(text.Replace("history 1", "history 2", StringComparison.Ordinal)));
+        Assert.Contains("checksum", Refusal(text.Replace("span 7", "span 8", StringComparison.Ordinal)));
+        Assert.All(Enumerable.Range(0, text.Length - 1), length => Assert.Contains("is damaged", Refusal(text[..length])));
+
+        static string Refusal(string text) => Assert.Throws<InvalidDataException>(() => HistoryIndex.Parse(text)).Message;
+    }
+
+    [Fact]
+    public void The_retention_keeps_what_its_oldest_time_needs_whatever_the_clock_says()
+    {
+        using HistoryWriter writer = Begin();
+        Append(writer, 20);
+        Snapshot(writer, 20);
+        Append(writer, 30);
+        Assert.False(writer.Keep(ageMs: 11, nowMs: 1000));
+        Assert.False(writer.Keep(ageMs: 10, nowMs: 29));
+        Assert.True(writer.Keep(ageMs: 10, nowMs: 30));
+        Assert.Equal(["changes-00000002.bin", "history.txt", "snapshot-00000002"], Names());
+        writer.EndSpan();
+        writer.BeginSpan(era: 8, StreamPosition.EndOf(100));
+        Snapshot(writer, 110);
+        Assert.False(writer.Keep(ageMs: 10, nowMs: 1000));
+        Assert.Equal([false, true, true, false, false], ((long[])[19, 20, 30, 31, 100]).Select(it => writer.Index.Find(it) is not null));
+        Append(writer, 110);
+        Assert.True(writer.Keep(ageMs: 10, nowMs: 1000));
+        Assert.Equal(["changes-00000003.bin", "history.txt", "snapshot-00000003"], Names());
+
+        IEnumerable<string?> Names() => Directory.GetFileSystemEntries(_folder.Root).Select(Path.GetFileName).Order(StringComparer.Ordinal);
+    }
+
+    [Fact]
+    public void The_slots_of_a_stamp_are_flushed_together_between_their_writes()
+    {
+        using var file = new MemoryStream();
+        var replay = new ShardReplay(file, SlotSet.Parse("1-3", ',')!);
+        StoredChange[] changes =
+        [
+            Write(5, 1, "a"), Flushed(5, 1), Write(5, 1, "b"), Flushed(5, 2), Write(5, 3, "c"), Flushed(5, 3), Write(6, 1, "d"),
+            Flushed(7, 2, database: 4), Write(7, 2, "e"), Flushed(7, 2), Flushed(7, 3, database: 4),
+        ];
+        Array.ForEach(changes, replay.Add);
+        replay.EndStamp();
+        Assert.Equal("SELECT 0 a c FLUSHALL b d SELECT 4 CLUSTER SYNCSLOTS FLUSHED 4 2-3 SELECT 0 e CLUSTER SYNCSLOTS FLUSHED ALL 2",
+            string.Join(' ', Encoding.ASCII.GetString(file.ToArray()).Split("\r\n").Where(static line => line is [not ('*' or '$'), ..])));
+    }
+
+    [Fact]
+    public void A_flush_begins_on_its_first_shard_and_takes_no_part_of_another()
+    {
+        StoredChange[] changes =
+        [
+            Flushed(1000, 3), Flushed(100_000, 1), Flushed(100_010, 2), Write(100_011, 1, "a"), Flushed(100_012, 1, database: 4),
+            Flushed(100_020, 3), Flushed(100_030, 1),
+        ];
+        Assert.Equal([(100_010, null, 3), (100_012, 4, 1), (100_000, null, 1), (1000, null, 1)],
+            Flush.In(changes).Select(static flush => ((int)flush.Stamp, flush.Database, flush.Slots.Count)));
+    }
+
+    private static StoredChange Write(long stamp, int slot, string name) =>
+        new(stamp, slot, 0, ChangeKind.Write, StoredChange.Encode(Encoding.ASCII.GetBytes(name)));
+
+    private static StoredChange Flushed(long stamp, int slot, int? database = null) =>
+        new(stamp, slot, database ?? 0, database is null ? ChangeKind.FlushAll : ChangeKind.FlushDatabase, []);
+
+    private static void Append(HistoryWriter writer, long stamp) => writer.Append([Write(stamp, 1, "a")], StreamPosition.EndOf(stamp));
+
+    private HistoryWriter Begin()
+    {
+        var writer = new HistoryWriter(_folder);
+        writer.BeginSpan(era: 7, StreamPosition.EndOf(10));
+        Snapshot(writer, 10);
+        return writer;
+    }
+
+    private void Snapshot(HistoryWriter writer, long stamp)
+    {
+        writer.BeginSnapshot();
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(_folder.Root, "snapshot.new")).FullName, "nodes.json"), "[]");
+        Assert.True(writer.TryAddSnapshot(stamp));
+    }
+
+    private long[] Stamps() => Stamps(long.MaxValue);
+
+    private long[] Stamps(long through)
+    {
+        HistorySpan span = _folder.ReadIndex().Spans.Single();
+        return [.. _folder.Read(span, span.Snapshots[0].Start, through).Select(static change => change.Stamp)];
+    }
+}

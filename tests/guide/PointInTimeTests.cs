@@ -1,0 +1,310 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Threading;
+using System.Threading.Tasks;
+using Hexad.Client;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Guide;
+
+/// <summary>The continuous backup, and restores to a time from it.</summary>
+public sealed class PointInTimeTests : ContentsScene
+{
+    private const int AccountCount = 40, Balance = 1000;
+
+    private readonly Dictionary<ServerProcess, Endpoint> _primaryPorts = [];
+
+    private string History => Path.Combine(Folder, "history");
+
+    [Fact]
+    public void Everything_comes_back_from_before_a_flush_across_a_reshard_and_a_crash_of_the_backup()
+    {
+        ServerProcess[] source = StartLogging(3, replicas: 0), target = StartCluster(1);
+        using (var crashed = new Backup(source[0], History))
+        {
+            crashed.Await("covers the times");
+            Assert.Contains("Another backup", Tool("backup", source[0].Address, History, "--cluster-continuous").Output);
+            Fill(source);
+        }
+
+        using var backup = new Backup(source[0], History);
+        Reshard(source[0], source[1], slots: 2000);
+        string[] expected = Describe(source, isImport: false);
+        Empty(source);
+        Assert.DoesNotContain("new span", backup.Stop());
+        Assert.Contains("flushall in all slots", Succeed("restore", target[0].Address, History, "--cluster-before-flush"));
+        Assert.Equal(expected, Describe(target, isImport: false));
+
+        Empty(target);
+        Assert.Contains("It covers the times from", Tool("restore", target[0].Address, History, "--cluster-until", "1h").Output);
+        Assert.Contains("needs either", Tool("restore", target[0].Address, History).Output);
+        string segment = Directory.GetFiles(History, "changes-*").Single();
+        File.WriteAllBytes(segment, File.ReadAllBytes(segment)[..^1]);
+        Assert.Contains($"{segment} is damaged", Tool("restore", target[0].Address, History, "--cluster-until", "latest").Output);
+        Assert.Empty(Keys(target, 0));
+    }
+
+    [Fact, Trait("length", "long")]
+    public void A_flush_of_one_shard_deletes_its_keys_of_that_time_and_a_deadline_that_was_extended_none()
+    {
+        ServerProcess[] source = StartLogging(3, replicas: 0), target = StartCluster(1);
+        for (int i = 0; i < 60; i++) Call(source, i % 2, "SET", $"key:{i}", "old");
+        Call(source, 0, "FT.CREATE", "docs", "SCHEMA", "title", "TEXT");
+        Call(source, 0, "SET", "{a}extended", "value", "PX", "8000");
+        Call(source, 0, "HSET", "{a}fields", "extended", "value");
+        Call(source, 0, "HPEXPIRE", "{a}fields", "8000", "FIELDS", "1", "extended");
+        Call(source, 0, "SET", "{a}clock", "value", "PX", "8000");
+        using var backup = new Backup(source[0], History);
+        backup.Await("covers the times");
+        Assert.Equal(1, Call(source, 0, "PERSIST", "{a}extended").Integer);
+        Call(source, 0, "HPERSIST", "{a}fields", "FIELDS", "1", "extended");
+        Reshard(source[0], source[1], slots: 2700);
+        Call([source[1]], 1, "FLUSHDB");
+        for (int i = 0; i < 60; i += 2) Call(source, 0, "APPEND", $"key:{i}", "+");
+        Call([source[1]], 0, "FLUSHALL");
+        for (int i = 0; i < 60; i += 3) Call(source, i % 2, "APPEND", $"key:{i}", "new");
+        Patience.Until(() => Call(source, 0, "EXISTS", "{a}clock").Integer == 0, "the first deadline has passed");
+        backup.Stop();
+        Succeed("restore", target[0].Address, History, "--cluster-until", "latest");
+        Assert.Equal("value", Call(target, 0, "HGET", "{a}fields", "extended").Text);
+        foreach (ServerProcess[] nodes in (ServerProcess[][])[source, target]) Call(nodes, 0, "DEL", "{a}fields");
+        Assert.Equal(Strings(source), Strings(target));
+        Assert.Contains("0 {a}extended value", Strings(target));
+        Assert.Equal("docs", Call(target, 0, "FT._LIST").Elements.Single().Text);
+    }
+
+    [Fact, Trait("length", "long")]
+    public void A_pattern_changes_only_its_keys_in_a_single_shard_and_begins_no_era()
+    {
+        ServerProcess[] nodes = StartLogging(3, replicas: 2, "--cluster-single-shard", "yes");
+        ServerProcess[] primary = [nodes.Single(static node => node.Field("role", "INFO", "replication") == "master")];
+        using var backup = new Backup(nodes[0], History);
+        backup.Await("covers the times");
+        string[] writes = ["SET u:0 gone", "FLUSHALL", "MSET u:1 a u:2 b u:3 c other d", "SWAPDB 0 1", "SET u:5 e"];
+        foreach (string write in writes) Call(primary, 0, write.Split(' '));
+        string stream = nodes[0].Field("changes_stream", "INFO", "changes"), time = Now(primary[0]);
+        Call(primary, 1, "MSET", "u:2", "wrong", "u:4", "later", "other", "newer");
+        Call(primary, 1, "DEL", "u:1");
+        backup.Stop();
+        string[] restore = ["restore", nodes[0].Address, History, "--cluster-until", time, "--cluster-pattern", "u:*"];
+        Assert.Matches("1 are missing.*\"u:1\" in database 1\n  1 differ.*\"u:2\".*\n  2 are equal.*\n  1 are not in the backup, and stay",
+            Succeed([.. restore, "--cluster-dry-run"]));
+        Succeed([.. restore, "--cluster-only-missing"]);
+        Assert.Equal(["0 u:5 e", "1 other newer", "1 u:1 a", "1 u:2 wrong", "1 u:3 c", "1 u:4 later"], Strings(primary));
+        Succeed([.. restore, "--cluster-delete-keys"]);
+        Assert.Equal(["0 u:5 e", "1 other newer", "1 u:1 a", "1 u:2 b", "1 u:3 c"], Strings(primary));
+        Assert.Equal(stream, primary[0].Field("changes_stream", "INFO", "changes"));
+
+        Call(primary, 1, "DEL", "u:1");
+        Call(primary, 0, "CONFIG", "SET", "maxmemory", "1");
+        Assert.Contains("Nothing was changed. Raise maxmemory", Tool(restore).Output);
+    }
+
+    [Fact, Trait("length", "long")]
+    public void A_gap_and_a_restore_begin_spans_and_old_ones_are_dropped()
+    {
+        ServerProcess[] source = StartLogging(3, replicas: 0), target = StartCluster(1);
+        string first;
+        using (var stopped = new Backup(source[0], History))
+        {
+            stopped.Await("covers the times");
+            FillList(source, "large", megabytes: 3);
+            first = Now(source[0]);
+            stopped.Stop();
+        }
+
+        Call(source, 0, "SET", "in", "the gap");
+        string inGap = Now(source[0]);
+        Succeed("changes", source[0].Address, "purge", inGap.Split('-')[0]);
+        using (var backup = new Backup(source[0], History))
+        {
+            Assert.Contains("has a gap", backup.Await("covers the times"));
+            // The value reaches the log in parts.
+            Call(source, 0, "DEL", "large");
+            Succeed("restore", source[0].Address, History, "--cluster-until", first, "--cluster-pattern", "large");
+            string second = Now(source[0]);
+            Patience.Until(() => Tool("restore", target[0].Address, History, "--cluster-until", second).Code == 0, "it is stored");
+            Assert.Equal(48, Call(target, 0, "LLEN", "large").Integer);
+            Assert.Contains("does not cover", Tool("restore", target[0].Address, History, "--cluster-until", inGap).Output);
+            Succeed("restore", source[0].Address, History, "--cluster-until", first, "--cluster-replace");
+            Assert.Contains("The stream of changes is", backup.Await("covers the times"));
+        }
+
+        Assert.Equal(3, Succeed("backup-check", History).Split("\n  from ").Length - 1);
+        using var pruning = new Backup(source[0], History, "--cluster-max-age", "1s", "--cluster-snapshot-every", "1s");
+        Patience.Until(() => Call(source, 0, "INCR", "n").Integer > 0 && !Directory.EnumerateDirectories(History).Any(static it =>
+            it.EndsWith("-00000003", StringComparison.Ordinal)), "the first snapshot of the last span is dropped");
+        pruning.Stop();
+        Assert.Equal(1, Succeed("backup-check", History).Split("\n  from ").Length - 1);
+    }
+
+    [Fact, Trait("length", "long")]
+    public async Task Each_time_has_its_data_across_a_reshard_and_a_failover_in_two_and_in_five_shards()
+    {
+        ServerProcess[] source = StartLogging(6, replicas: 1, "--proto-max-bulk-len", "512mb", "--cluster-node-timeout", "3000");
+        ServerProcess[] Primaries() => [.. source.Where(static it => it.Runs && it.Field("role", "INFO", "replication") == "master")];
+        using var backup = new Backup(source[0], History, "--cluster-snapshot-every", "8s");
+        string[] accounts = [.. Enumerable.Range(0, AccountCount).Select(static i => $"account:{i}")];
+        foreach (string account in accounts) Call(source, 0, "SET", account, $"{Balance}");
+        using var stop = new CancellationTokenSource();
+        Task[] clerks = [.. source[1..4].Select(node => Task.Factory.StartNew(() => Transfer(_primaryPorts[node], accounts, stop.Token),
+            default, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
+        backup.Await("covers the times");
+        long begin = StampOf(Now(source[1]));
+        Fill(Primaries());
+        Call(source, 0, "MSET", "shop:a", "1", "shop:b", "2");
+        Reshard(source[0], source[1], slots: 2000);
+        source[0].Kill();
+        Patience.Until(() => Primaries().Length == 3 && Primaries().All(static it => it.Field("cluster_state", "CLUSTER", "INFO") == "ok"),
+            "a replica has taken over");
+        source[0].Start();
+        backup.Await("covers the times");
+        Reshard(Primaries()[2], Primaries()[0], slots: 1000);
+        long end = StampOf(Now(source[1]));
+        await stop.CancelAsync();
+        await Task.WhenAll(clerks);
+        backup.Stop();
+
+        using var last = new Backup(source[0], History);
+        Call(Primaries(), 0, "SET", "huge", Convert.ToBase64String(RandomNumberGenerator.GetBytes(75 << 20)));
+        string[] expected = Whole(Primaries());
+        Empty(Primaries());
+        Assert.DoesNotContain("new span", last.Stop());
+        Succeed("backup-check", History);
+        foreach (int shardCount in (int[])[2, 5])
+        {
+            ServerProcess[] target = StartCluster(shardCount, static () => ["--proto-max-bulk-len", "512mb"]);
+            Succeed("restore", target[0].Address, History, "--cluster-before-flush");
+            Assert.Equal(expected, Whole(target));
+            Array.ForEach(target, static node => node.Kill());
+        }
+
+        Array.ForEach(source, static node => node.Kill());
+        AssertSums(accounts, begin, end);
+
+        string[] Whole(ServerProcess[] nodes) =>
+        [
+            .. Describe(nodes, isImport: false), .. accounts.Select(account => Call(nodes, 0, "GET", account).Text),
+            Convert.ToHexString(SHA256.HashData(Call(nodes, 0, "GET", "huge").Bytes)),
+            .. Call(nodes, 0, "MGET", "shop:a", "shop:b").Elements.Select(static value => value.Text),
+        ];
+    }
+
+    private static long StampOf(string position) => long.Parse(position.Split('-')[0], CultureInfo.InvariantCulture);
+
+    /// <summary>A position behind all writes so far, and before all later ones.</summary>
+    private static string Now(ServerProcess node) =>
+        Call([node], 0, "XREAD", "STREAMS", node.Field("changes_stream", "INFO", "changes"), "$")
+            .Elements[0].Elements[1].Elements[^1].Elements[0].Text;
+
+    private static string[] Strings(ServerProcess[] nodes) => [.. Enumerable.Range(0, 2)
+        .SelectMany(database => Keys(nodes, database).Select(key => $"{database} {key} {Call(nodes, database, "GET", key).Text}"))];
+
+    // A transfer that fails is whole or not at all, too.
+    private static void Transfer(Endpoint port, string[] accounts, CancellationToken stop)
+    {
+        using var connection = Connection.Open(port);
+        for (var random = new Random(port.Port); !stop.WaitHandle.WaitOne(5);)
+        {
+            string amount = $"{random.Next(1, 100)}";
+            connection.Call("MULTI");
+            foreach (string command in (string[])["DECRBY", "INCRBY"])
+                connection.Call(command, accounts[random.Next(AccountCount)], amount);
+            connection.Call("EXEC");
+        }
+    }
+
+    // HEXAD_RESTORE_TIMES chooses their number.
+    private void AssertSums(string[] accounts, long begin, long end)
+    {
+        ServerProcess[] target = StartCluster(1);
+        int count = int.TryParse(Environment.GetEnvironmentVariable("HEXAD_RESTORE_TIMES"), out int chosen) ? chosen : 200;
+        HashSet<string> states = [];
+        for (int i = 0; i < count; i++)
+        {
+            string time = TimeText.Of(Random.Shared.NextInt64(begin + 1, end));
+            Empty(target);
+            Succeed("restore", target[0].Address, History, "--cluster-until", time);
+            string[] balances = [.. accounts.Select(account => Call(target, 0, "GET", account).Text)];
+            Assert.Equal((time, AccountCount * Balance), (time, balances.Sum(CNumber.Int32)));
+            states.Add(string.Join(' ', balances));
+        }
+
+        Assert.InRange(states.Count, count / 4, count);
+    }
+
+    private void Reshard(ServerProcess from, ServerProcess to, int slots)
+    {
+        Patience.Until(() => Tool("check", from.Address).Code == 0, "the cluster is in order");
+        Succeed("reshard", from.Address, "--cluster-from", from.Address, "--cluster-to", to.Address, "--cluster-slots", $"{slots}");
+    }
+
+    private ServerProcess[] StartLogging(int count, int replicas, params string[] options)
+    {
+        ServerProcess[] nodes = new ServerProcess[count];
+        for (int i = 0; i < count; i++)
+        {
+            int port = FreePorts.Take(1);
+            nodes[i] = Start([SourceTree.Hexad, "server"],
+                ["--cluster-enabled", "yes", "--cluster-databases", "2", "--appendonly", "yes", "--primary-port", $"{port}", .. options]);
+            _primaryPorts[nodes[i]] = new Endpoint("127.0.0.1", port);
+        }
+
+        Succeed(["create", .. nodes.Select(static node => node.Address), "--cluster-replicas", $"{replicas}", "--cluster-durable",
+            "--cluster-changes", .. count > 3 ? (string[])["--cluster-key-group", "shop=shop:"] : []]);
+        return nodes;
+    }
+
+    /// <summary>A running backup. Disposing it is a crash.</summary>
+    private sealed class Backup : IDisposable
+    {
+        private readonly Process _process;
+        private readonly ConcurrentQueue<string> _lines = [];
+        private int _readCount;
+
+        public Backup(ServerProcess node, string folder, params string[] options)
+        {
+            _process = Shell.Start(SourceTree.Hexad,
+                ["cli", "--cluster", "backup", node.Address, folder, "--cluster-continuous", .. options]);
+            _process.OutputDataReceived += (_, line) => _lines.Enqueue(line.Data ?? "");
+            _process.ErrorDataReceived += (_, line) => _lines.Enqueue(line.Data ?? "");
+            _process.BeginOutputReadLine();
+            _process.BeginErrorReadLine();
+        }
+
+        private string Output => string.Join('\n', _lines);
+
+        /// <summary>Waits for a line that is later than those of the last call, and returns the output.</summary>
+        public string Await(string text)
+        {
+            Patience.Until(() => _lines.Skip(_readCount).Any(line => line.Contains(text, StringComparison.Ordinal)), text,
+                explanation: () => Output);
+            _readCount = _lines.Count;
+            return Output;
+        }
+
+        /// <summary>Lets it store all changes so far and end; returns the output.</summary>
+        public string Stop()
+        {
+            if (_readCount == 0) Await("covers the times");
+            Shell.Signal("TERM", _process.Id);
+            _process.WaitForExit();
+            Assert.True(_process.ExitCode == 0, Output);
+            return Output;
+        }
+
+        public void Dispose()
+        {
+            _process.Kill();
+            _process.WaitForExit();
+            _process.Dispose();
+        }
+    }
+}
