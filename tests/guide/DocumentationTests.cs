@@ -22,6 +22,7 @@ public sealed partial class DocumentationTests : PageScene
     [InlineData("docs/operations/durability.md")]
     [InlineData("docs/applications/key-groups.md")]
     [InlineData("docs/applications/changes.md")]
+    [InlineData("docs/operations/point-in-time.md")]
     [InlineData("docs/operations/single-shard.md")]
     [InlineData("docs/start/migrate.md")]
     [InlineData("docs/operations/monitoring.md")]

@@ -9,17 +9,19 @@ namespace Hexad.Guide;
 /// <summary>What is in the packages, as far as that can be checked without installing them.</summary>
 public sealed class PackagingTests
 {
-    [Fact]
-    public void The_service_is_a_valid_unit_of_systemd()
+    [Theory]
+    [InlineData("hexad.service")]
+    [InlineData("hexad-backup.service")]
+    public void The_service_is_a_valid_unit_of_systemd(string name)
     {
         Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "command -v systemd-analyze"]).Code == 0, "There is no systemd here");
         string folder = Directory.CreateTempSubdirectory("hexad-unit-").FullName;
-        string unit = Path.Combine(folder, "hexad.service");
-        string text = Read("packaging/debian/hexad.service").Replace("/usr/bin/hexad", SourceTree.Hexad, StringComparison.Ordinal);
+        string unit = Path.Combine(folder, name);
+        string text = Read($"packaging/debian/{name}").Replace("/usr/bin/hexad", SourceTree.Hexad, StringComparison.Ordinal);
         File.WriteAllText(unit, text);
         Outcome outcome = Shell.Run("systemd-analyze", ["verify", "--man=no", unit]);
         Directory.Delete(folder, recursive: true);
-        Assert.DoesNotContain("hexad.service", outcome.Output + outcome.Error);
+        Assert.DoesNotContain(name, outcome.Output + outcome.Error);
         Assert.Equal(0, outcome.Code);
     }
 

@@ -203,6 +203,53 @@ public sealed class RecoveryPageTests : PageScene
         """);
 
     [Fact]
+    public void Deleted_keys_and_a_flushed_cluster_come_back_from_the_continuous_backup() => Run(Tools, """
+        hexad up --changes --nodes 3 --replicas 0 --detach --dir c
+        hexad cli --cluster backup 127.0.0.1:6379 history --cluster-continuous > log &
+        await covers.the.times cat log
+        write 1 30
+        hexad cli -c set user:1 Ada
+        hexad cli -c del user:1
+        id=$(hexad cli --changes --since oldest --pattern user:1 | sed -n '$s/.*"id":"\([0-9-]*\)".*/\1/p')
+        stored() { await ^yes sh -c "test \$(grep ^span history/history.txt | cut -d' ' -f3 | cut -d- -f1) -ge $1 && echo yes"; }
+        stored ${id%-*}
+        """, Step("Someone has deleted data", 0).Replace("15m", "oldest", StringComparison.Ordinal),
+        "echo yes | " + Step("Someone has deleted data", 1).Replace("1772370180123-9189000000001", "$id", StringComparison.Ordinal), """
+        test $(hexad cli -c get user:1) = Ada
+        hexad cli --cluster call 127.0.0.1:6379 flushall
+        hexad cli -c set k1 newer
+        stored $(hexad cli --changes --since oldest --pattern k1 | sed -n '$s/.*"id":"\([0-9]*\).*/\1/p')
+        hexad cli --cluster restore 127.0.0.1:6379 history --cluster-before-flush | grep 'needs a cluster without keys'
+        """, Step("Someone has deleted data", 2), """
+        test $(count 30) = 29 -a $(count 1 newer) = 1 -a $(hexad cli -c get user:1) = Ada
+        await 'has a gap' cat log
+        """);
+
+    [Fact]
+    [Trait("length", "long")]
+    public void The_service_of_the_continuous_backup_goes_on_after_its_disk_was_full() => Run(Tools, $$"""
+        hexad up --changes --nodes 3 --replicas 0 --detach --dir c
+        mkdir disk
+        mount -t tmpfs -o size=4m none disk
+        . '{{Processes.SourceTree.PathTo("packaging/debian/hexad-backup.default")}}'
+        service=$(sed -n 's|^ExecStart=/usr/bin/\(.*\)/var/lib|\1disk|p' \
+          '{{Processes.SourceTree.PathTo("packaging/debian/hexad-backup.service")}}')
+        eval "exec $service" > log &
+        await covers.the.times cat log
+        cat /dev/zero > disk/filler || :
+        write 1 300
+        await 'No space left' cat log
+        write 301 400
+        rm disk/filler
+        await 'The backup goes on' cat log
+        kill $!; wait $!
+        test $(grep -c 'new span' log) = 1
+        hexad cli --cluster call 127.0.0.1:6379 flushall
+        hexad cli --cluster restore 127.0.0.1:6379 disk/hexad-backup --cluster-until latest
+        test $(count 400) = 400
+        """);
+
+    [Fact]
     public void A_full_disk_is_named_and_freeing_it_loses_nothing() => Run(Tools, """
         mkdir c
         mount -t tmpfs -o size=128m none c

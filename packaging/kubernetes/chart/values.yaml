@@ -14,6 +14,28 @@ durable: false
 # adds them if no key would change its slot.
 keyGroups: []
 
+# The log of changes, which needs durable. Only "hexad cli --cluster changes HOST:PORT off" switches it off.
+changes:
+  enabled: false
+  # For how long each node keeps it, and how much of it. That takes space in storage.size.
+  maxAge: 24h
+  maxSize: 1gb
+
+# A continuous backup in a pod and on a volume of its own, from which any time can be restored. It needs changes.enabled.
+backup:
+  enabled: false
+  # How far back it reaches.
+  maxAge: 7d
+  snapshotEvery: 24h
+  size: 50Gi
+  # Empty means the default class.
+  className: ""
+  # A restore in this pod needs memory for one shard.
+  resources:
+    requests:
+      cpu: 100m
+      memory: 128Mi
+
 # A second region: docs/operations/second-region.md. It needs durable: true.
 standby:
   # On both sides. With auth.secret, the nodes get the user "standby", and log in at the other side with the key "standby-password".

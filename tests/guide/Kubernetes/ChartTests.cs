@@ -33,7 +33,8 @@ public sealed partial class ChartTests
         "clusterDomain=cluster.local", "config.save={900 1,60 100}", "config.lazyfree-lazy-expire=true",
         "allowEviction=true", "auth.users.monitor=+ping", "resources.limits.memory=0.25Gi", "resources.limits.cpu=1",
         "image.repository=registry.example:5000/hexad", "topologySpreadConstraints[0].topologyKey=rack", "dnsCacheSeconds=5",
-        @"keyGroups={known,shop=a:\,b:}",
+        @"keyGroups={known,shop=a:\,b:}", "changes.enabled=true", "changes.maxSize=5gb", "backup.enabled=true", "backup.maxAge=30d",
+        "backup.className=slow", "backup.resources.limits.memory=2Gi",
     ];
 
     [Fact]
@@ -69,6 +70,23 @@ public sealed partial class ChartTests
         V1Service scraped = objects.OfType<V1Service>().Single(service =>
             monitor.Selector.MatchLabels.All(label => service.GetLabel(label.Key) == label.Value));
         Assert.Contains(scraped.Spec.Ports, port => port.Name == monitor.Endpoints[0].Port);
+    }
+
+    [Fact]
+    public void The_job_switches_the_log_on_and_the_backup_has_a_volume_that_stays()
+    {
+        List<object> objects = Chart.Render(Everything);
+        Assert.Contains("--changes --max-age 24h --max-size 5gb ", string.Join(' ', Arguments(Chart.Job(objects))));
+        V1PersistentVolumeClaim claim = objects.OfType<V1PersistentVolumeClaim>().Single();
+        Assert.Equal(("slow", "keep"), (claim.Spec.StorageClassName, claim.GetAnnotation("helm.sh/resource-policy")));
+        V1PodTemplateSpec pod = objects.OfType<V1Deployment>().Single().Spec.Template;
+        Assert.Equal(("hexad-backup", claim.Name()), (pod.Metadata.Labels["app"], pod.Spec.Volumes[0].PersistentVolumeClaim.ClaimName));
+        V1Container backup = pod.Spec.Containers.Single();
+        Assert.Matches("^trib backup --continuous --max-age 30d --snapshot-every 24h --tls .* hexad-0.hexad:6379 /backup$",
+            string.Join(' ', backup.Args));
+        Assert.Contains(backup.Env, static variable => variable.Name == "REDISCLI_AUTH");
+        Assert.Equal(pod.Spec.Volumes.Select(static volume => volume.Name), backup.VolumeMounts.Select(static mount => mount.Name));
+        Assert.Empty(Chart.Render("changes=null", "backup=null").OfType<V1Deployment>());
     }
 
     /// <summary>Without the value, as in an upgrade with --reuse-values, there is the Service all the same.</summary>
@@ -130,6 +148,9 @@ public sealed partial class ChartTests
     [InlineData("keyGroups={bull:*}", "/keyGroups")]
     [InlineData("resources.limits.memory=1GB", "/resources/limits/memory")]
     [InlineData("config.save=a\nport 1", "/config/save")]
+    [InlineData("changes.enabled=true", "changes.enabled needs durable")]
+    [InlineData("durable=true,backup.enabled=true", "backup.enabled needs changes.enabled")]
+    [InlineData("backup.maxAge=7", "/backup/maxAge")]
     [InlineData("shards=1", "three pods or more")]
     [InlineData("singleShard=true", "singleShard needs shards: 1")]
     [InlineData("auth.users.shop=+get", "auth.users needs auth.secret")]

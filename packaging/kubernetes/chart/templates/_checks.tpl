@@ -12,6 +12,13 @@
 {{- if lt (int (include "hexad.pods" .)) 3 -}}
   {{- fail "A cluster needs three pods or more, so that a majority outlives each one: raise shards or replicas" -}}
 {{- end -}}
+{{- $logsChanges := (default dict .Values.changes).enabled -}}
+{{- if and $logsChanges (not .Values.durable) -}}
+  {{- fail "changes.enabled needs durable: true" -}}
+{{- end -}}
+{{- if and (default dict .Values.backup).enabled (not $logsChanges) -}}
+  {{- fail "backup.enabled needs changes.enabled: true, and durable: true" -}}
+{{- end -}}
 {{- if contains ":" (base .Values.image.repository) -}}
   {{- fail "image.repository ends with a tag: put that into image.tag" -}}
 {{- end -}}

@@ -1,5 +1,9 @@
 {{- $options := list $ "scale" "--follow" "--when" (print "proc-title-template=" (include "hexad.title" .)) -}}
 {{- if .Values.durable }}{{ $options = append $options "--durable" }}{{ end -}}
+{{- $changes := default dict .Values.changes -}}
+{{- if $changes.enabled -}}
+  {{- $options = concat $options (list "--changes" "--max-age" (default "24h" $changes.maxAge) "--max-size" (default "1gb" $changes.maxSize)) -}}
+{{- end -}}
 {{- range .Values.keyGroups }}{{ $options = concat $options (list "--key-group" .) }}{{ end -}}
 {{- with dig "source" "" (default dict .Values.standby) }}{{ $options = concat $options (list "--standby-of" .) }}{{ end -}}
 {{- $spec := include "hexad.job" $options -}}

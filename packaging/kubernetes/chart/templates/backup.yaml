@@ -1,0 +1,95 @@
+{{- if (default dict .Values.backup).enabled }}
+{{- $backup := .Values.backup -}}
+{{- $name := print .Release.Name "-backup" -}}
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: {{ $name }}
+  annotations:
+    # The backup outlives the release.
+    helm.sh/resource-policy: keep
+spec:
+  accessModes: [ReadWriteOnce]
+  {{- with $backup.className }}
+  storageClassName: {{ quote . }}
+  {{- end }}
+  resources:
+    requests:
+      storage: {{ default "50Gi" $backup.size }}
+---
+# The continuous backup. It waits until the job has switched the log of changes on. A restore runs in this pod, too.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}
+spec:
+  replicas: 1
+  # The directory takes one writer.
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      app: {{ $name }}
+  template:
+    metadata:
+      labels:
+        {{- merge (dict "app" $name) (default dict .Values.podLabels) | toYaml | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      {{- include "hexad.pod" . | nindent 6 }}
+      containers:
+        - name: backup
+          {{- include "hexad.container" . | nindent 10 }}
+          args:
+            - trib
+            - backup
+            - --continuous
+            - --max-age
+            - {{ default "7d" $backup.maxAge | quote }}
+            - --snapshot-every
+            - {{ default "24h" $backup.snapshotEvery | quote }}
+            {{- if .Values.tls.secret }}
+            - --tls
+            - --cacert
+            - /etc/hexad-tls/ca.crt
+            - --cert
+            - /etc/hexad-tls/tls.crt
+            - --key
+            - /etc/hexad-tls/tls.key
+            {{- end }}
+            - {{ .Release.Name }}-0.{{ .Release.Name }}:6379
+            - /backup
+          {{- with $backup.resources }}
+          resources:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          env:
+            - name: XDG_STATE_HOME
+              value: /tmp
+            {{- if .Values.auth.secret }}
+            {{- include "hexad.secret" (list . "REDISCLI_AUTH" "password") | nindent 12 }}
+            {{- end }}
+          volumeMounts:
+            - name: backup
+              mountPath: /backup
+            - name: tmp
+              mountPath: /tmp
+            {{- if .Values.tls.secret }}
+            - name: tls
+              mountPath: /etc/hexad-tls
+            {{- end }}
+      volumes:
+        - name: backup
+          persistentVolumeClaim:
+            claimName: {{ $name }}
+        - name: tmp
+          emptyDir: {}
+        {{- with .Values.tls.secret }}
+        - name: tls
+          secret:
+            secretName: {{ quote . }}
+        {{- end }}
+{{- end }}
