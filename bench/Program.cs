@@ -1,5 +1,6 @@
 using System.Linq;
 using Hexad.Bench.Background;
+using Hexad.Bench.Changes;
 using Hexad.Bench.Failover;
 using Hexad.Bench.Growth;
 using Hexad.Bench.Harness;
@@ -25,6 +26,7 @@ internal static class Program
     private static readonly Subcommand[] Subcommands =
     [
         BackgroundBenchmark.Command,
+        ChangesBenchmark.Command,
         CompareBenchmark.Command, CompareBenchmark.ReleaseCommand,
         FailoverBenchmark.Command, Scale.Command,
         GrowthBenchmark.Linear, GrowthBenchmark.Large, GrowthBenchmark.Shrunk,
