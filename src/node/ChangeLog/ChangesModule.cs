@@ -36,6 +36,7 @@ public sealed class ChangesModule : IModule, IChangeLog
 
     private readonly NodeState _node;
     private readonly ServingModule _serving;
+    private readonly StorageModule _storage;
     private readonly ClusterModule _cluster;
     private readonly CrossShardModule _crossShard;
     private readonly LogFiles _files;
@@ -52,11 +53,11 @@ public sealed class ChangesModule : IModule, IChangeLog
         NodeState node, ServingModule serving, StorageModule storage, ReplicationModule replication, ClusterModule cluster,
         CallsModule calls, CrossShardModule crossShard, SlotMigrations migrations)
     {
-        (_node, _serving, _cluster, _crossShard) = (node, serving, cluster, crossShard);
+        (_node, _serving, _storage, _cluster, _crossShard) = (node, serving, storage, cluster, crossShard);
         (_read, _range, _own) = (node.Commands["xread"u8], node.Commands["xrange"u8], node.Commands["xchanges"u8]);
         _files = new LogFiles(node, storage);
         storage.ChangeMarks = _marks = new ShardMarks(node, _files);
-        _primary = new PrimaryMarks(node, serving, replication, cluster, crossShard, migrations, _marks);
+        _primary = new PrimaryMarks(node, serving, replication, cluster, crossShard, migrations, storage, _marks);
         _surveys = new Surveys(node, calls, _marks, _primary, _files);
         _overview = new Overview(node, calls, _marks, _files);
         Reads = new ChangeReads(node, serving, calls);
@@ -164,6 +165,8 @@ public sealed class ChangesModule : IModule, IChangeLog
         return true;
     }
 
+    void IChangeLog.BeforeWrite() => _primary.BeforeWrite();
+
     CommandRow IChangeLog.RowFor(CommandRow row, in Arguments call) =>
         (ReferenceEquals(row, _read) || ReferenceEquals(row, _range)) && StreamCall.NamesStream(row, call) ? _own : row;
 
@@ -185,7 +188,7 @@ public sealed class ChangesModule : IModule, IChangeLog
         LogNotes.Propagate(_serving.Services.Propagation, database: 0, Label.Part, _partStamp);
     }
 
-    string IChangeLog.Give(SlotSet slots) => $"{_primary.Give(slots)} {Settings}";
+    string IChangeLog.Give(SlotSet slots) => $"{_primary.Give(slots)} {Settings} {_storage.LibrarySources.Length}";
 
     /// <summary>Switches the log on for this shard, or changes its limits. Returns why that is impossible, or null.</summary>
     /// <remarks>With an identity of 0, it keeps its own or draws one.</remarks>
@@ -213,12 +216,14 @@ public sealed class ChangesModule : IModule, IChangeLog
     // A shard that has joined the cluster later gets the log with its first slots.
     private string? ContinueHistory(SlotSet slots, string text)
     {
-        if (text.Split(' ') is not [var first, var second] || !long.TryParse(first, out long end) || end is <= 0 or > MaxStamp
+        if (text.Split(' ') is not [var first, var second, var libraries] || !long.TryParse(first, out long end)
+            || end is <= 0 or > MaxStamp
             || LogSettings.Parse(second) is not { Era: > 0 and <= MaxStamp } settings) return "the source names no valid stamp";
         if (_primary.WhyNot() is { } reason) return $"the target cannot continue the log of changes: {reason}";
         _primary.Clock.Hear(end, _node.Now);
         _primary.Configure(slots.Has(0) ? settings : settings with { Identity = 0 });
         _primary.Expect(slots, end);
+        if (slots.Has(0)) _primary.SourceHadLibraries = libraries != "0";
         return null;
     }
 
@@ -226,8 +231,6 @@ public sealed class ChangesModule : IModule, IChangeLog
     {
         _serving.ChangeLog = IsOn ? this : null;
         _node.Set(NodeConditions.LogsChanges, IsOn);
-        if (IsOn) _serving.Sinks.Insert(0, _primary);
-        else _serving.Sinks.Remove(_primary);
         _upkeepAt = _node.Now.Monotonic;
         if (!IsOn) Reads.FailAll("ERR The log of changes has been switched off");
     }

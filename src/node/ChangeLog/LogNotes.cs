@@ -70,8 +70,13 @@ internal static class LogNotes
         return Label.None;
     }
 
-    /// <summary>Whether a command is a change. Records of transactions and notes of slot moves are none.</summary>
-    public static bool IsChange(CommandRow? row) => row is not null && (row.Flags & Flags.Write) != 0 && row.Group != Group.Cluster;
+    /// <summary>
+    /// Whether a propagated command is a change. So is a read that stores something, as PFCOUNT does. Records of transactions and notes of
+    /// slot moves are none.
+    /// </summary>
+    public static bool IsChange(CommandRow? row) =>
+        row is not null && (row.Flags & (Flags.Write | Flags.ReadOnly)) != 0 && row.Group != Group.Cluster
+        && (row.Flags & (Flags.Write | Flags.MayReplicate)) != 0;
 
     private static ReadOnlySpan<byte> NameOf(Label label) =>
         label == Label.Part ? "part="u8 : label == Label.Expired ? "expired="u8 : "evicted="u8;

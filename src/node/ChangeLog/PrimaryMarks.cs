@@ -10,31 +10,30 @@ using Hexad.Durability;
 using Hexad.Migration;
 using Hexad.Replicating;
 using Hexad.Serving;
+using Hexad.Storage;
 using Hexad.Wire.Bus;
 
 namespace Hexad.ChangeLog;
 
-/// <summary>
-/// Runs the <see cref="ShardLog"/> while this node is the primary. It is the first of the sinks, so its marks reach the stream and the
-/// file before the unit that they precede.
-/// </summary>
+/// <summary>Runs the <see cref="ShardLog"/> while this node is the primary.</summary>
 internal sealed class PrimaryMarks(
     NodeState node, ServingModule serving, ReplicationModule replication, ClusterModule cluster, CrossShardModule crossShard,
-    SlotMigrations migrations, ShardMarks marks) : IPropagationSink
+    SlotMigrations migrations, StorageModule storage, ShardMarks marks)
 {
     private readonly SlotMap _slots = cluster.Machine.Slots;
     private ShardLog? _log;
     private (Term Term, long ForeignCount) _origin;
     private (ShardRecord? Record, long MapVersion) _aligned;
-    private bool _isInUnit;
+    private bool _hasGotFirstSlot;
 
     /// <summary>The stamp of this node, in any role.</summary>
     public StampClock Clock { get; } = new();
 
-    public bool WantsOwn => !replication.IsReplica && !node.IsLoading;
+    /// <summary>Whether the last source of slot 0 had libraries of functions.</summary>
+    public bool SourceHadLibraries { get; set; }
 
     /// <summary>Whether marks may be appended that precede no write. In a pause, the stream must stand still.</summary>
-    public bool MayAppend => WantsOwn && serving.Pause.Scope == PauseScope.None && !node.IsStopping && !serving.Atomic.IsRunning;
+    public bool MayAppend => IsPrimary && serving.Pause.Scope == PauseScope.None && !node.IsStopping && !serving.Atomic.IsRunning;
 
     public bool OwesMarks => _log is { OwesMarks: true } && MayAppend;
 
@@ -43,34 +42,29 @@ internal sealed class PrimaryMarks(
     {
         get
         {
-            if (!WantsOwn || !node.IsDurableMember) return _log = null;
+            if (!IsPrimary || !node.IsDurableMember) return _log = null;
             if (_log is null || _origin != Origin) (_log, _origin, _aligned) = (NewLog(), Origin, default);
             if (marks.State.IsOn && cluster.Shards!.Leading is { } record && !IsAlignedWith(record)) Align(_log, record);
             return _log;
         }
     }
 
+    private bool IsPrimary => !replication.IsReplica && !node.IsLoading;
+
     private (Term, long) Origin => (replication.History.Marker.Term, marks.ForeignCount);
 
-    public bool Wants(Session session) => WantsOwn;
-
-    public void BeginTransaction()
+    /// <summary>Most writes have the stamp and the slots of the one before.</summary>
+    public void BeforeWrite()
     {
-        BeforeWrite();
-        _isInUnit = true;
-    }
-
-    public void EndTransaction() => _isInUnit = false;
-
-    public void Append(int database, ReadOnlySpan<byte> encoded, PropagationTarget target)
-    {
-        if (!_isInUnit && (target & PropagationTarget.AppendOnlyFile) != 0) BeforeWrite();
+        bool isMarked = _log?.IsMarked(node.Now) == true && _origin.ForeignCount == marks.ForeignCount;
+        if (!isMarked || _aligned.MapVersion != _slots.Version) Log?.BeforeWrite(node.Now);
     }
 
     /// <summary>All writes of the iteration are in the stream.</summary>
     public void EndBatch()
     {
         if (!MayAppend || !serving.Commit.Gate.IsOn || Log is not { } log) return;
+        if (_hasGotFirstSlot) RestateLibraries();
         log.Commit(serving.Commit.Gate.Committed);
         log.FollowUp(node.Now);
         log.Seal(replication.Offset.Value, crossShard.Intents);
@@ -120,11 +114,23 @@ internal sealed class PrimaryMarks(
     private static SlotRanges Where(SlotRanges slots, Func<int, bool> holds) =>
         SlotRanges.Of(slot => slots.Has(slot) && holds(slot) ? 1 : 0);
 
-    // Most writes have the stamp and the slots of the one before.
-    private void BeforeWrite()
+    // Functions are changes of slot 0, but do not move with it, and each shard gets them at another time or not at all.
+    private void RestateLibraries()
     {
-        bool isMarked = _log?.IsMarked(node.Now) == true && _origin.ForeignCount == marks.ForeignCount;
-        if (!isMarked || _aligned.MapVersion != _slots.Version) Log?.BeforeWrite(node.Now);
+        _hasGotFirstSlot = false;
+        byte[][] sources = storage.LibrarySources;
+        if (sources.Length > 0 || SourceHadLibraries) PropagateFunction("FLUSH"u8, source: null);
+        foreach (byte[] source in sources) PropagateFunction("LOAD"u8, source);
+    }
+
+    private void PropagateFunction(ReadOnlySpan<byte> verb, byte[]? source)
+    {
+        Propagation propagation = serving.Services.Propagation;
+        propagation.Also(0, source is null ? 2 : 3);
+        propagation.Add("FUNCTION"u8);
+        propagation.Add(verb);
+        if (source is not null) propagation.Add(source);
+        serving.Dispatcher.PropagatePending();
     }
 
     private bool IsAlignedWith(ShardRecord record) =>
@@ -143,7 +149,9 @@ internal sealed class PrimaryMarks(
                 : MayArrive(move.Slots.Without(owned)) ? move.Slots.Without(owned) : SlotRanges.Empty);
         }
 
+        bool hadFirstSlot = log.State.Held.Has(0);
         log.Align(LineageOf(record), owned.Without(undecided), undecided, node.Now);
+        _hasGotFirstSlot |= !hadFirstSlot && log.State.Held.Has(0);
     }
 
     // The slots of a move arrive together.

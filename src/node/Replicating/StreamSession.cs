@@ -128,13 +128,14 @@ internal sealed class StreamSession(
         AofWriter writer = storage.Aof.Writer;
         writer.IsMuted = false;
         if (!hasRun || !writer.WantsOwn) return;
-        if (!call.TryGetEncoded(out ReadOnlySpan<byte> encoded))
+        if (call.TryGetEncoded(out ReadOnlySpan<byte> encoded))
         {
-            _copy.Add(call);
-            encoded = _copy.Bytes;
+            writer.Append(Database, encoded, PropagationTarget.AppendOnlyFile);
+            return;
         }
 
-        writer.Append(Database, encoded, PropagationTarget.AppendOnlyFile);
+        _copy.Add(call);
+        writer.Append(Database, _copy.Bytes, PropagationTarget.AppendOnlyFile);
         _copy.Clear();
     }
 

@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using Hexad.Core;
 using Hexad.Scripting;
 using Hexad.Serving;
@@ -18,6 +19,7 @@ public sealed class StorageModule
         Files = new OwnedFiles(node, this);
         TemporaryFiles = new TemporaryFiles(node);
         LastDump = new LastDump(node, this);
+        _functions = functions;
         Persistence = new PersistenceModule(node, serving, functions, this);
         Aof = new AofModule(node, serving, functions, this);
         LifeFile = new LifeFile(node, this);
@@ -62,6 +64,9 @@ public sealed class StorageModule
 
     /// <summary>The marks of the log of changes; null outside cluster mode.</summary>
     public IChangeMarks? ChangeMarks { get; set; }
+
+    /// <summary>The sources of the libraries of functions.</summary>
+    public byte[][] LibrarySources => [.. _functions.Libraries.All.Select(static library => library.Source)];
 
     /// <summary>Migrations of keys and slots.</summary>
     public IOpenMigrations? OpenMigrations { get; set; }

@@ -66,7 +66,7 @@ internal sealed class LoggingCluster
         for (NetClient client = this[node].Connect(); ; after = changes[^1].Id)
         {
             string reply = Cluster.Ask(client, $"XRANGE {Stream}:arguments ({after} + COUNT {count}");
-            Assert.StartsWith("*", reply, StringComparison.Ordinal);
+            Assert.True(reply[0] == '*', reply);
             if (ReplyTree.Parse(reply) is not object?[] { Length: > 0 } entries) return changes;
             changes.AddRange(entries.Cast<object?[]>().Select(static entry => new Change(
                 (string)entry[0]!, ((object?[])entry[1]!).Cast<string>().Chunk(2).ToDictionary(static it => it[0], static it => it[1]))));

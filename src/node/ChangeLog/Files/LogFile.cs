@@ -31,8 +31,9 @@ internal sealed class LogFile(string name)
 
     private const int Format = 1;
 
-    // No write before the first mark behind the offset has a stamp above Written.
+    // No write before the first mark behind the offset has a stamp above Written. A read ends at a mark, so one has to follow.
     private readonly List<(long Offset, long Written)> _starts = [];
+    private (long Offset, long Written)? _awaitsMark;
 
     public string Name => name;
 
@@ -98,7 +99,9 @@ internal sealed class LogFile(string name)
     public void Add(LogMark mark)
     {
         if (mark.State is not null) States.Add(mark);
-        if (_starts.Count == 0) _starts.Add((Bytes, mark.Written));
+        if (_starts.Count == 0) _awaitsMark = (Bytes, mark.Written);
+        if (_awaitsMark is { } start) _starts.Add(start);
+        _awaitsMark = null;
         // The node was killed before the next file came into use, and has continued this one.
         (Last, NextToken) = (mark, "");
     }
@@ -107,7 +110,7 @@ internal sealed class LogFile(string name)
     public void Reach(long offset)
     {
         Bytes = offset;
-        if (_starts is [.., var last] && offset - last.Offset >= SeekBytes) _starts.Add((offset, Last.Written));
+        if (_starts is [.., var last] && offset - last.Offset >= SeekBytes) _awaitsMark = (offset, Last.Written);
     }
 
     /// <summary>The last offset from which a read finds all writes from a stamp on; null if some may precede the file.</summary>

@@ -205,7 +205,8 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
         if (plan.Availability == Availability.Covered && !isStale) Fetch(plan);
         else if (plan.Availability == Availability.Gap && _scope < Scope.AllMembers) Ask(Scope.AllMembers);
         else if (_scope < Scope.AllMembersAgain) Ask(_scope + 1);
-        else if (plan.Availability == Availability.Open) Retry($"the changes after {_position} are not final in all shards yet");
+        else if (plan.Availability == Availability.Open && _unable.Count == 0)
+            Retry($"the changes after {_position} are not final in all shards yet");
         else if (!_isSurveyComplete) Retry($"no node that answers has the changes after {_position}");
         else
         {

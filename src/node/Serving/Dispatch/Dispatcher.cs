@@ -328,7 +328,8 @@ public sealed class Dispatcher
         SessionFlags resumed = session.Flags & SessionFlags.Unfinished;
         session.Flags &= ~resumed;
         IsRunningAgain = resumed != 0;
-        if (_serving.ChangeLog?.RowFor(row, call) is { } own && own != row) (row, key, sharesTime) = (own, default, false);
+        if (row.Group == Group.Stream && _serving.ChangeLog?.RowFor(row, call) is { } own && own != row)
+            (row, key, sharesTime) = (own, default, false);
         bool hasRun = CheckAndCall(session, row, call, reply, key, sharesTime);
         IsRunningAgain = false;
         if (!hasRun) session.Flags |= resumed | (once & SessionFlags.Asking);

@@ -53,6 +53,7 @@ internal sealed class PropagationWriter(ServingModule serving)
     {
         Propagation said = serving.Services.Propagation;
         if (said.Count == 0) return;
+        Mark(said);
         foreach (IPropagationSink sink in serving.Sinks)
         {
             if (sink.WantsOwn) Items(sink, said, isTransaction: MayHaveLabels(said));
@@ -97,6 +98,7 @@ internal sealed class PropagationWriter(ServingModule serving)
 
     private void Pass(Session session, ReadOnlySpan<byte> call)
     {
+        serving.ChangeLog?.BeforeWrite();
         for (int i = 0; i < serving.Sinks.Count; i++)
             if (serving.Sinks[i].Wants(session)) serving.Sinks[i].Append(session.Db.Index, call, PropagationTarget.Both);
     }
@@ -106,8 +108,15 @@ internal sealed class PropagationWriter(ServingModule serving)
         if (itself) said.Also(session.Db.Index, call);
         // Expired keys that a scan has removed on its way are no transaction.
         bool several = (said.Count > 1 && (row.Flags & Flags.TouchesArbitraryKeys) == 0) || MayHaveLabels(said);
+        Mark(said);
         foreach (IPropagationSink sink in serving.Sinks)
             if (sink.Wants(session)) Items(sink, said, several);
+    }
+
+    // A message is no write.
+    private void Mark(Propagation said)
+    {
+        if (said.Items is not ([] or [{ Target: PropagationTarget.Replicas }])) serving.ChangeLog?.BeforeWrite();
     }
 
     // A label of the log of changes must stay with its command.

@@ -17,6 +17,9 @@ public interface IChangeLog
     /// <summary>Takes the stamp of a message. False if it is none.</summary>
     bool TryHear(long stamp);
 
+    /// <summary>Precedes each unit of writes, so that its mark reaches the stream and the file first.</summary>
+    void BeforeWrite();
+
     /// <summary>The command that runs a call: XREAD and XRANGE on the stream of changes have one of their own.</summary>
     CommandRow RowFor(CommandRow row, in Arguments call);
 

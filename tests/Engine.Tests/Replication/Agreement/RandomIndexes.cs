@@ -15,7 +15,7 @@ internal sealed class RandomIndexes(SeededRandom random)
 {
     private const string OfHashes = "h SCHEMA a TEXT b TAG INDEXMISSING c TEXT SORTABLE";
 
-    private static readonly string[] Changes =
+    public static readonly string[] Changes =
     [
         "FT.CREATE " + OfHashes, "FT.CREATE " + OfHashes, "FT.CREATE j ON JSON SCHEMA $..a AS a TAG", "FT.ALTER h SCHEMA ADD 1 TAG",
         "FT.ALIASADD x h", "FT.ALIASUPDATE x j", "FT.ALIASDEL x", "FT.SYNUPDATE h g a b", "FT.DICTADD w a b", "FT.DICTDEL w a",

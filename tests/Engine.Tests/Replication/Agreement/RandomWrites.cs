@@ -17,10 +17,10 @@ namespace Hexad.Engine.Tests.Replication.Agreement;
 /// </summary>
 internal sealed class RandomWrites
 {
-    private const string Tag = "{t}";
+    public const string Tag = "{t}";
 
     // Each call is the number of its arguments, followed by them.
-    private const string Script = "local i = 1 while ARGV[i] do redis.pcall(unpack(ARGV, i + 1, i + ARGV[i])) i = i + ARGV[i] + 1 end";
+    public const string Script = "local i = 1 while ARGV[i] do redis.pcall(unpack(ARGV, i + 1, i + ARGV[i])) i = i + ARGV[i] + 1 end";
 
     private static readonly CommandRow[] Blocking = [.. DataCommands.All.Where(static row => (row.Flags & Flags.Blocking) != 0)];
 
@@ -70,9 +70,9 @@ internal sealed class RandomWrites
         else if (kind < 71) Transaction();
         else if (kind < 75) RunScript();
         else if (kind < 78) Block();
-        else if (kind < 82) Send("PEXPIRE", AnyKey(), $"{1 + _random.Below(_random.Pick(30, 3000))}");
+        else if (kind < 82) Send(NextExpiration());
         else if (kind < 83) Select();
-        else if (kind < 86) Administer();
+        else if (kind < 86) Send(NextAdministration());
         else if (kind < 87) ExpireField();
         else _net.Run(1 + _random.Below(_random.Pick(5, 30, 150)));
     }
@@ -118,7 +118,7 @@ internal sealed class RandomWrites
     /// <summary>Waits until the client that blocks has its reply.</summary>
     public void Finish() => _net.RunUntil(() => !IsWaiterBlocked(), 1_000);
 
-    private string[] Draw()
+    public string[] Draw()
     {
         if (_random.Percent(6)) return _json.NextWrite();
         if (_random.Percent(4)) return _vectors.NextWrite();
@@ -129,7 +129,9 @@ internal sealed class RandomWrites
         return _random.Percent(5) ? _random.Damage(call, _calls.Next(command)) : call;
     }
 
-    private string AnyKey() => _random.Pick([.. _calls.Keys, .. _json.Keys, .. _vectors.Keys, .. _sketches.Keys, .. _series.Keys]);
+    public string AnyKey() => _random.Pick([.. _calls.Keys, .. _json.Keys, .. _vectors.Keys, .. _sketches.Keys, .. _series.Keys]);
+
+    public string[] NextExpiration() => ["PEXPIRE", AnyKey(), $"{1 + _random.Below(_random.Pick(30, 3000))}"];
 
     // The generator's own calls of this kind get rarer with each new command.
     private void ExpireField() =>
@@ -178,12 +180,12 @@ internal sealed class RandomWrites
     }
 
     // The writes that the generator does not draw.
-    private void Administer()
+    public string[] NextAdministration()
     {
         string library = _random.Pick("one", "two");
         string source = $"#!lua name={library}\nredis.register_function('{library}', function() return {_random.Below(100)} end)";
         if (_random.Percent(30) && Send("FUNCTION", "DUMP") is ['$', ..] dump) _libraries = (string)ReplyTree.Parse(dump)!;
-        Send(_random.Pick<string[]>(
+        return _random.Pick<string[]>(
             ["FUNCTION", "LOAD", "REPLACE", source],
             ["FUNCTION", "LOAD", source],
             ["FUNCTION", "DELETE", library],
@@ -191,7 +193,7 @@ internal sealed class RandomWrites
             ["FUNCTION", "RESTORE", _libraries, _random.Pick("APPEND", "REPLACE", "FLUSH")],
             ["MIGRATE", "127.0.0.1", $"{_otherPort}", AnyKey(), "0", "1000", "REPLACE"],
             ["MIGRATE", "127.0.0.1", $"{_otherPort}", "", "0", "1000", "KEYS", AnyKey(), AnyKey()],
-            _random.Percent(20) ? ["CLUSTER", "FLUSHSLOT", $"{SlotIndex.Of("t"u8).Value}"] : ["TRIMSLOTS", "RANGES", "1", "0", "0"]));
+            _random.Percent(20) ? ["CLUSTER", "FLUSHSLOT", $"{SlotIndex.Of("t"u8).Value}"] : ["TRIMSLOTS", "RANGES", "1", "0", "0"]);
     }
 }
 
