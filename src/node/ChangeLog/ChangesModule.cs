@@ -43,6 +43,7 @@ public sealed class ChangesModule : IModule, IChangeLog
     private readonly ShardMarks _marks;
     private readonly PrimaryMarks _primary;
     private readonly Surveys _surveys;
+    private readonly PageScans _scans;
     private readonly Overview _overview;
     private readonly CopyExports _exports;
     private readonly CommandRow _read, _range, _own;
@@ -61,7 +62,8 @@ public sealed class ChangesModule : IModule, IChangeLog
         _surveys = new Surveys(node, calls, _marks, _primary, _files);
         _overview = new Overview(node, calls, _marks, _files);
         Reads = new ChangeReads(node, serving, calls);
-        calls.Handle(PageScans.Topic, new PageScans(node, _files, new LargeChanges(node, calls)).Add);
+        _scans = new PageScans(node, _files, new LargeChanges(node, calls));
+        calls.Handle(PageScans.Topic, _scans.Add);
         calls.Handle(Descriptions.Topic, rpc => Descriptions.Answer(rpc, node, Settings, _primary.Clock));
         _exports = new CopyExports(node, serving, storage, calls, crossShard, _primary);
         Links = new LinkCalls(node, serving, calls, this);
@@ -72,6 +74,9 @@ public sealed class ChangesModule : IModule, IChangeLog
 
     /// <summary>The name of the stream; empty while the log is off.</summary>
     public string StreamName => IsOn ? StreamCall.NameOf(Settings.Era) : "";
+
+    /// <summary>The length above which an entry of the stream is truncated.</summary>
+    public int MaxEntryBytes { get => _scans.MaxEntryBytes; set => _scans.MaxEntryBytes = value; }
 
     /// <inheritdoc/>
     public MonotonicMs NextWake => new(Math.Min(Math.Min(Links.NextWake.Value, _exports.NextWake.Value), _upkeepAt == Never ? long.MaxValue

@@ -287,6 +287,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     {
         Begin(now);
         if (Serving.LongScripts.IsActive && Serving.LongScripts.Keeps(work)) return;
+        if (work is FileWork { Fault: FileFault.NoSpace }) Storage.ChangeMarks?.DiskIsShort();
         work.WhenDone?.Invoke(work);
     }
 

@@ -74,7 +74,7 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
     /// <summary>Appends an annotation. The index gets it when the system has taken it.</summary>
     public void Write(byte[] line, LogMark? mark = null)
     {
-        if (!Writer.IsOpen) return;
+        if (!Writer.IsOpen || Writer.IsGivenUp) return;
         if (_written is null || _writtenPath != Writer.Path) Attach();
         Writer.NoteStart(line);
         _written!.Unwritten.Enqueue((Writer.End, mark, line));
@@ -156,9 +156,10 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
         return 0;
     }
 
+    /// <summary>Makes room on the disk, unless a deletion has yet to show its effect.</summary>
     public void DropOldest()
     {
-        if (Kept.FirstOrDefault() is not { } oldest) return;
+        if (Directory.IsRemovingHistory || !Directory.IsSaved || Kept.FirstOrDefault() is not { } oldest) return;
         node.Host.Log(LogLevel.Warning, $"The disk is short of space, so the log of changes loses its oldest file, {oldest.Name}.");
         Drop(oldest);
     }

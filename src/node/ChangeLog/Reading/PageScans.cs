@@ -27,6 +27,8 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
     private readonly Queue<IncomingRpc> _waiting = new();
     private int _running;
 
+    public int MaxEntryBytes { get; set; } = 1000 << 20;
+
     public void Add(IncomingRpc rpc)
     {
         _waiting.Enqueue(rpc);
@@ -213,10 +215,9 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
         // The same in RESP2 and RESP3. Clients make a map of the fields, so no name is repeated.
         private void WriteEntry(ChangePosition position, CommandRow row, in Arguments call, Label cause, int? flushedSlot)
         {
-            int keyCount = 0, argumentCount = request.Form == ChangeForm.EntryWithArguments ? call.Count - 1 : 0;
-            for (var keys = new CallKeys(row, call); keys.MoveNext();) keyCount++;
+            (int keyCount, int argumentCount, bool isCut) = FieldsOf(row, call);
             _entry.Clear();
-            ChangeEntries.Begin(_entry, position, 3 + keyCount + argumentCount + (flushedSlot is null ? 0 : 1),
+            ChangeEntries.Begin(_entry, position, 3 + keyCount + argumentCount + (flushedSlot is null ? 0 : 1) + (isCut ? 1 : 0),
                 cause switch { Label.Expired => "expired"u8, Label.Evicted => "evicted"u8, _ => "write"u8 });
             _entry.Add("db"u8);
             _entry.Add(_database);
@@ -229,10 +230,24 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
                 _entry.Add(slot);
             }
 
-            keyCount = 0;
-            for (var keys = new CallKeys(row, call); keys.MoveNext();)
-                AddNumbered("key"u8, keyCount++ == 0 ? 0 : keyCount, call[keys.Position]);
+            if (isCut) AddNumbered("truncated"u8, 0, "1"u8);
+            int number = 0;
+            for (var keys = new CallKeys(row, call); number < keyCount && keys.MoveNext();)
+                AddNumbered("key"u8, number++ == 0 ? 0 : number, call[keys.Position]);
             for (int i = 1; i <= argumentCount; i++) AddNumbered("arg"u8, i, call[i]);
+        }
+
+        // An entry has to fit into a message between nodes, or no reader could pass it.
+        private (int Keys, int Arguments, bool IsCut) FieldsOf(CommandRow row, in Arguments call)
+        {
+            const int FieldBytes = 40;
+            long room = scans.MaxEntryBytes;
+            int keyCount = 0;
+            for (var keys = new CallKeys(row, call); keys.MoveNext(); keyCount++)
+                if ((room -= FieldBytes + call[keys.Position].Length) < 0) return (keyCount, 0, true);
+            if (request.Form != ChangeForm.EntryWithArguments) return (keyCount, 0, false);
+            for (int i = 1; i < call.Count; i++) room -= FieldBytes + call[i].Length;
+            return room < 0 ? (keyCount, 0, true) : (keyCount, call.Count - 1, false);
         }
 
         private void AddNumbered(ReadOnlySpan<byte> name, int number, ReadOnlySpan<byte> value)

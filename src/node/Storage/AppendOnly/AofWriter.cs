@@ -125,6 +125,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <summary>Whether the disk was full, and the file still ends with a whole command: <see cref="Retry"/> can continue it.</summary>
     public bool CanRetry { get; private set; }
 
+    /// <summary>Whether the file gets nothing more, so that only <see cref="Open"/> ends the failure.</summary>
+    public bool IsGivenUp => _needsNewFile;
+
     /// <summary>Whether the disk has no room for more than the writes that are on their way: the next ones have to be refused.</summary>
     public bool IsShortOfSpace { get; private set; }
 
@@ -324,7 +327,6 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
             {
                 if (path != Path) return;
                 _reservedTo = ((FileWork)work).Size;
-                if (((FileWork)work).Fault == FileFault.NoSpace) storage.ChangeMarks?.DiskIsShort();
                 IsShortOfSpace = ((FileWork)work).Fault == FileFault.NoSpace && _reservedTo < needed;
                 if (IsShortOfSpace) Report((FileWork)work);
                 else whenSafer();

@@ -96,6 +96,7 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
             if (name.SequenceEqual("command"u8)) arguments.Add(Array.IndexOf(value, (byte)'|') is > 0 and var bar ? value[..bar] : value);
             else if (name.StartsWith("arg"u8)) arguments.Add(value);
             else if (name.SequenceEqual("db"u8)) database = int.TryParse(value, out int index) ? index : throw Malformed();
+            else if (name.SequenceEqual("truncated"u8)) throw new StreamRefusal($"CHANGESLOST The change {position} is too long to read");
             else namesSlot |= name.SequenceEqual("slot"u8);
         }
 
