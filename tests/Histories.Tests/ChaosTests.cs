@@ -48,11 +48,12 @@ public sealed class ChaosTests : IDisposable
     }
 
     [Fact, Trait("length", "long")]
-    public void Transactions_and_series_stay_whole_while_slots_move_and_a_durable_primary_is_cut_off()
+    public void Transactions_series_and_changes_stay_whole_while_slots_move_and_a_durable_primary_is_cut_off()
     {
-        Finished run = CutOffPrimary("--durable", "--transactions", "--series");
+        Finished run = CutOffPrimary("--durable", "--transactions", "--series", "--changes");
         Assert.True(run.Code == 0 && Cell(run, "buckets of time series checked") > 0, run.ToString());
         Assert.True(Cell(run, "transactions acknowledged") > 0 && Cell(run, "slot moves begun") > 0, run.ToString());
+        Assert.True(Cell(run, "changes read") > 0, run.ToString());
     }
 
     [Fact]

@@ -31,12 +31,6 @@ public sealed class ScheduleTests
     }
 
     [Theory]
-    [InlineData(2)]
-    [InlineData(4)]
-    public void A_reader_of_changes_finds_no_violation(ulong seed) => AssertClean(
-        Scenario.Draw(seed, isDurable: true).WithLoads("changes"), $"run --durable --load changes --seed {seed}");
-
-    [Theory]
     [MemberData(nameof(Regressions))]
     public void A_named_scenario_finds_no_violation(string name) => AssertClean(Scenarios.Regressions[name], $"scenario {name}");
 

@@ -26,12 +26,16 @@ internal sealed class Cluster(Network network, string[] command, Settings settin
 
     public bool IsDurable { get; private set; }
 
+    /// <summary>How often the tool has been asked to recover a shard.</summary>
+    public int Takeovers { get; private set; }
+
     public Server[] MembersOf(int shard) => Array.FindAll(Servers, server => server.Shard == shard);
 
     public void Create()
     {
         Array.ForEach(Servers, static server => server.Start());
         Await(() => Array.Find(Servers, static server => server.Call("PING").IsError)?.Address);
+        foreach (Server server in Servers.Where(static server => server.AheadMs > 0)) CheckClock(server);
         foreach (Server head in Heads)
         {
             int first = SlotCount * head.Shard / settings.Shards, end = SlotCount * (head.Shard + 1) / settings.Shards;
@@ -69,9 +73,11 @@ internal sealed class Cluster(Network network, string[] command, Settings settin
         Server[] members = MembersOf(shard);
         Await(() => Array.Find(members, static member => member.Durability("state") != "stopped" || member.Durability("waits_for") != ""
             || member.Field("loading", "INFO", "persistence") != "0") is { } other ? $"{other.Address} has not stopped" : null);
-        Processes.Outcome recovered = Processes.Shell.Run(command[0], ["cli", "--cluster", "recover", members[0].Address, "--cluster-yes"]);
-        if (recovered.Code != 0) throw new StuckException($"recover has failed:\n{recovered.Output}{recovered.Error}");
+        Takeovers++;
+        RunTool("recover", members[0].Address);
     }
+
+    public void SwitchLogOn() => RunTool("changes", Servers[0].Address, "on");
 
     /// <summary>Gives the role of the primary back to a head, so that each fault meets the same layout with every server.</summary>
     public void HandBack(Server head)
@@ -98,6 +104,20 @@ internal sealed class Cluster(Network network, string[] command, Settings settin
             if (reason is null) return;
             if (clock.ElapsedMilliseconds > settings.PatienceMs) throw new StuckException($"after {settings.PatienceMs} ms: {reason}");
         }
+    }
+
+    private static void CheckClock(Server server)
+    {
+        long beforeMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        long[] time = [.. server.Call("TIME").Elements.Select(static part => long.Parse(part.Text))];
+        if ((time[0] * 1000) + (time[1] / 1000) + 1 < beforeMs + server.AheadMs)
+            throw new SetupException($"the clock of {server.Address} is not ahead: --skew needs Debian's libfaketime");
+    }
+
+    private void RunTool(params string[] arguments)
+    {
+        Processes.Outcome outcome = Processes.Shell.Run(command[0], ["cli", "--cluster", .. arguments, "--cluster-yes"]);
+        if (outcome.Code != 0) throw new StuckException($"{arguments[0]} has failed:\n{outcome.Output}{outcome.Error}");
     }
 
     private string? WhyNotAtRest()

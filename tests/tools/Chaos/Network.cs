@@ -26,6 +26,8 @@ internal sealed class Network
         if (Environment.ProcessId != 1 || NetworkInterface.GetIsNetworkAvailable())
             throw new SetupException("a run has to be the first process of new namespaces");
         Execute("mount", "-t", "tmpfs", "-o", "size=2g", "chaos", Folder);
+        // libfaketime leaves its shared memory behind when a server is killed.
+        Execute("mount", "-t", "tmpfs", "chaos", "/dev/shm");
         Execute("ip", "link", "set", "lo", "up");
         Execute("ip", "link", "add", "name", "hub", "type", "bridge");
         Execute("ip", "address", "add", "10.0.0.254/24", "dev", "hub");

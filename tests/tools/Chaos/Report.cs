@@ -28,6 +28,9 @@ internal sealed record Report(string Server, bool IsJudged, int Faults, int Fail
     /// <summary>Null without the load through primary-port.</summary>
     public TransactionCounts? Transactions { get; init; }
 
+    /// <summary>Null without a reader of changes.</summary>
+    public ChangeCounts? Changes { get; init; }
+
     /// <summary>How many buckets of time series were compared with their sources.</summary>
     public long Buckets { get; init; }
 
@@ -58,6 +61,12 @@ internal sealed record Report(string Server, bool IsJudged, int Faults, int Fail
                 ("transactions of unknown outcome", static report => report.Transactions!.Unknown),
                 ("slot moves begun", static report => report.Transactions!.Moves),
             ],
+            .. !settings.HasChanges ? none :
+            [
+                ("changes read", static report => report.Changes!.Changes),
+                ("  acknowledged writes looked for", static report => report.Changes!.Writes),
+                ("  eras", static report => report.Changes!.Eras),
+            ],
             .. settings.HasSeries ? [("buckets of time series checked", static report => report.Buckets)] : none,
             ("violations of Hexad's promise", static report => report.Violations.Length),
             ("verdict", static report => !report.IsJudged ? "not judged" : report.Violations.Length == 0 ? "kept" : "BROKEN"),
@@ -71,6 +80,7 @@ internal sealed record Report(string Server, bool IsJudged, int Faults, int Fail
 
         text.Append($"\n{settings.Shards} x {settings.Replicas + 1} nodes on {Network.MachineCount} machines, ");
         text.Append($"{settings.Mode.Promise.Name}, node timeout {settings.NodeTimeoutMs} ms");
+        text.Append(settings.SkewMs > 0 ? $", clocks {settings.SkewMs} ms apart" : "");
         text.Append(settings.IsDurable ? ", durable shards, or else WAIT 1" : "");
         text.Append(settings.AlwaysWaits ? ", WAIT after each write" : "").Append(settings.IsStrict ? ", no loss allowed\n" : "\n");
         int titleWidth = rows.Max(static row => row.Title.Length), width = reports.Max(static report => report.Server.Length) + 4;

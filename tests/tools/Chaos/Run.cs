@@ -22,6 +22,7 @@ internal sealed class Run
     private readonly List<Violation> _violations = [];
     private PortTransactions? _transactions;
     private SeriesLoad? _series;
+    private ChangeLoad? _changes;
     private int _faultCount, _failoverCount, _handOverCount, _takeoverCount;
 
     public Run(string name, Settings settings, Network network)
@@ -30,8 +31,8 @@ internal sealed class Run
         _cluster = new Cluster(network, Settings.CommandOf(name), settings);
         _faults = new Faults(_cluster, network, settings);
 
-        // All share one clock, but a server may work with a reading of it that is old.
-        _checker = new Checker(_history, settings.Promise) { ClockErrorUs = Faults.MarginUs / 2 };
+        // A server may work with a reading of its clock that is old.
+        _checker = new Checker(_history, settings.Promise) { ClockErrorUs = (Faults.MarginUs / 2) + (1000L * settings.SkewMs) };
     }
 
     public Report Play()
@@ -39,11 +40,13 @@ internal sealed class Run
         (string version, bool isHexad, Workload workload) = Prepare();
         List<string> violations = [];
         if (_settings.HasTransactions) _transactions = new PortTransactions(_cluster, workload, _settings.Seed);
+        if (_settings.HasChanges) _changes = new ChangeLoad(_cluster, workload, _settings.Seed);
         string[] addresses = [.. _cluster.Servers.Select(static server => server.Address)];
         Func<ITransport, IClient> Client(int number) =>
             transport => new LoadClient(workload, transport, addresses, ((ulong)_settings.Seed << 8) + (ulong)number);
         using (_series = _settings.HasSeries ? new SeriesLoad(_cluster, _settings.Seed) : null)
-        using (var load = new SocketLoad([.. Enumerable.Range(0, ClientCount).Select(Client), .. _transactions?.Clients ?? []]))
+        using (var load = new SocketLoad(
+            [.. Enumerable.Range(0, ClientCount).Select(Client), .. _transactions?.Clients ?? [], .. _changes?.Clients ?? []]))
         {
             try
             {
@@ -64,7 +67,7 @@ internal sealed class Run
 
         Judgment judgment = Judge();
         violations.AddRange(_violations.Select(static violation => violation.ToString()));
-        violations.AddRange([.. _transactions?.Violations ?? [], .. _series?.Violations ?? []]);
+        violations.AddRange([.. _transactions?.Violations ?? [], .. _series?.Violations ?? [], .. _changes?.Violations ?? []]);
         if (violations.Count > 0) KeepLogs();
         Dictionary<FaultKind, int> excused = Enum.GetValues<FaultKind>().ToDictionary(static kind => kind,
             kind => judgment.Losses.Where(loss => _causes.TryGetValue(loss.Excuse, out FaultKind cause) && cause == kind)
@@ -74,6 +77,7 @@ internal sealed class Run
             [.. violations])
         {
             Transactions = _transactions?.Counts,
+            Changes = _changes?.Counts,
             Buckets = _series?.ComparedBuckets ?? 0,
             HandOvers = _handOverCount,
             Takeovers = _takeoverCount,
@@ -94,6 +98,7 @@ internal sealed class Run
                 .FirstOrDefault(static each => each.Item2 != "", (_name, ""));
             if (product == "Hexad") _cluster.AwaitVoters();
             if (product == "Hexad" && _settings.IsDurable) _cluster.MakeDurable();
+            if (_settings.HasChanges) _cluster.SwitchLogOn();
 
             // The most that another server offers: its client takes a write for done only when WAIT has counted a replica.
             bool waitsInstead = _settings.IsDurable && !_cluster.IsDurable;
@@ -152,11 +157,13 @@ internal sealed class Run
         });
         _transactions?.Audit(load);
         _series?.Audit();
+        _changes?.Audit(load);
         Judgment judgment;
         using (load.Hold()) judgment = Judge();
+        int others = (_transactions?.Violations.Count ?? 0) + (_series?.Violations.Count ?? 0) + (_changes?.Violations.Count ?? 0);
         Console.Error.WriteLine($"{_name}, fault {_faultCount} at {incident.FromUs / 1000} ms: {kind} {victim.Address}, " +
             $"{replaced.Length} replaced; so far {judgment.LostWrites} of {judgment.AcknowledgedWrites} writes lost, " +
-            $"{_violations.Count + (_transactions?.Violations.Count ?? 0) + (_series?.Violations.Count ?? 0)} violations");
+            $"{_violations.Count + others} violations");
     }
 
     /// <summary>Waits until the load flows, so that a fault has something to lose.</summary>

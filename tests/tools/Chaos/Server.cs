@@ -32,12 +32,22 @@ internal sealed class Server(Network network, string[] command, Settings setting
 
     public string Log => $"{Folder}/log";
 
+    /// <summary>By how much the clock of its machine is ahead.</summary>
+    public int AheadMs => settings.SkewMs * Machine / (Network.MachineCount - 1);
+
+    // The kernel has no namespaces for the wall clock.
+    private string[] Clock => AheadMs == 0 ? [] :
+    [
+        "env", "LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1", $"FAKETIME=+{AheadMs / 1000}.{AheadMs % 1000:D3}",
+        "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0",
+    ];
+
     public void Start()
     {
         Directory.CreateDirectory(Folder);
         string[] arguments = network.On(Machine,
         [
-            .. command, "--port", $"{Endpoint.Port}", "--bind", Endpoint.Host, "--protected-mode", "no", "--dir", Folder,
+            .. Clock, .. command, "--port", $"{Endpoint.Port}", "--bind", Endpoint.Host, "--protected-mode", "no", "--dir", Folder,
             "--cluster-enabled", "yes", "--cluster-node-timeout", $"{settings.NodeTimeoutMs}", "--repl-diskless-sync-delay", "0",
             .. settings.Mode.Options, .. settings.HasTransactions ? ["--primary-port", $"{PrimaryPort}"] : Array.Empty<string>(),
         ]);

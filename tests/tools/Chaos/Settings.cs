@@ -26,6 +26,8 @@ internal sealed record Settings
           --mode MODE        none, snapshots, everysec or always (everysec)
           --durable          switches durable shards on; other servers get WAIT 1 after every write instead
           --transactions     adds transactions and scripts across shards, and moves slots; Hexad only, with --durable
+          --changes          the same, and adds a reader of the stream of changes, who resumes at random
+          --skew MS          sets the clocks of the machines this far apart; needs Debian's libfaketime
           --older PATH       a released program of Hexad for every other node, also among the first primaries
           --series           adds time series with compaction rules; Hexad only
           --strict           allows no loss at all, whatever the mode
@@ -71,6 +73,11 @@ internal sealed record Settings
 
     public bool HasTransactions { get; init; }
 
+    public bool HasChanges { get; init; }
+
+    /// <summary>By how much the clock of the last machine is ahead of that of the first.</summary>
+    public int SkewMs { get; init; }
+
     /// <summary>The program of every other node, or null.</summary>
     public string? Older { get; init; }
 
@@ -114,6 +121,8 @@ internal sealed record Settings
                 "--minutes" => settings with { Minutes = Number(1, 600) },
                 "--durable" => settings with { IsDurable = true },
                 "--transactions" => settings with { HasTransactions = true },
+                "--changes" => settings with { HasTransactions = true, HasChanges = true },
+                "--skew" => settings with { SkewMs = Number(0, 60_000) },
                 "--older" => settings with { Older = CommandOf(Value())[0] },
                 "--series" => settings with { HasSeries = true },
                 "--kinds" => settings with { Kinds = [.. Value().Split(',').Select(kind => Choice(KindNames, kind))] },
@@ -134,6 +143,7 @@ internal sealed record Settings
         if (settings is { IsDurable: true, Shards: 1, Replicas: 1 }) throw new SetupException("--durable needs three nodes");
         if (settings.HasTransactions && (!settings.IsDurable || settings.Shards == 1 || settings.Mode.Promise.Allows(Fault.ProcessRestart)))
             throw new SetupException("--transactions needs --durable, several shards, and the mode everysec or always");
+        if (settings is { HasChanges: true, Older: not null }) throw new SetupException("--changes needs the same release on all nodes");
         if (settings.Servers.Length > 0) return settings;
         return settings with { Servers = settings.HasTransactions || settings.HasSeries ? ["hexad"] : ["hexad", "redis-8.8"] };
     }

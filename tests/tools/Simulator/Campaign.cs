@@ -47,7 +47,7 @@ public sealed class Campaign(Choices choices, TextWriter output)
 
         WriteTotals();
         foreach (Scenario scenario in _failed) output.WriteLine($"again: scripts/sim {choices.ArgumentsOf(scenario)}");
-        string? gap = choices.ScenarioName is null ? WhyIncomplete(_done, _total, choices.IsDurable) : null;
+        string? gap = choices.DrawsEverything ? WhyIncomplete(_done, _total, choices.IsDurable) : null;
         if (gap is not null) output.WriteLine(gap);
         return _failed.Count == 0 && gap is null ? 0 : 1;
     }

@@ -31,6 +31,7 @@ public sealed class Choices
                 case "--faults": Faults = Numbers(Next(arguments, ref i)); break;
                 case "--load": Loads = LoadsNamed(Next(arguments, ref i)); break;
                 case "--durable": IsDurable = true; break;
+                case "--standby": HasStandby = true; break;
                 case "--no-shrink": Shrinks = false; break;
                 case "--verbose": Verbose = true; break;
                 case "--log": Log = true; break;
@@ -40,6 +41,7 @@ public sealed class Choices
             }
         }
 
+        if (HasStandby && (Loads is not null || Bug != InjectedBug.None)) throw new FormatException("--standby takes no load and no bug");
         if (ScaleNodes is < LargeCluster.FewestNodes or > LargeCluster.MostNodes)
             throw new FormatException($"scale takes {LargeCluster.FewestNodes} to {LargeCluster.MostNodes} nodes");
         if (ScenarioName is not null && Scenarios.Find(ScenarioName) is null)
@@ -78,6 +80,12 @@ public sealed class Choices
     /// <summary>Whether only durable clusters are drawn.</summary>
     public bool IsDurable { get => field || Bug >= InjectedBug.ReplyBeforeConfirmation; }
 
+    /// <summary>Whether two clusters are drawn, of which one is the standby of the other.</summary>
+    public bool HasStandby { get; }
+
+    /// <summary>Whether the scenarios can reach all that is counted for one cluster, or for a durable one.</summary>
+    public bool DrawsEverything => ScenarioName is null && Loads is null && !HasStandby;
+
     public bool Shrinks { get; } = true;
 
     public bool Verbose { get; }
@@ -95,7 +103,9 @@ public sealed class Choices
     public Scenario ScenarioOf(ulong seed)
     {
         Scenario whole = ScenarioName is not null ? Scenarios.Find(ScenarioName)! with { Seed = seed }
-            : IsDurable || Bug != InjectedBug.None ? Scenario.Draw(seed, IsDurable) : Scenario.Draw(seed);
+            : HasStandby ? Regions.StandbyPlan.Draw(seed)
+            : Bug != InjectedBug.None || (IsDurable && Loads is not null) ? Scenario.Draw(seed, IsDurable)
+            : IsDurable ? Scenario.Draw(seed, isDurable: true).WithDrawnLoads() : Scenario.Draw(seed);
         if (Loads is not null) whole = whole.WithLoads(Loads);
         else if (ScenarioName is null && Bug >= InjectedBug.MessageBeforeCommit) whole = whole.WithLoads(Load.PortTransactions.Name);
         return whole.With(Bug).Only(fault => Faults?.Contains(fault.Number) ?? true) with { Variant = Variant };
@@ -106,6 +116,7 @@ public sealed class Choices
         $"{(ScenarioName is null ? "run" : $"scenario {ScenarioName}")} --seed {scenario.Seed} --variant {scenario.Variant} --faults " +
         (scenario.Faults.Count == 0 ? "none" : string.Join(',', scenario.Faults.Select(static fault => fault.Number))) +
         (Bug == InjectedBug.None ? "" : $" --bug {NameOf(Bug)}") + (IsDurable ? " --durable" : "") +
+        (HasStandby ? " --standby" : "") +
         (Loads is null ? "" : $" --load {string.Join(',', Loads.DefaultIfEmpty("none"))}");
 
     private static string[] LoadsNamed(string text) => text == "none" ? [] : Array.ConvertAll(text.Split(','), static name =>

@@ -44,6 +44,9 @@ public sealed class ShardMachine : IShardDecisions
 
     public ShardRecord? Leading => _member?.Serving?.Tenure.Decided;
 
+    /// <summary>The record of <see cref="Status"/>, which costs more.</summary>
+    public ShardRecord? Record => _member?.Record;
+
     public bool IsCurrent => _member?.Serving?.IsCurrent == true;
 
     public string WhyNotServing => _member?.Succession?.WhyStopped() is var (reason, _)

@@ -13,13 +13,13 @@ public sealed class Inspector : IWatcher
 {
     private readonly World _world;
 
-    public Inspector(World world, Checker checker, Promise promise, int nodeTimeoutMs)
+    public Inspector(World world, Checker checker, Promise promise, int nodeTimeoutMs, Inspector? ofFirstRegion = null)
     {
         _world = world;
-        Verdict = new Verdict(world);
+        Verdict = ofFirstRegion?.Verdict ?? new Verdict(world);
         Wire = new WireCheck(world, Verdict) { IsDurable = promise.IsDurable };
         Lineage = new Lineage();
-        Story = new Story(world);
+        Story = ofFirstRegion?.Story ?? new Story(world);
         Excuses = new Excuses(world, checker, promise, Lineage) { LeaseUs = 1_001L * nodeTimeoutMs };
         Owners = new OwnerWatch(world, Verdict, Story, Excuses, Lineage) { IsDurable = promise.IsDurable };
         if (promise.IsDurable)

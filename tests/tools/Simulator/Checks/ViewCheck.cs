@@ -124,7 +124,7 @@ public sealed class ViewCheck(Verdict verdict)
         int count = all.Count;
         // A node can take slots, or follow a record, in the step in which a stale message comes, but not because of it.
         ShardRecord? record = ((ClusterOccupant)process.Occupant).Shards is { Shard.IsNone: false } member
-            ? member.Leading ?? member.Status.Record : null;
+            ? member.Leading ?? member.Record : null;
         bool hasOtherCause = cluster.Myself.Slots.Count > observer.OwnSlots || !ReferenceEquals(record, observer.Record);
         (observer.OwnSlots, observer.Record) = (cluster.Myself.Slots.Count, record);
         for (int i = 0; i < count; i++)

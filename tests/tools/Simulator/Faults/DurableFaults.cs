@@ -20,7 +20,7 @@ public sealed class DurableFaults(VirtualCluster cluster, SeededRandom random) :
     /// <summary>A shard is switched off, and usually on again. Often a node has an accident in the middle of either.</summary>
     public async Task<Mend?> Switch()
     {
-        if (AnySeat(Leads) is not { } primary || !Operator.TryBegin(Procedure.Upkeep)) return null;
+        if (Cluster.LogsChanges || AnySeat(Leads) is not { } primary || !Operator.TryBegin(Procedure.Upkeep)) return null;
         Cluster.Inspector.Durable!.Excuses.SwitchesOff(primary.Name);
         Operator.Order(primary, Counter.SwitchedOff, "CLUSTER", "DURABILITY", "OFF");
         if (!OneIn(3) && await Until(() => primary.Shards is { Shard.IsNone: true }, Second))

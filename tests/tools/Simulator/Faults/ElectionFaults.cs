@@ -26,7 +26,7 @@ public sealed class ElectionFaults(VirtualCluster cluster, SeededRandom random) 
         NodeSeat? voter = AnySeat(seat => seat != first && seat != second && seat.Machine != two.Machine && IsPrimary(seat));
         if (voter is not { Process: { } voting }) return null;
         Tell($"{two} reaches only {voter}; the primaries of {one.Name} and {two.Name} are killed");
-        List<Machine> rest = [.. World.Machines.Take(Cluster.Plan.Machines).Where(each => each != two.Machine && each != voter.Machine)];
+        List<Machine> rest = [.. Cluster.Machines.Where(each => each != two.Machine && each != voter.Machine)];
         Mend Separate(Machine machine) => _network.Cut([.. rest.SelectMany(other => new[] { (other, machine), (machine, other) })]);
         Mend mendCandidate = Separate(two.Machine), mendVoter = Nothing;
         first?.Process!.Kill();

@@ -55,7 +55,7 @@ public abstract class FaultSource(VirtualCluster cluster, SeededRandom random)
         return found.Count == 0 ? null : found[(int)(Random.Fraction() * found.Count)];
     }
 
-    protected Machine AnyMachine() => World.Machines[Random.Below(Cluster.Plan.Machines)];
+    protected Machine AnyMachine() => Cluster.Machines[Random.Below(Cluster.Plan.Machines)];
 
     protected NodeSeat? PrimaryOf(NodeSeat replica) => replica.View?.Myself.Primary is { } primary ? Cluster.Find(primary.Id) : null;
 
@@ -63,6 +63,6 @@ public abstract class FaultSource(VirtualCluster cluster, SeededRandom random)
     protected List<NodeSeat> ShardOf(NodeSeat primary) => Cluster.Seats.FindAll(seat => seat == primary || PrimaryOf(seat) == primary);
 
     protected string NameOf(Machine machine) =>
-        machine.Index >= Cluster.Plan.Machines ? $"the clients at {machine.Address}"
+        !Cluster.Machines.Contains(machine) ? $"the clients at {machine.Address}"
             : $"the machine of {string.Join(" and ", Cluster.Seats.FindAll(seat => seat.Machine == machine))}";
 }

@@ -79,7 +79,7 @@ public sealed class MachineFaults(VirtualCluster cluster, SeededRandom random) :
         int ppm = Cluster.Plan.IsDurable ? MaxLeaseDriftPpm : MaxSlewPpm;
         Tell($"from now on each clock is {ppm} ppm too fast or too slow");
         Cluster.NoteClocks();
-        foreach (Machine machine in World.Machines) machine.SetDrift(OneIn(2) ? ppm : -ppm);
+        foreach (Machine machine in Cluster.Region) machine.SetDrift(OneIn(2) ? ppm : -ppm);
         return Nothing;
     }
 }

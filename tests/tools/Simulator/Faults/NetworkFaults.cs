@@ -23,11 +23,11 @@ public sealed class NetworkFaults(VirtualCluster cluster, SeededRandom random) :
     private const int BusPortOffset = 10_000;
 
     private IEnumerable<(Machine From, Machine To)> Paths =>
-        from one in World.Machines from other in World.Machines where one != other select (one, other);
+        from one in Cluster.Region from other in Cluster.Region where one != other select (one, other);
 
     public Mend Split()
     {
-        List<Machine> side = World.Machines.FindAll(_ => OneIn(2));
+        List<Machine> side = Cluster.Region.FindAll(_ => OneIn(2));
         Tell($"a partition separates {string.Join(", ", side.Select(NameOf))} from the rest");
         return Cut([.. Paths.Where(path => side.Contains(path.From) != side.Contains(path.To))]);
     }
@@ -60,7 +60,7 @@ public sealed class NetworkFaults(VirtualCluster cluster, SeededRandom random) :
 
     public Mend Isolate(Machine machine, CutDirection direction, bool sparesClients = false)
     {
-        List<Machine> others = World.Machines.FindAll(other => other.Index < Cluster.Plan.Machines || (!sparesClients && OneIn(2)));
+        List<Machine> others = Cluster.Region.FindAll(other => Cluster.Machines.Contains(other) || (!sparesClients && OneIn(2)));
         Tell($"{NameOf(machine)} is cut off ({direction})");
         return Cut([.. Paths.Where(path => (path.From == machine && direction != CutDirection.Incoming && others.Contains(path.To))
             || (path.To == machine && direction != CutDirection.Outgoing && others.Contains(path.From)))]);
@@ -137,7 +137,7 @@ public sealed class NetworkFaults(VirtualCluster cluster, SeededRandom random) :
         return Reject(
         [
             .. from seat in Cluster.Seats
-               from other in World.Machines
+               from other in Cluster.Region
                where other != seat.Machine && (other == machine || seat.Machine == machine)
                select new RejectRule(other, seat.Machine, seat.Port + BusPortOffset),
         ]);

@@ -80,7 +80,7 @@ public sealed class ProcessFaults(VirtualCluster cluster, SeededRandom random) :
         return MendBy(Cluster.StartMissing);
     }
 
-    public Mend PowerFailureEverywhere() => CutPower(World.Machines.Take(Cluster.Plan.Machines));
+    public Mend PowerFailureEverywhere() => CutPower(Cluster.Machines);
 
     public Mend? StopAny() => AnySeat() is { } seat ? Stop([seat]) : null;
 

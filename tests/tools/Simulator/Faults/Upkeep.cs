@@ -35,7 +35,7 @@ public sealed class Upkeep(VirtualCluster cluster, SeededRandom random) : FaultS
     {
         bool keepsAddress = OneIn(3);
         var machines = new List<Machine>();
-        for (int i = Cluster.Plan.HasHostNames && !keepsAddress ? 0 : 1; i < Cluster.Plan.Machines; i++) machines.Add(World.Machines[i]);
+        for (int i = Cluster.Plan.HasHostNames && !keepsAddress ? 0 : 1; i < Cluster.Plan.Machines; i++) machines.Add(Cluster.Machines[i]);
         int most = keepsAddress || Cluster.Plan.CarefulOperator ? 1 : 1 + Random.Below(machines.Count);
         while (machines.Count > most) machines.RemoveAt(Random.Below(machines.Count));
         List<NodeSeat> seats = Cluster.Seats.FindAll(seat => machines.Contains(seat.Machine));

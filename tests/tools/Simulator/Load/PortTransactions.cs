@@ -23,17 +23,16 @@ public sealed class PortTransactions : ISideLoad
     {
         (_cluster, _judgedAtUs) = (cluster, cluster.World.NowUs);
         _load = new TransactionLoad(cluster.Load.Workload, World.ChanceOfClients.Next()) { UsesCopies = cluster.Plan.UsesCopies };
-        string[] Addresses() => [.. cluster.Seats.Select(static seat => $"{seat.Machine.Address}:{seat.PrimaryPort}")];
         foreach ((int index, long timeoutUs) in TimeoutsUs.Index())
         {
             _clients.Add(cluster.Load.AddClient(cluster.ClientMachines[index % cluster.ClientMachines.Count],
-                transport => new TransactionClient(_load, transport, Addresses, timeoutUs)));
+                transport => new TransactionClient(_load, transport, cluster.PrimaryPorts, timeoutUs)));
         }
 
         foreach (long timeoutUs in TimeoutsUs[..2])
         {
             _clients.Add(cluster.Load.AddClient(cluster.ClientMachines[0],
-                transport => new TransactionClient(_load, transport, Addresses, timeoutUs) { SendsBursts = true }));
+                transport => new TransactionClient(_load, transport, cluster.PrimaryPorts, timeoutUs) { SendsBursts = true }));
         }
     }
 

@@ -31,7 +31,7 @@ public static class SideLoads
         };
 
     /// <summary>Draws each by itself, so that a new one changes only the schedules that get it.</summary>
-    /// <remarks>Changes of the key groups and the log of changes are not drawn: they keep some faults from happening.</remarks>
-    public static string[] Draw(ulong seed) => [.. All.Keys.Where(name => name is not (GroupChanges.Name or ChangeLoad.Name)
+    /// <remarks>Changes of the key groups are not drawn: they keep some faults from happening.</remarks>
+    public static string[] Draw(ulong seed) => [.. All.Keys.Where(name => name != GroupChanges.Name
         && new SeededRandom(name.Aggregate(seed, static (hash, letter) => (hash * 31) + letter)).Below(Odds) == 0)];
 }

@@ -104,6 +104,12 @@ public sealed record ClusterPlan
     /// <summary>Whether primary-port is open also without the load of transactions.</summary>
     public bool HasPrimaryPort { get; init; }
 
+    /// <summary>Whether the operator keeps the log of changes on.</summary>
+    public bool LogsChanges { get; init; }
+
+    /// <summary>cluster-single-shard.</summary>
+    public bool IsSingleShard { get; init; }
+
     public InjectedBug Bug { get; init; }
 
     public int Nodes => Primaries * (1 + ReplicasEach);
@@ -131,6 +137,7 @@ public sealed record ClusterPlan
         string.Concat(new (bool Holds, string Text)[]
         {
             (IsDurable, $"durable timeout {DurableTimeoutMs} ms"),
+            (IsSingleShard, "a single shard"),
             (!FastSuspicion, "no fast suspicion"), (!FullCoverage, "no full coverage"), (ScriptSteps > 0, "long scripts"),
             (InterruptsAtEachChance, "calls are interrupted at each chance"),
             (SideLoads.Length > 0, $"with {string.Join(" and ", SideLoads)}"),

@@ -18,8 +18,8 @@ public sealed class Coverage
     private readonly Dictionary<Enum, long> _counts = Expected.ToDictionary(static each => each, static _ => 0L);
     private readonly SortedDictionary<string, (long Faults, long Writes, long Largest)> _losses = new(StringComparer.Ordinal);
 
-    /// <summary>What was never reached.</summary>
-    public Enum[] Missing => Array.FindAll(Expected, each => _counts[each] == 0);
+    /// <summary>What has to be reached, and never was.</summary>
+    public Enum[] Missing => Array.FindAll(Expected, each => _counts[each] == 0 && each is not >= Counter.Gaps);
 
     /// <summary>What only durable clusters can reach, and was never reached.</summary>
     public Enum[] MissingOfDurable => Array.FindAll(Missing,

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Cluster;
@@ -32,6 +33,7 @@ public sealed class DurableOperator(VirtualCluster cluster)
     private readonly Dictionary<NodeSeat, string[]> _atRest = [];
     private Procedure _procedure;
     private int _unanswered;
+    private long? _era;
 
     public Recovery Recovery => field ??= new Recovery(cluster, this);
 
@@ -90,6 +92,7 @@ public sealed class DurableOperator(VirtualCluster cluster)
     public void Settled()
     {
         _procedure = Procedure.None;
+        _era = null;
         _joining.Clear();
         Watch.Settled();
     }
@@ -139,6 +142,15 @@ public sealed class DurableOperator(VirtualCluster cluster)
 
     private bool IsFree(NodeSeat seat) => World.NowUs >= _nextOrderUs.GetValueOrDefault(seat);
 
+    // As the tool does, also for a shard that has lost its files. All that lack the log at once get the same new era.
+    private string? TendLog(NodeSeat primary)
+    {
+        if (!cluster.LogsChanges || ((HexadOccupant)primary.Occupant).ChangeStream.Length > 0) return null;
+        _era ??= 1 + cluster.Seats.Max(static seat => Math.Max(seat.Machine.Clock.Wall.Value, ((HexadOccupant)seat.Occupant).ChangeStamp));
+        if (IsFree(primary)) Order(primary, null, "CLUSTER", "CHANGES", "ON", $"{_era}", "86400000", "1000000000");
+        return $"{primary.Name} lacks the log of changes";
+    }
+
     private string? TendNode(NodeSeat seat)
     {
         ClusterNode me = seat.View!.Myself;
@@ -156,6 +168,7 @@ public sealed class DurableOperator(VirtualCluster cluster)
             return $"{seat.Name} is {status.StateName}, and its record {status.Record?.ModeName ?? "missing"}. {status.StopReason} "
                 + Recovery.Refusal;
         if (cluster.Plan.Log == Options.AppendFsync.Always && !status.IsLifeStored) return $"{seat.Name} has not stored its life";
+        if (status.State == MemberState.Primary && TendLog(seat) is { } lack) return lack;
         if (seat.Shards.HasOpenMoves) return $"{seat.Name} has an open move";
         if (record.Voters.Length is not (3 or 5) || record.Voters.Any(_retired.Contains)) return $"{seat.Name} lacks a voter";
         return status.State == MemberState.Primary && record.InSync.Length != me.Replicas.Count + 1

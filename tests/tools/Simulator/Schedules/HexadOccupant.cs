@@ -38,6 +38,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
             ProtectedMode = false,
             EnableProtectedConfigs = ProtectedAction.Yes,
             ClusterEnabled = true,
+            ClusterSingleShard = plan.IsSingleShard,
             ClusterConfigFile = "nodes.conf",
             ClusterNodeTimeoutMs = plan.NodeTimeoutMs,
             ClusterFastSuspicion = plan.FastSuspicion,
@@ -151,7 +152,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         : new Position(_process.Name, me.ShardId, me.ConfigEpoch, State, _process.Machine.World.NowUs, IsLogged && !Replication.DiskFails)
         {
             // The promise also covers what a member answers without a term.
-            Record = Shards is { Shard.IsNone: false } member ? member.Leading ?? member.Status.Record : null,
+            Record = Shards is { Shard.IsNone: false } member ? member.Leading ?? member.Record : null,
             IsReplica = me.IsReplica,
         };
 
@@ -165,6 +166,8 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public override void Receive(StepTime now, Link link, ReadOnlySpan<byte> bytes)
     {
+        if (bytes.IndexOf("\r\nLINK\r\n"u8) is >= 0 and var at && bytes[at..].IndexOf("\r\nCOPY\r\n"u8) >= 0)
+            _process.Machine.World.Counters.Count(Counter.CopyRequests);
         if (_sabotage is null) _node.Received(now, link, bytes);
         else _sabotage.Receive(now, link, bytes);
     }

@@ -24,7 +24,7 @@ public sealed class NodeSeat(int index, Machine machine, int port)
     /// <summary>cluster-bus-accepted-secret.</summary>
     public string? AcceptedBusSecret { get; set; }
 
-    public string Name { get; } = $"n{index}";
+    public string Name { get; init; } = $"n{index}";
 
     public string Folder { get; set; } = $"/data/{port}";
 

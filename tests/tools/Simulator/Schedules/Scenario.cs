@@ -10,7 +10,11 @@ namespace Hexad.Simulator.Schedules;
 /// <param name="Number">Names it, and together with the seed decides its victims and durations.</param>
 /// <param name="Episode">Faults of the same episode overlap. After each episode the cluster comes to rest and is judged.</param>
 /// <param name="Kind">What happens.</param>
-public sealed record PlannedFault(int Number, int Episode, FaultKind Kind);
+public sealed record PlannedFault(int Number, int Episode, FaultKind Kind)
+{
+    /// <summary>Whether it hits the cluster that begins as the standby.</summary>
+    public bool IsOfSecond { get; init; }
+}
 
 /// <summary>Everything that decides a run: the cluster, the faults, and the seed of all other choices.</summary>
 public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<PlannedFault> Faults)
@@ -20,11 +24,14 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     /// <summary>Other variants have the same faults and victims, but other delays and requests.</summary>
     public int Variant { get; init; }
 
+    /// <summary>Null unless there is a second cluster.</summary>
+    public Regions.StandbyPlan? Standby { get; init; }
+
     /// <summary>
     /// Draws a scenario. It uses a random third of the kinds of faults, so that these meet each other more often than in a mix of all.
     /// One cluster in three is durable.
     /// </summary>
-    public static Scenario Draw(ulong seed) => Draw(seed, isDurable: seed % 3 == 0).WithLoads(Load.SideLoads.Draw(seed));
+    public static Scenario Draw(ulong seed) => Draw(seed, isDurable: seed % 3 == 0).WithDrawnLoads();
 
     /// <summary>Draws a scenario for a cluster that is durable, or not.</summary>
     public static Scenario Draw(ulong seed, bool isDurable)
@@ -57,19 +64,29 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
 
     public Scenario With(InjectedBug bug) => this with { Cluster = Cluster with { Bug = bug } };
 
-    /// <summary>The same with side loads. With transactions across shards, each episode begins with a fault that aims at one.</summary>
+    /// <summary>
+    /// The same with side loads. With transactions across shards, each episode begins with a fault that aims at one. Only a durable cluster
+    /// gets a reader of changes, and with it a slot move in its first episode.
+    /// </summary>
     public Scenario WithLoads(params string[] names)
     {
+        if (!Cluster.IsDurable) names = [.. names.Except([Load.ChangeLoad.Name])];
         var random = new SeededRandom(Seed ^ 0x2FC);
         FaultKind[] aimed = Enum.GetValues<FaultKind>()[(int)FaultKind.LossInTransaction..(int)FaultKind.SickShard];
         PlannedFault[] usual = [.. Faults.Where(fault => !aimed.Contains(fault.Kind))];
+        if (Cluster.Primaries > 1 && names.Contains(Load.ChangeLoad.Name) && usual is [var first, ..])
+            usual = [.. usual, new PlannedFault(usual[^1].Number + 1, first.Episode, FaultKind.MigratedSlots)];
         IEnumerable<PlannedFault> added = Cluster.Primaries == 1 || !names.Contains(Load.PortTransactions.Name) ? []
             : usual.Where(static fault => fault.Kind != FaultKind.SickShard).Select(static fault => fault.Episode).Distinct()
                 .Select(episode => new PlannedFault(usual[^1].Number + 1 + episode, episode, aimed[random.Below(aimed.Length)]));
         ClusterPlan plan = !names.Contains(Load.ChangeLoad.Name) ? Cluster
-            : Cluster with { HasPrimaryPort = true, Log = Cluster.Log ?? Options.AppendFsync.EverySecond };
+            : Cluster with { HasPrimaryPort = true, LogsChanges = true, Log = Cluster.Log ?? Options.AppendFsync.EverySecond };
         return this with { Cluster = plan with { SideLoads = names }, Faults = [.. added.Concat(usual).OrderBy(static f => f.Episode)] };
     }
+
+    /// <summary>The same with the side loads of its seed. They give no cluster an append-only file.</summary>
+    public Scenario WithDrawnLoads() =>
+        WithLoads([.. Load.SideLoads.Draw(Seed).Where(name => name != Load.ChangeLoad.Name || Cluster.Log is not null)]);
 
     /// <summary>The same with only some of its faults.</summary>
     public Scenario Only(Func<PlannedFault, bool> isKept) => this with { Faults = [.. Faults.Where(isKept)] };

@@ -79,6 +79,9 @@ public static class Scenarios
         ["key-groups-change-through-failovers-and-restarts"] = Scenario.Of(
             Durable with { Log = AppendFsync.Always, Clients = 1 },
             [KillPrimary], [MigratedSlots, IsolatePrimary], [PowerFailureEverywhere]).WithLoads(Load.GroupChanges.Name),
+        ["changes-through-moves-failovers-and-a-takeover"] = Scenario.Of(
+            Durable with { Log = AppendFsync.Always, Clients = 1, BacklogBytes = 16 * 1024, RewriteMinBytes = 16 * 1024 },
+            [MigratedSlots, KillPrimary], [MigratedSlots, PowerFailureEverywhere], [Takeover]).WithLoads(Load.ChangeLoad.Name),
         ["shard-gives-all-its-slots-away"] = Repeat(12, TwoShards with { Log = AppendFsync.EverySecond }, MigratedSlots),
         ["old-claims-arrive-after-a-migration"] = Repeat(8, Usual with { Log = AppendFsync.Always }, StalledFlows, MigratedSlots),
         ["power-fails-after-a-migration"] = Repeat(6, Usual with { Log = AppendFsync.Always }, MigratedSlots, PowerFailureEverywhere),

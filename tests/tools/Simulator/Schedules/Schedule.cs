@@ -6,6 +6,7 @@ using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Histories;
 using Hexad.Simulator.Faults;
+using Hexad.Simulator.Regions;
 using Hexad.Simulator.Virtual;
 
 namespace Hexad.Simulator.Schedules;
@@ -25,7 +26,8 @@ public sealed record ScheduleResult(Scenario Scenario, IReadOnlyList<string> Vio
     public bool IsClean => Violations.Count == 0;
 
     public override string ToString() =>
-        $"{Scenario.Cluster}\n{Story}{string.Concat(Violations.Select(static each => $"VIOLATION {each}\n"))}";
+        $"{Scenario.Cluster}\n{(Scenario.Standby is null ? "" : $"{Scenario.Standby}\n")}{Story}" +
+        $"{string.Concat(Violations.Select(static each => $"VIOLATION {each}\n"))}";
 }
 
 /// <summary>
@@ -46,11 +48,15 @@ public sealed class Schedule
     {
         _scenario = scenario;
         Cluster = new VirtualCluster(scenario.Seed ^ ((ulong)scenario.Variant << 48), scenario.Cluster);
+        if (scenario.Standby is { } standby) (Other, Cluster.LogsChanges) = (new VirtualCluster(Cluster, standby.Cluster), true);
         World.Network.DuplicatePermille = 300;
         Cluster.Load.Slowdown = Slowdown;
     }
 
     public VirtualCluster Cluster { get; }
+
+    /// <summary>The cluster that begins as the standby, or null.</summary>
+    public VirtualCluster? Other { get; }
 
     private World World => Cluster.World;
 
@@ -66,7 +72,8 @@ public sealed class Schedule
     {
         try
         {
-            if (Cluster.Create()) Timeline.Play(Play);
+            if (Cluster.Create() && Other?.Create() != false)
+                Timeline.Play(() => Other is null ? Play() : new StandbySchedule(this, _scenario).Play());
         }
         catch (Exception thrown)
         {
@@ -74,10 +81,44 @@ public sealed class Schedule
         }
 
         Cluster.End();
+        Other?.End();
         _coverage.Add(Cluster);
         foreach (ExcusedLoss loss in Cluster.Judgment?.Losses ?? []) Tell($"excused: {loss.Writes} writes lost by {loss.Excuse}");
         return new ScheduleResult(_scenario.Only(_begun.Contains), Cluster.Verdict.Violations, Cluster.Verdict.Kind,
             _coverage, World.Trace.Value, World.NowUs, World.EventCount, Cluster.Inspector.Story.ToString());
+    }
+
+    /// <summary>Returns what mends a fault, or null if it has not taken effect.</summary>
+    internal async Task<Mend?> Begin(PlannedFault fault, SeededRandom random)
+    {
+        VirtualCluster cluster = fault.IsOfSecond ? Other! : Cluster;
+        _begun.Add(fault);
+        cluster.ActiveFaults++;
+        Cluster.Load.Hurry(HurryUs);
+        Mend? mend = await FaultTable.Begin(fault, cluster, random);
+        if (mend is null) cluster.ActiveFaults--;
+        else _coverage.Add(fault.Kind);
+        return mend;
+    }
+
+    internal async Task Mend(PlannedFault fault, Mend mend)
+    {
+        Tell($"mending {fault.Kind}");
+        await mend();
+        (fault.IsOfSecond ? Other! : Cluster).ActiveFaults--;
+    }
+
+    /// <summary>Starts what is missing, and waits until all nodes of a cluster agree.</summary>
+    internal async Task<bool> Converge(VirtualCluster cluster)
+    {
+        cluster.SwitchOnAll();
+        cluster.Load.Workload.HotSlots = null;
+        if (!await Agree(cluster)) return false;
+        await CloseOpenSlots();
+        cluster.Inspector.Wire.Settled();
+        cluster.Inspector.Excuses.Settled();
+        cluster.Durable?.Settled();
+        return true;
     }
 
     private async Task<bool> Play()
@@ -104,17 +145,7 @@ public sealed class Schedule
             if (mends.Count == 0 && pace.Below(3) != 0) await Timeline.Delay(Second + pace.Below(4 * Second));
             await Hurry();
             bool wasWell = faults.Length == 1 && IsWell();
-            _begun.Add(fault);
-            Cluster.ActiveFaults++;
-            Cluster.Load.Hurry(HurryUs);
-            Mend? mend = await FaultTable.Begin(fault, Cluster, random);
-            if (mend is null)
-            {
-                Cluster.ActiveFaults--;
-                continue;
-            }
-
-            _coverage.Add(fault.Kind);
+            if (await Begin(fault, random) is not { } mend) continue;
             mends.Add((fault, mend, pace));
             bool isChecked = Cluster.Plan.IsDurable
                 ? pace.Below(3) == 0 || fault.Kind is >= FaultKind.FullMember and <= FaultKind.FailingMember
@@ -126,9 +157,7 @@ public sealed class Schedule
         foreach ((PlannedFault fault, Mend mend, SeededRandom pace) in mends.OrderBy(static each => each.Random.Next()))
         {
             await Hurry();
-            Tell($"mending {fault.Kind}");
-            await mend();
-            Cluster.ActiveFaults--;
+            await Mend(fault, mend);
             if (Cluster.ActiveFaults == 0) break;
             await (Cluster.Plan.IsDurable && pace.Below(3) == 0 ? new Availability(Cluster).Check() : Timeline.Delay(pace.Below(Second)));
         }
@@ -165,38 +194,31 @@ public sealed class Schedule
     /// <summary>Waits until all nodes agree, and judges the history.</summary>
     private async Task<bool> Rest()
     {
-        Cluster.SwitchOnAll();
-        Cluster.Load.Workload.HotSlots = null;
-        if (!await Converge()) return false;
-        await CloseOpenSlots();
-        Cluster.Inspector.Wire.Settled();
-        Cluster.Inspector.Excuses.Settled();
-        Cluster.Durable?.Settled();
-        if (await Cluster.JudgeAsync() is not { } judgment) return false;
+        if (!await Converge(Cluster) || await Cluster.JudgeAsync() is not { } judgment) return false;
         Cluster.JudgeReplicas();
         Tell($"at rest; {judgment.LostWrites} of {judgment.AcknowledgedWrites} acknowledged writes are lost so far");
         return IsClean;
     }
 
-    private async Task<bool> Converge()
+    private async Task<bool> Agree(VirtualCluster cluster)
     {
         long mendedAtUs = World.NowUs;
-        string? WhyNot() => Cluster.Durable?.Tend() ?? Cluster.WhyNot() ?? Cluster.WhoIsBehind(mendedAtUs);
+        string? WhyNot() => cluster.Durable?.Tend() ?? cluster.WhyNot() ?? cluster.WhoIsBehind(mendedAtUs);
         long scriptsUs = 0;
         bool IsAtRest()
         {
             if (IsAnyInScript) scriptsUs += VirtualCluster.LookEveryUs;
-            foreach (NodeSeat seat in Cluster.Seats)
+            foreach (NodeSeat seat in cluster.Seats)
                 if (seat.Process is { ExitCode: not (null or 0) } failed && failed.StartedAtUs > mendedAtUs)
-                    Cluster.Verdict.Violated($"{seat.Name} does not start: {failed.LastLog.LastOrDefault()?.Trim()}", "Refusal");
-            Cluster.StartMissing();
+                    cluster.Verdict.Violated($"{seat.Name} does not start: {failed.LastLog.LastOrDefault()?.Trim()}", "Refusal");
+            cluster.StartMissing();
             return !IsClean || WhyNot() is null;
         }
 
-        if (await Timeline.Until(IsAtRest, Cluster.HealBoundUs, VirtualCluster.LookEveryUs)) return IsClean;
+        if (await Timeline.Until(IsAtRest, cluster.HealBoundUs, VirtualCluster.LookEveryUs)) return IsClean;
         // Clients that give up on long scripts send more of them than a primary can run, and each step of a handshake queues behind those.
-        if (Cluster.Plan.IsDurable && scriptsUs > Cluster.HealBoundUs * 3 / 4 && await UntilWithoutLoad(IsAtRest)) return IsClean;
-        Cluster.Verdict.Violated($"{Cluster.HealBoundUs / 1000} ms after everything was mended the cluster is not at rest: {WhyNot()}");
+        if (cluster.Plan.IsDurable && scriptsUs > cluster.HealBoundUs * 3 / 4 && await UntilWithoutLoad(IsAtRest)) return IsClean;
+        cluster.Verdict.Violated($"{cluster.HealBoundUs / 1000} ms after everything was mended the cluster is not at rest: {WhyNot()}");
         return false;
     }
 

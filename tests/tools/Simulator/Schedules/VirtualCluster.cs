@@ -31,13 +31,22 @@ public sealed class VirtualCluster
     private long _stalledUntilUs;
 
     public VirtualCluster(ulong seed, ClusterPlan plan)
+        : this(new World(seed) { InterruptsAtEachChance = plan.InterruptsAtEachChance }, plan, first: null)
     {
-        Plan = plan;
-        World = new World(seed) { InterruptsAtEachChance = plan.InterruptsAtEachChance };
+    }
+
+    /// <summary>A cluster in a second region of the same world. Both have one story and one verdict.</summary>
+    public VirtualCluster(VirtualCluster first, ClusterPlan plan)
+        : this(first.World, plan, first) => World.Watcher = new RegionWatchers(first, this);
+
+    private VirtualCluster(World world, ClusterPlan plan, VirtualCluster? first)
+    {
+        (World, Plan, LogsChanges) = (world, plan, plan.LogsChanges);
+        (string network, char letter) = first is null ? ("10.0", 'n') : ("10.1", 's');
         World.Network.BaseLatencyUs = plan.LatencyUs;
         var history = new History();
         _checker = new Checker(history, plan.Promise);
-        Inspector = new Inspector(World, _checker, plan.Promise, plan.NodeTimeoutMs);
+        Inspector = new Inspector(World, _checker, plan.Promise, plan.NodeTimeoutMs, first?.Inspector);
         World.Watcher = Inspector;
         Inspector.Owners.Elected = JudgeWinner;
         Inspector.Owners.HasLogs = plan.Log is not null;
@@ -45,21 +54,18 @@ public sealed class VirtualCluster
         // The mark of a reply in a durable shard may include a probe for the lease, which WAIT does not wait for.
         history.Completed += Inspector.Durable is { } watch ? watch.CheckTerm : Inspector.Owners.CheckConfirmed;
         if (!plan.IsDurable) history.Completed += Inspector.Excuses.Completed;
-        for (int i = 0; i < plan.Machines; i++)
-        {
-            Disk disk = World.AddMachine($"10.0.0.{i + 1}").Disk;
-            (disk.LoadsSlowly, disk.Reorders) = (plan.LoadsSlowly, plan.DisksReorder);
-        }
-
+        Machines = [.. Enumerable.Range(1, plan.Machines).Select(number => World.AddMachine($"{network}.0.{number}"))];
+        foreach (Machine machine in Machines) (machine.Disk.LoadsSlowly, machine.Disk.Reorders) = (plan.LoadsSlowly, plan.DisksReorder);
         for (int i = 0; i < plan.Nodes; i++)
         {
             Machine machine = SeatMachine(i);
             int port = 7000 + (plan.HasEqualPorts ? Seats.FindAll(seat => seat.Machine == machine).Count : i);
-            Seats.Add(new NodeSeat(i, machine, port) { BusSecret = plan.BusSecret });
+            Seats.Add(new NodeSeat(i, machine, port) { Name = $"{letter}{i}", BusSecret = plan.BusSecret });
         }
 
-        _clientMachines = [World.AddMachine("10.0.1.1"), World.AddMachine("10.0.1.3")];
-        Operator = new OperatorConsole(World, World.AddMachine("10.0.1.2"));
+        _clientMachines = [World.AddMachine($"{network}.1.1"), World.AddMachine($"{network}.1.3")];
+        Operator = new OperatorConsole(World, World.AddMachine($"{network}.1.2"));
+        Region = [.. Machines, .. _clientMachines, Operator.Machine];
         Upkeep = new UpkeepProgress(plan.BusSecret);
         Load = new VirtualLoad(World, new Workload(history, new LoadOptions
         {
@@ -84,6 +90,15 @@ public sealed class VirtualCluster
 
     /// <summary>The nodes: first the primaries of the start, then the replicas, each of the primary i modulo their number.</summary>
     public List<NodeSeat> Seats { get; } = [];
+
+    /// <summary>Those of the nodes.</summary>
+    public List<Machine> Machines { get; }
+
+    /// <summary>The machines of the nodes, the clients and the operator.</summary>
+    public List<Machine> Region { get; }
+
+    /// <summary>Whether the operator keeps the log of changes on. A standby has none.</summary>
+    public bool LogsChanges { get; set; }
 
     public OperatorConsole Operator { get; }
 
@@ -119,6 +134,9 @@ public sealed class VirtualCluster
         .Select(seat => (seat.Name, Place: ((ClusterOccupant)seat.Process!.Occupant).Place(key)))
         .Where(static found => found.Place != KeyPlace.Nowhere));
 
+    /// <summary>The address of each node's primary-port.</summary>
+    public string[] PrimaryPorts() => [.. Seats.Select(static seat => $"{seat.Machine.Address}:{seat.PrimaryPort}")];
+
     // ---- starting and stopping
 
     /// <summary>Starts a node's process.</summary>
@@ -150,7 +168,7 @@ public sealed class VirtualCluster
     /// <summary>Switches every machine on and starts every process that ought to run.</summary>
     public void SwitchOnAll()
     {
-        foreach (Machine machine in World.Machines)
+        foreach (Machine machine in Region)
             if (!machine.IsOn) machine.SwitchOn();
         StartMissing();
     }
@@ -401,11 +419,11 @@ public sealed class VirtualCluster
 
     private Machine SeatMachine(int index)
     {
-        if (Plan.Seating.Length > 0) return World.Machines[Plan.Seating[index].Machine];
+        if (Plan.Seating.Length > 0) return Machines[Plan.Seating[index].Machine];
         // The guide's table: a replica never stands on its primary's machine.
         int row = index / Plan.Primaries, column = index % Plan.Primaries;
         int place = Plan.Machines >= Plan.Nodes ? index : (column + row) % Plan.Machines;
-        return World.Machines[place];
+        return Machines[place];
     }
 
     private bool AllListen() => Seats.TrueForAll(seat => seat.View is not null

@@ -88,6 +88,17 @@ public enum Counter
     NotifiedWrites,
     ListedWrites,
     LostUnseenWrites,
+    AuditsOfChanges,
+    NewEras,
+
+    /// <summary>From here on, a run need not reach them: gaps are rare, and the others need a standby.</summary>
+    Gaps,
+    CopyRequests,
+    KilledTools,
+    Switches,
+    Disasters,
+    ExactCuts,
+    StandbysAtGaps,
 }
 
 /// <summary>The counts of one world.</summary>

@@ -78,6 +78,9 @@ public sealed class World
     /// <summary>All machines, in the order of their making.</summary>
     public List<Machine> Machines { get; } = [];
 
+    /// <summary>Host names that lead each connection to another listener, as those of load balancers do.</summary>
+    public Dictionary<string, System.Func<Endpoint>> Balancers { get; } = [];
+
     /// <summary>What has been counted.</summary>
     public Counters Counters { get; } = new();
 
