@@ -15,4 +15,8 @@ public sealed partial class NodeOptions
         Help = "Hexad only. Whether a standby uses TLS to connect to its source, with the certificates of the tls- options. The "
             + "source's certificate must have the host name or IP address that the standby uses for it.")]
     public partial bool StandbyTls { get; set; }
+
+    [Option("standby-window", 67108864L, Live = true, Min = 1, Unit = OptionUnit.Memory,
+        Help = "Hexad only. Bytes of changes that a standby's shard stores ahead of the slowest shard. maxmemory does not count them.")]
+    public partial long StandbyWindowBytes { get; set; }
 }

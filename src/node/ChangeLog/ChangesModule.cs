@@ -78,6 +78,12 @@ public sealed class ChangesModule : IModule, IChangeLog
     /// <summary>The length above which an entry of the stream is truncated.</summary>
     public int MaxEntryBytes { get => _scans.MaxEntryBytes; set => _scans.MaxEntryBytes = value; }
 
+    /// <summary>Its era is 0 while the log is off.</summary>
+    public LogSettings Settings => _marks.State.Settings;
+
+    /// <summary>No write of this shard has a greater stamp.</summary>
+    public long Written => _marks.Last.Written;
+
     /// <inheritdoc/>
     public MonotonicMs NextWake => new(Math.Min(Math.Min(Links.NextWake.Value, _exports.NextWake.Value), _upkeepAt == Never ? long.MaxValue
         : Math.Min(Math.Min(_upkeepAt.Value, Reads.NextWake.Value), _primary.OwesMarks ? _node.Now.Monotonic.Value + 2 : long.MaxValue)));
@@ -100,8 +106,6 @@ public sealed class ChangesModule : IModule, IChangeLog
     internal LinkCalls Links { get; }
 
     internal bool IsOn => _marks.State.IsOn;
-
-    internal LogSettings Settings => _marks.State.Settings;
 
     /// <inheritdoc/>
     public void Start()
@@ -200,9 +204,24 @@ public sealed class ChangesModule : IModule, IChangeLog
     public string? SwitchOn(long era, long maxAgeMs, long maxBytes, long identity = 0) =>
         Configure(new LogSettings(era, maxAgeMs, maxBytes, Identity: identity));
 
-    /// <summary>The same with any settings.</summary>
+    /// <summary>The name of the stream in an era.</summary>
+    public static string StreamOf(long era) => StreamCall.NameOf(era);
+
+    /// <summary>Why this shard could have no log now, or null.</summary>
+    public string? WhyNoLog() => _primary.WhyNot();
+
+    /// <summary>Switches the log on for a standby that is promoted at a stamp. Returns why that is impossible, or null.</summary>
+    public string? BeginAbove(long stamp, LogSettings settings)
+    {
+        if (_primary.WhyNot() is { } reason) return reason;
+        if (!IsOn) _primary.BeginAbove(stamp, settings);
+        return null;
+    }
+
+    /// <summary>Switches the log on with any settings, or changes them. Returns why that is impossible, or null.</summary>
     internal string? Configure(LogSettings settings)
     {
+        if (_node.IsStandby && !IsOn) return "a standby has no log of its own until it is promoted";
         if (_primary.WhyNot() is { } reason) return reason;
         if (settings.Purged > Settings.Purged && settings.Purged >= _primary.Clock.Read(_node.Now)) return "that time has not passed yet";
         _primary.Configure(settings);
@@ -210,7 +229,7 @@ public sealed class ChangesModule : IModule, IChangeLog
     }
 
     /// <summary>Switches the log off for this shard. Returns why that is impossible, or null.</summary>
-    internal string? SwitchOff()
+    public string? SwitchOff()
     {
         if (!IsOn) return null;
         if (_primary.WhyNot() is { } reason) return reason;

@@ -97,6 +97,12 @@ internal sealed class PrimaryMarks(
         Log!.Configure(settings, LineageOf(record), record.Slots.WithGeneration(1), node.Now);
     }
 
+    public void BeginAbove(long stamp, LogSettings settings)
+    {
+        ShardRecord record = cluster.Shards!.Leading!;
+        Log!.BeginAbove(stamp, settings, LineageOf(record), record.Slots.WithGeneration(1), node.Now);
+    }
+
     public void SwitchOff() => (Log ?? NewLog()).SwitchOff(node.Now);
 
     public long Give(SlotSet slots)

@@ -210,7 +210,7 @@ internal sealed class BusEffects(
     public void DropAllData()
     {
         if (IsLater(DropAllData)) return;
-        serving.OpenTransactions?.Clear(isPropagated: true);
+        serving.ClearRecords(isPropagated: true);
         storage.Indexes.Reset();
         node.Databases.FlushVisible(FreeMode.Later);
         serving.Services.DatabaseChanged(null);

@@ -21,7 +21,8 @@ public sealed class InfoReport(Node node) : IInfoSections
     private static readonly string[] All =
     [
         "server", "clients", "memory", "persistence", "threads", "stats", "replication", "cpu", "hotkeys", "modules", "commandstats",
-        "errorstats", "latencystats", "cluster", "durability", "transactions", "changes", "keyspace", "keysizes", "tls", "search",
+        "errorstats", "latencystats", "cluster", "durability", "transactions", "changes", "standby", "keyspace", "keysizes", "tls",
+        "search",
     ];
 
     private static readonly string[] Default =
@@ -101,6 +102,7 @@ public sealed class InfoReport(Node node) : IInfoSections
             case "durability": node.Durable?.AddSection(text); break;
             case "transactions": node.CrossShard?.AddSection(text); break;
             case "changes": node.Changes?.AddSection(text); break;
+            case "standby": node.Standby?.AddSection(text); break;
             case "keysizes": KeySizeGroups(text); break;
             case "search": node.Search.Figures.AddSection(text); break;
             case "tls": text.Section("TLS"); node.Tls.AddInfo(text); break;

@@ -28,6 +28,7 @@ using Hexad.SeriesQueries;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.SingleShard;
+using Hexad.Standby;
 using Hexad.Storage;
 using Hexad.Web;
 using Hexad.Wire;
@@ -72,6 +73,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             Durable = new DurableModule(State, Serving, Replication, Cluster);
             SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
             Changes = new ChangesModule(State, Serving, Storage, Replication, Cluster, Calls, CrossShard, SlotMigrations);
+            Standby = new StandbyModule(State, Serving, Functions, Storage, Cluster, Calls, SlotMigrations, Changes);
             if (options.ClusterSingleShard)
                 SingleShard = new SingleShardModule(State, Serving, Users, Permissions, Cluster) { TryRewriteLog = TryRewriteLog };
             else OneServer = new OneServerModule(Serving, Scripts, Storage, Cluster, Calls, CrossShard, PubSub, Tracking);
@@ -87,6 +89,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable);
         Connect();
         IModule[] cluster = Cluster is null ? [] : [Cluster, Cluster.KeyGroups, Durable!, SlotMigrations!, Calls!, CrossShard!, Changes!];
+        if (Standby is not null) cluster = [.. cluster, Standby];
         if (SingleShard is not null) cluster = [.. cluster, SingleShard];
         if (OneServer is not null) cluster = [.. cluster, OneServer];
         if (options is { IsSharded: true, PrimaryPort: > 0 })
@@ -159,6 +162,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     /// <summary>The log of changes; null outside cluster mode.</summary>
     public ChangesModule? Changes { get; }
+
+    /// <summary>Follows another cluster, or hands the role to one; null outside cluster mode.</summary>
+    public StandbyModule? Standby { get; }
 
     /// <summary>What clients see of a cluster that stays one shard; null for others.</summary>
     public SingleShardModule? SingleShard { get; }
@@ -338,6 +344,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         CrossShard?.EndBatch();
         Calls?.Run();
         if (Serving.Atomic.IsAbandoned) return;
+        if (State.IsStandby) Standby!.EndBatch();
 
         // 3. A replica applies and confirms its stream, and a primary feeds its replicas. What a replica has applied can make keys ready.
         Replication.EndBatch();

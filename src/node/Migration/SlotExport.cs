@@ -194,7 +194,7 @@ public sealed class SlotExport(
         Dispose();
     }
 
-    // The terms are the config epoch of this node, or the move of its durable shard. The log of changes adds where their history ends.
+    // The terms are the config epoch of this node, or the move of its durable shard. The log of changes or a standby adds their stamp.
     private void SayGiven(string terms, string? history = null)
     {
         Follows = false;
@@ -348,11 +348,12 @@ public sealed class SlotExport(
     {
         Invariant.That(_slot == SlotIndex.Count && _walk is null);
         Invariant.That(_kept.Length == 0);
-        if ((serving.OpenTransactions?.WhyStays(task.Slots) ?? keyMigrations.WhyStays(task.Slots)) is { } reason)
+        string? reason = serving.OpenTransactions?.WhyStays(task.Slots) ?? keyMigrations.WhyStays(task.Slots);
+        if ((reason ?? serving.Standby?.WhyStays(task.Slots)) is { } cause)
         {
             _readySince ??= node.Now.Monotonic;
             // New transactions wait meanwhile, and must get their turn before their own deadline.
-            if (node.Now.Monotonic - _readySince.Value > node.Options.ClusterCallTimeoutMs / 2) Fail(reason);
+            if (node.Now.Monotonic - _readySince.Value > node.Options.ClusterCallTimeoutMs / 2) Fail(cause);
             return;
         }
 
@@ -376,8 +377,8 @@ public sealed class SlotExport(
 
     private void GiveByRecord()
     {
-        if (serving.ChangeLog is not null && !TargetReads(Features.Changes)) return;
-        string? history = serving.ChangeLog?.Give(task.Slots);
+        if ((serving.ChangeLog is not null || node.IsStandby) && !TargetReads(Features.Changes)) return;
+        string? history = serving.Standby?.Give(task.Slots) ?? serving.ChangeLog?.Give(task.Slots);
         _giving = DurableGiving.Begin(cluster, task.Slots, _targetShard, node.Now.Monotonic);
         if (_giving is null)
         {

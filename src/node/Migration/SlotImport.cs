@@ -267,7 +267,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
 
         if (row.Has(Traits.ControlsMigration))
         {
-            if (call.Count > 4) _fault = _slotMigrations.ContinueHistory(Task.Slots, Encoding.Latin1.GetString(call[4]));
+            _fault = _slotMigrations.ContinueHistory(Task.Slots, call.Count > 4 ? Encoding.Latin1.GetString(call[4]) : "");
             if (_fault is not null) return;
             _sourceEpoch = NumberText.TryInt64(call[3], out long epoch) ? (ulong)epoch : 0;
             _move = Move.TryParse(Encoding.Latin1.GetString(call[3]), out Move? move) ? move : null;

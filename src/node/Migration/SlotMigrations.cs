@@ -218,6 +218,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
         if (task is { State: SlotTaskState.Cancelled }) return $"ERR {task.Message}";
         if (Machine.IsComingBack) return "TRYAGAIN " + ClusterModule.JustStarted;
         if (_cluster!.Routing.Role == MemberRole.Waiting) return "ERR " + _cluster.Shards!.WhyNotServing;
+        if (_serving.Standby?.WhyNoMove is { } role) return "ERR No slot can move: " + role;
         if (Export is not null) return "TRYAGAIN Another migration runs";
         // Two nodes that import from each other would wait for each other: the smaller id comes first.
         if (_import?.Task.Source == target && Machine.Myself.Id.CompareTo(target) < 0) return "TRYAGAIN This node imports from the target";
@@ -268,7 +269,7 @@ public sealed class SlotMigrations : IModule, ISlotMoves
     /// <summary>This node's figures, for the dashboards of released nodes, which ask with CLUSTER SYNCSLOTS REPORT.</summary>
     public Func<string> NodeReport { get; set; } = null!;
 
-    /// <summary>Takes what a source says about the log of changes of its slots. Returns why they cannot come here, or null.</summary>
+    /// <summary>Takes what a source says about the stamps of its slots, if anything. Returns why they cannot come here, or null.</summary>
     public Func<SlotSet, string, string?> ContinueHistory { get; set; } = null!;
 
     /// <summary>This node has been elected the owner of slots whose keys are here.</summary>

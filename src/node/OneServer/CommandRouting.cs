@@ -68,6 +68,7 @@ public static class CommandRouting
     {
         if (BroadcastRouting.Has(row)) return Route.Broadcast;
         if (row.Has(Traits.Coordinates)) return (row.Flags & Flags.Write) != 0 ? Route.AnyPrimary : Route.Here;
+        if (row.Has(Traits.ActsOnCluster)) return Route.Here;
         if (row.Group == Group.Cluster || row.Has(Traits.NeedsSlots | Traits.EmptiesSlots)) return Route.Hidden;
         if (row.Group == Group.Transactions || row.Has(Traits.EndsWatches)) return Route.Transaction;
         if (row.Has(Traits.NeedsOrdinaryPort)) return Route.Refused;

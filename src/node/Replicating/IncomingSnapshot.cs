@@ -134,7 +134,7 @@ internal sealed class IncomingSnapshot : ISnapshotSink
         {
             // Half of a dataset is of no use.
             _node.Databases.Flush(FreeMode.Later);
-            _serving.OpenTransactions?.Clear();
+            _serving.ClearRecords();
             _storage.Indexes.Clear();
             _serving.Services.DatabaseChanged(null);
         }
@@ -217,7 +217,7 @@ internal sealed class IncomingSnapshot : ISnapshotSink
 
         _replication.DataIsGone();
         _node.Databases.Flush(_node.Options.ReplicaLazyFlush ? FreeMode.Later : FreeMode.Now);
-        _serving.OpenTransactions?.Clear();
+        _serving.ClearRecords();
         _serving.Services.DatabaseChanged(null);
     }
 

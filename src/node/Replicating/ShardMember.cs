@@ -289,6 +289,8 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         if (claim.Shard != _shard || !IsLeading) return "NOMASTERLINK This node is not the primary of that durable shard";
         if ((node.Conditions & (uint)NodeConditions.LogsChanges) != 0 && !replication.Primary.Reads(replica, Features.Changes))
             return "NOMASTERLINK The log of changes is on, which this member lacks. Upgrade it, or switch the log off";
+        if (node.IsStandby && !replication.Primary.Reads(replica, Features.Changes))
+            return "NOMASTERLINK This shard belongs to a standby, which this member does not know. Upgrade it";
         replication.Primary.DropLinksOf(claim.Member.Node);
         replica.IsAdmitted = _rules!.Admit(claim.Member, claim.Position, replication.Primary.CanContinue(replica, history, next));
         return replica.IsAdmitted ? null : "NOMASTERLINK The record of the shard does not admit this member yet";

@@ -14,7 +14,7 @@ public static class UnpropagatedWrites
         replication.Kept.SaveWithPartOfScript();
         replication.DataIsGone();
         node.Databases.Flush(FreeMode.Later);
-        serving.OpenTransactions?.Clear();
+        serving.ClearRecords();
         functions.Replace(new FunctionLibraries());
         serving.Services.DatabaseChanged(null);
     }

@@ -109,7 +109,9 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule
     private JobState Expire(ref SliceBudget budget)
     {
         _expiryLeft = false;
-        bool isPrimary = (node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading | NodeConditions.Importing)) == 0;
+        const NodeConditions Keeping =
+            NodeConditions.Replica | NodeConditions.Loading | NodeConditions.Importing | NodeConditions.KeepsKeys;
+        bool isPrimary = (node.Conditions & (uint)Keeping) == 0;
         if (IsPaused || !Expires || !isPrimary || serving.Pause.Scope != PauseScope.None) return JobState.Done;
         if (serving.Router is { HasYetToServe: true } || (node.Conditions & (uint)NodeConditions.NotPrimary) != 0) return JobState.Done;
         long startUs = TicksUs();

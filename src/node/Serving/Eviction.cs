@@ -204,9 +204,9 @@ public sealed class Eviction(NodeState node, ServingModule serving)
 
     private bool IsInGrace => node.Now.Monotonic < _grace.Until;
 
-    // A replica follows its primary, and during a pause nothing may change.
+    // A replica follows its primary and a standby its source, and during a pause nothing may change.
     private bool MayEvict =>
-        serving.Pause.Scope == PauseScope.None
+        serving.Pause.Scope == PauseScope.None && (node.Conditions & (uint)NodeConditions.KeepsKeys) == 0
             && ((node.Conditions & (uint)NodeConditions.Replica) == 0 || !(node.Options.ReplicaIgnoreMaxMemory || node.IsDurableMember));
 
     private long SliceUs

@@ -85,6 +85,9 @@ public sealed class NodeState
     /// <summary>Whether the node is a member of a durable shard: then nothing but the stream may change its data.</summary>
     public bool IsDurableMember { get; set; }
 
+    /// <inheritdoc cref="NodeConditions.Standby"/>
+    public bool IsStandby => (Conditions & (uint)NodeConditions.Standby) != 0;
+
     /// <summary>Whether a script has kept a write from the replicas (<c>redis.set_repl</c>).</summary>
     public bool HasLocalWrites { get; set; }
 

@@ -118,6 +118,7 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     internal string[] Warnings() => [.. ConversionCheck.Warnings(_node, _serving, _cluster)];
 
     internal string? WhyNoConversion(bool isForced) => !IsServing ? NotPrimary
+        : _node.IsStandby ? "The standby of a single shard must be a single shard. Promote it first"
         : !isForced && Warnings() is [_, ..] warnings ? $"{string.Join(". ", warnings)}. To convert all the same, add FORCE" : null;
 
     /// <summary>Why the shard cannot become an ordinary cluster now, or null.</summary>

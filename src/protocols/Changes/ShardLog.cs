@@ -124,6 +124,17 @@ public sealed class ShardLog
         Change(State.IsOn ? State with { Settings = settings } : new LogState(settings, 0, lineage, served, []), now);
     }
 
+    /// <summary>
+    /// Switches the log on for a shard whose data is that of another cluster at a stamp. All shards cover what lies above that stamp,
+    /// whenever they begin, so the other cluster can follow from there.
+    /// </summary>
+    public void BeginAbove(long stamp, LogSettings settings, string lineage, SlotRanges served, StepTime now)
+    {
+        Invariant.That(!State.IsOn);
+        _clock.RaiseTo(Math.Max(stamp + 1, _clock.Read(now)), now);
+        Mark(now, written: stamp, State = new LogState(settings, Since: stamp, lineage, served, []));
+    }
+
     public void SwitchOff(StepTime now) => Change(LogState.Off, now);
 
     /// <summary>

@@ -71,12 +71,20 @@ internal sealed class ChangeWorld
     /// <summary>Whether history may have been lost: a file was deleted, or a member has got a full copy.</summary>
     public bool MayHaveGap { get; private set; }
 
+    /// <summary>The shards that refuse new writes, for a switch to a standby.</summary>
+    public HashSet<ModelShard> Sealed { get; } = [];
+
+    /// <summary>Those that expire no keys.</summary>
+    public HashSet<ModelShard> KeepingKeys { get; } = [];
+
+    public bool IsMoving => _move is not null;
+
     public static SlotRanges SetOf(IEnumerable<int> slots) =>
         slots.Aggregate(SlotRanges.Empty, static (all, slot) => all.With(SlotRanges.Between(slot, slot)));
 
     public void Walk(int steps)
     {
-        for (int i = 0; i < steps; i++) Step(Pick(Shards));
+        for (int i = 0; i < steps; i++) Step(mayFail: true);
         for (int round = 0; round < 12; round++) Settle();
         foreach (ModelShard shard in Shards)
             if (shard.Log.OwesMarks) throw new BrokenPromiseException("marks never end");
@@ -90,9 +98,21 @@ internal sealed class ChangeWorld
         }
     }
 
-    private void Step(ModelShard shard)
+    public bool HasTransactions(ModelShard shard) => _open.Exists(open => open.Home == shard || open.Other == shard);
+
+    /// <summary>A copy of a slot: its stamp, the mark whose commit it waits for, and the number of the writes before it.</summary>
+    public (long Stamp, Entry Mark, int Order)? BeginCopy(int slot)
     {
-        switch (_random.Below(100))
+        ModelShard shard = _owners[slot];
+        return _move?.Slot != slot && shard.Log.BeginCopy(slot, IntentsOf(shard), shard.Now) is { } stamp
+            ? (stamp, shard.Stream[^1], Writes.Count)
+            : null;
+    }
+
+    public void Step(bool mayFail)
+    {
+        ModelShard shard = Pick(Shards);
+        switch (_random.Below(mayFail ? 100 : 93))
         {
             case < 12: _nowMs += _random.Below(3) == 0 ? _random.Below(15) : 1; break;
             case < 23: WriteKey(); break;
@@ -127,7 +147,7 @@ internal sealed class ChangeWorld
                 member.Files.RemoveAt(0);
                 MayHaveGap = true;
                 break;
-            case 3 when isQuiet && KeysOf(shard) is { Length: > 0 } keys:
+            case 3 when isQuiet && !Sealed.Contains(shard) && KeysOf(shard) is { Length: > 0 } keys:
                 shard.Append(new Entry { Writes = [Add(new Write(Writes.Count, keys) { IsFlush = true })], IsPlain = true });
                 break;
             case 4 when _takesOver && _move is null && !_open.Any(open => open.Home == shard || open.Other == shard):
@@ -138,7 +158,7 @@ internal sealed class ChangeWorld
         }
     }
 
-    private void Settle()
+    public void Settle()
     {
         _nowMs += StampClock.StandStillMs;
         foreach (Transaction transaction in _open.ToArray()) Continue(transaction);
@@ -157,7 +177,7 @@ internal sealed class ChangeWorld
         int key = _random.Below(2 * Slots);
         int[] keys = _random.Below(3) > 0 ? [key] : [key, IsSingleShard ? (key + 2) % (2 * Slots) : key ^ 1];
         ModelShard shard = _owners[key / 2];
-        if (_move?.Slot == key / 2 || keys.Any(each => IsLocked(LockOf(each, isExclusive: true)))) return;
+        if (_move?.Slot == key / 2 || Sealed.Contains(shard) || keys.Any(each => IsLocked(LockOf(each, isExclusive: true)))) return;
         bool isOnPort = _lastOfClient is not { Entry.Fate: Fate.Pending };
         Write? cause = isOnPort && _lastOfClient is { Counts: true } ? _lastOfClient : null;
         if (isOnPort) shard.Hear(_client.Last);
@@ -172,6 +192,7 @@ internal sealed class ChangeWorld
     {
         int key = _random.Below(2 * Slots);
         ModelShard shard = _owners[key / 2];
+        if (KeepingKeys.Contains(shard)) return;
         long label = shard.Log.StampOfRemoval(ResourceOf(key), IntentsOf(shard));
         Write removal = Add(new Write(Writes.Count, [key]));
         shard.Append(new Entry { Writes = [removal], Label = label, IsPlain = true });
@@ -184,7 +205,7 @@ internal sealed class ChangeWorld
         (int first, int second) = (_random.Below(2 * Slots), _random.Below(2 * Slots));
         if (_owners[first / 2] == _owners[second / 2] || _move?.Slot == first / 2 || _move?.Slot == second / 2) return;
         var transaction = new Transaction(_owners[first / 2], _owners[second / 2], PartOf(first), PartOf(second));
-        if (!IsLocked(transaction.HomePart.Locks)) _open.Add(transaction);
+        if (!IsLocked(transaction.HomePart.Locks) && !Sealed.Contains(transaction.Home)) _open.Add(transaction);
     }
 
     // A part writes its key, or any key of a slot that it has locked. It may also read the other key.
@@ -224,7 +245,7 @@ internal sealed class ChangeWorld
 
     private void Prepare(Transaction it)
     {
-        it.IsAborted = IsLocked(it.OtherPart.Locks) || _move?.Slot == it.OtherPart.Key / 2;
+        it.IsAborted = IsLocked(it.OtherPart.Locks) || _move?.Slot == it.OtherPart.Key / 2 || Sealed.Contains(it.Other);
         if (it.IsAborted) return;
         it.Other.Hear(it.Home.Stamp);
         var part = new Part(it.OtherPart.Locks, new Work(default), Writes: true, PartFormat.KeyLocks);
@@ -244,6 +265,7 @@ internal sealed class ChangeWorld
         {
             (int slot, ModelShard target) = (_random.Below(Slots), Pick(Shards));
             ModelShard source = _owners[slot];
+            if (Sealed.Count > 0) return;
             if (target == source || _open.Any(open => open.HomePart.Key / 2 == slot || open.OtherPart.Key / 2 == slot)) return;
             _move = new Move(slot, source, target, source.Log.Give(SetOf([slot]), source.Now), source.Stream[^1]);
         }
@@ -281,9 +303,7 @@ internal sealed class ChangeWorld
     private void Copy()
     {
         int slot = _random.Below(Slots);
-        ModelShard shard = _owners[slot];
-        if (_move?.Slot != slot && shard.Log.BeginCopy(slot, IntentsOf(shard), shard.Now) is { } stamp)
-            _copies.Add((slot, stamp, shard.Stream[^1], Writes.Count));
+        if (BeginCopy(slot) is var (stamp, mark, order)) _copies.Add((slot, stamp, mark, order));
     }
 
     private void Align(ModelShard shard) =>

@@ -23,14 +23,10 @@ internal sealed class ModelReader(ChangeWorld world, int maxCount)
     public void Read()
     {
         if (HasNewEra()) return;
-        // Any member may answer, so they take turns in being preferred.
-        Member[] members = [.. world.Shards.SelectMany(static shard => new[] { shard.Primary, shard.Replica })];
-        if (_reads++ % 2 == 1) Array.Reverse(members);
-        (Coverage Coverage, ILookup<int, Entry> Runs)[] files = [.. members.Select(static member => member.Survey())];
-        Offer[] offers = [.. files.SelectMany((its, i) => its.Coverage.CoversOf(_era, 0).Select(cover => new Offer(i, cover)))];
+        (Offer[] offers, Func<Source, IEnumerable<Entry>> entriesOf) = Survey();
         if (_start == default) _start = _position = ReadPlan.Oldest(offers, AllSlots);
         var plan = ReadPlan.Of(offers, AllSlots, _position.NextStamp, world.Disabled);
-        if (plan.Availability == Availability.Covered) Fetch(plan, source => files[source.Member].Runs[source.Run]);
+        if (plan.Availability == Availability.Covered) TakePage(Fetch(plan, AllSlots, _position, entriesOf));
         if (plan.Availability == Availability.Gap)
         {
             Require(world.MayHaveGap, "there is a gap, although each member has all its files");
@@ -43,6 +39,17 @@ internal sealed class ModelReader(ChangeWorld world, int maxCount)
         long wanted = world.Writes.Count == 0 ? 0 : world.Writes.Max(static write => write.Stamp);
         if (_reads % 4 != 0) return;
         foreach (ModelShard shard in world.Shards) shard.Log.Want(wanted, shard.Now);
+    }
+
+    /// <summary>A page for a standby, which has its own position; null unless its first stamp is covered.</summary>
+    public ChangePage<(Write Write, int[] Keys)>? Pull(SlotRanges slots, ChangePosition after, out Availability availability)
+    {
+        long present = world.Shards.Max(static shard => shard.Stamp);
+        foreach (ModelShard shard in world.Shards) shard.Log.Want(present, shard.Now);
+        (Offer[] offers, Func<Source, IEnumerable<Entry>> entriesOf) = Survey();
+        var plan = ReadPlan.Of(offers, slots, after.NextStamp, world.Disabled);
+        availability = plan.Availability;
+        return availability == Availability.Covered ? Fetch(plan, slots, after, entriesOf) : null;
     }
 
     /// <summary>No more is written: the reader must get the rest.</summary>
@@ -85,9 +92,20 @@ internal sealed class ModelReader(ChangeWorld world, int maxCount)
         Array.Clear(_lastOrder);
     }
 
-    private void Fetch(ReadPlan plan, Func<Source, IEnumerable<Entry>> entriesOf)
+    private (Offer[], Func<Source, IEnumerable<Entry>>) Survey()
     {
-        var request = new PageRequest(AllSlots, _position, ChangePosition.EndOf(plan.Through), maxCount, MaxBytes: 1000);
+        // Any member may answer, so they take turns in being preferred.
+        Member[] members = [.. world.Shards.SelectMany(static shard => new[] { shard.Primary, shard.Replica })];
+        if (_reads++ % 2 == 1) Array.Reverse(members);
+        (Coverage Coverage, ILookup<int, Entry> Runs)[] files = [.. members.Select(static member => member.Survey())];
+        return ([.. files.SelectMany((its, i) => its.Coverage.CoversOf(_era, 0).Select(cover => new Offer(i, cover)))],
+            source => files[source.Member].Runs[source.Run]);
+    }
+
+    private ChangePage<(Write, int[])> Fetch(
+        ReadPlan plan, SlotRanges slots, ChangePosition after, Func<Source, IEnumerable<Entry>> entriesOf)
+    {
+        var request = new PageRequest(slots, after, ChangePosition.EndOf(plan.Through), maxCount, MaxBytes: 1000);
         ChangePage<(Write, int[])> merged = NewPage(request);
         foreach (Source source in plan.Sources)
         {
@@ -97,8 +115,13 @@ internal sealed class ModelReader(ChangeWorld world, int maxCount)
             merged.EndAt(page.End);
         }
 
-        foreach ((ChangePosition position, (Write write, int[] keys), _) in merged.Finish()) Take(position, write, keys);
-        _position = merged.End;
+        return merged;
+    }
+
+    private void TakePage(ChangePage<(Write, int[])> page)
+    {
+        foreach ((ChangePosition position, (Write write, int[] keys), _) in page.Finish()) Take(position, write, keys);
+        _position = page.End;
         if (_position.EndsStamp) CheckCut();
     }
 

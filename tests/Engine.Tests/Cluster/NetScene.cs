@@ -87,7 +87,9 @@ internal static class NetScene
             }
         };
         NodeId id = Machine(host).Myself.Id;
-        Assert.True(net.RunUntil(() => net.Hosts.TrueForAll(h => h == host || isKnown(Machine(h).Nodes.Find(id)!)), 20_000) >= 0);
+        // The net may have another cluster.
+        bool Knows(NetHost other) => other == host || Machine(other).Nodes.Find(id) is not { } known || isKnown(known);
+        Assert.True(net.RunUntil(() => net.Hosts.TrueForAll(Knows), 20_000) >= 0);
     }
 
     public static ClusterMachine Machine(NetHost host) => host.Node.Cluster!.Machine;

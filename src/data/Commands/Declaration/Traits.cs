@@ -162,4 +162,7 @@ public enum Traits : ulong
 
     /// <summary>Makes its client a monitor.</summary>
     StartsMonitor = 1L << 56,
+
+    /// <summary>A command of the cluster that acts on all shards from any node, so <c>primary-port</c> has it.</summary>
+    ActsOnCluster = 1L << 57,
 }

@@ -52,6 +52,7 @@ internal sealed class GroupCheck(NodeState node, ServingModule serving, StorageM
     {
         ClusterMachine machine = cluster.Machine;
         if (node.IsLoading) return "a node is loading its data";
+        if (node.IsStandby) return "a standby and its source must have the same key groups";
         if ((node.Conditions & (uint)NodeConditions.LogsChanges) != 0)
             return "the log of changes is on, whose positions name hash slots. Switch it off first, and on again afterwards";
         if (machine.Layout is { Stage: not ShardStage.Lasting }) return "the single shard is being converted";

@@ -117,9 +117,11 @@ internal sealed class ConfigChange(Node node, Session session, List<(string Name
 
     private void TakeAofFolder()
     {
-        if (Changed(OptionId.AppendOnly) && !_node.State.Options.AppendOnly && _node.Serving.ChangeLog is not null)
+        bool needsLog = _node.Serving.ChangeLog is not null || _node.State.IsStandby;
+        if (Changed(OptionId.AppendOnly) && !_node.State.Options.AppendOnly && needsLog)
         {
-            Refuse(Failed("appendonly", "The append-only file is the log of changes. Switch that off first"));
+            Refuse(Failed("appendonly", _node.State.IsStandby ? "A standby needs the append-only file"
+                : "The append-only file is the log of changes. Switch that off first"));
             return;
         }
 

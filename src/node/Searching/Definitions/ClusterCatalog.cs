@@ -37,8 +37,8 @@ internal sealed class ClusterCatalog
     {
         (_module, _calls, _own) = (module, calls, module.Definitions);
         calls.Handle(CompareTopic, ServeComparison);
-        calls.Handle(ChangeTopic, incoming => WhenWritable(incoming, ServeChange));
-        calls.Handle(MergeTopic, incoming => WhenWritable(incoming, ServeMerge));
+        calls.Handle(ChangeTopic, incoming => WhenWritable(incoming, _own.Refusal, ServeChange));
+        calls.Handle(MergeTopic, incoming => WhenWritable(incoming, _own.RefusalOfMerge, ServeMerge));
     }
 
     public bool HasNodeBefore05 => _calls.Nodes.Any(static node => node.IsOlderHexad && !node.HasVersion05Features);
@@ -198,7 +198,8 @@ internal sealed class ClusterCatalog
         _calls.RequestFromNode(peer, Comparison(_own.Current, forChange: false, invites), answer =>
         {
             _comparing.Remove(peer);
-            if (!IsPrimary || _own.IsPaused || _own.Refusal is not null || CatalogDifference.Read(answer.Body) is not { } read) return;
+            if (!IsPrimary || _own.IsPaused || _own.RefusalOfMerge is not null || CatalogDifference.Read(answer.Body) is not { } read)
+                return;
             long before = _own.Current.Digest;
             _own.Merge(read.Entries);
             if (read.Entries.Count >= EntriesInBackground && _own.Current.Digest != before) CompareWith(peer, invites);
@@ -215,7 +216,7 @@ internal sealed class ClusterCatalog
         else if (!IsPrimary || !_module.Serving.Commit.Gate.MayServe) incoming.Refuse();
         else if (forChange && _own.Refusal is { } refusal) incoming.Fail(refusal);
         else incoming.Respond(CatalogDifference.Of(_own.Current, digests, RecentFlush, enough).ToBytes());
-        if (invites && !isEqual && IsPrimary && _own.Refusal is null) CompareWith(incoming.From, invites: false);
+        if (invites && !isEqual && IsPrimary && _own.RefusalOfMerge is null) CompareWith(incoming.From, invites: false);
     }
 
     private void ServeChange(IncomingRpc incoming)
@@ -248,10 +249,10 @@ internal sealed class ClusterCatalog
     }
 
     // The caller tries again after a refusal, so a pause delays a change as it does any write.
-    private void WhenWritable(IncomingRpc incoming, Action<IncomingRpc> write)
+    private void WhenWritable(IncomingRpc incoming, string? refusal, Action<IncomingRpc> write)
     {
         if (!IsPrimary || _own.IsPaused) incoming.Refuse();
-        else if (_own.Refusal is { } refusal) incoming.Fail(refusal);
+        else if (refusal is not null) incoming.Fail(refusal);
         else write(incoming);
     }
 }

@@ -28,10 +28,10 @@ internal sealed class NodeCatalog(NodeState node, ServingModule serving, LiveInd
     public bool IsPaused => serving.Dispatcher.Depth == 0 && serving.Pause.Scope != PauseScope.None;
 
     /// <summary>Why this node cannot store a change outside a command, or null.</summary>
-    public string? Refusal => serving.Dispatcher.Depth > 0 ? null
-        : node.IsLoading || !serving.Commit.Gate.MayServe ? SearchErrors.RoleChanged
-        : serving.Refusals.OfCall(Flags.Write, isShortOfMemory: false, out _)
-            ?? (serving.Refusals.OlderMembers.Lack(Features.Search) is { } lack ? "ERR Search is refused: " + lack : null);
+    public string? Refusal => WhyNoChange(isOfStandby: false);
+
+    /// <summary>The same for what another shard has. In a standby, the definitions of the source spread in this way.</summary>
+    public string? RefusalOfMerge => WhyNoChange(isOfStandby: serving.Standby is { TakesDefinitions: true });
 
     /// <summary>A version that supersedes all known ones.</summary>
     public long NextVersion => Math.Max(Current.Clock + 1, node.Now.Wall.Value);
@@ -98,6 +98,12 @@ internal sealed class NodeCatalog(NodeState node, ServingModule serving, LiveInd
     }
 
     public static byte[][] MergeCommand(IEnumerable<CatalogEntry> entries) => ["FT._MERGE"u8.ToArray(), CatalogEntry.Encode(entries)];
+
+    private string? WhyNoChange(bool isOfStandby) => serving.Dispatcher.Depth > 0 ? null
+        : node.IsLoading || !serving.Commit.Gate.MayServe ? SearchErrors.RoleChanged
+        : serving.Refusals.OfCall(Flags.Write, isShortOfMemory: false, out RefusalCause cause) is { } refusal
+            && !(isOfStandby && cause == RefusalCause.Standby) ? refusal
+        : serving.Refusals.OlderMembers.Lack(Features.Search) is { } lack ? "ERR Search is refused: " + lack : null;
 
     private void Become(Catalog next, List<CatalogEntry> changed)
     {

@@ -50,7 +50,7 @@ public sealed class BackgroundScheduler : IModule, ITickSource
     /// <summary>Saves, rewrites of the append-only file and full copies for replicas.</summary>
     public JobQueue Snapshots { get; }
 
-    /// <summary>Slots that leave this node or arrive at it.</summary>
+    /// <summary>Slots that leave this node or arrive at it, and what a standby applies.</summary>
     public JobQueue SlotMoves { get; }
 
     /// <summary>Builds and backlogs of indexes, and long queries.</summary>

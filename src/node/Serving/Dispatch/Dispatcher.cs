@@ -19,7 +19,8 @@ namespace Hexad.Serving;
 /// <summary>Runs requests.</summary>
 public sealed class Dispatcher
 {
-    private const uint Hiding = (uint)(NodeConditions.Replica | NodeConditions.Paused | NodeConditions.Importing);
+    private const uint Hiding =
+        (uint)(NodeConditions.Replica | NodeConditions.Paused | NodeConditions.Importing | NodeConditions.KeepsKeys);
 
     private readonly NodeState _node;
     private readonly ServingModule _serving;
@@ -455,8 +456,8 @@ public sealed class Dispatcher
         use.Add(slot, Clock.LastReading - start, bytesIn, bytesOut);
     }
 
-    // Expired keys are removed by a primary, hidden by a replica and while writes are paused or data is imported, and ignored by a
-    // replication stream and the source of an import.
+    // Expired keys are removed by a primary, hidden by a replica, a standby and while writes are paused or data is imported, and ignored
+    // by a replication stream and the source of an import.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Database DatabaseOf(Session session, CommandRow row) =>
         ((uint)(session.Flags & (SessionFlags.Primary | SessionFlags.NoTouch)) | (_node.Conditions & Hiding)) == 0
@@ -467,8 +468,8 @@ public sealed class Dispatcher
     {
         // A write that runs although writes are paused, in the transaction that has paused them, must propagate what it finds expired.
         // In a durable shard, so must a read: the next primary may have an earlier clock, and would show the key again.
-        bool mayHide = (row.Flags & Flags.Write) == 0 && !_serving.Commit.Gate.IsOn;
-        uint hides = _node.Conditions & (mayHide ? Hiding : (uint)NodeConditions.Replica);
+        uint hides = _node.Conditions & ((row.Flags & Flags.Write) != 0 ? (uint)NodeConditions.Replica
+            : _serving.Commit.Gate.IsOn ? (uint)(NodeConditions.Replica | NodeConditions.KeepsKeys) : Hiding);
         bool imports = ((session.Flags & SessionFlags.ImportSource) != 0 && _node.Options.ImportMode) || session.Db.IsImport;
         ExpiredKeys expired = (session.Flags & SessionFlags.Primary) != 0 || imports || session.Db.Expired == ExpiredKeys.Ignore
             ? ExpiredKeys.Ignore
@@ -555,7 +556,7 @@ public sealed class Dispatcher
     private void Refuse(Session session, CommandRow? row, ReplyWriter reply, string text)
     {
         if (row is not null) _node.Statistics.ByCommand[row.Id].Rejected++;
-        session.Link?.Carrier?.Refused(text);
+        if (!Refusals.IsOfCluster(text)) session.Link?.Carrier?.Refused(text);
         reply.Error(Encoding.Latin1.GetBytes(text));
         _errorsCounted = reply.Errors;
         _node.Statistics.CountError(reply.LastErrorCode);

@@ -46,4 +46,8 @@ public enum NodeConditions : uint
     NotPrimary = 1 << 16,
     /// <summary>The log of changes is on, and a call may name its stream.</summary>
     LogsChanges = 1 << 17,
+    /// <summary>The shard belongs to a standby, or hands its role to one, and refuses writes.</summary>
+    Standby = 1 << 18,
+    /// <summary>Such a shard hides expired keys, and evicts none.</summary>
+    KeepsKeys = 1 << 19,
 }

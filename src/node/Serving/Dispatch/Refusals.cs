@@ -29,11 +29,19 @@ public enum RefusalCause
 
     /// <summary>Writes are paused. The call waits instead of getting an error.</summary>
     Pause,
+
+    /// <summary>The cluster is a standby, or hands its role to one.</summary>
+    Standby,
 }
 
 /// <summary>The one table of refusals, for calls, transactions and the calls of scripts.</summary>
 public sealed class Refusals(NodeState node)
 {
+    /// <summary>The errors of <see cref="RefusalCause.Standby"/>.</summary>
+    public const string IsStandby = "READONLY You can't write against a standby cluster.",
+        IsSealed = "READONLY This cluster is handing its role to its standby.",
+        IsCopying = "LOADING This standby is getting the first copy of its source's data";
+
     // Clients look for MISCONF; upstream's tests for the sentence.
     private const string SnapshotFailed =
         "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the " +
@@ -52,6 +60,7 @@ public sealed class Refusals(NodeState node)
         (NodeConditions.Replica, Flags.Write),
         (NodeConditions.NotPrimary, DataFlags.Uses),
         (NodeConditions.Paused, Flags.Write | Flags.MayReplicate),
+        (NodeConditions.Standby, Flags.Write | Flags.ReadOnly),
     ];
 
     /// <summary>The refusals that depend on the arguments of a call.</summary>
@@ -63,15 +72,24 @@ public sealed class Refusals(NodeState node)
     /// <summary>Why the shard of this node has stopped; returns null if it has not.</summary>
     public Func<string?>? WhyStopped { get; set; }
 
+    /// <summary>The error of <see cref="RefusalCause.Standby"/> for a call with these flags; returns null if it may run.</summary>
+    public Func<Flags, string?>? OfStandby { get; set; }
+
     /// <summary>Is notified of a client that has been refused because this node is not the primary.</summary>
     public Action<Session>? RefusedForRole { get; set; }
 
     // As Redis: of several causes, clients and scripts are given different ones.
     private static ReadOnlySpan<RefusalCause> ForCalls =>
-        [RefusalCause.Memory, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Role, RefusalCause.Lease];
+    [
+        RefusalCause.Memory, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Role, RefusalCause.Lease,
+        RefusalCause.Standby,
+    ];
 
     private static ReadOnlySpan<RefusalCause> ForScripts =>
-        [RefusalCause.Role, RefusalCause.Lease, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Memory];
+    [
+        RefusalCause.Role, RefusalCause.Lease, RefusalCause.Standby, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas,
+        RefusalCause.Memory,
+    ];
 
     /// <summary>The error for a client's call or transaction with these flags, or null. <paramref name="cause"/> is its cause.</summary>
     public string? OfCall(Flags does, bool isShortOfMemory, out RefusalCause cause) => First(ForCalls, does, isShortOfMemory, out cause);
@@ -79,6 +97,9 @@ public sealed class Refusals(NodeState node)
     /// <summary>The same for a call of a script.</summary>
     public string? OfScriptCall(Flags does, bool isShortOfMemory, out RefusalCause cause) =>
         First(ForScripts, does & ~Flags.HealthCheck, isShortOfMemory, out cause);
+
+    /// <summary>Whether an error holds for the whole cluster, although its code is that of a failover or a restart.</summary>
+    internal static bool IsOfCluster(string error) => error is IsStandby or IsSealed or IsCopying;
 
     /// <summary>Whether a cause is that this node is not the primary.</summary>
     internal static bool IsAboutRole(RefusalCause cause) => cause is RefusalCause.Role or RefusalCause.Lease;
@@ -93,7 +114,7 @@ public sealed class Refusals(NodeState node)
     {
         const NodeConditions Refusing =
             NodeConditions.DiskFailed | NodeConditions.AofFailed | NodeConditions.FewReplicas | NodeConditions.Replica
-            | NodeConditions.NotPrimary;
+            | NodeConditions.NotPrimary | NodeConditions.Standby;
         cause = default;
         if (!isShortOfMemory && (node.Conditions & (uint)Refusing) == 0) return null;
         for (int i = 0; i < order.Length; i++)
@@ -121,6 +142,7 @@ public sealed class Refusals(NodeState node)
         RefusalCause.Lease when (node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) != 0 => null,
         RefusalCause.Lease when (does & Flags.Write) != 0 => "READONLY " + NotPrimary,
         RefusalCause.Lease => node.Options.ClusterAllowReadsWhenDown ? null : "MASTERDOWN " + NotPrimary,
+        RefusalCause.Standby => OfStandby!(does),
         _ => throw new ArgumentOutOfRangeException(nameof(cause)),
     };
 }

@@ -127,7 +127,7 @@ internal sealed class AofLoad : IStreamTarget
     private void LoadAgain()
     {
         _node.Databases.Flush(FreeMode.Later);
-        _serving.OpenTransactions?.Clear();
+        _serving.ClearRecords();
         _storage.Indexes.Clear();
         _serving.Services.DatabaseChanged(null);
         Authors = new LogAuthors(_node, _foreign, Authors);

@@ -50,6 +50,14 @@ internal sealed class BaseCommands : ISnapshotEncoder
             _commands.Add(record);
         }
 
+        foreach (byte[] record in serving.Standby?.EncodeRecords() ?? [])
+        {
+            _commands.Begin(3);
+            _commands.Add("CLUSTER"u8);
+            _commands.Add("SYNCSTANDBY"u8);
+            _commands.Add(record);
+        }
+
         storage.AddDefinitions(_commands);
     }
 

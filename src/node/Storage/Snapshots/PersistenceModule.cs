@@ -190,6 +190,7 @@ public sealed class PersistenceModule : IModule
         form = form.For(_node.Databases);
         SnapshotWalk? walk = withData ? _node.Databases.StartWalk() : null;
         if (withData && _serving.OpenTransactions is { } open) facts.Transactions = open.EncodeRecords();
+        if (withData && _serving.Standby is { } standby) facts.Standby = standby.EncodeRecords();
         if (withData && _storage.ChangeMarks is { } marks) facts.ChangeMark = marks.BeginSnapshot();
         var encoder = new RdbOfNode(_node, _functions, walk, facts, form) { Definitions = withData ? _storage.Indexes.Definitions() : [] };
         BeginSnapshot(walk, encoder, targets, withData ? _storage.Indexes.Images() : null);
@@ -411,7 +412,7 @@ public sealed class PersistenceModule : IModule
         _node.Set(NodeConditions.Loading, true);
         if (!drops) return;
         _node.Databases.Flush(FreeMode.Later);
-        _serving.OpenTransactions?.Clear();
+        _serving.ClearRecords();
         _storage.Indexes.Clear();
         _serving.Services.DatabaseChanged(null);
     }

@@ -85,6 +85,7 @@ public sealed class RdbEncoder
         }
 
         foreach (byte[] record in facts.Transactions) Aux("hexad-transaction"u8, record);
+        foreach (byte[] record in facts.Standby) Aux("hexad-standby"u8, record);
         if (facts.ChangeMark.Length > 0) Aux("hexad-changes"u8, System.Text.Encoding.Latin1.GetBytes(facts.ChangeMark));
         Aux("aof-base"u8, facts.IsAofBase ? 1 : 0);
         if (!facts.KeyGroups.IsEmpty) ModuleAux.WriteKeyGroups(_buffer, facts.KeyGroups);

@@ -38,6 +38,9 @@ public sealed class RdbFacts
     /// <summary>The intents and decisions of open transactions across shards (<c>hexad-transaction</c>, once for each).</summary>
     public List<byte[]> Transactions { get; set; } = [];
 
+    /// <summary>The role of a standby's shard, and the changes that it has yet to apply (<c>hexad-standby</c>, several times).</summary>
+    public List<byte[]> Standby { get; set; } = [];
+
     /// <summary>The last mark of the log of changes (<c>hexad-changes</c>); empty while that is off.</summary>
     public string ChangeMark { get; set; } = "";
 
@@ -55,6 +58,7 @@ public sealed class RdbFacts
         else if (name.SequenceEqual("repl-id"u8) && HexId.TryParse(value, out HexId id)) ReplicationId = new ReplicationId(id);
         else if (name.SequenceEqual("hexad-member"u8)) Member = Encoding.Latin1.GetString(value);
         else if (name.SequenceEqual("hexad-transaction"u8)) Transactions.Add(value.ToArray());
+        else if (name.SequenceEqual("hexad-standby"u8)) Standby.Add(value.ToArray());
         else if (name.SequenceEqual("hexad-changes"u8)) ChangeMark = Encoding.Latin1.GetString(value);
         else if (!isNumber) return;
         else if (name.SequenceEqual("ctime"u8)) CreatedAtSeconds = number;

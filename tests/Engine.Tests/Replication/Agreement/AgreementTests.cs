@@ -15,8 +15,8 @@ public sealed class AgreementTests
 {
     private const int FewRuns = 12, LeastRuns = 40, MostRuns = 200;
 
-    // No client can send these: they are parts of transactions across shards.
-    private static readonly string[] BetweenNodes = ["cluster|synctxn", "restore-result", "restore-allow-oom"];
+    // No client can send these: they are parts of transactions across shards, or records of a standby.
+    private static readonly string[] BetweenNodes = ["cluster|synctxn", "cluster|syncstandby", "restore-result", "restore-allow-oom"];
 
     [Fact]
     public void Replicas_and_files_agree_with_the_primary_after_random_commands() => Compare(FewRuns);

@@ -1,0 +1,68 @@
+using System;
+using System.Collections.Generic;
+using Hexad.ChangeLog;
+using Hexad.ChangeRules;
+using Hexad.Durability;
+using Hexad.Storage;
+using Hexad.Structures;
+
+namespace Hexad.Standby;
+
+/// <summary>Applies the pieces of a copy. A slot counts only with its last piece, so a successor copies the others again.</summary>
+internal sealed class FirstCopy(StorageModule storage, ShardStore store, SourceWrites writes)
+{
+    // So the clock is read after each few commands, which can have thousands of members.
+    private const int UnitsPerParse = 64;
+
+    private readonly Queue<CopyPiece> _pieces = new();
+    private ReadOnlyMemory<byte>? _rest;
+    private int _database;
+
+    /// <summary>What this node has copied since it started.</summary>
+    public (long Slots, long Bytes) Copied { get; private set; }
+
+    public bool HasPieces => _pieces.Count > 0;
+
+    public static int CountOf(SlotRanges slots)
+    {
+        int count = 0;
+        foreach (SlotRange range in slots.Ranges) count += range.Last - range.First + 1;
+        return count;
+    }
+
+    public void Add(IEnumerable<CopyPiece> pieces)
+    {
+        foreach (CopyPiece piece in pieces) _pieces.Enqueue(piece);
+    }
+
+    /// <summary>Forgets the pieces, and a value of which only some parts have come.</summary>
+    public void Abandon()
+    {
+        _pieces.Clear();
+        _rest = null;
+        storage.ArrivingValues.DropAll(store.Session);
+    }
+
+    /// <summary>Applies a few commands, within a unit of the stream. Returns an error, or null.</summary>
+    public string? Continue(StandbyShard rules, ref SliceBudget budget)
+    {
+        CopyPiece piece = _pieces.Peek();
+        if (piece.Slots.IsEmpty || !piece.Slots.Without(store.Owned.Without(store.State.Stored)).IsEmpty)
+            return "The slots of this shard have changed during their copy";
+        if (_rest is null && piece.IsFirst)
+        {
+            storage.ArrivingValues.DropAll(store.Session);
+            writes.Empty(piece.Slots);
+        }
+
+        ReadOnlyMemory<byte> rest = _rest ?? piece.Commands;
+        for (; !rest.IsEmpty && !budget.IsSpent; budget.Spend(UnitsPerParse))
+            if (writes.ApplyCopy(ref rest, ref _database, piece.Slots.Ranges[0].First) is { } error) return error;
+        _rest = rest;
+        if (!rest.IsEmpty) return null;
+        _pieces.Dequeue();
+        (_rest, Copied) = (null, (Copied.Slots + (piece.IsLast ? CountOf(piece.Slots) : 0), Copied.Bytes + piece.Commands.Length));
+        if (piece.IsLast) rules.Copied(piece.Slots, piece.Stamp);
+        return null;
+    }
+}

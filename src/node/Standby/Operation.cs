@@ -1,0 +1,189 @@
+// One call of CLUSTER STANDBY, at any node. It sends orders to the owners of all slots, round after round:
+//
+//   FOLLOW    describes the source ─▶ all check ─▶ all follow
+//   PROMOTE   until all have the stamp ─▶ all stop ─▶ until all have applied the least stamp ─▶ all open
+//   SEAL      all check ─▶ all refuse writes ─▶ until all have named their last stamp
+//
+// It has no state of its own that matters: the call can be repeated at another node, from whatever the shards have committed.
+using System;
+using System.Linq;
+using Hexad.Calls;
+using Hexad.ChangeLog;
+using Hexad.ChangeRules;
+using Hexad.Core;
+using Hexad.Durability;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Standby;
+
+internal sealed class Operation(NodeState node, ServingModule serving, CallsModule calls, Session session, StandbyRule disabled)
+{
+    private const int PollMs = 10;
+
+    private readonly MonotonicMs _deadline = node.Now.Monotonic + calls.TimeoutMs;
+    private (MonotonicMs At, Action Step)? _next;
+    private SourceLink? _link;
+    private Report[] _reports = [];
+
+    public bool HasEnded { get; private set; }
+
+    public MonotonicMs NextWake => new(Math.Min(_next?.At.Value ?? long.MaxValue, _link?.NextWake.Value ?? long.MaxValue));
+
+    public void Tick()
+    {
+        _link?.Tick();
+        if (_next is not var (at, step) || node.Now.Monotonic < at) return;
+        _next = null;
+        step();
+    }
+
+    public void Describe(Endpoint address) => Describe(address, it => End(reply => Write(reply,
+        ("identity", it.Identity), ("era", it.Era), ("stream", it.Era == 0 ? "" : ChangesModule.StreamOf(it.Era)),
+        ("sharded", it.IsSharded ? 1L : 0L), ("databases", (long)it.Databases), ("key-groups", $"{it.KeyGroups}"), ("stamp", it.Stamp),
+        ("keys", it.KeyCount), ("bytes", it.Bytes))));
+
+    /// <summary>With a stamp of 0, the cluster gets a copy.</summary>
+    public void Follow(Endpoint address, long stamp) => Describe(address, it =>
+    {
+        if (WhyUnlike(it) is { } error)
+        {
+            Fail(error);
+            return;
+        }
+
+        Send(new Order(OrderKind.Report), view =>
+        {
+            var source = new StandbySource(address.Address, address.Port, it.Identity, it.Era, it.MaxAgeMs, it.MaxBytes)
+            {
+                Reader = view.Source?.Reader ?? 1 + node.SeededRandom.Below(uint.MaxValue),
+            };
+            CheckAndSend(new Order(stamp == 0 ? OrderKind.Follow : OrderKind.FollowAfter, source, stamp), _ => End(static to => to.Ok()));
+        });
+    });
+
+    public void Stop() => Send(new Order(OrderKind.Report), view =>
+    {
+        if (view.Role == StandbyRole.Promoted) Fail(Orders.NoStandby);
+        else CheckAndSend(new Order(OrderKind.Stop), stopped => End(reply => reply.Integer(stopped.Promotable)));
+    });
+
+    /// <summary>A planned promotion has the last stamp of the source, and any other 0.</summary>
+    public void Promote(long lastStamp) => Send(new Order(OrderKind.Report), view =>
+    {
+        if (view.PromotedAt is > 0 and var stamp && stamp < lastStamp) Fail($"BEHIND This cluster has been promoted at the stamp {stamp}");
+        else if (view.Role == StandbyRole.Promoted) End(reply => reply.Integer(view.PromotedAt));
+        else if (view.UnfinishedSwitch is { } after)
+            CheckAndSend(new Order(OrderKind.FollowAfter, view.Source, after), _ => Promote(lastStamp));
+        else if (view.Reports.Any(static it => !it.Role.IsStandby() && it.Role != StandbyRole.Promoted)) Fail(Orders.NoStandby);
+        else if (view.Promotable == 0) Fail(Orders.Incomplete);
+        else if (view.MayStopFor(lastStamp)) Send(new Order(OrderKind.Stop), Open);
+        else Again(() => Promote(lastStamp), $"The standby has the stamp {view.Promotable}, and waits for {lastStamp}");
+    });
+
+    public void Seal() => CheckAndSend(new Order(OrderKind.Seal), AwaitLastStamp);
+
+    public void Unseal() => CheckAndSend(new Order(OrderKind.Unseal), _ => End(static reply => reply.Ok()));
+
+    public void Reset() => Send(new Order(OrderKind.Reset), _ => End(static reply => reply.Ok()));
+
+    public void Status() => Send(new Order(OrderKind.Report), view =>
+    {
+        Progress[] all = [.. _reports.Select(static report => report.Progress)];
+        Progress worst = all.MaxBy(static it => it.Cause)!;
+        bool isKnown = view.Promotable > 0 && all.All(static it => it.LagMs >= 0);
+        End(reply => Write(reply,
+            ("state", view.Role is { } role ? StandbyModule.NameOf(role) : "mixed"),
+            ("writable", view.Reports.Any(static it => it.Role.AcceptsWrites()) ? 1L : 0L),
+            ("source", StandbyModule.AddressOf(view.Source)), ("source-identity", view.Source?.Identity ?? 0),
+            ("source-stream", view.Source is { } source ? ChangesModule.StreamOf(source.Era) : ""),
+            ("stamp", view.LastStamp ?? (view.PromotedAt > 0 ? view.PromotedAt : view.Promotable)),
+            ("copied-slots", _reports.Sum(static it => (long)it.CopiedSlots)), ("copied-bytes", all.Sum(static it => it.CopiedBytes)),
+            ("lag-ms", isKnown ? all.Max(static it => it.LagMs) : -1), ("lag-bytes", isKnown ? all.Sum(static it => it.LagBytes) : -1),
+            ("cause", worst.CauseName), ("detail", worst.Detail)));
+    });
+
+    private static void Write(ReplyWriter reply, params ReadOnlySpan<(string Name, object Value)> fields)
+    {
+        reply.Map(fields.Length);
+        foreach ((string name, object value) in fields)
+        {
+            reply.Bulk(name);
+            if (value is long number) reply.Integer(number);
+            else reply.Bulk((string)value);
+        }
+    }
+
+    private void Open(StandbyView view)
+    {
+        bool haveSameFunctions = view.PromotedAt > 0 || _reports.All(report => report.Digest == _reports[0].Digest);
+        if (view.MayOpen && haveSameFunctions)
+            Send(new Order(OrderKind.Open, Stamp: view.Promotable), _ => End(reply => reply.Integer(view.Promotable)));
+        else Again(() => Send(new Order(OrderKind.Stop), Open), "The standby has stopped, and is applying what it has");
+    }
+
+    private void AwaitLastStamp(StandbyView view)
+    {
+        if (view.LastStamp is { } stamp) End(reply => reply.Integer(stamp));
+        else Again(() => Send(new Order(OrderKind.Seal), AwaitLastStamp), "Writes are refused, and transactions have yet to end");
+    }
+
+    private string? WhyUnlike(SourceDescription it) =>
+        it.Era == 0 ? "NOSOURCE The log of changes is off there. Switch it on with hexad cli --cluster changes"
+        : it.IsSharded != node.Options.IsSharded ? "MISMATCH A source and its standby must both be sharded, or both be single shards"
+        : !it.KeyGroups.Equals(node.KeySlots.Groups) ? $"MISMATCH The source has other key groups: '{it.KeyGroups}'"
+        : it.Databases > node.Databases.VisibleCount
+            ? $"MISMATCH The source has {it.Databases} databases, and this node {node.Databases.VisibleCount}"
+        : null;
+
+    private void Describe(Endpoint address, Action<SourceDescription> then)
+    {
+        _link = new SourceLink(node, serving, address, problem =>
+        {
+            if (problem.Fault != SourceFault.Unavailable) Fail($"NOSOURCE {problem.Text}");
+        });
+        _next = (_deadline, () => Fail($"NOSOURCE {_link?.Problem?.Text ?? "The source does not answer"}"));
+        _link.Describe(SlotRanges.Between(0, SlotIndex.Count - 1), description =>
+        {
+            Unlink();
+            then(description);
+        });
+    }
+
+    private void CheckAndSend(Order order, Action<StandbyView> then) => Send(order with { OnlyChecks = true }, _ => Send(order, then));
+
+    // A caller that has left gives no further order: it may have sent another since.
+    private void Send(Order order, Action<StandbyView> then)
+    {
+        HasEnded |= session.IsClosing;
+        if (HasEnded) return;
+        calls.RequestFromAllSlots(order.ToRequest(), responses =>
+        {
+            if (responses.Error is { } error) Fail(error);
+            else if (Report.AllOf(responses) is not { } reports) Fail(Report.Malformed);
+            else then(new StandbyView([.. (_reports = reports).Select(static report => report.Shard)], disabled));
+        });
+    }
+
+    private void Again(Action step, string state)
+    {
+        if (node.Now.Monotonic >= _deadline) Fail($"TRYAGAIN {state}");
+        else _next = (node.Now.Monotonic + PollMs, step);
+    }
+
+    private void Fail(string error) => End(reply => reply.Error(error));
+
+    private void End(Action<ReplyWriter> write)
+    {
+        Unlink();
+        if (!HasEnded && !session.IsClosing) session.EndWait(write);
+        HasEnded = true;
+    }
+
+    private void Unlink()
+    {
+        _link?.Dispose();
+        (_link, _next) = (null, null);
+    }
+}

@@ -1,0 +1,179 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.ChangeRules;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.Durability;
+using Hexad.Keyspace;
+using Hexad.Migration;
+using Hexad.Serving;
+using Hexad.Structures;
+using Hexad.Wire;
+using Hexad.Wire.Resp;
+
+namespace Hexad.Standby;
+
+/// <summary>
+/// Runs the commands of the source, within <see cref="ShardStore.InUnit"/>. As for a replica's primary, no key has expired for them. They
+/// are propagated as any write is, so replicas, files, indexes and slot moves need to know nothing of the source.
+/// </summary>
+internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMigrations migrations, ShardStore store)
+{
+    private const int KeysPerDelete = 128;
+    private const Traits Flushes = Traits.EmptiesDatabase | Traits.EmptiesAllDatabases;
+
+    private static readonly RequestLimits Limits = new() { MaxBulkLength = 1L << 40 };
+
+    private readonly RequestParser _parser = new();
+    private readonly CommandEncoder _own = new();
+    private readonly List<SlotIndex> _flushed = [];
+
+    /// <summary>Why this node could not apply a change, or null. It is checked before it is stored, since nothing can be undone.</summary>
+    public string? WhyUnfit(StoredChange change)
+    {
+        Arguments call = Parse(change.Command.Span);
+        if (WhyUnfit(call, change.Database, out CommandRow row) is { } reason) return reason;
+        if (!node.Options.IsSharded || row.Has(Flushes)) return null;
+        var keys = new CallKeys(row, call);
+        int slot = keys.MoveNext() ? keys.SlotBy(node.KeySlots) : 0;
+        return slot == change.Slot ? null : $"The source has a key in hash slot {change.Slot} that belongs to slot {slot} here";
+    }
+
+    /// <summary>Runs the changes of one stamp. Returns the first error, or null.</summary>
+    public string? Apply(IReadOnlyList<StoredChange> changes)
+    {
+        string? fault = null;
+        SlotRanges owned = store.Owned;
+        foreach (StoredChange change in changes)
+        {
+            if (!owned.Has(change.Slot)) continue;
+            Arguments call = Parse(change.Command.Span);
+            string? error = WhyUnfit(call, change.Database, out CommandRow row);
+            if (error is null && node.Options.IsSharded && row.Has(Flushes)) Flush(change, row);
+            else error ??= Run(row, call, change.Database, change.Slot);
+            fault ??= error;
+        }
+
+        EndFlush();
+        return fault;
+    }
+
+    /// <summary>Runs the next commands of a copy, and cuts them off. Returns an error, or null.</summary>
+    public string? ApplyCopy(ref ReadOnlyMemory<byte> commands, ref int database, int slot)
+    {
+        _parser.Reset();
+        _parser.Parse(commands.Span, Limits);
+        if (_parser.Count == 0) return "The copy of the source is malformed";
+        ReadOnlySpan<byte> bytes = commands.Span;
+        commands = commands[_parser.EndOf(_parser.Count - 1)..];
+        for (int i = 0; i < _parser.Count; i++)
+        {
+            Arguments call = _parser.Request(i, bytes);
+            if (call.Count == 2 && node.Commands.Find(call)?.Has(Traits.SelectsDatabase) == true)
+                database = NumberText.TryInt64(call[1], out long index) && index is >= 0 and < int.MaxValue ? (int)index : int.MaxValue;
+            else if ((WhyUnfit(call, database, out CommandRow row) ?? Run(row, call, database, slot)) is { } error) return error;
+        }
+
+        return null;
+    }
+
+    /// <summary>Deletes the keys of slots in all databases.</summary>
+    public void Empty(SlotRanges slots)
+    {
+        if (!node.Options.IsSharded)
+        {
+            EmptyAll();
+            return;
+        }
+
+        foreach (SlotRange range in slots.Ranges)
+            for (int slot = range.First; slot <= range.Last; slot++) AddFlushed(new SlotIndex((ushort)slot));
+        EndFlush();
+    }
+
+    public void EmptyAll() => RunOwn(0, "FLUSHALL"u8.ToArray(), "ASYNC"u8.ToArray());
+
+    /// <summary>Replaces all functions. Returns the first error, or null.</summary>
+    public string? ReplaceFunctions(IEnumerable<byte[]> sources)
+    {
+        string? fault = RunOwn(0, "FUNCTION"u8.ToArray(), "FLUSH"u8.ToArray());
+        foreach (byte[] source in sources) fault ??= RunOwn(0, "FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), source);
+        return fault;
+    }
+
+    private Arguments Parse(ReadOnlySpan<byte> command)
+    {
+        _parser.Reset();
+        _parser.Parse(command, Limits);
+        return _parser.Count == 0 ? default : _parser.Request(0, command);
+    }
+
+    private string? WhyUnfit(in Arguments call, int database, out CommandRow row)
+    {
+        row = (call.Count == 0 ? null : node.Commands.Find(call))!;
+        if (row is null || !row.Accepts(call.Count))
+        {
+            string name = call.Count == 0 ? "" : Encoding.Latin1.GetString(call[0][..Math.Min(call[0].Length, 64)]);
+            return $"The source has a change with the command {name}, which this node does not know. Upgrade the standby";
+        }
+
+        bool isChange = (row.Flags & Flags.Write) != 0 && row.Group != Group.Cluster && !row.Has(Traits.MigratesKeys);
+        return !isChange ? $"The source has sent {row.FullName}, which is no change of data"
+            : database >= node.Databases.VisibleCount ? $"The source writes to database {database}, which this node lacks"
+            : null;
+    }
+
+    private string? Run(CommandRow row, in Arguments call, int database, int slot)
+    {
+        EndFlush();
+        store.Session.Db = node.Databases[database].With(ExpiredKeys.Ignore);
+        long ofClients = node.Statistics.ClientCommands;
+        OutputQueue reply = serving.Part.Call(row, call, slot, key: default, isRepeated: false, roomBytes: 1024);
+        node.Statistics.CountAsNodeCommands(ofClients);
+        return reply.FirstPart is [(byte)'-', .. var error]
+            ? $"{row.FullName} has failed here: {Encoding.Latin1.GetString(error).TrimEnd()}"
+            : null;
+    }
+
+    private string? RunOwn(int database, params IReadOnlyList<byte[]> arguments)
+    {
+        _own.Clear();
+        _own.Begin(arguments.Count);
+        foreach (byte[] argument in arguments) _own.Add(argument);
+        Arguments call = Parse(_own.Bytes);
+        return Run(node.Commands.Find(call)!, call, database, slot: 0);
+    }
+
+    // Whole slots go in constant time. A slot that has keys in another database loses them one by one.
+    private void Flush(StoredChange change, CommandRow row)
+    {
+        var slot = new SlotIndex((ushort)change.Slot);
+        Database database = node.Databases[change.Database];
+        if (row.Has(Traits.EmptiesAllDatabases) || database.CountInSlot(slot) == node.Databases.CountInSlot(slot))
+        {
+            AddFlushed(slot);
+            return;
+        }
+
+        var keys = new KeyBuffer();
+        database.With(ExpiredKeys.Ignore).KeysInSlot(slot, int.MaxValue, keys);
+        foreach (int[] some in Enumerable.Range(0, keys.Count).Chunk(KeysPerDelete))
+            RunOwn(change.Database, ["UNLINK"u8.ToArray(), .. some.Select(index => keys[index].ToArray())]);
+    }
+
+    private void AddFlushed(SlotIndex slot)
+    {
+        if (node.Databases.CountInSlot(slot) > 0) _flushed.Add(slot);
+    }
+
+    private void EndFlush()
+    {
+        if (_flushed.Count == 0) return;
+        if (migrations.Export is { Follows: true } export && _flushed.Exists(slot => export.Task.Slots.Has(slot.Value)))
+            export.Fail("a flush of the standby's source has deleted their keys");
+        migrations.Drop(_flushed);
+        _flushed.Clear();
+    }
+}

@@ -1,0 +1,68 @@
+using System.Linq;
+using Hexad.Calls;
+using Hexad.ChangeRules;
+using Hexad.Core;
+using Hexad.Serving;
+
+namespace Hexad.Standby;
+
+/// <summary>A standby's primary asks all shards again and again how far they have stored, and copies the functions of slot 0.</summary>
+internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store, FunctionCopy functions)
+{
+    private const int UrgentMs = 10, IdleMs = 200;
+
+    private StandbyShard? _rules;
+    private StandbySource? _source;
+    private PendingRpc? _pending;
+    private MonotonicMs _endedAt;
+    private int _shardCount;
+
+    /// <summary>The last complete answer of this term, or null.</summary>
+    public StandbyView? View { get; private set; }
+
+    /// <summary>Why the last survey has failed, or null.</summary>
+    public string? Error { get; private set; }
+
+    public long Promotable => View?.Promotable ?? 0;
+
+    public bool AreAllStandby => View?.Reports.All(report => report.Role.IsStandby() && report.Source!.HasLogOf(_source)) == true;
+
+    // Each shard asks each, so a large cluster asks less often.
+    public MonotonicMs NextWake => _rules is null || _pending is not null ? new MonotonicMs(long.MaxValue)
+        : _endedAt + (IsUrgent ? UrgentMs + _shardCount : IdleMs);
+
+    private bool IsUrgent => store.State.Role == StandbyRole.Stopped || Promotable < store.State.StoredOf(store.Owned) && View?.Role
+        is StandbyRole.Following;
+
+    /// <summary><paramref name="rules"/> is null unless this node is the primary of a standby's shard.</summary>
+    public void Advance(StandbyShard? rules)
+    {
+        if (rules != _rules || (rules is not null && !store.State.Source!.HasLogOf(_source)))
+        {
+            Cancel();
+            (_rules, _source, View, Error, _endedAt) = (rules, store.State.Source, null, null, default);
+        }
+
+        if (node.Now.Monotonic < NextWake) return;
+        _pending = calls.RequestFromAllSlots(new Order(OrderKind.Report) { Functions = functions.Digest }.ToRequest(), Take);
+    }
+
+    /// <summary>An answer that is under way could have older functions than this shard has now.</summary>
+    public void Cancel()
+    {
+        _pending?.Cancel();
+        _pending = null;
+    }
+
+    private void Take(RpcResponses responses)
+    {
+        (_pending, _endedAt) = (null, node.Now.Monotonic);
+        Report[]? reports = responses.Error is null ? Report.AllOf(responses) : null;
+        Error = reports is null ? responses.Error ?? Report.Malformed : null;
+        if (reports is null || store.Rules is not { } rules || rules != _rules || !store.State.Role.IsStandby()) return;
+        (View, _shardCount) = (new StandbyView([.. reports.Select(static report => report.Shard)], store.Disabled), reports.Length);
+        rules.Learn(View);
+        bool isOfOther = !store.Owned.Has(0) && responses.Parts[0].Node is { IsMyself: false };
+        if (reports[0] is { Functions: { } sources, Shard.Stored: > 0 } && isOfOther && store.MayWrite) functions.Replace(sources);
+    }
+}

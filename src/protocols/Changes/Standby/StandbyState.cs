@@ -1,0 +1,124 @@
+// What the members of a shard know about its standby. It is data: the records are in the stream, the files and snapshots.
+//
+//   stamps ──────────────────────────────────────────────────────────▶
+//              in the keys     │       the window       │   at the source
+//                           Reached                  Stored, for each slot
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Durability;
+
+namespace Hexad.ChangeRules;
+
+/// <summary>The role of a shard, the stamps of its slots, and the window: changes that are stored and not applied.</summary>
+public sealed class StandbyState
+{
+    private readonly Dictionary<long, List<StoredChange>> _window = [];
+    private readonly PriorityQueue<long, long> _stamps = new();
+    private Transition _last = new(StandbyRole.None);
+
+    public StandbyRole Role => _last.Role;
+
+    /// <summary>The cluster that it follows, or followed until its promotion.</summary>
+    public StandbySource? Source => _last.Source;
+
+    /// <summary>The stamp of the promotion, or the last one of a sealed shard.</summary>
+    public long Stamp => _last.Stamp;
+
+    /// <summary>The slots that have been copied, each with the stamp up to which the keys and the window have all its changes.</summary>
+    public SlotRanges Stored { get; private set; } = SlotRanges.Empty;
+
+    /// <summary>No key has a change above this stamp.</summary>
+    public long Reached { get; private set; }
+
+    /// <summary>Why the data differs from that of the source, or null.</summary>
+    public string? Fault { get; private set; }
+
+    public long WindowBytes { get; private set; }
+
+    /// <summary>The least stamp in the window; <see cref="long.MaxValue"/> if that is empty.</summary>
+    public long FirstStamp => _stamps.TryPeek(out long stamp, out _) ? stamp : long.MaxValue;
+
+    /// <summary>The changes of <see cref="FirstStamp"/>, in order for each slot.</summary>
+    public IReadOnlyList<StoredChange> FirstChanges => _window[FirstStamp];
+
+    /// <summary>The least stamp of some slots; 0 if one has not been copied, or there are none.</summary>
+    public long StoredOf(SlotRanges slots) =>
+        slots.IsEmpty || !slots.Without(Stored).IsEmpty ? 0 : Stored.Common(slots).Ranges.Min(static range => range.Generation);
+
+    public bool HasChangesOf(SlotRanges slots) => _window.Values.Any(changes => changes.Exists(change => slots.Has(change.Slot)));
+
+    public void Apply(StandbyRecord record)
+    {
+        switch (record)
+        {
+            case Transition next:
+                if (!Role.IsStandby() || !next.Role.IsStandby()) Clear();
+                _last = next;
+                break;
+            case Placed placed:
+                (Stored, Reached) = (Stored.Without(placed.Slots).With(placed.Slots), Math.Max(Reached, placed.Reached));
+                break;
+            case Received received:
+                Stored = Stored.With(received.Through);
+                foreach (StoredChange change in received.Changes) Add(change);
+                break;
+            case Applied applied:
+                Reached = Math.Max(Reached, applied.Stamp);
+                while (FirstStamp <= applied.Stamp && _window.Remove(_stamps.Dequeue(), out List<StoredChange>? changes))
+                    WindowBytes -= changes.Sum(static change => change.Bytes);
+                break;
+            case Dropped dropped:
+                Drop(dropped.Slots);
+                break;
+            case Diverged diverged:
+                Fault ??= diverged.Reason;
+                break;
+        }
+    }
+
+    /// <summary>The records that make a new state equal to this one.</summary>
+    public List<StandbyRecord> Snapshot()
+    {
+        if (!Role.IsStandby()) return Role == StandbyRole.None ? [] : [_last];
+        List<StandbyRecord> records = [_last, new Placed(Stored, Reached), .. StandbyRecord.Chunks(InOrder(), SlotRanges.Empty)];
+        if (Fault is not null) records.Add(new Diverged(Fault));
+        return records;
+    }
+
+    private IEnumerable<StoredChange> InOrder() => _window.OrderBy(static pair => pair.Key).SelectMany(static pair => pair.Value);
+
+    private void Add(StoredChange change)
+    {
+        if (!_window.TryGetValue(change.Stamp, out List<StoredChange>? changes))
+        {
+            _window.Add(change.Stamp, changes = []);
+            _stamps.Enqueue(change.Stamp, change.Stamp);
+        }
+
+        changes.Add(change);
+        WindowBytes += change.Bytes;
+    }
+
+    private void Drop(SlotRanges slots)
+    {
+        Stored = Stored.Without(slots);
+        if (!HasChangesOf(slots)) return;
+        StoredChange[] kept = [.. InOrder().Where(change => !slots.Has(change.Slot))];
+        ClearWindow();
+        foreach (StoredChange change in kept) Add(change);
+    }
+
+    private void Clear()
+    {
+        (Stored, Reached, Fault) = (SlotRanges.Empty, 0, null);
+        ClearWindow();
+    }
+
+    private void ClearWindow()
+    {
+        _window.Clear();
+        _stamps.Clear();
+        WindowBytes = 0;
+    }
+}

@@ -1,0 +1,65 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.ChangeRules;
+
+/// <summary>What a primary says about some of its slots.</summary>
+/// <param name="Role">That of its shard.</param>
+/// <param name="Source">See <see cref="StandbyState.Source"/>.</param>
+/// <param name="Stamp">See <see cref="StandbyState.Stamp"/>.</param>
+/// <param name="Stored">The least stamp of the slots; 0 if one has not been copied.</param>
+/// <param name="Applied">The keys have all changes up to this stamp.</param>
+/// <param name="Reached">They have none above this one.</param>
+public sealed record ShardReport(StandbyRole Role, StandbySource? Source, long Stamp, long Stored, long Applied, long Reached);
+
+/// <summary>What follows from reports that cover each slot once. They may be of different times.</summary>
+public sealed class StandbyView(IReadOnlyList<ShardReport> reports, StandbyRule disabled = StandbyRule.None)
+{
+    public IReadOnlyList<ShardReport> Reports => reports;
+
+    /// <summary>The source that a shard follows or has followed, or null.</summary>
+    public StandbySource? Source => (reports.FirstOrDefault(static it => it.Role.IsStandby()) ?? Promoted)?.Source;
+
+    /// <summary>The role of the whole cluster; null while a change of it has reached only some shards.</summary>
+    public StandbyRole? Role =>
+        // A shard that has been added since a promotion knows nothing of it.
+        All(StandbyRole.None, StandbyRole.Promoted) ? Promoted is null ? StandbyRole.None : StandbyRole.Promoted
+        : All(StandbyRole.Sealed) ? StandbyRole.Sealed
+        : All(StandbyRole.Sealing, StandbyRole.Sealed) ? StandbyRole.Sealing
+        : reports.Any(it => it.Source?.HasLogOf(Source) != true) ? null
+        : All(StandbyRole.Following) ? StandbyRole.Following
+        : All(StandbyRole.Copying, StandbyRole.Following) ? StandbyRole.Copying
+        : All(StandbyRole.Stopped) ? StandbyRole.Stopped
+        : null;
+
+    /// <summary>The stamp of a promotion that has opened a shard, or 0.</summary>
+    public long PromotedAt => Promoted is { } report && report.Source!.HasLogOf(Source) ? report.Stamp : 0;
+
+    /// <summary>The greatest stamp of a write, once all shards are sealed.</summary>
+    public long? LastStamp => Role == StandbyRole.Sealed ? reports.Max(static it => it.Stamp) : null;
+
+    /// <summary>The stamp after which some shards of a sealed cluster follow, while the others have not got that order; or null.</summary>
+    public long? UnfinishedSwitch => Role is null && All(StandbyRole.Sealed, StandbyRole.Following)
+        && reports.Any(static it => it.Role == StandbyRole.Sealed) ? reports.Max(static it => it.Reached) : null;
+
+    /// <summary>The stamp that a promotion would have now; 0 if there can be none.</summary>
+    public long Promotable => LeastOf(Source) is var least
+        && (!Obeys(StandbyRule.AboveCopies) || reports.All(it => it.Reached <= least)) ? least : 0;
+
+    /// <summary>Whether all shards may open at <see cref="Promotable"/>.</summary>
+    public bool MayOpen => Promotable is > 0 and var stamp && reports.All(it => it.Role == StandbyRole.Promoted
+        || ((it.Role == StandbyRole.Stopped || !Obeys(StandbyRule.StopFirst)) && (it.Applied >= stamp || !Obeys(StandbyRule.ApplyRest))));
+
+    private ShardReport? Promoted => reports.FirstOrDefault(static it => it.Role == StandbyRole.Promoted);
+
+    /// <summary>The least stamp that all slots have stored of a source.</summary>
+    public long LeastOf(StandbySource? source) =>
+        reports.Min(it => it.Source?.HasLogOf(source) != true ? 0 : it.Role == StandbyRole.Promoted ? it.Stamp : it.Stored);
+
+    /// <summary>Whether a promotion that must have a stamp may stop the shards now.</summary>
+    public bool MayStopFor(long lastStamp) => Promotable > 0 && (Promotable >= lastStamp || !Obeys(StandbyRule.AwaitLastStamp));
+
+    private bool Obeys(StandbyRule rule) => (disabled & rule) == 0;
+
+    private bool All(params StandbyRole[] roles) => reports.All(it => roles.Contains(it.Role));
+}
