@@ -207,6 +207,9 @@ public sealed class ChangesModule : IModule, IChangeLog
     /// <summary>The name of the stream in an era.</summary>
     public static string StreamOf(long era) => StreamCall.NameOf(era);
 
+    /// <inheritdoc cref="LogNotes.IsChange"/>
+    public static bool IsChange(CommandRow row) => LogNotes.IsChange(row);
+
     /// <summary>Why this shard could have no log now, or null.</summary>
     public string? WhyNoLog() => _primary.WhyNot();
 

@@ -51,13 +51,14 @@ public static class RestorePartCommand
         }
         else if (!adds && !ends) call.Reply.Error(ErrorReplies.Syntax);
         else if (value is null) call.Reply.Error(ArrivingValues.NotOpen);
-        else if (adds ? !TryAdd(ref call, session, node, value) : !TryEnd(ref call, session, value)) arriving.Drop(value);
+        else if (adds ? !TryAdd(ref call, session, node, value) : !TryEnd(ref call, arriving.IsRepeated(session), value))
+            arriving.Drop(value);
         else if (ends) arriving.Close(call.Db.Index, call[1]);
     }
 
     private static void Begin(ref CommandContext call, Session session, ArrivingValues arriving, ReplicationModule replication)
     {
-        bool isPropagated = (session.Flags & SessionFlags.Primary) != 0;
+        bool isPropagated = arriving.IsRepeated(session);
         if (call.Count == 3 && !isPropagated && call.Db.Peek(call[1]).Found) call.Reply.Error(BusyKey);
         else if (!isPropagated && !replication.Primary.AllRead(Features.ValueParts))
             call.Reply.Error("ERR A replica of this node cannot load values in parts"u8);
@@ -97,11 +98,11 @@ public static class RestorePartCommand
     }
 
     // False if the replicas are not told of the end: the value was refused, or has expired.
-    private static bool TryEnd(ref CommandContext call, Session session, ArrivingValue value)
+    private static bool TryEnd(ref CommandContext call, bool isRepeated, ArrivingValue value)
     {
         ReadOnlySpan<byte> key = call[1];
         if (!DumpCommands.TryOptions(ref call, out DumpCommands.Options options) || !call.TryLong(3, out long ttl)) return false;
-        bool replaces = options.Replace || (session.Flags & SessionFlags.Primary) != 0;
+        bool replaces = options.Replace || isRepeated;
         if (ttl < 0 || (!options.AbsoluteTtl && ttl > long.MaxValue - call.Now.Value))
             return Refuse(ref call, "ERR Invalid TTL value, must be >= 0"u8);
         if (value.Value is not { IsComplete: true } whole) return Refuse(ref call, "ERR Bad data format"u8);

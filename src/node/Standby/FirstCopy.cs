@@ -40,7 +40,7 @@ internal sealed class FirstCopy(StorageModule storage, ShardStore store, SourceW
     {
         _pieces.Clear();
         _rest = null;
-        storage.ArrivingValues.DropAll(store.Session);
+        DropUnfinishedValues();
     }
 
     /// <summary>Applies a few commands, within a unit of the stream. Returns an error, or null.</summary>
@@ -51,7 +51,7 @@ internal sealed class FirstCopy(StorageModule storage, ShardStore store, SourceW
             return "The slots of this shard have changed during their copy";
         if (_rest is null && piece.IsFirst)
         {
-            storage.ArrivingValues.DropAll(store.Session);
+            DropUnfinishedValues();
             writes.Empty(piece.Slots);
         }
 
@@ -64,5 +64,10 @@ internal sealed class FirstCopy(StorageModule storage, ShardStore store, SourceW
         (_rest, Copied) = (null, (Copied.Slots + (piece.IsLast ? CountOf(piece.Slots) : 0), Copied.Bytes + piece.Commands.Length));
         if (piece.IsLast) rules.Copied(piece.Slots, piece.Stamp);
         return null;
+    }
+
+    private void DropUnfinishedValues()
+    {
+        if (store.Rules is not null) storage.ArrivingValues.DropIn(slot => !store.State.Stored.Has(slot));
     }
 }

@@ -3,13 +3,14 @@ using System.Buffers.Text;
 using Hexad.ChangeLog;
 using Hexad.ChangeRules;
 using Hexad.Durability;
+using Hexad.Storage;
 using Hexad.Wire;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Standby;
 
 /// <summary>In a slot move within a standby, the slots take their stamps along, and slot 0 the functions.</summary>
-internal sealed class SlotHandover(ChangesModule changes, ShardStore store, FunctionCopy functions, Survey survey)
+internal sealed class SlotHandover(StorageModule storage, ChangesModule changes, ShardStore store, FunctionCopy functions, Survey survey)
 {
     private const string Prefix = "standby ";
 
@@ -24,6 +25,7 @@ internal sealed class SlotHandover(ChangesModule changes, ShardStore store, Func
     public string? WhyStays(SlotSet set)
     {
         if (store.State.Role != StandbyRole.Following) return WhyNoMove;
+        if (storage.ArrivingValues.IsOpenIn(set.Has)) return "a large value is arriving in them";
         SlotRanges slots = RangesOf(set);
         store.Hold(slots);
         return store.Rules?.MayGive(slots) == true ? null

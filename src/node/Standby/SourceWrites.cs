@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using Hexad.ChangeLog;
 using Hexad.ChangeRules;
 using Hexad.Commands;
 using Hexad.Core;
@@ -119,7 +120,7 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
             return $"The source has a change with the command {name}, which this node does not know. Upgrade the standby";
         }
 
-        bool isChange = (row.Flags & Flags.Write) != 0 && row.Group != Group.Cluster && !row.Has(Traits.MigratesKeys);
+        bool isChange = ChangesModule.IsChange(row) && !row.Has(Traits.MigratesKeys) && (row.Flags & Flags.RunsScript) == 0;
         return !isChange ? $"The source has sent {row.FullName}, which is no change of data"
             : database >= node.Databases.VisibleCount ? $"The source writes to database {database}, which this node lacks"
             : null;

@@ -19,6 +19,7 @@ using Hexad.Durability;
 using Hexad.Migration;
 using Hexad.Scripting;
 using Hexad.Serving;
+using Hexad.Serving.Seam;
 using Hexad.Storage;
 using Hexad.Wire.Bus;
 
@@ -57,7 +58,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         _survey = new Survey(node, calls, _store, libraries);
         _follower = new Follower(node, serving, calls, _store, writes, _copy, _survey);
         _orders = new Orders(node, serving, storage, changes, _store, writes, libraries, _follower);
-        _handover = new SlotHandover(changes, _store, libraries, _survey);
+        _handover = new SlotHandover(storage, changes, _store, libraries, _survey);
         calls.Handle(Order.Topic, _orders.Serve);
         Func<SlotSet, string, string?> continueLog = migrations.ContinueHistory;
         migrations.ContinueHistory = (slots, text) => _handover.Take(slots, text, continueLog);
@@ -141,7 +142,9 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         else AddProgress(text);
     }
 
-    List<byte[]> IStandby.EncodeRecords() => State.Snapshot().ConvertAll(static record => record.Encode().ToArray());
+    // Switching the log off prepares a downgrade, so the files must then have nothing that an older release lacks.
+    List<byte[]> IStandby.EncodeRecords() => State.Role.AcceptsWrites() && _changes.Settings.Era == 0 ? []
+        : State.Snapshot().ConvertAll(static record => record.Encode().ToArray());
 
     bool IStandby.TryLoad(IReadOnlyList<byte[]> records)
     {
@@ -204,6 +207,14 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
     private void Upkeep()
     {
         _upkeepAt = _node.Now.Monotonic + UpkeepMs;
+        if (_node is { IsStandby: true, IsDurableMember: false } && _store.MayWrite)
+        {
+            // It has been started from the dump of such a shard.
+            _node.Host.Log(LogLevel.Warning, "This node is the primary of no durable shard, so its role in a standby ends here.");
+            _serving.Standby!.Clear(isPropagated: true);
+            _serving.Dispatcher.PropagatePending();
+        }
+
         if (!_node.IsStandby || _store.Rules is not { } rules || !_store.MayWrite) return;
         if (_cluster.Shards!.HasOpenMoves || _migrations.Tasks.Any(static task => !task.IsOver)) return;
         if (_store.Owned.IsEmpty) rules.Leave();

@@ -1,7 +1,9 @@
+using System;
 using System.Linq;
 using Hexad.Calls;
 using Hexad.ChangeRules;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Serving;
 
 namespace Hexad.Standby;
@@ -14,7 +16,8 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
     private StandbyShard? _rules;
     private StandbySource? _source;
     private PendingRpc? _pending;
-    private MonotonicMs _endedAt;
+    private (SlotRanges? Stored, StandbyRole Role, long Limit) _seen;
+    private MonotonicMs _endedAt, _changedAt;
     private int _shardCount;
 
     /// <summary>The last complete answer of this term, or null.</summary>
@@ -27,12 +30,11 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
 
     public bool AreAllStandby => View?.Reports.All(report => report.Role.IsStandby() && report.Source!.HasLogOf(_source)) == true;
 
-    // Each shard asks each, so a large cluster asks less often.
-    public MonotonicMs NextWake => _rules is null || _pending is not null ? new MonotonicMs(long.MaxValue)
-        : _endedAt + (IsUrgent ? UrgentMs + _shardCount : IdleMs);
+    public MonotonicMs NextWake => _rules is null || _pending is not null ? new MonotonicMs(long.MaxValue) : _endedAt + PauseMs;
 
-    private bool IsUrgent => store.State.Role == StandbyRole.Stopped || Promotable < store.State.StoredOf(store.Owned) && View?.Role
-        is StandbyRole.Following;
+    // Each shard asks each, so a large cluster asks less often. So does a shard that has waited for long.
+    private long PauseMs => store.State.WindowBytes == 0 && store.State.Role != StandbyRole.Stopped ? IdleMs
+        : Math.Min(IdleMs, UrgentMs + _shardCount + Math.Max(0, _endedAt - _changedAt) / 4);
 
     /// <summary><paramref name="rules"/> is null unless this node is the primary of a standby's shard.</summary>
     public void Advance(StandbyShard? rules)
@@ -43,6 +45,9 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
             (_rules, _source, View, Error, _endedAt) = (rules, store.State.Source, null, null, default);
         }
 
+        if (rules is null) return;
+        (SlotRanges, StandbyRole, long) seen = (store.State.Stored, store.State.Role, rules.Limit);
+        if (seen != _seen) (_seen, _changedAt) = (seen, node.Now.Monotonic);
         if (node.Now.Monotonic < NextWake) return;
         _pending = calls.RequestFromAllSlots(new Order(OrderKind.Report) { Functions = functions.Digest }.ToRequest(), Take);
     }

@@ -21,7 +21,7 @@ public sealed class ArrivingValue(int database, byte[] key, Session? sender)
 
     public byte[] Key => key;
 
-    /// <summary>The session that sends it; null for the primary and the append-only file, whose sessions change.</summary>
+    /// <summary>The session that sends it; null for the primary, the append-only file and the source of a standby.</summary>
     public Session? Sender => sender;
 
     /// <summary>What has been decoded; null before the first part.</summary>
@@ -55,8 +55,14 @@ public sealed class ArrivingValues(NodeState node, ServingModule serving)
     private bool MayPropagate => (node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.NotPrimary)) == 0
         && serving.Pause.Scope == PauseScope.None && serving.Router is not { HasYetToServe: true };
 
+    /// <summary>Whether a session repeats what another node has accepted. Its values may go on in another session.</summary>
+    public bool IsRepeated(Session session) => (session.Flags & SessionFlags.Primary) != 0 || session == serving.Part.Session;
+
     /// <summary>Whether a value of a slot is open.</summary>
-    public bool IsOpenIn(int slot) => _open.Exists(value => node.KeySlots.Of(value.Key).Value == slot);
+    public bool IsOpenIn(int slot) => _open.Count > 0 && IsOpenIn(other => other == slot);
+
+    /// <summary>The same for several slots.</summary>
+    public bool IsOpenIn(Predicate<int> isMeant) => _open.Exists(value => isMeant(node.KeySlots.Of(value.Key).Value));
 
     /// <summary>Opens a value. One that was open under this key is dropped.</summary>
     public void Begin(int database, ReadOnlySpan<byte> key, Session session)
@@ -96,6 +102,13 @@ public sealed class ArrivingValues(NodeState node, ServingModule serving)
             if (sender is null || _open[i].Sender == sender) Drop(_open[i]);
     }
 
+    /// <summary>Gives up the values of some slots.</summary>
+    public void DropIn(Predicate<int> isMeant)
+    {
+        for (int i = _open.Count - 1; i >= 0; i--)
+            if (_open[i].Database < node.Databases.VisibleCount && isMeant(node.KeySlots.Of(_open[i].Key).Value)) Drop(_open[i]);
+    }
+
     /// <summary>Gives up the values whose rest will not come, so that they delay no full copy and no rewrite.</summary>
     public void Tick()
     {
@@ -103,6 +116,8 @@ public sealed class ArrivingValues(NodeState node, ServingModule serving)
         for (int i = _open.Count - 1; i >= 0; i--)
         {
             ArrivingValue value = _open[i];
+            // The source of a standby sends the rest or drops it, however long the link is down and whichever member leads then.
+            if (node.IsStandby && value.Sender is null && value.Database < node.Databases.VisibleCount) continue;
             bool isSenderGone = value.Sender?.IsClosing ?? MayPropagate;
             if (isSenderGone || node.Now.Monotonic - value.HeardAt > node.Options.ReplTimeoutSeconds * 1000L) Drop(value);
         }
@@ -121,7 +136,7 @@ public sealed class ArrivingValues(NodeState node, ServingModule serving)
         serving.Dispatcher.PropagatePending();
     }
 
-    private static Session? SenderOf(Session session) => (session.Flags & SessionFlags.Primary) != 0 ? null : session;
+    private Session? SenderOf(Session session) => IsRepeated(session) ? null : session;
 
     private static int IndexOf(List<ArrivingValue> values, int database, ReadOnlySpan<byte> key)
     {

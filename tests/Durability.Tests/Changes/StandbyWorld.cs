@@ -63,7 +63,7 @@ internal sealed class StandbyWorld
             _promotes = i >= start;
             // More faults would end most walks at a gap in the history.
             _source.Step(mayFail: _random.Below(8) == 0);
-            Step(_shards[_random.Below(_shards.Length)], _random.Below(100));
+            for (int j = 0; j < 2; j++) Step(_shards[_random.Below(_shards.Length)], _random.Below(100));
         }
 
         (_promotes, _hasFaults) = (true, false);
@@ -93,7 +93,7 @@ internal sealed class StandbyWorld
             case < 60: ContinueSurvey(shard, view => shard.Rules.Learn(view)); break;
             case < 70: Apply(shard); break;
             case < 78: ContinueMove(shard); break;
-            case < 81 when _hasFaults: FailOver(shard); break;
+            case < 80 when _hasFaults: FailOver(shard); break;
             case < 82 when shard.State.Role.IsStandby() && !StandbyShard.KeepsKeys(shard.State.Role, _disabled):
                 shard.Write(static keys => keys[0].Add(Expired));
                 shard.Append([]);
@@ -228,9 +228,12 @@ internal sealed class StandbyWorld
             return;
         }
 
-        ContinueSurvey(this, view => _operatorView = view);
+        // An order may arrive long after the survey from which it follows.
+        bool isLate = _hasFaults && _operatorView is { MayOpen: true } && _random.Below(20) > 0;
+        if (!isLate) ContinueSurvey(this, view => _operatorView = view);
         _mayStop |= _operatorView?.MayStopFor(SourceView.LastStamp ?? 0) == true;
         if (!_mayStop || ServedBy(shard).IsEmpty || shard.State.Role is not (StandbyRole.Following or StandbyRole.Stopped)) return;
+        if (isLate && _random.Below(8) > 0) return;
         if (_operatorView is { MayOpen: true, Promotable: var stamp } && shard.Rules.MayOpen(stamp, OwnedBy(shard)))
             shard.Rules.Open(stamp);
         else if (!_hasFaults || _random.Below(4) == 0) shard.Rules.Stop();

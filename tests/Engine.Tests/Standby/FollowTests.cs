@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Introspection;
 using Xunit;
 using static Hexad.Engine.Tests.Standby.Region;
 
@@ -182,6 +183,66 @@ public sealed class FollowTests
         Assert.Equal(SlotIndex.Count / 2, scene.CopiedSlots());
         foreach (NetHost host in standby.Hosts)
             Assert.Single(standby.Primaries, primary => standby.Ask(primary, "DEBUG DIGEST") == standby.Ask(host, "DEBUG DIGEST"));
+    }
+
+    [Fact]
+    public void A_value_that_arrives_in_parts_survives_a_failover_and_holds_its_slot_back()
+    {
+        var scene = new TwoRegions(1, 2, replicas: 1, static options => options.ClusterCallTimeoutMs = 4000);
+        (Region source, Region standby) = (scene.Source, scene.Standby);
+        source.Call("SET", "large", new string('x', 5 << 20));
+        scene.Follow();
+        source.Call("APPEND", "large", new string('y', 5 << 20));
+        source.Run("SADD set x y");
+        string payload = (string)ReplyTree.Parse(source.Run("DUMP set"))!, version = $"{(int)payload[^10]}";
+        NetClient sender = source[0].Connect();
+        source.Call(sender, "RESTORE-PART", "b", "BEGIN");
+        Assert.Equal(Ok, source.Call(sender, "RESTORE-PART", "b", "ADD", version, payload[..4]));
+        scene.CatchUp();
+        standby.Ask(standby[1], "CLUSTER MIGRATION IMPORT 3300 3300");
+        standby.Until(() => standby[1].Node.SlotMigrations!.Tasks[^1].IsOver);
+        Assert.False(standby[1].Node.Calls!.Serves(3300));
+        standby[0].Kill();
+        scene.Net.Run(4000);
+        Assert.Equal(Ok, source.Call(sender, "RESTORE-PART", "b", "ADD", version, payload[4..]));
+        Assert.Equal(Ok, source.Call(sender, "RESTORE-PART", "b", "END", "0"));
+        scene.AssertEqual();
+        Assert.Equal(":2\r\n", standby.Run("SCARD b"));
+    }
+
+    [Fact]
+    public void A_change_that_fails_stops_it_also_after_a_failover_until_it_is_reset()
+    {
+        TwoRegions scene = new TwoRegions(1, 1).Follow();
+        (Region source, Region standby) = (scene.Source, scene.Standby);
+        source.Run("RPUSH b 1");
+        scene.CatchUp();
+        Keyspace.Database database = standby[0].Node.State.Databases[0];
+        database.Delete("b"u8, Keyspace.FreeMode.Now);
+        source.Run("LSET b 0 2");
+        standby.AwaitStatus("cause", "diverged");
+        standby[0].Kill();
+        scene.Net.Run(4000);
+        Assert.Contains("lset has failed", standby.Status("detail"), StringComparison.Ordinal);
+        Assert.Equal(Ok, standby.Run("CLUSTER STANDBY RESET"));
+        scene.Follow().AssertEqual();
+    }
+
+    [Fact]
+    public void A_node_that_starts_from_the_dump_of_a_standby_accepts_writes()
+    {
+        TwoRegions scene = new TwoRegions(1, 1).Follow();
+        scene.Write(1);
+        scene.CatchUp();
+        Assert.Equal(Ok, scene.Standby.Ask(scene.Standby[0], "SAVE"));
+        NetHost other = scene.Net.Add(7200, static options => options.ClusterRequireFullCoverage = false);
+        other.Kill();
+        other.Disk["dump.rdb"] = scene.Standby[0].Disk["dump.rdb"];
+        other.Change = options => options.ClusterAdoptShard = $"{scene.Standby[0].Node.Cluster!.Shards!.Shard}";
+        other.Boot();
+        scene.Net.Run(500);
+        scene.Net.Run(4000);
+        Assert.Equal(":2\r\n", scene.Standby.Ask(other, "RPUSH list0 x"));
     }
 
     [Fact]
