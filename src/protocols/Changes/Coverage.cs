@@ -28,6 +28,8 @@ public sealed class Coverage(ChangeRule disabled = ChangeRule.None)
     {
         if (mark.State is { } state)
         {
+            // The mark that ends an era also says how far that is final.
+            _open?.Closed = Math.Max(_open.Closed, mark.Closed);
             if (state.Settings.Era == _open?.State.Settings.Era) Change(_open, state, mark.Stamp);
             else Begin(state, Obeys(ChangeRule.AboveSnapshot) ? mark.Written : mark.Closed);
         }

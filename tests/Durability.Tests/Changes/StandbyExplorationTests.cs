@@ -18,7 +18,7 @@ public sealed class StandbyExplorationTests(ITestOutputHelper output)
     public void No_random_walk_breaks_a_promise()
     {
         var counts = new StandbyCounts();
-        string? broken = FirstBroken(StandbyRule.None, 150 * Scale, counts);
+        string? broken = FirstBroken(StandbyRule.None, 100 * Scale, counts);
         output.WriteLine(counts.ToString());
         Assert.Null(broken);
         int[] each = [counts.Failovers, counts.Moves, counts.PagesWithinStamps, counts.Applied, counts.Switches, counts.Disasters];

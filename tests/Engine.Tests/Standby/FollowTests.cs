@@ -185,14 +185,21 @@ public sealed class FollowTests
             Assert.Single(standby.Primaries, primary => standby.Ask(primary, "DEBUG DIGEST") == standby.Ask(host, "DEBUG DIGEST"));
     }
 
+    [Fact, Trait("length", "long")]
+    public void A_large_value_is_copied_and_a_change_that_is_larger_than_the_window_is_applied()
+    {
+        var scene = new TwoRegions(1, 2, change: static options => options.StandbyWindowBytes = 1 << 20);
+        scene.Source.Call("SET", "large", new string('x', 5 << 20));
+        scene.Follow();
+        scene.Source.Call("APPEND", "large", new string('y', 5 << 20));
+        scene.AssertEqual();
+    }
+
     [Fact]
     public void A_value_that_arrives_in_parts_survives_a_failover_and_holds_its_slot_back()
     {
-        var scene = new TwoRegions(1, 2, replicas: 1, static options => options.ClusterCallTimeoutMs = 4000);
+        TwoRegions scene = new TwoRegions(1, 2, replicas: 1, static options => options.ClusterCallTimeoutMs = 4000).Follow();
         (Region source, Region standby) = (scene.Source, scene.Standby);
-        source.Call("SET", "large", new string('x', 5 << 20));
-        scene.Follow();
-        source.Call("APPEND", "large", new string('y', 5 << 20));
         source.Run("SADD set x y");
         string payload = (string)ReplyTree.Parse(source.Run("DUMP set"))!, version = $"{(int)payload[^10]}";
         NetClient sender = source[0].Connect();

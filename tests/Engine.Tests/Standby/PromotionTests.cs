@@ -31,6 +31,17 @@ public sealed class PromotionTests
         Assert.Equal(Ok, standby.Run("SET b new"));
         Assert.StartsWith("*1\r\n", standby.Run($"XRANGE __changes__:{stamp} - +"), StringComparison.Ordinal);
 
+        // It comes back in a new era, as after a takeover. Its shards have ended the old one at different stamps.
+        source.Run("SET c later");
+        scene.Net.Run(100);
+        source.SwitchLogOn(era: 8);
+        source.Run("SET c new");
+        Assert.StartsWith("-CHANGESLOST", source.Run($"XRANGE __changes__:7 {stamp + 1} +"), StringComparison.Ordinal);
+        Assert.StartsWith("*3\r\n", source.Run($"XRANGE __changes__:7:arguments:ended {stamp + 1} +"), StringComparison.Ordinal);
+        Assert.StartsWith("*1\r\n", source.Run("XRANGE __changes__:8:ended - +"), StringComparison.Ordinal);
+        Assert.StartsWith("-CHANGESLOST", source.Run($"XRANGE __changes__:6:ended {stamp + 1} +"), StringComparison.Ordinal);
+        Assert.StartsWith("-ERR", source.Run("XREAD STREAMS __changes__:7:ended 0"), StringComparison.Ordinal);
+
         // The old side has writes of its own, so it follows only when it has been emptied.
         NumberOf(source.Run("CLUSTER STANDBY SEAL"));
         Assert.StartsWith("-DIVERGED", source.Run($"CLUSTER STANDBY FOLLOW {standby.Address} AFTER {stamp}"), StringComparison.Ordinal);

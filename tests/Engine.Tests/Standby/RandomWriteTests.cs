@@ -19,9 +19,9 @@ public sealed class RandomWriteTests
 {
     private const int Steps = 400;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(Setting("SEED", 1), Setting("RUNS", 1))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(Setting("SEED", 1), Setting("RUNS", 4))];
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [MemberData(nameof(Seeds))]
     public void A_standby_that_begins_and_is_resharded_under_random_writes_gets_the_same_data(int seed)
     {

@@ -13,6 +13,7 @@ using Hexad.Calls;
 using Hexad.ChangeRules;
 using Hexad.Cluster;
 using Hexad.Core;
+using Hexad.Durability;
 using Hexad.Serving;
 
 namespace Hexad.ChangeLog;
@@ -79,12 +80,14 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
 
     private bool HasProgress => _owesProgress && _position != call.After;
 
+    private bool HasEnded => call.MayHaveEnded && call.Era < _newestEra;
+
     private bool IsPull => call.Form == ChangeForm.Command;
 
     public void Begin()
     {
         _owesProgress = _beginning == Beginning.Now || IsPull;
-        Ask(_beginning == Beginning.Oldest ? Scope.AllMembers : Scope.Primaries);
+        Ask(_beginning == Beginning.Oldest || call.MayHaveEnded ? Scope.AllMembers : Scope.Primaries);
     }
 
     public void Wake()
@@ -113,7 +116,12 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
 
     private RpcRequest SurveyOf(long wanted = 0, long writtenAbove = 0) => new(
         Surveys.Topic,
-        new SurveyRequest(call.Era, _position.NextStamp) { NewestEra = _newestEra, Wanted = wanted, WrittenAbove = writtenAbove }.Encode());
+        new SurveyRequest(call.Era, call.MayHaveEnded ? 0 : _position.NextStamp)
+        {
+            NewestEra = _newestEra,
+            Wanted = wanted,
+            WrittenAbove = writtenAbove,
+        }.Encode());
 
     private void Ask(Scope scope)
     {
@@ -151,9 +159,9 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
         _newestEra = _members.Max(static member => member.Survey.Era);
         _namedEra = _members.Any(static member => member.Survey.Era == 0) ? 0 : _newestEra;
         if (_namedEra == 0) Fail("ERR The log of changes is off for a shard");
-        else if (_newestEra != call.Era)
+        else if (_newestEra != call.Era && !HasEnded)
             Fail($"CHANGESLOST The stream of changes is {StreamCall.NameOf(_newestEra)} now, where no older position counts");
-        else if (_members.Any(member => member.Survey.Era < call.Era)) Retry("a shard has yet to enter the era of this stream");
+        else if (_members.Any(member => member.Survey.Era < _newestEra)) Retry("a shard has yet to enter the era of this stream");
         else
         {
             SetTarget();
@@ -200,6 +208,12 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
             return;
         }
 
+        if (HasEnded)
+        {
+            PlanEnded(offers);
+            return;
+        }
+
         var plan = ReadPlan.Of(offers, call.Slots, _position.NextStamp);
         bool isStale = IsPull && _scope == Scope.Primaries && _target - plan.Through > FreshMs && _target - _position.Stamp < LevelMs;
         if (plan.Availability == Availability.Covered && !isStale) Fetch(plan);
@@ -213,6 +227,24 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
             Fail($"CHANGESLOST No node has the changes after {_position} any more. The oldest position is " +
                 $"{ReadPlan.Oldest(offers, call.Slots)}");
         }
+    }
+
+    // The era has ended at another stamp in each shard, so fewer and fewer slots are read.
+    private void PlanEnded(Offer[] offers)
+    {
+        (SlotRanges unknown, SlotRanges left) = (call.Slots, SlotRanges.Empty);
+        foreach ((_, Cover cover) in offers)
+        {
+            unknown = unknown.Without(cover.Slots);
+            if (cover.Through >= _position.NextStamp) left = left.With(call.Slots.Common(cover.Slots));
+        }
+
+        var plan = ReadPlan.Of(offers, left, _position.NextStamp);
+        if (!_isSurveyComplete) Retry("a node that may have changes of this era does not answer");
+        else if (!unknown.IsEmpty || plan.Availability != Availability.Covered)
+            Fail($"CHANGESLOST No node has the changes after {_position} of this era any more");
+        else if (left.IsEmpty) Reply();
+        else Fetch(plan);
     }
 
     private void Retry(string reason)
@@ -265,7 +297,7 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
         if (call.Beginning != Beginning.Now) _entries.AddRange(changes);
         long bytes = call.Beginning == Beginning.Now ? 0 : changes.Sum(static change => (long)change.Bytes);
         (_bytes, _bytesBehind) = (_bytes + bytes, Math.Max(0, offeredBytes - bytes));
-        (_position, _advancedAt, _scope) = (page.End, node.Now.Monotonic, Scope.Primaries);
+        (_position, _advancedAt, _scope) = (page.End, node.Now.Monotonic, HasEnded ? _scope : Scope.Primaries);
         if (IsPull || _bytes >= MaxBytes || (!call.IsRange && _entries.Count > 0)) Reply();
         else Plan();
     }

@@ -18,7 +18,7 @@ internal enum Beginning
     Now,
 }
 
-/// <summary>XREAD or XRANGE on <c>__changes__:ERA[:FIRST-LAST][:arguments]</c>.</summary>
+/// <summary>XREAD or XRANGE on <c>__changes__:ERA[:FIRST-LAST][:arguments][:ended]</c>.</summary>
 internal sealed record StreamCall(string Name, long Era, SlotRanges Slots, ChangeForm Form)
 {
     /// <summary>The most entries in a reply.</summary>
@@ -31,6 +31,9 @@ internal sealed record StreamCall(string Name, long Era, SlotRanges Slots, Chang
     private static readonly ChangePosition Last = ChangePosition.EndOf(ChangesModule.MaxStamp);
 
     public bool IsRange { get; private init; }
+
+    /// <summary>Whether a range may be of an era that has ended. It then has what the files have left of it.</summary>
+    public bool MayHaveEnded { get; private init; }
 
     public Beginning Beginning { get; private init; }
 
@@ -67,6 +70,8 @@ internal sealed record StreamCall(string Name, long Era, SlotRanges Slots, Chang
         if (!isRange && (call.Count > 8 || !Is(words[^3], "STREAMS"))) return null;
         error = $"ERR The name of the stream of changes is {Prefix}ERA{(isSharded ? "[:FIRST-LAST]" : "")}[:arguments]";
         if (OfName(words[isRange ? 1 : ^2], isSharded) is not { } stream) return null;
+        error = "ERR An era that has ended is read with XRANGE";
+        if (stream.MayHaveEnded && !isRange) return null;
         StreamCall? parsed = isRange ? stream.From(words[2], words[3]) : stream.Behind(words[^1]);
         error = BadId;
         return parsed?.With(isRange ? words.AsSpan(4) : words.AsSpan(1..^3), out error);
@@ -85,13 +90,15 @@ internal sealed record StreamCall(string Name, long Era, SlotRanges Slots, Chang
     {
         if (!name.StartsWith(Prefix, StringComparison.Ordinal)) return null;
         string[] parts = name[Prefix.Length..].Split(':');
+        bool mayHaveEnded = parts is [_, .., "ended"];
+        if (mayHaveEnded) parts = parts[..^1];
         ChangeForm form = parts is [_, .., "arguments"] ? ChangeForm.EntryWithArguments : ChangeForm.Entry;
         if (form == ChangeForm.EntryWithArguments) parts = parts[..^1];
         (long first, long last) = (0, SlotIndex.Count - 1);
         bool hasSlots = parts.Length == 1 || (isSharded && parts is [_, var range] && range.Split('-') is [var from, var to]
             && TryNumber(from, out first) && TryNumber(to, out last) && first <= last && last < SlotIndex.Count);
         return hasSlots && TryNumber(parts[0], out long era)
-            ? new StreamCall(name, era, SlotRanges.Between((int)first, (int)last), form)
+            ? new StreamCall(name, era, SlotRanges.Between((int)first, (int)last), form) { MayHaveEnded = mayHaveEnded }
             : null;
     }
 

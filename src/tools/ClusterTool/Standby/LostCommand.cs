@@ -14,14 +14,20 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
         if (side.Open() is not { } status) return 1;
         if (status.State != StandbyState.Promoted) return Fail($"{side} is no promoted standby. {StandbyText.Role($"{side}", status)}");
         if (old.Open() is not { } oldStatus || old.Changes() is not { } changes) return 1;
-        if (InfoText.Field(changes, "changes_stream") != status.SourceStream)
+        // The old side may have come back by a takeover, which has ended the era.
+        string stream = $"{status.SourceStream}:arguments";
+        bool hasEnded = InfoText.Field(changes, "changes_stream") != status.SourceStream;
+        if (hasEnded && (InfoText.Field(changes, "changes_enabled") != "1"
+            || !old.Ask(out _, "XRANGE", stream + ":ended", $"{status.Stamp + 1}", "+", "COUNT", "1")))
         {
             return Fail($"{old} does not have the stream {status.SourceStream}, which {side} has followed. It is another cluster, or its "
-                + $"history has ended with a takeover or a new copy. {StandbyText.Role($"{old}", oldStatus)}");
+                + $"history has been deleted. {StandbyText.Role($"{old}", oldStatus)}");
         }
 
         log.Step($">>> The changes of {old} after {TimeText.Of(status.Stamp)}: time, database and command");
-        if (List(old, $"{status.SourceStream}:arguments", status.Stamp) is not { } count) return 1;
+        if ((hasEnded ? "+" : Present(old, stream)) is not { } end) return 1;
+        if (List(old, hasEnded ? stream + ":ended" : stream, $"{status.Stamp + 1}", end) is not { } count) return 1;
+        if (hasEnded) log.Line("Its stream has a new name, as after a takeover. The last writes before that may be missing here.");
         log.Good($"[OK] {old} has {count} changes that {side} lacks.");
         log.Line($"To make it the standby, which deletes all its data: "
             + log.Commands.Tool($"standby {old} {side} {log.Option("replace")}"));
@@ -29,10 +35,11 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
     }
 
     // The list ends with the present stamp, also if clients still write there.
-    private long? List(Side old, string stream, long stamp)
+    private static string? Present(Side old, string stream) =>
+        old.Ask(out Reply now, "XREAD", "STREAMS", stream, "$") ? now.Elements[0].Elements[1].Elements[^1].Elements[0].Text : null;
+
+    private long? List(Side old, string stream, string start, string end)
     {
-        if (!old.Ask(out Reply now, "XREAD", "STREAMS", stream, "$")) return null;
-        string end = now.Elements[0].Elements[1].Elements[^1].Elements[0].Text, start = $"{stamp + 1}";
         for (long count = 0; ;)
         {
             if (!old.Ask(out Reply page, "XRANGE", stream, start, end)) return null;
