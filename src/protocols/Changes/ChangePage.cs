@@ -1,4 +1,7 @@
+using System;
 using System.Collections.Generic;
+using System.Runtime.InteropServices;
+using Hexad.Core;
 using Hexad.Durability;
 
 namespace Hexad.ChangeRules;
@@ -20,9 +23,10 @@ public sealed record PageRequest(SlotRanges Slots, ChangePosition After, ChangeP
 /// </summary>
 public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, ChangeRule disabled = ChangeRule.None)
 {
-    private readonly Dictionary<(long Stamp, int Slot), int> _counts = [];
+    private readonly Dictionary<long, int> _counts = [];
     private readonly List<PlacedChange<T>> _changes = [];
     private long _bytes;
+    private int _sortedCount;
 
     /// <summary>The page has all changes up to this position.</summary>
     public ChangePosition End { get; private set; } = request.End;
@@ -48,7 +52,8 @@ public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, Chang
         // Sorted by slot, RENAME a b could come before SET b.
         if (isSingleShard && (disabled & ChangeRule.OneSlot) == 0) slot = 0;
         if (!Concerns(stamp) || request.Slots.GenerationOf(slot) is var first && (first == 0 || stamp < first)) return false;
-        position = ChangePosition.Of(stamp, slot, _counts[(stamp, slot)] = _counts.GetValueOrDefault((stamp, slot)) + 1);
+        ref int count = ref CollectionsMarshal.GetValueRefOrAddDefault(_counts, unchecked(stamp * SlotIndex.Count + slot), out _);
+        position = ChangePosition.Of(stamp, slot, ++count);
         return position > request.After && position <= End;
     }
 
@@ -83,7 +88,7 @@ public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, Chang
 
     private void Trim()
     {
-        _changes.Sort(static (a, b) => a.Position.CompareTo(b.Position));
+        Sort();
         int kept = 0;
         for (_bytes = 0; kept < _changes.Count && _changes[kept].Position <= End; kept++)
         {
@@ -92,5 +97,22 @@ public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, Chang
         }
 
         _changes.RemoveRange(kept, _changes.Count - kept);
+        _sortedCount = kept;
+    }
+
+    // Only what overlaps the new changes is sorted again. Their positions are the keys, which is faster than a comparer.
+    private void Sort()
+    {
+        Span<PlacedChange<T>> changes = CollectionsMarshal.AsSpan(_changes);
+        if (_sortedCount == changes.Length) return;
+        ChangePosition least = changes[^1].Position;
+        foreach (ref PlacedChange<T> change in changes[_sortedCount..])
+            if (change.Position < least) least = change.Position;
+        int first = _sortedCount;
+        while (first > 0 && changes[first - 1].Position > least) first--;
+        changes = changes[first..];
+        var keys = new ChangePosition[changes.Length];
+        for (int i = 0; i < keys.Length; i++) keys[i] = changes[i].Position;
+        keys.AsSpan().Sort(changes);
     }
 }

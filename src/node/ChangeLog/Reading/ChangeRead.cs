@@ -47,6 +47,9 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
 
     public const string Malformed = "ERR A node has sent a malformed message about the log of changes";
 
+    // What a source may send beyond its share of a page. What the page then leaves out has been read in vain.
+    private const int SpareCount = 256;
+
     private const int ProgressMs = 10_000, RetryMs = 20;
 
     // A pull that is level has the primaries close their stamps, unless they have just done so.
@@ -266,7 +269,7 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
         PageRequest share = whole with
         {
             End = merged.End,
-            MaxCount = Math.Min(Room, 2 * Room / left + 1),
+            MaxCount = Math.Min(Room, Room / left + Math.Min(Room / left, SpareCount) + 1),
             MaxBytes = Math.Min(whole.MaxBytes, 2 * whole.MaxBytes / left + 1),
         };
         foreach (Source source in plan.Sources)
