@@ -57,7 +57,9 @@ public sealed class ReplayTests
     private static int Setting(string name, int usual) =>
         int.TryParse(Environment.GetEnvironmentVariable($"HEXAD_REPLAY_{name}"), out int value) ? value : usual;
 
-    private static void Configure(NodeOptions options) => options.Databases = options.ClusterDatabases = ObservedState.DatabaseCount;
+    // Version 10 does not store whether a consumer has been active, so a slot move would change that.
+    private static void Configure(NodeOptions options) =>
+        (options.Databases, options.ClusterDatabases, options.RdbVersion) = (ObservedState.DatabaseCount, ObservedState.DatabaseCount, 11);
 
     private static void Disturb(LoggingCluster scene, SeededRandom random, NetHost node)
     {
