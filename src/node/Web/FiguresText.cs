@@ -13,26 +13,32 @@ internal sealed class FiguresText : InfoText
         "hexad_version", "valkey_version", "redis_version", "loading", "connected_clients", "used_memory", "maxmemory",
         "instantaneous_ops_per_sec", "used_cpu_sys", "used_cpu_user", "master_link_status", "master_sync_in_progress", "master_repl_offset",
         "slave_repl_offset", "redis_git_sha1", "redis_git_dirty", "main_thread_cpu_percent", "main_thread_busy_percent",
-        "io_threads_active",
+        "io_threads_active", "io_threads", "maxmemory_policy", "mem_not_counted_for_evict", "aof_enabled", "aof_last_write_status",
+        "rdb_last_bgsave_status", "aof_load_failed_commands",
         "txn_committed", "txn_reads", "txn_refused", "txn_unknown", "txn_locked_slots", "txn_lock_waiters", "txn_lock_waits", "txn_intents",
         "txn_decisions", "txn_oldest_record_ms", "txn_held_for_backup",
     ];
 
+    private static readonly string[] ShownPrefixes = ["durability_", "copying_script_", "changes_", "standby_"];
+
     private readonly Dictionary<string, string> _lines = [];
     private readonly List<string> _databases = [];
-    private long _keys;
+    private long _keys, _expiringKeys;
 
     /// <summary>The sections that have these lines.</summary>
     public static string[] Sections { get; } =
-        ["server", "clients", "memory", "persistence", "stats", "replication", "cpu", "durability", "transactions", "keyspace"];
+    [
+        "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "durability", "transactions", "changes", "keyspace",
+    ];
 
-    /// <summary>The names and values of the lines, "keys" of all databases, and the "databases" that have some.</summary>
+    /// <summary>The names and values of the lines, "keys" and "expires" of all databases, and the "databases" with keys.</summary>
     public IEnumerable<(string Name, string Value)> All
     {
         get
         {
             foreach ((string name, string value) in _lines) yield return (name, value);
             yield return ("keys", _keys.ToString(CultureInfo.InvariantCulture));
+            yield return ("expires", _expiringKeys.ToString(CultureInfo.InvariantCulture));
             yield return ("databases", string.Join(' ', _databases));
         }
     }
@@ -58,12 +64,19 @@ internal sealed class FiguresText : InfoText
     /// <inheritdoc/>
     public override void Line(string name, string value)
     {
-        if (Shown.Contains(name) || name.StartsWith("durability_", StringComparison.Ordinal)
-            || name.StartsWith("copying_script_", StringComparison.Ordinal)) _lines[name] = value;
+        if (Shown.Contains(name) || HasShownPrefix(name)) _lines[name] = value;
         else if (name.StartsWith("db", StringComparison.Ordinal) && value.StartsWith("keys=", StringComparison.Ordinal))
         {
-            _keys += long.TryParse(value.Split(',')[0].AsSpan(5), CultureInfo.InvariantCulture, out long keys) ? keys : 0;
+            _keys += Count(value, "keys=");
+            _expiringKeys += Count(value, "expires=");
             _databases.Add(name[2..]);
         }
     }
+
+    private static bool HasShownPrefix(string name) =>
+        Array.Exists(ShownPrefixes, shown => name.StartsWith(shown, StringComparison.Ordinal));
+
+    private static long Count(string line, string field) =>
+        Array.Find(line.Split(','), part => part.StartsWith(field, StringComparison.Ordinal)) is { } found
+        && long.TryParse(found.AsSpan(field.Length), CultureInfo.InvariantCulture, out long count) ? count : 0;
 }

@@ -24,24 +24,12 @@ internal sealed class NodeQuestions(NodeState node, ClusterModule? cluster, WebM
     /// <summary>Keys or a value. Other nodes are asked as the viewer.</summary>
     public void Keys(HttpRequest request, Viewer viewer, KeyQuestion question, Action<WebResponse> respond)
     {
-        if (Refusal(request) is { } refusal)
-        {
-            respond(WebAccess.Forbidden(refusal));
-            return;
-        }
-
         string name = LosslessUtf8.GetString(Encoding.Latin1.GetBytes(viewer.User.Name));
         string[] login = ["AUTH", name, LosslessUtf8.GetString(viewer.Password)];
         string[] arguments = [question.ToString(), LosslessUtf8.GetString(Encoding.Latin1.GetBytes(request.Query))];
         Ask(request, login, viewer.IsLocal ? arguments : [.. arguments, "REMOTE"],
             () => web.Keys.Answer(question, new QueryString(request.Query), viewer.User, viewer.IsLocal), respond);
     }
-
-    // A page of another site can make the browser send a request with the viewer's login, and measure how long a search takes. It cannot
-    // add a header without asking first, which is refused.
-    private string? Refusal(HttpRequest request) =>
-        !node.Options.DashboardKeyBrowser ? "The key browser is off. To switch it on: CONFIG SET dashboard-key-browser yes"
-        : request["X-Requested-With"].Length == 0 ? "A request for keys needs the header X-Requested-With." : null;
 
     private void Ask(HttpRequest request, string[]? login, string[] arguments, Func<ReportAnswer> answerHere, Action<WebResponse> respond)
     {

@@ -43,6 +43,7 @@ public static class NodeReport
         var figures = new FiguresText();
         IInfoSections info = web.Info();
         foreach (string section in FiguresText.Sections) info.Write(figures, section);
+        figures.Line("io_threads", node.Options.IoThreads);
         Write(json, figures);
         json.WriteNumber("at", node.Now.Wall.Value);
         json.WriteNumber("webPort", node.Options.MetricsPort);

@@ -45,7 +45,15 @@ internal sealed class WebAccess(NodeState node, UserTable users, Permissions per
         return MayRun(viewer.User, command, link) ? null : Unauthorized(command);
     }
 
-    public static WebResponse Forbidden(string reason) => new("403 Forbidden", reason + "\n");
+    /// <summary>
+    /// Why a request for keys is refused. A page of another site can make the browser send one with the viewer's login, and measure how
+    /// long a search takes. It cannot add a header without asking first, which is refused.
+    /// </summary>
+    public WebResponse? RefusalOfKeys(HttpRequest request) =>
+        !node.Options.DashboardKeyBrowser ? Forbidden("The key browser is off. To switch it on: CONFIG SET dashboard-key-browser yes")
+        : request["X-Requested-With"].Length == 0 ? Forbidden("A request for keys needs the header X-Requested-With.") : null;
+
+    private static WebResponse Forbidden(string reason) => new("403 Forbidden", reason + "\n");
 
     private Viewer? Authenticate(string credentials, Link link)
     {

@@ -34,8 +34,8 @@ public sealed class WebModule(
         get
         {
             MonotonicMs idleUntil = _connections.Count == 0 ? new MonotonicMs(long.MaxValue) : _connections[0].UsedAt + MaxIdleMs;
-            return new MonotonicMs(
-                Math.Min(Math.Min(idleUntil.Value, Peers.NextWake.Value), Math.Min(Calls.NextWake.Value, History.NextWake.Value)));
+            long asking = Math.Min(Peers.NextWake.Value, Math.Min(Calls.NextWake.Value, Queries.NextWake.Value));
+            return new MonotonicMs(Math.Min(asking, Math.Min(idleUntil.Value, History.NextWake.Value)));
         }
     }
 
@@ -50,6 +50,9 @@ public sealed class WebModule(
 
     /// <summary>The keys of this node, for the key browser.</summary>
     internal KeyBrowser Keys { get; } = new(node, serving, users, permissions);
+
+    /// <summary>The queries of viewers.</summary>
+    internal IndexQueries Queries { get; } = new(node, serving);
 
     /// <summary>Asks the nodes that take calls; null outside cluster mode.</summary>
     public ReportCalls? Reports { get; set; }
@@ -74,6 +77,7 @@ public sealed class WebModule(
         Readiness.Tick();
         Peers.Tick(Reports);
         Calls.Tick();
+        Queries.Tick();
         if (node.Phase == NodePhase.Ready || History.IsKept) History.Tick();
         while (_connections.Count > 0 && node.Now.Monotonic - _connections[0].UsedAt >= MaxIdleMs) _connections[0].Close(CloseMode.Now);
     }

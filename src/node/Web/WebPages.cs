@@ -4,7 +4,8 @@
 //   /health/ready    200 while it serves clients and has the data of its shard, else 503 with the reason
 //   /health/member   the same, and in cluster mode only while it is in a cluster that has slots
 //   /metrics         its counters, for Prometheus
-//   /                the dashboard of the cluster, which reads /status.json once a second, and asks single nodes (NodeQuestions)
+//   /                the dashboard of the cluster, which reads /status.json once a second, asks single nodes (NodeQuestions),
+//                    and queries indexes (IndexQueries)
 //
 // The probes need no login and reveal nothing else. The rest is for users who may run INFO, and for the dashboard CLUSTER REPORT
 // (WebAccess).
@@ -41,9 +42,12 @@ public sealed class WebPages(
     public void Get(HttpRequest request, Link link, Action<WebResponse> respond)
     {
         if (Unsupported(request) is { } unsupported) respond(unsupported);
-        else if (request.Path is not ("/history.json" or "/keys.json" or "/value.json")) respond(Page(request, link));
+        else if (request.Path is not ("/history.json" or "/keys.json" or "/value.json" or "/query.json" or "/explain.json"))
+            respond(Page(request, link));
         else if (_access.Refusal(request, link, WebAccess.Dashboard, out Viewer? viewer) is { } refusal) respond(refusal);
         else if (request.Path == "/history.json") _questions.History(request, respond);
+        else if (_access.RefusalOfKeys(request) is { } closed) respond(closed);
+        else if (request.Path is "/query.json" or "/explain.json") web.Queries.Ask(request, viewer!, link, web, respond);
         else _questions.Keys(request, viewer!, request.Path == "/keys.json" ? KeyQuestion.Keys : KeyQuestion.Value, respond);
     }
 

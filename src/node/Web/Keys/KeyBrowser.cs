@@ -35,8 +35,8 @@ internal sealed class KeyBrowser(NodeState node, ServingModule serving, UserTabl
         return question == KeyQuestion.Keys ? Search(db, rights, query) : Value(db, rights, query);
     }
 
-    // The viewer must be somebody whom the client port would let in, without the address and the certificate of the node between.
-    private string? Refusal(SessionUser? user, bool isLocal)
+    /// <summary>The viewer must be somebody whom the client port would let in, without the address and certificate of a node.</summary>
+    public string? Refusal(SessionUser? user, bool isLocal)
     {
         NodeOptions options = node.Options;
         if (!isLocal && options.ProtectedMode && users.Default.Rights.HasNoPassword)

@@ -15,13 +15,17 @@ internal static class KeyJson
     /// <summary>A longer name is cut, and has no <c>id</c>: it would not fit into the request for its value.</summary>
     public const int MaxNameBytes = 4096;
 
-    public static void WriteKey(Utf8JsonWriter json, NodeState node, Database db, EntryRef entry, ValuePreview preview)
+    public static void WriteName(Utf8JsonWriter json, NodeState node, ReadOnlySpan<byte> name)
     {
-        ReadOnlySpan<byte> name = entry.Key;
         json.WritePropertyName("name");
         WriteCell(json, name[..Math.Min(name.Length, MaxNameBytes)], name.Length);
         if (name.Length <= MaxNameBytes) json.WriteString("id", Base64Url.EncodeToString(name));
         if (name.Length <= MaxNameBytes && node.Options.IsSharded) json.WriteNumber("slot", node.KeySlots.Of(name).Value);
+    }
+
+    public static void WriteKey(Utf8JsonWriter json, NodeState node, Database db, EntryRef entry, ValuePreview preview)
+    {
+        WriteName(json, node, entry.Key);
         json.WriteString("type", preview.Title);
         json.WriteString("encoding", DataType.EncodingNameOf(entry));
         json.WriteNumber("memory", db.MemoryUsage(entry));
