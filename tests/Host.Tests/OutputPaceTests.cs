@@ -22,17 +22,27 @@ public sealed class OutputPaceTests
     }
 
     [Fact]
-    public void A_long_reply_that_is_lent_on_does_not_keep_input_out_for_longer()
+    public void Two_threads_that_are_behind_with_long_replies_in_turn_do_not_keep_input_out()
     {
+        OutputPace[] paces = [_pace, new()];
+        long[] carriedOut = [0, 0];
+        int lastInput = 0, waits = 0;
         for (int order = 1; order <= 100; order++)
         {
-            _pace.CountLent(OutputPace.AheadBytes, order);
-            _pace.CountQueued(long.MaxValue, order);
-            _pace.EndIteration(hasTakenInput: order == 1);
+            bool takesInput = paces[0].Awaited <= carriedOut[0] && paces[1].Awaited <= carriedOut[1];
+            if (takesInput) lastInput = order;
+            else waits++;
+            Assert.InRange(order - lastInput, 0, paces.Length);
+            foreach (OutputPace pace in paces)
+            {
+                pace.CountLent(OutputPace.AheadBytes, order);
+                pace.CountQueued(long.MaxValue, order);
+                pace.EndIteration(takesInput);
+            }
+
+            carriedOut[order % 2] = order;
         }
 
-        Assert.Equal(1, _pace.Awaited);
-        _pace.EndIteration(hasTakenInput: true);
-        Assert.Equal(100, _pace.Awaited);
+        Assert.NotEqual(0, waits);
     }
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Text;
 using Hexad.Wire.Resp;
 using Xunit;
@@ -125,20 +126,31 @@ public sealed class StreamApplierTests
     }
 
     [Fact]
-    public void Commands_that_arrive_together_are_shown_to_the_target_before_the_first_runs()
+    public void The_target_is_shown_the_commands_that_run_next_wherever_the_stream_is_cut()
     {
-        var target = new Target();
-        var applier = new StreamApplier(target);
-        applier.Receive("*1\r\n$1\r\na\r\n*1\r\n$1\r\nb\r\n*1\r\n$1\r\nc\r\n"u8);
-        applier.Receive("*1\r\n$1\r\nd\r\n"u8);
-        Assert.Equal([(0, 3)], target.Foreseen);
+        byte[] stream = Encoding.ASCII.GetBytes(string.Concat("abcd".Select(static name => $"*1\r\n$1\r\n{name}\r\n")));
+        for (int cut = 1; cut <= stream.Length; cut++)
+        {
+            var target = new Target();
+            var applier = new StreamApplier(target);
+            applier.Receive(stream.AsSpan(0, cut));
+            applier.Receive(stream.AsSpan(cut));
+            Assert.Equal(["a", "b", "c", "d"], target.Calls);
+            Assert.NotEmpty(target.Foreseen);
+            Assert.All(target.Foreseen, shown => Assert.Equal(target.Calls[shown.Place], shown.Name));
+        }
     }
 
     private sealed class Target : IStreamTarget
     {
-        public List<(int CallsBefore, int Count)> Foreseen { get; } = [];
+        /// <summary>The commands that it was shown, each with the place that it should have among the calls.</summary>
+        public List<(int Place, string Name)> Foreseen { get; } = [];
 
-        public void Foresee(RequestParser commands, ReadOnlySpan<byte> bytes) => Foreseen.Add((Calls.Count, commands.Count));
+        public void Foresee(RequestParser commands, ReadOnlySpan<byte> bytes)
+        {
+            for (int i = 0; i < commands.Count; i++)
+                Foreseen.Add((Calls.Count + i, Encoding.ASCII.GetString(commands.Request(i, bytes)[0])));
+        }
 
         public int Transactions { get; private set; }
 

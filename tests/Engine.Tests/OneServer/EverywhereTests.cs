@@ -64,17 +64,33 @@ public sealed class EverywhereTests
     }
 
     [Fact]
-    public void Swapped_databases_reach_replicas_and_logs_and_only_the_port_swaps()
+    public void A_swap_that_one_shard_refuses_changes_no_shard()
     {
-        Start(replicas: 1, change: static options => options.AppendOnly = true);
+        Start();
         Ask("MSET a 1 b 2 c 3");
         Assert.Equal("-ERR DB index is out of range\r\n", Ask("SWAPDB 0 9"));
         _cluster.Ask(_cluster[2], "CONFIG SET min-replicas-to-write 2");
         Assert.StartsWith("-NOREPLICAS", Ask("SWAPDB 0 1"));
-        Assert.Equal((":3\r\n", Ok), (Ask("DBSIZE"), Ask("CONFIG SET min-replicas-to-write 0")));
+        Assert.Equal(":3\r\n", Ask("DBSIZE"));
+    }
+
+    [Fact]
+    public void Neither_the_ordinary_port_nor_a_script_swaps_the_databases_of_one_shard()
+    {
+        Start();
+        Ask("MSET a 1 b 2 c 3");
+        Assert.StartsWith("-ERR SWAPDB is not allowed in cluster mode", _cluster.Ask(_cluster[0], "SWAPDB 0 1"));
+        Assert.StartsWith("-CROSSSLOT On primary-port, a script cannot use SWAPDB",
+            _cluster.Call(_client, "EVAL", "return redis.call('SWAPDB', 0, 1)", "1", "a"));
+        Assert.Equal(":3\r\n", Ask("DBSIZE"));
+    }
+
+    [Fact]
+    public void Swapped_databases_reach_replicas_and_logs()
+    {
+        Start(replicas: 1, change: static options => options.AppendOnly = true);
+        Ask("MSET a 1 b 2 c 3");
         Assert.Equal((Ok, ":0\r\n"), (Ask("SWAPDB 0 1"), Ask("DBSIZE")));
-        Assert.StartsWith("-ERR SWAPDB is not allowed", _cluster.Ask(_cluster[0], "SWAPDB 0 1"));
-        Assert.StartsWith("-", _cluster.Call(_client, "EVAL", "return redis.call('SWAPDB', 0, 1)", "1", "a"));
         _cluster.Until(() => _cluster.Net.Hosts.TrueForAll(static host => host.Node.State.Databases[1].KeyCount == 1));
         Assert.Equal((Ok, Ok, ":3\r\n"), (Ask("DEBUG LOADAOF"), Ask("SELECT 1"), Ask("DBSIZE")));
         Assert.Equal((Ok, ":0\r\n"), (Ask("FLUSHDB"), Ask("DBSIZE")));

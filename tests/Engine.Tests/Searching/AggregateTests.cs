@@ -4,6 +4,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Search.Aggregation;
 using Xunit;
 using static Hexad.Engine.Tests.Searching.SearchReplies;
 
@@ -46,6 +47,8 @@ public sealed class AggregateTests
     public void Reducers_agree_with_a_scan_when_their_states_need_several_parts()
     {
         int[] numbers = Fill(2000);
+        var states = numbers.Index().GroupBy(row => (_cluster.OwnerOf(ShardedCluster.SlotOf($"d{row.Index}")), row.Item % 2));
+        Assert.Equal(6, states.Count(static state => state.DistinctBy(static row => row.Item).Count() > AggregateLimits.ItemsPerPart));
         IEnumerable<string> expected = numbers.GroupBy(static n => n % 2).OrderBy(static group => group.Key).Select(static group =>
             $"g {group.Key} c {group.Count()} s {group.Sum()} d {group.Distinct().Count()} f {group.First()} "
             + $"q {group.Order().ElementAt((group.Count() - 1) / 2)} l {string.Join(' ', group.Distinct().Order())}");

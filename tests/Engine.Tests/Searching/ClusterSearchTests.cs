@@ -284,14 +284,25 @@ public sealed class ClusterSearchTests
     public void A_large_dictionary_reaches_a_new_node_and_is_not_sent_again_for_a_small_difference()
     {
         Start();
-        Assert.Equal("9000", Ask(0, "FT.DICTADD w " + string.Join(' ', Enumerable.Range(0, 9000))));
-        _cluster.Net.Add(7004, _cluster.Configure);
+        Assert.Equal("9000", Ask(0, "FT.DICTADD w term" + string.Join(" term", Enumerable.Range(0, 9000))));
+        NetHost added = _cluster.Net.Add(7004, _cluster.Configure);
         _cluster.Net.Run(100);
         Ask(3, "CLUSTER MEET 127.0.0.1 7001");
-        _cluster.Until(AreLevel);
-        Catalog before = _cluster[0].Node.Search.Definitions.Current;
-        Ask(0, "FT.DICTADD w new");
-        Assert.InRange(CatalogDifference.Of(_cluster[0].Node.Search.Definitions.Current, before.Digests, null, 9000).Entries.Count, 1, 99);
+        Assert.InRange(TermsSentUntilLevel(), 9000, int.MaxValue);
+
+        // It has no slots, so the change does not wait for it, and it has to find out what it lacks.
+        added.ReceivesAtMs = _cluster.Net.NowMs + 500;
+        Assert.Equal("1", Ask(0, "FT.DICTADD w new"));
+        Assert.False(AreLevel());
+        Assert.InRange(TermsSentUntilLevel(), 1, 500);
+
+        int TermsSentUntilLevel()
+        {
+            int count = 0;
+            foreach (NetHost host in _cluster.Net.Hosts) host.ChangesOutput = bytes => count += bytes.AsSpan().Count("term"u8);
+            _cluster.Until(AreLevel);
+            return count;
+        }
     }
 
     [Fact]

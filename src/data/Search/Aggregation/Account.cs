@@ -4,13 +4,16 @@ using Hexad.Core;
 namespace Hexad.Search.Aggregation;
 
 /// <summary>The fixed limits, which docs/reference/limits.md states.</summary>
-internal static class AggregateLimits
+public static class AggregateLimits
 {
     public const int Steps = 256;
     public const int Properties = 1024;
     public const int ExpressionParts = 1024;
     public const int ExpressionDepth = 128;
     public const int SampleItems = 1000;
+
+    /// <summary>Users do not notice this one: a shard sends a larger state of a reducer in several parts.</summary>
+    public const int ItemsPerPart = 256;
 
     /// <summary>What functions and GROUPBY may read and make of one row, since nothing yields within a row.</summary>
     public const int RowBytes = 16 << 20;

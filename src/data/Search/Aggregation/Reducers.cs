@@ -12,7 +12,7 @@ internal abstract class Reducer
     /// <summary>What a reducer, or an item that it holds, takes besides values.</summary>
     public const int OverheadBytes = 64;
 
-    protected const int ItemsPerPart = 256;
+    protected const int ItemsPerPart = AggregateLimits.ItemsPerPart;
 
     public abstract Value Result();
 
