@@ -32,7 +32,7 @@ public static class NodeReport
 
     // Nodes send these to each other. An operator finds them with SLOWLOG GET.
     private static readonly string[] NodeCommands =
-        ["RESTORE-ASKING ", "RESTORE-PART ", "CLUSTER SYNCSLOTS ", "CLUSTER REPORT ", "PSYNC ", "REPLCONF "];
+        ["RESTORE-ASKING ", "RESTORE-PART ", "CLUSTER SYNCSLOTS ", "CLUSTER REPORT ", "CLUSTER CALLS ", "PSYNC ", "REPLCONF "];
     private static readonly UTF8Encoding utf8 = new(encoderShouldEmitUTF8Identifier: false);
 
     /// <summary>The report of this node. Slow calls show what other clients have sent, which needs the right to CLUSTER REPORT.</summary>

@@ -5,7 +5,7 @@ using Hexad.Client;
 namespace Hexad.ClusterTool;
 
 /// <summary>What <c>doctor</c> finds about the log of changes.</summary>
-internal static class ChangeFindings
+public static class ChangeFindings
 {
     private const long AheadToleranceMs = 5_000;
 

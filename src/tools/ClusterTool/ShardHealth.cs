@@ -168,7 +168,7 @@ public sealed class ShardHealth(IReadOnlyList<ShardNode> nodes, IReadOnlyList<No
     }
 
     /// <summary>Primaries that do not respond, and for whose slots no member of a durable shard does.</summary>
-    private IEnumerable<Finding> Losses() => missing
+    public IEnumerable<Finding> Losses() => missing
         .Where(lost => lost.Slots.Count > 0 && !nodes.Any(node => node.Status is { IsMember: true } status
             && (node.View.MasterId == lost.Id || status.InSync.Contains(lost.Id) || status.Slots?.Overlaps(lost.Slots.Bits) == true)))
         .Select(lost => new Finding(

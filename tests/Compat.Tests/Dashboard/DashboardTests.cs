@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Hexad.Compat.Tests.Dashboard;
 
-/// <summary>The dashboard in a real browser, which <c>node/dashboard.js</c> operates.</summary>
+/// <summary>The dashboard in a real browser, which the scripts in <c>node</c> operate.</summary>
 public class DashboardTests
 {
     private const string Browser = "/usr/bin/chromium-headless-shell";
@@ -14,10 +14,7 @@ public class DashboardTests
     [Fact]
     public void A_person_sees_the_cluster_and_a_failover()
     {
-        string scripts = SourceTree.PathTo("tests/Compat.Tests/Dashboard/node");
-        Assert.SkipUnless(File.Exists(Browser), "There is no browser here (Debian: apt-get install chromium-headless-shell)");
-        Assert.SkipUnless(Directory.Exists(Path.Combine(scripts, "node_modules", "playwright-core")),
-            "playwright-core is not installed (npm install in tests/Compat.Tests/Dashboard/node)");
+        string scripts = Scripts();
         string folder = Directory.CreateTempSubdirectory("hexad-dashboard-").FullName;
         int port = FreePorts.Take(3);
         try
@@ -36,6 +33,34 @@ public class DashboardTests
             Shell.Run(SourceTree.Hexad, ["down", "--dir", folder]);
             Directory.Delete(folder, recursive: true);
         }
+    }
+
+    /// <summary>The nodes and the small disk end with their namespaces.</summary>
+    [Fact]
+    [Trait("length", "long")]
+    public void The_first_screen_names_real_faults_as_the_cluster_tool_does()
+    {
+        string scripts = Scripts();
+        string[] isolated = ["--mount", "--net", "--pid", "--kill-child", "--mount-proc", "sh", "-c", "ip link set lo up && \"$@\"", "sh"];
+        Assert.SkipUnless(Shell.Run("/usr/bin/env", ["unshare", .. isolated, "true"]).Code == 0, "This needs root, unshare and ip");
+        string folder = Directory.CreateTempSubdirectory("hexad-dashboard-").FullName;
+        try
+        {
+            Run("unshare", [.. isolated, "node", Path.Combine(scripts, "faults.js"), SourceTree.Hexad, folder]);
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static string Scripts()
+    {
+        string scripts = SourceTree.PathTo("tests/Compat.Tests/Dashboard/node");
+        Assert.SkipUnless(File.Exists(Browser), "There is no browser here (Debian: apt-get install chromium-headless-shell)");
+        Assert.SkipUnless(Directory.Exists(Path.Combine(scripts, "node_modules", "playwright-core")),
+            "playwright-core is not installed (npm install in tests/Compat.Tests/Dashboard/node)");
+        return scripts;
     }
 
     private static void Run(string program, params string[] arguments)

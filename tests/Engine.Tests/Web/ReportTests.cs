@@ -185,6 +185,19 @@ public sealed class ReportTests
     }
 
     [Fact]
+    public void The_login_of_another_node_is_no_slow_command()
+    {
+        NodeNet net = NetScene.Three(static options =>
+        {
+            WebScene.Monitored(options);
+            options.SlowlogLogSlowerThanUs = 0;
+        });
+        new WebScene(net, net.Hosts[0]).Watch(2);
+        Assert.Contains("CALLS", net.Hosts[1].Connect().Run("SLOWLOG GET -1"), StringComparison.Ordinal);
+        Assert.DoesNotContain("CALLS", Report(net.Hosts[1]).GetProperty("slow").ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_reshard_reports_its_progress_and_no_slow_commands()
     {
         WebScene page = WebScene.Three();

@@ -4,8 +4,11 @@ export const slotCount = 16384, slotsPerGroup = 64;
 
 // Nodes report once a second.
 const staleMs = 3500;
+const recentMs = 300_000;
 
 export const cluster = { nodes: [], shards: [], durable: [], moves: [], endedMoves: [], owners: [] };
+
+export const isRecent = at => cluster.at - at < recentMs;
 
 export const nameOf = id => cluster.nodes.find(node => node.id === id)?.title ?? id;
 
@@ -15,6 +18,11 @@ export const isAlive = node => node.health === 'ok';
 
 // The cluster suspects a node only after the node timeout. The page knows sooner.
 export const isSilent = node => !isAlive(node) || node.faultCode === 'silent';
+
+// Neither a node that is still joining, nor one that this page has lost sight of together with its own node.
+export const isMissing = node => isSilent(node) && !['joining', 'unknown'].includes(node.health);
+
+export const servesSlots = node => node.role === 'primary' && Boolean(node.slots);
 
 // The shards that have data: those with slots, or a single server.
 export const servingShards = () => cluster.shards.filter(([first]) => !cluster.isCluster || first.slots);
@@ -167,10 +175,15 @@ export function driftOf(node) {
   }).join(' and ');
 }
 
+// Why a node cannot store writes; '' if it can. Only members of durable shards name the error.
+export const storageFaultOf = ({ figures }) => figures.durability_storage_error
+  ?? (figures.aof_last_write_status === 'err' ? 'the append-only file cannot be written'
+    : figures.rdb_last_bgsave_status === 'err' ? 'the last snapshot has failed' : '');
+
 // What is wrong with a node's disk or with the data that it has loaded; '' if nothing is.
-export function damageOf({ figures }) {
-  if (figures.durability_storage_error) return `cannot store: ${figures.durability_storage_error}`;
-  return figures.durability_data_incomplete === '1' ? 'lacks commands of its append-only file' : '';
+export function damageOf(node) {
+  if (storageFaultOf(node)) return `cannot store: ${storageFaultOf(node)}`;
+  return node.figures.durability_data_incomplete === '1' ? 'lacks commands of its append-only file' : '';
 }
 
 // Whether a shard would lose its data with its primary. A replica without figures is believed to follow while the cluster hears it.

@@ -1,20 +1,25 @@
 // The dashboard: reads /status.json once a second, and lets each part of the view that is open show it.
+import { showChanges } from './changes.js';
 import { showCharts } from './charts.js';
 import { cluster, isAlive, lose, take } from './cluster.js';
 import { showHotKeys, showSlowCommands } from './commands.js';
 import { byId } from './dom.js';
 import { showDurableShards } from './durable.js';
 import { showEvents } from './events.js';
+import { findings } from './findings.js';
 import { showHeader } from './header.js';
 import { updateHistory } from './history.js';
 import { showGroups } from './groups.js';
-import { showIndexes } from './indexes.js';
+import { indexesByName, showIndexes } from './indexes.js';
 import { showKeyBrowser } from './keys.js';
 import { showMoves } from './moves.js';
 import { showNodes } from './nodes.js';
+import { showQuery } from './query.js';
 import { ask, Refusal } from './requests.js';
 import { isDark, showMap } from './slots.js';
+import { showStandby } from './standby.js';
 import { showTransactions } from './transactions.js';
+import { showTrouble } from './trouble.js';
 
 const pollMs = 1000, firstPollMs = 150;
 let lastAnswer = null;
@@ -36,17 +41,28 @@ async function poll() {
   showAll();
 }
 
+const views = {
+  overview: [showStandby, showMoves, showNodes, showCharts, showMap, showEvents, showDurableShards, showChanges, showTransactions,
+    showGroups, showIndexes, showSlowCommands, showHotKeys],
+  keys: [showKeyBrowser],
+  query: [showQuery],
+};
+
 function showAll() {
-  const view = location.hash === '#keys' ? 'keys' : 'overview';
-  for (const name of ['overview', 'keys']) {
-    byId(name).hidden = name !== view;
-    byId(`to-${name}`).setAttribute('aria-current', name === view ? 'page' : 'false');
-  }
+  const view = Object.keys(views).find(name => location.hash === `#${name}`) ?? 'overview';
+  for (const name of Object.keys(views)) byId(`to-${name}`).setAttribute('aria-current', name === view ? 'page' : 'false');
+  byId('overview').hidden = view !== 'overview';
+  byId('data').hidden = view === 'overview';
   if (cluster.nodes.length === 0 && cluster.lostBecause === undefined) return;
-  showHeader();
-  const overview = [showMoves, showCharts, showMap, showDurableShards, showTransactions, showNodes, showGroups, showIndexes, showEvents,
-    showSlowCommands, showHotKeys];
-  for (const showPart of view === 'keys' ? [showKeyBrowser] : overview) showPart();
+  byId('to-query').hidden = view !== 'query' && indexesByName().size === 0;
+  byId('keys-off').hidden = cluster.hasKeyBrowser !== false;
+  byId('browser').hidden = !cluster.hasKeyBrowser;
+  byId('key-pane').hidden = view !== 'keys';
+  byId('query-pane').hidden = view !== 'query';
+  const found = findings();
+  showHeader(found);
+  showTrouble(found);
+  for (const showPart of views[view]) showPart();
 }
 
 addEventListener('hashchange', showAll);

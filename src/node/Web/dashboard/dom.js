@@ -1,5 +1,8 @@
 // Writes to the page. Whatever comes from a node is set as text, never as HTML.
 
+// A cell that is not longer stays in one line.
+const shortLength = 22;
+
 export const byId = id => document.getElementById(id);
 
 export function show(element, text, style = '') {
@@ -41,14 +44,38 @@ export function fill(parent, items, keyOf, write, name) {
   for (const child of [...parent.children]) if (!kept.has(child)) child.remove();
 }
 
-// Writes the cells of a row: texts, or [text, style]. The caller writes a cell whose value is null.
-export function cells(row, values, labels = []) {
-  while (row.children.length < values.length) row.append(make('td'));
+// Writes the cells of a row: texts, or [text, style]. The caller writes a cell whose value is null. In a narrow window, a cell is
+// labelled with the head of its column.
+export function cells(row, values) {
+  for (let index = row.children.length; index < values.length; index++)
+    row.appendChild(make('td')).dataset.label = row.closest('table').tHead.rows[0].cells[index].textContent;
   values.forEach((value, index) => {
     const [text, style = ''] = Array.isArray(value) ? value : [value];
     if (text !== null) show(row.children[index], text, style);
-    if (labels[index]) row.children[index].dataset.label = labels[index];
+    row.children[index].toggleAttribute('data-long', row.children[index].textContent.length > shortLength);
   });
+}
+
+// Writes texts, and between them commands to type: { command }.
+export function sentence(parent, parts) {
+  fill(parent, [...parts.keys()], String, (span, index) =>
+    show(span, parts[index].command ?? parts[index], parts[index].command ? 'code command' : ''), 'span');
+}
+
+// Opens a details element when it becomes active, and closes it when it becomes idle. Once the viewer has chosen, that choice stays.
+export function fold(details, isActive) {
+  if (details.dataset.isActive === undefined)
+    details.firstElementChild.addEventListener('click', () => { details.dataset.isChosen = true; });
+  if (!details.dataset.isChosen) details.open = isActive;
+  details.dataset.isActive = isActive;
+}
+
+// A section that folds away while it is idle. Its digest, a text or [text, style], says in one line what is inside.
+export function panel(id, { isShown = true, isActive, digest }) {
+  const [text, style = 'quiet'] = Array.isArray(digest) ? digest : [digest];
+  byId(id).hidden = !isShown;
+  fold(byId(id), isActive);
+  show(byId(id).querySelector('summary span'), text, style);
 }
 
 // Writes a list of definitions: [name, value], and perhaps a remark.

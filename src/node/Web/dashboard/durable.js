@@ -1,13 +1,20 @@
 // The table of the durable shards.
 import { cluster, damageOf, withNames } from './cluster.js';
-import { byId, cells, fill, show } from './dom.js';
-import { bytes, count } from './format.js';
+import { byId, cells, fill, panel } from './dom.js';
+import { bytes, count, counted } from './format.js';
 import { shardColor } from './slots.js';
 
 export function showDurableShards() {
-  const labels = ['', '', 'Term', 'In sync', 'Voters', 'Commit lag'];
   const names = ids => withNames(ids ?? '').replaceAll(',', ', ');
-  byId('durable').hidden = cluster.durable.length === 0;
+  const all = counted(cluster.durable.length, 'shard'), troubled = cluster.durable.filter(node => durability(node)[1] !== 'good');
+  const copies = Math.min(...cluster.durable.map(node => node.figures.durability_copies));
+  const isBad = troubled.some(node => durability(node)[1] === 'bad');
+  panel('durable', {
+    isShown: cluster.durable.length > 0,
+    isActive: isBad || copies < 2,
+    digest: troubled.length === 0 ? `${all}, with ${copies} copies of every write`
+      : [`${troubled.length} of ${all} with a ${isBad ? 'fault' : 'warning'}`, isBad ? 'bad' : 'warn'],
+  });
   fill(byId('durable-rows'), cluster.durable, node => node.figures.durability_shard ?? node.id, (row, node) => {
     const figures = node.figures;
     row.style.setProperty('--shard', shardColor(node.shard));
@@ -15,11 +22,8 @@ export function showDurableShards() {
     cells(row, [
       names(figures.durability_primary) || node.title, durability(node), node.hasFigures ? count(figures.durability_term) : '',
       names(figures.durability_in_sync), names(figures.durability_voters), figures.durability_state === 'primary' ? lag : '',
-    ], labels);
+    ]);
   }, 'tr');
-  const isInTrouble = node => durability(node)[1] === 'bad' || node.figures.durability_warnings?.includes('no-majority');
-  byId('recover').hidden = !cluster.durable.some(isInTrouble);
-  show(byId('recover-command'), `hexad cli --cluster recover ${cluster.nodes.find(node => node.isMyself)?.title ?? 'HOST:PORT'}`);
 }
 
 const warnings = new Map([

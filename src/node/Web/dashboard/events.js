@@ -1,6 +1,6 @@
 // What has happened in the cluster: failovers, elections, moved slots.
-import { cluster, withNames } from './cluster.js';
-import { byId, fill, make, show, time } from './dom.js';
+import { cluster, isRecent, withNames } from './cluster.js';
+import { byId, fill, make, panel, show, time } from './dom.js';
 
 const styles = new Map([['Change', ''], ['Trouble', 'bad'], ['Takeover', 'good']]);
 
@@ -19,7 +19,12 @@ export function showEvents() {
     }
   }
   const latest = [...lines.values()].sort((a, b) => b.at - a.at).slice(0, 200);
-  byId('events').hidden = !cluster.isCluster;
+  const news = latest.find(line => styles.has(line.kind));
+  panel('events', {
+    isShown: cluster.isCluster,
+    isActive: latest.some(line => styles.get(line.kind) && isRecent(line.at)),
+    digest: news ? `${new Date(news.at).toLocaleTimeString()}: ${news.text}` : 'none',
+  });
   byId('no-events').hidden = latest.length > 0;
   fill(byId('event-rows'), latest, line => line.key, (element, line) => {
     if (!element.firstChild) element.append(time(line.at), make('span'));

@@ -1,42 +1,33 @@
 // The state of the whole cluster in a sentence, and its totals.
-import { cluster, commandsOf, damageOf, driftOf, isAlive, isSilent, lacksReplica, servingShards } from './cluster.js';
+import { cluster, commandsOf, isSilent, servingShards } from './cluster.js';
 import { byId, facts, fill, show } from './dom.js';
-import { bytes, count } from './format.js';
+import { bytes, count, counted, durationOfMs } from './format.js';
+import { lacksBackup, logFigures } from './log-findings.js';
+import { lagFact } from './standby.js';
+import { hasStopped, standbyShards } from './standby-findings.js';
 
-export function showHeader() {
-  show(byId('state'), ...state());
+// `found` are the findings, the worst first.
+export function showHeader(found) {
+  show(byId('state'), ...state(found));
   document.body.classList.toggle('lost', cluster.lostBecause !== undefined);
   showTotals();
   showOtherDashboards();
 }
 
-function state() {
+function state(found) {
   if (cluster.lostBecause !== undefined) return [cluster.lostBecause, 'bad'];
-  if (!cluster.isCluster) return singleServer(cluster.nodes[0]);
+  const problems = counted(found.length, 'problem');
+  if (!cluster.isCluster) return found.length > 0 ? [`A single server, with ${problems}`, found[0].level] : ['A single server', 'good'];
   const stopped = cluster.durable.filter(node => node.figures.durability_state === 'stopped').length;
   if (stopped > 0) return [`Durable shards that have stopped: ${stopped} of ${cluster.durable.length}`, 'bad'];
   if (!cluster.isHealthy) return ['The cluster is down: not every slot can be served', 'bad'];
-  const all = cluster.nodes.length, shards = servingShards();
-  const silent = shards.filter(shard => shard.every(isSilent)).length;
+  const shards = servingShards(), silent = shards.filter(shard => shard.every(isSilent)).length;
   if (silent > 0) return [`Shards of which no node answers: ${silent} of ${shards.length}`, 'bad'];
-  const withOneCopy = new Set(cluster.durable.filter(node => node.figures.durability_copies === '1').map(node => node.shard));
-  const warnings = [
-    ['Not answering', cluster.nodes.filter(node => !isAlive(node)).length, ` of ${all} nodes`],
-    ['No figures', cluster.nodes.filter(node => isAlive(node) && node.fault).length, ` of ${all} nodes`],
-    ['Loading', cluster.nodes.filter(node => node.figures.loading === '1').length, ` of ${all} nodes`],
-    ['Cannot store, or lack data', cluster.nodes.filter(damageOf).length, ` of ${all} nodes`],
-    ['Other users or options', cluster.nodes.filter(driftOf).length, ` of ${all} nodes`],
-    ['Durable shards with one copy', withOneCopy.size, ''],
-    ['Shards without a replica', shards.filter(shard => lacksReplica(shard) && !withOneCopy.has(shard[0].shard)).length, ''],
-  ].filter(([, number]) => number > 0).map(([text, number, rest]) => `${text}: ${number}${rest}`);
-  if (warnings.length > 0) return [['The cluster is up', ...warnings].join('. '), 'warn'];
-  if (cluster.nodes.some(node => !node.hasFigures)) return ['The cluster is up. Asking its nodes …', 'quiet'];
-  return [`The cluster is up: ${all} nodes`, 'good'];
-}
-
-function singleServer({ figures }) {
-  if (figures.loading === '1') return ['A single server, which loads its data', 'warn'];
-  return figures.master_link_status === 'down' ? ['A replica without a connection to its primary', 'bad'] : ['A single server', 'good'];
+  if (standbyShards().some(hasStopped)) return ['The standby has stopped', 'bad'];
+  const name = standbyShards().length > 0 ? 'standby' : 'cluster';
+  if (found.length > 0) return [`The ${name} is up, with ${problems}`, found[0].level];
+  if (cluster.nodes.some(node => !node.hasFigures)) return [`The ${name} is up. Asking its nodes …`, 'quiet'];
+  return [`The ${name} is up: ${counted(cluster.nodes.length, 'node')}`, 'good'];
 }
 
 // A sum that lacks a part says so.
@@ -50,11 +41,14 @@ function total(name, values, unit, format) {
 function showTotals() {
   const nodes = cluster.nodes.filter(node => node.health !== 'failed');
   const follows = node => node.role === 'primary' || !cluster.isCluster || node.figures.master_link_status === 'up';
+  const log = logFigures();
   facts(byId('totals'), [
     total('Keys', servingShards().map(shard => shard.find(node => node.hasFigures && follows(node))?.figures.keys), 'shards', count),
     total('Memory', nodes.map(node => node.figures.used_memory), 'nodes', bytes),
     total('Commands/s', nodes.map(commandsOf), 'nodes', count),
     total('Connections', nodes.map(node => node.figures.connected_clients), 'nodes', count),
+    ...log ? [['History', durationOfMs(log.changes_history_ms), lacksBackup(log) ? 'no backup' : '']] : [],
+    ...lagFact(),
   ]);
 }
 

@@ -13,8 +13,6 @@ let search = null, selected = null, typing = 0, frame = 0;
 // Called for each status while the browser is in view.
 export function showKeyBrowser() {
   if (cluster.nodes.length === 0) return;
-  byId('keys-off').hidden = cluster.hasKeyBrowser;
-  byId('browser').hidden = !cluster.hasKeyBrowser;
   const used = cluster.nodes.flatMap(node => (node.figures.databases ?? '').split(' ')).filter(Boolean);
   const databases = [...new Set(['0', byId('db').value || '0', ...used])].sort(collator.compare);
   options(byId('db'), databases.map(index => [index, `Database ${index}`]));

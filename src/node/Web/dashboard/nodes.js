@@ -6,7 +6,6 @@ import { shardColor } from './slots.js';
 
 export function showNodes() {
   const wanted = byId('filter').value.toLowerCase();
-  const labels = ['', '', 'Slots', 'Keys', 'Memory', 'Commands/s', 'CPU', 'Connections', ''];
   const nodes = cluster.shards.flat().filter(node => textOf(node).includes(wanted));
   fill(byId('node-rows'), nodes, node => node.id, (row, node) => {
     const figures = node.figures;
@@ -18,7 +17,7 @@ export function showNodes() {
       bytes(figures.used_memory) + (Number(figures.maxmemory) > 0 ? ` of ${bytes(figures.maxmemory)}` : ''),
       count(commandsOf(node) ?? figures.instantaneous_ops_per_sec), cpu(node),
       count(figures.connected_clients), replication(node),
-    ], labels);
+    ]);
     const name = [node.name, zoneOf(node), node.isMyself ? 'this node' : '', version(figures)].filter(Boolean).join(', ');
     const cell = row.firstElementChild;
     if (!cell.firstChild) cell.append(make('strong'), make('span'));
@@ -55,17 +54,15 @@ function health(node) {
   if (node.health === 'joining') return ['joining', 'warn'];
   if (damageOf(node)) return [`${node.role}, ${damageOf(node)}`, 'bad'];
   if (node.figures.loading === '1') return [`${node.role}, loading its data`, 'warn'];
-  return driftOf(node) ? [`${node.role}, has other ${driftOf(node)}: see --cluster doctor`, 'warn'] : node.role;
+  return driftOf(node) ? [`${node.role}, has other ${driftOf(node)}`, 'warn'] : node.role;
 }
 
 // The CPU time is that of all threads, but only one of them runs commands.
 function cpu({ cpu: percent, figures }) {
   if (percent === null) return '';
   const text = `${Math.round(percent)} %`;
-  const used = Number(figures.main_thread_cpu_percent);
-  if (!(Number(figures.main_thread_busy_percent ?? used) >= 90) || figures.loading === '1') return text;
-  if (used < 75) return [`${text}, saturated: waits for a CPU or the disk`, 'warn'];
-  return [`${text}, saturated: ${figures.io_threads_active === '1' ? 'add a shard' : 'raise io-threads or add a shard'}`, 'warn'];
+  return Number(figures.main_thread_busy_percent ?? figures.main_thread_cpu_percent) >= 90 && figures.loading !== '1'
+    ? [`${text}, saturated`, 'warn'] : text;
 }
 
 function replication(node) {

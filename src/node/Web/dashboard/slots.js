@@ -1,5 +1,5 @@
 // The map of the slots: their owners and their load.
-import { cluster, slotCount, slotsIn, slotsPerGroup } from './cluster.js';
+import { cluster, isMissing, slotCount, slotsIn, slotsPerGroup } from './cluster.js';
 import { byId, show } from './dom.js';
 import { count } from './format.js';
 
@@ -40,7 +40,8 @@ export function showMap() {
     const isMoving = moving.has(slot) && (slot + Math.floor(slot / mapWidth)) % 2 === 0;
     const [light, dark] = isDark.matches ? [0.72, 0.34] : [0.78, 0.4];
     const lightness = isDark.matches ? dark + (light - dark) * load : light + (dark - light) * load;
-    const color = isMoving ? [255, 255, 255] : owner ? rgb(hue(owner.shard), 0.5, lightness) : [180, 35, 24];
+    const color = isMoving ? [255, 255, 255]
+      : owner && !isMissing(owner) ? rgb(hue(owner.shard), 0.5, lightness) : [180, 35, 24];
     image.data.set([...color, 255], slot * 4);
   }
   context.putImageData(image, 0, 0);

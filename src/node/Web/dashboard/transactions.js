@@ -1,30 +1,33 @@
 // The table of transactions across shards. It appears with the first of them.
 import { cluster } from './cluster.js';
-import { byId, cells, fill, show } from './dom.js';
+import { byId, cells, fill, panel } from './dom.js';
+import { oldTransactionMs } from './findings.js';
 import { bytes, count, counted } from './format.js';
 import { shardColor } from './slots.js';
 
 // As in the cluster tool.
-const oldMs = 5000, largeBytes = 256 * 1024;
+const largeBytes = 256 * 1024;
 
 const scriptField = 'copying_script_', mostScripts = 32;
 
 const sum = ({ figures }, ...names) => names.reduce((total, name) => total + (Number(figures[`txn_${name}`]) || 0), 0);
 
-const isOld = node => sum(node, 'oldest_record_ms') >= oldMs;
+const isOld = node => sum(node, 'oldest_record_ms') >= oldTransactionMs;
 
 export function showTransactions() {
-  const labels = ['', '', 'Writes', 'Reads', 'Refused', 'Unknown', 'Waits for locks'];
   const isUsed = node => sum(node, 'committed', 'reads', 'refused', 'unknown', 'lock_waits', 'intents', 'decisions') > 0;
-  const nodes = cluster.nodes.some(isUsed) ? cluster.shards.flat().filter(node => node.figures.txn_intents !== undefined) : [];
-  byId('transactions').hidden = nodes.length === 0;
+  const nodes = cluster.shards.flat().filter(node => isUsed(node) || isOld(node) || scriptsOf(node).length > 0);
+  const total = name => count(nodes.reduce((all, node) => all + sum(node, name), 0));
+  panel('transactions', {
+    isShown: nodes.length > 0,
+    isActive: nodes.some(isOld),
+    digest: `${total('committed')} have written, ${total('reads')} have read, ${total('refused')} refused, ${total('unknown')} unknown`,
+  });
   fill(byId('transaction-rows'), nodes, node => node.id, (row, node) => {
     row.style.setProperty('--shard', shardColor(node.shard));
     const totals = ['committed', 'reads', 'refused', 'unknown', 'lock_waits'].map(name => count(sum(node, name)));
-    cells(row, [node.title, state(node), ...totals], labels);
+    cells(row, [node.title, state(node), ...totals]);
   }, 'tr');
-  byId('old-transactions').hidden = !nodes.some(isOld);
-  show(byId('check-command'), `hexad cli --cluster check ${cluster.nodes.find(node => node.isMyself)?.title ?? 'HOST:PORT'}`);
   showScripts(nodes.flatMap(scriptsOf).sort((a, b) => b.copied - a.copied).slice(0, mostScripts));
 }
 
@@ -37,16 +40,16 @@ function scriptsOf(node) {
 }
 
 function showScripts(scripts) {
-  const labels = ['', 'Node', 'Keys begin with', 'Calls', 'Copied', 'Most in a call'];
   byId('copies').hidden = scripts.length === 0;
   fill(byId('copy-rows'), scripts, script => `${script.name} ${script.node.id}`, (row, { node, name, prefix, calls, copied, most }) => {
     const size = [bytes(most), most < largeBytes ? '' : 'warn'];
-    cells(row, [[name, 'code'], node.title, [prefix, 'code'], count(calls), bytes(copied), size], labels);
+    cells(row, [[name, 'code'], node.title, [prefix, 'code'], count(calls), bytes(copied), size]);
   }, 'tr');
 }
 
 function state(node) {
   const locks = `${counted(sum(node, 'locked_slots'), 'locked slot')}, ${count(sum(node, 'lock_waiters'))} waiting`;
   if (isOld(node)) return [`one is open for ${count(Math.floor(sum(node, 'oldest_record_ms') / 1000))} s; ${locks}`, 'bad'];
-  return sum(node, 'held_for_backup') > 0 ? [`held back for a backup; ${locks}`, 'warn'] : locks;
+  return sum(node, 'held_for_backup') > 0 ? [`held back for a backup; ${locks}`, 'warn']
+    : sum(node, 'locked_slots', 'lock_waiters') > 0 ? locks : ['idle', 'quiet'];
 }

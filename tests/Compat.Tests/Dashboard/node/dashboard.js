@@ -5,23 +5,26 @@
 
 const assert = require('node:assert');
 const { execFileSync } = require('node:child_process');
-const { chromium } = require('playwright-core');
 const { browse, browseAfterFailover } = require('./keys.js');
+const { query } = require('./query.js');
+const { launch } = require('./screen.js');
 const { searchStates, states } = require('./states.js');
+const { troubles } = require('./troubles.js');
 
 const [hexad, port, metricsPort, folder] = process.argv.slice(2);
-const browserPath = process.env.BROWSER || '/usr/bin/chromium-headless-shell';
 const hostile = "<img src=x onerror='document.title=1'>";
 const patience = { timeout: 20_000 };
 const faults = [];
 
 const call = (...command) => execFileSync(hexad, ['cli', '-c', '-p', port, ...command], { encoding: 'utf8' });
 const pipe = lines => execFileSync(hexad, ['cli', '-c', '-p', port], { input: `${lines.join('\n')}\n` });
+const everywhere = (...command) => execFileSync(hexad, ['cli', '--cluster', 'call', `127.0.0.1:${port}`, ...command]);
 
-async function open(browser, options = {}) {
+// The browser logs each request that is refused.
+async function open(browser, options = {}, expected = null) {
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, ...options });
   page.on('pageerror', error => faults.push(error.message));
-  page.on('console', message => { if (message.type() === 'error') faults.push(message.text()); });
+  page.on('console', message => { if (message.type() === 'error' && !expected?.test(message.text())) faults.push(message.text()); });
   return page;
 }
 
@@ -51,6 +54,7 @@ async function healthy(page) {
 
 // Names of keys are whatever a stranger chose.
 async function strangeNames(page) {
+  await page.locator('#hot-keys summary').click();
   const row = page.locator('#hot-rows tr', { hasText: hostile });
   // Only the calls of the last second count, so they go on until the page shows them.
   const end = Date.now() + patience.timeout;
@@ -87,10 +91,10 @@ async function failover(page) {
   const [host, at] = address.split(':');
   const info = execFileSync(hexad, ['cli', '-h', host, '-p', at, 'INFO', 'server'], { encoding: 'utf8' });
   process.kill(Number(info.match(/process_id:(\d+)/)[1]), 'SIGKILL');
-  await page.getByText(/Failover completed: took over \d+ slots from /).waitFor(patience);
-  await page.getByText('Not answering: 1 of 6 nodes').waitFor(patience);
+  await page.locator('#event-rows').getByText(/Failover completed: took over \d+ slots from /).waitFor(patience);
+  await page.getByText(`Node ${address} does not respond.`).waitFor(patience);
   assert.equal(await nodesWith(page, `${address}`), 1, id);
-  await page.getByText('Shards without a replica: 1').waitFor(patience);
+  await page.getByText(/^Master \S+ has no replica/).waitFor(patience);
   await picture(page, 'failover');
 }
 
@@ -173,10 +177,11 @@ async function durableShards(browser) {
   for (const text of ['no member answers: nobody serves slots 0-99', '10.0.0.5:6379 cannot store: the disk is full',
     '10.0.0.6:6379 lacks commands of its append-only file']) await page.locator('#durable-rows').getByText(text).waitFor(patience);
   assert.equal(await page.locator('#durable-rows tr').count(), 3);
-  await page.getByText('hexad cli --cluster recover HOST:PORT').waitFor(patience);
+  await page.getByText('hexad cli --cluster recover HOST:PORT').first().waitFor(patience);
   assert.ok(await page.locator('#transactions').isHidden());
   Object.assign(nodes[0].report.figures, { txn_intents: '1', txn_oldest_record_ms: '7000', txn_locked_slots: '2', txn_lock_waiters: '3' });
   await page.locator('#transaction-rows').getByText('one is open for 7 s; 2 locked slots, 3 waiting').waitFor(patience);
+  await page.getByText('A transaction stays open on 10.0.0.1:6379.').click();
   await page.getByText('hexad cli --cluster check HOST:PORT').waitFor(patience);
   nodes[0].report.figures[`copying_script_${'f'.repeat(40)}`] = 'calls=2,bytes=900000,max_bytes=500000,prefix=<b>queue:';
   await page.locator('#copy-rows').getByText('<b>queue:').waitFor(patience);
@@ -196,15 +201,17 @@ async function phone(browser) {
 }
 
 (async () => {
-  const browser = await chromium.launch({ executablePath: browserPath, args: ['--no-sandbox', '--disable-gpu', '--disable-quic'] });
+  const browser = await launch();
   try {
     const page = await load(await open(browser));
     await healthy(page);
     await strangeNames(page);
     await keyboard(page);
     await reshard(page);
-    const scene = { open, pipe, picture, hostile, address: `http://127.0.0.1:${metricsPort}/` };
+    const scene = { open, pipe, everywhere, picture, hostile, address: `http://127.0.0.1:${metricsPort}/` };
     await browse(page, scene);
+    await query(browser, scene);
+    await troubles(browser, scene);
     await states(browser, scene);
     await searchStates(browser, scene);
     await phone(browser);

@@ -1,0 +1,64 @@
+// A standby: its lag, and why that grows. The source of a standby knows only how far it has read.
+import { byId, cells, facts, fill, panel } from './dom.js';
+import { bytes, count, durationOfMs, timeOfStamp } from './format.js';
+import { logFigures } from './log-findings.js';
+import { shardColor } from './slots.js';
+import { causeOf, hasStopped, isLate, lagOf, shardsIn, standbyShards } from './standby-findings.js';
+
+// The figure for the header, on either side; none without a standby.
+export function lagFact() {
+  const shards = standbyShards(), lagMs = shards.length > 0 ? lagOf(shards) : logFigures()?.changes_standby_lag_ms;
+  return lagMs === undefined ? [] : [['Standby lag', lagMs === null ? 'unknown' : durationOfMs(lagMs)]];
+}
+
+export function showStandby() {
+  const shards = standbyShards(), view = shards.length > 0 ? ofStandby(shards) : ofSource();
+  panel('standby', { isShown: view.facts.length > 0, ...view });
+  facts(byId('standby-facts'), view.facts);
+  byId('standby-shards').hidden = shards.length === 0;
+  fill(byId('standby-rows'), shards, node => node.id, (row, node) => {
+    const { standby_lag_ms: lagMs, standby_lag_bytes: lagBytes, standby_last_heard_ms: heardMs } = node.figures;
+    row.style.setProperty('--shard', shardColor(node.shard));
+    cells(row, [
+      node.title, [causeOf(node), hasStopped(node) ? 'bad' : isLate(node) ? 'warn' : node.figures.standby_cause === 'none' ? 'good' : ''],
+      lagMs >= 0 ? durationOfMs(lagMs) : 'unknown', lagBytes >= 0 ? bytes(lagBytes) : 'unknown',
+      heardMs >= 0 ? `${durationOfMs(heardMs)} ago` : 'never',
+    ]);
+  }, 'tr');
+}
+
+function ofStandby(shards) {
+  const values = name => shards.map(node => Number(node.figures[`standby_${name}`]));
+  const sum = name => values(name).reduce((a, b) => a + b, 0);
+  const source = shards[0].figures.standby_source ?? '', lagMs = lagOf(shards), stamp = Math.min(...values('promotable_stamp'));
+  const isCopying = shardsIn('copying').length > 0, isStopped = shards.some(hasStopped);
+  const state = isStopped ? 'has stopped following' : isCopying ? 'copies' : 'follows';
+  const lag = lagMs === null ? 'unknown' : `${durationOfMs(lagMs)}, ${bytes(sum('lag_bytes'))}`;
+  return {
+    isActive: shards.some(node => hasStopped(node) || isLate(node)) || isCopying,
+    digest: [`the lag is ${lag}; ${state} ${source}`, isStopped ? 'bad' : shards.some(isLate) ? 'warn' : 'quiet'],
+    facts: [
+      ['Source', source], ['A promotion has the data of', stamp > 0 ? timeOfStamp(stamp) : 'no time yet'], ['It would lose', lag],
+      ...isCopying ? [['First copy', `${count(sum('copied_slots'))} of ${count(sum('slots'))} slots, ${bytes(sum('copied_bytes'))}`]] : [],
+    ],
+  };
+}
+
+function ofSource() {
+  const log = logFigures() ?? {}, [sealed] = shardsIn('sealing', 'sealed'), [promoted] = shardsIn('promoted');
+  const lastStamp = Math.max(...shardsIn('sealing', 'sealed').map(node => Number(node.figures.standby_last_stamp)));
+  const digest = sealed ? ['this side accepts no writes, for a switch', 'warn']
+    : log.changes_standby_position ? `a standby follows this cluster, ${durationOfMs(log.changes_standby_lag_ms)} behind`
+      : 'this cluster was a standby, and has been promoted';
+  return {
+    isActive: Boolean(sealed),
+    digest,
+    facts: [
+      sealed && ['Last write', lastStamp > 0 ? timeOfStamp(lastStamp) : 'not known yet'],
+      log.changes_standby_position && ['The standby has read up to', timeOfStamp(log.changes_standby_position)],
+      log.changes_standby_position && ['Its last read', `${durationOfMs(log.changes_standby_idle_ms)} ago`],
+      promoted && ['Promoted with the data of', timeOfStamp(promoted.figures.standby_promoted_stamp)],
+      promoted && ['Former source', promoted.figures.standby_source ?? ''],
+    ].filter(Boolean),
+  };
+}

@@ -1,0 +1,27 @@
+// The list of what is wrong, above everything else. The first finding shows its advice, and the others when they are opened.
+import { tool } from './advice.js';
+import { cluster } from './cluster.js';
+import { byId, fill, fold, make, sentence, show } from './dom.js';
+import { counted } from './format.js';
+
+const maxShown = 8;
+
+// Figures in a problem change, while it stays the same one. Addresses do not.
+const keyOf = ({ problem }) => problem.replace(/ [\d.,]+(?=[% ])/g, ' ');
+
+export function showTrouble(found) {
+  const shown = found.slice(0, maxShown);
+  byId('trouble').hidden = found.length === 0;
+  byId('trouble').className = found[0]?.level === 'bad' ? 'is-bad' : 'is-warn';
+  fill(byId('findings'), shown, keyOf, (item, each) => {
+    if (!item.firstChild) item.append(make('summary'), make('p', '', 'reason'), make('p', '', 'remedy'));
+    const [summary, reason, remedy] = item.children;
+    fold(item, each === shown[0]);
+    show(summary, each.problem, each.level);
+    show(reason, each.reason, 'reason');
+    sentence(remedy, ['To mend it: ', ...each.remedy]);
+  }, 'details');
+  byId('doctor').hidden = !cluster.isCluster;
+  show(byId('more-findings'), found.length > maxShown ? `And ${counted(found.length - maxShown, 'other problem')}.` : '');
+  show(byId('doctor-command'), tool('doctor').command, 'command');
+}

@@ -1,0 +1,69 @@
+// Causes real faults, and compares the first screen with what the cluster tool prints. It needs namespaces of its own for mounts, the
+// network and processes, and an empty directory.
+//
+//   node faults.js HEXAD DIRECTORY
+'use strict';
+
+const assert = require('node:assert');
+const { execFileSync, spawnSync } = require('node:child_process');
+const fs = require('node:fs');
+const { firstScreen, launch } = require('./screen.js');
+
+const [hexad, directory] = process.argv.slice(2);
+const patienceMs = 60_000;
+
+const run = (...words) => execFileSync(hexad, words, { encoding: 'utf8' });
+const call = (address, ...command) => run('cli', '-e', '-h', address.split(':')[0], '-p', address.split(':')[1], ...command);
+
+// The tool ends with an error when it finds something.
+function assertToolSays(command, address, line) {
+  const said = spawnSync(hexad, ['cli', '--cluster', command, address], { encoding: 'utf8' }).stdout;
+  assert.ok(said.replaceAll(hexad, 'hexad').replace(/\s+/g, ' ').includes(line), `The page says:\n${line}\n${command} says:\n${said}`);
+}
+
+// Three durable shards without replicas. Returns the address of the first node.
+function start(name, port, ...options) {
+  run('up', '--durable', '--nodes', '3', '--replicas', '0', '--detach', '--dir', name, '--port', String(port), ...options);
+  return `127.0.0.1:${port}`;
+}
+
+async function open(browser, address) {
+  const page = await browser.newPage();
+  page.on('pageerror', error => assert.fail(error));
+  await page.goto(`http://127.0.0.1:${call(address, 'CONFIG', 'GET', 'metrics-port').split('\n')[1]}/`);
+  await page.locator('#state', { hasText: 'is up' }).waitFor({ timeout: patienceMs });
+  return page;
+}
+
+async function fullDisk(page, address) {
+  spawnSync('sh', ['-c', 'cat /dev/zero > small/filler']);
+  // The key is in a slot of the first node. The write gets no reply, or an error.
+  spawnSync(hexad, ['cli', '-p', address.split(':')[1], '-x', 'SET', 'b'], { input: 'x'.repeat(8_000_000), timeout: 5000 });
+  const line = await firstScreen(page, `Node ${address} cannot store`, patienceMs);
+  assertToolSays('doctor', address, line);
+  fs.rmSync('small/filler');
+  await page.locator('#trouble.is-bad').waitFor({ state: 'hidden', timeout: patienceMs });
+}
+
+async function deadShard(page, address) {
+  const [, other] = call(address, 'CLUSTER', 'NODES').split('\n').find(line => !line.includes('myself')).split(/[ @]/);
+  process.kill(Number(call(other, 'INFO', 'server').match(/process_id:(\d+)/)[1]), 'SIGKILL');
+  assertToolSays('check', address, await firstScreen(page, `No member of the shard of ${other} responds.`, patienceMs));
+}
+
+(async () => {
+  process.chdir(directory);
+  fs.mkdirSync('small');
+  execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=128m', 'none', 'small']);
+  const browser = await launch();
+  try {
+    const address = start('small', 7000, '--changes'), page = await open(browser, address);
+    await fullDisk(page, address);
+    await deadShard(page, address);
+  } finally {
+    await browser.close();
+  }
+})().catch(error => {
+  console.error(error);
+  process.exit(1);
+});

@@ -1,0 +1,101 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Xunit;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>The INFO of six nodes, as the tool and as the dashboard get it. Nodes 4, 5 and 6 are the replicas of 1, 2 and 3.</summary>
+internal sealed class ClusterState
+{
+    private static readonly string[] Slots = ["0-5460", "5461-10922", "10923-16383"];
+
+    private readonly Dictionary<string, string>[] _info = [.. Enumerable.Range(0, 7).Select(static _ => new Dictionary<string, string>())];
+    private readonly HashSet<int> _gone = [];
+
+    /// <summary>A change names some nodes, and then "gone", "durable" or a line of their INFO, in which @1 is the id of node 1.</summary>
+    public ClusterState(string[] changes)
+    {
+        foreach (string[] change in changes.Select(static change => change.Split(' ', 2)))
+            foreach (char digit in change[0]) Apply(digit - '0', change[1]);
+    }
+
+    private static string Id(int node) => new((char)('0' + node), 40);
+
+    private static int PrimaryOf(int node) => (node - 1) % 3 + 1;
+
+    private static string Address(int node) => $"m{node}:{7000 + node}";
+
+    public JsonObject Status() => new() { ["isHealthy"] = true, ["nodes"] = new JsonArray([.. Enumerable.Range(1, 6).Select(Status)]) };
+
+    private void Apply(int node, string change)
+    {
+        int primary = PrimaryOf(node);
+        if (change == "gone") _gone.Add(node);
+        string[] lines = change == "gone" ? [] : change != "durable" ? [change] :
+        [
+            "durability_mode:on", $"durability_state:{(node == primary ? "primary" : "in-sync")}", $"durability_shard:s{primary}",
+            "durability_term:1", "durability_takeover_time:0", $"durability_in_sync:@{primary},@{primary + 3}",
+            "durability_voters:@1,@2,@3",
+        ];
+        foreach (string[] line in lines.Select(static line => line.Split(':', 2)))
+            _info[node][line[0]] = Regex.Replace(line[1], @"@(\d)", static match => Id(match.Value[1] - '0'));
+    }
+
+    private string Info(int node) => string.Concat(_info[node].Select(static line => $"{line.Key}:{line.Value}\r\n"));
+
+    private List<NodeView> Views(int self)
+    {
+        Assert.True(NodeView.TryParse(string.Join('\n', Enumerable.Range(1, 6).Select(node =>
+            $"{Id(node)} {Address(node)}@1 {(node == self ? "myself," : "")}"
+            + (node <= 3 ? $"master - 0 0 1 connected {Slots[node - 1]}" : $"slave {Id(node - 3)} 0 0 1 connected"))), out var views));
+        return views;
+    }
+
+    private Patient Examine(int node)
+    {
+        string info = Info(node);
+        var options = new Dictionary<string, string>();
+        foreach (string name in (string[])["maxmemory", "maxmemory_policy", "io_threads"])
+            if (_info[node].TryGetValue(name, out string? value)) options[name.Replace('_', '-')] = value;
+        if (InfoText.Field(info, "aof_enabled") == "0") options["appendonly"] = "no";
+        return new Patient(Address(node), Views(node), 0, 0, [], options)
+        {
+            Location = new("", $"m{node}"),
+            IsInStep = InfoText.Field(info, "master_link_status") != "down",
+            Durability = DurabilityStatus.Of(info),
+            Changes = info,
+            Storage = new StorageHealth(info),
+            UsedBytes = InfoText.Number(info, "used_memory") - InfoText.Number(info, "mem_not_counted_for_evict"),
+            ThreadPercent = InfoText.Number(info, "main_thread_busy_percent"),
+            ThreadCpuPercent = InfoText.Number(info, "main_thread_cpu_percent"),
+            HasExpiringKeys = InfoText.KeyCount(info, 0, "expires") > 0,
+        };
+    }
+
+    public IEnumerable<string> OfTool()
+    {
+        Patient[] nodes = [.. Enumerable.Range(1, 6).Except(_gone).Select(Examine)];
+        NodeView[] missing = [.. _gone.Select(node => Views(1)[node - 1])];
+        var shards = new ShardHealth(
+            [.. nodes.Select(static node => new ShardNode(node.Address, node.Self, node.Durability))], missing, CommandText.Plain);
+        IEnumerable<string> lines = new Diagnosis(nodes, missing, CommandText.Plain).Findings().Concat(shards.Losses())
+            .Select(static finding => finding.ToLine());
+        return ChangeFindings.WarningOf(nodes, CommandText.Plain) is { } warning ? lines.Append(warning) : lines;
+    }
+
+    private JsonObject Status(int node) => new()
+    {
+        ["id"] = Id(node),
+        ["address"] = Address(node),
+        ["role"] = node <= 3 ? "primary" : "replica",
+        ["primary"] = node <= 3 ? null : Id(node - 3),
+        ["slots"] = node <= 3 ? Slots[node - 1] : "",
+        ["health"] = _gone.Contains(node) ? "failed" : "ok",
+        ["isMyself"] = node == 1,
+        ["report"] = JsonNode.Parse(Web.NodeReport.Of(Info(node))),
+    };
+}
