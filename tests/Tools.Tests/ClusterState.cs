@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json.Nodes;
@@ -83,8 +84,26 @@ internal sealed class ClusterState
         var shards = new ShardHealth(
             [.. nodes.Select(static node => new ShardNode(node.Address, node.Self, node.Durability))], missing, CommandText.Plain);
         IEnumerable<string> lines = new Diagnosis(nodes, missing, CommandText.Plain).Findings().Concat(shards.Losses())
-            .Select(static finding => finding.ToLine());
+            .Append(StandbyTrouble()).OfType<Finding>().Select(static finding => finding.ToLine());
         return ChangeFindings.WarningOf(nodes, CommandText.Plain) is { } warning ? lines.Append(warning) : lines;
+    }
+
+    // CLUSTER STANDBY STATUS has the worst shard, which is the second here.
+    private Finding? StandbyTrouble()
+    {
+        string Field(int node, string name) => _info[node].GetValueOrDefault("standby_" + name, name == "state" ? "none" : "");
+        StandbyState[] states =
+            [.. Enumerable.Range(1, 3).Select(node => Enum.Parse<StandbyState>(Field(node, "state"), ignoreCase: true))];
+        if (states.All(static state => state == StandbyState.None)) return LagCommand.Trouble(Info(1), CommandText.Plain);
+        var status = new StandbyStatus(states.Distinct().Count() > 1 ? StandbyState.Mixed : states[0], states.Contains(StandbyState.None))
+        {
+            Source = Field(2, "source"),
+            Stamp = CNumber.Integer(Field(2, "promotable_stamp")),
+            LagMs = CNumber.Integer(Field(2, "lag_ms")) is >= 0 and long lagMs ? lagMs : null,
+            Cause = Field(2, "cause"),
+            Detail = Field(2, "cause_detail"),
+        };
+        return StandbyText.Trouble(Address(1), status, CommandText.Plain);
     }
 
     private JsonObject Status(int node) => new()

@@ -64,6 +64,19 @@ public sealed class DashboardAdviceTests
         (2, [Durable, Logged, "1 changes_warnings:reader-at-risk,no-backup", "1 changes_backup_position:5-0",
             "1 changes_backup_idle_ms:200000", "1 changes_readers_at_risk:2", "1 changes_slowest_lag_ms:61900",
             "1 changes_reader0:kind=plain,at_risk=1,name=a,name=b"]),
+        (0, [Logged, "1 changes_standby_idle_ms:9999", "1 changes_standby_lag_ms:9999"]),
+        (1, [Logged, "1 changes_standby_idle_ms:5", "1 changes_standby_lag_ms:10000"]),
+        (1, [Logged, "1 changes_standby_idle_ms:10000", "1 changes_standby_lag_ms:12000"]),
+        (1, ["123 standby_state:sealed"]),
+        (1, ["12 standby_state:sealed"]),
+        (1, [.. Standby("none", 0), "3 standby_state:sealed"]),
+        (0, Standby("catching-up", 9999)),
+        (1, Standby("source-unreachable", -1)),
+        (1, [.. Standby("copying", -1), "123 standby_state:copying", "123 standby_promotable_stamp:0"]),
+        (1, [.. Standby("stopped", 5), "123 standby_state:stopped"]),
+        .. "other-shard catching-up source-stalled paused disk".Split(' ').Select(static cause => (1, Standby(cause, 10_000))),
+        .. "out-of-memory unsupported changes-lost new-era other-source diverged".Split(' ').Select(static cause =>
+            (1, (string[])[.. Standby(cause, 5), "2 standby_needs_operator:1", "2 standby_cause_detail:A detail."])),
     ];
 
     [Fact]
@@ -80,6 +93,12 @@ public sealed class DashboardAdviceTests
             Assert.Equal(each.Count, ofTool.Length);
         });
     }
+
+    private static string[] Standby(string cause, int lagMs) =>
+    [
+        "123 standby_state:following", "123 standby_source:far:6379", "123 standby_promotable_stamp:1800000000123",
+        $"123 standby_lag_ms:{lagMs}", "13 standby_cause:other-shard", $"2 standby_cause:{cause}",
+    ];
 
     // Node.js takes the files for modules only beside a package.json that says so.
     private static string[][] OfPage(JsonArray states)

@@ -1,34 +1,88 @@
-// What is wrong with a standby.
+// What is wrong with a standby, as its primaries see it, and as its source does.
+import { finding, ownAddress, tool, typed } from './advice.js';
 import { cluster, servesSlots } from './cluster.js';
+import { isoTime } from './format.js';
+import { logFigures } from './log-findings.js';
 
-const lateMs = 5000;
+const toleranceMs = 10_000;
 
+// Why the lag of a shard grows, from the least to the worst cause, and its remedy. `follow` is the command that sets the standby up.
+const anew = follow => ['it may have the only copy of some writes, so make a backup of it first. Then delete its keys and copy again: ',
+  typed(`${follow.command} --cluster-replace`)];
+const slow = ['it gets or applies changes more slowly than the source makes them',
+  () => ['wait. If the lag keeps growing, give it more bandwidth or more shards']];
 const causes = new Map([
-  ['none', 'follows'], ['copying', 'makes its first copy'], ['catching-up', 'catches up'], ['other-shard', 'waits for another shard'],
-  ['source-unreachable', 'cannot reach the source'], ['source-stalled', 'the source makes no progress'], ['paused', 'pauses for a moment'],
-  ['stopped', 'was stopped by an operator'], ['out-of-memory', 'is out of memory'], ['disk', 'waits for its disk'],
-  ['changes-lost', 'has fallen out of the history of the source'], ['new-era', 'the source has begun a new stream of changes'],
-  ['other-source', 'another cluster answers at the address'], ['diverged', 'has other data than the source'],
-  ['unsupported', 'cannot apply a change'],
+  ['other-shard', ['one of its shards does not advance', () => ['bring the nodes of that shard back']]],
+  ['catching-up', slow],
+  ['source-stalled', ['a shard of the source has stopped, or has an open transaction', () => ['run doctor on the source']]],
+  ['copying', ['its first copy has not ended', () => ['wait']]],
+  ['paused', ['it moves slots', () => ['wait']]],
+  ['stopped', ['a promotion was begun, and not finished', follow => ['run promote again, or let it follow again: ', follow]]],
+  ['source-unreachable', ['it cannot read from its source',
+    follow => ['mend the network or the login. If the source has a new address, name that: ', follow]]],
+  ['disk', ['it cannot store what it receives', () => ['free or enlarge its disks. It goes on by itself']]],
+  ['out-of-memory', ['it has no memory left', () => ['raise its maxmemory, or add a shard. It goes on by itself']]],
+  ['unsupported', ['its source has a later release', () => ['upgrade the standby. It goes on by itself']]],
+  ['changes-lost', ['the source no longer has the changes that it needs', anew]],
+  ['new-era', ['the source has begun a new stream, as after a takeover', anew]],
+  ['other-source', ['another cluster answers at the address of its source',
+    follow => ['name the right address. If that is it, ', ...anew(follow)]]],
+  ['diverged', ['a change does not fit its data', anew]],
 ]);
 
-export const shardsIn = (...states) => cluster.nodes.filter(node => servesSlots(node) && states.includes(node.figures.standby_state));
+const primaries = () => cluster.nodes.filter(servesSlots);
+const rankOf = node => [...causes.keys()].indexOf(node.figures.standby_cause);
+const needsOperator = node => node.figures.standby_needs_operator === '1';
+
+export const shardsIn = (...states) => primaries().filter(node => node.hasFigures && states.includes(node.figures.standby_state ?? 'none'));
 
 export const standbyShards = () => shardsIn('copying', 'following', 'stopped');
 
-export const hasStopped = ({ figures }) => figures.standby_needs_operator === '1' || figures.standby_state === 'stopped';
+export const hasStopped = node => needsOperator(node) || node.figures.standby_state === 'stopped';
 
-export const isLate = ({ figures }) => figures.standby_link === 'down' || figures.standby_lag_ms > lateMs;
+export const isLate = ({ figures }) => !(figures.standby_lag_ms >= 0 && figures.standby_lag_ms < toleranceMs);
 
-export const causeOf = ({ figures }) =>
-  [causes.get(figures.standby_cause) ?? figures.standby_cause, figures.standby_cause_detail].filter(Boolean).join(': ');
+export const promotableStamp = shards => Math.min(...shards.map(node => Number(node.figures.standby_promotable_stamp)));
+
+export function whyOf({ figures }) {
+  const detail = figures.standby_cause_detail?.replace(/\.+$/, '');
+  return (causes.get(figures.standby_cause) ?? slow)[0] + (detail ? ` (${detail})` : '');
+}
 
 // What a promotion would lose; null while a shard does not know its part.
 export function lagOf(shards) {
   const lags = shards.map(node => Number(node.figures.standby_lag_ms));
-  return lags.every(lag => lag >= 0) && shards.length === cluster.nodes.filter(servesSlots).length ? Math.max(...lags) : null;
+  return lags.every(lag => lag >= 0) && shards.length === primaries().length ? Math.max(...lags) : null;
 }
 
 export function* standbyFindings() {
-  yield* [];
+  const shards = standbyShards(), sealed = shardsIn('sealing', 'sealed'), writable = shardsIn('none', 'promoted');
+  const isMixed = [shards, sealed, writable].filter(some => some.length > 0).length > 1;
+  if (isMixed || sealed.length > 0) {
+    yield finding('bad', isMixed
+      ? `The shards of ${ownAddress()} differ, because a command was interrupted. ${writable.length > 0 ? 'Some' : 'None'} accept writes.`
+      : `${ownAddress()} refuses writes, because a switch has begun.`,
+    'It neither takes all writes nor follows a source.', 'run the interrupted command again: standby, switch or promote');
+  } else if (shards.some(node => hasStopped(node) || isLate(node) || node.figures.standby_state === 'copying')) {
+    yield ofStandby(shards);
+  } else {
+    yield* ofSource(logFigures() ?? {});
+  }
+}
+
+function ofStandby(shards) {
+  const worst = shards.reduce((a, b) => rankOf(b) > rankOf(a) ? b : a), stamp = promotableStamp(shards);
+  const [, remedyOf] = causes.get(worst.figures.standby_cause) ?? slow;
+  return finding(shards.some(hasStopped) ? 'bad' : 'warn',
+    `The standby ${needsOperator(worst) ? 'has stopped' : 'is behind'}: ${whyOf(worst)}.`,
+    stamp > 0 ? `A promotion would lose what the source has written after ${isoTime(stamp)}.`
+      : 'It cannot be promoted before its first copy has caught up.',
+    ...remedyOf(tool('standby', worst.figures.standby_source)));
+}
+
+function* ofSource({ changes_standby_idle_ms: idleMs, changes_standby_lag_ms: lagMs }) {
+  if (!(idleMs >= toleranceMs || lagMs >= toleranceMs)) return;
+  yield finding('warn', idleMs < toleranceMs ? `The standby is ${Math.floor(lagMs / 1000)} s behind.`
+    : `The standby has not asked for changes for ${Math.floor(idleMs / 1000)} s.`,
+  'A disaster would lose what has been written since.', 'it knows the cause: ', typed('hexad cli --cluster lag STANDBY-NODE'));
 }

@@ -3,7 +3,7 @@ import { byId, cells, facts, fill, panel } from './dom.js';
 import { bytes, count, durationOfMs, timeOfStamp } from './format.js';
 import { logFigures } from './log-findings.js';
 import { shardColor } from './slots.js';
-import { causeOf, hasStopped, isLate, lagOf, shardsIn, standbyShards } from './standby-findings.js';
+import { hasStopped, isLate, lagOf, promotableStamp, shardsIn, standbyShards, whyOf } from './standby-findings.js';
 
 // The figure for the header, on either side; none without a standby.
 export function lagFact() {
@@ -20,17 +20,20 @@ export function showStandby() {
     const { standby_lag_ms: lagMs, standby_lag_bytes: lagBytes, standby_last_heard_ms: heardMs } = node.figures;
     row.style.setProperty('--shard', shardColor(node.shard));
     cells(row, [
-      node.title, [causeOf(node), hasStopped(node) ? 'bad' : isLate(node) ? 'warn' : node.figures.standby_cause === 'none' ? 'good' : ''],
-      lagMs >= 0 ? durationOfMs(lagMs) : 'unknown', lagBytes >= 0 ? bytes(lagBytes) : 'unknown',
+      node.title, stateOf(node), lagMs >= 0 ? durationOfMs(lagMs) : 'unknown', lagBytes >= 0 ? bytes(lagBytes) : 'unknown',
       heardMs >= 0 ? `${durationOfMs(heardMs)} ago` : 'never',
     ]);
   }, 'tr');
 }
 
+function stateOf(node) {
+  if (node.figures.standby_cause === 'none') return ['follows', isLate(node) ? 'warn' : 'good'];
+  return [whyOf(node), hasStopped(node) ? 'bad' : isLate(node) ? 'warn' : ''];
+}
+
 function ofStandby(shards) {
-  const values = name => shards.map(node => Number(node.figures[`standby_${name}`]));
-  const sum = name => values(name).reduce((a, b) => a + b, 0);
-  const source = shards[0].figures.standby_source ?? '', lagMs = lagOf(shards), stamp = Math.min(...values('promotable_stamp'));
+  const sum = name => shards.reduce((total, node) => total + Number(node.figures[`standby_${name}`]), 0);
+  const source = shards[0].figures.standby_source ?? '', lagMs = lagOf(shards), stamp = promotableStamp(shards);
   const isCopying = shardsIn('copying').length > 0, isStopped = shards.some(hasStopped);
   const state = isStopped ? 'has stopped following' : isCopying ? 'copies' : 'follows';
   const lag = lagMs === null ? 'unknown' : `${durationOfMs(lagMs)}, ${bytes(sum('lag_bytes'))}`;

@@ -31,7 +31,7 @@ public sealed class LagCommand(ClusterRequest request, ClusterLog log)
     internal static bool HasStandby(string changes) => InfoText.Field(changes, "changes_standby_position") is not null;
 
     /// <summary>What is wrong with the standby of a source, as far as that can tell; null if nothing is.</summary>
-    internal static Finding? Trouble(string changes, CommandText commands)
+    public static Finding? Trouble(string changes, CommandText commands)
     {
         long idleMs = InfoText.Number(changes, "changes_standby_idle_ms"), lagMs = InfoText.Number(changes, "changes_standby_lag_ms");
         return idleMs < SilenceMs && lagMs < StandbyText.LagToleranceMs ? null : new Finding(

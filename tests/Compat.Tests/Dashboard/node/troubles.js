@@ -88,13 +88,15 @@ exports.troubles = async (browser, { open, address, hostile, picture }) => {
 
   await reach(all => set(all, { ...following, standby_link: 'down', standby_cause: 'source-unreachable', standby_lag_ms: '-1' }));
   await digest('standby', 'the lag is unknown');
-  await page.locator('#standby-rows tr', { hasText: 'cannot reach the source' }).first().waitFor();
+  await page.locator('#standby-rows tr', { hasText: 'it cannot read from its source' }).first().waitFor();
 
   await reach(all => {
     set(all, { ...following, standby_cause: 'other-shard', standby_lag_ms: '90000' });
     set([all[1]], { standby_cause: 'changes-lost', standby_cause_detail: hostile, standby_needs_operator: '1' });
   });
-  await digest('standby', 'has stopped following');
+  assert.match(await firstScreen(page, `The standby has stopped: the source no longer has the changes that it needs (${hostile}).`),
+    /A promotion would lose .* --cluster-replace$/);
+  assert.deepEqual(await unfolded(), ['standby', 'groups']);
   await picture(page, 'stopped-standby');
 
   assert.equal(await page.locator('img[src=x]').count(), 0);
