@@ -28,7 +28,8 @@ internal sealed class FiguresText : InfoText
     /// <summary>The sections that have these lines.</summary>
     public static string[] Sections { get; } =
     [
-        "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "durability", "transactions", "changes", "keyspace",
+        "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "durability", "transactions", "changes", "standby",
+        "keyspace",
     ];
 
     /// <summary>The names and values of the lines, "keys" and "expires" of all databases, and the "databases" with keys.</summary>

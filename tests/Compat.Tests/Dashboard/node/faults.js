@@ -45,6 +45,18 @@ async function fullDisk(page, address) {
   await page.locator('#trouble.is-bad').waitFor({ state: 'hidden', timeout: patienceMs });
 }
 
+// A log that was off in between is a new stream, which a standby cannot follow.
+async function stoppedStandby(browser, source) {
+  const address = start('standby', 7100);
+  run('cli', '--cluster', 'standby', address, '127.1.0.1:7000', '--cluster-yes');
+  const page = await open(browser, address);
+  await page.locator('#standby summary', { hasText: /the lag is \d.*follows 127\.1\.0\.1:7000/ }).waitFor({ timeout: patienceMs });
+  for (const mode of ['off', 'on']) run('cli', '--cluster', 'changes', source, mode, '--cluster-yes');
+  assertToolSays('doctor', address, await firstScreen(page, 'The standby has stopped: the source has begun a new stream', patienceMs));
+  await page.close();
+  run('down', '--dir', 'standby');
+}
+
 async function deadShard(page, address) {
   const [, other] = call(address, 'CLUSTER', 'NODES').split('\n').find(line => !line.includes('myself')).split(/[ @]/);
   process.kill(Number(call(other, 'INFO', 'server').match(/process_id:(\d+)/)[1]), 'SIGKILL');
@@ -58,6 +70,8 @@ async function deadShard(page, address) {
   const browser = await launch();
   try {
     const address = start('small', 7000, '--changes'), page = await open(browser, address);
+    await page.locator('#changes summary', { hasText: /reaches back \d.*no continuous backup/ }).waitFor({ timeout: patienceMs });
+    await stoppedStandby(browser, address);
     await fullDisk(page, address);
     await deadShard(page, address);
   } finally {
