@@ -61,6 +61,7 @@ internal sealed class Follower(
         }
 
         if (rules is null || !store.MayWrite) return;
+        rules.EndCopy(store.Owned);
         if (_arrived is var (pull, page)) Store(rules, pull, page);
         if (rules.HasDue || copy.HasPieces) serving.Background.SlotMoves.Wake(_job ??= Apply);
         bool mayAsk = _link is not { IsBusy: true } && !copy.HasPieces && !_isCopyUncommitted && !(node.Now.Monotonic < _refusal?.Until);
@@ -70,7 +71,6 @@ internal sealed class Follower(
     private void Ask(StandbyShard rules, StandbySource source)
     {
         SlotRanges served = store.Served, missing = served.Without(store.State.Stored);
-        rules.EndCopy(store.Owned);
         if (!missing.IsEmpty)
         {
             // Until then, a shard could still spread the definitions of search that it had before.

@@ -1,5 +1,4 @@
 // What the nodes of a cluster tell each other about its standby. An order goes to the owners of all slots, and each answers with a report.
-using System;
 using System.Linq;
 using Hexad.Calls;
 using Hexad.ChangeRules;
@@ -105,28 +104,14 @@ internal sealed record Report(ShardReport Shard, int CopiedSlots, Progress Progr
         return reports.Length == responses.Parts.Count && reports.Length > 0 ? reports : null;
     }
 
-    public static byte[][]? ReadFunctions(ref FieldReader fields)
-    {
-        if (!fields.Flag()) return null;
-        byte[][] sources = new byte[fields.Count()][];
-        for (int i = 0; i < sources.Length; i++) sources[i] = fields.Bytes().ToArray();
-        return sources;
-    }
-
-    public static FieldWriter WriteFunctions(FieldWriter fields, byte[][]? sources)
-    {
-        if (sources is null) return fields.Flag(false);
-        fields.Flag(true).Number(sources.Length);
-        Array.ForEach(sources, source => fields.Bytes(source));
-        return fields;
-    }
-
     public byte[] Encode()
     {
         FieldWriter fields = StandbySource.Write(new FieldWriter().Number((int)Shard.Role), Shard.Source).Number(Shard.Stamp)
             .Number(Shard.Stored).Number(Shard.Applied).Number(Shard.Reached).Number(CopiedSlots).Number(Progress.CopiedBytes)
             .Number(Progress.LagMs).Number(Progress.LagBytes).Number((int)Progress.Cause).Utf8Text(Progress.Detail).Number(Digest);
-        return WriteFunctions(fields, Functions).ToArray();
+        fields.Flag(Functions is not null).Number(Functions?.Length ?? 0);
+        foreach (byte[] source in Functions ?? []) fields.Bytes(source);
+        return fields.ToArray();
     }
 
     private static Report? Decode(byte[] body)
@@ -139,5 +124,12 @@ internal sealed record Report(ShardReport Shard, int CopiedSlots, Progress Progr
             new Progress(fields.Number(), fields.Number(), fields.Number(), (Cause)fields.UpTo((int)Cause.Diverged), fields.Utf8Text()),
             fields.Number(), ReadFunctions(ref fields));
         return fields.IsComplete ? report : null;
+    }
+
+    private static byte[][]? ReadFunctions(ref FieldReader fields)
+    {
+        (bool hasFunctions, byte[][] sources) = (fields.Flag(), new byte[fields.Count()][]);
+        for (int i = 0; i < sources.Length; i++) sources[i] = fields.Bytes().ToArray();
+        return hasFunctions ? sources : null;
     }
 }

@@ -81,6 +81,7 @@ internal sealed class Orders(
         }
 
         return State.Role != StandbyRole.Sealed ? "NOTSEALED Only a sealed cluster can follow another without a copy"
+            : store.Owned.Has(0) && changes.Settings.Identity != source.Identity ? "MISMATCH That cluster was no standby of this one"
             : rules.MayFollowAfter(source, order.Stamp, changes.Settings.Era) ? null
             : $"DIVERGED This cluster has writes above the stamp {order.Stamp}, or the other one has not been promoted at it";
     }

@@ -6,11 +6,12 @@ using Hexad.Durability;
 using Hexad.Storage;
 using Hexad.Wire;
 using Hexad.Wire.Bus;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Standby;
 
-/// <summary>In a slot move within a standby, the slots take their stamps along, and slot 0 the functions.</summary>
-internal sealed class SlotHandover(StorageModule storage, ChangesModule changes, ShardStore store, FunctionCopy functions, Survey survey)
+/// <summary>In a slot move within a standby, the slots take their stamps along, and slot 0 all functions and definitions.</summary>
+internal sealed class SlotHandover(StorageModule storage, ChangesModule changes, ShardStore store, SourceWrites writes, Survey survey)
 {
     private const string Prefix = "standby ";
 
@@ -37,7 +38,10 @@ internal sealed class SlotHandover(StorageModule storage, ChangesModule changes,
         if (store.State.Role != StandbyRole.Following) return null;
         Handover handover = store.Rules!.Give(RangesOf(slots));
         FieldWriter fields = StandbySource.Write(new FieldWriter(), handover.Source).Bytes(handover.Slots.Encode().ToArray());
-        return Prefix + Convert.ToBase64String(Report.WriteFunctions(fields, slots.Has(0) ? functions.Sources : null).ToArray());
+        // The other shards may not have compared with this one since the last change.
+        var definitions = new CommandEncoder();
+        if (slots.Has(0)) storage.AddDefinitions(definitions);
+        return Prefix + Convert.ToBase64String(fields.Bytes(definitions.Bytes).ToArray());
     }
 
     /// <summary>Takes what the giver has said. Returns why its slots cannot come here, or null.</summary>
@@ -60,18 +64,26 @@ internal sealed class SlotHandover(StorageModule storage, ChangesModule changes,
     {
         var fields = new FieldReader(Base64.IsValid(text) ? Convert.FromBase64String(text) : []);
         (StandbySource? source, StandbyRecord? record) = (StandbySource.Read(ref fields), StandbyRecord.Decode(fields.Bytes().ToArray()));
-        byte[][]? sources = Report.ReadFunctions(ref fields);
+        byte[] definitions = fields.Bytes().ToArray();
         if (!fields.IsComplete || source is null || record is not Placed placed) return "the source names no valid stamps";
         if (changes.WhyNoLog() is { } reason) return $"the target cannot be a part of a standby: {reason}";
         var handover = new Handover(source, placed);
         if (store.Rules is not { } rules || !rules.MayTake(handover, hasSlots))
             return "the source follows another cluster, and the target does not. See INFO standby";
         survey.Cancel();
+        string? fault = null;
         store.InUnit(() =>
         {
-            if (sources is not null) functions.Replace(sources);
-            rules.Take(handover, hasSlots);
+            if (placed.Slots.Has(0)) fault = Define(definitions);
+            if (fault is null) rules.Take(handover, hasSlots);
         });
-        return null;
+        return fault;
+    }
+
+    private string? Define(ReadOnlyMemory<byte> commands)
+    {
+        string? fault = writes.ReplaceFunctions([]);
+        for (int database = 0; !commands.IsEmpty && fault is null;) fault = writes.ApplyCopy(ref commands, ref database, slot: 0);
+        return fault;
     }
 }

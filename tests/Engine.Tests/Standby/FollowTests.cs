@@ -25,6 +25,7 @@ public sealed class FollowTests
         scene.Follow().AssertEqual();
         scene.Write();
         string[] lines = ["SADD s 1 2 3", "SPOP s", "XADD x * f v", "HSET h f 1", "HEXPIRE h 900 FIELDS 1 f", "RENAME a z"];
+        lines = [.. lines, "PFADD p x", "PFCOUNT p"];
         foreach (string line in lines) Assert.DoesNotMatch("^-", source.Run(line));
         source.Call(second, "MSET", "b", "1", "{b}2", "2", "only", "3");
         scene.AssertEqual();

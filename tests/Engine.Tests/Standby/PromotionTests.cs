@@ -102,10 +102,9 @@ public sealed class PromotionTests
         {
             for (int ms = 0; ; ms++)
             {
-                NetClient tool = region.Port();
-                string reply = tool.Run(line);
+                NetClient tool = region.Begin(line);
                 scene.Net.Run(ms);
-                reply += tool.Read();
+                string reply = tool.Read();
                 tool.Leave(Serving.Seam.LinkFault.Reset);
                 Assert.False(Accepts(scene.Source) && Accepts(scene.Standby));
                 if (reply.Length > 0) return reply;
@@ -119,6 +118,56 @@ public sealed class PromotionTests
         Assert.Equal(Ok, Interrupt(scene.Source, $"CLUSTER STANDBY FOLLOW {scene.Standby.Address} AFTER {stamp}"));
         Assert.Equal((false, true), (Accepts(scene.Source), Accepts(scene.Standby)));
         Assert.Equal(scene.Source.Data(), scene.Standby.Data());
+    }
+
+    [Fact]
+    public void A_sealed_cluster_does_not_follow_the_promoted_standby_of_another()
+    {
+        TwoRegions scene = new TwoRegions(1, 1).Follow();
+        var third = new Region(scene.Net, 7201, shards: 1);
+        third.SwitchLogOn();
+        long last = NumberOf(third.Run("CLUSTER STANDBY SEAL"));
+        long stamp = NumberOf(scene.Standby.Run($"CLUSTER STANDBY PROMOTE ATLEAST {last}"));
+        string reply = third.Run($"CLUSTER STANDBY FOLLOW {scene.Standby.Address} AFTER {stamp}");
+        Assert.StartsWith("-MISMATCH", reply, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_former_source_of_which_only_one_shard_follows_can_be_promoted_again()
+    {
+        TwoRegions scene = new TwoRegions(3, 1, change: static options => options.ClusterCallTimeoutMs = 1000).Follow();
+        Region source = scene.Source;
+        scene.Write(2);
+        string[] data = source.Data();
+        long stamp = NumberOf(scene.Standby.Run($"CLUSTER STANDBY PROMOTE ATLEAST {NumberOf(source.Run("CLUSTER STANDBY SEAL"))}"));
+        // The last shard passes the check, and is paused before the order.
+        source.Begin($"CLUSTER STANDBY FOLLOW {scene.Standby.Address} AFTER {stamp}");
+        source.Until(() => source[0].Node.Standby!.State.Role == StandbyRole.Following);
+        source[2].Connect().Run("CLIENT PAUSE 1500 WRITE");
+        scene.Standby.Hosts.ForEach(static host => host.Kill());
+        scene.Net.Run(2000);
+        Assert.Equal(("mixed", "0"), (source.Status("state"), source.Status("writable")));
+        Assert.Equal(stamp, NumberOf(source.Run("CLUSTER STANDBY PROMOTE")));
+        Assert.Equal(data, source.Data());
+        Assert.Equal(Ok, source.Run("MSET a 1 b 1 c 1"));
+    }
+
+    [Fact]
+    public void A_promotion_that_has_opened_one_shard_opens_the_others_by_itself()
+    {
+        TwoRegions scene = new TwoRegions(1, 3, change: static options => options.ClusterCallTimeoutMs = 1000).Follow();
+        Region standby = scene.Standby;
+        standby.Begin("CLUSTER STANDBY PROMOTE");
+        standby.Until(() =>
+        {
+            standby[2].ReceivesAtMs = scene.Net.NowMs + 5;
+            return standby[0].Node.Standby!.State.Role == StandbyRole.Promoted;
+        });
+        standby[2].Connect().Run("CLIENT PAUSE 2000 WRITE");
+        scene.Net.Run(1500);
+        Assert.Equal("mixed", standby.Status("state"));
+        standby.AwaitStatus("state", "promoted");
+        Assert.Equal(Ok, standby.Run("MSET a 1 b 1 c 1"));
     }
 
     [Fact]

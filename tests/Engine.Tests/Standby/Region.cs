@@ -94,6 +94,14 @@ internal sealed class Region
 
     public string Call(params string[] words) => Call(Port(), words);
 
+    /// <summary>Sends a command, and lets no time pass.</summary>
+    public NetClient Begin(string line)
+    {
+        NetClient client = Port();
+        client.Send(Encoding.ASCII.GetBytes(line + "\r\n"));
+        return client;
+    }
+
     public NetClient Port() => AnyHost.ConnectTo(AnyHost.Port + PrimaryOffset, "127.0.0.1");
 
     public string Ask(NetHost host, string line) => Call(host.Connect(), line.Split(' '));
