@@ -237,6 +237,24 @@ public sealed class FollowTests
     }
 
     [Fact]
+    public void A_change_that_a_node_could_not_apply_is_not_stored_until_it_can()
+    {
+        TwoRegions scene = new TwoRegions(1, 3, change: static options =>
+            (options.ClusterDatabases, options.AppendFsync) = (options.Port == 7103 ? 1 : 2, Options.AppendFsync.Always)).Follow();
+        (Region source, Region standby, NetClient second) = (scene.Source, scene.Standby, scene.Source.Port());
+        source.Call(second, "SELECT", "1");
+        source.Call(second, "MSET", "a", "1", "b", "1");
+        standby.AwaitStatus("cause", "unsupported");
+        Assert.Contains("database 1", standby.Status("detail"), StringComparison.Ordinal);
+        Assert.Empty(standby.Data());
+        standby[2].Kill();
+        standby[2].Change = static options => options.ClusterDatabases = 2;
+        standby[2].Boot();
+        scene.Net.Run(3000);
+        scene.AssertEqual();
+    }
+
+    [Fact]
     public void A_node_that_starts_from_the_dump_of_a_standby_accepts_writes()
     {
         TwoRegions scene = new TwoRegions(1, 1).Follow();
