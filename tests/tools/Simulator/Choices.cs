@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Text.Json;
+using Hexad.ChangeRules;
 using Hexad.Simulator.Load;
 using Hexad.Simulator.Scale;
 using Hexad.Simulator.Schedules;
@@ -32,6 +33,7 @@ public sealed class Choices
                 case "--load": Loads = LoadsNamed(Next(arguments, ref i)); break;
                 case "--durable": IsDurable = true; break;
                 case "--standby": HasStandby = true; break;
+                case "--without": DisabledRule = RuleNamed(Next(arguments, ref i)); break;
                 case "--no-shrink": Shrinks = false; break;
                 case "--verbose": Verbose = true; break;
                 case "--log": Log = true; break;
@@ -46,7 +48,7 @@ public sealed class Choices
             throw new FormatException($"scale takes {LargeCluster.FewestNodes} to {LargeCluster.MostNodes} nodes");
         if (ScenarioName is not null && Scenarios.Find(ScenarioName) is null)
             throw new FormatException($"there is no scenario \"{ScenarioName}\"; there are: " +
-                string.Join(", ", Scenarios.Regressions.Keys.Concat(Scenarios.OfBugs.Keys.Select(NameOf))));
+                string.Join(", ", [.. Scenarios.Regressions.Keys, .. Scenarios.OfStandbys.Keys, .. Scenarios.OfBugs.Keys.Select(NameOf)]));
     }
 
     public ulong Seed { get; } = 1;
@@ -73,6 +75,8 @@ public sealed class Choices
     public int Variant { get; }
 
     public InjectedBug Bug { get; }
+
+    public StandbyRule DisabledRule { get; }
 
     /// <summary>Whether the first violation is the aim, and ends the run.</summary>
     public bool SeeksBug { get; }
@@ -108,7 +112,7 @@ public sealed class Choices
             : IsDurable ? Scenario.Draw(seed, isDurable: true).WithDrawnLoads() : Scenario.Draw(seed);
         if (Loads is not null) whole = whole.WithLoads(Loads);
         else if (ScenarioName is null && Bug >= InjectedBug.MessageBeforeCommit) whole = whole.WithLoads(Load.PortTransactions.Name);
-        return whole.With(Bug).Only(fault => Faults?.Contains(fault.Number) ?? true) with { Variant = Variant };
+        return whole.With(Bug).Without(DisabledRule).Only(fault => Faults?.Contains(fault.Number) ?? true) with { Variant = Variant };
     }
 
     /// <summary>The arguments that play a scenario of this run again.</summary>
@@ -116,7 +120,7 @@ public sealed class Choices
         $"{(ScenarioName is null ? "run" : $"scenario {ScenarioName}")} --seed {scenario.Seed} --variant {scenario.Variant} --faults " +
         (scenario.Faults.Count == 0 ? "none" : string.Join(',', scenario.Faults.Select(static fault => fault.Number))) +
         (Bug == InjectedBug.None ? "" : $" --bug {NameOf(Bug)}") + (IsDurable ? " --durable" : "") +
-        (HasStandby ? " --standby" : "") +
+        (HasStandby ? " --standby" : "") + (DisabledRule == StandbyRule.None ? "" : $" --without {DisabledRule}") +
         (Loads is null ? "" : $" --load {string.Join(',', Loads.DefaultIfEmpty("none"))}");
 
     private static string[] LoadsNamed(string text) => text == "none" ? [] : Array.ConvertAll(text.Split(','), static name =>
@@ -129,6 +133,9 @@ public sealed class Choices
         return Array.Find(bugs, bug => NameOf(bug) == name) is var found and not InjectedBug.None ? found
             : throw new FormatException($"there is no bug \"{name}\"; there are: {string.Join(", ", bugs.Select(NameOf))}");
     }
+
+    private static StandbyRule RuleNamed(string name) => Enum.GetNames<StandbyRule>().Contains(name) ? Enum.Parse<StandbyRule>(name)
+        : throw new FormatException($"there is no rule \"{name}\"; there are: {string.Join(", ", Enum.GetNames<StandbyRule>()[1..])}");
 
     private static string Next(string[] arguments, ref int at) =>
         ++at < arguments.Length ? arguments[at] : throw new FormatException($"a value is missing after {arguments[at - 1]}");

@@ -18,6 +18,7 @@ namespace Hexad.Simulator;
 /// counts after every R schedules. <c>--log</c> shows what the nodes log, and with <c>--key</c> also which nodes have a key.
 /// <c>--durable</c> draws only durable clusters. <c>--load</c> gives every schedule these side loads, or <c>none</c>.
 /// <c>--standby</c> draws two clusters, of which one follows the other and is promoted in the end.
+/// <c>--without RULE</c> switches one of the rules of a standby off.
 /// <c>--twice</c> plays each schedule twice and compares. A node that never ends a step is found too, and ends the program with 1.
 /// <c>scale</c> prints the traffic of a large cluster, and how long it takes to form and to replace a third of its primaries.
 /// </summary>

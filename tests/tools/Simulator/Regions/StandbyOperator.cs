@@ -1,8 +1,9 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using System.Threading.Tasks;
+using Hexad.ClusterTool;
 using Hexad.Core;
+using Hexad.Serving.Seam;
 using Hexad.Simulator.Load;
 using Hexad.Simulator.Schedules;
 using Hexad.Simulator.Virtual;
@@ -10,7 +11,7 @@ using Hexad.Simulator.Virtual;
 namespace Hexad.Simulator.Regions;
 
 /// <summary>
-/// Sends the commands of the tool, each to any node. A run of the tool ends at an error, and often dies before a reply, while its command
+/// Sends the commands of the tool, each to any port. A run of the tool ends at an error, and often dies before a reply, while its command
 /// may still take effect. The operator then runs it again. This goes on beside the faults, so it does not use the timeline.
 /// </summary>
 internal sealed class StandbyOperator(World world, SeededRandom random) : IScheduled
@@ -30,31 +31,44 @@ internal sealed class StandbyOperator(World world, SeededRandom random) : ISched
 
     /// <summary>Returns the stamp that a promotion would have, once the first copy is complete.</summary>
     public Task<long> Follow(VirtualCluster standby, VirtualCluster source) => Repeat(async () =>
-        await Call(standby, "FOLLOW", BalancerOf(source), "6379") is null ? null : await Promotable(standby));
+        await Order(standby, "FOLLOW", BalancerOf(source), "6379") is null ? null : await Promotable(standby));
 
     /// <summary>Returns the stamp of the data.</summary>
-    public Task<long> Promote(VirtualCluster standby) => Repeat(async () => NumberOf(await Call(standby, "PROMOTE")));
+    public Task<long> Promote(VirtualCluster standby) => Repeat(async () => NumberOf(await Order(standby, "PROMOTE")));
 
+    /// <summary>Follows the tool's own plan. Returns the stamp of the promotion.</summary>
     public Task<long> Switch(VirtualCluster from, VirtualCluster to) => Repeat(async () =>
     {
-        if (await Status(from) is not { } old || await Status(to) is not { } next) return null;
-        long? stamp = (next["state"], old["writable"]) is ("promoted", "0") ? NumberOf(next["stamp"])
-            : await Call(from, "SEAL") is { } last ? NumberOf(await Call(to, "PROMOTE", "ATLEAST", last)) : null;
-        return stamp is null || await Call(from, "FOLLOW", BalancerOf(to), "6379", "AFTER", $"{stamp}") is null ? null : stamp;
+        if (await Look(from) is not { } old || await Look(to) is not { } next) return null;
+        var plan = SwitchPlan.Of(old, next, CommandText.Plain);
+        if (plan.Stage == SwitchStage.Done) return next.Status.Stamp;
+        if (plan.Stage == SwitchStage.Refused)
+        {
+            to.Inspector.Story.Add(Obstacle = $"the tool refuses: {plan.Refusal} {old} {next}");
+            return null;
+        }
+
+        long? stamp = plan.Stage == SwitchStage.Follow ? next.Status.Stamp
+            : await Order(from, "SEAL") is { } last ? NumberOf(await Order(to, "PROMOTE", "ATLEAST", last)) : null;
+        return stamp is null || await Order(from, "FOLLOW", BalancerOf(to), "6379", "AFTER", $"{stamp}") is null ? null : stamp;
     });
 
     /// <summary>The stamp that a promotion would have now; null if there is none, or no reply.</summary>
-    public async Task<long?> Promotable(VirtualCluster standby) =>
-        await Status(standby) is { } status && NumberOf(status["stamp"]) is > 0 and var stamp ? stamp : null;
+    public async Task<long?> Promotable(VirtualCluster standby) => await Status(standby) is { Stamp: > 0 and var stamp } ? stamp : null;
 
-    /// <summary>The fields of STATUS that are one word; null without a reply.</summary>
-    public async Task<Dictionary<string, string>?> Status(VirtualCluster cluster)
+    /// <summary>Null without a reply.</summary>
+    public async Task<StandbyStatus?> Status(VirtualCluster cluster)
     {
-        if (await Call(cluster, "STATUS") is not { } text) return null;
+        if (await Call(cluster, isOrder: false, "CLUSTER", "STANDBY", "STATUS") is not { } text) return null;
         Obstacle = $"STATUS is {text}";
         string[] words = text.Split(' ');
-        string[] names = ["state", "writable", "stamp", "cause"];
-        return names.ToDictionary(name => name, name => words[Array.IndexOf(words, name) + 1]);
+        string Field(string name) => words[Array.IndexOf(words, name) + 1];
+        return new StandbyStatus(Enum.Parse<StandbyState>(Field("state"), ignoreCase: true), Field("writable") == "1")
+        {
+            SourceStream = Field("source-stream"),
+            Stamp = long.Parse(Field("stamp")),
+            Cause = Field("cause"),
+        };
     }
 
     void IScheduled.Fire(int kind, long argument)
@@ -80,18 +94,26 @@ internal sealed class StandbyOperator(World world, SeededRandom random) : ISched
         }
     }
 
-    private Task<string?> Call(VirtualCluster cluster, params string[] words)
+    private async Task<SwitchSide?> Look(VirtualCluster cluster) =>
+        await Status(cluster) is { } status && await Call(cluster, isOrder: false, "INFO", "changes") is { } info
+            ? new SwitchSide(BalancerOf(cluster), status, info.Split("changes_stream:") is [_, var rest] ? rest.Split('\r')[0] : null)
+            : null;
+
+    private Task<string?> Order(VirtualCluster cluster, params string[] words) =>
+        Call(cluster, isOrder: true, ["CLUSTER", "STANDBY", .. words]);
+
+    private Task<string?> Call(VirtualCluster cluster, bool isOrder, params string[] words)
     {
         var result = new TaskCompletionSource<string?>();
         NodeSeat seat = cluster.Seats[random.Below(cluster.Seats.Count)];
         string call = $"{string.Join(' ', words)} at {seat.Name}";
-        bool changesState = words[0] != "STATUS", dies = changesState && _deathsLeft > 0 && random.Below(3) == 0;
+        bool dies = isOrder && _deathsLeft > 0 && random.Below(3) == 0;
         void End(Reply? reply, string outcome)
         {
             if (result.Task.IsCompleted) return;
             string? text = reply is { Sign: not '-' } ? reply.Value.Text : null;
             if (text is null) Obstacle = $"{call}: {outcome}";
-            if (changesState) cluster.Inspector.Story.Add($"{call}: {outcome}");
+            if (isOrder) cluster.Inspector.Story.Add($"{call}: {outcome}");
             result.SetResult(text);
         }
 
@@ -99,7 +121,8 @@ internal sealed class StandbyOperator(World world, SeededRandom random) : ISched
         if (dies) _deathsLeft--;
         if (dies) After(random.Below(random.Below(2) == 0 ? 5_000 : PauseUs), () => End(null, "the tool dies"));
         else After(PatienceUs, () => End(null, "no reply"));
-        cluster.Operator.Send(seat.Address, dies ? null : reply => End(reply, reply?.Text ?? "no reply"), ["CLUSTER", "STANDBY", .. words]);
+        Endpoint port = random.Below(2) == 0 ? seat.Address : new Endpoint(seat.Machine.Address, seat.PrimaryPort);
+        cluster.Operator.Send(port, dies ? null : reply => End(reply, reply?.Text ?? "no reply"), words);
         return result.Task;
     }
 

@@ -66,18 +66,25 @@ public sealed record StandbyPlan(ClusterPlan Cluster, Stage[] Stages)
     }
 
     /// <summary>A scenario that has the same faults on both sides in each stage but the first.</summary>
-    public static Scenario Of(ClusterPlan source, ClusterPlan standby, Stage[] stages, params FaultKind[] kinds) => new(1, source,
-    [
-        .. (from episode in Enumerable.Range(1, stages.Length)
-            from side in (bool[])[false, true]
-            from kind in kinds
-            select (episode, side, kind))
-            .Select(static (each, number) => new PlannedFault(number, each.episode, each.kind) { IsOfSecond = each.side }),
-    ])
-    { Standby = new StandbyPlan(standby, [Stage.FirstCopy, .. stages]) };
+    public static Scenario Of(int sourceShards, int standbyShards, Stage[] stages, params FaultKind[] kinds)
+    {
+        List<PlannedFault> faults = [];
+        for (int episode = 1; episode <= stages.Length; episode++)
+        {
+            foreach (FaultKind kind in kinds)
+            {
+                faults.Add(new PlannedFault(faults.Count, episode, kind));
+                faults.Add(new PlannedFault(faults.Count, episode, kind) { IsOfSecond = true });
+            }
+        }
 
-    /// <summary>A durable cluster that can be a source or a standby. With one shard, it is in the mode of a single shard.</summary>
-    public static ClusterPlan ClusterOf(int shards) => new()
+        var standby = new StandbyPlan(ClusterOf(standbyShards), [Stage.FirstCopy, .. stages]);
+        return new Scenario(1, ClusterOf(sourceShards), faults) { Standby = standby };
+    }
+
+    public override string ToString() => $"standby: {Cluster}; {string.Join(", ", Stages)}";
+
+    private static ClusterPlan ClusterOf(int shards) => new()
     {
         Primaries = shards,
         ReplicasEach = shards == 1 ? 2 : 1,
@@ -90,8 +97,6 @@ public sealed record StandbyPlan(ClusterPlan Cluster, Stage[] Stages)
         ClientPauseUs = 25_000,
         LargeBytes = 3_000,
     };
-
-    public override string ToString() => $"standby: {Cluster}; {string.Join(", ", Stages)}";
 
     private static ClusterPlan DrawCluster(SeededRandom random, int shards)
     {

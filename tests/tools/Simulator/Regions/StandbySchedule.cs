@@ -8,6 +8,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
+using Hexad.ClusterTool;
 using Hexad.Core;
 using Hexad.Options;
 using Hexad.Serving.Seam;
@@ -222,9 +223,9 @@ internal sealed class StandbySchedule
     // A gap ends the scenario, since the standby would need a new copy.
     private async Task Stalled(string text)
     {
-        Task<Dictionary<string, string>?> asking = _operator.Status(_standby);
+        Task<StandbyStatus?> asking = _operator.Status(_standby);
         await Timeline.Until(() => asking.IsCompleted, 10 * Second);
-        if ((await asking)?["cause"] == "changes-lost" && Changes.Watch.MayLack(_restStamp)) World.Counters.Count(Counter.StandbysAtGaps);
+        if ((await asking)?.Cause == "changes-lost" && Changes.Watch.MayLack(_restStamp)) World.Counters.Count(Counter.StandbysAtGaps);
         else Violated($"{text}\n    {_operator.Obstacle}", "StandbyStalls");
     }
 

@@ -110,6 +110,9 @@ public sealed record ClusterPlan
     /// <summary>cluster-single-shard.</summary>
     public bool IsSingleShard { get; init; }
 
+    /// <summary>The rules of a standby that its nodes do not obey.</summary>
+    public ChangeRules.StandbyRule DisabledRules { get; init; }
+
     public InjectedBug Bug { get; init; }
 
     public int Nodes => Primaries * (1 + ReplicasEach);
@@ -142,6 +145,7 @@ public sealed record ClusterPlan
             (InterruptsAtEachChance, "calls are interrupted at each chance"),
             (SideLoads.Length > 0, $"with {string.Join(" and ", SideLoads)}"),
             (DisksReorder, "disks reorder"), (LoadsSlowly, "slow loading"), (Bug != InjectedBug.None, $"bug {Bug}"),
+            (DisabledRules != 0, $"without {DisabledRules}"),
         }.Where(static each => each.Holds).Select(static each => $", {each.Text}"));
 
     /// <summary>Draws a plan. Each feature is drawn by itself, so every seed can have any of them.</summary>

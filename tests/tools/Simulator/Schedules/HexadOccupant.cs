@@ -69,6 +69,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
         _node = new Node(options, process, chance);
         if (plan.InterruptsAtEachChance) _node.Migrations.PartSizes = new PartSizes(WholeBytes: 64, PartBytes: 200);
+        _node.Standby!.DisabledRules = plan.DisabledRules;
         ExecutedCommands.Watch(_node);
         (_process, Log) = (process, seat.Log);
         if (plan.Bug != InjectedBug.None) _sabotage = new Sabotage(plan.Bug, _node, process);

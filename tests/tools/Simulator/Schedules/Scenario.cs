@@ -64,6 +64,13 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
 
     public Scenario With(InjectedBug bug) => this with { Cluster = Cluster with { Bug = bug } };
 
+    /// <summary>The same with nodes that do not obey some rules of a standby.</summary>
+    public Scenario Without(ChangeRules.StandbyRule rules) => this with
+    {
+        Cluster = Cluster with { DisabledRules = rules },
+        Standby = Standby is null ? null : Standby with { Cluster = Standby.Cluster with { DisabledRules = rules } },
+    };
+
     /// <summary>
     /// The same with side loads. With transactions across shards, each episode begins with a fault that aims at one. Only a durable cluster
     /// gets a reader of changes, and with it a slot move in its first episode.

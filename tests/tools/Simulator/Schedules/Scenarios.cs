@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Options;
 using Hexad.Simulator.Faults;
+using Hexad.Simulator.Regions;
 using Hexad.Traffic;
 using static Hexad.Simulator.Faults.FaultKind;
 
@@ -112,9 +113,19 @@ public static class Scenarios
             Repeat(1, Transacting with { UsesCopies = true }, MoveInTransaction, HandOverInTransaction, LossInTransaction),
     };
 
+    /// <summary>Two regions. The same faults hit both sides in each stage.</summary>
+    public static IReadOnlyDictionary<string, Scenario> OfStandbys { get; } = new Dictionary<string, Scenario>
+    {
+        ["standby-of-two-is-promoted"] = StandbyPlan.Of(3, 2, [Stage.Disaster], MigratedSlots, KillPrimary),
+        ["single-shards-switch-and-back"] = StandbyPlan.Of(1, 1, [Stage.Switch, Stage.Switch, Stage.Disaster], KillPrimary),
+        ["standby-of-five-switches"] = StandbyPlan.Of(3, 5, [Stage.Following, Stage.Switch, Stage.Disaster], MigratedSlots, IsolatePrimary),
+        ["standby-goes-on-after-ten-minutes"] = StandbyPlan.Of(2, 2, [Stage.TenMinuteOutage, Stage.Disaster], MigratedSlots, KillPrimary),
+    };
+
     /// <summary>The scenario of a regression or of a bug, without the bug; null if there is none of this name.</summary>
     public static Scenario? Find(string name) =>
-        Regressions.GetValueOrDefault(name) ?? OfBugs.FirstOrDefault(each => Choices.NameOf(each.Key) == name).Value;
+        Regressions.GetValueOrDefault(name) ?? OfStandbys.GetValueOrDefault(name)
+        ?? OfBugs.FirstOrDefault(each => Choices.NameOf(each.Key) == name).Value;
 
     private static Scenario Repeat(int times, ClusterPlan plan, params FaultKind[] episode) =>
         Scenario.Of(plan, [.. Enumerable.Repeat(episode, times)]);
