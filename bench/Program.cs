@@ -38,6 +38,7 @@ internal static class Program
         PersistenceBenchmark.Duration, PersistenceBenchmark.Log, PersistenceBenchmark.Durable,
         ReshardingBenchmark.Command,
         SeriesBenchmark.Command,
+        StandbyCost.Command,
         StandbyBenchmark.Lag, StandbyBenchmark.Switch, StandbyBenchmark.Stall,
         TextSearchBenchmark.Speed, TextSearchBenchmark.Growth, TextSearchBenchmark.Queries, TextSearchBenchmark.Ranking,
         VectorsBenchmark.Command,

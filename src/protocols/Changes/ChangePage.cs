@@ -23,10 +23,12 @@ public sealed record PageRequest(SlotRanges Slots, ChangePosition After, ChangeP
 /// </summary>
 public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, ChangeRule disabled = ChangeRule.None)
 {
+    private const int FewCounts = 256;
+
     private readonly Dictionary<long, int> _counts = [];
     private readonly List<PlacedChange<T>> _changes = [];
     private long _bytes;
-    private int _sortedCount;
+    private int _sortedCount, _maxCounts = FewCounts;
 
     /// <summary>The page has all changes up to this position.</summary>
     public ChangePosition End { get; private set; } = request.End;
@@ -70,6 +72,7 @@ public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, Chang
     public bool IsCompleteAt(long closed)
     {
         if (_changes.Count > request.MaxCount || _bytes > request.MaxBytes) Trim();
+        if (_counts.Count > _maxCounts && closed >= request.After.Stamp) DropCounts(closed);
         return closed >= End.Stamp;
     }
 
@@ -84,6 +87,14 @@ public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, Chang
     {
         Trim();
         return _changes;
+    }
+
+    // No write follows under a closed stamp, and a small table stays in the cache. Keys can wrap around, so their distance counts.
+    private void DropCounts(long closed)
+    {
+        foreach (long key in _counts.Keys)
+            if (unchecked(key - (closed + 1) * SlotIndex.Count) < 0) _counts.Remove(key);
+        _maxCounts = FewCounts + 2 * _counts.Count;
     }
 
     private void Trim()

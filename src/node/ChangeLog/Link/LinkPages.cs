@@ -49,11 +49,10 @@ internal static class LinkPages
 
     private const int MaxFieldBytes = 32, MaxMemberLength = 64;
 
-    public static byte[] Encode(ReadResult result)
+    /// <summary>The writer is used as a buffer.</summary>
+    public static byte[] Encode(ReadResult result, FieldWriter changes)
     {
-        int capacity = MaxFieldBytes;
-        foreach (PlacedChange<ReadOnlyMemory<byte>> change in result.Changes) capacity += MaxFieldBytes + change.Change.Length;
-        var changes = new FieldWriter(capacity);
+        changes.Clear();
         long stamp = 0;
         foreach (PlacedChange<ReadOnlyMemory<byte>> change in result.Changes)
             changes.Step(ref stamp, change.Position).Bytes(change.Change.Span);

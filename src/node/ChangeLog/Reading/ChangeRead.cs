@@ -270,7 +270,7 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
         {
             End = merged.End,
             MaxCount = Math.Min(Room, Room / left + Math.Min(Room / left, SpareCount) + 1),
-            MaxBytes = Math.Min(whole.MaxBytes, 2 * whole.MaxBytes / left + 1),
+            MaxBytes = Math.Min(whole.MaxBytes, (IsPull ? 1 : 2) * whole.MaxBytes / left + 1),
         };
         foreach (Source source in plan.Sources)
         {

@@ -94,21 +94,19 @@ internal sealed record FetchRequest(long Era, ChangeForm Form, PageRequest Page)
 /// <summary>A page on its way: its end, the bytes behind that, and each change with its position and what it counts for.</summary>
 internal static class PageMessage
 {
-    private const int MaxFieldBytes = 32;
-
-    public static byte[] Encode(IReadOnlyList<PlacedChange<ReadOnlyMemory<byte>>> changes, ChangePosition end, long bytesBehind)
+    /// <summary>The writer is left empty, for the next page.</summary>
+    public static byte[] Encode(
+        FieldWriter fields, IReadOnlyList<PlacedChange<StoredChange>> changes, ChangeStore store, ChangePosition end, long bytesBehind)
     {
-        int capacity = MaxFieldBytes;
-        for (int i = 0; i < changes.Count; i++) capacity += MaxFieldBytes + FieldWriter.BufferedBytes(changes[i].Change.Length);
-        FieldWriter fields = new FieldWriter(capacity + MaxFieldBytes).Place(end).Number(bytesBehind);
+        fields.Clear().Place(end).Number(bytesBehind);
         long stamp = 0;
         for (int i = 0; i < changes.Count; i++)
         {
-            (ChangePosition position, ReadOnlyMemory<byte> change, int bytes) = changes[i];
-            fields.Step(ref stamp, position).Number(bytes - change.Length).Bytes(change);
+            (ChangePosition position, StoredChange change, int bytes) = changes[i];
+            fields.Step(ref stamp, position).Number(bytes - change.Length).Bytes(store[change]);
         }
 
-        return fields.ToArray();
+        return fields.Take();
     }
 
     /// <summary>False if the bytes are malformed. Adds the bytes of all changes that the member has, in the page and behind it.</summary>

@@ -25,6 +25,7 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
     private const long MaxScannedBytes = 16 << 20;
 
     private readonly Queue<IncomingRpc> _waiting = new();
+    private readonly FieldWriter _message = new();
     private int _running;
 
     public int MaxEntryBytes { get; set; } = 1000 << 20;
@@ -58,7 +59,7 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
         }
 
         _running++;
-        var page = new ChangePage<ReadOnlyMemory<byte>>(request.Page with { Slots = plan.Sources[0].Slots }, !node.Options.IsSharded);
+        var page = new ChangePage<StoredChange>(request.Page with { Slots = plan.Sources[0].Slots }, !node.Options.IsSharded);
         page.EndAt(ChangePosition.EndOf(plan.Through));
         (Queue<LogFile> run, long offset) = files.Seek(plan.Sources[0].Run, stamp);
         new Scan(node, this, rpc, request, page, new Queue<string>(run.Select(files.PathOf))).Next(offset);
@@ -94,15 +95,12 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
     }
 
     private sealed class Scan(
-        NodeState node, PageScans scans, IncomingRpc rpc, FetchRequest request, ChangePage<ReadOnlyMemory<byte>> page, Queue<string> paths)
+        NodeState node, PageScans scans, IncomingRpc rpc, FetchRequest request, ChangePage<StoredChange> page, Queue<string> paths)
         : IScanTarget
     {
-        // Below the heap of large objects.
-        private const int BlockBytes = 64 << 10;
-
         private readonly CommandEncoder _entry = new();
         private readonly FieldWriter _record = new();
-        private Memory<byte> _room;
+        private readonly ChangeStore _store = new();
         private string _path = "";
 
         // Null before the first mark: what precedes that is older than the page.
@@ -148,15 +146,17 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
 
             if (_isComplete) Respond();
             else rpc.Refuse($"TRYAGAIN A node cannot read its log of changes: {fault ?? "a file ends early"}");
+            _store.Release();
             scans._running--;
             scans.BeginNext();
         }
 
         private void Respond()
         {
-            IReadOnlyList<PlacedChange<ReadOnlyMemory<byte>>> changes = page.Finish();
+            IReadOnlyList<PlacedChange<StoredChange>> changes = page.Finish();
             bool isAll = request.Form != ChangeForm.Command || page.End == request.Page.End;
-            rpc.RespondAtOnce(PageMessage.Encode(changes, page.End, isAll ? 0 : scans.BytesBehind(request, page.End)));
+            long bytesBehind = isAll ? 0 : scans.BytesBehind(request, page.End);
+            rpc.RespondAtOnce(PageMessage.Encode(scans._message, changes, _store, page.End, bytesBehind));
         }
 
         private void TakeOther(CommandRow? row, in Arguments call)
@@ -200,17 +200,8 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
             }
         }
 
-        // Short changes share blocks, which are freed when the page has dropped them all.
-        private void Keep(ChangePosition position, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest, int bytes)
-        {
-            int length = head.Length + rest.Length;
-            if (length > _room.Length) _room = GC.AllocateUninitializedArray<byte>(length > BlockBytes / 8 ? length : BlockBytes);
-            Span<byte> room = _room.Span;
-            head.CopyTo(room);
-            rest.CopyTo(room[head.Length..]);
-            page.Add(new PlacedChange<ReadOnlyMemory<byte>>(position, _room[..length], bytes));
-            _room = _room[length..];
-        }
+        private void Keep(ChangePosition position, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest, int bytes) =>
+            page.Add(new PlacedChange<StoredChange>(position, _store.Add(head, rest), bytes));
 
         // The same in RESP2 and RESP3. Clients make a map of the fields, so no name is repeated.
         private void WriteEntry(ChangePosition position, CommandRow row, in Arguments call, Label cause, int? flushedSlot)

@@ -46,6 +46,7 @@ internal sealed class LinkTarget : FuzzTarget
         byte[] set = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$10\r\n0123456789\r\n"u8.ToArray();
         byte[] description = new SourceDescription(1, 2, true, KeyGroups.Known, 16, 3, 4, 5, 6, 7).Encode();
         byte[] record = [.. LinkRecord.Head(new FieldWriter(), 1), .. set];
+        var store = new ChangeStore();
         long stamp = 0;
         byte[] changes = new FieldWriter().Step(ref stamp, ChangePosition.Of(6, 1, 1)).Bytes(record)
             .Step(ref stamp, ChangePosition.Of(7, 0, 1)).Bytes(LinkRecord.Of(new FieldWriter(), 0, new LargeChange("m", 1, 9))).ToArray();
@@ -54,7 +55,7 @@ internal sealed class LinkTarget : FuzzTarget
         return
         [
             set, description, changes, PageOf(changes), PiecesOf([.. set, .. set]), new CopyRequest(1, Slots, 2, 3).Encode(),
-            PageMessage.Encode([new(ChangePosition.Of(6, 1, 1), record, record.Length)], End, 9),
+            PageMessage.Encode(new FieldWriter(), [new(ChangePosition.Of(6, 1, 1), store.Add(record, []), record.Length)], store, End, 9),
             "$3\r\nabc\r\n"u8.ToArray(), "-LINKERA 7\r\n"u8.ToArray(), "+WAIT\r\n"u8.ToArray(), [0xFF, 0xFE, 65, 0, 13, 0, 10, 0],
         ];
     }

@@ -10,6 +10,7 @@ using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.Wire;
 
 namespace Hexad.ChangeLog;
 
@@ -32,6 +33,9 @@ internal sealed class LinkCalls
     private readonly CallsModule _calls;
     private readonly ChangesModule _changes;
     private readonly Dictionary<Session, Call> _open = [];
+
+    // Only the worker touches it. A new one for each page would keep the collector of large objects busy.
+    private readonly FieldWriter _page = new();
 
     public LinkCalls(NodeState node, ServingModule serving, CallsModule calls, ChangesModule changes)
     {
@@ -133,7 +137,7 @@ internal sealed class LinkCalls
         call.Read = new ChangeRead(_node, _calls, StreamCall.OfPull(era.Value, slots, after), result =>
         {
             if (result.Error is { } error) Finish(call, [], result.Era is { } named && named != era ? LinkProtocol.EraError(named) : error);
-            else _node.Host.Compute(Worker.Changes, () => LinkPages.Encode(result), page => Finish(call, page, error: null));
+            else _node.Host.Compute(Worker.Changes, () => LinkPages.Encode(result, _page), page => Finish(call, page, error: null));
         });
         call.Read.Begin();
         return null;
