@@ -1,4 +1,5 @@
 using System;
+using System.Diagnostics;
 using System.IO.Compression;
 using System.Linq;
 using System.Threading;
@@ -11,19 +12,19 @@ namespace Hexad.Bench.Changes;
 
 /// <summary>
 /// What a standby costs its source: the CPU time of all six nodes while they serve pulls. The writes come between the pulls, so that their
-/// own cost does not count.
+/// own cost does not count, and what the nodes use in the same time without pulls is subtracted.
 /// </summary>
 internal static class StandbyCost
 {
     public static readonly Subcommand Command = new("changes standby", "what a standby costs its source for a change", """
-        [--server "out/hexad server"] [--rate 20000] [--rounds 100] [--standby-shards 1,3,5]
+        [--server "out/hexad server"] [--rate 20000] [--rounds 50] [--standby-shards 1,3,5]
         """, Run);
 
-    private const int PullsPerSecond = 10, SlotCount = 16384;
+    private const int PullsPerSecond = 5, SlotCount = 16384;
 
     private static bool Run(GivenOptions given)
     {
-        (int rate, int rounds) = (given.Number("rate", 20_000, least: PullsPerSecond), given.Number("rounds", 100, least: 1));
+        (int rate, int rounds) = (given.Number("rate", 20_000, least: PullsPerSecond), given.Number("rounds", 50, least: 1));
         using var source = new DurableShards(given.Server("server"), shards: 3, hasReplicas: true, "--auto-aof-rewrite-percentage", "0");
         source.SwitchLogOn();
         Console.WriteLine($"{"shards of the standby",-22}{"µs, level",12}{"µs, behind",12}{"bytes",8}");
@@ -46,10 +47,13 @@ internal static class StandbyCost
         // The marks that close the last writes belong to these.
         Thread.Sleep(25);
         (double before, long had) = (source.CpuSeconds, standby.Sum(static it => it.Count));
-        long now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - 20;
+        (long now, long began) = (DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - 20, Stopwatch.GetTimestamp());
         foreach (Puller puller in standby) puller.PullThrough(now);
+        double after = source.CpuSeconds;
+        Thread.Sleep(Stopwatch.GetElapsedTime(began));
+        double seconds = after - before - (source.CpuSeconds - after);
         long read = standby.Sum(static it => it.Count) - had;
-        return read == written ? (source.CpuSeconds - before) * 1e6 / read
+        return read == written ? seconds * 1e6 / read
             : throw new InvalidOperationException($"{written} changes were written, and {read} pulled.");
     }
 

@@ -14,8 +14,8 @@ namespace Hexad.ChangeLog;
 /// </summary>
 public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint address, Action<SourceProblem> troubled) : IDisposable
 {
-    // A pull costs the source as much as hundreds of changes, and an idle one makes it write marks.
-    private const int PullEveryMs = 100, IdlePullEveryMs = 250;
+    // A pull costs the source as much as a thousand changes, and an idle one makes it write marks.
+    private const int PullEveryMs = 200;
     private const int FirstRetryMs = 100, LastRetryMs = 2_000;
 
     private readonly long _id = node.SeededRandom.Below(ChangesModule.MaxStamp);
@@ -71,8 +71,8 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
 
         void Take(PulledPage page)
         {
-            bool isBehind = page.BytesBehind > 0 || (page.End > after && page.SourceStamp - page.End.Stamp > IdlePullEveryMs);
-            _pullAt = _sentAt + (isBehind ? 0 : page.Changes.Count > 0 ? PullEveryMs : IdlePullEveryMs);
+            bool isBehind = page.BytesBehind > 0 || (page.End > after && page.SourceStamp - page.End.Stamp > PullEveryMs);
+            _pullAt = _sentAt + (isBehind ? 0 : PullEveryMs);
             done(page);
         }
     }
