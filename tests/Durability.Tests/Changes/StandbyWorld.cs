@@ -69,7 +69,8 @@ internal sealed class StandbyWorld
         (_promotes, _hasFaults) = (true, false);
         for (int round = 0; !IsOpen && !_hasGap; round++)
         {
-            Require(round < 400, "the promotion never ends");
+            // With a tiny window, the shards take turns for each stamp.
+            Require(round < 2000, "the promotion never ends");
             _source.Settle();
             for (int i = 0; i < 12; i++) Step(_shards[_random.Below(_shards.Length)], _random.Below(100));
         }

@@ -55,7 +55,9 @@ public sealed class RandomWriteTests
     private static int Setting(string name, int usual) =>
         int.TryParse(Environment.GetEnvironmentVariable($"HEXAD_STANDBY_{name}"), out int value) ? value : usual;
 
-    private static void Configure(NodeOptions options) => options.Databases = options.ClusterDatabases = ObservedState.DatabaseCount;
+    // In an older format, a copy lacks the times at which consumers were active.
+    private static void Configure(NodeOptions options) =>
+        (options.Databases, options.ClusterDatabases, options.RdbVersion) = (ObservedState.DatabaseCount, ObservedState.DatabaseCount, 11);
 
     // What has no key comes from the owner of slot 0.
     private static string[] StateOf(IEnumerable<NetHost> primaries) => [.. primaries
