@@ -61,12 +61,14 @@ public sealed class PrometheusTests
         Assert.Equal(1, Shell.Run(Promtool, ["check", "metrics"], "# TYPE auth-req gauge\nauth-req 1\n").Code);
     }
 
-    [Fact]
-    public void Promtool_accepts_the_alert_rules_of_a_standby()
+    [Theory]
+    [InlineData("standby", "4 rules found")]
+    [InlineData("changes", "2 rules found")]
+    public void Promtool_accepts_the_alert_rules(string name, string found)
     {
         Assert.SkipWhen(Promtool is null, "There is no promtool here (scripts/prepare test)");
-        Outcome outcome = Shell.Run(Promtool, ["check", "rules", SourceTree.PathTo("packaging/prometheus/standby-rules.yaml")]);
-        Assert.True(outcome.Code == 0 && outcome.Output.Contains("4 rules found", StringComparison.Ordinal), outcome.ToString());
+        Outcome outcome = Shell.Run(Promtool, ["check", "rules", SourceTree.PathTo($"packaging/prometheus/{name}-rules.yaml")]);
+        Assert.True(outcome.Code == 0 && outcome.Output.Contains(found, StringComparison.Ordinal), outcome.ToString());
     }
 
     private static Reply Call(ServerProcess node, params string[] command)

@@ -1,0 +1,19 @@
+# Alert rules for the log of changes (docs/applications/changes.md). Each node reports the whole cluster, so each rule fires once for a job.
+groups:
+  - name: hexad-changes
+    rules:
+      - alert: HexadReaderAtRisk
+        expr: max by (job) (hexad_changes_readers_at_risk) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A reader needs changes that are deleted or will be soon. hexad cli --cluster doctor names it."
+      # Remove this one if the log serves only its stream.
+      - alert: HexadNoContinuousBackup
+        expr: min by (job) (hexad_changes_warning{kind="no-backup"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No continuous backup reads the log of changes, so recent times cannot be restored."
