@@ -34,6 +34,7 @@ public sealed class PointInTimeTests : ContentsScene
             Fill(source);
         }
 
+        AssertSnapshotEndsItsStamp(source[0]);
         using var backup = new Backup(source[0], History);
         Reshard(source[0], source[1], slots: 2000);
         string[] expected = Describe(source, isImport: false);
@@ -134,13 +135,17 @@ public sealed class PointInTimeTests : ContentsScene
             Assert.Equal(48, Call(target, 0, "LLEN", "large").Integer);
             Assert.Contains("does not cover", Tool("restore", target[0].Address, History, "--cluster-until", inGap).Output);
             Succeed("restore", source[0].Address, History, "--cluster-until", first, "--cluster-replace");
-            Assert.Contains("The stream of changes is", backup.Await("covers the times"));
+            Assert.Equal(2, backup.Await("covers the times").Split("has a gap").Length - 1);
+            Succeed("changes", source[0].Address, "off");
+            backup.Await("The log of changes is off");
+            Succeed("changes", source[0].Address, "on");
+            backup.Await("covers the times");
         }
 
-        Assert.Equal(3, Succeed("backup-check", History).Split("\n  from ").Length - 1);
+        Assert.Equal(4, Succeed("backup-check", History).Split("\n  from ").Length - 1);
+        string newest = Directory.GetDirectories(History, "snapshot-*").Max()!;
         using var pruning = new Backup(source[0], History, "--cluster-max-age", "1s", "--cluster-snapshot-every", "1s");
-        Patience.Until(() => Call(source, 0, "INCR", "n").Integer > 0 && !Directory.EnumerateDirectories(History).Any(static it =>
-            it.EndsWith("-00000003", StringComparison.Ordinal)), "the first snapshot of the last span is dropped");
+        Patience.Until(() => Call(source, 0, "INCR", "n").Integer > 0 && !Directory.Exists(newest), "that snapshot is dropped");
         pruning.Stop();
         Assert.Equal(1, Succeed("backup-check", History).Split("\n  from ").Length - 1);
     }
@@ -148,7 +153,7 @@ public sealed class PointInTimeTests : ContentsScene
     [Fact, Trait("length", "long")]
     public async Task Each_time_has_its_data_across_a_reshard_and_a_failover_in_two_and_in_five_shards()
     {
-        ServerProcess[] source = StartLogging(6, replicas: 1, "--proto-max-bulk-len", "512mb", "--cluster-node-timeout", "3000");
+        ServerProcess[] source = StartLogging(6, replicas: 1, "--proto-max-bulk-len", "512mb");
         ServerProcess[] Primaries() => [.. source.Where(static it => it.Runs && it.Field("role", "INFO", "replication") == "master")];
         using var backup = new Backup(source[0], History, "--cluster-snapshot-every", "8s");
         string[] accounts = [.. Enumerable.Range(0, AccountCount).Select(static i => $"account:{i}")];
@@ -173,7 +178,8 @@ public sealed class PointInTimeTests : ContentsScene
         backup.Stop();
 
         using var last = new Backup(source[0], History);
-        Call(Primaries(), 0, "SET", "huge", Convert.ToBase64String(RandomNumberGenerator.GetBytes(75 << 20)));
+        string huge = Convert.ToBase64String(RandomNumberGenerator.GetBytes(75 << 20));
+        Patience.Until(() => Primaries().Any(primary => primary.Ask("SET", "huge", huge) == "OK"), "100 MB are committed");
         string[] expected = Whole(Primaries());
         Empty(Primaries());
         Assert.DoesNotContain("new span", last.Stop());
@@ -204,20 +210,38 @@ public sealed class PointInTimeTests : ContentsScene
         Call([node], 0, "XREAD", "STREAMS", node.Field("changes_stream", "INFO", "changes"), "$")
             .Elements[0].Elements[1].Elements[^1].Elements[0].Text;
 
+    // The commands of one packet run at the same time.
+    private static void AssertSnapshotEndsItsStamp(ServerProcess node)
+    {
+        string start = Now(node);
+        using var connection = Connection.Open(node.Endpoint);
+        connection.Raw("SET b 1\r\nBGSAVE\r\nSET b 2\r\n"u8);
+        Assert.All(Enumerable.Range(0, 3), _ => Assert.False(connection.Read().IsError));
+        Reply range = connection.Call("XRANGE", node.Field("changes_stream", "INFO", "changes"), start, "+");
+        Assert.Equal(2, range.Elements.Where(static entry => entry.Elements[1].Find("key")?.Text == "b")
+            .DistinctBy(static entry => StampOf(entry.Elements[0].Text)).Count());
+    }
+
     private static string[] Strings(ServerProcess[] nodes) => [.. Enumerable.Range(0, 2)
         .SelectMany(database => Keys(nodes, database).Select(key => $"{database} {key} {Call(nodes, database, "GET", key).Text}"))];
 
-    // A transfer that fails is whole or not at all, too.
     private static void Transfer(Endpoint port, string[] accounts, CancellationToken stop)
     {
-        using var connection = Connection.Open(port);
         for (var random = new Random(port.Port); !stop.WaitHandle.WaitOne(5);)
         {
             string amount = $"{random.Next(1, 100)}";
-            connection.Call("MULTI");
-            foreach (string command in (string[])["DECRBY", "INCRBY"])
-                connection.Call(command, accounts[random.Next(AccountCount)], amount);
-            connection.Call("EXEC");
+            try
+            {
+                using var connection = Connection.Open(port);
+                connection.Call("MULTI");
+                connection.Call("DECRBY", accounts[random.Next(AccountCount)], amount);
+                connection.Call("INCRBY", accounts[random.Next(AccountCount)], amount);
+                connection.Call("EXEC");
+            }
+            catch (ConnectionException)
+            {
+                // The port closes the connection if a failover hides the outcome. That is the whole transfer, or nothing.
+            }
         }
     }
 

@@ -48,7 +48,13 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
         if (FaultOfLimits() is { } fault) return Refuse(fault);
         int exitCode = command();
         if (exitCode != 0 || request.DryRun) return exitCode;
-        return Endpoint.TryParse(request.Arguments[0], out Endpoint first) ? Run(first, ["on"]) : 1;
+        if (!Endpoint.TryParse(request.Arguments[0], out Endpoint first)) return 1;
+        using ClusterMap? map = ClusterMap.Load(first, log, request.Credentials);
+        if (map is null) return 1;
+        // Both regions have the same values in the chart, and either can be the standby.
+        if (!StandbyGuard.RefusesWrites(StandbyGuard.Witness(map))) return Run(first, ["on"]);
+        log.Note("*** The log of changes stays as it is, since this cluster is a standby or in the middle of a switch.");
+        return 0;
     }
 
     /// <summary>The step that gives the stream a new name and keeps its limits; none while the log is off.</summary>

@@ -48,7 +48,11 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     public StreamPosition? Read(long era, string after, int blockMs, List<StoredChange> changes)
     {
         string[] blocks = blockMs > 0 ? ["BLOCK", $"{blockMs}"] : [];
-        Reply reply = Call(["XREAD", .. blocks, "STREAMS", $"__changes__:{era}:arguments", after]);
+        Reply reply = Connect().Call(["XREAD", .. blocks, "STREAMS", $"__changes__:{era}:arguments", after]);
+        // While the log is off, the name is that of a key which does not exist.
+        if ((reply.IsNull || reply.StartsWith("MOVED "u8)) && AskForEra() > era)
+            throw new StreamRefusal("CHANGESLOST The stream of changes has a new name");
+        if (reply.IsError) throw new StreamRefusal(reply.Text);
         if (reply.IsNull) return null;
         if (reply.Elements is not [{ Elements: [_, var entries] }]) throw Malformed();
         StreamPosition? position = null;
