@@ -85,7 +85,7 @@ public sealed class PointInTimeTests : ContentsScene
     public void A_pattern_changes_only_its_keys_in_a_single_shard_and_begins_no_era()
     {
         ServerProcess[] nodes = StartLogging(3, replicas: 2, "--cluster-single-shard", "yes");
-        ServerProcess[] primary = [nodes.Single(static node => node.Field("role", "INFO", "replication") == "master")];
+        ServerProcess[] primary = PrimariesOf(nodes);
         using var backup = new Backup(nodes[0], History);
         backup.Await("covers the times");
         string[] writes = ["SET u:0 gone", "FLUSHALL", "MSET u:1 a u:2 b u:3 c other d", "SWAPDB 0 1", "SET u:5 e"];
@@ -154,7 +154,7 @@ public sealed class PointInTimeTests : ContentsScene
     public async Task Each_time_has_its_data_across_a_reshard_and_a_failover_in_two_and_in_five_shards()
     {
         ServerProcess[] source = StartLogging(6, replicas: 1, "--proto-max-bulk-len", "512mb");
-        ServerProcess[] Primaries() => [.. source.Where(static it => it.Runs && it.Field("role", "INFO", "replication") == "master")];
+        ServerProcess[] Primaries() => PrimariesOf(source);
         using var backup = new Backup(source[0], History, "--cluster-snapshot-every", "8s");
         string[] accounts = [.. Enumerable.Range(0, AccountCount).Select(static i => $"account:{i}")];
         foreach (string account in accounts) Call(source, 0, "SET", account, $"{Balance}");
@@ -178,17 +178,25 @@ public sealed class PointInTimeTests : ContentsScene
         backup.Stop();
 
         using var last = new Backup(source[0], History);
-        string huge = Convert.ToBase64String(RandomNumberGenerator.GetBytes(75 << 20));
-        Patience.Until(() => Primaries().Any(primary => primary.Ask("SET", "huge", huge) == "OK"), "100 MB are committed");
         string[] expected = Whole(Primaries());
+        string huge = Convert.ToBase64String(RandomNumberGenerator.GetBytes(75 << 20));
+        Patience.Until(() => Primaries().Any(primary =>
+        {
+            using var connection = Connection.Open(primary.Endpoint);
+            return !connection.Call("SET", "huge", huge).IsError;
+        }), "100 MB are committed");
         Empty(Primaries());
+        last.AwaitStored(History, StampOf(Now(source[1])));
         Assert.DoesNotContain("new span", last.Stop());
         Succeed("backup-check", History);
-        foreach (int shardCount in (int[])[2, 5])
+        foreach ((int shardCount, int replicas) in ((int, int)[])[(2, 1), (5, 0)])
         {
-            ServerProcess[] target = StartCluster(shardCount, static () => ["--proto-max-bulk-len", "512mb"]);
+            ServerProcess[] target = [.. Enumerable.Range(0, shardCount * (1 + replicas)).Select(_ =>
+                Start([SourceTree.Hexad, "server"], "--cluster-enabled", "yes", "--cluster-databases", "2"))];
+            Succeed(["create", .. target.Select(static node => node.Address), "--cluster-replicas", $"{replicas}"]);
             Succeed("restore", target[0].Address, History, "--cluster-before-flush");
-            Assert.Equal(expected, Whole(target));
+            Assert.True(Call(target, 0, "GETDEL", "huge").Text == huge);
+            Assert.Equal(expected, Whole(PrimariesOf(target)));
             Array.ForEach(target, static node => node.Kill());
         }
 
@@ -198,10 +206,12 @@ public sealed class PointInTimeTests : ContentsScene
         string[] Whole(ServerProcess[] nodes) =>
         [
             .. Describe(nodes, isImport: false), .. accounts.Select(account => Call(nodes, 0, "GET", account).Text),
-            Convert.ToHexString(SHA256.HashData(Call(nodes, 0, "GET", "huge").Bytes)),
             .. Call(nodes, 0, "MGET", "shop:a", "shop:b").Elements.Select(static value => value.Text),
         ];
     }
+
+    private static ServerProcess[] PrimariesOf(ServerProcess[] nodes) =>
+        [.. nodes.Where(static node => node.Runs && node.Field("role", "INFO", "replication") == "master")];
 
     private static long StampOf(string position) => long.Parse(position.Split('-')[0], CultureInfo.InvariantCulture);
 
@@ -314,7 +324,12 @@ public sealed class PointInTimeTests : ContentsScene
             return Output;
         }
 
-        /// <summary>Lets it store all changes so far and end; returns the output.</summary>
+        /// <summary>Waits until the last span reaches a stamp.</summary>
+        public void AwaitStored(string folder, long stamp) => Patience.Until(() => StampOf(File.ReadLines($"{folder}/history.txt")
+            .Last(static line => line.StartsWith("span ", StringComparison.Ordinal)).Split(' ')[2]) >= stamp, "it is stored",
+            explanation: () => Output);
+
+        /// <summary>Lets it catch up and end; returns the output.</summary>
         public string Stop()
         {
             if (_readCount == 0) Await("covers the times");

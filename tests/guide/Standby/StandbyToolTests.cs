@@ -27,7 +27,7 @@ public sealed class StandbyToolTests : RegionScene
         Call(source, "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function{function_name='f', callback=function() return 7 end, "
             + "flags={'no-writes'}}");
         Assert.Contains("Nothing was changed", Follow(standby, source, "--cluster-dry-run"));
-        string[] scale = ["scale", .. standby.Nodes.Select(static each => each.Address), "--cluster-standby-of", link];
+        string[] scale = ["scale", .. standby.Nodes.Select(static each => each.Address), "--cluster-standby-of", link, "--cluster-changes"];
         standby.Succeed(scale);
         AwaitStep(standby);
         Assert.Equal("b", Call(standby, "GET", "order:1").Text);

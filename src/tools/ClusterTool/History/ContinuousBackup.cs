@@ -75,11 +75,20 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
         using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         while (!stop.IsCancellationRequested)
         {
-            if (Try(Step) is not { } pauseMs) return 1;
+            if (TryStep() is not { } pauseMs) return 1;
             stop.Token.WaitHandle.WaitOne(pauseMs);
         }
 
-        if (_writer?.Span is not null && !deadline.IsCancellationRequested) Try(() => CatchUp(deadline.Token));
+        try
+        {
+            if (_writer?.Span is not null) CatchUp(deadline.Token);
+        }
+        catch (Exception e) when (e is ConnectionException or StreamRefusal)
+        {
+            if (!deadline.IsCancellationRequested) log.Note($"*** The last changes cannot be read: {e.Message}");
+        }
+
+        if (deadline.IsCancellationRequested) log.Note("*** The backup has not caught up. Its next run reads the rest.");
         _writer?.Commit();
         HistorySpan? last = folder.ReadIndex().Covering.LastOrDefault();
         log.Good($"[OK] Stopped. {(last is null ? "The backup covers no time yet" : $"The backup covers the times {last.Times}")}.");
@@ -94,13 +103,13 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
     }
 
     // Returns the pause before the next step; null if there is no point in one.
-    private int? Try(Func<int> step)
+    private int? TryStep()
     {
         try
         {
             try
             {
-                return step();
+                return Step();
             }
             catch (StreamRefusal e) when (e.IsGap && _writer?.Span is not null)
             {
@@ -188,12 +197,11 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
     }
 
     // An idle stream names its progress only every few seconds. If it has no change behind a position, it has none up to an earlier "now".
-    private int CatchUp(CancellationToken deadline)
+    private void CatchUp(CancellationToken deadline)
     {
         StreamPosition now = _source.AskForNow(_writer!.Span!.Era);
         while (_writer.Span.Last < now.WholeStamp && !deadline.IsCancellationRequested)
             if (!ReadOn(blockMs: 0, [])) _writer.Append([], now);
-        return 0;
     }
 
     private void Commit(HistoryWriter writer)
