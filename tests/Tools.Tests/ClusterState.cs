@@ -16,8 +16,9 @@ internal sealed class ClusterState
 
     private readonly Dictionary<string, string>[] _info = [.. Enumerable.Range(0, 7).Select(static _ => new Dictionary<string, string>())];
     private readonly HashSet<int> _gone = [];
+    private readonly HashSet<string> _busy = [];
 
-    /// <summary>A change names some nodes, and then "gone", "durable" or a line of their INFO, in which @1 is the id of node 1.</summary>
+    /// <summary>A change names some nodes, and "gone", "busy", "durable" or a line of their INFO, where @1 is the id of node 1.</summary>
     public ClusterState(string[] changes)
     {
         foreach (string[] change in changes.Select(static change => change.Split(' ', 2)))
@@ -35,8 +36,9 @@ internal sealed class ClusterState
     private void Apply(int node, string change)
     {
         int primary = PrimaryOf(node);
-        if (change == "gone") _gone.Add(node);
-        string[] lines = change == "gone" ? [] : change != "durable" ? [change] :
+        if (change is "gone" or "busy") _gone.Add(node);
+        if (change == "busy") _busy.Add(Id(node));
+        string[] lines = change is "gone" or "busy" ? [] : change != "durable" ? [change] :
         [
             "durability_mode:on", $"durability_state:{(node == primary ? "primary" : "in-sync")}", $"durability_shard:s{primary}",
             "durability_term:1", "durability_takeover_time:0", $"durability_in_sync:@{primary},@{primary + 3}",
@@ -83,8 +85,8 @@ internal sealed class ClusterState
         NodeView[] missing = [.. _gone.Select(node => Views(1)[node - 1])];
         var shards = new ShardHealth(
             [.. nodes.Select(static node => new ShardNode(node.Address, node.Self, node.Durability))], missing, CommandText.Plain);
-        IEnumerable<string> lines = new Diagnosis(nodes, missing, CommandText.Plain).Findings().Concat(shards.Losses())
-            .Append(StandbyTrouble()).OfType<Finding>().Select(static finding => finding.ToLine());
+        IEnumerable<string> lines = new Diagnosis(nodes, missing, CommandText.Plain) { Busy = _busy }.Findings()
+            .Concat(shards.Losses()).Append(StandbyTrouble()).OfType<Finding>().Select(static finding => finding.ToLine());
         return ChangeFindings.WarningOf(nodes, CommandText.Plain) is { } warning ? lines.Append(warning) : lines;
     }
 
@@ -113,7 +115,8 @@ internal sealed class ClusterState
         ["role"] = node <= 3 ? "primary" : "replica",
         ["primary"] = node <= 3 ? null : Id(node - 3),
         ["slots"] = node <= 3 ? Slots[node - 1] : "",
-        ["health"] = _gone.Contains(node) ? "failed" : "ok",
+        ["health"] = _gone.Contains(node) && !_busy.Contains(Id(node)) ? "failed" : "ok",
+        ["isBusy"] = _busy.Contains(Id(node)),
         ["isMyself"] = node == 1,
         ["report"] = JsonNode.Parse(Web.NodeReport.Of(Info(node))),
     };

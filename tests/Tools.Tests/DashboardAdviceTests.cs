@@ -50,6 +50,7 @@ public sealed class DashboardAdviceTests
             "2 main_thread_cpu_percent:75", "2 io_threads:2"]),
         (3, [Durable, "25 gone"]),
         (2, [Durable, "2 gone"]),
+        (1, [Durable, "2 busy"]),
         (2, [Durable, "2 gone", "5 durability_state:stopped", "5 durability_waits_for:@2", "5 durability_stop_reason:No @2. Ask."]),
         (3, [Durable, "125 durability_storage_error:the disk is full"]),
         (1, [Durable, "4 durability_data_incomplete:1"]),

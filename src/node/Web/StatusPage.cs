@@ -35,6 +35,7 @@ internal static class StatusPage
         json.WriteString("address", $"port {(node.Options.Port != 0 ? node.Options.Port : node.Options.TlsPort)}");
         json.WriteString("role", replication.IsReplica ? "replica" : "primary");
         json.WriteBoolean("isMyself", true);
+        if (serving.LongScripts.IsServing) json.WriteBoolean("isBusy", true);
         json.WritePropertyName("report");
         json.WriteRawValue(NodeReport.Of(node, serving, cluster, slotMigrations, web), skipInputValidation: true);
         json.WriteEndObject();
@@ -56,6 +57,7 @@ internal static class StatusPage
         json.WriteBoolean("isMyself", member.IsMyself);
         if (cluster!.Routing.IsDurable(member)) json.WriteBoolean("isDurable", true);
         IPeerReport? peer = web.Peers.Of(member);
+        if (member.IsMyself ? serving.LongScripts.IsServing : peer is { Fault.IsBusy: true }) json.WriteBoolean("isBusy", true);
         if (peer is not null)
         {
             json.WriteString("fault", peer.Fault.Text);

@@ -2,7 +2,7 @@
 import { addReplica, addressesOf, addressOf, atNode, finding, ownAddress, ownFinding, tool, typed } from './advice.js';
 import { cluster, driftOf, isMissing, servesSlots, slotCount, slotsIn, storageFaultOf } from './cluster.js';
 import { logFindings } from './log-findings.js';
-import { hasOneCopy, shardFindings } from './shard-findings.js';
+import { hasOneCopy, shardFaults, shardRisks } from './shard-findings.js';
 import { standbyFindings } from './standby-findings.js';
 
 const saturatedPercent = 90, starvedPercent = 75, nearlyFull = 0.9;
@@ -18,10 +18,17 @@ const coveredSlots = () => responding().filter(servesSlots).reduce((sum, node) =
 // The worst first, and among equals the cause before its effects.
 export function findings() {
   if (cluster.lostBecause !== undefined) return [];
-  const all = [losses, storage, shardFindings, standbyFindings, missing, coverage, replicas, memory, threads, transactions, logFindings,
-    indexes, reports].flatMap(find => [...find()]);
+  // As in doctor: while a node runs a long script, most other findings would only follow from that.
+  const finders = cluster.nodes.some(node => node.isBusy) ? [busy, missing] : [losses, storage, shardFaults, standbyFindings, missing,
+    coverage, shardRisks, replicas, memory, threads, transactions, logFindings, indexes, reports];
+  const all = finders.flatMap(find => [...find()]);
   return ['bad', 'warn'].flatMap(level => all.filter(found => found.level === level));
 }
+
+const busy = () => cluster.nodes.filter(node => node.isBusy).map(node =>
+  finding('bad', `Node ${addressOf(node)} runs a long script.`, 'It replies BUSY until that has ended.',
+    'Wait, or send it SCRIPT KILL (for a function, FUNCTION KILL), which ends a script that has not written. The primary of a durable '
+    + 'shard gives way to a replica after cluster-durable-script-timeout.'));
 
 // A member that is back without its primary speaks for its durable shard.
 function* losses() {
@@ -53,7 +60,7 @@ function* storage() {
 }
 
 function* missing() {
-  const gone = cluster.nodes.filter(isMissing);
+  const gone = cluster.nodes.filter(node => isMissing(node) && !node.isBusy);
   const isServing = gone.length > 0 && coveredSlots() === slotCount && !cluster.nodes.some(hasStopped);
   for (const node of gone) {
     yield finding(servesSlots(node) ? 'bad' : 'warn', `Node ${node.title} does not respond.`,

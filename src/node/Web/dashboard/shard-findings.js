@@ -1,15 +1,17 @@
 // What is wrong with durable shards.
 import { addReplica, addressesOf, finding, ownFinding, tool, typed, word } from './advice.js';
-import { cluster, withNames } from './cluster.js';
+import { cluster, isMissing, withNames } from './cluster.js';
 
 const warns = (node, warning) => (node.figures.durability_warnings ?? '').split(',').includes(warning);
 const namesOf = ids => withNames(ids ?? '').replaceAll(',', ', ');
 
 export const hasOneCopy = primary => warns(primary, 'one-copy');
 
-export function* shardFindings() {
-  const shards = cluster.durable.filter(node => node.hasFigures);
-  for (const shard of shards) yield* faults(shard);
+const reportedShards = () => cluster.durable.filter(node => node.hasFigures);
+
+export const shardFaults = () => reportedShards().flatMap(shard => [...faults(shard)]);
+
+export function* shardRisks() {
   for (const { title, figures } of cluster.nodes) {
     if (figures.durability_mode === 'on' && figures.durability_state === 'syncing') {
       yield finding('warn', `Replica ${title} is not in the in-sync set of its shard.`, 'It cannot take over.',
@@ -17,10 +19,10 @@ export function* shardFindings() {
     }
     if (figures.durability_kept_path) yield kept(title, figures.durability_kept_path);
   }
-  yield* risks(warning => addressesOf(shards.filter(node => warns(node, warning))));
+  yield* risks(warning => addressesOf(reportedShards().filter(node => warns(node, warning))));
 }
 
-function* faults({ title, figures }) {
+function* faults({ title, figures, primary }) {
   const { durability_state: state, durability_waits_for: awaited, durability_slots_taken: taken } = figures;
   if (state === 'stopped') {
     // The first sentence is the cause. The advice that follows it lacks the address.
@@ -28,6 +30,8 @@ function* faults({ title, figures }) {
     yield finding('bad', `The shard of ${title} has stopped.`, reason.replace(/\.*$/, '.'),
       awaited ? `Start ${namesOf(awaited)}. If that is impossible: ` : '', tool('recover'));
   } else if (state !== 'primary') {
+    // Its report may only not have come yet.
+    if (cluster.nodes.some(node => node.id === primary && !node.hasFigures && !isMissing(node))) return;
     yield finding('bad', `The shard of ${title} has no primary that responds.`, 'It serves no clients.',
       'Wait some seconds for the election. If it stays so, look whether a majority of its voters reach each other: '
       + `${namesOf(figures.durability_voters)}. Then: `, tool('recover'));

@@ -44,10 +44,7 @@ export const isLate = ({ figures }) => !(figures.standby_lag_ms >= 0 && figures.
 
 export const promotableStamp = shards => Math.min(...shards.map(node => Number(node.figures.standby_promotable_stamp)));
 
-export function whyOf({ figures }) {
-  const detail = figures.standby_cause_detail?.replace(/\.+$/, '');
-  return (causes.get(figures.standby_cause) ?? slow)[0] + (detail ? ` (${detail})` : '');
-}
+export const whyOf = node => (causes.get(node.figures.standby_cause) ?? slow)[0];
 
 // What a promotion would lose; null while a shard does not know its part.
 export function lagOf(shards) {
@@ -72,9 +69,9 @@ export function* standbyFindings() {
 
 function ofStandby(shards) {
   const worst = shards.reduce((a, b) => rankOf(b) > rankOf(a) ? b : a), stamp = promotableStamp(shards);
-  const [, remedyOf] = causes.get(worst.figures.standby_cause) ?? slow;
+  const [, remedyOf] = causes.get(worst.figures.standby_cause) ?? slow, detail = worst.figures.standby_cause_detail?.replace(/\.+$/, '');
   return finding(shards.some(hasStopped) ? 'bad' : 'warn',
-    `The standby ${needsOperator(worst) ? 'has stopped' : 'is behind'}: ${whyOf(worst)}.`,
+    `The standby ${needsOperator(worst) ? 'has stopped' : 'is behind'}: ${whyOf(worst)}${detail ? ` (${detail})` : ''}.`,
     stamp > 0 ? `A promotion would lose what the source has written after ${isoTime(stamp)}.`
       : 'It cannot be promoted before its first copy has caught up.',
     ...remedyOf(tool('standby', worst.figures.standby_source)));

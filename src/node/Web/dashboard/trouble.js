@@ -17,7 +17,12 @@ export function showTrouble(found) {
     if (!item.firstChild) item.append(make('summary'), make('p', '', 'reason'), make('p', '', 'remedy'));
     const [summary, reason, remedy] = item.children;
     fold(item, each === shown[0]);
-    show(summary, each.problem, each.level);
+    // What a node adds in brackets can be several sentences.
+    const [title, detail = ''] = each.problem.split(/( \(.{30,})/s);
+    if (!summary.firstChild) summary.append(make('span'), make('span'));
+    show(summary.firstChild, title);
+    show(summary.lastChild, detail, 'detail');
+    summary.className = each.level;
     show(reason, each.reason, 'reason');
     sentence(remedy, ['To mend it: ', ...each.remedy]);
   }, 'details');

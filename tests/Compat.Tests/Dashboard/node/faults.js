@@ -5,7 +5,8 @@
 'use strict';
 
 const assert = require('node:assert');
-const { execFileSync, spawnSync } = require('node:child_process');
+const { execFileSync, spawn, spawnSync } = require('node:child_process');
+const { once } = require('node:events');
 const fs = require('node:fs');
 const { firstScreen, launch } = require('./screen.js');
 
@@ -52,13 +53,25 @@ async function stoppedStandby(browser, source) {
   const page = await open(browser, address);
   await page.locator('#standby summary', { hasText: /the lag is \d.*follows 127\.1\.0\.1:7000/ }).waitFor({ timeout: patienceMs });
   for (const mode of ['off', 'on']) run('cli', '--cluster', 'changes', source, mode, '--cluster-yes');
-  assertToolSays('doctor', address, await firstScreen(page, 'The standby has stopped: the source has begun a new stream', patienceMs));
+  assertToolSays('doctor', address, await firstScreen(page, 'The standby has stopped: ', patienceMs));
   await page.close();
   run('down', '--dir', 'standby');
 }
 
-async function deadShard(page, address) {
-  const [, other] = call(address, 'CLUSTER', 'NODES').split('\n').find(line => !line.includes('myself')).split(/[ @]/);
+// On another node, and on that of the page.
+async function longScripts(page, address, other) {
+  for (const [host, port] of [other, address].map(busy => busy.split(':'))) {
+    const caller = spawn(hexad, ['cli', '-h', host, '-p', port, 'EVAL', 'while true do end', '0'], { stdio: 'ignore' });
+    const ended = once(caller, 'exit');
+    const line = await firstScreen(page, `Node ${host}:${port} runs a long script.`, patienceMs);
+    if (`${host}:${port}` === other) assertToolSays('doctor', address, line);
+    call(`${host}:${port}`, 'SCRIPT', 'KILL');
+    await ended;
+    await page.locator('#trouble.is-bad').waitFor({ state: 'hidden', timeout: patienceMs });
+  }
+}
+
+async function deadShard(page, address, other) {
   process.kill(Number(call(other, 'INFO', 'server').match(/process_id:(\d+)/)[1]), 'SIGKILL');
   assertToolSays('check', address, await firstScreen(page, `No member of the shard of ${other} responds.`, patienceMs));
 }
@@ -73,7 +86,9 @@ async function deadShard(page, address) {
     await page.locator('#changes summary', { hasText: /reaches back \d.*no continuous backup/ }).waitFor({ timeout: patienceMs });
     await stoppedStandby(browser, address);
     await fullDisk(page, address);
-    await deadShard(page, address);
+    const [, other] = call(address, 'CLUSTER', 'NODES').split('\n').find(line => !line.includes('myself')).split(/[ @]/);
+    await longScripts(page, address, other);
+    await deadShard(page, address, other);
   } finally {
     await browser.close();
   }

@@ -65,6 +65,9 @@ exports.troubles = async (browser, { open, address, hostile, picture }) => {
   assert.deepEqual(await unfolded(), ['durable', 'groups', 'indexes']);
   await picture(page, 'dead-shard');
 
+  await reach(all => { all[1].report = undefined; });
+  await page.locator('#state', { hasText: 'Asking its nodes' }).waitFor();
+
   await reach(all => set([all[2]], { durability_storage_error: `the disk is full ${hostile}` }));
   assert.match(await firstScreen(page, `Node ${nodes[2].address} cannot store: the disk is full ${hostile}.`), /Free space on its disk/);
 
