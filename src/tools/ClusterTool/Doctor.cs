@@ -71,12 +71,15 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         long clockMs = CNumber.Integer(time.Elements[0].Text) * 1000 + CNumber.Integer(time.Elements[1].Text) / 1000 - middleMs;
         if (!node.Ask(out Reply state, "CLUSTER", "INFO")) return null;
         string[] voters = InfoText.Field(state.Text, "cluster_voters")?.Split(',') ?? [];
-        long keys = node.CountKeys();
-        if (keys < 0 || !node.Ask(out Reply config, "CONFIG", "GET", "*")) return null;
+        if (!node.Ask(out Reply config, "CONFIG", "GET", "*")) return null;
         if (node.IsInStep() is not { } isInStep || !node.Ask(out Reply report, "INFO")) return null;
         string info = report.Text;
         if (!DurabilityStatus.TryAsk(node, out DurabilityStatus? durability)) return null;
-        if ((keys == 0 || node.IsReplica ? new SlotSet() : node.SlotsWithOldKeys()) is not { } old) return null;
+        // While a write cannot be stored, calls that count keys get UNCOMMITTED.
+        var storage = new StorageHealth($"{info}\n{durability?.Info}");
+        long keys = storage.CannotStore ? InfoText.Databases(info).Sum(db => InfoText.KeyCount(info, db, "keys")) : node.CountKeys();
+        if (keys < 0) return null;
+        if ((keys == 0 || node.IsReplica || storage.CannotStore ? new SlotSet() : node.SlotsWithOldKeys()) is not { } old) return null;
         var options = new Dictionary<string, string>();
         for (int i = 0; i + 1 < config.Elements.Count; i += 2) options[config.Elements[i].Text] = config.Elements[i + 1].Text;
         return new Patient(node.Address, [node.View, .. node.Others], keys, clockMs, voters, options)
@@ -87,7 +90,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             IsInStep = isInStep,
             Durability = durability,
             Changes = ChangeFindings.InfoOf(node, durability),
-            Storage = new StorageHealth($"{info}\n{durability?.Info}"),
+            Storage = storage,
             Server = InfoText.Field(info, "hexad_version") is not null ? ServerKind.Hexad
                 : InfoText.Field(info, "valkey_version") is not null ? ServerKind.Valkey : ServerKind.Redis,
             Version = InfoText.Field(info, "hexad_version") ?? InfoText.Field(info, "valkey_version")
