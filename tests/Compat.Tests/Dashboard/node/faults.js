@@ -16,10 +16,14 @@ const patienceMs = 60_000;
 const run = (...words) => execFileSync(hexad, words, { encoding: 'utf8' });
 const call = (address, ...command) => run('cli', '-e', '-h', address.split(':')[0], '-p', address.split(':')[1], ...command);
 
-// The tool ends with an error when it finds something.
-function assertToolSays(command, address, line) {
-  const said = spawnSync(hexad, ['cli', '--cluster', command, address], { encoding: 'utf8' }).stdout;
-  assert.ok(said.replaceAll(hexad, 'hexad').replace(/\s+/g, ' ').includes(line), `The page says:\n${line}\n${command} says:\n${said}`);
+// The page is up to two seconds behind, so the two may differ while a fault develops. The tool ends with an error when it finds one.
+async function namesAsTool(page, problem, command, address) {
+  for (const end = Date.now() + patienceMs; ;) {
+    const line = await firstScreen(page, problem, patienceMs);
+    const said = spawnSync(hexad, ['cli', '--cluster', command, address], { encoding: 'utf8' }).stdout;
+    if (said.replaceAll(hexad, 'hexad').replace(/\s+/g, ' ').includes(line)) return;
+    assert.ok(Date.now() < end, `The page says:\n${line}\n${command} says:\n${said}`);
+  }
 }
 
 // Three durable shards without replicas. Returns the address of the first node.
@@ -40,8 +44,7 @@ async function fullDisk(page, address) {
   spawnSync('sh', ['-c', 'cat /dev/zero > small/filler']);
   // The key is in a slot of the first node. The write gets no reply, or an error.
   spawnSync(hexad, ['cli', '-p', address.split(':')[1], '-x', 'SET', 'b'], { input: 'x'.repeat(8_000_000), timeout: 5000 });
-  const line = await firstScreen(page, `Node ${address} cannot store`, patienceMs);
-  assertToolSays('doctor', address, line);
+  await namesAsTool(page, `Node ${address} cannot store`, 'doctor', address);
   fs.rmSync('small/filler');
   await page.locator('#trouble.is-bad').waitFor({ state: 'hidden', timeout: patienceMs });
 }
@@ -53,7 +56,7 @@ async function stoppedStandby(browser, source) {
   const page = await open(browser, address);
   await page.locator('#standby summary', { hasText: /the lag is \d.*follows 127\.1\.0\.1:7000/ }).waitFor({ timeout: patienceMs });
   for (const mode of ['off', 'on']) run('cli', '--cluster', 'changes', source, mode, '--cluster-yes');
-  assertToolSays('doctor', address, await firstScreen(page, 'The standby has stopped: ', patienceMs));
+  await namesAsTool(page, 'The standby has stopped: ', 'doctor', address);
   await page.close();
   run('down', '--dir', 'standby');
 }
@@ -63,8 +66,7 @@ async function longScripts(page, address, other) {
   for (const [host, port] of [other, address].map(busy => busy.split(':'))) {
     const caller = spawn(hexad, ['cli', '-h', host, '-p', port, 'EVAL', 'while true do end', '0'], { stdio: 'ignore' });
     const ended = once(caller, 'exit');
-    const line = await firstScreen(page, `Node ${host}:${port} runs a long script.`, patienceMs);
-    if (`${host}:${port}` === other) assertToolSays('doctor', address, line);
+    await namesAsTool(page, `Node ${host}:${port} runs a long script.`, 'doctor', `${host}:${port}` === other ? address : other);
     call(`${host}:${port}`, 'SCRIPT', 'KILL');
     await ended;
     await page.locator('#trouble.is-bad').waitFor({ state: 'hidden', timeout: patienceMs });
@@ -73,7 +75,7 @@ async function longScripts(page, address, other) {
 
 async function deadShard(page, address, other) {
   process.kill(Number(call(other, 'INFO', 'server').match(/process_id:(\d+)/)[1]), 'SIGKILL');
-  assertToolSays('check', address, await firstScreen(page, `No member of the shard of ${other} responds.`, patienceMs));
+  await namesAsTool(page, `No member of the shard of ${other} responds.`, 'check', address);
 }
 
 (async () => {

@@ -25,11 +25,10 @@ exports.firstScreen = async (page, problem, timeout) => {
   await first.waitFor({ timeout });
   for (const screen of exports.screens) {
     await page.setViewportSize(screen);
-    await page.evaluate(() => scrollTo(0, 0));
-    const box = await first.boundingBox();
-    assert.ok(box.y >= 0 && box.y + box.height <= screen.height, `At ${screen.width} pixels, it ends at ${box.y + box.height}.`);
+    const bottom = await page.evaluate(() => scrollY + document.querySelector('#findings details').getBoundingClientRect().bottom);
+    assert.ok(bottom > 0 && bottom <= screen.height, `At ${screen.width} pixels, it ends at ${bottom}.`);
     await exports.assertNoOverflow(page);
   }
   assert.equal(await page.locator('#state').getAttribute('class'), 'bad');
-  return (await first.locator('> *').allTextContents()).join(' ');
+  return first.evaluate(details => [...details.children].map(part => part.textContent).join(' '));
 };
