@@ -1,6 +1,7 @@
 using System.IO;
 using System.Linq;
 using System.Text;
+using Hexad.Client;
 using Hexad.Processes;
 using Xunit;
 
@@ -17,7 +18,7 @@ public sealed class StandbyTlsTests : TransferScene
         (string certificate, string key) = certificates.Issue("node", host: "localhost");
         string[] tls = ["--tls-cert-file", certificate, "--tls-key-file", key, "--tls-ca-cert-file", certificates.Authority];
         (string port, string file) = ($"{FreePorts.Take(1)}", Path.Combine(Folder, "password"));
-        ServerProcess source = StartShard(tls);
+        ServerProcess source = StartShard([.. tls, "--proto-max-bulk-len", "16mb"]);
         ServerProcess standby = StartShard([.. tls, "--standby-tls", "yes", "--standby-user", "far", "--standby-password-file", file]);
         Order(source, "CONFIG", "SET", "tls-port", port);
         Order(source, "CLUSTER", "CHANGES", "ON", "1", "3600000", "1000000000");
@@ -25,24 +26,31 @@ public sealed class StandbyTlsTests : TransferScene
         Order(source, "SET", "copied", "1");
         File.WriteAllText(file, "first-secret\r\n", new UTF8Encoding(encoderShouldEmitUTF8Identifier: true));
 
-        Assert.Contains("certificate needs the name 127.0.0.1", standby.Ask("CLUSTER", "STANDBY", "FOLLOW", "127.0.0.1", port));
+        Assert.Contains("certificate needs the name 127.0.0.1", Ask(standby, "CLUSTER", "STANDBY", "FOLLOW", "127.0.0.1", port));
         Assert.Contains("mismatch", standby.Log);
         Order(standby, "CLUSTER", "STANDBY", "FOLLOW", "localhost", port);
         Patience.Until(() => standby.Ask("GET", "copied") == "1", "the copy has arrived", explanation: () => standby.Log);
 
         Order(source, "ACL", "SETUSER", "far", "resetpass", ">second-secret");
-        Assert.Equal("1", source.Ask("CLIENT", "KILL", "USER", "far"));
-        Assert.Equal("OK", Call([source], 0, "SET", "pulled", new string('v', 9_000_000)).Text);
+        Assert.Equal("1", Ask(source, "CLIENT", "KILL", "USER", "far"));
+        Assert.Equal("OK", Ask(source, "SET", "pulled", new string('v', 9_000_000)));
         Patience.Until(() => standby.Ask("INFO", "standby").Contains("refuses the login"), "the standby says why it has stopped");
         File.WriteAllText(file, "second-secret\n");
         Patience.Until(() => standby.Ask("STRLEN", "pulled") == "9000000", "the change has arrived", explanation: () => standby.Log);
         Assert.DoesNotContain(
-            ((ServerProcess[])[source, standby]).SelectMany(static node => (string[])[node.Log, node.Ask("INFO", "everything")]),
+            ((ServerProcess[])[source, standby]).SelectMany(static node => (string[])[node.Log, Ask(node, "INFO", "everything")]),
             static text => text.Contains("-secret"));
     }
 
+    // It waits for as long as the reply takes.
+    private static string Ask(ServerProcess node, params string[] command)
+    {
+        using var connection = Connection.Open(node.Endpoint);
+        return connection.Call(command).Text;
+    }
+
     private static void Order(ServerProcess node, params string[] command) =>
-        Patience.Until(() => node.Ask(command) == "OK", $"{node.Address} accepts {command[0]} {command[1]}", explanation: () => node.Log);
+        Patience.Until(() => Ask(node, command) == "OK", $"{node.Address} accepts {command[0]} {command[1]}", explanation: () => node.Log);
 
     // A primary with all slots, and two more voters.
     private ServerProcess StartShard(string[] options)
@@ -50,8 +58,7 @@ public sealed class StandbyTlsTests : TransferScene
         ServerProcess[] nodes = [.. Enumerable.Range(0, 3).Select(_ =>
             Start([SourceTree.Hexad, "server"], ["--cluster-enabled", "yes", "--appendonly", "yes", .. options]))];
         foreach (ServerProcess other in nodes[1..]) Order(other, "CLUSTER", "MEET", "127.0.0.1", $"{nodes[0].Port}");
-        Patience.Until(
-            () => nodes[0].Ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383").Contains("already busy"), "the primary has the slots");
+        Order(nodes[0], "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
         Order(nodes[0], "CLUSTER", "DURABILITY", "ON");
         return nodes[0];
     }
