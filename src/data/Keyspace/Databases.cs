@@ -341,19 +341,11 @@ public sealed class Databases : IDisposable
     public bool CanStartWalk => !ValueWalks.Any
         && (_walks.TrueForAll(static walk => walk.GivesWay) || Array.TrueForAll(_databases, static database => !database.Set.IsWalked));
 
-    /// <summary>
-    /// Whether a walk over a slot has to wait: for a single value, for another one over that slot that does not give way, or for a snapshot
-    /// that would hand over more bytes.
-    /// </summary>
+    /// <summary>Whether a walk over a slot has to wait: for a single value, or for a walk that would hand over more or never.</summary>
     public bool WouldDelayWalk(SlotIndex slot, long handOverBytes)
     {
-        foreach (Database database in Visible)
-        {
-            if (!database.Set.Table(slot.Value).IsWalked) continue;
-            if (database.Set.WalkAt(slot.Value) is { GivesWay: false } walk && walk != database.Set.WholeWalk) return true;
-            handOverBytes -= database.BytesInSlot(slot);
-        }
-
+        foreach (Database it in Visible)
+            if (it.Set.Table(slot.Value).IsWalked) handOverBytes = it.Set.HandsOver(slot.Value) ? handOverBytes - it.BytesInSlot(slot) : -1;
         return handOverBytes < 0 || ValueWalks.Any;
     }
 

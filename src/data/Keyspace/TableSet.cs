@@ -183,6 +183,9 @@ internal sealed class TableSet
     public SnapshotWalk? WalkAt(int slot) =>
         _slotWalks is not null && _slotWalks.TryGetValue(slot, out SnapshotWalk? walk) ? walk : WholeWalk;
 
+    /// <summary>Whether the walk over a slot's table lets another one begin there.</summary>
+    public bool HandsOver(int slot) => WalkAt(slot) is { } walk && (walk.GivesWay || walk == WholeWalk);
+
     public void BeginSlotWalk(int slot, SnapshotWalk walk) => (_slotWalks ??= []).Add(slot, walk);
 
     public void EndSlotWalk(int slot) => _slotWalks!.Remove(slot);
