@@ -19,12 +19,13 @@ internal sealed class ChangeReader(ChangeTraffic traffic, ITransport transport, 
     private Reading? _reading;
     private (long Stamp, long Number) _after;
     private (int First, int Last) _slots;
-    private bool _isBehind;
+    private bool _isBehind, _catchesUp;
 
     protected override string[][] Next(long nowUs)
     {
-        bool hurries = Traffic.IsAuditing || _isBehind || Traffic.Reading is null;
-        if ((Traffic.IsPaused && !Traffic.IsAuditing) || (!hurries && Random.Below(WakesPerRead) != 0)) return [];
+        _catchesUp = Traffic.IsCatchingUp;
+        bool isAwaited = Traffic.IsAuditing || _catchesUp, hurries = isAwaited || _isBehind || Traffic.Reading is null;
+        if ((Traffic.IsPaused && !isAwaited) || (!hurries && Random.Below(WakesPerRead) != 0)) return [];
         if (_reading != Traffic.Reading) (_stream, _reading) = (Traffic.Reading?.Stream, Traffic.Reading);
         if (_stream is null) return [["INFO", "changes"]];
         if (_reading is null) return [["XREAD", "STREAMS", _stream, "$"]];
@@ -54,6 +55,7 @@ internal sealed class ChangeReader(ChangeTraffic traffic, ITransport transport, 
 
         // For a node without the log, the name is that of an ordinary key.
         if (reply.IsNull && _reading is null) _stream = null;
+        if (reply.IsNull && _catchesUp) Traffic.IsCatchingUp = false;
         if (reply.IsNull) return _stream is not null;
         Change[] entries = Array.ConvertAll(reply.Tuple(1)[0].Tuple(2)[1].Elements, Change.Of);
         if (_reading is not null) _reading.Take(_after, _slots, entries);

@@ -54,6 +54,9 @@ public sealed class ChangeTraffic
 
     public bool IsAuditing { get; private set; }
 
+    /// <summary>Set to make the reader read until nothing is left, also in a pause. It resets this then.</summary>
+    public bool IsCatchingUp { get; set; }
+
     internal string Expiring { get; }
 
     internal SeededRandom Random { get; }

@@ -82,6 +82,14 @@ public sealed class ChangeLoad : ISideLoad
         _auditedAtUs = World.NowUs;
     }
 
+    /// <summary>Waits until the reader has all that was written, and checks nothing.</summary>
+    public async Task CatchUp()
+    {
+        Traffic.IsCatchingUp = true;
+        if (!await World.Timeline.Until(() => !Traffic.IsCatchingUp, Source.AuditBoundUs, VirtualCluster.LookEveryUs))
+            Source.Verdict.Violated($"The reader of changes does not catch up\n    {string.Join("\n    ", _clients)}", "ChangesStall");
+    }
+
     private bool IsExcused(Break found)
     {
         Source.Inspector.Story.Add($"the reader of changes gets {found.Error}");

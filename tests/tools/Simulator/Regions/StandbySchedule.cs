@@ -156,6 +156,7 @@ internal sealed class StandbySchedule
         _first.Load.Workload.IsPaused = true;
         await Changes.Audit();
         await Settle();
+        await Changes.CatchUp();
         if (IsClean) await Cut.CheckCut(stamp, hasOwnLoad: _standby == _first);
         World.Counters.Count(Counter.Disasters);
         Changes.Unused = _source;
