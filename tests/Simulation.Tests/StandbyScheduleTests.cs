@@ -27,9 +27,36 @@ public sealed class StandbyScheduleTests
     public void So_it_is_with_more_shards_and_after_a_long_outage(string name, int switches) =>
         A_promoted_standby_is_a_cut_of_its_source(name, switches);
 
+    // What release a node has is known only from its packets.
+    [Fact]
+    public void A_promotion_begins_a_log_although_a_node_has_not_been_heard_since_a_restart()
+    {
+        ClusterPlan plan = StandbyPlan.Of(1, 1, []).Cluster;
+        var source = new VirtualCluster(1, plan with { LogsChanges = true });
+        var standby = new VirtualCluster(source, plan);
+        Assert.True(source.Create() && standby.Create());
+        string? Ask(params string[] words) => standby.Operator.Ask(standby.Seats[0].Address, words)?.Text;
+        Assert.Equal("OK", Ask("CLUSTER", "STANDBY", "FOLLOW", source.Seats[0].Machine.Address, $"{source.Seats[0].PrimaryPort}"));
+        source.World.RunFor(2 * DurableScene.Second);
+
+        standby.Seats.ForEach(static seat => seat.Process!.Kill());
+        standby.Seats[..2].ForEach(standby.Start);
+        source.World.RunFor(5 * DurableScene.Second);
+        Assert.Matches(@"^\d+$", Ask("CLUSTER", "STANDBY", "PROMOTE"));
+        source.World.RunFor(DurableScene.Second);
+
+        Assert.Contains("changes_stream:", Ask("INFO", "changes"));
+        source.End();
+        standby.End();
+        Assert.Empty(source.Verdict.Violations);
+    }
+
     [Theory]
     [Trait("length", "long")]
     [InlineData(StandbyRule.ApplyLeast)]
+    [InlineData(StandbyRule.SkipStored)]
+    [InlineData(StandbyRule.ApplyBeforeMove)]
+    [InlineData(StandbyRule.AwaitLastStamp)]
     public void A_rule_that_is_switched_off_is_found(StandbyRule rule) => Assert.Contains(
         Enumerable.Range(1, 40), seed => !new Schedule(StandbyPlan.Draw((ulong)seed).Without(rule)).Run().IsClean);
 }

@@ -216,7 +216,7 @@ public sealed class ChangesModule : IModule, IChangeLog
     /// <summary>Switches the log on for a standby that is promoted at a stamp. Returns why that is impossible, or null.</summary>
     public string? BeginAbove(long stamp, LogSettings settings)
     {
-        if (_primary.WhyNot() is { } reason) return reason;
+        if (_primary.WhyNot(wasChecked: true) is { } reason) return reason;
         if (!IsOn) _primary.BeginAbove(stamp, settings);
         return null;
     }

@@ -77,14 +77,14 @@ internal sealed class PrimaryMarks(
     }
 
     /// <summary>Why the log cannot be switched on or changed here, or null.</summary>
-    public string? WhyNot() =>
+    /// <param name="wasChecked">Whether all nodes were new enough before. Then one that has not been heard is no obstacle.</param>
+    public string? WhyNot(bool wasChecked = false) =>
         !MayAppend || !serving.Commit.Gate.IsOn || cluster.Shards!.Leading is not { Mode: ShardMode.On }
             ? "this node is not the primary of a durable shard, or its writes are paused"
         : marks.State.IsOn ? null
         : !node.Options.AppendOnly ? "it is the append-only file, so each node needs appendonly yes"
         : cluster.Machine.KeyGroups.Active.Stage != GroupStage.Open ? "the key groups are being changed"
-        : cluster.Machine.Nodes.All.FirstOrDefault(static it => !it.InHandshake && !it.IsMyself && !it.HasVersion05Features) is { } older
-            ? $"{older.Address}:{older.Port} is another server, or is older than version 0.5.0"
+        : OlderNode(wasChecked) is { } older ? $"{older.Address}:{older.Port} is another server, or is older than version 0.5.0"
         : !replication.Primary.AllRead(Features.Changes) ? "a replica is another server, or an older Hexad"
         : null;
 
@@ -138,6 +138,9 @@ internal sealed class PrimaryMarks(
         if (source is not null) propagation.Add(source);
         serving.Dispatcher.PropagatePending();
     }
+
+    private ClusterNode? OlderNode(bool wasChecked) =>
+        cluster.Machine.Nodes.All.FirstOrDefault(it => !it.InHandshake && !it.HasVersion05Features && (it.IsOlderHexad || !wasChecked));
 
     private bool IsAlignedWith(ShardRecord record) =>
         ReferenceEquals(_aligned.Record, record) && _aligned.MapVersion == _slots.Version;
