@@ -36,7 +36,7 @@ backup:
       cpu: 100m
       memory: 128Mi
 
-# A second region: docs/operations/second-region.md. It needs durable: true.
+# A second region: docs/operations/second-region.md. It needs changes.enabled.
 standby:
   # On both sides. With auth.secret, the nodes get the user "standby", and log in at the other side with the key "standby-password".
   # With tls.secret, they use TLS there.

@@ -112,7 +112,8 @@ public sealed partial class ChartTests
     [Fact]
     public void A_standby_reads_the_password_of_its_user_from_a_file_and_its_job_names_the_source()
     {
-        List<object> objects = Chart.Render("durable=true,auth.secret=a,tls.secret=t,standby.enabled=true,standby.source=east:6379");
+        List<object> objects = Chart.Render("durable=true,changes.enabled=true,auth.secret=a,tls.secret=t",
+            "standby.enabled=true,standby.source=east:6379");
         V1PodSpec pod = objects.OfType<V1StatefulSet>().Single().Spec.Template.Spec;
         V1SecretVolumeSource secret = pod.Volumes.Single(static volume => volume.Name == "standby").Secret;
         string folder = pod.Containers[0].VolumeMounts.Single(static mount => mount.Name == "standby").MountPath;
@@ -140,7 +141,7 @@ public sealed partial class ChartTests
     [InlineData("oneServer.service.type=NodePort", "would open the data to everyone")]
     [InlineData("oneServer.service.nodePort=30379", "need oneServer.service.type")]
     [InlineData("standby.source=east:6379", "standby.source needs standby.enabled")]
-    [InlineData("standby.enabled=true", "standby.enabled needs durable")]
+    [InlineData("standby.enabled=true", "standby.enabled needs changes.enabled")]
     [InlineData("durable=true,standby.enabled=true,standby.source=east", "/standby/source")]
     [InlineData("shard=4", "'shard' not allowed")]
     [InlineData("shards=0", "/shards")]

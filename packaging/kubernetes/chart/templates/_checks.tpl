@@ -34,8 +34,8 @@
 {{- if and (dig "source" "" (default dict .Values.standby)) (not (include "hexad.standby" .)) -}}
   {{- fail "standby.source needs standby.enabled" -}}
 {{- end -}}
-{{- if and (include "hexad.standby" .) (not (and .Values.durable (include "hexad.oneServer" .))) -}}
-  {{- fail "standby.enabled needs durable and oneServer.enabled" -}}
+{{- if and (include "hexad.standby" .) (not (and $logsChanges (include "hexad.oneServer" .))) -}}
+  {{- fail "standby.enabled needs changes.enabled, durable and oneServer.enabled" -}}
 {{- end -}}
 {{- if hasKey (default dict .Values.podLabels) "app" -}}
   {{- fail "podLabels cannot set the label app: it selects the pods" -}}

@@ -18,7 +18,8 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         }
 
         log.Line(StandbyText.Role($"{side}", status));
-        bool isSealed = status.IsSealed || status is { State: StandbyState.Mixed, Source: "" };
+        // If a shard is a standby, the interrupted command has been a promotion, or the last step of a switch.
+        bool isSealed = status.IsSealed || status is { State: StandbyState.Mixed, CopiedSlots: 0 };
         if ((isSealed ? Reopening(side) : Promotion(side, status)) is not { } step) return 1;
         log.Line(step.Text);
         int exitCode = new PlanRun(request, log).Run(new Plan([step]) { Question = "Do that? (type 'yes' to accept): ", IsShown = true });
