@@ -389,8 +389,8 @@ public sealed class ClusterNode : IDisposable
     /// <summary>The number of all keys; -1 after an error.</summary>
     public long CountKeys()
     {
-        // A node of a single shard refuses DBSIZE until it has a role.
-        if (!IsSingleShard) return Count("DBSIZE");
+        // A node of a single shard refuses DBSIZE until it has a role, and a standby until it has its first copy.
+        if (!IsSingleShard && StandbyGuard.StateOf(this) != StandbyState.Copying) return Count("DBSIZE");
         return Ask(out Reply info, "INFO", "keyspace")
             ? InfoText.Databases(info.Text).Sum(database => InfoText.KeyCount(info.Text, database, "keys"))
             : -1;

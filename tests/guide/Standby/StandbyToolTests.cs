@@ -59,6 +59,22 @@ public sealed class StandbyToolTests : RegionScene
     }
 
     [Fact]
+    public void A_standby_in_its_first_copy_says_so_and_is_neither_promoted_nor_saved()
+    {
+        Region source = StartSource(3, 0), standby = Start(3, 0);
+        Call(source, "SET", "key", "1");
+        standby.Succeed("call", standby.Address, "CONFIG", "SET", "maxmemory", "1");
+        Refuses(standby, "it has no memory left", "standby", standby.Address, source.Balancer.Address);
+        Assert.Contains("has copied 0 of 16384 slots", standby.Succeed("check", standby.Address));
+        Refuses(standby, "it has no memory left", "doctor", standby.Address);
+        Refuses(standby, "cannot be promoted before", "promote", standby.Address);
+        Refuses(standby, "would lack keys", "backup", standby.Address, Path.Combine(standby.Nodes[0].Folder, "backup"));
+        standby.Succeed("call", standby.Address, "CONFIG", "SET", "maxmemory", "0");
+        Follow(standby, source);
+        Assert.Equal("1", Call(standby, "GET", "key").Text);
+    }
+
+    [Fact]
     public async Task The_alert_rules_name_metrics_that_the_two_sides_have()
     {
         Region source = StartSource(3, 0), standby = Start(3, 0);
