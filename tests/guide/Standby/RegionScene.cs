@@ -21,7 +21,7 @@ public abstract class RegionScene : IDisposable
 
     private protected Region Start(int shards, int replicas, params string[] options)
     {
-        _regions.Add(new Region(SourceTree.Hexad, shards, replicas, ["--cluster-node-timeout", "2000", .. options]));
+        _regions.Add(new Region(SourceTree.Hexad, shards, replicas, options));
         return _regions[^1];
     }
 

@@ -14,13 +14,14 @@ public sealed class StandbyFaultTests : RegionScene
 {
     // A stamp can be a little ahead of the clock, since some events end it early.
     private const int StampLeadMs = 20;
+    private static readonly string[] QuickFailovers = ["--cluster-node-timeout", "3000"];
 
     [Theory]
     [InlineData(2)]
     [InlineData(5)]
     public void A_promotion_after_five_disasters_has_whole_transfers_and_all_before_its_time(int shards)
     {
-        Region source = StartSource(3, 1), standby = Start(shards, 1);
+        Region source = StartSource(3, 1), standby = Start(shards, 1, QuickFailovers);
         for (int round = 0; round < 5; round++)
         {
             Assert.Equal("OK", Call(source, "FLUSHALL").Text);
@@ -80,7 +81,7 @@ public sealed class StandbyFaultTests : RegionScene
     [Fact]
     public void It_goes_on_without_a_copy_after_an_outage_and_after_a_failover_and_a_reshard_of_either_side()
     {
-        Region source = StartSource(3, 1), standby = Start(2, 1);
+        Region source = StartSource(3, 1, QuickFailovers), standby = Start(2, 1, QuickFailovers);
         source.Balancer.RoundTripMs = 80;
         Follow(standby, source);
         using var bank = new Bank(2, [.. source.PrimaryPorts.TakeLast(1)]);
