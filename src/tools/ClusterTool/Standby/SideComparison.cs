@@ -32,9 +32,9 @@ internal sealed record SideComparison(string[] UserNames, string[] OptionNames, 
             [.. difference.Options.Select(static option => option.Key).Concat(difference.OtherOptions).Where(IsShared)], own, other);
     }
 
-    // The sides may have different numbers of shards, and so nodes of different sizes.
-    private static bool IsShared(string option) =>
-        option != "maxmemory" && !Array.Exists(Regional, start => option.StartsWith(start, StringComparison.Ordinal));
+    // Sides with different numbers of shards have nodes of different sizes. A primary-port hides its cluster.
+    private static bool IsShared(string option) => option is not ("maxmemory" or "cluster-enabled")
+        && !Array.Exists(Regional, start => option.StartsWith(start, StringComparison.Ordinal));
 
     private static Version? VersionOf(ClusterNode node, out string fault)
     {
