@@ -62,6 +62,8 @@ public sealed class LinkPullTests
         while ((first = standby.Pull()).Changes.Count == 0) Assert.True(first.BytesBehind > 0);
         Assert.InRange(first.Changes.Count, 1, 4);
         Assert.InRange(first.BytesBehind, large.Length, large.Length + (8 << 20));
+        source.Net.Run(3_000);
+        for (int i = 0; i < 2; i++) Assert.Equal($"{first.BytesBehind}", source.Info(i, "standby_lag_bytes"));
         changes.AddRange([.. first.Changes, .. standby.PullAll()]);
         Assert.Equal(9, changes.Count);
         Assert.True(Encoding.Latin1.GetString(changes[7].Command.Span).EndsWith($"\n{large}\r\n", StringComparison.Ordinal));

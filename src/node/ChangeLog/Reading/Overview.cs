@@ -94,7 +94,10 @@ internal sealed class Overview
         Reader? backup = readers.Where(static reader => reader.Kind == ReaderKind.Backup).MaxBy(static reader => reader.ReadAtMs);
         AddSlowest("slowest", readers.FirstOrDefault());
         AddSlowest("backup", backup);
-        AddSlowest("standby", readers.FirstOrDefault(static reader => reader.Kind == ReaderKind.Standby));
+        Reader? standby = readers.FirstOrDefault(static reader => reader.Kind == ReaderKind.Standby);
+        AddSlowest("standby", standby);
+        if (standby is not null)
+            text.Line("changes_standby_lag_bytes", readers.Where(it => it.Name == standby.Name).Sum(static it => it.BytesBehind));
         List<string> warnings = [];
         if (readers is [var slowest, ..] && slowest.Position < safe) warnings.Add("reader-at-risk");
         if (backup is null || IdleOf(backup) > BackupIdleMs) warnings.Add("no-backup");
@@ -167,7 +170,10 @@ internal sealed class Overview
             {
                 (var kind, string name) = ((ReaderKind)fields.UpTo((int)ReaderKind.Standby), fields.Text());
                 fields.Require(name.Length <= ChangeLog.Readers.MaxNameLength && !name.AsSpan().ContainsAnyExceptInRange('!', '~'));
-                readers.Add(new Reader(kind, name, fields.Ranges(), fields.Place(), fields.Stamp(), fields.Stamp()));
+                readers.Add(new Reader(kind, name, fields.Ranges(), fields.Place(), fields.Stamp(), fields.Stamp())
+                {
+                    BytesBehind = fields.Stamp(),
+                });
             }
 
             return fields.IsComplete && survey is not null ? new Report(survey.Era, extent, survey.Covers, readers) : null;
@@ -178,7 +184,11 @@ internal sealed class Overview
             FieldWriter fields = new FieldWriter().Bytes(new Survey(Era, 0, 0, IsIndexed: true, Covers).Encode())
                 .Number(Extent.Missing).Number(Extent.Ending).Number(Extent.Newest).Number(Readers.Count);
             foreach (Reader it in Readers)
-                fields.Number((int)it.Kind).Text(it.Name).Text($"{it.Slots}").Place(it.Position).Number(it.ReadAtMs).Number(it.KeptMs);
+            {
+                fields.Number((int)it.Kind).Text(it.Name).Text($"{it.Slots}").Place(it.Position).Number(it.ReadAtMs).Number(it.KeptMs)
+                    .Number(it.BytesBehind);
+            }
+
             return fields.ToArray();
         }
     }

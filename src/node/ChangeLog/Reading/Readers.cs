@@ -22,7 +22,11 @@ internal enum ReaderKind
 /// <param name="Position">What it had before that read.</param>
 /// <param name="ReadAtMs">The Unix time of the read.</param>
 /// <param name="KeptMs">For how long it is remembered.</param>
-internal sealed record Reader(ReaderKind Kind, string Name, SlotRanges Slots, ChangePosition Position, long ReadAtMs, long KeptMs);
+internal sealed record Reader(ReaderKind Kind, string Name, SlotRanges Slots, ChangePosition Position, long ReadAtMs, long KeptMs)
+{
+    /// <summary>Of a standby, an estimate of the changes after the last page that it has got.</summary>
+    public long BytesBehind { get; init; }
+}
 
 /// <summary>The recent readers of the present era, at this node and at others. They are only reported: no file waits for one.</summary>
 internal sealed class Readers(NodeState node)
@@ -36,15 +40,16 @@ internal sealed class Readers(NodeState node)
 
     public IEnumerable<Reader> All => _byName.Values.SelectMany(static readers => readers);
 
-    /// <summary>A client asks for the changes after a position.</summary>
-    public void Note(Session session, ReaderKind kind, SlotRanges slots, ChangePosition after)
+    /// <summary>A client asks for the changes after a position. The bytes behind it are known only when it gets its reply.</summary>
+    public void Note(Session session, ReaderKind kind, SlotRanges slots, ChangePosition after, long? bytesBehind = null)
     {
         ReadOnlySpan<byte> name = session.Name.AsSpan(0, Math.Min(session.Name.Length, MaxNameLength));
         if (name.StartsWith("hexad-backup"u8)) kind = ReaderKind.Backup;
         long keptMs = name.IsEmpty ? UnnamedMs : kind == ReaderKind.Plain ? NamedMs : CopyMs;
         string text = !name.IsEmpty ? Encoding.Latin1.GetString(name)
             : (session.Flags & SessionFlags.Unix) != 0 ? $"unix:{session.Id}" : session.PeerText;
-        Put(new Reader(kind, text, slots, after, Now, keptMs), static (_, _) => true);
+        bytesBehind ??= _byName.GetValueOrDefault((kind, text))?.Find(old => old.Slots.Overlaps(slots))?.BytesBehind;
+        Put(new Reader(kind, text, slots, after, Now, keptMs) { BytesBehind = bytesBehind ?? 0 }, static (_, _) => true);
     }
 
     /// <summary>Takes the records of another node. The later of two reads counts, and no clock may keep one for longer.</summary>

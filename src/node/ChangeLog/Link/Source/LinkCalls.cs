@@ -136,6 +136,8 @@ internal sealed class LinkCalls
         if (era == _changes.Settings.Era) _changes.Readers.Note(call.Session, ReaderKind.Standby, slots, after);
         call.Read = new ChangeRead(_node, _calls, StreamCall.OfPull(era.Value, slots, after), result =>
         {
+            if (result.Error is null && era == _changes.Settings.Era)
+                _changes.Readers.Note(call.Session, ReaderKind.Standby, slots, after, result.BytesBehind);
             if (result.Error is { } error) Finish(call, [], result.Era is { } named && named != era ? LinkProtocol.EraError(named) : error);
             else _node.Host.Compute(Worker.Changes, () => LinkPages.Encode(result, _page), page => Finish(call, page, error: null));
         });
