@@ -3,6 +3,7 @@ using System.IO;
 using System.Linq;
 using System.Net.Http;
 using System.Threading.Tasks;
+using Hexad.Client;
 using Hexad.Processes;
 using Xunit;
 
@@ -40,6 +41,7 @@ public sealed class StandbyToolTests : RegionScene
             ["key-groups", node, "remove", "shop"]], command => Refuses(standby, "This cluster is a standby", command));
         Assert.Contains($"is a standby of {link}", standby.Succeed("check", node));
         Patience.Until(() => source.Tool("lag", link).Code == 0, "the source knows its standby");
+        Assert.Matches(@"Lag: [\d.]+ s, \d+ bytes", source.Succeed("lag", link));
         Assert.Contains("A standby still needs", source.Succeed("changes", source.Address, "off", "--cluster-dry-run"));
 
         ServerProcess added = standby.Add();
@@ -115,8 +117,15 @@ public sealed class StandbyToolTests : RegionScene
         Refuses(source, "a cluster that is no standby", [.. Switch(source, standby), "--cluster-via", source.Balancer.Address]);
         Assert.Equal("OK", Call(source, "SET", "key", "1").Text);
 
+        using var blocked = Connection.Open(new Endpoint("127.0.0.1", source.Balancer.Port), new() { ReplyTimeoutMs = Patience.UsualMs });
+        blocked.Write("BLPOP", "jobs", "0");
+        blocked.Flush();
         source.Succeed(Switch(source, standby));
         source.Succeed(Switch(source, standby));
+        Call(standby, "RPUSH", "jobs", "one");
+        AwaitStep(source);
+        Assert.Equal(1, Call(source, "LLEN", "jobs").Integer);
+        Assert.Matches("^(READONLY|UNBLOCKED)", blocked.Read().Text);
         Assert.Equal(2, Call(standby, "INCR", "key").Integer);
 
         // The way back is interrupted, and its target is lost.
