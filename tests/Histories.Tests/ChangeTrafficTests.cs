@@ -42,7 +42,7 @@ public sealed class ChangeTrafficTests
         var server = new Server(fault);
         Connection[] connections =
         [
-            new(server, link => traffic.NewWriter(link, static () => ["server"], timeoutUs: 1_000_000)),
+            new(server, link => traffic.NewWriter(link, static () => ["server"], ChangeTraffic.AuditTimeoutUs)),
             new(server, link => traffic.NewReader(link, static () => ["server"])),
         ];
         long nowUs = 0;
@@ -118,6 +118,7 @@ public sealed class ChangeTrafficTests
             switch (command[0])
             {
                 case "LRANGE": return Array(values.Select(Bulk));
+                case "GET": return "$-1\r\n";
                 case "EVAL": return Array(command[3..^1].Select(key => Count(key, command[^1])));
                 case "RPUSH": return Push(command, values, isAlone);
                 case "SET":

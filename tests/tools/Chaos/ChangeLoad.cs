@@ -14,7 +14,7 @@ internal sealed record ChangeCounts(int Writes, long Changes, int Eras);
 /// </summary>
 internal sealed class ChangeLoad
 {
-    private static readonly long[] TimeoutsUs = [500_000, 500_000, 500_000, 2_000_000, 2_000_000, 6_000_000];
+    private static readonly long[] TimeoutsUs = [500_000, 500_000, 500_000, 2_000_000, 2_000_000, ChangeTraffic.AuditTimeoutUs];
     private readonly Cluster _cluster;
     private readonly ChangeTraffic _traffic;
     private int _auditedTakeovers, _eras = 1;

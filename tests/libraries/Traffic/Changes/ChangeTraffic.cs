@@ -1,8 +1,8 @@
 // Writers on primary-port, and a reader of the stream of changes who checks what it gets.
 //
-//   running ─ BeginAudit ─▶ a write reads and extends all lists ─▶ a script counts in all counters ─▶ the reader has both ─▶ running
+//   running ─ BeginAudit ─▶ a write reads and extends all lists ─▶ the reader has its stamp ─▶ running
 //
-// Nothing has to stand still for an audit: its writes mark their own place among the changes of each key.
+// Nothing has to stand still for an audit: its write marks its own place among the changes of each key.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -19,6 +19,9 @@ public sealed record Break(bool IsGap, long Stamp, string Error);
 /// <summary>The keys and the history that the writers and the reader share.</summary>
 public sealed class ChangeTraffic
 {
+    /// <summary>Only writers that wait this long for a reply take part in audits.</summary>
+    public const long AuditTimeoutUs = 6_000_000;
+
     private readonly Workload _beside;
     private readonly Func<Break, bool> _isExcused;
     private readonly List<Write> _writes = [];
@@ -71,7 +74,7 @@ public sealed class ChangeTraffic
 
     public void BeginAudit() => IsAuditing = true;
 
-    /// <summary>Judges what the reader has got, unless the writes of the audit have yet to reach it.</summary>
+    /// <summary>Judges what the reader has got, unless the write of the audit has yet to reach it.</summary>
     public bool TryEndAudit()
     {
         if (Reading is not { HasAudit: true }) return false;

@@ -16,14 +16,16 @@ internal sealed class ChangeWriter(ChangeTraffic traffic, ITransport transport, 
         + "counts[i] = string.sub(counts[i] or '1000000', -7) + 1 set[2 * i - 1] = KEYS[i] set[2 * i] = ARGV[1] .. ':' .. counts[i] "
         + "end redis.call('MSET', unpack(set)) return counts";
 
+    // A client that gives up soon and tries again could keep a slow node from ever finishing the write of an audit.
+    private readonly bool _audits = timeoutUs >= ChangeTraffic.AuditTimeoutUs;
     private (Write Write, Attempt Attempt) _last;
 
     protected override string[][] Next(long nowUs)
     {
         if (Traffic.IsAuditing && Traffic.Reading is { } reading)
         {
-            if (reading.LastPushes is not null && reading.LastCounts is not null) return [];
-            _last = reading.LastPushes is null ? ReadAndPush(nowUs, reading) : Count(nowUs, Traffic.Counters, reading);
+            if (!_audits || reading.Audit is not null) return [];
+            _last = ReadAndPush(nowUs, reading);
         }
         else if (Traffic.IsPaused || Random.Below(2) == 0)
         {
@@ -83,19 +85,21 @@ internal sealed class ChangeWriter(ChangeTraffic traffic, ITransport transport, 
             replies => write.Replaced = replies[0].Text);
     }
 
-    private (Write, Attempt) Count(long nowUs, IReadOnlyList<string> counters, Reading? audited = null)
+    private (Write, Attempt) Count(long nowUs, string[] counters)
     {
-        Write write = Traffic.NewWrite([.. counters], nowUs);
-        return Of(write, [["EVAL", CountScript, $"{counters.Count}", .. counters, write.Id]], _ => audited?.LastCounts = write);
+        Write write = Traffic.NewWrite(counters, nowUs);
+        return Of(write, [["EVAL", CountScript, $"{counters.Length}", .. counters, write.Id]]);
     }
 
+    // It reads the counters too, so that their changes so far have no later stamp.
     private (Write, Attempt) ReadAndPush(long nowUs, Reading audited)
     {
         Write write = Traffic.NewWrite([.. Traffic.Lists], nowUs);
-        return Of(write, [.. write.Keys.Select(static key => (string[])["LRANGE", key, "0", "-1"]), .. Pushes(write)], replies =>
+        IEnumerable<string[]> ranges = write.Keys.Select(static key => (string[])["LRANGE", key, "0", "-1"]);
+        return Of(write, [.. ranges, .. Traffic.Counters.Select(static key => (string[])["GET", key]), .. Pushes(write)], replies =>
         {
             write.Before = Array.ConvertAll(replies[..write.Keys.Count], static list => Array.ConvertAll(list.Elements, id => id.Bulk));
-            audited.LastPushes = write;
+            audited.Audit = write;
         });
     }
 

@@ -27,7 +27,7 @@ public sealed partial class Reading
     private readonly Dictionary<string, long> _counts = [];
     private readonly Dictionary<Write, string> _replaced = [];
     private string? _expiring;
-    private long _sum;
+    private long _sum, _completeStamp;
 
     internal Reading(ChangeTraffic traffic, string stream, (long Stamp, long Number) cut, long nowUs)
     {
@@ -49,12 +49,9 @@ public sealed partial class Reading
     internal int Oldest { get; set; }
 
     /// <summary>The acknowledged write of the present audit to all lists, or null.</summary>
-    internal Write? LastPushes { get; set; }
+    internal Write? Audit { get; set; }
 
-    /// <summary>The same for the counters.</summary>
-    internal Write? LastCounts { get; set; }
-
-    internal bool HasAudit => IsWhole(LastPushes) && IsWhole(LastCounts);
+    internal bool HasAudit => IsWhole(Audit) && _completeStamp >= _parts[Audit!].Stamp;
 
     /// <summary>Takes the reply to a read of some slots after a position.</summary>
     internal void Take((long Stamp, long Number) after, (int First, int Last) slots, Change[] entries)
@@ -91,10 +88,10 @@ public sealed partial class Reading
             Broken($"{write} has replaced \"{write.Replaced}\" in {_traffic.Expiring}, but the reader had \"{id}\" there");
     }
 
-    /// <summary>Ends an audit whose writes have come.</summary>
+    /// <summary>Ends an audit whose write has come.</summary>
     internal void CheckAudit()
     {
-        (Write last, LastPushes, LastCounts) = (LastPushes!, null, null);
+        (Write last, Audit) = (Audit!, null);
         CheckOrder();
         foreach ((string key, string[] list) in last.Keys.Zip(last.Before))
         {
@@ -115,7 +112,7 @@ public sealed partial class Reading
 
     private void Add(Change change)
     {
-        Position = change.Position;
+        (Position, _completeStamp) = (change.Position, change.Position.Stamp - (change.IsProgress ? 0 : 1));
         if (change.IsProgress)
         {
             if (_incomplete.Count > 0) Broken($"The cut at {Position} has only a part of {_incomplete.First()}");

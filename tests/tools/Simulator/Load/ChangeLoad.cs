@@ -16,7 +16,7 @@ public sealed class ChangeLoad : ISideLoad
 {
     public const string Name = "changes";
 
-    private static readonly long[] TimeoutsUs = [500_000, 6_000_000];
+    private static readonly long[] TimeoutsUs = [500_000, ChangeTraffic.AuditTimeoutUs];
 
     private readonly Dictionary<VirtualCluster, HistoryWatch> _watches = [];
     private readonly List<VirtualClient> _clients = [];
@@ -72,7 +72,7 @@ public sealed class ChangeLoad : ISideLoad
         bool IsOver() => Traffic.Violations.Count > 0 || Traffic.TryEndAudit();
         if (!await World.Timeline.Until(IsOver, Source.AuditBoundUs + TimeoutsUs[^1], VirtualCluster.LookEveryUs / 10))
         {
-            Source.Verdict.Violated($"The writes of an audit do not reach the reader of changes, which is at {Traffic.Reading?.Position}" +
+            Source.Verdict.Violated($"The write of an audit does not reach the reader of changes, which is at {Traffic.Reading?.Position}" +
                 $"\n    {string.Join("\n    ", _clients)}", "ChangesStall");
         }
 
