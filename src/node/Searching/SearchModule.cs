@@ -81,7 +81,8 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         foreach (LiveIndex live in Indexes.All)
         {
             Indexes.Build(live);
-            if (live.WasUsed || (Node.Conditions & (uint)NodeConditions.Replica) != 0)
+            // Neither a replica nor a standby sees the queries that keep a TEMPORARY index alive.
+            if (live.WasUsed || (Node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Standby)) != 0)
                 (live.WasUsed, live.UsedAt) = (false, Node.Now.Monotonic);
             if (HasExpired(live, Node.Now.Monotonic - live.UsedAt)) idle = live;
         }

@@ -188,6 +188,25 @@ public sealed class PromotionTests
     }
 
     [Fact]
+    public void A_temporary_index_that_only_the_source_has_used_keeps_its_keys_through_a_switch()
+    {
+        TwoRegions scene = new TwoRegions(1, 1).Follow();
+        Assert.Equal(Ok, scene.Source.Run("FT.CREATE i TEMPORARY 2 SCHEMA t TEXT"));
+        scene.Source.Run("HSET h t word");
+        for (int i = 0; i < 4; i++)
+        {
+            scene.Net.Run(800);
+            scene.Source.Run("FT.SEARCH i word");
+        }
+
+        scene.Switch();
+        scene.Net.Run(1000);
+        Assert.Equal(":1\r\n", scene.Source.Run("EXISTS h"));
+        scene.Net.Run(3000);
+        Assert.Equal(":0\r\n", scene.Source.Run("EXISTS h"));
+    }
+
+    [Fact]
     public void Metrics_have_the_state_and_the_lag_and_no_text()
     {
         TwoRegions scene = new TwoRegions(1, 1, change: static options => options.MetricsPort = options.Port + 3000).Follow();
