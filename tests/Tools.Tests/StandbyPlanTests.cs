@@ -61,12 +61,19 @@ public sealed class StandbyPlanTests
         Assert.DoesNotContain("PROMOTE", Orders(standby));
     }
 
+    [Fact]
+    public void A_promotion_warns_of_a_change_that_has_failed()
+    {
+        using ScriptedServer standby = Side("following", "", static _ => ":5\r\n", cause: "diverged");
+        Assert.Contains("differs from that of its source", Run("promote", $"127.0.0.1:{standby.Port}").Output, StringComparison.Ordinal);
+    }
+
     private static string[] Orders(ScriptedServer server) =>
         [.. server.Asked.Select(static call => call.Split(' ', 3)).Where(static words => words[0] == "CLUSTER").Select(static it => it[2])];
 
-    private static ScriptedServer Side(string state, string changes, Func<string[], string?> order)
+    private static ScriptedServer Side(string state, string changes, Func<string[], string?> order, string cause = "source-unreachable")
     {
-        string[] status = ["state", state, "source-stream", "first", "stamp", "5", "lag-ms", "-1", "cause", "source-unreachable"];
+        string[] status = ["state", state, "source-stream", "first", "stamp", "5", "lag-ms", "-1", "cause", cause];
         return new ScriptedServer(words => words switch
         {
             ["INFO", ..] => Bulk($"standby_state:{state}\r\n{changes}\r\n"),

@@ -78,7 +78,8 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
             CheckAndSend(new Order(OrderKind.FollowAfter, view.Source, after), _ => Promote(lastStamp));
         else if (view.Reports.Any(static it => !it.Role.IsStandby() && it.Role != StandbyRole.Promoted)) Fail(Orders.NoStandby);
         else if (view.Promotable == 0) Fail(Orders.Incomplete);
-        else if (view.MayStopFor(lastStamp)) Send(new Order(OrderKind.Stop), Open);
+        else if (WhyNoSwitch(view, lastStamp) is { } error) Fail(error);
+        else if (view.MayStopFor(lastStamp)) StopAndOpen(lastStamp);
         else Again(() => Promote(lastStamp), $"The standby has the stamp {view.Promotable}, and waits for {lastStamp}");
     });
 
@@ -115,13 +116,20 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         }
     }
 
-    private void Open(StandbyView view)
+    private void StopAndOpen(long lastStamp) => Send(new Order(OrderKind.Stop), view =>
     {
         bool haveSameFunctions = view.PromotedAt > 0 || _reports.All(report => report.Digest == _reports[0].Digest);
-        if (view.MayOpen && haveSameFunctions)
+        if (WhyNoSwitch(view, lastStamp) is { } error) Fail(error);
+        else if (view.MayOpen && haveSameFunctions)
             Send(new Order(OrderKind.Open, Stamp: view.Promotable), _ => End(reply => reply.Integer(view.Promotable)));
-        else Again(() => Send(new Order(OrderKind.Stop), Open), "The standby has stopped, and is applying what it has");
-    }
+        else Again(() => StopAndOpen(lastStamp), "The standby has stopped, and is applying what it has");
+    });
+
+    // The former source would follow without a copy, and nothing would show the difference any more.
+    private string? WhyNoSwitch(StandbyView view, long lastStamp) =>
+        lastStamp > 0 && view.PromotedAt == 0 && Array.Find(_reports, static it => it.Progress.Cause == Cause.Diverged) is { } report
+            ? $"DIVERGED The data of the standby differs from that of its source: {report.Progress.Detail}"
+            : null;
 
     private void AwaitLastStamp(StandbyView view)
     {

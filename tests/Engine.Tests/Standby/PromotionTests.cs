@@ -207,6 +207,21 @@ public sealed class PromotionTests
     }
 
     [Fact]
+    public void A_switch_does_not_open_a_standby_at_which_one_of_the_last_changes_has_failed()
+    {
+        TwoRegions scene = new TwoRegions(1, 1).Follow();
+        (Region source, Region standby) = (scene.Source, scene.Standby);
+        source.Run("RPUSH b 1");
+        scene.CatchUp();
+        standby[0].Node.State.Databases[0].Delete("b"u8, Keyspace.FreeMode.Now);
+        source.Run("LSET b 0 2");
+        long last = NumberOf(source.Run("CLUSTER STANDBY SEAL"));
+        Assert.StartsWith("-DIVERGED", standby.Run($"CLUSTER STANDBY PROMOTE ATLEAST {last}"), StringComparison.Ordinal);
+        Assert.Equal("0", standby.Status("writable"));
+        Assert.InRange(NumberOf(standby.Run("CLUSTER STANDBY PROMOTE")), last, long.MaxValue);
+    }
+
+    [Fact]
     public void Metrics_have_the_state_and_the_lag_and_no_text()
     {
         TwoRegions scene = new TwoRegions(1, 1, change: static options => options.MetricsPort = options.Port + 3000).Follow();
