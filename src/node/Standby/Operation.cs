@@ -70,7 +70,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     });
 
     /// <summary>A planned promotion has the last stamp of the source, and any other 0.</summary>
-    public void Promote(long lastStamp) => Send(new Order(OrderKind.Report), view =>
+    public void Promote(long lastStamp) => Look(view =>
     {
         if (view.PromotedAt is > 0 and var stamp && stamp < lastStamp) Fail($"BEHIND This cluster has been promoted at the stamp {stamp}");
         else if (view.Role == StandbyRole.Promoted) End(reply => reply.Integer(view.PromotedAt));
@@ -89,7 +89,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
 
     public void Reset() => Send(new Order(OrderKind.Reset), _ => End(static reply => reply.Ok()));
 
-    public void Status() => Send(new Order(OrderKind.Report), view =>
+    public void Status() => Look(view =>
     {
         Progress[] all = [.. _reports.Select(static report => report.Progress)];
         Progress worst = all.MaxBy(static it => it.Cause)!;
@@ -158,6 +158,12 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
             then(description);
         });
     }
+
+    private void Look(Action<StandbyView> then) => Send(new Order(OrderKind.Report), first =>
+    {
+        if (first.Promotable > 0 || first.LeastOf(first.Source) == 0) then(first);
+        else Send(new Order(OrderKind.Report), second => then(second.After(first)));
+    });
 
     private void CheckAndSend(Order order, Action<StandbyView> then) => Send(order with { OnlyChecks = true }, _ => Send(order, then));
 

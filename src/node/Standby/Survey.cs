@@ -26,7 +26,7 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
     /// <summary>Why the last survey has failed, or null.</summary>
     public string? Error { get; private set; }
 
-    public long Promotable => View?.Promotable ?? 0;
+    public long Promotable { get; private set; }
 
     public bool AreAllStandby => View?.Reports.All(report => report.Role.IsStandby() && report.Source!.HasLogOf(_source)) == true;
 
@@ -42,7 +42,7 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
         if (rules != _rules || (rules is not null && !store.State.Source!.HasLogOf(_source)))
         {
             Cancel();
-            (_rules, _source, View, Error, _endedAt) = (rules, store.State.Source, null, null, default);
+            (_rules, _source, View, Promotable, Error, _endedAt) = (rules, store.State.Source, null, 0, null, default);
         }
 
         if (rules is null) return;
@@ -65,7 +65,8 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
         Report[]? reports = responses.Error is null ? Report.AllOf(responses) : null;
         Error = reports is null ? responses.Error ?? Report.Malformed : null;
         if (reports is null || store.Rules is not { } rules || rules != _rules || !store.State.Role.IsStandby()) return;
-        (View, _shardCount) = (new StandbyView([.. reports.Select(static report => report.Shard)], store.Disabled), reports.Length);
+        var view = new StandbyView([.. reports.Select(static report => report.Shard)], store.Disabled);
+        (Promotable, View, _shardCount) = (view.After(View).Promotable, view, reports.Length);
         rules.Learn(View);
         bool isOfOther = !store.Owned.Has(0) && responses.Parts[0].Node is { IsMyself: false };
         if (reports[0] is { Functions: { } sources, Shard.Stored: > 0 } && isOfOther && store.MayWrite) functions.Replace(sources);

@@ -222,6 +222,27 @@ public sealed class PromotionTests
     }
 
     [Fact]
+    public void A_report_that_is_later_than_the_others_does_not_pass_for_an_unfinished_copy()
+    {
+        TwoRegions scene = new TwoRegions(1, 2).Follow();
+        Region standby = scene.Standby;
+        string AskWithDelay(string action)
+        {
+            NetClient tool = standby[2].Connect();
+            standby[1].ReceivesAtMs = scene.Net.NowMs + 700;
+            tool.Send(System.Text.Encoding.ASCII.GetBytes($"CLUSTER STANDBY {action}\r\n"));
+            scene.Net.Run(1);
+            standby[1].ReceivesAtMs = 0;
+            scene.Write(1);
+            return standby.Read(tool);
+        }
+
+        Assert.DoesNotContain("stamp\r\n:0\r\n", AskWithDelay("STATUS"), StringComparison.Ordinal);
+        NumberOf(AskWithDelay("PROMOTE"));
+        Assert.Equal(scene.Source.Data(), standby.Data());
+    }
+
+    [Fact]
     public void Metrics_have_the_state_and_the_lag_and_no_text()
     {
         TwoRegions scene = new TwoRegions(1, 1, change: static options => options.MetricsPort = options.Port + 3000).Follow();

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -55,6 +56,17 @@ public sealed class StandbyView(IReadOnlyList<ShardReport> reports, StandbyRule 
     /// <summary>The least stamp that all slots have stored of a source.</summary>
     public long LeastOf(StandbySource? source) =>
         reports.Min(it => it.Source?.HasLogOf(source) != true ? 0 : it.Role == StandbyRole.Promoted ? it.Stamp : it.Stored);
+
+    /// <summary>
+    /// A shard that answers late may have applied stamps that another has stored since its own answer, which looks like a copy that the
+    /// others have yet to catch up with. Reports that were complete before these were asked for say how late the copies are at most.
+    /// </summary>
+    public StandbyView After(StandbyView? earlier)
+    {
+        if (Promotable > 0 || earlier is null || earlier.LeastOf(Source) == 0) return this;
+        long reached = earlier.Reports.Max(static it => it.Reached);
+        return new StandbyView([.. reports.Select(it => it with { Reached = Math.Min(it.Reached, reached) })], disabled);
+    }
 
     /// <summary>Whether a promotion that must have a stamp may stop the shards now.</summary>
     public bool MayStopFor(long lastStamp) => Promotable > 0 && (Promotable >= lastStamp || !Obeys(StandbyRule.AwaitLastStamp));
