@@ -237,6 +237,15 @@ public sealed class FollowTests
     }
 
     [Fact]
+    public void The_source_reports_the_standby_that_has_copied_anew_and_not_its_former_self()
+    {
+        TwoRegions scene = new TwoRegions(1, 1).Follow();
+        Assert.Equal(Ok, scene.Standby.Run("CLUSTER STANDBY RESET"));
+        scene.Follow().Net.Run(11_000);
+        Assert.InRange(long.Parse(scene.Source.Info(scene.Source[0], "standby_idle_ms", "changes")), 0, 1000);
+    }
+
+    [Fact]
     public void A_change_that_a_node_could_not_apply_is_not_stored_until_it_can()
     {
         TwoRegions scene = new TwoRegions(1, 3, change: static options =>

@@ -94,7 +94,7 @@ internal sealed class Overview
         Reader? backup = readers.Where(static reader => reader.Kind == ReaderKind.Backup).MaxBy(static reader => reader.ReadAtMs);
         AddSlowest("slowest", readers.FirstOrDefault());
         AddSlowest("backup", backup);
-        Reader? standby = readers.FirstOrDefault(static reader => reader.Kind == ReaderKind.Standby);
+        Reader? standby = SlowestStandby(readers);
         AddSlowest("standby", standby);
         if (standby is not null)
             text.Line("changes_standby_lag_bytes", readers.Where(it => it.Name == standby.Name).Sum(static it => it.BytesBehind));
@@ -116,6 +116,15 @@ internal sealed class Overview
         (_era, _heard, _sumAt) = (Settings.Era, null, default);
         _reports.Clear();
         Readers.Clear();
+    }
+
+    // A standby that was reset or promoted leaves its records behind, which must not hide its successor.
+    private static Reader? SlowestStandby(Reader[] byPosition)
+    {
+        Reader[] all = Array.FindAll(byPosition, static reader => reader.Kind == ReaderKind.Standby);
+        long lastMs = all.Length == 0 ? 0 : all.Max(static reader => reader.ReadAtMs);
+        HashSet<string> present = [.. all.Where(reader => lastMs - reader.ReadAtMs < SilentMs).Select(static reader => reader.Name)];
+        return Array.Find(all, reader => present.Contains(reader.Name));
     }
 
     private static long MissingOf(IEnumerable<Cover> covers, SlotRanges slots) =>
