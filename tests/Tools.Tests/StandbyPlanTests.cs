@@ -68,6 +68,26 @@ public sealed class StandbyPlanTests
         Assert.Contains("differs from that of its source", Run("promote", $"127.0.0.1:{standby.Port}").Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Replace_empties_a_cluster_of_which_a_late_write_has_kept_a_shard_from_following()
+    {
+        static string Map(params string[] words) => $"*{words.Length}\r\n{string.Concat(words.Select(Word))}";
+        static string Word(string word) => word is [':', ..] ? word + "\r\n" : Bulk(word);
+        var node = new ScriptedNode('a', "0-16383");
+        using var cluster = new ScriptedCluster(node);
+        foreach (string section in (string[])["durability", "standby", "keyspace"])
+            node.Replies[$"INFO {section}"] = Bulk("durability_mode:on\r\nstandby_state:none\r\ndb0:keys=1,expires=0\r\n");
+        node.Replies["CLUSTER STANDBY STATUS"] = Map("state", "mixed", "writable", "1", "source-stream", "first");
+        node.Replies["CLUSTER STANDBY DESCRIBE 127.0.0.1 1"] = Map("era", ":7", "stream", "first", "sharded", ":1");
+        node.Replies["CLUSTER STANDBY FOLLOW 127.0.0.1 1"] = "-NOTEMPTY\r\n";
+        string output = Run(TribArguments.Parse(["standby", node.Address, "127.0.0.1:1"], static _ => null, out _)! with
+        {
+            Replace = true,
+            Yes = true,
+        }).Output;
+        Assert.True(node.Server.Asked.Contains("FLUSHALL ASYNC"), output);
+    }
+
     private static string[] Orders(ScriptedServer server) =>
         [.. server.Asked.Select(static call => call.Split(' ', 3)).Where(static words => words[0] == "CLUSTER").Select(static it => it[2])];
 

@@ -77,7 +77,9 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         if (Misfit(map, source, side.Changes()) is { } misfit) return Refuse(misfit);
         bool hasRead = status.SourceStream == source.Find("stream")?.Text;
         bool isResumed = hasRead && (status.IsStandby || status.State == StandbyState.Mixed);
-        if (isResumed && !(status.NeedsNewCopy && request.Replace)) return new Plan([]);
+        // A shard that still accepts writes may have got keys, and then refuses to follow.
+        bool mayBeStuck = status.NeedsNewCopy || status.IsWritable;
+        if (isResumed && !(mayBeStuck && request.Replace)) return new Plan([]);
 
         long[] counts = [.. map.Masters.Select(KeyCount)];
         if (counts.Contains(-1) || GroupState.Of(map.Nodes[0]) is not { } own) return null;
