@@ -41,7 +41,9 @@ internal sealed class Follower(
             bool isKnown = _heard is not null && _link is { Problem: null or { Fault: SourceFault.Unavailable } } && survey.Promotable > 0;
             long lagMs = isKnown ? LagBehind(survey.Promotable) : -1;
             (Cause cause, string detail) = Halt() ?? Delay(lagMs);
-            return new Progress(copy.Copied.Bytes, lagMs, isKnown ? _heard!.Value.BytesBehind + store.State.WindowBytes : -1, cause,
+            // Only a pull brings the number of bytes, and a node without memory sends none.
+            long lagBytes = isKnown && !IsShortOfMemory ? _heard!.Value.BytesBehind + store.State.WindowBytes : -1;
+            return new Progress(copy.Copied.Bytes, lagMs, lagBytes, cause,
                 string.Concat(detail.Select(static c => char.IsControl(c) ? ' ' : c)));
         }
     }

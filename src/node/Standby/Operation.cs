@@ -101,7 +101,8 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
             ("source-stream", view.Source is { } source ? ChangesModule.StreamOf(source.Era) : ""),
             ("stamp", view.LastStamp ?? (view.PromotedAt > 0 ? view.PromotedAt : view.Promotable)),
             ("copied-slots", _reports.Sum(static it => (long)it.CopiedSlots)), ("copied-bytes", all.Sum(static it => it.CopiedBytes)),
-            ("lag-ms", isKnown ? all.Max(static it => it.LagMs) : -1), ("lag-bytes", isKnown ? all.Sum(static it => it.LagBytes) : -1),
+            ("lag-ms", isKnown ? all.Max(static it => it.LagMs) : -1),
+            ("lag-bytes", isKnown && all.All(static it => it.LagBytes >= 0) ? all.Sum(static it => it.LagBytes) : -1),
             ("cause", worst.CauseName), ("detail", worst.Detail)));
     });
 

@@ -144,6 +144,7 @@ public sealed class FollowTests
         scene.Net.Run(2000);
         Assert.Equal(before, standby.Data());
         Assert.Equal(("out-of-memory", "other-shard"), (standby.Status("cause"), standby.Info(standby[0], "cause")));
+        Assert.Equal("-1", standby.Status("lag-bytes"));
         Assert.Equal("1", standby.Info(standby[1], "needs_operator"));
         Assert.Equal(Ok, standby.Ask(standby[1], "CONFIG SET maxmemory 0"));
         scene.AssertEqual();

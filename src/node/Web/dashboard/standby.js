@@ -36,7 +36,8 @@ function ofStandby(shards) {
   const source = shards[0].figures.standby_source ?? '', lagMs = lagOf(shards), stamp = promotableStamp(shards);
   const isCopying = shardsIn('copying').length > 0, isStopped = shards.some(hasStopped);
   const state = isStopped ? 'has stopped following' : isCopying ? 'copies' : 'follows';
-  const lag = lagMs === null ? 'unknown' : `${durationOfMs(lagMs)}, ${bytes(sum('lag_bytes'))}`;
+  const size = shards.every(node => node.figures.standby_lag_bytes >= 0) ? `, ${bytes(sum('lag_bytes'))}` : '';
+  const lag = lagMs === null ? 'unknown' : durationOfMs(lagMs) + size;
   return {
     isActive: shards.some(node => hasStopped(node) || isLate(node)) || isCopying,
     digest: [`the lag is ${lag}; ${state} ${source}`, isStopped ? 'bad' : shards.some(isLate) ? 'warn' : 'quiet'],
