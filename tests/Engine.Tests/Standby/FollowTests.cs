@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using System.Text;
 using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Introspection;
@@ -244,6 +245,24 @@ public sealed class FollowTests
         Assert.Equal(Ok, scene.Standby.Run("CLUSTER STANDBY RESET"));
         scene.Follow().Net.Run(11_000);
         Assert.InRange(long.Parse(scene.Source.Info(scene.Source[0], "standby_idle_ms", "changes")), 0, 1000);
+    }
+
+    [Fact]
+    public void A_connection_to_the_source_that_opens_and_times_out_during_a_long_script_is_given_up()
+    {
+        var scene = new TwoRegions(1, 2);
+        NetHost host = scene.Standby[1];
+        (NetClient tool, NetClient other) = (host.Connect(), host.Connect());
+        (host.InterruptsAtEachChance, host.PumpMs) = (true, 100);
+        host.Step(() =>
+        {
+            tool.Deliver(Encoding.ASCII.GetBytes($"CLUSTER STANDBY DESCRIBE {scene.Source.Address}\r\n"));
+            host.Node.EndBatch(scene.Net.Time);
+            host.Node.Tick(scene.Net.Time);
+            other.Deliver("EVAL_RO \"for i = 1, 60 do redis.call('PING') end\" 0\r\n"u8.ToArray());
+            host.Node.Tick(scene.Net.Time);
+        });
+        Assert.StartsWith("-NOSOURCE", scene.Standby.Read(tool), StringComparison.Ordinal);
     }
 
     [Fact]

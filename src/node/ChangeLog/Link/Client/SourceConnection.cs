@@ -69,6 +69,8 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
 
     void ILinkOwner.Opened(Link link)
     {
+        // A long script delays this report, and the connection may have timed out by then.
+        if (Stage == ConnectionStage.Closed) return;
         string user = node.Options.StandbyUser ?? "";
         if (_password is null && user.Length == 0)
         {
