@@ -36,8 +36,8 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         Definitions = new NodeCatalog(node, serving, Indexes);
         Cursors = new Cursors(node, _calls);
         Figures = new SearchFigures(node, Indexes);
-        Stored = new StoredIndexes(node, Definitions, Indexes);
         if (_calls is not null) (Cluster, Shards) = (new ClusterCatalog(this, _calls), new ShardQueries(this, _calls));
+        Stored = new StoredIndexes(node, Definitions, Cluster, Indexes);
         serving.Services.FirstDatabaseEmptied += Flush;
     }
 

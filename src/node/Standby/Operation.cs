@@ -10,6 +10,7 @@ using System.Linq;
 using Hexad.Calls;
 using Hexad.ChangeLog;
 using Hexad.ChangeRules;
+using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Serving;
@@ -59,7 +60,11 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
             {
                 Reader = view.Source?.Reader ?? 1 + node.SeededRandom.Below(uint.MaxValue),
             };
-            CheckAndSend(new Order(stamp == 0 ? OrderKind.Follow : OrderKind.FollowAfter, source, stamp), _ => End(static to => to.Ok()));
+            CheckAndSend(new Order(stamp == 0 ? OrderKind.Follow : OrderKind.FollowAfter, source, stamp), _ =>
+            {
+                if (stamp == 0) ResetEmptyPrimaries();
+                End(static reply => reply.Ok());
+            });
         });
     });
 
@@ -158,6 +163,13 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
             Unlink();
             then(description);
         });
+    }
+
+    // They get no orders, and would spread the marks of dropped indexes again. One that is down is not waited for.
+    private void ResetEmptyPrimaries()
+    {
+        foreach (ClusterNode empty in calls.Nodes.Where(static it => it is { IsPrimary: true, ServesSlots: false, IsMissing: false }))
+            calls.RequestFromNode(empty, new RpcRequest(Orders.ResetIndexesTopic, []), static _ => { });
     }
 
     private void Look(Action<StandbyView> then) => Send(new Order(OrderKind.Report), first =>

@@ -11,8 +11,9 @@ namespace Hexad.Standby;
 /// <summary>Checks and carries out orders at a primary. Each response leaves when what it reports is committed.</summary>
 internal sealed class Orders(
     NodeState node, ServingModule serving, StorageModule storage, ChangesModule changes, ShardStore store, SourceWrites writes,
-    FunctionCopy functions, Follower follower)
+    FunctionCopy functions, Follower follower, CallsModule calls)
 {
+    public const string ResetIndexesTopic = "standby.reset-indexes";
     public const string NoStandby = "NOTSTANDBY This cluster is no standby";
     public const string Incomplete = "INCOMPLETE The standby has yet to finish its first copy, and to catch up with it";
 
@@ -35,6 +36,19 @@ internal sealed class Orders(
             if (rules.ReportsCommitted) rpc.Respond(body);
             else rpc.RespondAtOnce(body);
         }
+    }
+
+    /// <summary>A primary without slots forgets the definitions of search. It gets those of the source from the shards.</summary>
+    public void ResetIndexes(IncomingRpc rpc)
+    {
+        if (calls.Myself is not { IsPrimary: true, ServesSlots: false } || node.IsLoading || serving.Pause.Scope != PauseScope.None)
+        {
+            rpc.Refuse();
+            return;
+        }
+
+        storage.Indexes.Reset();
+        rpc.Respond([]);
     }
 
     /// <summary>The log begins first: a successor that has only its mark is still stopped, and opens again.</summary>

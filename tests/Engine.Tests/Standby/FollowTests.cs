@@ -71,6 +71,22 @@ public sealed class FollowTests
         scene.AssertEqual();
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_flush_that_has_emptied_a_standby_drops_no_index_of_its_source(bool hasEmptyPrimary)
+    {
+        var scene = new TwoRegions(sourceShards: 1);
+        if (hasEmptyPrimary) scene.Standby.AddShard();
+        Assert.Equal(Ok, scene.Source.Run("FT.CREATE i SCHEMA t TEXT"));
+        scene.Source.Run("HSET a t word");
+        Assert.Equal(Ok, scene.Standby.Run("FT.CREATE i SCHEMA t TEXT"));
+        Assert.Equal(Ok, scene.Standby.Run("FLUSHALL"));
+        scene.Net.Run(300);
+        scene.Follow().Net.Run(3000);
+        Assert.StartsWith("*2\r\n:1\r\n", scene.Standby.Run("FT.SEARCH i word NOCONTENT"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Functions_and_indexes_reach_all_shards_also_a_new_one()
     {

@@ -106,6 +106,9 @@ internal sealed class ClusterCatalog
         }
     }
 
+    /// <summary>A flush of this cluster must not drop the older definitions that now come from another.</summary>
+    public void ForgetFlush() => _flush = null;
+
     /// <summary>Called several times a second while this node has a catalog.</summary>
     public void Tick()
     {

@@ -24,7 +24,7 @@ internal enum StoredPart
 }
 
 /// <summary>Definitions and indexes for snapshots and logs.</summary>
-internal sealed class StoredIndexes(NodeState node, NodeCatalog catalog, LiveIndexes indexes) : IStoredIndexes
+internal sealed class StoredIndexes(NodeState node, NodeCatalog catalog, ClusterCatalog? cluster, LiveIndexes indexes) : IStoredIndexes
 {
     public FeatureSet Needs => catalog.IsEmpty || !catalog.Current.HasDefinitions ? default
         : Features.Search.With(indexes.All.Any(static live => live.Entry.HasUnicodeWords) ? Features.UnicodeWords : default);
@@ -49,7 +49,11 @@ internal sealed class StoredIndexes(NodeState node, NodeCatalog catalog, LiveInd
         if (!catalog.IsEmpty) catalog.Replace(Catalog.Empty, []);
     }
 
-    public void Reset() => catalog.Reset();
+    public void Reset()
+    {
+        cluster?.ForgetFlush();
+        catalog.Reset();
+    }
 
     private static IEnumerable<SearchRecord> RecordsOf(Catalog definitions)
     {
