@@ -57,15 +57,18 @@ public sealed class StandbyPlanTests
         (int code, string output) = Run("lag", $"127.0.0.1:{standby.Port}");
         Assert.Equal(1, code);
         Assert.Matches("(?s)Lag: unknown.*cannot read from its source.*would lose what the source has written after", output);
+        Assert.Matches($"lost for good: .*promote 127.0.0.1:{standby.Port}", output);
         Assert.Equal(1, Run("promote", $"127.0.0.1:{standby.Port}").Code);
         Assert.DoesNotContain("PROMOTE", Orders(standby));
     }
 
-    [Fact]
-    public void A_promotion_warns_of_a_change_that_has_failed()
+    [Theory]
+    [InlineData("diverged", "differs from that of its source")]
+    [InlineData("disk", "Free or enlarge the disk first")]
+    public void A_promotion_warns_of_a_change_that_has_failed_and_of_a_full_disk(string cause, string warning)
     {
-        using ScriptedServer standby = Side("following", "", static _ => ":5\r\n", cause: "diverged");
-        Assert.Contains("differs from that of its source", Run("promote", $"127.0.0.1:{standby.Port}").Output, StringComparison.Ordinal);
+        using ScriptedServer standby = Side("following", "", static _ => ":5\r\n", cause);
+        Assert.Contains(warning, Run("promote", $"127.0.0.1:{standby.Port}").Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -33,7 +33,9 @@ public sealed class StandbyToolTests : RegionScene
         AwaitStep(standby);
         Assert.Equal("b", Call(standby, "GET", "order:1").Text);
         Assert.StartsWith("READONLY", Call(standby, "SET", "plain", "d").Text);
-        Assert.DoesNotContain("Delete", Follow(standby, source, "--cluster-replace"));
+        string again = Follow(standby, source, "--cluster-replace");
+        Assert.DoesNotContain("Delete", again);
+        Assert.Contains("its keys stay", again);
 
         string backup = Path.Combine(standby.Nodes[0].Folder, "backup");
         Assert.Contains("half of a transaction", standby.Succeed("backup", node, backup));

@@ -35,7 +35,9 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     /// <summary>The present era.</summary>
     public long AskForEra() =>
         InfoText.Field(Call("INFO", "changes").Text, "changes_stream")?.Split(':') is [_, var era] ? CNumber.Integer(era)
-        : throw new StreamRefusal($"The log of changes is off. To switch it on: {commands.Tool($"changes {Node.Host}:{Node.Port} on")}");
+        : throw new StreamRefusal(InfoText.Field(Call("INFO", "standby").Text, "standby_state") is "copying" or "following" or "stopped"
+            ? "This cluster is a standby, and has no log of changes until it is promoted. Back up its source"
+            : $"The log of changes is off. To switch it on: {commands.Tool($"changes {Node.Host}:{Node.Port} on")}");
 
     /// <summary>A position behind all writes that have been acknowledged.</summary>
     public StreamPosition AskForNow(long era)

@@ -43,6 +43,8 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
 
         if (status.IsStandby) log.Line($"{StandbyText.Lag(status)}\n{StandbyText.Loss(status)}");
         if (status.Cause == "diverged") log.Warn($"[WARNING] Its data differs from that of its source: {status.Detail}");
+        if (status.Cause == "disk")
+            log.Warn("[WARNING] A shard cannot write to its disk, and the promotion needs that. Free or enlarge the disk first.");
         log.Warn(status.LagMs is null
             ? "[WARNING] The source may be alive, and only cut off. Keep all clients away from it: it is not told, and accepts writes."
             : "[WARNING] The source still answers, and will go on accepting writes. To change the roles without loss: "

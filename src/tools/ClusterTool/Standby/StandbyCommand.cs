@@ -79,7 +79,11 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         bool isResumed = hasRead && (status.IsStandby || status.State == StandbyState.Mixed);
         // A shard that still accepts writes may have got keys, and then refuses to follow.
         bool mayBeStuck = status.NeedsNewCopy || status.IsWritable;
-        if (isResumed && !(mayBeStuck && request.Replace)) return new Plan([]);
+        if (isResumed && !(mayBeStuck && request.Replace))
+        {
+            if (request.Replace) log.Note($"*** {side} can go on following, so its keys stay. For a new copy, promote it first.");
+            return new Plan([]);
+        }
 
         long[] counts = [.. map.Masters.Select(KeyCount)];
         if (counts.Contains(-1) || GroupState.Of(map.Nodes[0]) is not { } own) return null;

@@ -40,20 +40,22 @@ public static class StandbyText
 
         bool isInStep = status is { State: StandbyState.Following, LagMs: < LagToleranceMs, NeedsOperator: false };
         if (!status.IsStandby || isInStep) return null;
-        (string why, string remedy) = Cause(status, commands.Tool($"standby {address} {status.Source}"), commands);
+        (string why, string remedy) = Cause(address, status, commands);
         return new Finding($"The standby {(status.NeedsOperator ? "has stopped" : "is behind")}: {why}"
             + (status.Detail.Length > 0 ? $" ({status.Detail.TrimEnd('.')})." : "."), Loss(status), remedy);
     }
 
-    private static (string Why, string Remedy) Cause(StandbyStatus status, string follow, CommandText commands)
+    private static (string Why, string Remedy) Cause(string address, StandbyStatus status, CommandText commands)
     {
+        string follow = commands.Tool($"standby {address} {status.Source}");
+        string ifLost = status.Stamp == 0 ? "" : $". If the source is lost for good: {commands.Tool($"promote {address}")}";
         string anew = "it may have the only copy of some writes, so make a backup of it first. Then delete its keys and copy again: "
             + $"{follow} {commands.Option("replace")}";
         return status.Cause switch
         {
             "copying" => ("its first copy has not ended", "wait"),
             "source-unreachable" => ("it cannot read from its source",
-                $"mend the network or the login. If the source has a new address, name that: {follow}"),
+                $"mend the network or the login. If the source has a new address, name that: {follow}{ifLost}"),
             "source-stalled" => ("a shard of the source has stopped, or has an open transaction", "run doctor on the source"),
             "other-shard" => ("one of its shards does not advance", "bring the nodes of that shard back"),
             "paused" => ("it moves slots", "wait"),
