@@ -115,7 +115,7 @@ internal sealed class BusEffects(
     {
         if (!_links.Remove(link, out BusLink? found)) return;
         found.IsClosed = true;
-        node.Host.Close(found.Link, CloseMode.Now);
+        found.Link.Close(node.Host, CloseMode.Now);
     }
 
     public void Send(long link, byte[] packet)

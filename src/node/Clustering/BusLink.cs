@@ -162,7 +162,7 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
     /// <summary>Closes the connection at once.</summary>
     public void Refuse()
     {
-        node.Host.Close(Link, CloseMode.Now);
+        Link.Close(node.Host, CloseMode.Now);
         Closed(Link, LinkFault.Other);
     }
 

@@ -265,7 +265,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     public void Accepted(Link link)
     {
         if (IsStarted) _effects.Accepted(link);
-        else _node.Host.Close(link, CloseMode.Now);
+        else link.Close(_node.Host, CloseMode.Now);
     }
 
     /// <summary>

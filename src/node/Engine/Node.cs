@@ -246,7 +246,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         else if (link.Kind == LinkKind.Client) Serving.Sessions.Accept(link);
         else if (link.Kind == LinkKind.BusInbound) Cluster!.Accepted(link);
         else if (link.Kind == LinkKind.Web) Web.Accept(link);
-        else State.Host.Close(link, CloseMode.Now);
+        else link.Close(State.Host, CloseMode.Now);
     }
 
     /// <inheritdoc/>

@@ -114,7 +114,7 @@ public sealed class MigrationConnection : ILinkOwner
         _isClosed = true;
         _migration = null;
         _keyMigrations.Forget(this);
-        _node.Host.Close(_link, CloseMode.Now);
+        _link.Close(_node.Host, CloseMode.Now);
     }
 
     void ILinkOwner.Opened(Link link)
@@ -162,7 +162,7 @@ public sealed class MigrationConnection : ILinkOwner
 
     private void Fail(LinkFault fault)
     {
-        _node.Host.Close(_link, CloseMode.Now);
+        _link.Close(_node.Host, CloseMode.Now);
         Gone(fault);
     }
 

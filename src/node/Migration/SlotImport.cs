@@ -156,7 +156,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     {
         _fault ??= "";
         _slotMigrations.ArrivingValues.DropAll(_session);
-        _node.Host.Close(_link, CloseMode.Now);
+        _link.Close(_node.Host, CloseMode.Now);
     }
 
     /// <inheritdoc/>

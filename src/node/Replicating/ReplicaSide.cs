@@ -587,7 +587,7 @@ public sealed class ReplicaSide : ILinkOwner
         Link? link = _link;
         _link = null;
         _commands.Detach();
-        if (link is not null) _node.Host.Close(link, CloseMode.Now);
+        link?.Close(_node.Host, CloseMode.Now);
     }
 
     internal void SetStale() => _node.Set(NodeConditions.Stale, Stage != FollowStage.None && !IsLinkUp && !Options.ReplicaServeStaleData);

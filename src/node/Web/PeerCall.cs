@@ -60,7 +60,7 @@ internal sealed class PeerCall : ILinkOwner
     /// <summary>Closes the connection. A question that is open gets this error.</summary>
     public void Fail(string error)
     {
-        if (!IsClosed) _node.Host.Close(_link, CloseMode.Now);
+        if (!IsClosed) _link.Close(_node.Host, CloseMode.Now);
         End(error);
     }
 

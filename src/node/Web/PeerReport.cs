@@ -86,7 +86,7 @@ public sealed class PeerReport : ILinkOwner, IPeerReport
         if (IsClosed) return;
         IsClosed = true;
         _input.Release();
-        _node.Host.Close(_link, CloseMode.Now);
+        _link.Close(_node.Host, CloseMode.Now);
     }
 
     void ILinkOwner.Opened(Link link)

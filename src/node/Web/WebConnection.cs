@@ -51,7 +51,7 @@ public sealed class WebConnection(NodeState node, ServingModule serving, WebModu
     public void Close(CloseMode mode)
     {
         Forget();
-        node.Host.Close(link, mode);
+        link.Close(node.Host, mode);
     }
 
     private void Forget()

@@ -126,7 +126,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     {
         if (IsClosed) return;
         Invariant.That(link is not null);
-        node.Host.Close(link, CloseMode.Now);
+        link.Close(node.Host, CloseMode.Now);
         End(reason);
     }
 

@@ -137,7 +137,7 @@ public sealed class LongScripts(NodeState node, ServingModule serving)
         if (--_keptByKey[kept.Key] == 0) _keptByKey.Remove(kept.Key);
         if (kept.ReadsAgain) ((Link)kept.Key).SetReading(node.Host, ReadingStop.Script, true);
         // A node that has abandoned a script only finishes its files.
-        if (!serving.Atomic.IsAbandoned || kept.Key is Worker) kept.Take();
+        if (serving.Atomic.IsAbandoned ? kept.Key is Worker : kept.Key is not Link { IsClosed: true }) kept.Take();
         if (kept.Key == signalKey && !HasEffects) serving.Atomic.Settled();
     }
 

@@ -147,6 +147,18 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>The file descriptor of the socket, for CLIENT LIST; -1 if there is none.</summary>
     public int Descriptor { get; set; } = -1;
 
+    /// <summary>Whether the node has closed it.</summary>
+    internal bool IsClosed { get; private set; }
+
+    /// <summary>Closes the connection. Its owner gets no further report, not even one that a long script has delayed.</summary>
+    public void Close(IHost host, CloseMode mode)
+    {
+        IsClosed = true;
+#pragma warning disable RS0030 // The one call.
+        host.Close(this, mode);
+#pragma warning restore RS0030
+    }
+
     /// <summary>
     /// The peer relays a client: the link has that one's address and names from now on, and is local only if both are.
     /// </summary>

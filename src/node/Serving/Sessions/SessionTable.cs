@@ -124,7 +124,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         link.Output.Write("-ERR max number of clients reached\r\n"u8);
         link.Owner = Gone.Instance;
         serving.Commit.SendReply(link);
-        node.Host.Close(link, CloseMode.AfterFlush);
+        link.Close(node.Host, CloseMode.AfterFlush);
     }
 
     /// <summary>Makes the session of a client that has connected.</summary>
@@ -167,7 +167,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
 
         if (mode == CloseMode.AfterFlush) serving.Commit.SendReply(session.Link);
         if (session.Link.Carrier is { } carrier) carrier.Closed(mode);
-        else node.Host.Close(session.Link, mode);
+        else session.Link.Close(node.Host, mode);
     }
 
     /// <summary>The link of a session is gone.</summary>

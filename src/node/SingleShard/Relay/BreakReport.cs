@@ -11,7 +11,7 @@ internal sealed class BreakReport(NodeState node, ServingModule serving, Preambl
     {
         link.Output.Write(report.ToBytes());
         serving.Commit.SendIndependent(link);
-        node.Host.Close(link, CloseMode.AfterFlush);
+        link.Close(node.Host, CloseMode.AfterFlush);
     }
 
     public void Received(Link link, ReadOnlySpan<byte> bytes) { }

@@ -89,8 +89,8 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
 
         bool wasRelaying = _stage == Stage.Relaying;
         End();
-        if (link != client) node.Host.Close(client, CloseMode.AfterFlush);
-        else if (_upstream is not null) node.Host.Close(_upstream, wasRelaying ? CloseMode.AfterFlush : CloseMode.Now);
+        if (link != client) client.Close(node.Host, CloseMode.AfterFlush);
+        else _upstream?.Close(node.Host, wasRelaying ? CloseMode.AfterFlush : CloseMode.Now);
         if (wasRelaying && link == client && (fault != LinkFault.ClosedByPeer || !client.Output.IsEmpty)) ReportBreak();
     }
 
@@ -114,8 +114,8 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         if (_stage == Stage.Waiting) Continue();
         if (_stage != Stage.Relaying || port.Target == _primary) return;
         End();
-        node.Host.Close(_upstream!, CloseMode.Now);
-        node.Host.Close(client, CloseMode.AfterFlush);
+        _upstream!.Close(node.Host, CloseMode.Now);
+        client.Close(node.Host, CloseMode.AfterFlush);
     }
 
     public void Refuse(string error)
@@ -123,7 +123,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         if (_stage == Stage.Connecting) GiveUpAttempt();
         End();
         Send(client, Encoding.ASCII.GetBytes($"-{error}\r\n"));
-        node.Host.Close(client, CloseMode.AfterFlush);
+        client.Close(node.Host, CloseMode.AfterFlush);
     }
 
     private Link Other(Link link) => link == client ? _upstream! : client;
@@ -162,7 +162,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         else if (preamble.IsBroken)
         {
             End();
-            node.Host.Close(client, CloseMode.Now);
+            client.Close(node.Host, CloseMode.Now);
             port.Redelivery.Broken(new RelayedClient(relay, preamble.Token, preamble.Client));
         }
         else
@@ -210,7 +210,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
 
     private void GiveUpAttempt()
     {
-        node.Host.Close(_upstream!, CloseMode.Now);
+        _upstream!.Close(node.Host, CloseMode.Now);
         (_stage, _upstream) = (Stage.Waiting, null);
     }
 

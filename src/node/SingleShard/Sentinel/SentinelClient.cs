@@ -104,7 +104,7 @@ internal sealed class SentinelClient(
     {
         Forget();
         if (mode == CloseMode.AfterFlush) serving.Commit.Send(link);
-        node.Host.Close(link, mode);
+        link.Close(node.Host, mode);
     }
 
     public void Subscribe(string kind, string[] names, bool arePatterns)

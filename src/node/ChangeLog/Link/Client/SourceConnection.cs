@@ -63,14 +63,12 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
 
     public void Close()
     {
-        if (_link is not null) node.Host.Close(_link, CloseMode.Now);
+        _link?.Close(node.Host, CloseMode.Now);
         (Stage, _link, _reply, _password) = (ConnectionStage.Closed, null, null, null);
     }
 
     void ILinkOwner.Opened(Link link)
     {
-        // A long script delays this report, and the connection may have timed out by then.
-        if (Stage == ConnectionStage.Closed) return;
         string user = node.Options.StandbyUser ?? "";
         if (_password is null && user.Length == 0)
         {
