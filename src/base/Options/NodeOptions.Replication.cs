@@ -109,8 +109,8 @@ public sealed partial class NodeOptions
     public partial string AssumedReplicaVersion { get; set; }
 
     [Option("repl-assumed-features", "", Live = true,
-        Help = "Hexad only. Features that replicas with Redis or Valkey have through modules, with commas: json, sketches, vector-sets. "
-            + "Redis 8 is taken to have all three.")]
+        Help = "Hexad only. Features that replicas with Redis or Valkey have through modules, with commas: json, sketches, vector-sets, "
+            + "time-series, search. Redis 8 is taken to have them, but time-series only from 8.6.")]
     public partial string AssumedReplicaFeatures { get; set; }
 
     [Option("redis-version", Core.Versions.Redis, Check = OptionCheck.RedisVersion,
