@@ -1,4 +1,5 @@
 using System;
+using Hexad.Core;
 using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -48,6 +49,19 @@ public sealed class FileLoad
 
     /// <summary>Begins.</summary>
     public void Start() => ReadOn();
+
+    /// <summary>Its progress, as lines of INFO persistence.</summary>
+    public void AddInfo(InfoText text, UnixMs now, long elapsedMs)
+    {
+        long loaded = Load.LoadedBytes;
+        double part = TotalBytes == 0 ? 0 : (double)loaded / TotalBytes;
+        text.Line("loading_start_time", (now.Value - elapsedMs) / 1000);
+        text.Line("loading_total_bytes", TotalBytes);
+        text.Line("loading_rdb_used_mem", Load.Decoder.Facts.UsedMemoryBytes);
+        text.Line("loading_loaded_bytes", loaded);
+        text.Fraction("loading_loaded_perc", part * 100);
+        text.Line("loading_eta_seconds", loaded == 0 ? 1 : (long)(elapsedMs / 1000.0 * (1 - part) / part));
+    }
 
     private void ReadOn()
     {

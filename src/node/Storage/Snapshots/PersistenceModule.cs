@@ -470,21 +470,7 @@ public sealed class PersistenceModule : IModule
         text.Line("rdb_last_load_keys_expired", _lastLoad.Expired);
         text.Line("rdb_last_load_keys_loaded", _lastLoad.Loaded);
         _storage.Aof.AddInfo(text);
-        if (_loading is { } file) WriteLoading(text, file);
-    }
-
-    private void WriteLoading(InfoText text, FileLoad file)
-    {
-        long total = file.TotalBytes;
-        long loaded = file.Load.LoadedBytes;
-        long elapsedMs = _node.Now.Monotonic - _loadStartedAt;
-        double part = total == 0 ? 0 : (double)loaded / total;
-        text.Line("loading_start_time", (_node.Now.Wall.Value - elapsedMs) / 1000);
-        text.Line("loading_total_bytes", total);
-        text.Line("loading_rdb_used_mem", file.Load.Decoder.Facts.UsedMemoryBytes);
-        text.Line("loading_loaded_bytes", loaded);
-        text.Fraction("loading_loaded_perc", part * 100);
-        text.Line("loading_eta_seconds", loaded == 0 ? 1 : (long)(elapsedMs / 1000.0 * (1 - part) / part));
+        _loading?.AddInfo(text, _node.Now.Wall, _node.Now.Monotonic - _loadStartedAt);
     }
 
     /// <summary>The form of files and of what DUMP gives, as the options have it.</summary>
