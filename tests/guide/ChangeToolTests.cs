@@ -24,6 +24,7 @@ public sealed class ChangeToolTests : TransferScene
         Assert.Contains("needs durable shards", Tool("changes", first, "on").ToString());
         Assert.Contains("The log of changes is off", Changes(nodes[0], "--since", "1h").ToString());
         Succeed("durability", first, "on");
+        Succeed("key-groups", first, "add", "user=user:");
         Assert.Contains("SWAPDB", Succeed("changes", first, "on", "--cluster-max-size", "2gb"));
         string stream = StreamOf(nodes[1]);
         Assert.Contains(stream, Succeed("changes", first, "on", "--cluster-max-age", "90m"));
@@ -40,6 +41,7 @@ public sealed class ChangeToolTests : TransferScene
 
         Succeed("changes", first, "purge", $"{long.Parse($"{lines[1].GetProperty("id")}".Split('-')[0]) + 1}");
         Assert.Empty(Lines(Changes(nodes[0], "--since", "oldest")));
+        AssertFlushesAreShown(nodes);
         Assert.Contains("No continuous backup reads", Tool("doctor", first).Output);
         nodes[0].Ask("XREAD", "STREAMS", stream, "1-1");
         Patience.Until(() => Tool("doctor", first).Output.Contains("Readers that need changes", StringComparison.Ordinal), "it warns");
@@ -107,6 +109,17 @@ public sealed class ChangeToolTests : TransferScene
                 last = newest.Id;
             }
         }
+    }
+
+    // Slot 0 is not among the flushed ones at first, and a group has given the key another slot.
+    private static void AssertFlushesAreShown(ServerProcess[] nodes)
+    {
+        IEnumerable<string> Slots(string pattern) =>
+            Lines(Changes(nodes[0], "--since", "oldest", "--pattern", pattern)).Select(static line => $"{line.GetProperty("slot")}");
+        Call([nodes[2]], 0, "FLUSHALL");
+        Assert.Equal(["10923"], Slots("user:*"));
+        foreach (ServerProcess node in nodes[..2]) Call([node], 0, "FLUSHALL");
+        Assert.Equal([$"{Call(nodes, 0, "CLUSTER", "KEYSLOT", "user:1").Integer}"], Slots("user:1"));
     }
 
     private static string StreamOf(ServerProcess node)

@@ -14,6 +14,9 @@ public sealed class ChangesMode(Connection connection, CliOptions options, ToolC
     private const int RetryMs = 200;
 
     private readonly ReplyFormatter _formatter = new(options.ElementDelimiter, options.ReplyDelimiter);
+    private readonly HashSet<(string Command, string Database)> _flushes = [];
+    private long _flushStamp;
+    private long? _keySlot;
 
     /// <summary>Returns the exit code.</summary>
     public int Run()
@@ -23,6 +26,10 @@ public sealed class ChangesMode(Connection connection, CliOptions options, ToolC
         if (info.IsError) return Fail(info.Text);
         if (InfoText.Field(info.Text, "changes_stream") is not { } stream)
             return Fail("The log of changes is off. To switch it on: hexad cli --cluster changes HOST:PORT on");
+
+        // The node knows the key groups.
+        if (options.Pattern is { } key && Glob.LiteralLength(key) == key.Length
+            && connection.Call(["CLUSTER"u8.ToArray(), "KEYSLOT"u8.ToArray(), key]) is { IsError: false } slot) _keySlot = slot.Integer;
 
         // A cluster that is written to has no end, so a look back ends with the first stamp after its start.
         string end = options.Since is null ? "" : Read(stream, "$") is [.., var now] ? now.Elements[0].Text : "";
@@ -68,15 +75,20 @@ public sealed class ChangesMode(Connection connection, CliOptions options, ToolC
         }
     }
 
-    // A flush deletes keys of any pattern. Of its entries for all slots, one is enough: that of the key, or the first.
+    // A flush deletes keys of any pattern. Of its entries for all slots, one is enough: that of the key, or the first of each stamp,
+    // since each shard is flushed by itself.
     private bool IsWanted(Reply entry)
     {
         (string Name, Reply Value)[] fields = [.. FieldsOf(entry)];
         if (fields[0].Value.Text == "progress") return false;
         if (options.Pattern is not { } pattern) return true;
         if (!fields[2].Value.StartsWith("flush"u8)) return fields.Any(field => IsKey(field) && Glob.Matches(pattern, field.Value.Bytes));
-        int slot = Glob.LiteralLength(pattern) == pattern.Length ? SlotIndex.Of(pattern).Value : 0;
-        return fields is not [.., ("slot", var flushed)] || flushed.Text == $"{slot}";
+        if (fields is not [.., ("slot", var flushed)]) return true;
+        if (_keySlot is { } slot) return flushed.Text == $"{slot}";
+        long stamp = StampOf(entry.Elements[0].Text);
+        if (stamp != _flushStamp) _flushes.Clear();
+        _flushStamp = stamp;
+        return _flushes.Add((fields[2].Value.Text, fields[1].Value.Text));
     }
 
     private void Print(Reply entry)
