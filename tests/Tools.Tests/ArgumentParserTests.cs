@@ -56,6 +56,7 @@ public sealed class ArgumentParserTests
     [InlineData("Options -2 and -3 are mutually exclusive.\n", "-2", "-3")]
     [InlineData("Options -c and -s are mutually exclusive.\n", "-c", "-s", "/tmp/x")]
     [InlineData("Options -x and -X are mutually exclusive.\n", "-x", "-X", "t")]
+    [InlineData("The keys of a restore are chosen with --cluster-pattern.\n", "--cluster", "restore", "h:1", "backup", "--pattern", "a*")]
     [InlineData("Invalid URI scheme\n", "-u", "http://x")]
     public void Options_that_exclude_each_other_are_refused(string message, params string[] arguments)
     {

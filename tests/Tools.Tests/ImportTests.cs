@@ -80,6 +80,13 @@ public sealed class ImportTests : IDisposable
         Assert.Contains("RESTORE a 0 OK REPLACE", _node.Server.Asked);
     }
 
+    [Fact]
+    public void An_import_with_a_pattern_moves_no_key()
+    {
+        Assert.Equal(1, Import("--yes", "--pattern", "a*").Code);
+        Assert.Empty(_source.Asked);
+    }
+
     private (int Code, string Output) Import(params string[] options) =>
         ScriptedCluster.Run(TribArguments.Parse(["import", .. options, _node.Address, "--from", $"127.0.0.1:{_source.Port}"],
             name => name == "XDG_STATE_HOME" ? _state : null, out _)!);

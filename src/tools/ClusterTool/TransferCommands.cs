@@ -86,10 +86,10 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             return null;
         }
 
-        if (request is { OnlySlots: not null } or { OnlyMissing: true } or { OnlyDefinitions: true })
+        if (request is { Pattern: not null } or { OnlySlots: not null } or { OnlyMissing: true } or { OnlyDefinitions: true })
         {
-            log.Refuse($"[ERR] {log.Option("only-slots")}, {log.Option("only-missing")} and {log.Option("only-definitions")} are options "
-                + "of restore.");
+            log.Refuse($"[ERR] {log.Option("pattern")}, {log.Option("only-slots")}, {log.Option("only-missing")} and "
+                + $"{log.Option("only-definitions")} are options of restore.");
             return null;
         }
 
