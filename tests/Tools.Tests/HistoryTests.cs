@@ -87,6 +87,23 @@ public sealed class HistoryTests : IDisposable
     }
 
     [Fact]
+    public void Files_of_others_make_no_continuous_backup_and_are_not_deleted()
+    {
+        string dated = Path.Combine(_folder.Root, "snapshot-20260301"), notes = Path.Combine(_folder.Root, "history.txt");
+        Directory.CreateDirectory(dated);
+        File.WriteAllText(notes, "Moved to the new disk.");
+        Assert.False(_folder.Exists);
+        Assert.Throws<InvalidDataException>(() => new HistoryWriter(_folder));
+        Directory.Delete(dated);
+        File.Delete(notes);
+        new HistoryWriter(_folder).Dispose();
+        Assert.True(_folder.Exists);
+        Directory.CreateDirectory(dated);
+        Begin().Dispose();
+        Assert.True(Directory.Exists(dated));
+    }
+
+    [Fact]
     public void The_index_may_get_other_line_ends_but_no_other_content()
     {
         Begin().Dispose();

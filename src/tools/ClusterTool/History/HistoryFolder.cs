@@ -21,17 +21,31 @@ public sealed partial class HistoryFolder(string path)
     /// <summary>The directory.</summary>
     public string Root => path;
 
-    /// <summary>Whether this is such a directory, whole or not.</summary>
-    public bool Exists => File.Exists(IndexFile) || Parts.Any();
+    /// <summary>Whether this is such a directory, whole or not. Others may have a history.txt or a snapshot-20260301, too.</summary>
+    public bool Exists => Parts.Any() || BeginsAsIndex();
+
+    /// <summary>Whether it has no name that a writer would replace or delete.</summary>
+    internal bool IsUnused => !File.Exists(IndexFile) && !Named.Any();
 
     internal string IndexFile { get; } = Path.Combine(path, "history.txt");
 
     internal string Draft { get; } = Path.Combine(path, "snapshot.new");
 
-    /// <summary>The paths of its segments and snapshots.</summary>
-    internal IEnumerable<string> Parts => !Directory.Exists(path) ? []
+    /// <summary>The paths of its segments and snapshots. No snapshot has a greater number than the last segment.</summary>
+    internal IEnumerable<string> Parts
+    {
+        get
+        {
+            (string Path, long Number)[] named = [.. Named];
+            long? last = named.Where(static it => Path.HasExtension(it.Path)).Max(static it => (long?)it.Number);
+            return named.Where(it => it.Number <= last).Select(static it => it.Path);
+        }
+    }
+
+    private IEnumerable<(string Path, long Number)> Named => !Directory.Exists(path) ? []
         : Directory.EnumerateFileSystemEntries(path, "*", new EnumerationOptions())
-            .Where(static part => PartName().IsMatch(Path.GetFileName(part)));
+            .Select(static part => (Path: part, Name: PartName().Match(Path.GetFileName(part))))
+            .Where(static it => it.Name.Success).Select(static it => (it.Path, CNumber.Integer(it.Name.Groups["number"].Value)));
 
     /// <summary>Whether an exception is about files, and no bug.</summary>
     internal static bool IsFault(Exception e) => e is IOException or InvalidDataException or UnauthorizedAccessException;
@@ -102,6 +116,20 @@ public sealed partial class HistoryFolder(string path)
             + $"{SegmentOf(later)} is not the file that was written.");
     }
 
-    [GeneratedRegex(@"^(changes-\d{8,}\.bin|snapshot-\d{8,})$")]
+    private bool BeginsAsIndex()
+    {
+        try
+        {
+            return File.Exists(IndexFile)
+                && File.ReadLines(IndexFile).FirstOrDefault("").StartsWith(HistoryIndex.Format, StringComparison.Ordinal);
+        }
+        catch (Exception e) when (IsFault(e))
+        {
+            // ReadIndex names the reason.
+            return true;
+        }
+    }
+
+    [GeneratedRegex(@"^(changes-(?<number>[0-9]{8,18})\.bin|snapshot-(?<number>[0-9]{8,18}))$")]
     private static partial Regex PartName();
 }

@@ -40,7 +40,7 @@ public sealed record HistorySpan(long Era, HistoryPlace End, IReadOnlyList<Histo
 /// <summary>The spans of a continuous backup, the oldest first.</summary>
 public sealed record HistoryIndex(IReadOnlyList<HistorySpan> Spans)
 {
-    private const string Format = "hexad-history", Version = "1";
+    internal const string Format = "hexad-history", Version = "1";
 
     /// <summary>Those that cover a time.</summary>
     public IEnumerable<HistorySpan> Covering => Spans.Where(static span => span.First <= span.Last);

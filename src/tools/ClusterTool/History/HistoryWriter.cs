@@ -26,8 +26,8 @@ public sealed class HistoryWriter : IDisposable
     public HistoryWriter(HistoryFolder folder)
     {
         _folder = folder;
-        if (folder.Exists) _stored = folder.ReadIndex();
-        else Store(_stored = new HistoryIndex([]));
+        if (folder.IsUnused) Store(_stored = new HistoryIndex([]));
+        else _stored = folder.ReadIndex();
         Sweep();
     }
 
