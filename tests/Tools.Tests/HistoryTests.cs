@@ -168,6 +168,27 @@ public sealed class HistoryTests : IDisposable
             Flush.In(changes).Select(static flush => ((int)flush.Stamp, flush.Database, flush.Slots.Count)));
     }
 
+    [Fact]
+    public void A_damaged_span_hides_no_later_flush_and_is_not_passed_over_for_an_earlier_one()
+    {
+        using HistoryWriter writer = Begin();
+        writer.Append([Flushed(11, 1)], StreamPosition.EndOf(11));
+        writer.EndSpan();
+        writer.BeginSpan(era: 7, StreamPosition.EndOf(20));
+        Snapshot(writer, 20);
+        writer.Append([Flushed(21, 1)], StreamPosition.EndOf(21));
+        writer.Commit();
+        List<string> faults = [];
+        long[] Flushes() => [.. Flush.Latest(_folder, writer.Index, count: 10, faults.Add).Select(static flush => flush.Stamp)];
+        Assert.Equal([21, 11], Flushes());
+        File.Move(_folder.SegmentOf(1), _folder.SegmentOf(3));
+        Assert.Equal([21], Flushes());
+        Assert.Equal([$"{_folder.SegmentOf(1)} is missing."], faults);
+        File.Move(_folder.SegmentOf(3), _folder.SegmentOf(1));
+        File.Delete(_folder.SegmentOf(2));
+        Assert.Throws<InvalidDataException>(Flushes);
+    }
+
     private static StoredChange Write(long stamp, int slot, string name) =>
         new(stamp, slot, 0, ChangeKind.Write, StoredChange.Encode(Encoding.ASCII.GetBytes(name)));
 

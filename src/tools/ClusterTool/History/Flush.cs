@@ -1,4 +1,6 @@
+using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using Hexad.Wire.Bus;
 
@@ -14,6 +16,24 @@ public sealed record Flush(long Stamp, int? Database, SlotSet Slots)
     public const int MaxGapMs = 60_000;
 
     private const int MaxPartCount = 4096;
+
+    /// <summary>The latest flushes in a backup, the newest first. The list ends before a damaged span, whose fault is reported.</summary>
+    /// <exception cref="InvalidDataException">The last flush may be in such a span.</exception>
+    public static List<Flush> Latest(HistoryFolder history, HistoryIndex index, int count, Action<string> report)
+    {
+        List<Flush> flushes = [];
+        try
+        {
+            foreach (HistorySpan span in index.Spans.Reverse().TakeWhile(_ => flushes.Count < count))
+                flushes.AddRange(In(history.Read(span, span.Snapshots[0].Start, long.MaxValue, wantsOnlyFlushes: true)));
+        }
+        catch (InvalidDataException e) when (flushes.Count > 0)
+        {
+            report(e.Message);
+        }
+
+        return [.. flushes.Take(count)];
+    }
 
     /// <summary>The latest flushes among changes, the newest first.</summary>
     public static List<Flush> In(IEnumerable<StoredChange> changes)

@@ -58,8 +58,8 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
 
     private Flush LastFlush(HistoryIndex index)
     {
-        List<Flush> flushes = [.. index.Spans.Reverse().SelectMany(span =>
-            Flush.In(history.Read(span, span.Snapshots[0].Start, long.MaxValue, wantsOnlyFlushes: true))).Take(ListedFlushCount)];
+        List<Flush> flushes = Flush.Latest(
+            history, index, ListedFlushCount, fault => log.Warn($"*** Earlier flushes cannot be listed: {fault}"));
         if (flushes.Count == 0) throw Uncovered(index, "The backup has no flush.");
         log.Line($"The last flushes, each with the position that {log.Option("until")} takes to stop before it:");
         foreach ((long stamp, int? database, var slots) in Enumerable.Reverse(flushes))
