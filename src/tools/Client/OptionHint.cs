@@ -15,7 +15,7 @@ public static class OptionHint
         string[] words = help.Split([' ', '\n', ',', '[', ']', '|'], StringSplitOptions.RemoveEmptyEntries);
         // People forget that options of cluster commands begin with --cluster.
         string cluster = "--cluster-" + typed.TrimStart('-');
-        string? question = words.Contains(cluster)
+        string? question = words.Contains(cluster) && !words.Contains(typed)
             ? $"Did you mean '{cluster}'?"
             : Misspelling.Question(typed, words.Where(w => w.StartsWith("--", StringComparison.Ordinal)));
         return question is null ? "" : question + "\n";
