@@ -9,21 +9,20 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Calls;
 using Hexad.ChangeRules;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Keyspace;
 using Hexad.Migration;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
-using Hexad.Storage;
 using Hexad.Structures;
 using Hexad.Wire;
 using Hexad.Wire.Resp;
 
 namespace Hexad.ChangeLog;
 
-internal sealed class CopyExport(
-    NodeState node, ServingModule serving, StorageModule storage, CopyExports exports, ShardLog log, CopyRequest first) : IDisposable
+internal sealed class CopyExport(NodeState node, ServingModule serving, CopyExports exports, ShardLog log, CopyRequest first) : IDisposable
 {
     /// <summary>After this time, a request gets the pieces that there are, if any.</summary>
     public const int PatienceMs = 500;
@@ -34,7 +33,7 @@ internal sealed class CopyExport(
     private const long WindowBytes = 8L << 20;
     private const int MaxEncoding = 16;
 
-    private readonly ExportedValues _values = new(storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu, new PartSizes(), default);
+    private readonly ExportedValues _values = new(RdbForm.Newest, node.Databases.Eviction.IsLfu, new PartSizes(), default);
     private readonly CommandEncoder _commands = new();
     private readonly Stack<SnapshotPage> _spare = [];
     private readonly List<byte[]> _ready = [];

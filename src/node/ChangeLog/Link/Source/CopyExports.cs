@@ -130,7 +130,7 @@ internal sealed class CopyExports
                 return;
             }
 
-            _open.Add(request.Id, export = new CopyExport(_node, _serving, _storage, this, log, request));
+            _open.Add(request.Id, export = new CopyExport(_node, _serving, this, log, request));
         }
 
         export.Take(rpc, request.Token);
