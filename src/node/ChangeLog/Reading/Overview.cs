@@ -97,7 +97,12 @@ internal sealed class Overview
         Reader? standby = SlowestStandby(readers);
         AddSlowest("standby", standby);
         if (standby is not null)
-            text.Line("changes_standby_lag_bytes", readers.Where(it => it.Name == standby.Name).Sum(static it => it.BytesBehind));
+        {
+            Reader[] shards = Array.FindAll(readers, it => (it.Kind, it.Name) == (standby.Kind, standby.Name));
+            text.Line("changes_standby_lag_bytes", shards.Sum(static it => it.BytesBehind));
+            text.Line("changes_standby_slots", shards.Sum(static it => it.Slots.ToSet().Count));
+        }
+
         List<string> warnings = [];
         if (readers is [var slowest, ..] && slowest.Position < safe) warnings.Add("reader-at-risk");
         if (backup is null || IdleOf(backup) > BackupIdleMs) warnings.Add("no-backup");

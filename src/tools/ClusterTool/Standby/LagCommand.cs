@@ -34,11 +34,20 @@ public sealed class LagCommand(ClusterRequest request, ClusterLog log)
     public static Finding? Trouble(string changes, CommandText commands)
     {
         long idleMs = InfoText.Number(changes, "changes_standby_idle_ms"), lagMs = InfoText.Number(changes, "changes_standby_lag_ms");
+        if (idleMs < SilenceMs && UnreadSlots(changes) is > 0 and var unread)
+        {
+            return new Finding($"The standby reads no changes of {unread} slots, as during its first copy.",
+                "It may not be ready for a promotion.", $"it knows the cause: {commands.Tool("lag STANDBY-NODE")}");
+        }
+
         return idleMs < SilenceMs && lagMs < StandbyText.LagToleranceMs ? null : new Finding(
             idleMs < SilenceMs ? $"The standby is {lagMs / 1000} s behind."
                 : $"The standby has not asked for changes for {idleMs / 1000} s.",
             "A disaster would lose what has been written since.", $"it knows the cause: {commands.Tool("lag STANDBY-NODE")}");
     }
+
+    private static long UnreadSlots(string changes) =>
+        InfoText.Field(changes, "changes_standby_slots") is { } slots ? Layout.SlotCount - CNumber.Integer(slots) : 0;
 
     private bool OfSource(string changes)
     {
@@ -48,8 +57,9 @@ public sealed class LagCommand(ClusterRequest request, ClusterLog log)
             return false;
         }
 
-        long stamp = InfoText.Number(changes, "changes_standby_position");
-        bool isKnown = InfoText.Number(changes, "changes_standby_idle_ms") < SilenceMs;
+        bool hasAll = UnreadSlots(changes) == 0;
+        long stamp = hasAll ? InfoText.Number(changes, "changes_standby_position") : 0;
+        bool isKnown = hasAll && InfoText.Number(changes, "changes_standby_idle_ms") < SilenceMs;
         var seen = new StandbyStatus(StandbyState.None, IsWritable: true)
         {
             Stamp = stamp,
