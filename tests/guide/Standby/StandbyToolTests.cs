@@ -56,7 +56,7 @@ public sealed class StandbyToolTests : RegionScene
         added.Kill();
 
         standby.Succeed("promote", node);
-        Assert.Contains("It was promoted", standby.Succeed(scale));
+        Assert.Contains("It was a standby", standby.Succeed(scale));
         Call(standby, "FLUSHALL");
         standby.Succeed("restore", node, backup);
         Assert.Equal(["a", "b", "c"], Call(standby, "MGET", "cart:1", "order:1", "plain").Elements.Select(static value => value.Text));

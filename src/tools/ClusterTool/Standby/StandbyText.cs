@@ -15,7 +15,7 @@ public static class StandbyText
     public static string Role(string address, StandbyStatus status) => status.State switch
     {
         StandbyState.None => $"{address} accepts writes.",
-        StandbyState.Promoted => $"{address} accepts writes. It was promoted with the data of {TimeText.Of(status.Stamp)}.",
+        StandbyState.Promoted => $"{address} accepts writes. It was a standby until {TimeText.Of(status.Stamp)}.",
         StandbyState.Copying =>
             $"{address} is a standby of {status.Source}, and has copied {status.CopiedSlots} of {Layout.SlotCount} slots.",
         StandbyState.Following or StandbyState.Stopped => $"{address} is a standby of {status.Source}, and refuses writes.",
@@ -41,8 +41,10 @@ public static class StandbyText
         bool isInStep = status is { State: StandbyState.Following, LagMs: < LagToleranceMs, NeedsOperator: false };
         if (!status.IsStandby || isInStep) return null;
         (string why, string remedy) = Cause(address, status, commands);
+        // After its first sentence, the node's text has the same advice in other words.
+        string detail = status.NeedsNewCopy ? status.Detail.Split(". ")[0] : status.Detail;
         return new Finding($"The standby {(status.NeedsOperator ? "has stopped" : "is behind")}: {why}"
-            + (status.Detail.Length > 0 ? $" ({status.Detail.TrimEnd('.')})." : "."), Loss(status), remedy);
+            + (detail.Length > 0 ? $" ({detail.TrimEnd('.')})." : "."), Loss(status), remedy);
     }
 
     private static (string Why, string Remedy) Cause(string address, StandbyStatus status, CommandText commands)
