@@ -91,6 +91,33 @@ public sealed class StandbyPlanTests
         Assert.True(node.Server.Asked.Contains("FLUSHALL ASYNC"), output);
     }
 
+    [Fact]
+    public void Replace_does_not_open_a_standby_for_writes()
+    {
+        static string Map(params string[] words) => $"*{words.Length}\r\n{string.Concat(words.Select(Word))}";
+        static string Word(string word) => word is [':', ..] ? word + "\r\n" : Bulk(word);
+        var node = new ScriptedNode('a', "0-16383");
+        using var cluster = new ScriptedCluster(node);
+        foreach (string section in (string[])["durability", "standby", "keyspace"])
+            node.Replies[$"INFO {section}"] = Bulk("durability_mode:on\r\nstandby_state:following\r\ndb0:keys=1,expires=0\r\n");
+        node.Replies["CLUSTER STANDBY STATUS"] = Map("state", "following", "cause", "new-era", "detail", "It differs. Reset it");
+        node.Replies["CLUSTER STANDBY DESCRIBE 127.0.0.1 1"] = Map("era", ":7", "stream", "second", "sharded", ":1");
+        ClusterRequest? arguments = TribArguments.Parse(["standby", node.Address, "127.0.0.1:1"], static _ => null, out _);
+        string output = Run(arguments! with { Replace = true, Yes = true }).Output;
+        Assert.True(node.Server.Asked.Contains("CLUSTER STANDBY FOLLOW 127.0.0.1 1 REPLACE"), output);
+        Assert.DoesNotContain("CLUSTER STANDBY RESET", node.Server.Asked);
+        Assert.Contains("(It differs).", Run("lag", node.Address).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_source_knows_no_lag_while_a_shard_of_its_standby_reads_nothing()
+    {
+        using ScriptedServer source = Side("none", "changes_standby_position:5-0\r\nchanges_standby_slots:16000", static _ => null);
+        (int code, string output) = Run("lag", $"127.0.0.1:{source.Port}");
+        Assert.Equal(1, code);
+        Assert.Matches("(?s)Lag: unknown.*no changes of 384 slots", output);
+    }
+
     private static string[] Orders(ScriptedServer server) =>
         [.. server.Asked.Select(static call => call.Split(' ', 3)).Where(static words => words[0] == "CLUSTER").Select(static it => it[2])];
 

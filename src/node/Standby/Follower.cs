@@ -132,6 +132,8 @@ internal sealed class Follower(
     private JobState Apply(ref SliceBudget budget)
     {
         if (store.Rules is not { } rules || rules != _linkedFor.Rules || !store.MayWrite) return JobState.Done;
+        // The pieces may be those of a source that an order has just replaced.
+        if (copy.HasPieces && store.State.Source != _linkedFor.Source) return JobState.Done;
         if (copy.HasPieces || store.State.WindowBytes > node.Options.StandbyWindowBytes / 8) serving.Background.SlotMoves.Hurry();
         (SliceBudget left, string? copyFault, bool hadPieces) = (budget, null, copy.HasPieces);
         store.InUnit(() =>

@@ -16,6 +16,9 @@ internal enum OrderKind
     Seal,
     Unseal,
     Reset,
+
+    /// <summary>Reset and Follow in one step, with no write between them.</summary>
+    Replace,
 }
 
 /// <summary>Why the lag of a standby grows. A later one explains more than an earlier one.</summary>
@@ -52,13 +55,13 @@ internal sealed record Order(OrderKind Kind, StandbySource? Source = null, long 
     public static Order? Decode(byte[] body)
     {
         var fields = new FieldReader(body);
-        var order = new Order((OrderKind)fields.UpTo((int)OrderKind.Reset), StandbySource.Read(ref fields), fields.Number())
+        var order = new Order((OrderKind)fields.UpTo((int)OrderKind.Replace), StandbySource.Read(ref fields), fields.Number())
         {
             OnlyChecks = fields.Flag(),
             Functions = fields.Flag() ? fields.Number() : null,
         };
         fields.Require(order.Stamp is >= 0 and < StampClock.Limit);
-        fields.Require(order.Source is not null || order.Kind is not (OrderKind.Follow or OrderKind.FollowAfter));
+        fields.Require(order.Source is not null || order.Kind is not (OrderKind.Follow or OrderKind.FollowAfter or OrderKind.Replace));
         return fields.IsComplete ? order : null;
     }
 

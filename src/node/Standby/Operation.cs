@@ -10,7 +10,6 @@ using System.Linq;
 using Hexad.Calls;
 using Hexad.ChangeLog;
 using Hexad.ChangeRules;
-using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Serving;
@@ -45,8 +44,8 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         ("sharded", it.IsSharded ? 1L : 0L), ("databases", (long)it.Databases), ("key-groups", $"{it.KeyGroups}"), ("stamp", it.Stamp),
         ("keys", it.KeyCount), ("bytes", it.Bytes))));
 
-    /// <summary>With a stamp of 0, the cluster gets a copy.</summary>
-    public void Follow(Endpoint address, long stamp) => Describe(address, it =>
+    /// <summary>Only <see cref="OrderKind.FollowAfter"/> has a stamp.</summary>
+    public void Follow(OrderKind kind, Endpoint address, long stamp) => Describe(address, it =>
     {
         if (WhyUnlike(it) is { } error)
         {
@@ -58,13 +57,9 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         {
             var source = new StandbySource(address.Address, address.Port, it.Identity, it.Era, it.MaxAgeMs, it.MaxBytes)
             {
-                Reader = view.Source?.Reader ?? 1 + node.SeededRandom.Below(uint.MaxValue),
+                Reader = (kind == OrderKind.Replace ? null : view.Source?.Reader) ?? 1 + node.SeededRandom.Below(uint.MaxValue),
             };
-            CheckAndSend(new Order(stamp == 0 ? OrderKind.Follow : OrderKind.FollowAfter, source, stamp), _ =>
-            {
-                if (stamp == 0) ResetEmptyPrimaries();
-                End(static reply => reply.Ok());
-            });
+            CheckAndSend(new Order(kind, source, stamp), _ => End(static reply => reply.Ok()));
         });
     });
 
@@ -163,13 +158,6 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
             Unlink();
             then(description);
         });
-    }
-
-    // They get no orders, and would spread the marks of dropped indexes again. One that is down is not waited for.
-    private void ResetEmptyPrimaries()
-    {
-        foreach (ClusterNode empty in calls.Nodes.Where(static it => it is { IsPrimary: true, ServesSlots: false, IsMissing: false }))
-            calls.RequestFromNode(empty, new RpcRequest(Orders.ResetIndexesTopic, []), static _ => { });
     }
 
     private void Look(Action<StandbyView> then) => Send(new Order(OrderKind.Report), first =>

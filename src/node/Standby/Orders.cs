@@ -11,11 +11,11 @@ namespace Hexad.Standby;
 /// <summary>Checks and carries out orders at a primary. Each response leaves when what it reports is committed.</summary>
 internal sealed class Orders(
     NodeState node, ServingModule serving, StorageModule storage, ChangesModule changes, ShardStore store, SourceWrites writes,
-    FunctionCopy functions, Follower follower, CallsModule calls)
+    FunctionCopy functions, Follower follower)
 {
-    public const string ResetIndexesTopic = "standby.reset-indexes";
     public const string NoStandby = "NOTSTANDBY This cluster is no standby";
-    public const string Incomplete = "INCOMPLETE The standby has yet to finish its first copy, and to catch up with it";
+    public const string Incomplete =
+        "INCOMPLETE The standby has yet to finish its first copy and to catch up with it, or a shard has lost changes and needs them again";
 
     private StandbyState State => store.State;
 
@@ -38,19 +38,6 @@ internal sealed class Orders(
         }
     }
 
-    /// <summary>A primary without slots forgets the definitions of search. It gets those of the source from the shards.</summary>
-    public void ResetIndexes(IncomingRpc rpc)
-    {
-        if (calls.Myself is not { IsPrimary: true, ServesSlots: false } || node.IsLoading || serving.Pause.Scope != PauseScope.None)
-        {
-            rpc.Refuse();
-            return;
-        }
-
-        storage.Indexes.Reset();
-        rpc.Respond([]);
-    }
-
     /// <summary>The log begins first: a successor that has only its mark is still stopped, and opens again.</summary>
     public void Open(StandbyShard rules, long stamp)
     {
@@ -64,7 +51,7 @@ internal sealed class Orders(
 
     private string? WhyNot(Order order, StandbyShard rules) => order.Kind switch
     {
-        OrderKind.Follow or OrderKind.FollowAfter => WhyNoFollow(order, rules),
+        OrderKind.Follow or OrderKind.FollowAfter or OrderKind.Replace => WhyNoFollow(order, rules),
         OrderKind.Stop => State.Role == StandbyRole.Copying ? Incomplete
             : State.Role.IsStandby() || State.Role == StandbyRole.Promoted ? null : NoStandby,
         OrderKind.Open => State.Role == StandbyRole.Promoted && State.Stamp == order.Stamp
@@ -80,7 +67,7 @@ internal sealed class Orders(
         StandbySource source = order.Source!;
         if (State.Role.IsStandby())
         {
-            return source.HasLogOf(State.Source) ? null
+            return order.Kind == OrderKind.Replace || source.HasLogOf(State.Source) ? null
                 : "MISMATCH This cluster is the standby of another source, or of an earlier era of it. Promote it, or delete its data with "
                     + "CLUSTER STANDBY RESET";
         }
@@ -88,7 +75,7 @@ internal sealed class Orders(
         if ((changes.Settings.Identity, changes.Settings.Era) == (source.Identity, source.Era))
             return "MISMATCH That is this cluster itself";
         if (changes.WhyNoLog() is { } reason) return $"ERR This cluster cannot be a standby: {reason}";
-        if (order.Kind == OrderKind.Follow)
+        if (order.Kind != OrderKind.FollowAfter)
         {
             return node.Databases.KeyCount == 0 && serving.OpenTransactions!.Needs.IsEmpty ? null
                 : "NOTEMPTY Only a cluster without keys can become a standby";
@@ -107,9 +94,13 @@ internal sealed class Orders(
             case OrderKind.Follow or OrderKind.FollowAfter when State.Role.IsStandby():
                 rules.Follow(order.Source!);
                 break;
-            case OrderKind.Follow:
+            // A new copy has a new number as a reader, so this order is a repeated one.
+            case OrderKind.Replace when State.Role.IsStandby() && State.Source == order.Source:
+                break;
+            case OrderKind.Follow or OrderKind.Replace:
                 store.InUnit(() =>
                 {
+                    if (State.Role.IsStandby()) Reset(rules);
                     // The marks of indexes that were dropped here would supersede the definitions of the source.
                     storage.Indexes.Reset();
                     rules.Follow(order.Source!);
@@ -131,14 +122,16 @@ internal sealed class Orders(
                 rules.Leave();
                 break;
             case OrderKind.Reset when State.Role.IsStandby():
-                store.InUnit(() =>
-                {
-                    storage.Indexes.Reset();
-                    writes.EmptyAll();
-                    writes.ReplaceFunctions([]);
-                    rules.Leave();
-                });
+                store.InUnit(() => Reset(rules));
                 break;
         }
+    }
+
+    private void Reset(StandbyShard rules)
+    {
+        storage.Indexes.Reset();
+        writes.EmptyAll();
+        writes.ReplaceFunctions([]);
+        rules.Leave();
     }
 }

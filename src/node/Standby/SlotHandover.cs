@@ -74,6 +74,8 @@ internal sealed class SlotHandover(StorageModule storage, ChangesModule changes,
         string? fault = null;
         store.InUnit(() =>
         {
+            // What it has kept from before the cluster was a standby must not count as the source's.
+            if (placed.Slots.Has(0) && !hasSlots) storage.Indexes.Reset();
             if (placed.Slots.Has(0)) fault = Define(definitions);
             if (fault is null) rules.Take(handover, hasSlots);
         });

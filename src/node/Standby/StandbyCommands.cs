@@ -15,7 +15,8 @@ public static class StandbyCommands
     private const int MaxHostLength = 253;
 
     [Command("CLUSTER|STANDBY", arity: -3, Flags.Admin | Flags.Stale | Flags.NoScript | Flags.NoMulti, Group.Cluster, since: "8.4.0",
-        syntax: "action:(STATUS | DESCRIBE describe:{host port:integer} | FOLLOW follow:{host port:integer [AFTER stamp:integer]} | STOP | "
+        syntax: "action:(STATUS | DESCRIBE describe:{host port:integer} | "
+            + "FOLLOW follow:{host port:integer [start:(AFTER stamp:integer | REPLACE)]} | STOP | "
             + "promote:{promote-token:PROMOTE [ATLEAST stamp:integer]} | SEAL | UNSEAL | RESET)",
         Summary = "Makes the whole cluster follow another one, promotes it, or ends its writes for a planned switch.",
         Complexity = "O(N) where N is the number of shards.", Tips = "nondeterministic_output", Traits = Traits.ActsOnCluster)]
@@ -48,10 +49,17 @@ public static class StandbyCommands
         long stamp = 0;
         if (call.Count == 5 && call.IsKeyword(2, "DESCRIBE"u8))
             return TryAddress(ref call, out Endpoint address) ? operation => operation.Describe(address) : null;
-        if (call.IsKeyword(2, "FOLLOW"u8) && (call.Count == 5 || (call.Count == 7 && call.IsKeyword(5, "AFTER"u8))))
+        OrderKind? follow = !call.IsKeyword(2, "FOLLOW"u8) ? null : call.Count switch
         {
-            bool isValid = TryAddress(ref call, out Endpoint source) && (call.Count == 5 || TryStamp(ref call, 6, out stamp));
-            return isValid ? operation => operation.Follow(source, stamp) : null;
+            5 => OrderKind.Follow,
+            6 when call.IsKeyword(5, "REPLACE"u8) => OrderKind.Replace,
+            7 when call.IsKeyword(5, "AFTER"u8) => OrderKind.FollowAfter,
+            _ => null,
+        };
+        if (follow is { } kind)
+        {
+            bool isValid = TryAddress(ref call, out Endpoint source) && (kind != OrderKind.FollowAfter || TryStamp(ref call, 6, out stamp));
+            return isValid ? operation => operation.Follow(kind, source, stamp) : null;
         }
 
         if (call.IsKeyword(2, "PROMOTE"u8) && (call.Count == 3 || (call.Count == 5 && call.IsKeyword(3, "ATLEAST"u8))))

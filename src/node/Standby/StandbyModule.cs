@@ -57,10 +57,9 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         _copy = new FirstCopy(storage, _store, writes);
         _survey = new Survey(node, calls, _store, libraries);
         _follower = new Follower(node, serving, calls, _store, writes, _copy, _survey);
-        _orders = new Orders(node, serving, storage, changes, _store, writes, libraries, _follower, calls);
+        _orders = new Orders(node, serving, storage, changes, _store, writes, libraries, _follower);
         _handover = new SlotHandover(storage, changes, _store, writes, _survey);
         calls.Handle(Order.Topic, _orders.Serve);
-        calls.Handle(Orders.ResetIndexesTopic, _orders.ResetIndexes);
         Func<SlotSet, string, string?> continueLog = migrations.ContinueHistory;
         migrations.ContinueHistory = (slots, text) => _handover.Take(slots, text, continueLog);
         serving.Standby = this;

@@ -13,14 +13,18 @@ internal readonly record struct FlushNote(long Clock, long Version)
 /// <summary>The answer to a comparison: the buckets in which a catalog differs from the asking node's, and its entries there.</summary>
 internal sealed record CatalogDifference(HashSet<int> Buckets, List<CatalogEntry> Entries, FlushNote? Flush)
 {
+    /// <summary>Whether it is from the owner of slot 0 in a standby. It is written only if set, as older nodes do not know it.</summary>
+    public bool IsOfSource { get; init; }
+
     /// <summary>It has whole buckets, and no further one after <paramref name="enough"/> entries.</summary>
-    public static CatalogDifference Of(Catalog catalog, ReadOnlySpan<long> otherDigests, FlushNote? flush, int enough)
+    public static CatalogDifference Of(
+        Catalog catalog, ReadOnlySpan<long> otherDigests, FlushNote? flush, int enough, bool isOfSource = false)
     {
         HashSet<int> differing = [];
         for (int bucket = 0; bucket < Catalog.BucketCount; bucket++)
             if (catalog.Digests[bucket] != otherDigests[bucket]) differing.Add(bucket);
         ILookup<int, CatalogEntry> entries = catalog.In(differing).ToLookup(static entry => entry.Bucket);
-        var difference = new CatalogDifference([], [], flush);
+        var difference = new CatalogDifference([], [], flush) { IsOfSource = isOfSource };
         foreach (int bucket in differing.Order().TakeWhile(_ => difference.Entries.Count < enough))
         {
             difference.Buckets.Add(bucket);
@@ -36,7 +40,9 @@ internal sealed record CatalogDifference(HashSet<int> Buckets, List<CatalogEntry
         var reader = new TaggedReader(bytes);
         FlushNote? flush = reader.Flag() ? new FlushNote(reader.Number(), reader.Number()) : null;
         HashSet<int> buckets = [.. reader.List(() => reader.UpTo(Catalog.BucketCount - 1))];
-        return CatalogEntry.Decode(reader.Bytes()) is { } entries && reader.IsDone ? new(buckets, entries, flush) : null;
+        List<CatalogEntry>? entries = CatalogEntry.Decode(reader.Bytes());
+        bool isOfSource = !reader.IsDone && reader.Flag();
+        return entries is not null && reader.IsDone ? new(buckets, entries, flush) { IsOfSource = isOfSource } : null;
     }
 
     /// <summary>
@@ -66,6 +72,7 @@ internal sealed record CatalogDifference(HashSet<int> Buckets, List<CatalogEntry
     {
         TaggedWriter writer = new TaggedWriter().Flag(Flush is not null);
         if (Flush is { } flush) writer.Number(flush.Clock).Number(flush.Version);
-        return writer.List([.. Buckets], bucket => writer.Number(bucket)).Bytes(CatalogEntry.Encode(Entries)).ToArray();
+        writer.List([.. Buckets], bucket => writer.Number(bucket)).Bytes(CatalogEntry.Encode(Entries));
+        return (IsOfSource ? writer.Flag(true) : writer).ToArray();
     }
 }

@@ -4,6 +4,7 @@
 //   a query        names its definition; if a shard has another, all compare and merge first
 //   a flush        is remembered for a minute; a comparison that finds one on every shard drops the definitions that are older
 //   background     a primary that has a catalog compares with each primary that is new to it, and with one more every second
+//   in a standby   the owner of slot 0 has the catalog of the source. It takes nothing, and the others give up what it lacks
 //
 // Entries leave a shard only in answers, which pass its commit point. A node without a catalog sends nothing by itself.
 using System;
@@ -45,6 +46,8 @@ internal sealed class ClusterCatalog
 
     private bool IsPrimary =>
         _calls.Myself.IsPrimary && (_module.Node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Loading)) == 0;
+
+    private bool IsOfStandby => _module.Serving.Standby is { TakesDefinitions: true };
 
     private FlushNote? RecentFlush => _flush is { } flush && _module.Node.Now.Monotonic < flush.Until ? flush.Note : null;
 
@@ -198,15 +201,27 @@ internal sealed class ClusterCatalog
     private void CompareWith(ClusterNode peer, bool invites)
     {
         if (!_comparing.Add(peer)) return;
-        _calls.RequestFromNode(peer, Comparison(_own.Current, forChange: false, invites), answer =>
+        Catalog asked = _own.Current;
+        _calls.RequestFromNode(peer, Comparison(asked, forChange: false, invites), answer =>
         {
             _comparing.Remove(peer);
             if (!IsPrimary || _own.IsPaused || _own.RefusalOfMerge is not null || CatalogDifference.Read(answer.Body) is not { } read)
                 return;
             long before = _own.Current.Digest;
+            // Two primaries without slots could hand each other for ever what they have to give up.
+            if (!read.IsOfSource && (IsOfStandby || !(peer.ServesSlots || _calls.Myself.ServesSlots))) return;
+            if (read.IsOfSource && asked == _own.Current) GiveUpWhatLacksIn(read);
             _own.Merge(read.Entries);
             if (read.Entries.Count >= EntriesInBackground && _own.Current.Digest != before) CompareWith(peer, invites);
         });
+    }
+
+    private void GiveUpWhatLacksIn(CatalogDifference source)
+    {
+        if (!_own.Current.In(source.Buckets).Any(Catalog.Empty.Merge(source.Entries).Lacks)) return;
+        List<CatalogEntry> undisputed = [.. _own.Current.Entries.Where(entry => !source.Buckets.Contains(entry.Bucket))];
+        _own.Reset();
+        _own.Merge(undisputed);
     }
 
     private void ServeComparison(IncomingRpc incoming)
@@ -215,10 +230,11 @@ internal sealed class ClusterCatalog
         ReadOnlySpan<long> digests = MemoryMarshal.Cast<byte, long>(reader.Bytes());
         (bool isEqual, bool forChange, bool invites) = (digests.SequenceEqual(_own.Current.Digests), reader.Flag(), reader.Flag());
         int enough = incoming.Slots is null ? EntriesInBackground : int.MaxValue;
+        bool isOfSource = IsOfStandby && _calls.Serves(DecidingSlot);
         if (!reader.IsDone || digests.Length != Catalog.BucketCount) incoming.Fail(SearchErrors.BadMessage);
         else if (!IsPrimary || !_module.Serving.Commit.Gate.MayServe) incoming.Refuse();
         else if (forChange && _own.Refusal is { } refusal) incoming.Fail(refusal);
-        else incoming.Respond(CatalogDifference.Of(_own.Current, digests, RecentFlush, enough).ToBytes());
+        else incoming.Respond(CatalogDifference.Of(_own.Current, digests, RecentFlush, enough, isOfSource).ToBytes());
         if (invites && !isEqual && IsPrimary && _own.RefusalOfMerge is null) CompareWith(incoming.From, invites: false);
     }
 
@@ -246,7 +262,7 @@ internal sealed class ClusterCatalog
     private void ServeMerge(IncomingRpc incoming)
     {
         List<CatalogEntry>? entries = CatalogEntry.Decode(incoming.Body);
-        _own.Merge(entries ?? []);
+        if (!IsOfStandby || _calls.OwnerOf(DecidingSlot) is not { IsMyself: true }) _own.Merge(entries ?? []);
         if (entries is null) incoming.Fail(SearchErrors.BadMessage);
         else incoming.Respond([]);
     }

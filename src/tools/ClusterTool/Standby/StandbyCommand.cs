@@ -50,7 +50,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         using var side = new Side(node, request, log);
         if (side.Open() is not { } status) return 1;
         if (!side.Order(out Reply described, "DESCRIBE", source.Host, $"{source.Port}")) return Stop("The standby cannot read its source.");
-        if (Prepare(map, side, status, described) is not { } plan) return 1;
+        if (Prepare(map, side, status, described, source) is not { } plan) return 1;
         List<PlanStep> steps =
         [
             .. plan.Steps,
@@ -72,7 +72,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>The steps before the cluster can follow; null after a refusal, which is printed.</summary>
-    private Plan? Prepare(ClusterMap map, Side side, StandbyStatus status, Reply source)
+    private Plan? Prepare(ClusterMap map, Side side, StandbyStatus status, Reply source, Endpoint address)
     {
         if (Misfit(map, source, side.Changes()) is { } misfit) return Refuse(misfit);
         bool hasRead = status.SourceStream == source.Find("stream")?.Text;
@@ -95,11 +95,15 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
                 + $"and copy those of the source, add {log.Option("replace")}.");
         }
 
-        if (mustEmpty && hasRead && status.State == StandbyState.Promoted)
+        if (mustEmpty && hasRead && status is { IsWritable: true, Stamp: > 0 })
             log.Warn($"[WARNING] {side} was promoted in place of this source. All that clients have written to it since will be lost.");
-        if (mustEmpty) steps.Add(new PlanStep("empty", $"Delete the {counts.Sum()} keys of {side}", () => Empty(map, side, status)));
         if (!KeyGroups.TryParse(source.Find("key-groups")?.Text ?? "", out KeyGroups? groups, out string? error))
             return Refuse($"{error}.");
+        // A standby goes on refusing writes, unless it needs other key groups.
+        Func<bool> empty = status.IsStandby && groups.Equals(own.Groups)
+            ? () => side.Order(out _, "FOLLOW", address.Host, $"{address.Port}", "REPLACE")
+            : () => Empty(map, side, status);
+        if (mustEmpty) steps.Add(new PlanStep("empty", $"Delete the {counts.Sum()} keys of {side}", empty));
         if (!groups.Equals(own.Groups))
             steps.Add(new PlanStep("key-groups", $"Give it the key groups '{groups}'", () => Regroup(side, own.Groups, groups)));
         return new Plan(steps) { Question = mustEmpty ? $"Delete all data of {side}? (type 'yes' to accept): " : null };
