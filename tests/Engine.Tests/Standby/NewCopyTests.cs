@@ -12,7 +12,7 @@ public sealed class NewCopyTests
     [Fact]
     public void A_primary_without_slots_that_was_away_drops_no_index_of_the_source_also_after_a_promotion()
     {
-        var scene = new TwoRegions(sourceShards: 1);
+        var scene = new TwoRegions(sourceShards: 1, change: static options => options.AppendFsync = Options.AppendFsync.Always);
         (Region source, Region standby, NetHost away) = (scene.Source, scene.Standby, scene.Standby.AddShard());
         Assert.Equal(Ok, source.Run("FT.CREATE i SCHEMA t TEXT"));
         source.Run("HSET a t word");
