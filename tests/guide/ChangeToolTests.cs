@@ -37,7 +37,11 @@ public sealed class ChangeToolTests : TransferScene
         Assert.Equal(["set 1 user:1", "del 1 user:1"],
             lines.Select(static line => $"{line.GetProperty("command")} {line.GetProperty("db")} {line.GetProperty("keys")[0]}"));
         Assert.Contains(Lines(Changes(nodes[0], "--since", $"{lines[1].GetProperty("time")}")), line => $"{line}" == $"{lines[1]}");
-        Assert.Contains("CHANGESLOST", Changes(nodes[0], "--since", "1h").ToString());
+        Outcome lastHour = Changes(nodes[0], "--since", "1h", "--pattern", "user:*");
+        Assert.Equal(lines.Select(static line => $"{line}"), Lines(lastHour).Select(static line => $"{line}"));
+        Assert.Contains("The log reaches back only to 20", lastHour.ToString());
+        Assert.Contains("CHANGESLOST", Changes(nodes[0], "--since", "1-1").ToString());
+        Assert.Equal("0", nodes[0].Field("changes_readers", "INFO", "changes"));
 
         Succeed("changes", first, "purge", $"{long.Parse($"{lines[1].GetProperty("id")}".Split('-')[0]) + 1}");
         Assert.Empty(Lines(Changes(nodes[0], "--since", "oldest")));

@@ -213,7 +213,7 @@ public sealed class RecoveryPageTests : PageScene
         id=$(hexad cli --changes --since oldest --pattern user:1 | sed -n '$s/.*"id":"\([0-9-]*\)".*/\1/p')
         stored() { await ^yes sh -c "test \$(grep ^span history/history.txt | cut -d' ' -f3 | cut -d- -f1) -ge $1 && echo yes"; }
         stored ${id%-*}
-        """, Step("Someone has deleted data", 0).Replace("15m", "oldest", StringComparison.Ordinal),
+        """, Step("Someone has deleted data", 0),
         "echo yes | " + Step("Someone has deleted data", 1).Replace("1772370180123-9189000000001", "$id", StringComparison.Ordinal), """
         test $(hexad cli -c get user:1) = Ada
         hexad cli --cluster call 127.0.0.1:6379 flushall

@@ -31,19 +31,14 @@ public sealed class ChangesMode(Connection connection, CliOptions options, ToolC
         if (options.Pattern is { } key && Glob.LiteralLength(key) == key.Length
             && connection.Call(["CLUSTER"u8.ToArray(), "KEYSLOT"u8.ToArray(), key]) is { IsError: false } slot) _keySlot = slot.Integer;
 
-        // A cluster that is written to has no end, so a look back ends with the first stamp after its start.
-        string end = options.Since is null ? "" : Read(stream, "$") is [.., var now] ? now.Elements[0].Text : "";
-        while (options.Since is null || end.Length > 0)
-        {
-            if (Read(stream, position) is not { } entries) return 1;
-            foreach (Reply entry in entries.Where(IsWanted)) Print(entry);
-            console.Flush();
-            if (entries.Count > 0) position = entries[^1].Elements[0].Text;
-            if (end.Length > 0 && (entries.Count == 0 || StampOf(position) > StampOf(end))) return 0;
-        }
-
-        return 1;
+        return options.Since is null ? Follow(stream, position) : LookBack(stream, position);
     }
+
+    private static bool IsPosition(string text) =>
+        text.Split('-') is [var stamp, var number] && ulong.TryParse(stamp, out _) && ulong.TryParse(number, out _);
+
+    private static IReadOnlyList<Reply> EntriesOf(Reply read) =>
+        read.IsNull ? [] : (read.Kind == ReplyKind.Map ? read : read.Elements[0]).Elements[1].Elements;
 
     private static long StampOf(string position) => long.Parse(position.Split('-')[0], CultureInfo.InvariantCulture);
 
@@ -55,24 +50,57 @@ public sealed class ChangesMode(Connection connection, CliOptions options, ToolC
     private string? StartOf(string? since)
     {
         if (since is null or "oldest") return since is null ? "$" : "0";
-        if (since.Split('-') is [var stamp, var number] && ulong.TryParse(stamp, out _) && ulong.TryParse(number, out _)) return since;
+        if (IsPosition(since)) return since;
         if (TimeText.UnixMsOf(since) is not { } unixMs) return null;
         console.WriteError($"Changes since {TimeText.Of(unixMs)}\n");
         return $"{unixMs}-0";
     }
 
-    // Null after an error.
-    private IReadOnlyList<Reply>? Read(string stream, string position)
+    private int Follow(string stream, string position)
     {
-        string[] blocks = options.Since is null ? ["BLOCK", "1000"] : [];
+        while (true)
+        {
+            Reply reply = Call("XREAD", "BLOCK", "1000", "STREAMS", stream, position);
+            if (reply.IsError) return Fail(reply.Text);
+            position = PrintPage(EntriesOf(reply)) ?? position;
+        }
+    }
+
+    // With XRANGE, since the nodes would take an XREAD in the past for a reader that has fallen behind, and warn of it.
+    private int LookBack(string stream, string position)
+    {
+        Reply now = Call("XREAD", "STREAMS", stream, "$");
+        if (now.IsError || EntriesOf(now) is not [.., var end]) return Fail(now.IsError ? now.Text : "The log of changes is off.");
+        Reply After(string id) => Call("XRANGE", stream, $"({id}", end.Elements[0].Text, "COUNT", "10000");
+        Reply page = After(position);
+
+        // Who names a position goes on from there, and must not miss a change. A time is only a guess at how far to look.
+        if (!IsPosition(options.Since!) && page.IsError && page.Text.Split(" The oldest position is ") is [_, var oldest])
+        {
+            console.WriteError($"The log reaches back only to {TimeText.Of(StampOf(oldest) + 1)}, so earlier changes are missing.\n");
+            page = After("0");
+        }
+
+        while (!page.IsError && PrintPage(page.Elements) is { } last) page = After(last);
+        return page.IsError ? Fail(page.Text) : 0;
+    }
+
+    private Reply Call(params string[] command)
+    {
         for (; ; Thread.Sleep(RetryMs))
         {
-            Reply reply = connection.Call(["XREAD", .. blocks, "STREAMS", stream, position]);
-            if (reply.IsNull) return [];
-            if (!reply.IsError) return (reply.Kind == ReplyKind.Map ? reply : reply.Elements[0]).Elements[1].Elements;
+            Reply reply = connection.Call(command);
+            if (!reply.IsError || !reply.StartsWith("TRYAGAIN"u8)) return reply;
             console.WriteError($"{reply.Text}\n");
-            if (!reply.StartsWith("TRYAGAIN"u8)) return null;
         }
+    }
+
+    // Returns the last position; null if there is none.
+    private string? PrintPage(IReadOnlyList<Reply> entries)
+    {
+        foreach (Reply entry in entries.Where(IsWanted)) Print(entry);
+        console.Flush();
+        return entries.Count == 0 ? null : entries[^1].Elements[0].Text;
     }
 
     // A flush deletes keys of any pattern. Of its entries for all slots, one is enough: that of the key, or the first of each stamp,
