@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
@@ -85,7 +86,9 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
         if (master.Slots.Count == 0 || !Has(master)) return true;
         if (GroupState.Of(master) is not { } state) return false;
         if (master.TryRequest(out _, out string fault, "EXISTS", KeyIn(master.Slots, state.Groups))) return true;
-        log.Bad($"[ERR] {master.Address} does not serve its durable shard, so it may lack acknowledged writes: {fault}");
+        log.Bad(fault.StartsWith("NOPERM ", StringComparison.Ordinal)
+            ? $"[ERR] {master.Address} cannot be asked whether it has all acknowledged writes: {fault}"
+            : $"[ERR] {master.Address} does not serve its durable shard, so it may lack acknowledged writes: {fault}");
         return false;
     }
 

@@ -56,8 +56,11 @@ internal static class StampedSnapshot
     }
 
     // A primary replies to DBSIZE when all its writes are committed. One that has been a replica since has another replication id.
-    private static bool IsCommitted(BackupDump dump, ClusterMap map) =>
-        map.Masters.FirstOrDefault(master => master.Slots.Overlaps(dump.Slots.Bits)) is { } primary
-        && primary.TryRequest(out _, out _, "DBSIZE") && primary.TryRequest(out Reply info, out _, "INFO", "replication")
-        && InfoText.Field(info.Text, "master_replid") == DumpHead.Of(dump.File).Fields.GetValueOrDefault("repl-id");
+    private static bool IsCommitted(BackupDump dump, ClusterMap map)
+    {
+        if (map.Masters.FirstOrDefault(master => master.Slots.Overlaps(dump.Slots.Bits)) is not { } primary) return false;
+        if (!primary.TryRequest(out _, out string fault, "DBSIZE") || !primary.TryRequest(out Reply info, out fault, "INFO", "replication"))
+            throw new InvalidDataException($"{primary.Address} has not confirmed its snapshot: {fault}");
+        return InfoText.Field(info.Text, "master_replid") == DumpHead.Of(dump.File).Fields.GetValueOrDefault("repl-id");
+    }
 }
