@@ -27,6 +27,7 @@ public sealed class TimeTextTests
     [InlineData("03-01 13:03:00.250", "2026-03-01T14:03:00.250+01:00", "01 Mar 2026 14:03:00.250", "2026-03-01 14:03:00,250",
         "1772370180.25", "2026-03-01T13:03:00.250000123Z")]
     [InlineData("03-01 23:15:00.000", "15m", "15 min ago", "15 minutes ago", "-15m", "now-15m", "900s", "0:15", "today 00:15")]
+    [InlineData("03-01 23:30:00.000", "now", "Now")]
     [InlineData("03-01 22:00:00.000", "1h30m", "1.5h", "1 hour 30 minutes ago", "yesterday 11pm")]
     [InlineData("06-30 22:00:00.000", "2026-07-01")]
     public void A_time_is_understood_as_people_and_programs_write_it(string utc, params string[] texts) => Assert.All(texts, text =>

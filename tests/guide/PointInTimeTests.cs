@@ -40,7 +40,8 @@ public sealed class PointInTimeTests : ContentsScene
         string[] expected = Describe(source, isImport: false);
         Empty(source);
         Assert.DoesNotContain("new span", backup.Stop());
-        Assert.Contains("flushall in all slots", Succeed("restore", target[0].Address, History, "--cluster-before-flush"));
+        Assert.Matches("flushall in all slots\nThe backup ends at 20.*, and lacks any later flush",
+            Succeed("restore", target[0].Address, History, "--cluster-before-flush"));
         Assert.Equal(expected, Describe(target, isImport: false));
 
         Empty(target);
@@ -50,6 +51,28 @@ public sealed class PointInTimeTests : ContentsScene
         File.WriteAllBytes(segment, File.ReadAllBytes(segment)[..^1]);
         Assert.Contains($"{segment} is damaged", Tool("restore", target[0].Address, History, "--cluster-until", "latest").Output);
         Assert.Empty(Keys(target, 0));
+    }
+
+    [Fact, Trait("length", "long")]
+    public void The_user_of_the_manual_can_run_a_backup_and_a_purge_warns_of_what_that_has_not_read()
+    {
+        ServerProcess[] source = StartLogging(3, replicas: 0), target = StartCluster(1);
+        string[] user = File.ReadLines(Path.Combine(SourceTree.Root, "docs/operations/point-in-time.md"))
+            .Single(static line => line.StartsWith("user backup ", StringComparison.Ordinal)).Split(' ')[1..];
+        foreach (ServerProcess node in source) Call([node], 0, ["ACL", "SETUSER", .. user, "-dbsize"]);
+        Call(source, 1, "SET", "before", "1");
+        using var backup = new Backup(source[0], History, "--user", "backup", "--pass", "backup-password");
+        backup.Await("no permissions to run the 'dbsize' command");
+        foreach (ServerProcess node in source) Call([node], 0, ["ACL", "SETUSER", .. user]);
+        backup.Await("covers the times");
+        Call(source, 1, "SET", "after", "2");
+        backup.Stop();
+        Succeed("restore", target[0].Address, History, "--cluster-until", "latest");
+        Assert.Equal(["1 after 2", "1 before 1"], Strings(target));
+
+        string Purge(string time) => Succeed("changes", source[0].Address, "purge", time, "--cluster-dry-run");
+        Patience.Until(() => Purge("now").Contains("continuous backup has not read", StringComparison.Ordinal), "it warns");
+        Assert.DoesNotContain("continuous backup", Purge("1h"));
     }
 
     [Fact, Trait("length", "long")]

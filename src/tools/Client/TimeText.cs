@@ -37,6 +37,7 @@ public static partial class TimeText
     public static long? UnixMsOf(string text, DateTimeOffset now, TimeZoneInfo zone)
     {
         text = Spaces().Replace(text, " ").Trim(' ', '"', '\'', '\uFEFF');
+        if (text.Equals("now", StringComparison.OrdinalIgnoreCase)) return now.ToUnixTimeMilliseconds();
         if (DurationMsOf(Ago().Replace(text, "")) is { } agoMs) return Math.Max(1, now.ToUnixTimeMilliseconds() - agoMs);
         if (UnixTime().Match(text) is { Success: true } number)
             return (long)(decimal.Parse(text.TrimStart('@'), CultureInfo.InvariantCulture) * (number.Groups["ms"].Success ? 1 : 1000));

@@ -68,6 +68,8 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
                 + $" in {(slots.Count == Layout.SlotCount ? "all" : slots.Count)} slots");
         }
 
+        // A backup that lags or has stopped may lack the flush that the user means.
+        log.Line($"The backup ends at {TimeText.Of(index.Spans[^1].Last + 1)}, and lacks any later flush.");
         return flushes[0];
     }
 }
