@@ -46,6 +46,20 @@ public sealed class BackupTests : IDisposable
         Assert.Empty(_other.Server.Asked);
     }
 
+    [Fact]
+    public void The_files_of_one_node_delete_no_keys_that_they_lack()
+    {
+        string log = Directory.CreateDirectory(Path.Combine(_folder, "appendonlydir")).FullName;
+        File.WriteAllText(Path.Combine(log, "appendonly.aof.manifest"), "");
+        foreach (string path in (string[])[DumpOf(_a), log])
+        {
+            (int code, string output) = ScriptedCluster.Run("restore", "--pattern", "a*", "--delete-keys", "--yes", _other.Address, path);
+            Assert.Equal(1, code);
+            Assert.Contains("the keys of other shards would be deleted", output, StringComparison.Ordinal);
+            Assert.Empty(_other.Server.Asked);
+        }
+    }
+
     [Theory]
     [InlineData("takes slots and ranges", "--only-slots", "5-1")]
     [InlineData("takes slots and ranges", "--only-slots", "16384")]

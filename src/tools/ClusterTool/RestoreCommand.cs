@@ -27,7 +27,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     /// <summary>Returns the exit code.</summary>
     public int Run(Endpoint endpoint, string path)
     {
-        if (ChosenSlots() is not { } slots) return 1;
+        if (ChosenSlots(path) is not { } slots) return 1;
         log.Step($">>> Restoring {path} to cluster {endpoint.Host}:{endpoint.Port}");
         var history = new HistoryFolder(path);
         if (!history.Exists && request is { Until: null, BeforeFlush: false }) return Run(endpoint, path, slots);
@@ -163,12 +163,13 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         return shared.LacksLibrary ? 1 : 0;
     }
 
+    private static bool IsOfOneNode(string path) => File.Exists(path) || DumpServer.ManifestIn(path) is not null;
+
     // The files of one node may also be those of a whole server, unless they only fill gaps.
     private bool IsOfOneShard(string path) =>
-        request.OnlySlots is not null || request.OnlyRegrouped
-        || (request.OnlyMissing && (File.Exists(path) || DumpServer.ManifestIn(path) is not null));
+        request.OnlySlots is not null || request.OnlyRegrouped || (request.OnlyMissing && IsOfOneNode(path));
 
-    private SlotSet? ChosenSlots()
+    private SlotSet? ChosenSlots(string path)
     {
         SlotSet? slots = SlotSet.Parse(request.OnlySlots ?? $"0-{Layout.SlotCount - 1}", ',');
         if (slots is not { Count: > 0 })
@@ -183,6 +184,9 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             log.Refuse($"[ERR] {log.Option("pattern")} alone chooses the keys. It takes no slots, groups or definitions.");
         else if (request is { DeleteKeys: true } and ({ Pattern: null } or { OnlyMissing: true }))
             log.Refuse($"[ERR] {log.Option("delete-keys")} needs {log.Option("pattern")}, and takes no {log.Option("only-missing")}.");
+        else if (request.DeleteKeys && IsOfOneNode(path))
+            log.Refuse($"[ERR] {log.Option("delete-keys")} needs the directory of a backup. The files of one node do not say which slots "
+                + "it had, so the keys of other shards would be deleted.");
         else return slots;
         return null;
     }
