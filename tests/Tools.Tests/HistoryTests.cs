@@ -189,6 +189,25 @@ public sealed class HistoryTests : IDisposable
         Assert.Throws<InvalidDataException>(Flushes);
     }
 
+    [Theory]
+    [InlineData("a history of 30d")]
+    [InlineData("a history of 2h", "--max-age", "2h")]
+    public void A_backup_keeps_to_the_age_of_its_last_run_unless_it_gets_another(string expected, params string[] options)
+    {
+        using (HistoryWriter writer = Begin())
+        {
+            Assert.False(writer.Keep(30 * TimeSpan.MillisecondsPerDay, nowMs: 10));
+            Append(writer, 11);
+            writer.Commit();
+        }
+
+        using var node = new ScriptedServer(static _ => null);
+        (int code, string output) =
+            ScriptedCluster.Run(["backup", "--continuous", "--dry-run", .. options, $"127.0.0.1:{node.Port}", _folder.Root]);
+        Assert.Contains(expected, output, StringComparison.Ordinal);
+        Assert.Equal(0, code);
+    }
+
     private static StoredChange Write(long stamp, int slot, string name) =>
         new(stamp, slot, 0, ChangeKind.Write, StoredChange.Encode(Encoding.ASCII.GetBytes(name)));
 

@@ -101,7 +101,7 @@ public static class ClusterCommands
             ("allow-eviction", "Goes on although the cluster evicts keys")),
         new("backup", 2, "host:port backup_directory", "Saves an RDB file of each master, and the list of nodes.",
             ("continuous", "Keeps the directory current from the log of changes, until it is stopped"),
-            ("max-age <arg>", "How far back a continuous backup reaches, such as 36h or 30d (default: 7d)"),
+            ("max-age <arg>", "How far back a continuous backup reaches, such as 36h or 30d (default: as before, or 7d)"),
             ("snapshot-every <arg>", "The time between its snapshots (default: 24h)")),
         new("backup-check", 1, "backup_directory", "Checks without a cluster that a backup is whole, and says which times it covers."),
         new("restore", 2, "host:port backup_directory", "Copies the keys of a backup, or of one RDB file, to a cluster.",

@@ -26,9 +26,9 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
     private const int MaxReplayRatio = 4, MinReplaySegments = 16;
 
     private readonly ChangeSource _source = new(endpoint, request.Credentials, log.Commands);
-    private readonly long? _ageMs = TimeText.DurationMsOf(request.MaxAge ?? "7d");
     private readonly long? _everyMs = TimeText.DurationMsOf(request.SnapshotEvery ?? "24h");
     private readonly HashSet<string> _troubles = [];
+    private long? _ageMs = TimeText.DurationMsOf(request.MaxAge ?? "7d");
     private HistoryWriter? _writer;
     private Task<long>? _snapshot;
     private long _commitAt, _learnAt, _snapshotAt, _snapshotRetryMs = RetryMs, _snapshotBytes, _announcedStamp;
@@ -40,11 +40,12 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
     public int Run()
     {
         if (Fault() is { } fault) return Fail(fault);
-        log.Step($">>> Backing up cluster {endpoint.Host}:{endpoint.Port} to {folder.Root}, with a snapshot every "
-            + $"{request.SnapshotEvery ?? "24h"} and a history of {request.MaxAge ?? "7d"}");
-        if (request.DryRun) return new PlanRun(request, log).Run(new Plan([]) { IsShown = true });
         try
         {
+            if (request.MaxAge is null && folder.Exists) _ageMs = folder.ReadIndex().MaxAgeMs ?? _ageMs;
+            log.Step($">>> Backing up cluster {endpoint.Host}:{endpoint.Port} to {folder.Root}, with a snapshot every "
+                + $"{request.SnapshotEvery ?? "24h"} and a history of {request.MaxAge ?? TextOf(_ageMs!.Value)}");
+            if (request.DryRun) return new PlanRun(request, log).Run(new Plan([]) { IsShown = true });
             using FileStream? folderLock = BackupFolder.TryLock(folder.Root);
             if (folderLock is null) return Fail($"Another backup is being written to {folder.Root}. Nothing was changed.");
             StampedSnapshot.Delete(folder.Draft);
@@ -61,6 +62,10 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
             _source.Dispose();
         }
     }
+
+    private static string TextOf(long ms) => ms % TimeSpan.MillisecondsPerDay == 0 ? $"{ms / TimeSpan.MillisecondsPerDay}d"
+        : ms % TimeSpan.MillisecondsPerHour == 0 ? $"{ms / TimeSpan.MillisecondsPerHour}h"
+        : $"{ms / TimeSpan.MillisecondsPerSecond}s";
 
     private string? Fault() => _ageMs is null ? $"'{request.MaxAge}' is no age such as 36h or 30d."
         : _everyMs is null ? $"'{request.SnapshotEvery}' is no duration such as 90m or 24h."

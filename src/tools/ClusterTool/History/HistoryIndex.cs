@@ -1,6 +1,7 @@
 // What a continuous backup has, as text. Files that it does not name, and bytes beyond the end that it names, do not count.
 //
 //   hexad-history 1
+//   max-age MILLISECONDS                         how much history is kept; absent until the first commit
 //   span ERA POSITION SEGMENT LENGTH             an unbroken run of changes, and where it ends
 //   snapshot STAMP POSITION SEGMENT CHECKSUM     one or more for each span; its changes begin with that segment, behind that position
 //   checksum CRC                                 of the lines above
@@ -42,6 +43,9 @@ public sealed record HistoryIndex(IReadOnlyList<HistorySpan> Spans)
 {
     internal const string Format = "hexad-history", Version = "1";
 
+    /// <summary>The age that the backup has last kept to; null if there is none yet.</summary>
+    public long? MaxAgeMs { get; init; }
+
     /// <summary>Those that cover a time.</summary>
     public IEnumerable<HistorySpan> Covering => Spans.Where(static span => span.First <= span.Last);
 
@@ -56,7 +60,8 @@ public sealed record HistoryIndex(IReadOnlyList<HistorySpan> Spans)
         if (lines[^1] != ChecksumLine(lines[..^1])) throw Damage("it does not end with its checksum");
         List<HistorySpan> spans = [];
         List<HistorySnapshot> snapshots = [];
-        foreach (string line in lines[1..^1])
+        long? maxAgeMs = lines[1].Split(' ') is ["max-age", var age] ? NumberOf(age) : null;
+        foreach (string line in lines[(maxAgeMs is null ? 1 : 2)..^1])
         {
             if (line.Split(' ') is not [var kind, var stamp, var id, var segment, var last] || StreamPosition.Parse(id) is not { } position)
                 throw Damage($"it has the line '{line}'");
@@ -66,7 +71,8 @@ public sealed record HistoryIndex(IReadOnlyList<HistorySpan> Spans)
             else throw Damage($"it has the line '{line}'");
         }
 
-        return spans.TrueForAll(static span => span.Snapshots.Count > 0) ? new HistoryIndex(spans) : throw Damage("a span has no snapshot");
+        if (spans.Exists(static span => span.Snapshots.Count == 0)) throw Damage("a span has no snapshot");
+        return new HistoryIndex(spans) { MaxAgeMs = maxAgeMs };
     }
 
     /// <summary>The span that covers a stamp, and its last snapshot that is not later; null if there is none.</summary>
@@ -81,18 +87,19 @@ public sealed record HistoryIndex(IReadOnlyList<HistorySpan> Spans)
     /// </summary>
     public HistoryIndex Keeping(long ageMs, long nowMs)
     {
-        if (Covering.LastOrDefault() is not { } newest) return this;
+        if (Covering.LastOrDefault() is not { } newest) return this with { MaxAgeMs = ageMs };
         long horizon = Math.Min(nowMs, newest.Last) - ageMs;
         return new HistoryIndex([.. Spans.Where(span => span.Last >= horizon || ReferenceEquals(span, Spans[^1])).Select(span =>
         {
             int outdatedCount = span.Snapshots.TakeWhile(snapshot => snapshot.Stamp <= Math.Min(horizon, span.Last)).Count() - 1;
             return span with { Snapshots = [.. span.Snapshots.Skip(outdatedCount)] };
-        })]);
+        })]) { MaxAgeMs = ageMs };
     }
 
     public override string ToString()
     {
         List<string> lines = [$"{Format} {Version}"];
+        if (MaxAgeMs is { } ageMs) lines.Add($"max-age {ageMs}");
         foreach (HistorySpan span in Spans)
         {
             lines.Add($"span {span.Era} {span.End.Position} {span.End.Segment} {span.End.Length}");

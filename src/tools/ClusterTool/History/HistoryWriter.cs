@@ -109,16 +109,17 @@ public sealed class HistoryWriter : IDisposable
         PosixSync.Flush(_segment!);
         // New names must be on disk before an index that has them.
         if (listed?.End.Segment != span.End.Segment || listed.Snapshots.Count != span.Snapshots.Count) PosixSync.FlushFolder(_folder.Root);
-        Store(new HistoryIndex([.. _stored.Spans.SkipLast(listed is null ? 0 : 1), span]));
+        Store(_stored with { Spans = [.. _stored.Spans.SkipLast(listed is null ? 0 : 1), span] });
     }
 
-    /// <summary>Commits, and deletes what <see cref="HistoryIndex.Keeping"/> drops. Returns whether there was any.</summary>
+    /// <summary>Commits, notes the age, and deletes what <see cref="HistoryIndex.Keeping"/> drops. True if there was any.</summary>
     public bool Keep(long ageMs, long nowMs)
     {
         Commit();
         HistoryIndex kept = _stored.Keeping(ageMs, nowMs);
-        if (kept.Spans.Sum(static span => span.Snapshots.Count) == _stored.Spans.Sum(static span => span.Snapshots.Count)) return false;
-        Store(kept);
+        bool drops = kept.Spans.Sum(static span => span.Snapshots.Count) < _stored.Spans.Sum(static span => span.Snapshots.Count);
+        if (drops || ageMs != _stored.MaxAgeMs) Store(kept);
+        if (!drops) return false;
         if (Span is { Snapshots.Count: > 0 }) Span = kept.Spans[^1];
         Sweep();
         return true;
