@@ -24,6 +24,9 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
     /// <summary>What the command planned, did and found.</summary>
     public ClusterReport Report { get; } = new();
 
+    /// <summary>The words for the command that finishes the work of this one.</summary>
+    public string Repetition { get; set; } = "the same command again";
+
     /// <summary>A log that only keeps its report.</summary>
     public static ClusterLog Quiet() => new(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), CommandText.Plain);
 
@@ -102,7 +105,7 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
     public void Interrupted()
     {
         ClearStatus();
-        console.Write((_isWithinLine ? "\n" : "") + "Interrupted. To finish, run the same command again.\n");
+        console.Write((_isWithinLine ? "\n" : "") + $"Interrupted. To finish, run {Repetition}.\n");
         console.Flush();
     }
 

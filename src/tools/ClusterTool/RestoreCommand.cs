@@ -33,7 +33,11 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (!history.Exists && request is { Until: null, BeforeFlush: false }) return Run(endpoint, path, slots);
         using (_replay = new RestoreTime(request, log, history).Prepare())
         {
-            int exitCode = _replay is null ? 1 : Run(endpoint, path, slots);
+            if (_replay is null) return 1;
+
+            // "15m", "latest" and the last flush may be other times by then.
+            log.Repetition = $"the same command with{Time} in place of its {log.Option(request.BeforeFlush ? "before-flush" : "until")}";
+            int exitCode = Run(endpoint, path, slots);
             if (_replay is not { Failures.Count: > 0 }) return exitCode;
             log.Bad($"[ERR] Changes could not be replayed, so their keys may have wrong values:\n{string.Join('\n', _replay.Failures)}");
             return 1;
@@ -113,7 +117,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (request.Replace || request.OnlyMissing || request.OnlyRegrouped || request.OnlySlots is not null) return true;
         if (map.Masters.All(static master => master.CountKeys() == 0)) return true;
         log.Bad("[ERR] A restore to a time needs a cluster without keys. Nothing was changed. To bring the missing keys back into this "
-            + $"one, add {log.Option("only-missing")}. To choose keys and see what would change, add {log.Option("pattern")} GLOB.");
+            + $"one, add {log.Option("only-missing")}. To choose keys and see what would change, add {log.Option("pattern")} GLOB. "
+            + $"To finish an interrupted restore, add neither: give {log.Option("until")} the position that it has printed.");
         return false;
     }
 

@@ -55,7 +55,7 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
         int exitCode = _run.Run(new Plan(steps) { Question = question, Unit = "keys" });
         if (request.DryRun) return exitCode;
         long copiedCount = import.KeyCount - import.KeptCount;
-        if (exitCode != 0) return Fail($"{copiedCount} keys have been restored. The same command does the rest.");
+        if (exitCode != 0) return Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}.");
         if (evictions.Count() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
         log.Good($"[OK] Restored {copiedCount} keys from {path}{(deletedCount > 0 ? $", and deleted {deletedCount}" : "")}.");
         return 0;
