@@ -37,10 +37,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 
             // "15m", "latest" and the last flush may be other times by then.
             log.Repetition = $"the same command with{Time} in place of its {log.Option(request.BeforeFlush ? "before-flush" : "until")}";
-            int exitCode = Run(endpoint, path, slots);
-            if (_replay is not { Failures.Count: > 0 }) return exitCode;
-            log.Bad($"[ERR] Changes could not be replayed, so their keys may have wrong values:\n{string.Join('\n', _replay.Failures)}");
-            return 1;
+            return Run(endpoint, path, slots) == 0 && _replay.FailedDumps.Count == 0 ? 0 : 1;
         }
     }
 
@@ -51,8 +48,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (map is null || !TransferCommands.CanTakeKeys(map, log, request, quiet: true)) return 1;
         foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
         if (request.OnlyDefinitions) return RestoreDefinitions(map, path, dumps.FindAll(static dump => dump.HasDefinitions));
-        if (request.Pattern is not null)
-            return new PatternRestore(request, map, log, (dump, action) => WithLoaded(map, dump, action)).Run(path, dumps, isComplete);
+        DumpLoader load = (dump, action) => WithLoaded(map, dump, action);
+        if (request.Pattern is not null) return new PatternRestore(request, map, log, load, Finish).Run(path, dumps, isComplete);
         KeyGroups saved = dumps.Count == 0 ? KeyGroups.None : DumpHead.KeyGroupsOf(dumps[0].File);
         if (GroupState.Of(map.Nodes[0]) is not { } cluster || Adoption(map, cluster, saved) is not { } adoption) return 1;
         KeyGroups groups = adoption.Length > 0 ? saved : cluster.Groups;
@@ -163,9 +160,9 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             $"Create the search indexes and function libraries of {dump.File} that the cluster lacks",
             () => WithLoaded(map, dump, (source, _) => shared.TakeFrom(source))) { Facts = [("file", dump.File)] })]));
         if (exitCode != 0 || request.DryRun) return exitCode;
-        if (shared.LacksLibrary) log.Bad($"[ERR] Not all function libraries of {path} have been restored.");
-        else log.Good($"[OK] Restored the definitions from {path}.");
-        return shared.LacksLibrary ? 1 : 0;
+        if (!shared.LacksLibrary) return Finish($"Restored the definitions from {path}");
+        log.Bad($"[ERR] Not all function libraries of {path} have been restored.");
+        return 1;
     }
 
     private static bool IsOfOneNode(string path) => File.Exists(path) || DumpServer.ManifestIn(path) is not null;
@@ -248,8 +245,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (!source.IsComplete) log.Bad($"[ERR] Restored {count} keys from {path}, but this backup lacks the keys of some slots.");
         if (lacksLibrary) log.Bad($"[ERR] Restored {count} keys from {path}, but not all of its function libraries.");
         if (!source.IsComplete || evicted > 0 || lacksLibrary) return 1;
-        log.Good($"[OK] Restored {count} keys from {path}.");
-        return 0;
+        return Finish($"Restored {count} keys from {path}");
     }
 
     private void ReportPart(KeyImport import, string address, string path, long evicted)
@@ -287,9 +283,9 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (most == 0) return false;
         using DumpServer? server = DumpServer.Load(file, Math.Max(DefaultDatabases, most), log, out ClusterNode? source, dump.Changes);
         if (server is null) return false;
-        _replay?.Failures.UnionWith(server.Failures);
         using (source)
         {
+            if (!AcceptsReplay(dump, server)) return false;
             source!.SetTimeout(2 * request.TimeoutMs);
             if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
             List<int> databases = InfoText.Databases(info.Text);
@@ -298,6 +294,30 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
                 + "cluster-databases.");
             return false;
         }
+    }
+
+    // Most keys are right, so the restore goes on. It overwrites none without a question, which a pattern asks later.
+    private bool AcceptsReplay(BackupDump dump, DumpServer server)
+    {
+        string[] failures = [.. server.Failures.Distinct()];
+        if (failures.Length == 0 || _replay?.FailedDumps.Add(dump.File) != true) return true;
+        log.Bad($"[ERR] Changes after {dump.File} could not be replayed, so their keys may have wrong values:\n"
+            + string.Join('\n', failures));
+        return request is not { Replace: true, Pattern: null, Yes: false, DryRun: false }
+            || Question.IsAccepted(log, "Overwrite keys of the cluster with those of this shard? (type 'yes' to accept): ");
+    }
+
+    // Prints the last line of a restore that has done all its steps, and returns the exit code.
+    private int Finish(string result)
+    {
+        if (_replay is { FailedDumps.Count: > 0 })
+        {
+            log.Bad($"[ERR] {result}, but some changes could not be replayed, as listed above.");
+            return 1;
+        }
+
+        log.Good($"[OK] {result}.");
+        return 0;
     }
 
     private bool Restore(ClusterMap map, BackupDump dump, KeyImport import, RestoredDefinitions shared, StateFile state)

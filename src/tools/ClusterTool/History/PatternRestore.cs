@@ -14,7 +14,7 @@ internal delegate bool DumpLoader(BackupDump dump, Func<ClusterNode, List<int>, 
 /// restore with a pattern: compares the matching keys of a backup with those of a running cluster, shows the difference, and writes only
 /// that. It keeps the names of these keys in memory, and loads a dump a second time to copy from it.
 /// </summary>
-internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, ClusterLog log, DumpLoader load)
+internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, ClusterLog log, DumpLoader load, Func<string, int> finish)
 {
     private const int ExampleCount = 5, ComparedAtOnce = 100;
     private const double Megabyte = 1 << 20;
@@ -57,8 +57,7 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
         long copiedCount = import.KeyCount - import.KeptCount;
         if (exitCode != 0) return Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}.");
         if (evictions.Count() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
-        log.Good($"[OK] Restored {copiedCount} keys from {path}{(deletedCount > 0 ? $", and deleted {deletedCount}" : "")}.");
-        return 0;
+        return finish($"Restored {copiedCount} keys from {path}{(deletedCount > 0 ? $", and deleted {deletedCount}" : "")}");
     }
 
     private static byte[][] Command(string name, byte[] key) => [Encoding.ASCII.GetBytes(name), key];

@@ -21,8 +21,8 @@ internal sealed class Replay(long through) : IDisposable
     /// <summary>The one with slot 0 is the first, so that indexes exist before their keys arrive.</summary>
     public List<BackupDump> Dumps { get; } = [];
 
-    /// <summary>The errors of commands that a temporary server has replayed.</summary>
-    public HashSet<string> Failures { get; } = [];
+    /// <summary>The files of the dumps in whose replay commands have failed.</summary>
+    public HashSet<string> FailedDumps { get; } = [];
 
     /// <summary>Writes the files, and returns the number of writes in them.</summary>
     /// <exception cref="InvalidDataException">A file of the backup is missing or damaged.</exception>
