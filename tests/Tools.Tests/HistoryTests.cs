@@ -208,6 +208,17 @@ public sealed class HistoryTests : IDisposable
         Assert.Equal(0, code);
     }
 
+    [Fact]
+    public void A_backup_that_gets_no_further_says_so_again_and_again()
+    {
+        var standstill = new Standstill(startMs: 0);
+        int[] Warned(int first, int count, Func<int, long?> stampAt) =>
+            [.. Enumerable.Range(first, count).Where(second => standstill.WarningAt(1000L * second, stampAt(second)) is not null)];
+        Assert.Empty(Warned(0, 101, static second => second / 10));
+        Assert.Equal([160, 760], Warned(101, 899, static second => second % 2 == 0 ? 10 : null));
+        Assert.Equal([1060], Warned(1000, 100, static _ => 11));
+    }
+
     private static StoredChange Write(long stamp, int slot, string name) =>
         new(stamp, slot, 0, ChangeKind.Write, StoredChange.Encode(Encoding.ASCII.GetBytes(name)));
 

@@ -28,6 +28,7 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
     private readonly ChangeSource _source = new(endpoint, request.Credentials, log.Commands);
     private readonly long? _everyMs = TimeText.DurationMsOf(request.SnapshotEvery ?? "24h");
     private readonly HashSet<string> _troubles = [];
+    private readonly Standstill _standstill = new(Now);
     private long? _ageMs = TimeText.DurationMsOf(request.MaxAge ?? "7d");
     private HistoryWriter? _writer;
     private Task<long>? _snapshot;
@@ -81,6 +82,8 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
         while (!stop.IsCancellationRequested)
         {
             if (TryStep() is not { } pauseMs) return 1;
+            if (_standstill.WarningAt(Now, _writer?.Span?.Last) is { } warning)
+                log.Note($"*** {warning}{string.Concat(_troubles.Select(static trouble => $"\n{trouble}"))}");
             stop.Token.WaitHandle.WaitOne(pauseMs);
         }
 
@@ -187,6 +190,7 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
     {
         HistorySpan span = _writer!.Span!;
         _writer.EndSpan();
+        _standstill.ForgetStamp();
         (_snapshotAt, _snapshotRetryMs) = (0, RetryMs);
         log.Note($"*** The history has a gap from {TimeText.Of(span.Last + 1)} until the next snapshot: {reason}");
     }
