@@ -42,6 +42,10 @@ public sealed class ArgumentParserTests
         Assert.Equal((1, $"Unrecognized option or bad number of args for: '{option}'\n"), (outcome.ExitCode, outcome.Message));
     }
 
+    [Fact]
+    public void A_restore_still_takes_the_pattern_of_all_keys() =>
+        Assert.NotNull(ArgumentParser.Parse("redis-cli", ["--cluster", "restore", "h:1", "b", "--pattern", "*"], false, _ => null).Options);
+
     [Theory]
     [InlineData("--clutser", "--cluster")]
     [InlineData("--cluster-replica", "--cluster-replicas")]
