@@ -66,7 +66,7 @@ public sealed class LinkPullTests
         for (int i = 0; i < 2; i++) Assert.Equal($"{first.BytesBehind}", source.Info(i, "standby_lag_bytes"));
         changes.AddRange([.. first.Changes, .. standby.PullAll()]);
         Assert.Equal(9, changes.Count);
-        Assert.True(Encoding.Latin1.GetString(changes[7].Command.Span).EndsWith($"\n{large}\r\n", StringComparison.Ordinal));
+        Assert.EndsWith($"\n{large}\r\n", Encoding.Latin1.GetString(changes[7].Command.Span), StringComparison.Ordinal);
         Assert.InRange(standby.Link.ReceivedBytes, 1, large.Length / 2);
         Assert.Equal(0, standby.Pull().BytesBehind);
     }
