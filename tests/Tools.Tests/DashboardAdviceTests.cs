@@ -67,6 +67,7 @@ public sealed class DashboardAdviceTests
             "1 changes_reader0:kind=plain,at_risk=1,name=a,name=b"]),
         (0, [Logged, "1 changes_standby_idle_ms:9999", "1 changes_standby_lag_ms:9999"]),
         (1, [Logged, "1 changes_standby_idle_ms:5", "1 changes_standby_lag_ms:10000"]),
+        (1, [Logged, "1 changes_standby_idle_ms:5", "1 changes_standby_lag_ms:5", "1 changes_standby_slots:8192"]),
         (1, [Logged, "1 changes_standby_idle_ms:10000", "1 changes_standby_lag_ms:12000"]),
         (1, ["123 standby_state:sealed"]),
         (1, ["12 standby_state:sealed"]),

@@ -1,6 +1,6 @@
 // What is wrong with a standby, as its primaries see it, and as its source does.
 import { finding, ownAddress, tool, typed } from './advice.js';
-import { cluster, servesSlots } from './cluster.js';
+import { cluster, servesSlots, slotCount } from './cluster.js';
 import { isoTime } from './format.js';
 import { logFigures } from './log-findings.js';
 
@@ -19,7 +19,7 @@ const causes = new Map([
   ['paused', ['it moves slots', () => ['wait']]],
   ['stopped', ['a promotion was begun, and not finished', follow => ['run promote again, or let it follow again: ', follow]]],
   ['source-unreachable', ['it cannot read from its source',
-    follow => ['mend the network or the login. If the source has a new address, name that: ', follow]]],
+    (follow, ifLost) => ['mend the network or the login. If the source has a new address, name that: ', follow, ...ifLost]]],
   ['disk', ['it cannot store what it receives', () => ['free or enlarge its disks. It goes on by itself']]],
   ['out-of-memory', ['it has no memory left', () => ['raise its maxmemory, or add a shard. It goes on by itself']]],
   ['unsupported', ['its source has a later release', () => ['upgrade the standby. It goes on by itself']]],
@@ -74,12 +74,17 @@ function ofStandby(shards) {
     `The standby ${needsOperator(worst) ? 'has stopped' : 'is behind'}: ${whyOf(worst)}${detail ? ` (${detail})` : ''}.`,
     stamp > 0 ? `A promotion would lose what the source has written after ${isoTime(stamp)}.`
       : 'It cannot be promoted before its first copy has caught up.',
-    ...remedyOf(tool('standby', worst.figures.standby_source)));
+    ...remedyOf(tool('standby', worst.figures.standby_source), stamp > 0 ? ['. If the source is lost for good: ', tool('promote')] : []));
 }
 
-function* ofSource({ changes_standby_idle_ms: idleMs, changes_standby_lag_ms: lagMs }) {
-  if (!(idleMs >= toleranceMs || lagMs >= toleranceMs)) return;
-  yield finding('warn', idleMs < toleranceMs ? `The standby is ${Math.floor(lagMs / 1000)} s behind.`
-    : `The standby has not asked for changes for ${Math.floor(idleMs / 1000)} s.`,
-  'A disaster would lose what has been written since.', 'it knows the cause: ', typed('hexad cli --cluster lag STANDBY-NODE'));
+function* ofSource({ changes_standby_idle_ms: idleMs, changes_standby_lag_ms: lagMs, changes_standby_slots: slots }) {
+  const remedy = ['it knows the cause: ', typed('hexad cli --cluster lag STANDBY-NODE')];
+  if (idleMs < toleranceMs && slots < slotCount) {
+    yield finding('warn', `The standby reads no changes of ${slotCount - slots} slots, as during its first copy.`,
+      'It may not be ready for a promotion.', ...remedy);
+  } else if (idleMs >= toleranceMs || lagMs >= toleranceMs) {
+    yield finding('warn', idleMs < toleranceMs ? `The standby is ${Math.floor(lagMs / 1000)} s behind.`
+      : `The standby has not asked for changes for ${Math.floor(idleMs / 1000)} s.`,
+    'A disaster would lose what has been written since.', ...remedy);
+  }
 }
