@@ -59,6 +59,8 @@ internal sealed class StandbyBenchmark : IDisposable
     private static double LagMs(Connection standby)
     {
         Reply status = standby.Call("CLUSTER", "STANDBY", "STATUS");
+        // A failover in the standby leaves the lag unknown for a while.
+        if (status.IsError && status.Text.Split(' ')[0] is "LOADING" or "TRYAGAIN" or "CLUSTERDOWN") return double.PositiveInfinity;
         Reply stamp = status.Find("stamp") ?? throw new InvalidOperationException(status.Text);
         return DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - stamp.Integer;
     }
