@@ -38,6 +38,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private CommandEncoder _appending = new() { GrowsInPlace = true };
     private long _submitted;
     private long _switchedAt;
+    private long _continuedAt;
     private int _selected = -1;
     private int _depth;
     private bool _transactionBegun;
@@ -372,7 +373,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         Invariant.That(_depth == 0);
         Path = path;
-        FileBytes = fileBytes;
+        (FileBytes, _continuedAt) = (fileBytes, _submitted);
         IsMarked = false;
         _selected = -1;
         (_noted, _notedGroups) = (default, null);
@@ -470,7 +471,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (_appends == 0 && !HasFailed) _appending.Clear();
         Written = end;
         _writtenPlace = place;
-        if (path == Path) FileBytes = work.Size;
+        // A rewrite that is repeated empties the file under the same name.
+        if (path == Path && end > _continuedAt) FileBytes = work.Size;
         whenSafer();
         EndBatch();
     }
