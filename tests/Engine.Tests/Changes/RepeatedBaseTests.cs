@@ -1,42 +1,75 @@
 using System;
 using System.Linq;
+using System.Text;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Changes;
 
-/// <summary>Each attempt to write a first base begins the same increment anew.</summary>
+/// <summary>Each attempt to write a first base begins the same increment anew, while an append to it may be under way.</summary>
 public sealed class RepeatedBaseTests
 {
-    [Fact]
-    public void An_append_to_the_last_attempts_file_does_not_shift_the_index_of_the_next()
+    private const string NoSpace = "No space left on device", Done = "Background AOF rewrite finished";
+
+    private readonly LoggingCluster _scene = new(replicas: 1);
+    private readonly NetClient _writer;
+    private readonly string _key;
+
+    public RepeatedBaseTests()
     {
-        var scene = new LoggingCluster(replicas: 1);
-        (NetHost primary, NetHost replica) = (scene[0], scene[3]);
-        string key = NetScene.KeyOf(primary);
-        replica.Kill();
-        foreach (string path in replica.Disk.Keys.Where(static path => path.Contains("appendonly", StringComparison.Ordinal)).ToList())
-            replica.Disk.Remove(path);
-        (replica.WriteFault, replica.Failing) = ("No space left on device", FileVerb.Rename);
-        replica.Boot();
-        scene.Net.Run(8000);
-        Assert.True(Logged("Background AOF rewrite failed"));
+        (_writer, _key) = (Primary.Connect(), NetScene.KeyOf(Primary));
+        Replica.Kill();
+        foreach (string path in Replica.Disk.Keys.Where(static path => path.Contains("appendonly", StringComparison.Ordinal)).ToList())
+            Replica.Disk.Remove(path);
+        (Replica.WriteFault, Replica.Failing) = (NoSpace, FileVerb.Rename);
+        Replica.Boot();
+        _scene.Net.Run(8000);
+        Assert.True(HasLogged("Background AOF rewrite failed"));
+        Replica.Lines.Clear();
+        Replica.WriteFault = null;
+    }
 
-        replica.Lines.Clear();
-        replica.WriteFault = null;
-        NetClient writer = primary.Connect();
-        for (int i = 0; i < 20_000 && !Logged("Background AOF rewrite finished"); i++, scene.Net.Run(1))
-            writer.Send(System.Text.Encoding.ASCII.GetBytes($"SET {key} {i}\r\n"));
-        Assert.False(Logged("Full resync"), string.Join('\n', replica.Lines));
-        scene.Net.Run(5000);
-        string position = scene.Now();
-        scene.Ask(0, $"SET {key} last");
-        scene.Net.Run(100);
-        primary.Kill();
-        scene.Net.Run(5000);
-        Assert.Equal(["set", key, "last"], Assert.Single(scene.Read(position)).Call);
+    private NetHost Primary => _scene[0];
 
-        bool Logged(string text) => replica.Lines.Exists(line => line.Contains(text, StringComparison.Ordinal));
+    private NetHost Replica => _scene[3];
+
+    [Fact]
+    public void That_append_does_not_shift_the_index_of_the_log_of_changes()
+    {
+        IncrementUntil(() => HasLogged(Done));
+        _scene.Net.Run(5000);
+        string position = _scene.Now();
+        _scene.Ask(0, $"SET {_key} last");
+        _scene.Net.Run(100);
+        Primary.Kill();
+        _scene.Net.Run(5000);
+        Assert.Equal(["set", _key, "last"], Assert.Single(_scene.Read(position)).Call);
+    }
+
+    [Fact]
+    public void If_it_fails_it_is_not_repeated_behind_the_base_that_has_its_writes()
+    {
+        IncrementUntil(() => Replica.Node.Storage.Aof.IsRewriting);
+        (Replica.WriteFault, Replica.Failing) = (NoSpace, FileVerb.Append);
+        _scene.Net.Run(1);
+        Replica.WriteFault = null;
+        _scene.Net.Run(10_000);
+        Assert.True(HasLogged($"Error writing to the AOF file: {NoSpace}") && HasLogged(Done), string.Join('\n', Replica.Lines));
+
+        Replica.Kill();
+        Replica.Boot();
+        _scene.Net.Run(5000);
+        NetClient reader = Replica.Connect();
+        reader.Run("READONLY");
+        Assert.Equal(_scene.Ask(0, $"GET {_key}"), _scene.Cluster.Ask(reader, $"GET {_key}"));
+    }
+
+    private bool HasLogged(string text) => Replica.Lines.Exists(line => line.Contains(text, StringComparison.Ordinal));
+
+    private void IncrementUntil(Func<bool> isDone)
+    {
+        for (int i = 0; i < 20_000 && !isDone(); i++, _scene.Net.Run(1)) _writer.Send(Encoding.ASCII.GetBytes($"INCR {_key}\r\n"));
+        Assert.True(isDone() && !HasLogged("Full resync"), string.Join('\n', Replica.Lines));
     }
 }

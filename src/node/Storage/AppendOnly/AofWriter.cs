@@ -459,9 +459,11 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         Invariant.That(_appends > 0);
         _appends--;
+        // A rewrite that is repeated empties the file under the same name, and its base has the earlier appends.
+        bool isOfPresentFile = path == Path && end > _continuedAt;
         if (work.Fault != FileFault.None)
         {
-            CanRetry = work.Fault == FileFault.NoSpace && !_needsNewFile && _appends == 0 && path == Path
+            CanRetry = work.Fault == FileFault.NoSpace && !_needsNewFile && _appends == 0 && isOfPresentFile
                 && work.Bytes.Equals(_appending.Memory);
             Stop(work);
             return;
@@ -471,8 +473,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (_appends == 0 && !HasFailed) _appending.Clear();
         Written = end;
         _writtenPlace = place;
-        // A rewrite that is repeated empties the file under the same name.
-        if (path == Path && end > _continuedAt) FileBytes = work.Size;
+        if (isOfPresentFile) FileBytes = work.Size;
         whenSafer();
         EndBatch();
     }
