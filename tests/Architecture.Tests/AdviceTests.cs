@@ -53,7 +53,8 @@ public sealed partial class AdviceTests
         ["tools/ClusterTool/Recovery/NodeIncidents.cs"] = (3, "A_stopped_shard_serves_again_and_a_node_with_damaged"),
         ["tools/ClusterTool/Recovery/SlotIncidents.cs"] = (1, "The_keys_of_a_lost_shard_come_back"),
         ["tools/ClusterTool/ReshardCommands.cs"] = (1, "The_file_of_an_interrupted_plan_is_named"),
-        ["tools/ClusterTool/RestoreCommand.cs"] = (3, "The_missing_keys_of_a_lost_shard_come_back"),
+        // The fourth is no advice, but a question before an overwrite that the operator has asked for.
+        ["tools/ClusterTool/RestoreCommand.cs"] = (4, "The_missing_keys_of_a_lost_shard_come_back"),
         ["tools/ClusterTool/RestoredDefinitions.cs"] = (2, "A_restore_prints_the_commands_that_take_an_alias"),
         ["tools/ClusterTool/ScaleCommand.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["tools/ClusterTool/ScaleSteps.cs"] = (1, NoAdvice),
