@@ -34,6 +34,7 @@ internal sealed class StandbySchedule
     private VirtualCluster _source, _standby;
     private long? _copyRequests;
     private long _restStamp;
+    private long _restedAtUs = long.MaxValue;
 
     public StandbySchedule(Schedule schedule, Scenario scenario)
     {
@@ -208,7 +209,7 @@ internal sealed class StandbySchedule
         if (IsClean) await Cut.CheckWhole(beforeUs: long.MaxValue);
         Task<long?> stamp = _operator.Promotable(_standby);
         await Timeline.Until(() => stamp.IsCompleted, 10 * Second);
-        _restStamp = await stamp ?? _restStamp;
+        (_restStamp, _restedAtUs) = (await stamp ?? _restStamp, World.NowUs);
         foreach (VirtualCluster cluster in Both) cluster.JudgeReplicas();
         long requests = World.Counters[Counter.CopyRequests];
         if (requests == 0 || requests != (_copyRequests ??= requests))
@@ -221,12 +222,18 @@ internal sealed class StandbySchedule
     /// <summary>Lets the last writes end.</summary>
     private Task Settle() => Timeline.Delay(HurryUs);
 
-    // A gap ends the scenario, since the standby would need a new copy.
+    // A gap, or a takeover in the source, ends the scenario, since the standby would need a new copy.
     private async Task Stalled(string text)
     {
         Task<StandbyStatus?> asking = _operator.Status(_standby);
         await Timeline.Until(() => asking.IsCompleted, 10 * Second);
-        if ((await asking)?.Cause == "changes-lost" && Changes.Watch.MayLack(_restStamp)) World.Counters.Count(Counter.StandbysAtGaps);
+        bool isExcused = (await asking)?.Cause switch
+        {
+            "changes-lost" => Changes.Watch.MayLack(_restStamp),
+            "new-era" => _source.Inspector.Rulings.FirstLapseUs(_restedAtUs) != long.MaxValue,
+            _ => false,
+        };
+        if (isExcused) World.Counters.Count(Counter.StandbysAtGaps);
         else Violated($"{text}\n    {_operator.Obstacle}", "StandbyStalls");
     }
 
