@@ -89,11 +89,12 @@ public sealed record HistoryIndex(IReadOnlyList<HistorySpan> Spans)
     {
         if (Covering.LastOrDefault() is not { } newest) return this with { MaxAgeMs = ageMs };
         long horizon = Math.Min(nowMs, newest.Last) - ageMs;
-        return new HistoryIndex([.. Spans.Where(span => span.Last >= horizon || ReferenceEquals(span, Spans[^1])).Select(span =>
+        HistorySpan[] kept = [.. Spans.Where(span => span.Last >= horizon || ReferenceEquals(span, Spans[^1])).Select(span =>
         {
             int outdatedCount = span.Snapshots.TakeWhile(snapshot => snapshot.Stamp <= Math.Min(horizon, span.Last)).Count() - 1;
             return span with { Snapshots = [.. span.Snapshots.Skip(outdatedCount)] };
-        })]) { MaxAgeMs = ageMs };
+        })];
+        return new HistoryIndex(kept) { MaxAgeMs = ageMs };
     }
 
     public override string ToString()
