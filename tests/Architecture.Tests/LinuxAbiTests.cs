@@ -17,7 +17,7 @@ public sealed class LinuxAbiTests
 {
     internal const BindingFlags Any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
 
-    private const string Headers = "dirent errno fcntl glob grp linux/mman malloc netinet/in netinet/tcp poll signal spawn stddef "
+    private const string Headers = "dirent errno fcntl glob grp linux/mman malloc netinet/in netinet/tcp poll sched signal spawn stddef "
         + "stdio sys/epoll sys/eventfd sys/file sys/ioctl sys/mman sys/resource sys/socket sys/stat sys/syscall termios time unistd";
 
     // For each type, all its constants and what they are in C.
@@ -52,6 +52,7 @@ public sealed class LinuxAbiTests
             NewFileMode=0666 DataFileMode=0644 FolderMode=0755 PieceBytes>0 EntryNameOffset=AT(dirent,d_name) GlobStopsAtErrors=GLOB_ERR
             GlobMarksFolders=GLOB_MARK GlobAborted=GLOB_ABORTED GlobWords>sizeof(glob_t)/8
             """,
+        ["Host.Native.LinuxBatchThread"] = "UsualPolicy=SCHED_OTHER BatchPolicy=SCHED_BATCH NiceIncrement>0 MaxNice=PRIO_MAX-1 SliceNs>0",
         ["Host.Process.Daemon"] = """
             CloseOnExec=MFD_CLOEXEC NewSession=POSIX_SPAWN_SETSID
             AttributeBytes>sizeof(posix_spawnattr_t)+sizeof(posix_spawn_file_actions_t)
@@ -74,6 +75,7 @@ public sealed class LinuxAbiTests
     private const string Differences = """
         OpenDirectory=O_DIRECTORY RenameCall=SYS_renameat2 StatusCall=SYS_newfstatat MemoryFileCall=SYS_memfd_create StatusBytes=SIZE(stat)
         StatusModeOffset=AT(stat,st_mode) EpollEventBytes=SIZE(epoll_event) EpollDataOffset=AT(epoll_event,data)
+        SetSchedulingCall=SYS_sched_setattr GetSchedulingCall=SYS_sched_getattr
         """;
 
     // For each struct of LibC, its name in C and the names of its fields.

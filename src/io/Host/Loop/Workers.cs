@@ -1,7 +1,9 @@
 using System;
 using System.Collections.Concurrent;
 
+using Hexad.Core;
 using Hexad.Host.Files;
+using Hexad.Host.Native;
 using Hexad.Serving.Seam;
 
 namespace Hexad.Host.Loop;
@@ -48,7 +50,7 @@ internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Act
             return true;
         }
 
-        (_threads[(int)work.Worker] ??= new WorkerThread<Work>("hexad-" + work.Worker, _starts, Do, _crashed)).Add(work);
+        (_threads[(int)work.Worker] ??= Start(work.Worker)).Add(work);
         return false;
     }
 
@@ -63,6 +65,12 @@ internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Act
     {
         foreach (WorkerThread<Work>? thread in _threads) thread?.Complete();
         foreach (WorkerThread<Work>? thread in _threads) thread?.Join();
+    }
+
+    private WorkerThread<Work> Start(Worker worker)
+    {
+        bool givesWay = Platform.IsNative && worker is Worker.Compute or Worker.Snapshot;
+        return new WorkerThread<Work>("hexad-" + worker, givesWay ? _starts + LinuxBatchThread.Enter : _starts, Do, _crashed);
     }
 
     private bool TryTake(ConcurrentQueue<Work> finished, out Work? work)
