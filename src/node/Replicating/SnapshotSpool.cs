@@ -59,7 +59,7 @@ internal sealed class SnapshotSpool : IReplicaTransfer
     }
 
     /// <inheritdoc/>
-    public void Take(byte[] bytes) => _file.Append(bytes);
+    public void Take(ReadOnlyMemory<byte> bytes) => _file.Append(bytes);
 
     /// <inheritdoc/>
     public void Complete()

@@ -22,7 +22,7 @@ internal sealed class SnapshotToReplica : IReplicaTransfer
     private readonly Session _session;
     private readonly Action<IReplicaTransfer> _whenOver;
     private readonly SnapshotOutput _output;
-    private readonly Queue<byte[]> _pieces = new();
+    private readonly Queue<ReadOnlyMemory<byte>> _pieces = new();
     private int _sentOfFirst;
     private long _waitingBytes;
     private bool _isComplete;
@@ -50,7 +50,7 @@ internal sealed class SnapshotToReplica : IReplicaTransfer
     public bool IsGone => _session.IsClosing;
 
     /// <inheritdoc/>
-    public void Take(byte[] bytes)
+    public void Take(ReadOnlyMemory<byte> bytes)
     {
         _pieces.Enqueue(bytes);
         _waitingBytes += bytes.Length;
@@ -88,10 +88,10 @@ internal sealed class SnapshotToReplica : IReplicaTransfer
 
         Link link = _session.Link!;
         link.FeedBytes = _replication.Primary.FeedBytes;
-        while (link.Output.Length < link.FeedBytes && _pieces.TryPeek(out byte[]? first))
+        while (link.Output.Length < link.FeedBytes && _pieces.TryPeek(out ReadOnlyMemory<byte> first))
         {
             int part = Math.Min(first.Length - _sentOfFirst, MaxPartBytes);
-            _output.Write(first.AsSpan(_sentOfFirst, part));
+            _output.Write(first.Span.Slice(_sentOfFirst, part));
             _waitingBytes -= part;
             _sentOfFirst += part;
             if (_sentOfFirst < first.Length) continue;

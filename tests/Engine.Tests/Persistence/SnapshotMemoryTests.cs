@@ -41,7 +41,7 @@ public sealed class SnapshotMemoryTests
             throw new InsufficientMemoryException();
         }
 
-        public byte[] Take() => [1];
+        public ArraySegment<byte> Take(byte[] free) => SnapshotBuffers.Copy([1], free);
     }
 
     private sealed class Target : ISnapshotTarget
@@ -52,7 +52,9 @@ public sealed class SnapshotMemoryTests
 
         public bool IsGone => false;
 
-        public void Take(byte[] bytes) => Events.Add("bytes");
+        public long WaitingBytes => 0;
+
+        public void Take(ReadOnlyMemory<byte> bytes) => Events.Add("bytes");
 
         public void Complete() => Events.Add("complete");
 

@@ -78,9 +78,9 @@ internal sealed class BaseCommands : ISnapshotEncoder
     }
 
     /// <inheritdoc/>
-    public byte[] Take()
+    public ArraySegment<byte> Take(byte[] free)
     {
-        byte[] taken = _commands.Bytes.ToArray();
+        ArraySegment<byte> taken = SnapshotBuffers.Copy(_commands.Bytes, free);
         _commands.Clear();
         return taken;
     }

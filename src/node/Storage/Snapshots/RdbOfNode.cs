@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Hexad.Commands;
 using Hexad.Keyspace;
@@ -50,7 +51,12 @@ internal sealed class RdbOfNode : ISnapshotEncoder
     public void End() => WithLibraries().End();
 
     /// <inheritdoc/>
-    public byte[] Take() => _encoder.Take();
+    public ArraySegment<byte> Take(byte[] free)
+    {
+        ArraySegment<byte> taken = SnapshotBuffers.Copy(_encoder.Written, free);
+        _encoder.Clear();
+        return taken;
+    }
 
     // On the worker, where a lack of memory fails only the snapshot.
     private RdbEncoder WithLibraries()

@@ -40,7 +40,7 @@ internal sealed class SnapshotFile : ISnapshotTarget
     public bool IsGone { get; private set; }
 
     /// <inheritdoc/>
-    public void Take(byte[] bytes) => _file.Append(bytes);
+    public void Take(ReadOnlyMemory<byte> bytes) => _file.Append(bytes);
 
     /// <inheritdoc/>
     public void Complete() => _file.MoveTo(Path, fault =>

@@ -23,13 +23,13 @@ public interface ISnapshotTarget
     bool IsFull { get; }
 
     /// <summary>The bytes that it has taken and not passed on yet.</summary>
-    long WaitingBytes => 0;
+    long WaitingBytes { get; }
 
     /// <summary>Whether it does not want the rest any more.</summary>
     bool IsGone { get; }
 
-    /// <summary>The next bytes; they do not change any more.</summary>
-    void Take(byte[] bytes);
+    /// <summary>The next bytes. They are valid while they count among <see cref="WaitingBytes"/>, and it is not gone.</summary>
+    void Take(ReadOnlyMemory<byte> bytes);
 
     /// <summary>The snapshot is complete.</summary>
     void Complete();
@@ -53,8 +53,8 @@ internal interface ISnapshotEncoder
     /// <summary>Encodes the end.</summary>
     void End();
 
-    /// <summary>Returns what has been encoded since the last call.</summary>
-    byte[] Take();
+    /// <summary>Returns what has been encoded since the last call: see <see cref="SnapshotBuffers.Copy"/>.</summary>
+    ArraySegment<byte> Take(byte[] free);
 }
 
 /// <summary>A target that sends the snapshot to one or more replicas, and may be at it after the last byte has been taken.</summary>
@@ -78,6 +78,7 @@ internal sealed class SnapshotJob
     private readonly Action<SnapshotJob> _whenOver;
     private readonly Stack<SnapshotPage> _free = new();
     private readonly List<SnapshotPage> _pages = [];
+    private readonly SnapshotBuffers _buffers = new();
     private readonly SlicedJob _step;
     private SnapshotPage? _filling;
     private int _onTheWay;
@@ -125,8 +126,7 @@ internal sealed class SnapshotJob
     {
         get
         {
-            long bytes = 0;
-            foreach (ISnapshotTarget target in _targets) bytes = Math.Max(bytes, target.WaitingBytes);
+            long bytes = WaitingBytes();
             foreach (SnapshotPage page in _pages) bytes += page.Capacity;
             return bytes + _node.Databases.SnapshotHeldBytes;
         }
@@ -216,7 +216,11 @@ internal sealed class SnapshotJob
     {
         _onTheWay++;
         _bytesOnTheWay += page?.Capacity ?? 0;
-        _node.Host.Submit(new EncodeWork(_encoding, page, image) { Worker = Worker.Compute, WhenDone = work => Encoded((EncodeWork)work) });
+        _node.Host.Submit(new EncodeWork(_encoding, page, image, _buffers.TakeFree(WaitingBytes()))
+        {
+            Worker = Worker.Compute,
+            WhenDone = work => Encoded((EncodeWork)work),
+        });
     }
 
     private void Encoded(EncodeWork work)
@@ -228,8 +232,9 @@ internal sealed class SnapshotJob
         if (work.Fault is { } fault) Cancel(fault);
         if (IsOver) return;
         DropGone();
-        if (work.Result.Length > 0)
+        if (work.Result.Count > 0)
             foreach (ISnapshotTarget target in _targets) target.Take(work.Result);
+        _buffers.Lend(work.Result);
         if (_ending && _onTheWay == 0)
         {
             foreach (ISnapshotTarget target in _targets) target.Complete();
@@ -238,6 +243,13 @@ internal sealed class SnapshotJob
         }
 
         Advance();
+    }
+
+    private long WaitingBytes()
+    {
+        long bytes = 0;
+        foreach (ISnapshotTarget target in _targets) bytes = Math.Max(bytes, target.WaitingBytes);
+        return bytes;
     }
 
     private bool AnyFull()
@@ -279,34 +291,34 @@ internal sealed class SnapshotJob
     {
         public string? Fault { get; private set; }
 
-        public byte[] Encode(SnapshotPage? page, SearchRecord? image)
+        public ArraySegment<byte> Encode(SnapshotPage? page, SearchRecord? image, byte[] free)
         {
-            if (Fault is not null) return [];
+            if (Fault is not null) return default;
             try
             {
                 if (image is not null) encoder.Image(image);
                 else if (page is null) encoder.End();
                 else encoder.Page(page);
                 Fault = encoder.Fault;
-                return encoder.Take();
+                return encoder.Take(free);
             }
             catch (OutOfMemoryException)
             {
                 Fault = NoMemory;
-                return [];
+                return default;
             }
         }
     }
 
     /// <summary>Encodes a page or a part of an index, or without either the end of the file.</summary>
-    private sealed class EncodeWork(Encoding encoding, SnapshotPage? page, SearchRecord? image) : Computation
+    private sealed class EncodeWork(Encoding encoding, SnapshotPage? page, SearchRecord? image, byte[] free) : Computation
     {
         public SnapshotPage? Page => page;
 
-        public byte[] Result { get; private set; } = [];
+        public ArraySegment<byte> Result { get; private set; }
 
         public string? Fault { get; private set; }
 
-        public override void Run() => (Result, Fault) = (encoding.Encode(page, image), encoding.Fault);
+        public override void Run() => (Result, Fault) = (encoding.Encode(page, image, free), encoding.Fault);
     }
 }

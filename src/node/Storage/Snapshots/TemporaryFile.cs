@@ -51,8 +51,8 @@ public sealed class TemporaryFile
     /// <summary>Whether everything has been written.</summary>
     public bool IsWritten => _waiting == 0;
 
-    /// <summary>Adds bytes, which must not change any more.</summary>
-    public void Append(byte[] bytes)
+    /// <summary>Adds bytes, which must not change while they wait.</summary>
+    public void Append(ReadOnlyMemory<byte> bytes)
     {
         Length += bytes.Length;
         WaitingBytes += bytes.Length;
@@ -91,7 +91,7 @@ public sealed class TemporaryFile
         _node.Host.Submit(new FileWork { Worker = Worker.Snapshot, Verb = FileVerb.Delete, Path = Path });
     }
 
-    private void Submit(FileVerb verb, byte[]? bytes)
+    private void Submit(FileVerb verb, ReadOnlyMemory<byte> bytes)
     {
         _waiting++;
         _node.Host.Submit(new FileWork

@@ -127,11 +127,17 @@ public sealed class RdbEncoder
     /// <summary>Hands over what has been encoded and begins an empty buffer.</summary>
     public byte[] Take()
     {
+        byte[] bytes = Written.ToArray();
+        Clear();
+        return bytes;
+    }
+
+    /// <summary>Begins an empty buffer, after the caller has copied <see cref="Written"/>.</summary>
+    public void Clear()
+    {
         Sum();
-        byte[] bytes = _buffer.Written.ToArray();
         _buffer.Clear();
         _summedTo = 0;
-        return bytes;
     }
 
     private void Key(SnapshotRecord record)
