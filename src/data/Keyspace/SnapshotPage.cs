@@ -25,7 +25,10 @@ public sealed class SnapshotPage
     internal const int HeaderBytes = 36;
     internal const byte Continues = 1, HasMore = 2, Rehearsal = 4;
 
-    private byte[] _bytes = new byte[64 * 1024];
+    private const int FirstBytes = 64 * 1024;
+
+    // Allocated for the first record: each slot of a move has a walk, whose page for old values mostly stays empty.
+    private byte[] _bytes = [];
 
     /// <summary>How many bytes the records take.</summary>
     public int Length { get; private set; }
@@ -55,7 +58,7 @@ public sealed class SnapshotPage
         if ((long)Length + HeaderBytes + key.Length + value.Length > Array.MaxLength) throw new InsufficientMemoryException();
         int total = HeaderBytes + key.Length + value.Length;
         if (_bytes.Length - Length < total)
-            Array.Resize(ref _bytes, (int)Math.Min(Array.MaxLength, Math.Max((long)_bytes.Length * 2, (long)Length + total)));
+            Array.Resize(ref _bytes, (int)Math.Clamp(Math.Max(_bytes.Length * 2L, Length + total), FirstBytes, Array.MaxLength));
         Span<byte> to = _bytes.AsSpan(Length, total);
         BinaryPrimitives.WriteInt32LittleEndian(to, total);
         BinaryPrimitives.WriteUInt16LittleEndian(to[4..], (ushort)facts.Database);
@@ -68,8 +71,8 @@ public sealed class SnapshotPage
         BinaryPrimitives.WriteInt64LittleEndian(to[16..], facts.ExpiryMs);
         BinaryPrimitives.WriteInt32LittleEndian(to[24..], key.Length);
         BinaryPrimitives.WriteInt64LittleEndian(to[28..], facts.Items);
-        key.CopyTo(to[HeaderBytes..]);
-        value.CopyTo(to[(HeaderBytes + key.Length)..]);
+        ShortBytes.Copy(key, to[HeaderBytes..]);
+        ShortBytes.Copy(value, to[(HeaderBytes + key.Length)..]);
         Length += total;
         Count++;
     }
