@@ -138,11 +138,11 @@ internal sealed class EvictionPool(Databases all)
         {
             NativeTable table = database.Set.Table(_nextSlot);
             ulong place = _nextPlace;
-            all.Tables.PrefetchScan(table, place, blocks: true);
+            all.Tables.FetchScan(table, place, steps: 1);
             _nextSlot = database.RandomSlot();
             _nextPlace = all.SeededRandom.Next();
-            all.Tables.PrefetchScan(database.Set.Table(_nextSlot), _nextPlace, blocks: false);
-            all.Tables.Scan(table, place, ref offers);
+            all.Tables.PrefetchBucket(database.Set.Table(_nextSlot), _nextPlace);
+            all.Tables.VisitBucket(table, place, ref offers);
         }
     }
 
@@ -158,10 +158,11 @@ internal sealed class EvictionPool(Databases all)
     private void Offer(int database, Entry entry)
     {
         ulong score = ScoreOf(entry);
+        if (_count == Size && score <= _pool[0].Score) return;
         ReadOnlySpan<byte> key = entry.Key;
         for (int i = 0; i < _count; i++)
         {
-            if (_pool[i].Database == database && _pool[i].Key.AsSpan(0, _pool[i].KeyLength).SequenceEqual(key)) return;
+            if (_pool[i].Database == database && ShortBytes.Equal(_pool[i].Key.AsSpan(0, _pool[i].KeyLength), key)) return;
         }
 
         int at = 0;
@@ -169,7 +170,6 @@ internal sealed class EvictionPool(Databases all)
         Candidate made;
         if (_count == Size)
         {
-            if (at == 0) return;
             made = _pool[0];
             Array.Copy(_pool, 1, _pool, 0, --at);
         }

@@ -59,7 +59,7 @@ public sealed class KeyBuffer
     {
         if (_bytes.Length - _length < key.Length) MakeRoom(key.Length);
         if (_places.Length == Count) Array.Resize(ref _places, Count * 2);
-        key.CopyTo(_bytes.AsSpan(_length));
+        ShortBytes.Copy(key, _bytes.AsSpan(_length));
         _places[Count++] = (_fullBlocks.Count, _length, key.Length);
         _length += key.Length;
     }

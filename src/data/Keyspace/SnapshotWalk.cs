@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Runtime.CompilerServices;
 using Hexad.Core;
 using Hexad.Structures;
 
@@ -37,6 +38,7 @@ public sealed class SnapshotWalk
     private SnapshotPage _holding = new();
     private int _part;
     private int _slot;
+    private int _fetchedSteps;
     private ulong _cursor;
     private ulong _adoptedCursor;
     private bool _adoptedIsCurrent;
@@ -387,9 +389,7 @@ public sealed class SnapshotWalk
     /// <summary>Captures the remaining entries of one bucket; true at the end of the table.</summary>
     private bool Scan(SnapshotPage page, TableSet set, int database, int slot, NativeTable table, ref ulong cursor, ref SliceBudget budget)
     {
-        ulong next = BucketTables<Entry>.CursorAfter(table, cursor);
-        set.Tables.PrefetchScan(table, next, blocks: true);
-        set.Tables.PrefetchScan(table, BucketTables<Entry>.CursorAfter(table, next), blocks: false);
+        if (cursor == 0 || --_fetchedSteps <= 0) set.Tables.FetchScan(table, cursor, _fetchedSteps = BlockFetch.MaxCount);
         long before = KeysDone;
         var teller = new Capturer(this, page, database, slot, table.Epoch);
         cursor = set.Tables.Scan(table, cursor, ref teller);
@@ -431,6 +431,7 @@ public sealed class SnapshotWalk
         RotateHeld();
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private SnapshotFacts FactsOf(int database, int slot, Entry entry)
     {
         uint access = _all.Eviction.IsLfu ? _all.Clock.Decayed(entry) : _all.Clock.IdleSeconds(entry);
@@ -450,6 +451,7 @@ public sealed class SnapshotWalk
     /// <summary>Captures the next part of a large collection; true if it was the last.</summary>
     private bool CapturePart(LargeCapture capture, SnapshotPage page) => capture.AddNext(page, _items);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool IsLarge(Entry entry) =>
         entry.IsCollection ? entry.Header.ChargeBytes > LargeCollectionBytes : entry.IsLongString(StringCapture.LongBytes);
 

@@ -26,6 +26,7 @@ public unsafe struct BlockFetch
     private int _count;
 
     /// <summary>Reads the buckets, and the start of the first block in each whose byte of the hash matches.</summary>
+    [SkipLocalsInit]
     public void Run()
     {
         ulong* lines = stackalloc ulong[2 * MaxCount];
@@ -42,7 +43,7 @@ public unsafe struct BlockFetch
                     if (Bucket.Matches(bucket, _tags[i]) is var match and not 0)
                     {
                         ulong block = lines[lineCount++] = (ulong)*Bucket.AddressAt(bucket, BitOperations.TrailingZeroCount(match));
-                        lines[lineCount++] = Math.Min(block + Bucket.Bytes - sizeof(long), block | (LeastPageBytes - 1));
+                        lines[lineCount++] = SecondLineOf(block);
                     }
                     else if (bucket->IsChained)
                     {
@@ -57,6 +58,35 @@ public unsafe struct BlockFetch
         _count = 0;
     }
 
+    /// <summary>Reads the buckets, and the start of all their blocks.</summary>
+    [SkipLocalsInit]
+    internal void RunForAllBlocks()
+    {
+        ulong* lines = stackalloc ulong[2 * Bucket.Places * MaxCount];
+        fixed (ulong* buckets = _buckets)
+        {
+            while (_count > 0)
+            {
+                _ = Read(buckets, _count);
+                int chained = 0, lineCount = 0;
+                for (int i = 0; i < _count; i++)
+                {
+                    var bucket = (Bucket*)buckets[i];
+                    for (int place = bucket->Count - 1; place >= 0; place--)
+                    {
+                        ulong block = lines[lineCount++] = (ulong)*Bucket.AddressAt(bucket, place);
+                        lines[lineCount++] = SecondLineOf(block);
+                    }
+
+                    if (bucket->IsChained) buckets[chained++] = (ulong)Bucket.NextOf(bucket);
+                }
+
+                _ = Read(lines, lineCount);
+                _count = chained;
+            }
+        }
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void Add(Bucket* bucket, byte tag)
     {
@@ -64,6 +94,9 @@ public unsafe struct BlockFetch
         _buckets[_count] = (ulong)bucket;
         _tags[_count++] = tag;
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong SecondLineOf(ulong block) => Math.Min(block + Bucket.Bytes - sizeof(long), block | (LeastPageBytes - 1));
 
     // The result keeps the compiler from dropping the reads.
     [MethodImpl(MethodImplOptions.NoInlining)]

@@ -217,18 +217,23 @@ public sealed unsafe class BucketTables<TKeys> where TKeys : IBlockKeys
     }
 
     /// <summary>
-    /// Starts fetching what a scan at this cursor will visit: the bucket, or with <paramref name="blocks"/> the blocks in it.
+    /// Brings the buckets and blocks of the next steps of a scan into the cache, for up to <see cref="BlockFetch.MaxCount"/> steps.
     /// </summary>
-    public void PrefetchScan(NativeTable table, ulong cursor, bool blocks)
+    public void FetchScan(NativeTable table, ulong cursor, int steps)
     {
-        if (table.Header->Count == 0) return;
-        Bucket* bucket = Locate(table.Header, cursor);
-        if (blocks) Bucket.PrefetchBlocks(bucket);
-        else Bucket.Prefetch((nint)bucket);
+        TableHeader* header = table.Header;
+        if (header->Count == 0) return;
+        var fetch = default(BlockFetch);
+        do fetch.Add(Locate(header, cursor), tag: 0);
+        while (--steps > 0 && (cursor = NextCursor(cursor, MaskOf(header->Bits))) != 0);
+        fetch.RunForAllBlocks();
     }
 
-    /// <summary>The cursor after this one in a table that is not rehashing: for prefetching ahead.</summary>
-    public static ulong CursorAfter(NativeTable table, ulong cursor) => NextCursor(cursor, MaskOf(table.Header->Bits));
+    /// <summary>Visits the blocks of the bucket that a hash belongs to.</summary>
+    public void VisitBucket<TVisitor>(NativeTable table, ulong hash, ref TVisitor visitor) where TVisitor : IBlockVisitor
+    {
+        if (table.Header->Count != 0) VisitChain(Locate(table.Header, hash), ref visitor);
+    }
 
     /// <summary>A place chosen with equal chance for each, or 0 if the table is empty.</summary>
     public nint Random(NativeTable table, SeededRandom random)
@@ -341,18 +346,12 @@ public sealed unsafe class BucketTables<TKeys> where TKeys : IBlockKeys
     private static long GrowAt(TableHeader* header) =>
         header->Bits == 0 ? Bucket.Places : (168L + 3 * (header->Flags >> TableHeader.JitterShift)) << header->Bits >> 5;
 
+    // Adds 1 to the reversed bits: the highest 0 becomes 1, and the ones above it become 0.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong NextCursor(ulong cursor, ulong mask)
     {
-        cursor = Reverse(cursor | ~mask) + 1;
-        return Reverse(cursor);
-    }
-
-    private static ulong Reverse(ulong bits)
-    {
-        bits = bits >> 1 & 0x5555555555555555 | (bits & 0x5555555555555555) << 1;
-        bits = bits >> 2 & 0x3333333333333333 | (bits & 0x3333333333333333) << 2;
-        bits = bits >> 4 & 0x0F0F0F0F0F0F0F0F | (bits & 0x0F0F0F0F0F0F0F0F) << 4;
-        return System.Buffers.Binary.BinaryPrimitives.ReverseEndianness(bits);
+        ulong zeros = ~cursor & mask, highest = 1UL << BitOperations.Log2(zeros);
+        return zeros == 0 ? 0 : (cursor & (highest - 1)) | highest;
     }
 
     private void StartResize(TableHeader* header, int newBits)
