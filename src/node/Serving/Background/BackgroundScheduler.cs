@@ -1,8 +1,8 @@
 // Decides when background work runs on the node's thread, and for how long (decision 048).
 //
 //   this iteration has         a step takes
-//   input                      the time that its queue is owed; there is none while that is less than a short step
-//   no input                   an eighth of the time since the last input, from 25 µs to 1 ms; or what is owed, if that is more
+//   input                      the time that its queue is owed; there is none while that is less than 75 µs
+//   no input                   an eighth of the time since the last input, from 15 µs to 1 ms; or what is owed, if that is more
 //
 // So a lone client's reply leaves before the next step, which runs while that reply is on its way. And since a queue is owed a share of
 // the CPU time that the foreground has taken, its work goes on at the same pace whether iterations are short or long.
@@ -16,10 +16,13 @@ namespace Hexad.Serving;
 public sealed class BackgroundScheduler : IModule, ITickSource
 {
     /// <summary>The step while a client may be waiting.</summary>
-    public const int ShortStepUs = 25;
+    public const int ShortStepUs = 15;
 
     /// <summary>The step of an idle node.</summary>
     public const int LongStepUs = 1000;
+
+    // A step in an iteration with input delays its replies, so a small debt waits for an iteration without input.
+    private const int MinStepWithInputUs = 75;
 
     private const int MaxStepUs = 100_000;
     private const int QuietTimePerStep = 8;
@@ -126,7 +129,7 @@ public sealed class BackgroundScheduler : IModule, ITickSource
         {
             if (!queue.IsReady) continue;
             StepUs = Math.Max(freeUs, queue.Settle(foregroundNs, MaxStepUs * 1000L) / 1000);
-            if (StepUs < ShortStepUs) continue;
+            if (_hasInput && StepUs < MinStepWithInputUs) continue;
             SliceBudget budget = NewBudget(StepUs);
             queue.Step(ref budget);
             // The next step may begin a walk: keys that have expired must be in the stream by then.
