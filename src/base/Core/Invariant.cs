@@ -26,10 +26,13 @@ public static class Invariant
     public static void Unreachable(
         string why, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) => Fail(why, file, line);
 
+    // The compiler must see that this only throws, which NoInlining would hide. It then moves the call out of the hot code, and saves no
+    // registers for it.
     [DoesNotReturn]
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private static void Fail(string text, string file, int line) =>
-        throw new InvariantFailedException($"{text} ({System.IO.Path.GetFileName(file)}:{line})");
+    private static void Fail(string text, string file, int line) => throw Failure(text, file, line);
+
+    private static InvariantFailedException Failure(string text, string file, int line) =>
+        new($"{text} ({System.IO.Path.GetFileName(file)}:{line})");
 }
 
 /// <summary>An assertion has failed, because of a bug in Hexad. The host logs it and ends the process.</summary>
