@@ -72,7 +72,7 @@ public sealed class CaseTable
     private static readonly string[] KnownOptions =
     [
         "as", "size", "only", "connections", "depth", "listeners", "waiters", "zero", "differs", "spoils", "per-key", "replica", "garnet",
-        "slice",
+        "slice", "frees",
     ];
 
     private readonly Dictionary<string, string> _scripts = [];

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.Linq;
+using System.Threading;
 
 namespace Hexad.Bench.Harness;
 
@@ -31,6 +32,10 @@ public sealed class Screening(Stage stage, Effort effort)
 {
     private const int DefaultDepth = 64, LeastDepth = 4;
     private const int PipelineBytes = 128 << 10, SliceBytes = 64 << 20, SystemBoundBytes = 16 << 10;
+
+    // Hexad begins to free a large value with its next periodic work, and is idle until then.
+    private const int FreeingDelayMs = 120;
+
     private readonly Requests _requests = new();
 
     // Above the number of every element, so that it can be the ID of a new stream entry.
@@ -111,6 +116,7 @@ public sealed class Screening(Stage stage, Effort effort)
             load.Run(load.Payload is null ? _requests : _requests.Encode(row.Calls, draws, depth, load.Payload));
         }
 
+        if (row.Has("frees")) Thread.Sleep(FreeingDelayMs);
         stage.Settle();
         double[] times = [.. measured.Select((server, i) => (server.CpuUs() - before[i]) / calls)];
         RunUnmeasured(row.After, loads, draws);
