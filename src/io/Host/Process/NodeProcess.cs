@@ -116,11 +116,10 @@ internal sealed class NodeProcess : ILogSink, IDisposable
         }
     }
 
-    /// <summary>The first collections of a process take several times as long as later ones: better here than while clients wait.</summary>
+    /// <summary>Moves the objects of the new node to the oldest generation: better here than while clients wait.</summary>
     private static void WarmCollector()
     {
-        for (int i = 0; i < 3; i++) GC.Collect(1);
-        GC.Collect();
+        for (int generation = 0; generation < GC.MaxGeneration; generation++) GC.Collect(generation);
     }
 
     /// <summary>Gives the memory of a node that has ended back, for the others of this process.</summary>
