@@ -39,6 +39,26 @@ public class TightPackTests
     }
 
     [Fact]
+    public void Short_elements_are_copied_without_a_write_beyond_the_room()
+    {
+        using var memory = new SlabAllocator();
+        var dice = new SeededRandom(12);
+        for (int round = 0; round < 2000; round++)
+        {
+            Blob pack = Listpack.Create(memory);
+            int count = dice.Below(12);
+            for (int i = 0; i < count; i++) Listpack.Append(memory, ref pack, "abcdefghijklmnopqrs"u8[..dice.Below(19)]);
+            int length = pack.Length - Listpack.EmptyBytes - count;
+            byte[] tight = new byte[length + 32], expanded = new byte[pack.Length + 32];
+            Assert.Equal(length, TightPack.Tighten(pack.Bytes, tight.AsSpan(0, length)));
+            Assert.Equal(pack.Length, TightPack.Expand(tight.AsSpan(0, length), expanded.AsSpan(0, pack.Length)));
+            Assert.Equal(new byte[32], tight[length..]);
+            Assert.Equal([.. pack.Bytes, .. new byte[32]], expanded);
+            pack.Free(memory);
+        }
+    }
+
+    [Fact]
     public void Eight_short_fields_take_23_bytes_less()
     {
         using var memory = new SlabAllocator();

@@ -48,6 +48,7 @@ public sealed class GrowableBuffer : IDisposable
     }
 
     /// <summary>Writes one byte.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Append(byte value)
     {
         Reserve(1)[0] = value;

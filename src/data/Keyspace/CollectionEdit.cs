@@ -118,6 +118,9 @@ public ref struct CollectionEdit
         _all.EndEdit();
     }
 
+    /// <summary><see cref="Packed"/> for a reader, who would get a copy of the whole edit with that.</summary>
+    internal readonly Blob Block => _packed;
+
     /// <summary>What the keyspace knows of the collection.</summary>
     internal readonly ref CollectionHeader HeaderOfRoot => ref _all.Collections.HeaderOf(Root);
 

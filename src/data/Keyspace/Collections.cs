@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 using Hexad.Core;
 using Hexad.Memory;
 using Hexad.Structures;
@@ -10,6 +11,7 @@ public sealed class Collections
 {
     private readonly ICollection?[] _byType = new ICollection?[256];
     private readonly long[] _nativeCounts = new long[256];
+    private readonly byte[] _tightened = new byte[Entry.MaxInlineBytes];
     private readonly PackScratch _read = new(TightPack.MaxExpandedBytes(Entry.MaxInlineBytes));
     private readonly PackScratch _edited = new(TightPack.MaxExpandedBytes(Entry.MaxInlineBytes));
 
@@ -71,6 +73,17 @@ public sealed class Collections
 
     /// <summary>The bytes of a packed value, to be changed: its block, or a copy if they are stored in the entry.</summary>
     internal Blob OpenPack(Entry entry) => entry.IsOutside ? entry.Blob : _edited.Lend(entry.Value, entry.IsTight);
+
+    /// <summary>A packed value as an entry stores it, valid until the next call; false if it needs a separate block.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal bool TryInlineForm(ObjectType type, ObjectEncoding encoding, ReadOnlySpan<byte> packed, out ReadOnlySpan<byte> inline)
+    {
+        bool isTight = Entry.IsKeptTight(type, encoding);
+        int length = isTight ? TightPack.Tighten(packed, _tightened) : packed.Length;
+        bool fits = (uint)length <= Entry.MaxInlineBytes;
+        inline = !fits ? default : isTight ? _tightened.AsSpan(0, length) : packed;
+        return fits;
+    }
 
     internal ObjectEncoding CapturedEncodingOf(Entry entry) => entry.Encoding switch
     {

@@ -251,26 +251,27 @@ public sealed class Database
     public EntryRef Create(ReadOnlySpan<byte> key, ObjectType type, ObjectEncoding encoding, Blob packed, Lifetime lifetime = default)
     {
         Invariant.That(encoding is > ObjectEncoding.Raw and < ObjectEncoding.HashTable);
-        return Insert(key, type, encoding, lifetime, packed, 0);
+        return Insert(key, type, encoding, lifetime, packed, 0, default);
     }
 
     /// <summary>Puts a value that was built (<see cref="CollectionEdit.End"/>) under a key that is not there.</summary>
-    public EntryRef Store(ReadOnlySpan<byte> key, BuiltValue value, Lifetime lifetime = default)
+    public EntryRef Store(ReadOnlySpan<byte> key, BuiltValue value, Lifetime lifetime = default, KeyHash known = default)
     {
         if (value.Encoding == ObjectEncoding.Native) Collections.NativeCountOf(value.Type)++;
-        return Insert(key, value.Type, value.Encoding, lifetime, value.Packed, value.Root);
+        return Insert(key, value.Type, value.Encoding, lifetime, value.Packed, value.Root, known);
     }
 
-    private EntryRef Insert(ReadOnlySpan<byte> key, ObjectType type, ObjectEncoding encoding, Lifetime lifetime, Blob packed, nint root)
+    private EntryRef Insert(
+        ReadOnlySpan<byte> key, ObjectType type, ObjectEncoding encoding, Lifetime lifetime, Blob packed, nint root, KeyHash known)
     {
-        (ulong hash, int slot) = HashOf(key);
+        (ulong hash, int slot) = known.IsNone ? HashOf(key) : known;
         if (MayHide) Clear(key, out slot, out hash);
         bool expires = lifetime.What == Lifetime.Kind.Until;
-        Span<byte> room = stackalloc byte[Entry.MaxInlineBytes];
-        int inlineLength = root != 0 ? -1 : InlineForm(type, encoding, packed.Bytes, room);
-        Entry made = Entry.Create(_all.Memory, key, expires, outside: inlineLength < 0, Math.Max(0, inlineLength));
+        ReadOnlySpan<byte> inline = default;
+        bool isInline = root == 0 && Collections.TryInlineForm(type, encoding, packed.Bytes, out inline);
+        Entry made = Entry.Create(_all.Memory, key, expires, outside: !isInline, inline.Length);
         made.SetKind(type, encoding);
-        PutPacked(made, packed, room[..Math.Max(0, inlineLength)]);
+        PutPacked(made, packed, inline);
         if (root != 0) made.Root = root;
         made.Access = _all.Clock.Fresh;
         if (expires) made.ExpiryMs = lifetime.At.Value;
@@ -288,7 +289,7 @@ public sealed class Database
         Set.Changed(entry);
     }
 
-    private Entry PutBack(ref EntryRef entry, CollectionEdit done)
+    private Entry PutBack(ref EntryRef entry, in CollectionEdit done)
     {
         Entry target = entry.Entry;
         if (done.Root != 0)
@@ -300,23 +301,13 @@ public sealed class Database
         }
         else
         {
-            Span<byte> room = stackalloc byte[Entry.MaxInlineBytes];
-            int inlineLength = InlineForm(target.Type, done.Encoding, done.Packed.Bytes, room);
-            target = Reshape(ref entry, target.HasExpiry, outside: inlineLength < 0, Math.Max(0, inlineLength));
-            PutPacked(target, done.Packed, room[..Math.Max(0, inlineLength)]);
+            bool isInline = Collections.TryInlineForm(target.Type, done.Encoding, done.Block.Bytes, out ReadOnlySpan<byte> inline);
+            target = Reshape(ref entry, target.HasExpiry, outside: !isInline, inline.Length);
+            PutPacked(target, done.Block, inline);
         }
 
         target.SetKind(target.Type, done.Encoding);
         return target;
-    }
-
-    /// <summary>
-    /// Writes a packed value in the form for storage in an entry. Returns its length, or -1 if it needs a separate block.
-    /// </summary>
-    private static int InlineForm(ObjectType type, ObjectEncoding encoding, ReadOnlySpan<byte> packed, Span<byte> room)
-    {
-        if (Entry.IsKeptTight(type, encoding)) return TightPack.Tighten(packed, room);
-        return packed.TryCopyTo(room) ? packed.Length : -1;
     }
 
     private void PutPacked(Entry shaped, Blob packed, ReadOnlySpan<byte> inline)
@@ -706,7 +697,7 @@ public sealed class Database
         if (shaped.Block == before) return shaped;
         NativeTable.Replace(entry.Place, shaped.Block);
         if (indexed) Set.Expiries.Replace(shaped);
-        entry = new EntryRef(entry.Place, entry.Slot);
+        EntryRef.Follow(ref entry, shaped);
         return shaped;
     }
 

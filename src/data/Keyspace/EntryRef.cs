@@ -27,6 +27,9 @@ public readonly struct EntryRef
         _where = (ulong)address | (ulong)(uint)slot << AddressBits;
     }
 
+    /// <summary>The entry has moved to another block. A whole new handle would be copied through the stack, with the same delay.</summary>
+    internal static void Follow(ref EntryRef handle, Entry moved) => Unsafe.AsRef(in handle._block) = moved.Block;
+
     internal Entry Entry => new(_block);
 
     internal nint Place => (nint)(_where & (1UL << AddressBits) - 1);

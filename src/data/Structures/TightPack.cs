@@ -1,6 +1,8 @@
 using System;
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 using Hexad.Core;
 
 namespace Hexad.Structures;
@@ -50,7 +52,9 @@ public static class TightPack
         int length = 0, end = pack.Length - 1;
         for (int at = Listpack.HeaderBytes; at < end;)
         {
-            int size = ListpackEntry.SizeAt(ref System.Runtime.InteropServices.MemoryMarshal.GetReference(pack[at..]));
+            for (int copied; (copied = CopyShort(pack, at, into, length)) > 0; at += copied + 1) length += copied;
+            if (at == end) break;
+            int size = ListpackEntry.SizeAt(ref MemoryMarshal.GetReference(pack[at..]));
             if (size > into.Length - length) return -1;
             ShortBytes.Copy(pack.Slice(at, size), into[length..]);
             length += size;
@@ -66,7 +70,9 @@ public static class TightPack
         int to = Listpack.HeaderBytes, count = 0;
         for (int at = 0; at < tight.Length; count++)
         {
-            int size = ListpackEntry.SizeAt(ref System.Runtime.InteropServices.MemoryMarshal.GetReference(tight[at..]));
+            for (int copied; (copied = CopyShort(tight, at, into, to)) > 0; at += copied, to += copied + 1, count++)
+                into[to + copied] = (byte)copied;
+            int size = ListpackEntry.SizeAt(ref MemoryMarshal.GetReference(tight[at..]));
             ShortBytes.Copy(tight.Slice(at, size), into[to..]);
             at += size;
             to += size;
@@ -79,7 +85,20 @@ public static class TightPack
         return to;
     }
 
+    // Copies an element of up to 16 bytes in one piece, with what follows it, if both sides have more than that left. Returns its size, or
+    // 0. A loop around this makes no calls, and so keeps its variables in registers.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int CopyShort(ReadOnlySpan<byte> from, int at, Span<byte> into, int to)
+    {
+        if (from.Length - at <= Vector128<byte>.Count || into.Length - to <= Vector128<byte>.Count) return 0;
+        ref byte element = ref Unsafe.Add(ref MemoryMarshal.GetReference(from), at);
+        int size = ListpackEntry.SizeAt(ref element);
+        if (size > Vector128<byte>.Count) return 0;
+        Vector128.LoadUnsafe(ref element).StoreUnsafe(ref MemoryMarshal.GetReference(into), (nuint)to);
+        return size;
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ReadOnlySpan<byte> AfterFirst(ReadOnlySpan<byte> tight) =>
-        tight[ListpackEntry.SizeAt(ref System.Runtime.InteropServices.MemoryMarshal.GetReference(tight))..];
+        tight[ListpackEntry.SizeAt(ref MemoryMarshal.GetReference(tight))..];
 }

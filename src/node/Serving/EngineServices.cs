@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Hexad.Commands;
 using Hexad.Core;
@@ -59,6 +60,7 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     }
 
     /// <summary>A key was changed by a client, or has expired or was evicted: then <paramref name="by"/> is null.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void KeyChanged(Database db, ReadOnlySpan<byte> key, Session? by)
     {
         if (node.Conditions != 0) serving.ReplicaExpiry.KeyChanged(db, key);

@@ -110,11 +110,12 @@ public sealed class CommandEncoder
     {
         Header((byte)'$', argument.Length);
         Span<byte> to = Slice(Length, argument.Length + 2);
-        argument.CopyTo(to);
+        ShortBytes.Copy(argument, to);
         BinaryPrimitives.WriteUInt16LittleEndian(to[^2..], LineEnd);
         Length += to.Length;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Header(byte type, int value)
     {
         Span<byte> to = Slice(Length, MaxHeaderBytes);
@@ -126,11 +127,16 @@ public sealed class CommandEncoder
         }
         else
         {
-            to[0] = type;
-            Utf8Formatter.TryFormat(value, to[1..], out int digits);
-            BinaryPrimitives.WriteUInt16LittleEndian(to[(digits + 1)..], LineEnd);
-            Length += digits + 3;
+            Length += LongHeader(type, value, to);
         }
+    }
+
+    private static int LongHeader(byte type, int value, Span<byte> to)
+    {
+        to[0] = type;
+        Utf8Formatter.TryFormat(value, to[1..], out int digits);
+        BinaryPrimitives.WriteUInt16LittleEndian(to[(digits + 1)..], LineEnd);
+        return digits + 3;
     }
 
     /// <summary>The four or five bytes before an argument, or before all of them, if the number has one digit or two.</summary>

@@ -9,6 +9,7 @@
 //   items    34 bytes, database 0    26 bytes, database 0, only to replicas
 using System;
 using System.Buffers.Text;
+using System.Runtime.CompilerServices;
 using Hexad.Core;
 using Hexad.Wire.Resp;
 
@@ -59,6 +60,7 @@ public sealed class Propagation
     public long AssuredBytes { get; set; } = HighestLimitBytes;
 
     /// <summary>Removes everything, before a new command.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Clear()
     {
         Invariant.That(_argumentsLeft == 0);

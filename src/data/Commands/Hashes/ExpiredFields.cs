@@ -13,7 +13,13 @@ internal static class ExpiredFields
     /// <summary>Removes those of the call's fields that have expired. <paramref name="entry"/> is a hash or none, and is updated.</summary>
     public static void Remove(scoped in CommandContext call, ref EntryRef entry, FieldRange fields)
     {
-        if (!entry.Found || entry.Encoding == ObjectEncoding.Listpack || !HashView.Of(call, entry).HasExpired) return;
+        if (entry.Found && entry.Encoding != ObjectEncoding.Listpack && HashView.Of(call, entry).HasExpired)
+            RemoveExpired(call, ref entry, fields);
+    }
+
+    // A separate method, since clearing its large stack frame takes longer than the check.
+    private static void RemoveExpired(scoped in CommandContext call, ref EntryRef entry, FieldRange fields)
+    {
         HashEdit hash = HashEdit.Begin(call, entry);
         int removed = 0;
         for (int i = fields.First; i < fields.End; i += fields.Step)

@@ -28,18 +28,19 @@ internal static class RandomFields
         if (call.Count > 2 && !TryCount(ref call, out count)) return;
         EntryRef entry = call.Find(call[1]);
         if (!call.Holds(entry, ObjectType.Hash)) return;
-        if (entry.Found && HashView.Of(call, entry).HasExpired && (count != 0 || call.Count == 2))
+        HashView hash = entry.Found ? HashView.Of(call, entry) : default;
+        if (entry.Found && hash.HasExpired && (count != 0 || call.Count == 2))
         {
-            ReplyLive(ref call, HashView.Of(call, entry), call.Count == 2 ? 1 : count, withValues);
+            ReplyLive(ref call, hash, call.Count == 2 ? 1 : count, withValues);
         }
         else if (call.Count == 2)
         {
-            if (entry.Found) call.Reply.Bulk(Any(call.Services, HashView.Of(call, entry)).Name);
+            if (entry.Found) call.Reply.Bulk(Any(call.Services, hash).Name);
             else call.Reply.Null();
         }
         else if (!entry.Found || count == 0) call.Reply.Array(0);
-        else if (count < 0) ReplyAny(ref call, HashView.Of(call, entry), -count, withValues);
-        else ReplyDifferent(ref call, HashView.Of(call, entry), count, withValues);
+        else if (count < 0) ReplyAny(ref call, hash, -count, withValues);
+        else ReplyDifferent(ref call, hash, count, withValues);
     }
 
     private static bool TryCount(ref CommandContext call, out long count)

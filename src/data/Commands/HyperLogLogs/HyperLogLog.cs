@@ -152,7 +152,7 @@ internal static class HyperLogLog
     {
         const double HalfOverLn2 = 0.721347520444481703680, M = Registers;
         double z = M * Tau((M - histogram[HashBits + 1]) / M);
-        for (int i = HashBits; i >= 1; i--)
+        for (int i = z == 0 ? histogram[..(HashBits + 1)].LastIndexOfAnyExcept(0) : HashBits; i >= 1; i--)
         {
             z += histogram[i];
             z *= 0.5;

@@ -100,6 +100,7 @@ public sealed class CallClock(NodeState node, ServingModule serving)
     }
 
     /// <summary>A call has ended. Returns the time since the last reading, in ns.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public long Read()
     {
         long now = node.Host.Ticks();

@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
@@ -88,6 +89,7 @@ internal sealed class Lookahead(CommandNames names)
     private static bool HasSecondKey(CommandRow row, int count) =>
         HasFirstKey(row) && row.KeyStep == 1 && row.FirstKey < (row.LastKey < 0 ? count + row.LastKey : Math.Min(row.LastKey, count - 1));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool HasFirstKey(CommandRow row) => row is { FirstKey: > 0, Subcommands: null };
 
     // For these, the start of an entry is enough, and the key is the first one of the command.

@@ -73,6 +73,7 @@ internal sealed class PropagationWriter(ServingModule serving)
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool IsWanted(Session session)
     {
         foreach (IPropagationSink sink in CollectionsMarshal.AsSpan(serving.Sinks))

@@ -80,7 +80,7 @@ public static class DumpCommands
     {
         NodeState node = serving.State;
         if (!TryOptions(ref call, out Options options)) return;
-        if (!options.Replace && call.Db.Peek(call[1]).Found)
+        if (!options.Replace && call.Db.Peek(call[1], call.HashOf(call[1])).Found)
         {
             call.Reply.Error("BUSYKEY Target key name already exists."u8);
             return;
@@ -124,8 +124,8 @@ public static class DumpCommands
         var expiry = new UnixMs(ttl != 0 && !options.AbsoluteTtl ? ttl + call.Now.Value : ttl);
         bool isPast = ttl != 0 && call.IsPast(expiry);
         if (!TryBuild(ref call, node, ref payload, batch, isKept: !isPast, isRepeated, out BuiltValue? built)) return;
-        var replacement = new Replacement(options.Replace ? call.Db.Peek(key) : default);
-        bool deleted = options.Replace && call.Db.Delete(key);
+        var replacement = new Replacement(options.Replace ? call.Db.Peek(key, call.HashOf(key)) : default);
+        bool deleted = options.Replace && call.Db.Delete(key, FreeMode.Now, call.HashOf(key));
         if (isPast)
         {
             if (deleted)
@@ -140,7 +140,7 @@ public static class DumpCommands
 
         Lifetime lifetime = ttl == 0 ? Lifetime.Forever : Lifetime.Until(expiry);
         EntryRef entry = built is { } value
-            ? call.Db.Store(key, value, lifetime)
+            ? call.Db.Store(key, value, lifetime, call.HashOf(key))
             : ValueLoading.SetString(call.Db, key, lifetime, RdbLoad.PartOf(First(batch)));
         bool lfu = call.Services.Databases.Eviction.IsLfu;
         if (lfu && options.Frequency >= 0) call.Db.SetFrequency(entry, (int)options.Frequency);

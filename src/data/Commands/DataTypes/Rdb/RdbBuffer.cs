@@ -177,14 +177,15 @@ public sealed class RdbBuffer : IDisposable
 
     private bool TryCompressed(ReadOnlySpan<byte> text)
     {
-        // The form and two lengths are before the compressed bytes, whose number is known only afterwards.
-        const int Head = 1 + 9 + 9;
-        int most = text.Length - MinGain;
-        Span<byte> room = _bytes.Reserve(Head + most);
-        int length = Compressor.Compress(text, room.Slice(Head, most));
+        // The form and two lengths are before the compressed bytes, whose number is known only afterwards. For a short text, each takes
+        // one byte, so that the bytes are written at their final position.
+        const int MaxHead = 1 + 9 + 9, ShortHead = 3;
+        int most = text.Length - MinGain, head = text.Length < 1 << 6 ? ShortHead : MaxHead;
+        Span<byte> room = _bytes.Reserve(MaxHead + most);
+        int length = Compressor.Compress(text, room.Slice(head, most));
         if (length == 0) return false;
         BeginCompressed(length, text.Length);
-        room.Slice(Head, length).CopyTo(_bytes.Reserve(length));
+        if (head == MaxHead) room.Slice(head, length).CopyTo(_bytes.Reserve(length));
         _bytes.Advance(length);
         return true;
     }
