@@ -113,6 +113,21 @@ public sealed class FileTests : IDisposable
     }
 
     [Fact]
+    public void No_append_of_a_chain_is_done_after_one_has_failed()
+    {
+        using ScriptedNode node = new ScriptedNode("epoll").Start();
+        var chain = new WriteChain();
+        FileFault Do(FileVerb verb, string name) =>
+            Submit(node, new FileWork { Worker = Worker.Log, Verb = verb, Path = At(name), Bytes = "x"u8.ToArray(), Chain = chain }).Fault;
+        Assert.Equal(FileFault.NotFound, Do(FileVerb.Sync, "deleted"));
+        Assert.Equal(FileFault.None, Do(FileVerb.Append, "log"));
+        Assert.Equal(FileFault.NotFound, Do(FileVerb.Append, "missing/log"));
+        Assert.Equal(FileFault.NotFound, Do(FileVerb.Append, "log"));
+        Assert.Equal(FileFault.None, Do(FileVerb.Sync, "log"));
+        Assert.Equal("x", File.ReadAllText(At("log")));
+    }
+
+    [Fact]
     public void Reserved_space_does_not_change_the_length_of_a_file()
     {
         using ScriptedNode node = new ScriptedNode("epoll").Start();

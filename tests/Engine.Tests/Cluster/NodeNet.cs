@@ -66,6 +66,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     private readonly Dictionary<Link, (NetHost Host, Link Link)> _ends = [];
     private readonly List<Listener> _listeners = [];
     private readonly HashSet<Worker> _hanging = [];
+    private readonly List<Work> _hung = [];
     private int _life;
     private long _numbers;
     private long _readings;
@@ -101,6 +102,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
 
     /// <summary>A file operation that takes forever from now on, and with it all later work of the same worker.</summary>
     public FileVerb? Hanging { get; set; }
+
+    /// <summary>Sees each file operation first. If it sets a fault, the operation is not done.</summary>
+    public Action<FileWork>? OnFileWork { get; set; }
 
     /// <summary>How long it takes to put a file on disk, in ms.</summary>
     public int SyncMs { get; set; } = 1;
@@ -158,6 +162,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     {
         int life = ++_life;
         _listeners.Clear();
+        _hung.Clear();
         _ends.Clear();
         HeldLocks.Clear();
         ExitCode = null;
@@ -170,6 +175,15 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         ExecutedCommands.Watch(Node);
         Step(() => Node.Start(net.Time));
         Tick(life);
+    }
+
+    /// <summary>Lets the workers that are <see cref="Hanging"/> go on.</summary>
+    public void EndHanging()
+    {
+        Hanging = null;
+        _hanging.Clear();
+        foreach (Work work in _hung) Later(() => Finish(work), ms: 0);
+        _hung.Clear();
     }
 
     public void Kill() => Kill(LinkFault.Reset);
@@ -361,16 +375,8 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     void IHost.Submit(Work work) => Later(() =>
     {
         if (work is FileWork hanging && hanging.Verb == Hanging) _hanging.Add(work.Worker);
-        if (_hanging.Contains(work.Worker)) return;
-        if (work is FileWork file) Do(file);
-        else if (work is TlsWork tls)
-        {
-            TlsLoads.Add(tls);
-            tls.Error = TlsFault;
-            tls.Server = TlsCertificate;
-        }
-        else ((Computation)work).Run();
-        Node.WorkDone(net.Time, work);
+        if (_hanging.Contains(work.Worker)) _hung.Add(work);
+        else Finish(work);
     }, (work as FileWork)?.Verb switch
     {
         FileVerb.Replace => ReplaceMs,
@@ -379,6 +385,24 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         FileVerb.Sync => SyncMs,
         _ => 1,
     });
+
+    private void Finish(Work work)
+    {
+        if (work is FileWork file)
+        {
+            OnFileWork?.Invoke(file);
+            if (file.Fault == FileFault.None && file.Chain?.Refuses(file) != true) Do(file);
+            file.Chain?.NoteResult(file);
+        }
+        else if (work is TlsWork tls)
+        {
+            TlsLoads.Add(tls);
+            tls.Error = TlsFault;
+            tls.Server = TlsCertificate;
+        }
+        else ((Computation)work).Run();
+        Node.WorkDone(net.Time, work);
+    }
 
     void IHost.Exit(int code)
     {

@@ -36,6 +36,7 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
     /// <summary>Does the work and leaves the outcome in it.</summary>
     internal void Do(FileWork work)
     {
+        if (work.Chain?.Refuses(work) == true) return;
         string path = Absolute(work.Path);
         SystemError error = work.Verb switch
         {
@@ -55,6 +56,7 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
         };
         work.Fault = FaultOf(error, work.Verb);
         work.Error = error == SystemError.None ? "" : error.Text();
+        work.Chain?.NoteResult(work);
     }
 
     /// <summary>Closes everything, which frees the locks.</summary>

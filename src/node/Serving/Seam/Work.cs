@@ -154,6 +154,9 @@ public sealed class FileWork : Work
     /// <summary>For <see cref="FileVerb.Truncate"/>: whether the directory is synced, too, so that the name survives a crash.</summary>
     public bool SyncsName { get; init; }
 
+    /// <summary>For an append or a sync: the chain that it belongs to, if any.</summary>
+    public WriteChain? Chain { get; init; }
+
     /// <summary>The bytes to write, which must not change until the work is done.</summary>
     public ReadOnlyMemory<byte> Bytes { get; init; }
 

@@ -154,6 +154,16 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         WhenDone = work => then(work is FileWork { Fault: FileFault.NoSpace } failed ? $"{failed.Path}: {failed.Error}" : null),
     });
 
+    /// <summary>Puts an increment on disk, with the appends that are under way; reports why that failed, or null.</summary>
+    public void Sync(string path, Action<string?> then) => node.Host.Submit(new FileWork
+    {
+        Worker = Worker.Log,
+        Verb = FileVerb.Sync,
+        Path = path,
+        OtherPath = path + UnsyncedSuffix,
+        WhenDone = work => then(work is FileWork { Fault: not FileFault.None } failed ? failed.Error : null),
+    });
+
     /// <summary>
     /// Saves another manifest; reports whether that succeeded. The work of one worker is done in order: what is appended later goes to a
     /// file that the manifest names.

@@ -283,21 +283,11 @@ public sealed class AofModule : IModule
         if (Writer.IsMarked) Writer.Note(LogAuthors.EndNote);
         Writer.NotePlace();
         Writer.Close();
-        _node.Host.Submit(new FileWork
+        _files.Sync(path, fault =>
         {
-            Worker = Worker.Log,
-            Verb = FileVerb.Sync,
-            Path = path,
-            OtherPath = path + AofFiles.UnsyncedSuffix,
-            WhenDone = Synced,
-        });
-
-        void Synced(Work work)
-        {
-            if (work is FileWork { Fault: not FileFault.None } failed)
-                _node.Host.Log(LogLevel.Warning, $"Fail to fsync the AOF file: {failed.Error}.");
+            if (fault is not null) _node.Host.Log(LogLevel.Warning, $"Fail to fsync the AOF file: {fault}.");
             then();
-        }
+        });
     }
 
     /// <summary>DEBUG LOADAOF: replaces the data by that of the files. As Redis, the node ends if they cannot be loaded.</summary>
@@ -492,10 +482,10 @@ public sealed class AofModule : IModule
             // Cancelled meanwhile: the files do not have the present data.
             if (_rewrite != rewrite) return;
             _rewrite = null;
+            _lastRewriteFailed = !isSaved;
             if (!isSaved) return;
             _otherBytes = rewrite.Length;
             _bytesAfterRewrite = CurrentBytes;
-            _lastRewriteFailed = false;
             _failures = 0;
             _rewrites++;
             _hasForeignBase = false;
@@ -568,12 +558,14 @@ public sealed class AofModule : IModule
     {
         RefuseWrites(work.Error);
         if (Writer.HasFailed) _serving.Commit.DropUnsafe();
-        _retryAt = _node.Now.Monotonic + RetryMs;
+        if (Options.AppendOnly) _retryAt = _node.Now.Monotonic + RetryMs;
     }
 
     private void RefuseWrites(string error)
     {
         if (_error != error) _node.Host.Log(LogLevel.Warning, $"Error writing to the AOF file: {error}");
+        // No later write goes to the file, and nothing would end the refusal.
+        if (!Options.AppendOnly) return;
         _error = error;
         _serving.Refusals.LogError = error;
         _node.Set(NodeConditions.AofFailed, true);

@@ -3,7 +3,8 @@
 //   command ─▶ buffer ─▶ (end of the iteration) append ─▶ sync: after each append, each second, or never
 //
 // While an append is under way, further commands gather in the other buffer, so that all writes of that time share one append and one
-// sync. Positions count the bytes of all files since the node started.
+// sync. Positions count the bytes of all files since the node started. Flush does not wait for that append, so all work is of one
+// WriteChain: nothing reaches a file behind what has failed.
 //
 // Each append ends with an annotation: to which place in the replication history the data belongs (ReplicationPlace). Further
 // annotations tell a hole that a power failure has left from data and from damage (AofNotes).
@@ -36,6 +37,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private const int StalledMs = 10_000;
     private CommandEncoder _filling = new() { GrowsInPlace = true };
     private CommandEncoder _appending = new() { GrowsInPlace = true };
+    private WriteChain _chain = new();
     private long _submitted;
     private long _switchedAt;
     private long _continuedAt;
@@ -48,6 +50,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private long _stampedAtSeconds;
     private int _appends;
     private bool _isRetrying;
+    private bool _isSyncingInBackground;
+    private (long End, ReplicationPlace Place) _lastSync;
     private MonotonicMs _syncDue;
     private ReplicationPlace _submittedPlace;
     private ReplicationPlace _writtenPlace;
@@ -176,7 +180,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         _filling.Clear();
         Written = Synced = _submitted;
-        _dropped = 0;
+        (_dropped, _chain) = (0, new WriteChain());
         HasFailed = CanRetry = _isRetrying = _needsNewFile = false;
         Continue(path, fileBytes);
         storage.ChangeMarks?.FileBegins(continues: false);
@@ -200,6 +204,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         Flush();
         Path = "";
+        CanRetry = IsShortOfSpace = false;
     }
 
     /// <summary>An iteration has ended.</summary>
@@ -303,7 +308,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         Invariant.That(HasFailed && CanRetry);
         CanRetry = false;
-        _isRetrying = true;
+        (_isRetrying, _chain) = (true, new WriteChain());
         _submitted -= _appending.Length;
         Reserve(_appending.Length);
         Append(_appending.Memory);
@@ -446,6 +451,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
             Verb = FileVerb.Append,
             PassesScripts = true,
             Path = path,
+            Chain = _chain,
             Bytes = bytes,
             WhenDone = work =>
             {
@@ -463,8 +469,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         bool isOfPresentFile = path == Path && end > _continuedAt;
         if (work.Fault != FileFault.None)
         {
+            // The host may have been unable to cut off the part that it had written.
             CanRetry = work.Fault == FileFault.NoSpace && !_needsNewFile && _appends == 0 && isOfPresentFile
-                && work.Bytes.Equals(_appending.Memory);
+                && work.Bytes.Equals(_appending.Memory) && work.Size <= FileBytes;
             Stop(work);
             return;
         }
@@ -485,6 +492,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         string path = Path;
         PendingSyncs++;
+        _isSyncingInBackground |= worker == Worker.Sync;
         long began = node.Host.Ticks();
         node.Host.Submit(new FileWork
         {
@@ -493,25 +501,29 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
             PassesScripts = true,
             Path = path,
             OtherPath = path + AofFiles.UnsyncedSuffix,
+            Chain = _chain,
             WhenDone = work =>
             {
                 PendingSyncs--;
+                _isSyncingInBackground &= worker != Worker.Sync;
                 // With the other policies, nobody waits for it.
                 if (node.Options.AppendFsync == AppendFsync.Always) serving.Latency.Add("aof-fsync-always", node.Host.Ticks() - began);
-                // A new base can have replaced the file in the meantime.
-                bool isDeleted = path != Path && ((FileWork)work).Fault == FileFault.NotFound;
-                if (HasFailed || isDeleted) return;
-                if (((FileWork)work).Fault != FileFault.None)
-                {
-                    Fail((FileWork)work);
-                    return;
-                }
-
-                if (end < Synced) return;
-                (Synced, SyncedPlace) = (end, place);
-                whenSafer();
+                SyncEnded((FileWork)work, end, place);
             },
         });
+    }
+
+    private void SyncEnded(FileWork work, long end, ReplicationPlace place)
+    {
+        // A new base can have replaced the file in the meantime.
+        bool isDeleted = work.Path != Path && work.Fault == FileFault.NotFound;
+        if (work.Fault != FileFault.None && !isDeleted && !_needsNewFile) Fail(work);
+        if (HasFailed) return;
+        if (!isDeleted && end >= _lastSync.End) _lastSync = (end, place);
+        // The kernel reports an error only once, perhaps to the sync that this one has overtaken.
+        if (_isSyncingInBackground || _lastSync.End < Synced) return;
+        (Synced, SyncedPlace) = _lastSync;
+        whenSafer();
     }
 
     /// <summary>A sync or the manifest has failed. Repeating an append would not mend that, also if one has failed too.</summary>

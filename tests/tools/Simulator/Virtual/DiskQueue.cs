@@ -63,7 +63,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
             return;
         }
 
-        bool done = work is not FileWork file || Step(file, _step[kind]++);
+        bool done = work is not FileWork file || file.Chain?.Refuses(file) == true || Step(file, _step[kind]++);
         if (!done)
         {
             Schedule(kind);
@@ -71,7 +71,12 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
         }
 
         (work as Computation)?.Run();
-        if (work is FileWork finished) process.Occupant.Finished(finished);
+        if (work is FileWork finished)
+        {
+            finished.Chain?.NoteResult(finished);
+            process.Occupant.Finished(finished);
+        }
+
         _current[kind] = null;
         Next(kind);
         process.WorkFinished(work);
@@ -306,7 +311,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     {
         if (work.Verb == FileVerb.Replace) world.Counters.Count(Counter.InterruptedReplaces);
         bool writes = work.Verb == FileVerb.Append || (work.Verb == FileVerb.Replace && step == 0);
-        if (!writes || work.Bytes.Length == 0) return;
+        if (!writes || work.Bytes.Length == 0 || work.Chain?.Refuses(work) == true) return;
         // Before the spare is written, the folder is synced: that was the step under way.
         if (work.Verb == FileVerb.Replace && work.OtherPath.Length > 0 && !_settled.Contains(process.Absolute(work.Path))) return;
         string path = process.Absolute(work.Path);
