@@ -70,6 +70,8 @@ internal sealed class ShardMarks(NodeState node, LogFiles files) : IChangeMarks
         files.Write(LogNotes.Line($"{Last}"), Last);
     }
 
+    public void FileVanishes(AofFile file) => files.Forget(file.Name);
+
     public bool Keeps(AofFile file) => (State.IsOn || files.IsStarting) && files.Keeps(file);
 
     public void DiskIsShort() => files.DropOldest();

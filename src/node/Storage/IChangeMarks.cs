@@ -24,6 +24,9 @@ public interface IChangeMarks
     /// <summary>The writer has opened a file, which <paramref name="continues"/> the last one or not.</summary>
     void FileBegins(bool continues);
 
+    /// <summary>An increment that no manifest names is about to be deleted.</summary>
+    void FileVanishes(AofFile file);
+
     /// <summary>Whether a file stays although the data does not need it.</summary>
     bool Keeps(AofFile file);
 

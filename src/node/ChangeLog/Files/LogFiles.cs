@@ -71,6 +71,14 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
         return Writer.FileBytes == 0;
     }
 
+    /// <summary>Drops the index of a file.</summary>
+    public void Forget(string name)
+    {
+        _files.RemoveAll(file => file.Name == name);
+        if (_written?.Name == name) _written = null;
+        _coverage = null;
+    }
+
     /// <summary>Appends an annotation. The index gets it when the system has taken it.</summary>
     public void Write(byte[] line, LogMark? mark = null)
     {
@@ -204,9 +212,8 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
     {
         _writtenPath = Writer.Path;
         string name = _writtenPath[(_writtenPath.LastIndexOf('/') + 1)..];
-        _files.RemoveAll(file => file.Name == name);
+        Forget(name);
         _files.Add(_written = new LogFile(name) { Stage = IndexStage.Following });
-        _coverage = null;
         if (Writer.FileBytes > 0) Scan(_written, Writer.FileBytes);
     }
 

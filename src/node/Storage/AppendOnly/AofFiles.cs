@@ -8,6 +8,9 @@
 // Old files that have writes which the new base lacks are not deleted. They are moved into a subdirectory that has a manifest for them,
 // so they need no further disk space, and a server can load them from there.
 //
+// The increment of a first base is unlisted: the manifest names it only with that base. The next attempt deletes it and takes another
+// number, since appends, syncs and readers of changes that are under way know a file only by its name.
+//
 // After a failed sync, the kernel may keep bytes in its memory that it will never write. A later process reads them and gets no error. So
 // the host marks the increment with an empty file, which needs no sync: it has to last only as long as that memory.
 using System;
@@ -31,6 +34,7 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
     private const int FirstReservedBytes = 64 << 10;
     private int _manifestsInProgress;
     private bool _hasFailed;
+    private (AofFile File, string Folder)? _unlisted;
     private (AofManifest? Manifest, string Directory, string? Path) _last;
 
     /// <summary>The manifest, which may be on its way to the disk.</summary>
@@ -71,9 +75,13 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         get
         {
             long last = Manifest.Files.Where(static file => file.Type != AofFileType.Base).Max(static file => (long?)file.Sequence) ?? 0;
+            last = Math.Max(last, Unlisted?.Sequence ?? 0);
             return new AofFile($"{node.Options.AppendFileName}.{last + 1}.incr.aof", last + 1, AofFileType.Increment);
         }
     }
+
+    // Another node may have used the directory meanwhile.
+    private AofFile? Unlisted => _unlisted is var (file, folder) && folder == Folder && !IsListed(file) ? file : null;
 
     /// <summary>The next base.</summary>
     public AofFile NextBase(bool isRdb)
@@ -144,6 +152,18 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         });
     }
 
+    /// <summary>An increment comes into use before the manifest names it.</summary>
+    public void UseUnlisted(AofFile file) => _unlisted = (file, Folder);
+
+    /// <summary>Deletes that increment, if the manifest still does not name it. The writer has closed it.</summary>
+    public void DeleteUnlisted()
+    {
+        if (Unlisted is not { } file) return;
+        storage.ChangeMarks?.FileVanishes(file);
+        node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.Delete, Path = PathOf(file.Name) });
+        node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.Delete, Path = PathOf(file.Name) + UnsyncedSuffix });
+    }
+
     /// <summary>Reserves disk space for the first appends to an empty file; reports that there is none, or null.</summary>
     public void Reserve(AofFile file, Action<string?> then) => node.Host.Submit(new FileWork
     {
@@ -171,6 +191,7 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
     public void Save(AofManifest next, Action<bool>? then = null)
     {
         Manifest = next;
+        if (Unlisted is null) _unlisted = null;
         _manifestsInProgress++;
         node.Host.Submit(new FileWork
         {
@@ -239,6 +260,8 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
             });
         }
     }
+
+    private bool IsListed(AofFile file) => Manifest.Files.Any(listed => listed.Name == file.Name);
 
     private void Removed(string folder, AofFile[] old)
     {

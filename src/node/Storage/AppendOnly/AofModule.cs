@@ -380,6 +380,9 @@ public sealed class AofModule : IModule
             return true;
         }
 
+        // The increment of an attempt that has failed goes first: the new base has its writes, and may need its space.
+        if (!LeadsHere) Writer.Close();
+        _files.DeleteUnlisted();
         // If it cannot be created, the present increment is continued.
         _isPreparing = true;
         AofFile next = _files.NextIncrement;
@@ -420,8 +423,7 @@ public sealed class AofModule : IModule
         }
         else
         {
-            // If an attempt has failed, the file has what was written until now. The new base has this as well.
-            _files.Create(next, static _ => { });
+            _files.UseUnlisted(next);
             Writer.Open(_files.PathOf(next.Name), 0);
         }
 

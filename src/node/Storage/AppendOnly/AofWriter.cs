@@ -40,7 +40,6 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private WriteChain _chain = new();
     private long _submitted;
     private long _switchedAt;
-    private long _continuedAt;
     private int _selected = -1;
     private int _depth;
     private bool _transactionBegun;
@@ -378,7 +377,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         Invariant.That(_depth == 0);
         Path = path;
-        (FileBytes, _continuedAt) = (fileBytes, _submitted);
+        FileBytes = fileBytes;
         IsMarked = false;
         _selected = -1;
         (_noted, _notedGroups) = (default, null);
@@ -465,8 +464,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         Invariant.That(_appends > 0);
         _appends--;
-        // A rewrite that is repeated empties the file under the same name, and its base has the earlier appends.
-        bool isOfPresentFile = path == Path && end > _continuedAt;
+        bool isOfPresentFile = path == Path;
         if (work.Fault != FileFault.None)
         {
             // The host may have been unable to cut off the part that it had written.
