@@ -15,7 +15,7 @@ namespace Hexad.Standby;
 internal sealed class Follower(
     NodeState node, ServingModule serving, CallsModule calls, ShardStore store, SourceWrites writes, FirstCopy copy, Survey survey)
 {
-    private const int RetryMs = 5_000, UsualLagMs = 1_000;
+    private const int RetryMs = 5_000, UsualLagMs = 1_000, LeadsPerTimeout = 20;
 
     private SourceLink? _link;
     private (StandbyShard? Rules, StandbySource? Source) _linkedFor;
@@ -24,6 +24,7 @@ internal sealed class Follower(
     private (string Text, MonotonicMs Until)? _refusal;
     private SourceFault? _logged;
     private bool _isCopyUncommitted;
+    private MonotonicMs? _uncommittedSince;
     private SlicedJob? _job;
 
     public MonotonicMs NextWake => _link?.NextWake ?? new MonotonicMs(long.MaxValue);
@@ -50,6 +51,11 @@ internal sealed class Follower(
 
     private bool IsShortOfMemory => serving.Eviction.IsOverLimit;
 
+    // No client waits for these writes. A replica that fell behind by the timeout would leave the in-sync set, after which nothing would
+    // wait for it, and it would soon need a full copy.
+    private bool IsTooFarAhead =>
+        _uncommittedSince is { } since && node.Now.Monotonic - since > node.Options.ClusterDurableTimeoutMs / LeadsPerTimeout;
+
     public void Tick() => _link?.Tick();
 
     /// <summary>Does what is possible now. <paramref name="rules"/> is null unless this node is the primary of a standby's shard.</summary>
@@ -64,6 +70,7 @@ internal sealed class Follower(
 
         if (rules is null || !store.MayWrite) return;
         rules.EndCopy(store.Owned);
+        if (IsTooFarAhead) return;
         if (_arrived is var (pull, page)) Store(rules, pull, page);
         if (rules.HasDue || copy.HasPieces) serving.Background.SlotMoves.Wake(_job ??= Apply);
         bool mayAsk = _link is not { IsBusy: true } && !copy.HasPieces && !_isCopyUncommitted && !(node.Now.Monotonic < _refusal?.Until);
@@ -119,6 +126,7 @@ internal sealed class Follower(
 
         _refusal = null;
         rules.Receive(pull, changes, page.End, store.Served);
+        if (changes.Length > 0) WatchCommit();
     }
 
     private void Refuse(string reason)
@@ -131,7 +139,7 @@ internal sealed class Follower(
     // A step has whole stamps, so no read of one shard sees half of a transaction.
     private JobState Apply(ref SliceBudget budget)
     {
-        if (store.Rules is not { } rules || rules != _linkedFor.Rules || !store.MayWrite) return JobState.Done;
+        if (store.Rules is not { } rules || rules != _linkedFor.Rules || !store.MayWrite || IsTooFarAhead) return JobState.Done;
         // The pieces may be those of a source that an order has just replaced.
         if (copy.HasPieces && store.State.Source != _linkedFor.Source) return JobState.Done;
         if (copy.HasPieces || store.State.WindowBytes > node.Options.StandbyWindowBytes / 8) serving.Background.SlotMoves.Hurry();
@@ -142,6 +150,7 @@ internal sealed class Follower(
             while (copy.HasPieces && !left.IsSpent && copyFault is null) copyFault = copy.Continue(rules, ref left);
         });
         budget = left;
+        WatchCommit();
         if (copyFault is not null) Refuse(copyFault);
         else if (hadPieces && !copy.HasPieces) AwaitCommit();
         return rules.HasDue || copy.HasPieces ? JobState.HasMore : JobState.Done;
@@ -154,6 +163,13 @@ internal sealed class Follower(
         if (fault is not null && store.State.Fault is null)
             node.Host.Log(LogLevel.Warning, $"The standby stops following, since its data differs from that of its source: {fault}");
         rules.EndStamp(fault);
+    }
+
+    private void WatchCommit()
+    {
+        if (_uncommittedSince is not null) return;
+        _uncommittedSince = node.Now.Monotonic;
+        calls.WhenCommitted(_ => _uncommittedSince = null);
     }
 
     // The copy must not outrun the replicas.

@@ -42,6 +42,19 @@ public sealed class FollowTests
     }
 
     [Fact]
+    public void A_primary_does_not_outrun_a_slow_replica()
+    {
+        TwoRegions scene = new TwoRegions(shards: 1).Follow();
+        (NetHost primary, NetHost replica) = (scene.Standby[0], scene.Standby[1]);
+        replica.ReceivesAtMs = scene.Net.NowMs + 900;
+        while (scene.Net.NowMs < replica.ReceivesAtMs - 500) scene.Write(1);
+        long stored = primary.Node.Standby!.State.WindowBytes;
+        while (scene.Net.NowMs < replica.ReceivesAtMs - 100) scene.Write(1);
+        Assert.Equal(stored, primary.Node.Standby.State.WindowBytes);
+        scene.AssertEqual();
+    }
+
+    [Fact]
     public void Writes_are_refused_on_both_ports_and_reads_are_served()
     {
         TwoRegions scene = new TwoRegions(sourceShards: 1).Follow();
