@@ -11,9 +11,10 @@ public static class CacheLines
     /// <summary>Asks for the first lines of some bytes together, so that they arrive sooner than one after the other.</summary>
     public static unsafe void Prefetch(ReadOnlySpan<byte> bytes)
     {
+        if (!Sse.IsSupported) return;
         fixed (byte* start = bytes)
         {
-            for (int at = 0; Sse.IsSupported && at < Math.Min(bytes.Length, MaxBytes); at += LineBytes) Sse.Prefetch1(start + at);
+            for (byte* at = start, end = start + Math.Min(bytes.Length, MaxBytes); at < end; at += LineBytes) Sse.Prefetch1(at);
         }
     }
 }

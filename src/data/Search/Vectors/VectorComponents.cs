@@ -1,7 +1,9 @@
 using System;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 using Hexad.Structures;
 
 namespace Hexad.Search.Vectors;
@@ -15,6 +17,11 @@ internal sealed class VectorComponents(VectorOptions options)
     private const int Lanes = 8;
 
     private readonly double[] _values = new double[(options.Dimensions + Lanes - 1) / Lanes * Lanes];
+
+    // The same eight components, in either width.
+    private readonly record struct Floats(Vector128<float> Low, Vector128<float> High);
+
+    private readonly record struct Doubles(Vector256<double> Low, Vector256<double> High);
 
     public Span<double> Values => _values.AsSpan(0, options.Dimensions);
 
@@ -92,22 +99,14 @@ internal sealed class VectorComponents(VectorOptions options)
         if (options.ElementType != VectorElementType.Float32 || options.Metric == VectorMetric.Cosine) return false;
         if (blob.Length != options.VectorBytes || options.Dimensions % Lanes != 0) return false;
         CacheLines.Prefetch(blob);
-        ReadOnlySpan<Vector256<float>> blocks = MemoryMarshal.Cast<byte, Vector256<float>>(blob);
-        ReadOnlySpan<Vector256<double>> own = MemoryMarshal.Cast<double, Vector256<double>>(_values);
-        bool isL2 = options.Metric == VectorMetric.L2;
-        Vector256<double> low = default, high = default;
-        for (int i = 0; i < blocks.Length; i++)
-        {
-            (Vector256<double> a, Vector256<double> b) = Vector256.Widen(blocks[i]);
-            low += isL2 ? (a - own[2 * i]) * (a - own[2 * i]) : a * own[2 * i];
-            high += isL2 ? (b - own[2 * i + 1]) * (b - own[2 * i + 1]) : b * own[2 * i + 1];
-        }
-
-        distance = Finish(isL2 ? Total(low + high) : 1 - Total(low + high));
+        ReadOnlySpan<Floats> other = MemoryMarshal.Cast<byte, Floats>(blob);
+        ReadOnlySpan<Doubles> own = MemoryMarshal.Cast<double, Doubles>(_values);
+        distance = Finish(options.Metric == VectorMetric.L2 ? SumOfSquaredDifferences(other, own) : 1 - SumOfProducts(other, own));
         return true;
     }
 
     /// <summary>Rounds a distance to the precision that the field has.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public double AsShown(double distance) => options.ElementType == VectorElementType.Float64 ? distance : (float)distance;
 
     /// <summary>Makes the code of the vector. For the cosine, the vector is scaled to length 1 first, and stays so.</summary>
@@ -140,9 +139,9 @@ internal sealed class VectorComponents(VectorOptions options)
 
     private void WidenFloats(ReadOnlySpan<float> from)
     {
-        ReadOnlySpan<Vector256<float>> blocks = MemoryMarshal.Cast<float, Vector256<float>>(from);
-        Span<Vector256<double>> to = MemoryMarshal.Cast<double, Vector256<double>>(_values.AsSpan());
-        for (int i = 0; i < blocks.Length; i++) (to[2 * i], to[2 * i + 1]) = Vector256.Widen(blocks[i]);
+        ReadOnlySpan<Floats> blocks = MemoryMarshal.Cast<float, Floats>(from);
+        Span<Doubles> to = MemoryMarshal.Cast<double, Doubles>(_values.AsSpan())[..blocks.Length];
+        for (int i = 0; i < blocks.Length; i++) to[i] = new(Wide(blocks[i].Low), Wide(blocks[i].High));
         Widen(from, blocks.Length * Lanes);
     }
 
@@ -165,6 +164,38 @@ internal sealed class VectorComponents(VectorOptions options)
 
         return Total(low + high);
     }
+
+    private static double SumOfSquaredDifferences(ReadOnlySpan<Floats> a, ReadOnlySpan<Doubles> b)
+    {
+        Vector256<double> low = default, high = default;
+        b = b[..a.Length];
+        for (int i = 0; i < a.Length; i++)
+        {
+            Vector256<double> x = Wide(a[i].Low) - b[i].Low, y = Wide(a[i].High) - b[i].High;
+            low += x * x;
+            high += y * y;
+        }
+
+        return Total(low + high);
+    }
+
+    private static double SumOfProducts(ReadOnlySpan<Floats> a, ReadOnlySpan<Doubles> b)
+    {
+        Vector256<double> low = default, high = default;
+        b = b[..a.Length];
+        for (int i = 0; i < a.Length; i++)
+        {
+            low += Wide(a[i].Low) * b[i].Low;
+            high += Wide(a[i].High) * b[i].High;
+        }
+
+        return Total(low + high);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<double> Wide(Vector128<float> floats) => Avx.IsSupported
+        ? Avx.ConvertToVector256Double(floats)
+        : Vector256.Create(Vector128.WidenLower(floats), Vector128.WidenUpper(floats));
 
     private static double Total(Vector256<double> sum) => sum[0] + sum[1] + (sum[2] + sum[3]);
 

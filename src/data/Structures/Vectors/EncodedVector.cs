@@ -1,6 +1,8 @@
 using System;
 using System.Numerics;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 
 namespace Hexad.Structures;
 
@@ -36,23 +38,12 @@ public sealed class EncodedVector
     public unsafe void Quantize(in VectorShape shape, ReadOnlySpan<double> components, VectorMeasure measure)
     {
         const double MaxComponent = 1e16, MinStep = 1e-18;
-        // Adding this rounds to a whole number, which is then in the lowest bits.
-        const double Rounder = 3L << 51;
         Span<byte> to = Reset(shape);
-        // The bits of magnitudes sort as these do, with NaN last.
-        ReadOnlySpan<long> bits = MemoryMarshal.Cast<double, long>(components);
-        Vector<long> most = default;
-        for (; bits.Length >= Vector<long>.Count; bits = bits[Vector<long>.Count..])
-            most = Vector.Max(most, new Vector<long>(bits) & new Vector<long>(long.MaxValue));
-        long largestBits = 0;
-        for (int i = 0; i < Vector<long>.Count; i++) largestBits = Math.Max(largestBits, most[i]);
-        foreach (long rest in bits) largestBits = Math.Max(largestBits, rest & long.MaxValue);
-        double largest = BitConverter.Int64BitsToDouble(largestBits);
+        double largest = LargestMagnitudeOf(components);
         (Measure, Range, Norm) = (measure, 0, float.PositiveInfinity);
         if (largest is not <= MaxComponent) return;
         Range = (float)Math.Max(largest / Int8Steps, MinStep);
-        double scale = 1.0 / Range;
-        for (int i = 0; i < components.Length; i++) to[i] = (byte)BitConverter.DoubleToInt64Bits(components[i] * scale + Rounder);
+        ToSteps(components, 1.0 / Range, to);
         fixed (byte* code = to) Norm = VectorKernels.DotInt8(code, code, to.Length) * (Range * Range);
     }
 
@@ -114,6 +105,36 @@ public sealed class EncodedVector
         Span<byte> to = _bytes.AsSpan(0, _length);
         to.Clear();
         return to;
+    }
+
+    // The bits of magnitudes sort as these do, with NaN last.
+    private static double LargestMagnitudeOf(ReadOnlySpan<double> components)
+    {
+        ReadOnlySpan<long> bits = MemoryMarshal.Cast<double, long>(components);
+        ReadOnlySpan<Vector<long>> blocks = MemoryMarshal.Cast<long, Vector<long>>(bits);
+        Vector<long> most = default, magnitude = new(long.MaxValue);
+        int at = 0;
+        for (; at < blocks.Length - 1; at += 2) most = Vector.Max(most, Vector.Max(blocks[at] & magnitude, blocks[at + 1] & magnitude));
+        long largest = 0;
+        for (int i = 0; i < Vector<long>.Count; i++) largest = Math.Max(largest, most[i]);
+        foreach (long rest in bits[(at * Vector<long>.Count)..]) largest = Math.Max(largest, rest & long.MaxValue);
+        return BitConverter.Int64BitsToDouble(largest);
+    }
+
+    // Both loops round to the nearest step, and a tie to the even one.
+    private static void ToSteps(ReadOnlySpan<double> components, double scale, Span<byte> to)
+    {
+        // Adding this rounds to a whole number, which is then in the lowest bits.
+        const double Rounder = 3L << 51;
+        var scales = Vector256.Create(scale);
+        for (; Avx.IsSupported && components.Length >= 8; components = components[8..], to = to[8..])
+        {
+            Vector128<short> steps = Sse2.PackSignedSaturate(Avx.ConvertToVector128Int32(Vector256.Create(components) * scales),
+                Avx.ConvertToVector128Int32(Vector256.Create(components[4..]) * scales));
+            MemoryMarshal.Write(to, Sse2.PackSignedSaturate(steps, steps).AsInt64().ToScalar());
+        }
+
+        for (int i = 0; i < components.Length; i++) to[i] = (byte)BitConverter.DoubleToInt64Bits(components[i] * scale + Rounder);
     }
 
     private static float Normalize(Span<float> components)

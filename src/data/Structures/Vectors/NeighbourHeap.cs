@@ -10,7 +10,7 @@ public readonly record struct Neighbour(float Distance, int Slot);
 /// A binary heap with the largest distance on top. Slots are never compared: they differ between a primary and a replica that has loaded
 /// its data, and equal distances must come out in the same order on both.
 /// </summary>
-internal struct NeighbourHeap()
+public struct NeighbourHeap()
 {
     private Neighbour[] _items = new Neighbour[128];
 

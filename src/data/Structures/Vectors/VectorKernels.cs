@@ -43,15 +43,12 @@ internal static unsafe class VectorKernels
     internal static int DotInt8Avx2(byte* a, byte* b, int bytes)
     {
         Vector256<int> sum = default;
-        nint at = 0;
-        for (; at + 32 <= bytes; at += 32)
-        {
-            Vector256<sbyte> x = Vector256.Load((sbyte*)(a + at)), y = Vector256.Load((sbyte*)(b + at));
-            sum += Avx2.MultiplyAddAdjacent(Avx2.MultiplyAddAdjacent(Avx2.Abs(x), Avx2.Sign(y, x)), Vector256<short>.One);
-        }
-
+        byte* end = a + bytes;
+        for (; a + 128 <= end; a += 128, b += 128)
+            sum += WideProducts(a, b) + WideProducts(a + 32, b + 32) + (WideProducts(a + 64, b + 64) + WideProducts(a + 96, b + 96));
+        for (; a + 32 <= end; a += 32, b += 32) sum += WideProducts(a, b);
         Vector128<int> half = sum.GetLower() + sum.GetUpper();
-        return Vector128.Sum(at < bytes ? half + Int8Products(a + at, b + at) : half);
+        return Vector128.Sum(a < end ? half + Int8Products(a, b) : half);
     }
 
     internal static int DotInt8Ssse3(byte* a, byte* b, int bytes)
@@ -118,6 +115,13 @@ internal static unsafe class VectorKernels
     {
         Vector128<sbyte> x = Vector128.Load((sbyte*)a), y = Vector128.Load((sbyte*)b);
         return Sse2.MultiplyAddAdjacent(Ssse3.MultiplyAddAdjacent(Ssse3.Abs(x), Ssse3.Sign(y, x)), Vector128<short>.One);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<int> WideProducts(byte* a, byte* b)
+    {
+        Vector256<sbyte> x = Vector256.Load((sbyte*)a), y = Vector256.Load((sbyte*)b);
+        return Avx2.MultiplyAddAdjacent(Avx2.MultiplyAddAdjacent(Avx2.Abs(x), Avx2.Sign(y, x)), Vector256<short>.One);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -117,9 +117,9 @@ public readonly unsafe struct VectorSet(nint root)
     public void Prefetch(int slot)
     {
         if (!Sse.IsSupported) return;
-        VectorNode* node = Node(slot);
-        byte* end = VectorNode.VectorOf(node) + Math.Min(Root->PaddedBytes, PrefetchedBytes);
-        for (byte* line = (byte*)((nint)(&node->Range) & -LineBytes); line < end; line += LineBytes) Sse.Prefetch0(line);
+        // The address of a field would be checked for null by a read, which waits for the memory.
+        byte* vector = VectorNode.VectorOf(Node(slot)), end = vector + Math.Min(Root->PaddedBytes, PrefetchedBytes);
+        for (byte* line = (byte*)((nint)(vector - sizeof(float)) & -LineBytes); line < end; line += LineBytes) Sse.Prefetch0(line);
     }
 
     // A vector with infinite components is as far from everything as a zero vector, so that distances can always be ordered.
