@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using Hexad.Core;
 using Hexad.Search.Aggregation;
 using Hexad.Search.Vectors;
+using Hexad.Structures;
 using Xunit;
 
 namespace Hexad.Search.Tests;
@@ -46,6 +47,49 @@ public sealed class ShortcutTests
             Assert.True(query.TryRead(Draw()) && other.TryRead(blob));
             Assert.True(query.TryMeasure(blob, out double distance));
             Assert.Equal(other.DistanceTo(query, query.Square), distance);
+        }
+    }
+
+    [Fact]
+    public void A_code_of_any_length_has_the_nearest_steps_and_ties_go_to_the_even_one()
+    {
+        var (random, code) = (new SeededRandom(1), new EncodedVector());
+        for (int length = 1; length < 300; length++)
+        {
+            double[] components = [.. Enumerable.Range(0, length).Select(_ => random.Below(1001) / 4.0 - 125)];
+            components[random.Below(length)] = length % 2 == 0 ? 127 : -127;
+            code.Quantize(new VectorShape(length, Quantization.Int8, 16, 0), components, VectorMeasure.Euclidean);
+            sbyte[] steps = Array.ConvertAll(components, static component => (sbyte)Math.Round(component));
+            Assert.Equal(steps, MemoryMarshal.Cast<byte, sbyte>(code.Bytes[..length]).ToArray());
+            Assert.Equal(steps.Sum(static step => step * step), code.Norm);
+        }
+    }
+
+    [Theory]
+    [InlineData(1), InlineData(30), InlineData(3000)]
+    public void A_set_lists_its_members_from_any_number_on(int rarity)
+    {
+        var (random, set) = (new SeededRandom(1), new DocumentSet(10_000));
+        int[] members = [.. Enumerable.Range(0, 10_000).Where(_ => random.Below(rarity) == 0)], listed = new int[70];
+        Array.ForEach(members, set.Add);
+        for (int from = 0; from < 10_200; from += 37)
+            Assert.Equal(members.Where(member => member >= from).Take(listed.Length), listed[..set.CopyTo(listed, from)]);
+    }
+
+    [Fact]
+    public void A_filter_of_rare_terms_gives_the_nearest_and_the_scores_that_windows_give()
+    {
+        using var keys = new IndexedKeys("SCHEMA t TAG a TEXT b TEXT n NUMERIC v VECTOR FLAT 6 TYPE UINT8 DIM 2 DISTANCE_METRIC L2");
+        var random = new SeededRandom(1);
+        string Term() => $"w{random.Below(700)}";
+        for (int i = 0; i < 10_000; i++)
+            keys.Write("HSET", $"{i % 9000}", "t", Term(), "a", Term(), "b", Term(), "n", "1", "v", $"{random.Below(100):D2}");
+        for (int i = 0; i < 9000; i += 7) keys.Write("DEL", $"{i}");
+        string Nearest(string filter) => keys.Reply($"({filter})=>[KNN 8 @v $q]", "PARAMS 2 q 55 NOCONTENT WITHSCORES VERBATIM");
+        for (int i = 0; i < 40; i++)
+        {
+            foreach (string filter in (string[])[$"@t:{{{Term()}}}", $"@t:{{{Term()}|{Term()}|none}}", Term(), $"@a:{Term()}", "none"])
+                Assert.Equal(Nearest($"({filter}) @n:[1 1]"), Nearest(filter));
         }
     }
 

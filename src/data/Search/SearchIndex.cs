@@ -5,6 +5,7 @@ using System.Linq;
 using System.Runtime.InteropServices;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Keyspace;
 using Hexad.Search.Aggregation;
 using Hexad.Search.Vectors;
 using Hexad.Structures;
@@ -271,10 +272,13 @@ public sealed class SearchIndex
     }
 
     /// <summary>What the key of a document has in a field now, valid until the next such call.</summary>
-    public FieldValues ValuesOf(int document, int field)
+    public FieldValues ValuesOf(int document, int field) => ValuesOf(document, field, default);
+
+    /// <summary>The same, with an entry from <see cref="DocumentReader.Fetch"/>.</summary>
+    internal FieldValues ValuesOf(int document, int field, EntryRef fetched)
     {
         _lookedUpValues.Clear();
-        return _lookedUp.Open(Documents.KeyOf(document)) ? _lookedUp.Read(Fields[field].Selector, _lookedUpValues) : _lookedUpValues;
+        return _lookedUp.Open(Documents, document, fetched) ? _lookedUp.Read(Fields[field].Selector, _lookedUpValues) : _lookedUpValues;
     }
 
     /// <summary>A checksum of the contents, which is the same for all indexes with this definition over the same keys.</summary>

@@ -2,6 +2,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Core;
+using Hexad.Keyspace;
 using Hexad.Structures;
 using Hexad.Wire;
 
@@ -112,12 +113,20 @@ public sealed class AggregateRun(PipelineRequest request, SearchIndex index, Sea
             if (Error is not null || !budget.Spend(1 + count / RowsPerUnit)) return false;
         }
 
-        while (_position < documents.Length)
+        // No key changes within this call, so the entries stay valid.
+        Span<EntryRef> entries = stackalloc EntryRef[BlockFetch.MaxCount];
+        for (int fetchedEnd = 0; _position < documents.Length;)
         {
-            if (row.HasReadKey && _position % BlockFetch.MaxCount == 0) row.Fetch(documents[_position..]);
+            if (row.HasReadKey && _position % BlockFetch.MaxCount == 0)
+            {
+                row.Fetch(documents[_position..], entries);
+                fetchedEnd = _position + BlockFetch.MaxCount;
+            }
+
             int document = documents[_position];
             if (matches.IsOutdated(document)) return TryUpdate(matches, document, ref budget);
-            row.MoveTo(document, _position++);
+            row.MoveTo(document, _position, _position < fetchedEnd ? entries[_position % BlockFetch.MaxCount] : default);
+            _position++;
             stage.Pass(row, collector);
             int units = row.ExtraUnits + (_position % RowsPerUnit == 1 ? 1 : 0);
             if (Error is not null || (units > 0 && !budget.Spend(units))) return false;

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Keyspace;
 
 namespace Hexad.Search.Aggregation;
 
@@ -13,6 +14,7 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
     private readonly byte[]?[] _recentTexts = new byte[256][];
     private readonly string? _firstPath = Array.Find(columns, static column => column.Kind == ColumnKind.Content)?.Path;
     private int _document, _position;
+    private EntryRef _fetched;
     private bool? _isOpen;
 
     public required QueryOptions Options { get; init; }
@@ -20,7 +22,7 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
     /// <summary>Whether the current row has needed its key.</summary>
     public bool HasReadKey => _isOpen is not null;
 
-    private bool IsOpen => _isOpen ??= index.Reader.Open(index.Documents.KeyOf(_document));
+    private bool IsOpen => _isOpen ??= index.Reader.Open(index.Documents, _document, _fetched);
 
     /// <summary>The first value at a path of the open document.</summary>
     public static Value ContentOf(DocumentReader reader, string path) => reader.Values(path) switch
@@ -31,13 +33,13 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
     };
 
     /// <summary>Brings the keys of the next rows into the cache, with the first field that they load.</summary>
-    public void Fetch(ReadOnlySpan<int> documents) =>
-        index.Reader.Fetch(index.Documents, documents, _firstPath is null ? null : index.Reader.SelectorOf(_firstPath));
+    public void Fetch(ReadOnlySpan<int> documents, Span<EntryRef> entries) =>
+        index.Reader.Fetch(index.Documents, documents, _firstPath is null ? null : index.Reader.SelectorOf(_firstPath), entries);
 
-    /// <summary>Turns to a document and its position in the batch of matches.</summary>
-    public void MoveTo(int document, int position)
+    /// <summary>Turns to a document and its position in the batch of matches, with its entry if that was fetched.</summary>
+    public void MoveTo(int document, int position, EntryRef fetched)
     {
-        (_document, _position, _isOpen) = (document, position, null);
+        (_document, _position, _fetched, _isOpen) = (document, position, fetched, null);
         Clear();
     }
 

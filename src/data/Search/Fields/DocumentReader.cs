@@ -40,23 +40,27 @@ public sealed class DocumentReader(ValueServices services, DocumentType type)
     public static bool IsJsonPath(string path) => new PathParser(new JsonPath(), LosslessUtf8.GetBytes(path)).TryParse();
 
     /// <summary>Returns whether the key exists and has the type of the index. It stays open until the keyspace changes.</summary>
-    public bool Open(ReadOnlySpan<byte> key)
+    public bool Open(ReadOnlySpan<byte> key) => Open(services.Databases[0].PeekRaw(key));
+
+    /// <summary>The same for a document, with the entry that <see cref="Fetch"/> has found for it, if any.</summary>
+    internal bool Open(DocumentTable table, int document, EntryRef fetched) => fetched.Found ? Open(fetched) : Open(table.KeyOf(document));
+
+    private bool Open(EntryRef entry)
     {
-        Database db = services.Databases[0];
-        _entry = db.PeekRaw(key);
-        if (!_entry.Found || db.IsExpired(_entry)) return false;
+        _entry = entry;
+        if (!entry.Found || services.Databases[0].IsExpired(entry)) return false;
         (DeadlineMs, HasFailed) = (_entry.TryGetExpiry(out UnixMs expiry) ? expiry.Value : 0, false);
         return _entry.Type == (type == DocumentType.Json ? ObjectType.Json : ObjectType.Hash);
     }
 
     /// <summary>Brings the keys of the first <see cref="BlockFetch.MaxCount"/> documents into the cache, all at once.</summary>
-    /// <remarks>In hashes that are tables, it does the same for one field.</remarks>
-    internal void Fetch(DocumentTable table, ReadOnlySpan<int> documents, Selector? field)
+    /// <remarks>In hashes that are tables, it does the same for one field. The entries are valid until the keyspace changes.</remarks>
+    internal void Fetch(DocumentTable table, ReadOnlySpan<int> documents, Selector? field, Span<EntryRef> entries)
     {
         Database db = services.Databases[0];
         Span<KeyHash> keys = stackalloc KeyHash[BlockFetch.MaxCount];
         keys = keys[..Math.Min(keys.Length, documents.Length)];
-        foreach (int document in documents[..keys.Length]) CacheLines.Prefetch(table.KeyOf(document));
+        table.FetchKeys(documents[..keys.Length]);
         for (int i = 0; i < keys.Length; i++)
         {
             ReadOnlySpan<byte> key = table.KeyOf(documents[i]);
@@ -65,17 +69,16 @@ public sealed class DocumentReader(ValueServices services, DocumentType type)
 
         db.Fetch(keys);
         foreach (KeyHash key in keys) db.PrefetchValue(key);
-        if (field is null || type != DocumentType.Hash) return;
         Span<nint> roots = stackalloc nint[BlockFetch.MaxCount];
         int count = 0;
         for (int i = 0; i < keys.Length; i++)
         {
             ReadOnlySpan<byte> key = table.KeyOf(documents[i]);
-            EntryRef entry = key.Length > MaxFetchedKeyBytes ? default : db.PeekRaw(key, keys[i]);
+            EntryRef entry = entries[i] = key.Length > MaxFetchedKeyBytes ? default : db.PeekRaw(key, keys[i]);
             if (entry is { Found: true, Type: ObjectType.Hash, Encoding: ObjectEncoding.HashTable }) roots[count++] = entry.Root;
         }
 
-        db.Collections.Members.Fetch(roots[..count], field.Name);
+        if (field is not null) db.Collections.Members.Fetch(roots[..count], field.Name);
     }
 
     /// <summary>The values at a path, valid until the next read.</summary>

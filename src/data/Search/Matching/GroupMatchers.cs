@@ -74,6 +74,8 @@ internal class OrMatcher(QueryPlan plan, QueryNode node, Matcher[] children) : M
 
     public override long Estimate => _estimate ??= children.Sum(child => child.Estimate);
 
+    public override bool SkipsToMatches => Array.TrueForAll(children, static child => child.SkipsToMatches);
+
     public override ReadOnlySpan<Matcher> Present => _queue is null ? children : _queue.Present;
 
     protected override bool Scans => false;

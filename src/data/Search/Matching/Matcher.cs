@@ -26,6 +26,9 @@ internal abstract class Matcher(QueryPlan plan, QueryNode node)
     /// <summary>The number of matchers from here down that work for each candidate, from <see cref="Arrange"/> on.</summary>
     public int ScanCount => (Scans ? 1 : 0) + Children.Sum(static child => child.ScanCount);
 
+    /// <summary>Whether the result of <see cref="Skip"/> is always a match, and cheap to find.</summary>
+    public virtual bool SkipsToMatches => false;
+
     protected QueryPlan Plan => plan;
 
     protected Window Window => plan.Window;
@@ -107,7 +110,7 @@ internal abstract class SetMatcher(QueryPlan plan, QueryNode node) : Matcher(pla
         Scoring scoring = Plan.Scoring;
         if (!IsCurrent || (scoring.IsStandard && !CountsAsWord)) return;
         (DocumentTable table, int start) = (Plan.Index.Documents, Window.Start);
-        for (int word = 0; word < WindowBits.WordCount; word++)
+        for (int word = 0, end = (Window.End - start) / 64; word < end; word++)
         {
             for (ulong bits = Matched[word] & documents[word]; bits != 0; bits &= bits - 1)
             {

@@ -20,6 +20,9 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
 {
     private const int TargetWindowWork = 256 * 1024;
 
+    // Matching a window takes about as long as this many calls of Skip.
+    private const int SkipsPerWindow = 32;
+
     private readonly QueryPlan _plan = new(index, query, scope, scores);
     private readonly int _end = index.Documents.End;
     private Stage _stage;
@@ -29,6 +32,7 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
     private HashSet<byte[]>? _words;
     private WindowBits _candidates;
     private WindowBits _found;
+    private bool _listsFilter;
     private int _preparedCount;
     private int _width;
     private int _next;
@@ -163,12 +167,8 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         if (_stage == Stage.Filter)
         {
             _plan.OnlyFilters = true;
-            while (_nearest!.Filter is { } filter && MatchWindow())
-            {
-                filter.SetWords(_plan.Window.Start / 64, _found[..(_width / 64)]);
-                if (!Spend(ref budget) || Error is not null) return false;
-            }
-
+            if (_nearest!.Filter is { } filter && !(_listsFilter ? ListFilter(filter, ref budget) : MatchFilter(filter, ref budget)))
+                return false;
             (_stage, _plan.OnlyFilters) = (Stage.Nearest, false);
         }
 
@@ -177,6 +177,34 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
             if (!_nearest!.Prepare(ref budget) || Error is not null) return false;
             (_only, _next, _stage) = (_nearest.Picked, 0, Stage.Results);
             _plan.Epoch++;
+        }
+
+        return true;
+    }
+
+    private bool MatchFilter(DocumentSet filter, ref SliceBudget budget)
+    {
+        while (MatchWindow())
+        {
+            filter.SetWords(_plan.Window.Start / 64, _found[..(_width / 64)]);
+            if (!Spend(ref budget) || Error is not null) return false;
+        }
+
+        return true;
+    }
+
+    // A rare term has a document or two in a window, which is not worth the bitmaps. The candidates are those of MatchWindow.
+    private bool ListFilter(DocumentSet filter, ref SliceBudget budget)
+    {
+        Matcher root = _plan.Root;
+        for (int skips = 0; root.Skip(_next) is var document && document < _end;)
+        {
+            _next = document + 1;
+            if (index.Documents.IsLive(document) && !_plan.Added.Has(document) && !index.Backlog.Unindexed.Has(document))
+                filter.Add(document);
+            if ((skips += _plan.MatcherCount) < SkipsPerWindow) continue;
+            if (!budget.Spend(skips / SkipsPerWindow)) return false;
+            skips = 0;
         }
 
         return true;
@@ -204,6 +232,8 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         {
             DocumentSet? filter = root is AllMatcher && _only is null ? null : _plan.Window.Filter;
             filter?.Reset(_end + Window.MaxWidth);
+            _listsFilter = _only is null && !query.Options.Profiles
+                && postings * _plan.MatcherCount <= SkipsPerWindow * (1L + _end / _width) && root.SkipsToMatches;
             _plan.Distances[0] = _nearest = new SearchMatcher(_plan, nearest) { Filter = filter };
         }
 
@@ -232,7 +262,13 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
         SparseArray<bool> unindexed = index.Backlog.Unindexed;
         for (int word = 0; unindexed.Count > 0 && word < _width / 64; word++)
             _candidates[word] &= ~unindexed.MaskOf(window.Start / 64 + word);
-        _only?.Narrow(ref _candidates, window);
+        if (_only is not null)
+        {
+            _only.Narrow(ref _candidates, window);
+            // The window ends with its last candidate, which is often its first.
+            window.End = window.Start + 64 * (1 + BitOperations.Log2(BitWords.Occupied(_candidates)));
+        }
+
         Match();
         return true;
     }
@@ -269,8 +305,9 @@ public sealed class Matches(SearchIndex index, Query query, SearchScope scope, T
 
         int[] documents = window.Documents;
         int count = 0;
-        for (int word = 0, first = window.Start; word < WindowBits.WordCount; word++, first += 64)
+        for (ulong occupied = BitWords.Occupied(_found[..((window.End - window.Start) / 64)]); occupied != 0; occupied &= occupied - 1)
         {
+            int word = BitOperations.TrailingZeroCount(occupied), first = window.Start + 64 * word;
             for (ulong bits = _found[word]; bits != 0; bits &= bits - 1) documents[count++] = first + BitOperations.TrailingZeroCount(bits);
         }
 

@@ -49,6 +49,8 @@ internal sealed class TermMatcher : Matcher
 
     public override long Estimate => _postingCount;
 
+    public override bool SkipsToMatches => _fields == UInt128.MaxValue && _terms.Count <= 1;
+
     public int TermCount => _terms.Count;
 
     /// <summary>The term of a matcher that is no pattern.</summary>

@@ -41,11 +41,11 @@ internal struct WindowBits
 
     public void Remove(int offset) => this[offset >> 6] &= ~(1UL << offset);
 
-    /// <summary>The first member from an offset on; <see cref="Window.MaxWidth"/> if there is none.</summary>
+    /// <summary>The first member from an offset on, before a multiple of 64; <see cref="Window.MaxWidth"/> if there is none.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public readonly int Next(int from)
+    public readonly int Next(int from, int end = Window.MaxWidth)
     {
-        for (int word = from >> 6; word < WordCount; from = ++word << 6)
+        for (int word = from >> 6; word < end >> 6; from = ++word << 6)
         {
             ulong bits = this[word] >> from;
             if (bits != 0) return from + BitOperations.TrailingZeroCount(bits);

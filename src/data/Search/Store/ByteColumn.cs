@@ -38,6 +38,17 @@ internal sealed unsafe class ByteColumn(IndexMemory memory)
 
     public bool Has(int index) => _cells.Has(index);
 
+    /// <summary>Reads a few cells, and then their blocks, so that the cache misses overlap. The result only keeps the reads.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public int Fetch(ReadOnlySpan<int> indexes)
+    {
+        Span<nint> cells = stackalloc nint[BlockFetch.MaxCount];
+        for (int i = 0; i < indexes.Length; i++) cells[i] = _cells.Get(indexes[i]);
+        int sum = 0;
+        foreach (nint cell in cells[..indexes.Length]) sum += cell != 0 && (cell & 1) == 0 ? *(int*)cell : 0;
+        return sum;
+    }
+
     public void Set(int index, ReadOnlySpan<byte> bytes)
     {
         Release(_cells.Get(index));

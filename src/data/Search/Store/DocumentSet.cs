@@ -32,7 +32,19 @@ public sealed class DocumentSet(int end = 0)
     internal int CopyTo(Span<int> into, int from)
     {
         int count = 0;
-        for (; count < into.Length && (from = Next(from)) >= 0; from++) into[count++] = from;
+        for (int first = from >> 6; first < _words.Length; first += 64)
+        {
+            for (ulong occupied = BitWords.Occupied(_words.AsSpan(first)); occupied != 0; occupied &= occupied - 1)
+            {
+                int word = first + BitOperations.TrailingZeroCount(occupied);
+                for (ulong bits = word == from >> 6 ? _words[word] >> from << from : _words[word]; bits != 0; bits &= bits - 1)
+                {
+                    if (count == into.Length) return count;
+                    into[count++] = word * 64 + BitOperations.TrailingZeroCount(bits);
+                }
+            }
+        }
+
         return count;
     }
 

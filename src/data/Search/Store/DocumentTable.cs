@@ -59,6 +59,9 @@ public sealed class DocumentTable
 
     public ReadOnlySpan<byte> KeyOf(int document) => _keys[document];
 
+    /// <summary>Brings the names of a few keys into the cache.</summary>
+    internal void FetchKeys(ReadOnlySpan<int> documents) => _keys.Fetch(documents);
+
     public int SlotOf(int document) => _slots.Get(document);
 
     /// <summary>The number of a key, or -1.</summary>

@@ -30,6 +30,9 @@ internal sealed class NumberedNames(IndexMemory memory, KeyHasher hasher)
 
     public ReadOnlySpan<byte> this[int number] => _names[number];
 
+    /// <summary>Brings a few names into the cache.</summary>
+    public void Fetch(ReadOnlySpan<int> numbers) => _ = _names.Fetch(numbers);
+
     public bool Has(int number) => _names.Has(number);
 
     public int Find(ReadOnlySpan<byte> name)

@@ -258,7 +258,7 @@ internal unsafe struct PostingCursor
         int count = 0;
         for (int from = Math.Max(start, Document); from < end; from = Document + 1)
         {
-            int first = start + candidates.Next(from - start);
+            int first = start + candidates.Next(from - start, end - start);
             if (first >= end) break;
             Seek(first);
             if (Document >= end) break;

@@ -3,6 +3,8 @@ using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.IO.Hashing;
 using System.Linq;
+using System.Runtime.CompilerServices;
+using Hexad.Keyspace;
 using Hexad.Structures;
 
 namespace Hexad.Search.Vectors;
@@ -80,12 +82,14 @@ internal sealed class VectorField : FieldIndex, IManyValues, INodeGuard
     public int LastSlotOf(int document) => _lastSlots.Get(document);
 
     /// <summary>The next vector of the same document, or 0.</summary>
-    public int SlotBefore(int slot) => _elements[slot].Previous;
+    /// <remarks>Mostly there is one vector for each document, and knowing that saves a cache miss.</remarks>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public int SlotBefore(int slot) => _elements.Count == _lastSlots.Count ? 0 : _elements[slot].Previous;
 
     /// <summary>The distance of the nearest vector that the key of a document has now; NaN if it has none.</summary>
-    public double DistanceOf(int document, VectorComponents query, double querySquare)
+    public double DistanceOf(int document, EntryRef fetched, VectorComponents query, double querySquare)
     {
-        FieldValues values = Index.ValuesOf(document, _position);
+        FieldValues values = Index.ValuesOf(document, _position, fetched);
         double least = double.NaN;
         for (int i = 0; i < values.Count; i++)
         {
@@ -97,8 +101,8 @@ internal sealed class VectorField : FieldIndex, IManyValues, INodeGuard
     }
 
     /// <summary>Brings the keys of a few documents into the cache, with the start of their vectors.</summary>
-    public void FetchVectors(ReadOnlySpan<int> documents) =>
-        Index.Reader.Fetch(Index.Documents, documents, Index.Fields[_position].Selector);
+    public void FetchVectors(ReadOnlySpan<int> documents, Span<EntryRef> entries) =>
+        Index.Reader.Fetch(Index.Documents, documents, Index.Fields[_position].Selector, entries);
 
     /// <inheritdoc/>
     public override string? Check(FieldValues values)

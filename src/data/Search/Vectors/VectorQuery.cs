@@ -157,7 +157,7 @@ internal sealed class VectorQuery : FieldSearch, IElementFilter
                     if (slotsBefore[ahead] != 0) set.Prefetch(slotsBefore[ahead]);
                 }
 
-                work -= sizeof(long) + (long)_ranking.ProposeFromScan(documents[i]) * set.DistanceCost;
+                work -= sizeof(long) + (long)_ranking.ProposeFromScan(documents[i], slots[i]) * set.DistanceCost;
             }
         }
 

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Hexad.Keyspace;
 using Hexad.Structures;
 
 namespace Hexad.Search.Vectors;
@@ -19,11 +20,13 @@ internal sealed class VectorRanking : IComparer<(int Document, double Distance)>
     private readonly VectorField _field;
     private readonly VectorComponents _query;
     private readonly double _errorPerStep;
-    private readonly PriorityQueue<int, double> _candidates = new();
 
     // The farthest is on top.
     private readonly PriorityQueue<int, (int Document, double Distance)> _best;
     private readonly HashSet<int> _proposed = [];
+
+    // Documents in place of slots, with their least distances negated: the nearest is on top.
+    private NeighbourHeap _candidates = new();
     private double _querySquare, _codeLength, _codeError;
     private int _wanted;
 
@@ -59,24 +62,25 @@ internal sealed class VectorRanking : IComparer<(int Document, double Distance)>
         _query.Encode(_field.Shape, Metric == VectorMetric.InnerProduct ? VectorMeasure.Product : VectorMeasure.Euclidean, Walk.Query);
         // Encoding has scaled it.
         if (Metric == VectorMetric.Cosine) _query.TryRead(node.Blob);
-        (_querySquare, _codeLength) = (_query.Square, Math.Sqrt(Walk.Query.Norm));
+        (_querySquare, _codeLength) = (Metric == VectorMetric.Cosine ? _query.Square : 0, Math.Sqrt(Walk.Query.Norm));
         _codeError = Walk.Query.Range * _errorPerStep + _codeLength * Rounding;
     }
 
     /// <summary>Takes a document that a walk has found. It may come again.</summary>
     public void ProposeFromWalk(int document)
     {
-        ProposeFromScan(document);
+        ProposeFromScan(document, _field.LastSlotOf(document));
         _proposed.Add(document);
     }
 
     /// <summary>Takes a document that will not come again. Returns the number of its vectors.</summary>
-    public int ProposeFromScan(int document)
+    public int ProposeFromScan(int document, int lastSlot)
     {
         (int count, double least) = (0, double.PositiveInfinity);
-        for (int slot = _field.LastSlotOf(document); slot != 0; slot = _field.SlotBefore(slot), count++)
+        for (int slot = lastSlot; slot != 0; slot = _field.SlotBefore(slot), count++)
             least = double.MinNative(least, LeastDistanceOf(slot));
-        if (count > 0 && least <= Limit && !_proposed.Contains(document)) _candidates.Enqueue(document, least);
+        if (count > 0 && least <= Limit && (_proposed.Count == 0 || !_proposed.Contains(document)))
+            _candidates.Push(new((float)-least, document));
         return count;
     }
 
@@ -84,13 +88,16 @@ internal sealed class VectorRanking : IComparer<(int Document, double Distance)>
     public void Rank(Predicate<int>? isVisible, ref long work)
     {
         Span<int> documents = stackalloc int[BlockFetch.MaxCount];
+        Span<EntryRef> entries = stackalloc EntryRef[BlockFetch.MaxCount];
         while (work > 0 && HasCandidates)
         {
             // Until there are enough results the limit stays, so the keys of those that are missing are fetched together.
             int count = 0, wanted = Math.Clamp(_wanted - _best.Count, 1, documents.Length);
-            while (count < wanted && work > 0 && _candidates.TryDequeue(out int document, out double least))
+            while (count < wanted && work > 0 && HasCandidates)
             {
-                if (least > Limit)
+                (float negated, int document) = _candidates.Pop();
+                // Both are rounded alike, so this holds only if it does for the doubles.
+                if (-negated > (float)Limit)
                 {
                     _candidates.Clear();
                     break;
@@ -100,8 +107,9 @@ internal sealed class VectorRanking : IComparer<(int Document, double Distance)>
                 if (_field.LastSlotOf(document) != 0 && isVisible?.Invoke(document) != false) documents[count++] = document;
             }
 
-            if (count > 1) _field.FetchVectors(documents[..count]);
-            foreach (int document in documents[..count]) Offer(document, _field.DistanceOf(document, _query, _querySquare));
+            if (count > 1) _field.FetchVectors(documents[..count], entries);
+            else entries[0] = default;
+            for (int i = 0; i < count; i++) Offer(documents[i], _field.DistanceOf(documents[i], entries[i], _query, _querySquare));
         }
     }
 
