@@ -8,7 +8,7 @@ namespace Hexad.Search.Aggregation;
 /// <summary>The work of the coordinator: it merges the parts of the shards, and runs the remaining stages.</summary>
 public sealed class AggregateMerge : IDisposable
 {
-    private const int UnitsPerChunk = 64;
+    private const int UnitsPerChunk = 64, UnitsPerYield = 8;
 
     private readonly PipelineRequest _request;
     private readonly AggregateMemory _memory;
@@ -106,6 +106,7 @@ public sealed class AggregateMerge : IDisposable
     private IEnumerable<int> Run(IEnumerable<Value[]?> rows, Plan plan, AggregateResult result)
     {
         var row = new Row(_account, 0);
+        int units = 0;
         foreach (Stage stage in plan.Stages)
         {
             Collector collector = stage.NewCollector(_account);
@@ -113,7 +114,9 @@ public sealed class AggregateMerge : IDisposable
             {
                 row.Become(values ?? []);
                 if (values is not null) stage.Pass(row, collector);
-                yield return 1 + row.ExtraUnits;
+                if ((units += 1 + row.ExtraUnits) < UnitsPerYield && Error is null) continue;
+                yield return units;
+                units = 0;
             }
 
             if (stage is SortStage { Counts: true }) result.Total = collector.Seen;
@@ -124,7 +127,10 @@ public sealed class AggregateMerge : IDisposable
         foreach (Value[]? values in rows)
         {
             if (values is not null) _account.Fail(result.Add(values, writer));
-            yield return 1;
+            // The writer is empty after a chunk, and so after each large row.
+            if (++units < UnitsPerYield && Error is null && (values is null || writer.Length > 0)) continue;
+            yield return units;
+            units = 0;
         }
 
         _account.Fail(result.Flush(writer));

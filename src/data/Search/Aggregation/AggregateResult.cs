@@ -6,28 +6,34 @@ using Hexad.Wire.Resp;
 namespace Hexad.Search.Aggregation;
 
 /// <summary>
-/// The finished rows that have not been sent yet. Each is packed as its names and its values in text, so that a cursor is compact, shows
-/// one state of the data, and needs nothing of other nodes.
+/// The finished rows that have not been sent yet. Each is packed as its values in text, so that a cursor is compact, shows one state of
+/// the data, and needs nothing of other nodes.
+///
+/// <code>
+/// row   count of properties, and for each:   position of its output   [name, unless the output has a short one]   value
+/// </code>
 /// </summary>
 public sealed class AggregateResult : IDisposable
 {
     private const int BytesPerChunk = 32, BytesPerResult = 512, ChunkBytes = 4096;
+
+    // A longer name is packed into each row, so that the limit of memory also bounds the reply.
+    private const int MaxSharedNameBytes = 32;
 
     // A packed value is one of these tags, or that of a list plus the number of items that follow.
     private const int NullTag = 0, TextTag = 1, ExpandedTag = 2, ListTag = 3;
 
     // Each has whole rows. An array for each row would give the garbage collector most of the work.
     private readonly Queue<byte[]> _chunks = [];
-    private readonly List<Output> _outputs;
+    private readonly Output[] _outputs;
     private readonly HashSet<byte[]> _names = new(ByteStrings.Comparer);
-    private readonly List<(byte[] Name, Value Value, bool IsExpanded)> _shown = [];
     private readonly Account _account;
     private readonly bool _expands;
     private int _readBytes;
 
     internal AggregateResult(AggregateMemory memory, List<Output> outputs, bool expands)
     {
-        (_account, _outputs, _expands) = (new(memory), outputs, expands);
+        (_account, _outputs, _expands) = (new(memory), [.. outputs], expands);
         _account.Charge(BytesPerResult);
         foreach (Output output in outputs)
         {
@@ -87,28 +93,28 @@ public sealed class AggregateResult : IDisposable
     /// <summary>Returns the error if there is no room. The row may stay in the writer until <see cref="Flush"/>.</summary>
     internal string? Add(Value[] row, FieldWriter writer)
     {
-        List<(byte[] Name, Value Value, bool IsExpanded)> shown = _shown;
-        long bytes = 0;
-        foreach ((byte[]? name, int column, bool isExpanded) in _outputs)
+        (long bytes, int count) = (0, 0);
+        foreach (ref readonly Output output in _outputs.AsSpan())
         {
-            if (row[column] is not { Kind: > ValueKind.Missing } value) continue;
-            bytes += value.Bytes + (name?.Length ?? 0);
-            if (name is not null) shown.Add((name, value, isExpanded));
-            for (int i = 1; name is null && value.IsList && i < value.Items.Length; i += 2)
-            {
-                if (value.Items[i - 1].ToText() is var field && !_names.Contains(field)) shown.Add((field, value.Items[i], isExpanded));
-            }
+            ref readonly Value value = ref row[output.Column];
+            if (value.Kind <= ValueKind.Missing) continue;
+            bytes += value.Bytes + (output.Name?.Length ?? 0);
+            count += output.Name is null ? PackFields(value, 0, into: null) : 1;
         }
 
         if (bytes > SearchLimits.ResultBytes) return "ERR a row has more than 512 MB";
-        writer.Number(shown.Count);
-        foreach ((byte[] name, Value value, bool isExpanded) in shown)
+        writer.Number(count);
+        for (int i = 0; i < _outputs.Length; i++)
         {
-            writer.Bytes(name);
-            Pack(value, isExpanded, writer);
+            ref readonly Value value = ref row[_outputs[i].Column];
+            byte[]? name = _outputs[i].Name;
+            if (name is null) PackFields(value, i, writer);
+            if (name is null || value.Kind <= ValueKind.Missing) continue;
+            writer.Number(i);
+            if (name.Length > MaxSharedNameBytes) writer.Bytes(name);
+            Pack(value, _outputs[i].IsExpanded, writer);
         }
 
-        shown.Clear();
         Count++;
         return writer.Length < ChunkBytes ? null : Flush(writer);
     }
@@ -122,7 +128,22 @@ public sealed class AggregateResult : IDisposable
         return _account.Error;
     }
 
-    private void Pack(Value value, bool isExpanded, FieldWriter into)
+    // Returns the number of those fields of a list of names and values that no other output shows. Without a writer it only counts.
+    private int PackFields(in Value list, int output, FieldWriter? into)
+    {
+        int count = 0;
+        for (int i = 1; list.IsList && i < list.Items.Length; i += 2)
+        {
+            byte[] name = list.Items[i - 1].ToText();
+            if (_names.Count > 0 && _names.Contains(name)) continue;
+            if (into is not null) Pack(list.Items[i], _outputs[output].IsExpanded, into.Number(output).Bytes(name));
+            count++;
+        }
+
+        return count;
+    }
+
+    private void Pack(in Value value, bool isExpanded, FieldWriter into)
     {
         bool isNumber = _expands && value.Kind == ValueKind.Number;
         int tag = isExpanded || isNumber ? ExpandedTag : TextTag;
@@ -157,7 +178,7 @@ public sealed class AggregateResult : IDisposable
         reply.Map(properties);
         for (; properties > 0; properties--)
         {
-            reply.Bulk(row.Bytes());
+            reply.Bulk(_outputs[row.Number()].Name is { Length: <= MaxSharedNameBytes } name ? name : row.Bytes());
             WriteValue(reply, ref row);
         }
 

@@ -16,7 +16,7 @@ internal sealed class Grouper(GroupStage stage, Account account) : Collector
 {
     private const int BytesPerCombination = 256;
 
-    private readonly Dictionary<Value[], Reducer[]> _groups = new(new KeyComparer());
+    private readonly Dictionary<GroupKeys, Reducer[]> _groups = [];
     private Value[] _keys = new Value[stage.Keys.Length];
 
     public override void Add(Row row) => Add(row, 0);
@@ -31,14 +31,14 @@ internal sealed class Grouper(GroupStage stage, Account account) : Collector
     // A part is the keys, and for each reducer its next part or nothing.
     public override IEnumerable<Value[]> Parts()
     {
-        foreach ((Value[] keys, Reducer[] reducers) in _groups)
+        foreach ((GroupKeys keys, Reducer[] reducers) in _groups)
         {
             IEnumerator<Value[]>[] sources = Array.ConvertAll(reducers, static reducer => reducer.Parts().GetEnumerator());
             for (bool isFirst = true; ; isFirst = false)
             {
                 Value[] parts = Array.ConvertAll(sources, static source => source.MoveNext() ? Value.ListOf(source.Current) : Value.Null);
                 if (!isFirst && !Array.Exists(parts, static part => part.IsList)) break;
-                yield return [.. keys, .. parts];
+                yield return [.. keys.Values, .. parts];
             }
         }
     }
@@ -58,11 +58,12 @@ internal sealed class Grouper(GroupStage stage, Account account) : Collector
 
     public override IEnumerable<Value[]?> Drain()
     {
-        foreach ((Value[] keys, Reducer[] reducers) in _groups)
+        foreach ((GroupKeys group, Reducer[] reducers) in _groups)
         {
+            Value[] keys = group.Values;
             var row = new Value[stage.After.Count];
             row[Row.Place] = Value.ListOf(keys);
-            keys.CopyTo(row, 1);
+            for (int i = 0; i < keys.Length; i++) row[1 + i] = keys[i];
             for (int i = 0; i < reducers.Length; i++) row[1 + keys.Length + i] = reducers[i].Result();
             yield return row;
         }
@@ -90,20 +91,24 @@ internal sealed class Grouper(GroupStage stage, Account account) : Collector
 
     private Reducer[] GroupOfKeys()
     {
-        ref Reducer[]? reducers = ref CollectionsMarshal.GetValueRefOrAddDefault(_groups, _keys, out _);
+        ref Reducer[]? reducers = ref CollectionsMarshal.GetValueRefOrAddDefault(_groups, new(_keys), out _);
         if (reducers is not null) return reducers;
         reducers = new Reducer[stage.Reducers.Length];
         for (int i = 0; i < reducers.Length; i++) reducers[i] = stage.Reducers[i](account);
         account.Charge(Value.BytesOf(_keys) + (2 + reducers.Length) * Reducer.OverheadBytes);
         // The table has kept the array.
-        _keys = [.. _keys];
+        Value[] kept = _keys;
+        _keys = new Value[kept.Length];
+        // Callers set the last key anew, but the items of a list share those before it.
+        for (int i = 0; i < kept.Length - 1; i++) _keys[i] = kept[i];
         return reducers;
     }
 
-    private sealed class KeyComparer : IEqualityComparer<Value[]>
+    // As a struct, it is compared without calls through an interface.
+    private readonly record struct GroupKeys(Value[] Values)
     {
-        public bool Equals(Value[]? x, Value[]? y) => x.AsSpan().SequenceEqual(y);
+        public bool Equals(GroupKeys other) => Values.AsSpan().SequenceEqual(other.Values);
 
-        public int GetHashCode(Value[] obj) => Value.HashOf(obj);
+        public override int GetHashCode() => Value.HashOf(Values);
     }
 }

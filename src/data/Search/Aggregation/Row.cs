@@ -40,7 +40,11 @@ internal class Row(Account account, int width)
     public Value[] Keep()
     {
         Value[] kept = width == 0 ? Values : new Value[width];
-        for (int i = 0; i < kept.Length; i++) kept[i] = this[i];
+        for (int i = 0; i < kept.Length; i++)
+        {
+            if (kept[i].Kind == ValueKind.Unread) kept[i] = this[i];
+        }
+
         _workBytes += BytesPerUnit;
         return kept;
     }

@@ -1,6 +1,7 @@
 using System;
 using System.Buffers.Text;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Hexad.Core;
 using Hexad.Wire;
 
@@ -46,7 +47,11 @@ internal readonly struct Value : IEquatable<Value>, IComparable<Value>
 
     public Value[] Items => (Value[])_contents!;
 
-    public long Bytes => _contents is null ? OwnBytes : OwnBytes + ArrayBytes + (long)Number;
+    public long Bytes
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => _contents is null ? OwnBytes : OwnBytes + ArrayBytes + double.ConvertToIntegerNative<long>(Number);
+    }
 
     public bool IsTrue => Number != 0;
 
