@@ -82,7 +82,7 @@ public abstract class KeyObserver
             var reporter = new Reporter(this, slot);
             _scanCursor = _set!.Tables.Scan(_set.Table(slot), _scanCursor, ref reporter);
             _keysScanned += reporter.KeyCount;
-            budget.Spend(1 + reporter.KeyCount);
+            budget.SpendSlow(1 + reporter.KeyCount);
             if (_scanCursor == 0) _unseenSlots.Remove(slot);
         }
 

@@ -52,4 +52,11 @@ public struct SliceBudget
 
         return _unitsLeft > 0;
     }
+
+    /// <summary>The same for units that can take microseconds each: the clock is read in any case.</summary>
+    public bool SpendSlow(int units)
+    {
+        _untilReading = 0;
+        return Spend(units);
+    }
 }
