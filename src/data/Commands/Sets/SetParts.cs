@@ -69,9 +69,10 @@ internal static class PackLimits
     /// <summary>Whether no element exceeds this length.</summary>
     public static bool AreShort(ReadOnlySpan<byte> pack, long maxBytes)
     {
-        for (int at = Listpack.First(pack); at != Listpack.None; at = Listpack.Next(pack, at))
+        for (int at = Listpack.HeaderBytes, entryBytes; at < pack.Length - 1; at += entryBytes)
         {
-            bool isSurelyShort = Math.Max(Listpack.EntryBytesAt(pack, at), DecimalText.MaxBytes) <= maxBytes;
+            entryBytes = Listpack.EntryBytesAt(pack, at);
+            bool isSurelyShort = Math.Max(entryBytes, DecimalText.MaxBytes) <= maxBytes;
             if (!isSurelyShort && Listpack.Read(pack, at).Length > maxBytes) return false;
         }
 

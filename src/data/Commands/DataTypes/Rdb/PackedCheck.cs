@@ -1,7 +1,10 @@
 // Validates listpacks from files and payloads as sets, hashes or sorted sets: well-formed, in pairs if necessary, without duplicate
 // members, and with scores in order.
 using System;
+using System.Buffers.Binary;
 using System.Collections.Generic;
+using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Hexad.Core;
 using Hexad.Structures;
@@ -44,15 +47,30 @@ internal static class PackedCheck
         int members = Listpack.Count(pack) / stride, count = 0;
         if (members > MaxMembers) return false;
         Span<uint> hashes = stackalloc uint[members];
+        ulong seenBits = 0;
         for (int at = Listpack.First(pack); at != Listpack.None; at = After(pack, at, stride))
         {
-            ListpackElement member = Listpack.Read(pack, at);
-            uint hash = member.TryInteger(out long integer) ? (uint)integer : (uint)Murmur.Hash64(member.Bytes, 0);
-            if (hashes[..count].Contains(hash)) return false;
+            uint hash = HashOf(Listpack.Read(pack, at));
+            ulong bit = 1UL << (int)(hash % 64);
+            if ((seenBits & bit) != 0 && hashes[..count].Contains(hash)) return false;
+            seenBits |= bit;
             hashes[count++] = hash;
         }
 
         return true;
+    }
+
+    // An integer and its digits are the same member. Most other members are covered by their first and last eight bytes.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static uint HashOf(ListpackElement member)
+    {
+        if (member is { IsInteger: false, Bytes: { Length: >= 8 and <= 16 } text } && text[0] > '9')
+        {
+            uint start = BitOperations.Crc32C((uint)text.Length, BinaryPrimitives.ReadUInt64LittleEndian(text));
+            return BitOperations.Crc32C(start, BinaryPrimitives.ReadUInt64LittleEndian(text[^8..]));
+        }
+
+        return member.TryInteger(out long integer) ? (uint)integer : (uint)Murmur.Hash64(member.Bytes, 0);
     }
 
     private static bool TextsDiffer(ReadOnlySpan<byte> pack, int stride)
