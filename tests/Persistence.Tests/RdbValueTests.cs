@@ -160,6 +160,9 @@ public sealed class RdbValueTests
         string[] many = [.. Enumerable.Range(0, 100).Select(i => "m" + i)];
         Assert.Equal(PayloadFault.None, Framed(20, Pack(many), new RdbBatch()));
         Assert.Equal(PayloadFault.BadFormat, Framed(20, Pack([.. many, "m7"]), new RdbBatch()));
+        string[] lengths = [.. Enumerable.Range(1, 20).SelectMany(length => new[] { new string('m', length), new string('1', length) })];
+        Assert.Equal(PayloadFault.None, Framed(20, Pack(lengths), new RdbBatch()));
+        Assert.All(lengths, twice => Assert.Equal(PayloadFault.BadFormat, Framed(20, Pack([.. lengths, twice]), new RdbBatch())));
     }
 
     [Theory]
