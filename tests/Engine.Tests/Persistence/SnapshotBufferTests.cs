@@ -34,6 +34,18 @@ public sealed class SnapshotBufferTests
         Assert.InRange(targets[1].Arrays.Count, lag + 1, targets[1].Numbers.Count - 10);
     }
 
+    [Fact]
+    public void Many_short_pieces_that_have_waited_do_not_become_as_many_long_arrays()
+    {
+        var buffers = new SnapshotBuffers();
+        byte[] piece = new byte[60_000];
+        for (int i = 0; i < 1000; i++) buffers.Lend(SnapshotBuffers.Copy([1], buffers.TakeFree(waitingBytes: i)));
+        for (int i = 0; i < 1000; i++) buffers.Lend(SnapshotBuffers.Copy(piece, buffers.TakeFree(waitingBytes: 0)));
+        long keptBytes = 0;
+        while (buffers.TakeFree(waitingBytes: 0) is { Length: > 0 } free) keptBytes += free.Length;
+        Assert.InRange(keptBytes, piece.Length, 12 << 20);
+    }
+
     private sealed class Numbering : ISnapshotEncoder
     {
         private int _next;

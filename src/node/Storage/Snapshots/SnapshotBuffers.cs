@@ -11,10 +11,16 @@ namespace Hexad.Storage;
 internal sealed class SnapshotBuffers
 {
     // Pages differ a little in their encoded size. Longer arrays are those of large values, and are not worth their memory.
-    private const int SpareBytes = 2048, MaxKeptBytes = 256 * 1024;
+    private const int SpareBytes = 2048, MaxArrayBytes = 256 * 1024;
+
+    // Enough for what may wait at a target.
+    private const long MaxKeptBytes = 12L << 20;
 
     private readonly Queue<(byte[] Array, long End)> _lent = [];
     private long _lentBytes;
+
+    /// <summary>The size of the arrays that are kept, free or not.</summary>
+    public long KeptBytes { get; private set; }
 
     /// <summary>Copies bytes into a free array, or into a new one if they do not fit or would waste half of it. For any thread.</summary>
     public static ArraySegment<byte> Copy(ReadOnlySpan<byte> bytes, byte[] free)
@@ -29,10 +35,16 @@ internal sealed class SnapshotBuffers
     public void Lend(ArraySegment<byte> bytes)
     {
         _lentBytes += bytes.Count;
-        if (bytes.Array is { Length: <= MaxKeptBytes } array) _lent.Enqueue((array, _lentBytes));
+        if (bytes.Array is not { Length: <= MaxArrayBytes } array || KeptBytes + array.Length > MaxKeptBytes) return;
+        KeptBytes += array.Length;
+        _lent.Enqueue((array, _lentBytes));
     }
 
     /// <summary>An array that no target reads any more; an empty one if there is none.</summary>
-    public byte[] TakeFree(long waitingBytes) =>
-        _lent.TryPeek(out (byte[] Array, long End) oldest) && oldest.End <= _lentBytes - waitingBytes ? _lent.Dequeue().Array : [];
+    public byte[] TakeFree(long waitingBytes)
+    {
+        if (!_lent.TryPeek(out (byte[] Array, long End) oldest) || oldest.End > _lentBytes - waitingBytes) return [];
+        KeptBytes -= oldest.Array.Length;
+        return _lent.Dequeue().Array;
+    }
 }

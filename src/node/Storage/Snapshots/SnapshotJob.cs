@@ -121,12 +121,12 @@ internal sealed class SnapshotJob
     /// <summary>How many keys it has, and how many of them are done.</summary>
     public (long Done, long All) Progress => (_walk?.KeysDone ?? 0, _walk?.KeyCount ?? 0);
 
-    /// <summary>The memory that it takes: its pages, what its slowest target has not passed on, and the old values of all walks.</summary>
+    /// <summary>The memory that it takes: its pages, the buffers for its targets, and the old values of all walks.</summary>
     public long UsedBytes
     {
         get
         {
-            long bytes = WaitingBytes();
+            long bytes = Math.Max(WaitingBytes(), _buffers.KeptBytes);
             foreach (SnapshotPage page in _pages) bytes += page.Capacity;
             return bytes + _node.Databases.SnapshotHeldBytes;
         }
