@@ -1,4 +1,5 @@
 using System;
+using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -85,6 +86,28 @@ public sealed class BackgroundTests
     }
 
     [Fact]
+    public void Many_expired_keys_hold_up_neither_fields_nor_other_databases()
+    {
+        foreach (string call in (string[])["HSETEX h PX 9000 FIELDS 1 f v", "SELECT 1", "SET k v PX 9000", "SELECT 0"]) _client.Run(call);
+        Func<bool> isDone = Begin("expiration");
+        for (int i = 0; i < 20; i++) Iterate(100);
+        Assert.False(isDone());
+        Assert.Equal((1L, 0L), (_node.Node.Serving.Services.ExpiredFields, _node.Node.State.Databases[1].KeyCount));
+    }
+
+    [Fact]
+    public void Expiration_gets_more_time_while_it_falls_further_behind()
+    {
+        Begin("expiration");
+        long usualNs = WorkOfAnIteration();
+        _node.Jump(100);
+        Assert.InRange(WorkOfAnIteration(), 0, 2 * usualNs);
+        for (int i = 0; i < Keys; i++) _node.Node.State.Databases[0].SetLong(BitConverter.GetBytes(-i), i, Lifetime.Until(_node.Now.Wall));
+        _node.Jump(100);
+        Assert.InRange(WorkOfAnIteration(), 4 * usualNs, 8 * usualNs);
+    }
+
+    [Fact]
     public void A_full_copy_gets_more_time_when_the_stream_for_its_replica_nears_its_limit()
     {
         _client.Call("CONFIG", "SET", "client-output-buffer-limit", "replica 8mb 0 0");
@@ -93,14 +116,6 @@ public sealed class BackgroundTests
         _client.Call("SET", "large", new string('x', 3 << 20));
         _node.Jump(1000);
         Assert.InRange(WorkOfAnIteration(), 3 * usualNs, 5 * usualNs);
-
-        long WorkOfAnIteration()
-        {
-            for (int i = 0; i < 3; i++) Iterate(1000);
-            long before = Statistics.BackgroundNs;
-            Iterate(1000);
-            return Statistics.BackgroundNs - before;
-        }
     }
 
     [Theory]
@@ -158,6 +173,14 @@ public sealed class BackgroundTests
             default:
                 return () => _node.Node.State.Databases.KeyCount == 0;
         }
+    }
+
+    private long WorkOfAnIteration()
+    {
+        for (int i = 0; i < 3; i++) Iterate(1000);
+        long before = Statistics.BackgroundNs;
+        Iterate(1000);
+        return Statistics.BackgroundNs - before;
     }
 
     private void Script(string source) => Assert.Equal("$-1\r\n", _client.Call("EVAL", source, "0"));

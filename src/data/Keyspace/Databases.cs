@@ -19,11 +19,9 @@ public sealed class Databases : IDisposable
     private readonly FreeQueue _freeQueue;
     private readonly EvictionPool _pool;
     private readonly List<SnapshotWalk> _walks = [];
-    private readonly FieldRemoval _fieldRemoval;
-    private readonly Predicate<Entry> _stays;
+    private readonly ActiveExpiration _expiration;
     private readonly LargeMoves _moves;
     private Database[] _databases;
-    private int _expireNext;
     private long _detachedSetBytes;
     private bool _isEditing;
     private int _defragDatabase;
@@ -47,7 +45,7 @@ public sealed class Databases : IDisposable
         Collections = new Collections(Memory, hasher);
         _freeQueue = new FreeQueue(Tables, this);
         _pool = new EvictionPool(this);
-        _fieldRemoval = new FieldRemoval(this, _stays = FrozenKeys.KeeperOf(this));
+        _expiration = new ActiveExpiration(this, FrozenKeys.KeeperOf(this));
         _moves = new LargeMoves(this);
         ValueWalks = new ValueWalks(this);
         _databases = MakeEmpty();
@@ -95,7 +93,7 @@ public sealed class Databases : IDisposable
         foreach (Database database in _databases.AsSpan(VisibleCount)) Discard(database.Set, FreeMode.Now);
         Array.Resize(ref _databases, exists ? 2 * VisibleCount : VisibleCount);
         for (int i = VisibleCount; i < _databases.Length; i++) _databases[i] = new Database(this, FirstHidden + i - VisibleCount);
-        (_expireNext, _defragDatabase, _defragCursor) = (0, 0, 0);
+        (_defragDatabase, _defragCursor) = (0, 0);
     }
 
     /// <summary>How many keys have come for slots that are on their way.</summary>
@@ -279,30 +277,7 @@ public sealed class Databases : IDisposable
     /// Removes expired keys and reports each, until none is left or the budget is spent; returns the number removed. Keys that have not
     /// expired cost nothing. One unit of budget is a removed key or a step in the index. Only for a primary.
     /// </summary>
-    public int ActiveExpireSlice(ref SliceBudget budget)
-    {
-        int removed = 0;
-        for (int i = 0; i < VisibleCount && !budget.IsSpent; i++)
-        {
-            Database database = _databases[_expireNext];
-            database.Set.IndexTaken(ref budget);
-            while (!budget.IsSpent)
-            {
-                Entry due = database.Set.Expiries.FirstDue(Now.Value - 1, _stays, ref budget);
-                if (due.Block == 0) break;
-                budget.Spend();
-                EntryRef found = database.HandleOf(due);
-                if (found.Found) database.RemoveExpired(found);
-                else database.Set.Expiries.Remove(due);
-                removed += found.Found ? 1 : 0;
-            }
-
-            removed += _fieldRemoval.Slice(database, ref budget);
-            if (!budget.IsSpent) _expireNext = (_expireNext + 1) % VisibleCount;
-        }
-
-        return removed;
-    }
+    public int ActiveExpireSlice(ref SliceBudget budget) => _expiration.Slice(ref budget);
 
     /// <summary>
     /// Removes the key that the eviction policy likes least among those sampled, and reports it; false when the policy

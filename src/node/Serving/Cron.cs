@@ -34,6 +34,7 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule
     private MonotonicMs _nextAging;
     private SlicedJob? _expire, _forgetProducers, _rehash, _free, _defragment;
     private bool _expiryLeft;
+    private long? _behindWithBytes;
     private int _defragPercent;
     private long _defraggedAtUs;
     private long _defragCreditUs;
@@ -92,8 +93,7 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule
         _next = node.Now.Monotonic + Math.Max(1, 1000 / Hz);
         if (Expires) serving.ReplicaExpiry.Slice();
         if (node.Databases.HasExtendedStreams) Background.Expiration.Wake(_forgetProducers ??= ForgetProducers);
-        // Keys are left although the period that ends here has had its share.
-        if (_expiryLeft) node.Statistics.ExpireTimeCapReached++;
+        JudgeExpiration();
         Background.Expiration.SharePercent = 25 + 2 * (node.Options.ActiveExpireEffort - 1);
         Background.Expiration.Wake(_expire ??= Expire);
         Background.Rehashing.Wake(_rehash ??= Rehash);
@@ -104,6 +104,15 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule
         serving.ClientMemory.Trim();
         serving.Transactions.FreeEnded();
         if (node.Now.Monotonic >= _nextSample) Sample();
+    }
+
+    // Keys are left although the period that ends here has had its share. If memory grows meanwhile, they may come faster than they go.
+    private void JudgeExpiration()
+    {
+        long? bytes = _expiryLeft ? node.Databases.UsedBytes : null;
+        if (_expiryLeft) node.Statistics.ExpireTimeCapReached++;
+        if (bytes > _behindWithBytes) Background.Expiration.Hurry();
+        _behindWithBytes = bytes;
     }
 
     private JobState Expire(ref SliceBudget budget)
