@@ -164,6 +164,27 @@ public sealed class LocalClusterTests
             hints.For(ClusterStatus.Of([Master(), Replica("up") with { ClusterNodes = null, Info = null }]), isAttached: true));
     }
 
+    [Theory]
+    [InlineData("none", "following", true, "lag b:2")]
+    [InlineData("following", "promoted 5", false, "lag a:1")]
+    [InlineData("none", "promoted 5", false, "standby a:1 b:2 --cluster-replace")]
+    [InlineData("promoted 7", "promoted 5", true, "standby b:2 a:1 --cluster-replace")]
+    [InlineData("sealed", "promoted 5", false, "Finish the switch: hexad cli --cluster switch a:1 b:2")]
+    [InlineData("none", "following,promoted 5", true, "b:2 has shards with different roles.")]
+    [InlineData("following", "", false, "b:2 has no primary that responds.")]
+    public void Hints_follow_the_roles_of_both_sides(string first, string second, bool writesToFirst, string expected)
+    {
+        var hints = new Hints("hexad", "") { Standby = () => new PairHints("hexad", Side("a", 1, first), Side("b", 2, second), null) };
+        string text = string.Join('\n', hints.For(ClusterStatus.Of([Master(), Replica("up")]), isAttached: true));
+        Assert.Contains(expected, text, StringComparison.Ordinal);
+        Assert.Equal(writesToFirst, text.Contains("6379 set hello", StringComparison.Ordinal));
+        Assert.NotEqual(text.Contains("The standby:", StringComparison.Ordinal), text.Contains("[WARNING]", StringComparison.Ordinal));
+
+        static LocalSide Side(string host, int port, string shards) => new(new Endpoint(host, port),
+            Array.ConvertAll(shards.Split(',', StringSplitOptions.RemoveEmptyEntries),
+                static shard => $"standby_state:{shard.Replace(" ", "\r\nstandby_promoted_stamp:", StringComparison.Ordinal)}\r\n"));
+    }
+
     [Fact]
     public void Hints_name_nodes_that_are_alive()
     {

@@ -23,8 +23,8 @@ public sealed record Hints(string Program, string Folder)
     /// <summary>Where a sharded cluster is a standalone server, by the address of each instance that has a <c>primary-port</c>.</summary>
     public IReadOnlyDictionary<string, Endpoint> PrimaryPorts { get; init; } = new Dictionary<string, Endpoint>();
 
-    /// <summary>The commands for its standby, if it has one.</summary>
-    public IReadOnlyList<string> Standby { get; init; } = [];
+    /// <summary>Asks it and its standby for their roles; null if it has no standby.</summary>
+    public Func<PairHints>? Standby { get; init; }
 
     /// <summary>The hints for a cluster in this state. <paramref name="isAttached"/>: the program that shows them keeps running.</summary>
     public IReadOnlyList<string> For(ClusterStatus status, bool isAttached)
@@ -49,7 +49,8 @@ public sealed record Hints(string Program, string Folder)
         if (status.Rows.Where(r => r.Pid is not null && DashboardUrls.ContainsKey(r.Address)).MinBy(r => r == victim) is { } shown)
             hints.Add($"Dashboard:         {DashboardUrls[shown.Address]}");
         bool isNodeDown = status.Rows.Any(r => r is { IsInstance: true, Pid: null });
-        if (!isNodeDown && victim is not null)
+        PairHints? pair = Standby?.Invoke();
+        if (!isNodeDown && victim is not null && pair is not { IsFirstForWrites: false })
         {
             hints.Add($"Write a key:       {client} set {SampleKey} world");
             hints.Add($"Kill its primary:  {ServerProcess.KillCommand(victim.Pid)}");
@@ -57,7 +58,7 @@ public sealed record Hints(string Program, string Folder)
 
         if (client is not null && (isNodeDown || victim is not null)) hints.Add($"Read the key:      {client} get {SampleKey}");
         if (isNodeDown) hints.Add($"Restart the node:  {Program} up --detach{Folder}");
-        hints.AddRange(Standby);
+        hints.AddRange(pair?.Lines() ?? []);
         hints.Add($"Stop the cluster:  {(isAttached ? "Ctrl-C" : $"{Program} down{Folder}")}");
         return hints;
     }

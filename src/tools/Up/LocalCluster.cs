@@ -356,12 +356,14 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     private static bool Responds(LocalNode node) => Ask(node, "PING") is not null;
 
     /// <summary>The reply of an instance; null if it does not respond.</summary>
-    internal static Reply? Ask(LocalNode node, params string[] command)
+    internal static Reply? Ask(LocalNode node, params string[] command) => Ask(node, ReplyTimeoutMs, command);
+
+    internal static Reply? Ask(LocalNode node, int timeoutMs, params string[] command)
     {
         try
         {
             using Connection connection =
-                Connection.Open(node.Endpoint, new ConnectOptions { ConnectTimeoutMs = 500, ReplyTimeoutMs = ReplyTimeoutMs });
+                Connection.Open(node.Endpoint, new ConnectOptions { ConnectTimeoutMs = 500, ReplyTimeoutMs = timeoutMs });
             return connection.CallAsOperator(command, out _);
         }
         catch (ConnectionException)

@@ -11,7 +11,7 @@ namespace Hexad.Up;
 /// <summary>The standby of a local cluster: a second one of the same shape, in a directory within that of the first.</summary>
 internal sealed class LocalStandby(LocalCluster source, LocalCluster standby)
 {
-    private const int PortOffset = 100;
+    private const int PortOffset = 100, RoleTimeoutMs = 1000;
 
     public LocalCluster Cluster => standby;
 
@@ -47,19 +47,18 @@ internal sealed class LocalStandby(LocalCluster source, LocalCluster standby)
         return standby.RunTool(log => new StandbyCommand(request, log).Ensure(standby.Nodes[0].Endpoint, Entrance(source)), stop);
     }
 
-    /// <summary>Switches its dashboard on, and returns the commands to try.</summary>
-    public IReadOnlyList<string> Hints(string program)
+    /// <summary>Switches its dashboard on. The returned function asks both sides for their roles, which can change at any time.</summary>
+    public Func<PairHints> Hints(string program)
     {
         (Endpoint first, Endpoint second) = (Entrance(source), Entrance(standby));
-        return
-        [
-            $"The standby:       {program} cli -h {second.Host} -p {second.Port}",
-            .. Dashboards.Open(standby.Nodes, standby.Folder).Values.Take(1).Select(static url => $"Its dashboard:     {url}"),
-            $"Its lag:           {program} cli --cluster lag {second}",
-            $"Switch to it:      {program} cli --cluster switch {first} {second}",
-            $"Switch back:       {program} cli --cluster switch {second} {first}",
-        ];
+        string? url = Dashboards.Open(standby.Nodes, standby.Folder).Values.FirstOrDefault();
+        return () => new PairHints(program, SideOf(source, first), SideOf(standby, second), url);
     }
+
+    // A replica may still have the former role.
+    private static LocalSide SideOf(LocalCluster cluster, Endpoint entrance) => new(entrance, [.. cluster.Nodes
+        .Select(static node => LocalCluster.Ask(node, RoleTimeoutMs, "INFO", "replication", "standby", "changes")?.Text ?? "")
+        .Where(static info => InfoText.Field(info, "role") == "master")]);
 
     private static bool HasRole(LocalNode node) => StateOf(node) is not (null or "none");
 

@@ -321,7 +321,7 @@ public static class UpProgram
             Program = Invocation.Command,
             PrimaryPorts = new OneServerPort(cluster.Nodes, cluster.Folder).Configured,
             DashboardUrls = Dashboards.Open(cluster.Nodes, cluster.Folder),
-            Standby = standby?.Hints(Invocation.Command) ?? [],
+            Standby = standby?.Hints(Invocation.Command),
         };
         using var watch = new StatusWatch(cluster, hints, console);
         if (request.Detach)
