@@ -75,6 +75,12 @@ public sealed class BackupTests : IDisposable
         Assert.Empty(_other.Server.Asked);
     }
 
+    [Theory]
+    [InlineData("backup")]
+    [InlineData("restore")]
+    public void Swapped_arguments_get_their_order(string command) =>
+        Assert.Matches($"Invalid arguments.*\nThe address comes first: {command} ", ScriptedCluster.Run(command, "dir", _a.Address).Output);
+
     [Fact]
     public void A_restore_of_chosen_slots_needs_only_their_files()
     {

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary>A restore to a time, from a recorded continuous backup that has got a change which cannot be replayed.</summary>
+/// <summary>A restore to a time, from a recorded backup, that meets a change which cannot be replayed, or loses a node.</summary>
 public sealed class FailedReplayTests : IDisposable
 {
     // In the shard that is restored first.
@@ -42,6 +42,22 @@ public sealed class FailedReplayTests : IDisposable
             Assert.True(outcome.Code == 1, $"{outcome}");
             return outcome.Output;
         }
+    }
+
+    [Fact]
+    public void A_restore_that_loses_a_primary_before_its_first_key_says_so_once_and_how_to_finish()
+    {
+        CopyRecorded();
+        var node = new ScriptedNode('a', "0-16383") { Unknown = { "CLUSTER|KEY-GROUPS" }, Databases = { new() } };
+        node.OnCommand = command =>
+        {
+            if (command.Split(' ')[0] is "FUNCTION" or "FT._LIST" or "RESTORE") node.Replies[command] = null!;
+        };
+        using var cluster = new ScriptedCluster(node);
+        string output = Shell.Run("/usr/bin/env", [$"XDG_STATE_HOME={_folder}", SourceTree.Hexad, "cli", "--cluster", "restore",
+            node.Address, History, "--cluster-until", "latest"]).Output;
+        Assert.True(output.Split("Lost the connection").Length == 2, output);
+        Assert.Matches(@"To finish, run the same command with --cluster-until \d+", output);
     }
 
     private void CopyRecorded()

@@ -161,8 +161,10 @@ public sealed class PointInTimeTests : ContentsScene
             Assert.Equal(2, backup.Await("covers the times").Split("has a gap").Length - 1);
             Succeed("changes", source[0].Address, "off");
             backup.Await("The log of changes is off");
+            AssertBackupWithoutLogWarns(source);
             Succeed("changes", source[0].Address, "on");
             backup.Await("covers the times");
+            Assert.Equal(4, backup.Stop().Split("Stopped.")[1].Split(" from ").Length - 1);
         }
 
         Assert.Equal(4, Succeed("backup-check", History).Split("\n  from ").Length - 1);
@@ -317,6 +319,22 @@ public sealed class PointInTimeTests : ContentsScene
         Succeed(["create", .. nodes.Select(static node => node.Address), "--cluster-replicas", $"{replicas}", "--cluster-durable",
             "--cluster-changes", .. count > 3 ? (string[])["--cluster-key-group", "shop=shop:"] : []]);
         return nodes;
+    }
+
+    private void AssertBackupWithoutLogWarns(ServerProcess[] nodes)
+    {
+        using var backup = new Backup(nodes[0], Path.Combine(Folder, "without-log"));
+        backup.Await("The log of changes is off");
+        // Each of the two backups names itself whenever it tries a node.
+        foreach (ServerProcess node in nodes)
+        {
+            node.Call("CONFIG", "RESETSTAT");
+            Patience.Until(() => node.Call("INFO", "commandstats").Text.Contains("setname", StringComparison.Ordinal), "it is asked");
+        }
+
+        string output = backup.Stop();
+        Assert.Equal(1, output.Split("keeps trying").Length - 1);
+        Assert.DoesNotContain("[OK]", output);
     }
 
     /// <summary>A running backup. Disposing it is a crash.</summary>

@@ -56,7 +56,10 @@ public sealed class TransferAdviceTests : TransferScene
         Play(adding[..2]);
         Call(_nodes, 0, "DEL", "other");
         Call(_nodes, 0, "SET", "q:0", "newer");
-        string[] removing = Printed(Fail("key-groups", Address, "remove", "q"));
+        Assert.Contains("whole slot: 1 key |", Succeed("key-groups", Address));
+        string refusal = Fail("key-groups", Address, "remove", "q");
+        Assert.Contains("not needed, the second command is enough: --cluster-delete-keys", refusal);
+        string[] removing = Printed(refusal);
         Assert.NotEqual(adding[0], removing[0]);
         Play(removing[1], adding[3]);
         Assert.Equal((10, 0), (KeyCount, Call(_nodes, 0, "EXISTS", "other").Integer));

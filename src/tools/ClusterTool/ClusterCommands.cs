@@ -203,7 +203,10 @@ public static class ClusterCommands
                 return TryEndpoint([arguments[0]], log, out Endpoint one) && TryEndpoint([arguments[1]], log, out Endpoint other)
                     ? OnPair(request, log, one, other) : 1;
             case "del-node" or "call" or "set-timeout" or "durability" or "changes" or "key-groups" or "backup" or "restore":
-                return TryEndpoint([arguments[0]], log, out Endpoint first) ? OnNode(request, log, first) : 1;
+                if (TryEndpoint([arguments[0]], log, out Endpoint first)) return OnNode(request, log, first);
+                if (arguments.Any(static argument => Endpoint.TryParse(argument, out _)))
+                    log.Refuse($"The address comes first: {request.Command} {Rows.First(row => row.Name == request.Command).Arguments}");
+                return 1;
             default:
                 return TryEndpoint(arguments, log, out Endpoint any) ? OnCluster(request, log, any) : 1;
         }

@@ -27,7 +27,7 @@ public sealed class ClusterNode : IDisposable
     private readonly Credentials _credentials;
     private ClusterLog _log;
     private (bool Exists, string Name)? _zoneOption;
-    private Connection? _connection;
+    private Connection? _connection, _lostConnection;
     private int _databases;
 
     private ClusterNode(Endpoint endpoint, ClusterLog log, Credentials credentials)
@@ -207,7 +207,7 @@ public sealed class ClusterNode : IDisposable
         }
         catch (ConnectionException e)
         {
-            _log.Bad(Lost(GiveUp(e)));
+            ReportLoss(GiveUp(e));
             return false;
         }
     }
@@ -240,7 +240,7 @@ public sealed class ClusterNode : IDisposable
         }
         catch (ConnectionException e)
         {
-            _log.Bad(Lost(GiveUp(e)));
+            ReportLoss(GiveUp(e));
             return null;
         }
     }
@@ -261,7 +261,7 @@ public sealed class ClusterNode : IDisposable
         }
         catch (ConnectionException e)
         {
-            _log.Bad(Lost(GiveUp(e)));
+            ReportLoss(GiveUp(e));
             return null;
         }
 
@@ -396,8 +396,11 @@ public sealed class ClusterNode : IDisposable
             : -1;
     }
 
-    private void Complain(Reply reply, string fault) =>
-        _log.Bad(reply.IsError ? $"Node {Address} replied with error:\n{fault}" : Lost(fault));
+    private void Complain(Reply reply, string fault)
+    {
+        if (reply.IsError) _log.Bad($"Node {Address} replied with error:\n{fault}");
+        else ReportLoss(fault);
+    }
 
     private long Count(params string[] command)
     {
@@ -476,6 +479,12 @@ public sealed class ClusterNode : IDisposable
 
     public void Dispose() => _connection?.Dispose();
 
+    /// <summary>Whether the loss of its connection has been printed.</summary>
+    internal bool IsLost => _lostConnection is not null && _lostConnection == _connection;
+
+    /// <summary>Called before that is printed.</summary>
+    internal Action? OnLoss { get; set; }
+
     private ConnectOptions Options =>
         new() { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ConnectTimeoutMs, Tls = _credentials.Tls };
 
@@ -486,7 +495,20 @@ public sealed class ClusterNode : IDisposable
         return failure.Message;
     }
 
-    private string Lost(string why) => $"Lost the connection to node {Address}: {why}";
+    // All later calls on this connection fail, too. They count as errors, but are not printed.
+    private void ReportLoss(string why)
+    {
+        string text = $"Lost the connection to node {Address}: {why}";
+        if (IsLost)
+        {
+            _log.Report.Errors.Add(text);
+            return;
+        }
+
+        _lostConnection = _connection;
+        OnLoss?.Invoke();
+        _log.Bad(text);
+    }
 
     private bool Reconnect(out bool isAbsent)
     {

@@ -43,10 +43,11 @@ public sealed class GroupState(string info)
     public static bool Show(ClusterMap map, ClusterLog log)
     {
         if (Figures(map) is not { } all) return false;
-        if (all.Count > 0) log.Step(">>> Key groups. All keys of a group are in one slot, and so on one shard");
+        if (all.Count > 0) log.Step(">>> Key groups. All keys of a group are in one slot, and so on one shard. Other keys can share it");
         foreach ((KeyGroup group, ClusterNode? owner, long keys, long bytes, long calls) in all)
         {
-            string use = owner is null ? "" : $" on {owner.Address} | {keys} keys | {bytes} bytes | {calls} calls";
+            string count = keys == 1 ? "1 key" : $"{keys} keys";
+            string use = owner is null ? "" : $" on {owner.Address} | whole slot: {count} | {bytes} bytes | {calls} calls";
             log.Line($"{group} -> slot {group.Slot}{use}");
         }
 

@@ -130,7 +130,8 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
             + $"  {log.Commands.Tool($"key-groups {address} {change} {log.Option("delete-keys")}{eviction}")}\n"
             + $"  {log.Commands.Tool($"restore {address} {folder} {log.Option("only-regrouped")}")}\n"
             + $"Keep that backup until the restore has succeeded. To go back, undo the change with {log.Option("delete-keys")}, and run:\n"
-            + $"  {WayBack(address, folder, target)}");
+            + $"  {WayBack(address, folder, target)}\n"
+            + $"If the keys are not needed, the second command is enough: {log.Option("delete-keys")} deletes them for good.");
     }
 
     private string WayBack(string address, string folder, KeyGroups target) =>

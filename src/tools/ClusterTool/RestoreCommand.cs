@@ -95,6 +95,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (exitCode != 0)
         {
             if (!import.FoundExisting && (import.KeyCount > 0 || import.IsOutOfMemory)) ReportPart(import, address, path, evicted);
+            else AdviseAfterLoss(map);
             return exitCode;
         }
 
@@ -159,6 +160,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         int exitCode = _run.Run(new Plan([.. dumps.Select(dump => new PlanStep("definitions",
             $"Create the search indexes and function libraries of {dump.File} that the cluster lacks",
             () => WithLoaded(map, dump, (source, _) => shared.TakeFrom(source))) { Facts = [("file", dump.File)] })]));
+        if (exitCode != 0) AdviseAfterLoss(map);
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (!shared.LacksLibrary) return Finish($"Restored the definitions from {path}");
         log.Bad($"[ERR] Not all function libraries of {path} have been restored.");
@@ -256,6 +258,12 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             + (evicted > 0 ? $", and the cluster has evicted {evicted} keys meanwhile. " : ". ")
             + (import.IsOutOfMemory ? "Raise maxmemory or add shards." : "Mend the error above.")
             + $" Then this copies the rest:\n{Repetition(address, path, request.Replace ? "replace" : "only-missing")}");
+    }
+
+    private void AdviseAfterLoss(ClusterMap map)
+    {
+        if (map.Nodes.Any(static node => node.IsLost))
+            log.Bad($"[ERR] The restore has not ended. Wait until all shards serve. To finish, run {log.Repetition}.");
     }
 
     // The command for the same keys, with another option.

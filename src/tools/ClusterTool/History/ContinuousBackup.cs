@@ -27,7 +27,7 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
 
     private readonly ChangeSource _source = new(endpoint, request.Credentials, log.Commands);
     private readonly long? _everyMs = TimeText.DurationMsOf(request.SnapshotEvery ?? "24h");
-    private readonly HashSet<string> _troubles = [];
+    private readonly Dictionary<string, string> _troubles = [];
     private readonly Standstill _standstill = new(Now);
     private long? _ageMs = TimeText.DurationMsOf(request.MaxAge ?? "7d");
     private HistoryWriter? _writer;
@@ -83,7 +83,7 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
         {
             if (TryStep() is not { } pauseMs) return 1;
             if (_standstill.WarningAt(Now, _writer?.Span?.Last) is { } warning)
-                log.Note($"*** {warning}{string.Concat(_troubles.Select(static trouble => $"\n{trouble}"))}");
+                log.Note($"*** {warning}{string.Concat(_troubles.Values.Select(static trouble => $"\n{trouble}"))}");
             stop.Token.WaitHandle.WaitOne(pauseMs);
         }
 
@@ -98,8 +98,9 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
 
         if (deadline.IsCancellationRequested) log.Note("*** The backup has not caught up. Its next run reads the rest.");
         _writer?.Commit();
-        HistorySpan? last = folder.ReadIndex().Covering.LastOrDefault();
-        log.Good($"[OK] Stopped. {(last is null ? "The backup covers no time yet" : $"The backup covers the times {last.Times}")}.");
+        string times = string.Join(",\n  and ", folder.ReadIndex().Covering.Select(static span => span.Times));
+        if (times.Length > 0) log.Good($"[OK] Stopped. The backup covers the times {times}.");
+        else log.Warn("*** Stopped. The backup covers no time yet, so nothing can be restored from it.");
         return 0;
 
         void Stop(PosixSignalContext context)
@@ -126,14 +127,14 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
             }
             catch (Exception e) when (e is ConnectionException or StreamRefusal)
             {
-                string text = $"The changes cannot be read at {_source.Node.Host}:{_source.Node.Port}: {e.Message}";
+                string node = $"{_source.Node.Host}:{_source.Node.Port}", text = $"The changes cannot be read at {node}: {e.Message}";
                 if (!_hasRead && e is StreamRefusal { IsOfLogin: true })
                 {
                     Fail(text);
                     return null;
                 }
 
-                Trouble(text);
+                Trouble(text, cause: e is StreamRefusal ? e.Message.Replace(node, "", StringComparison.Ordinal) : null);
                 _source.Drop();
                 _writer?.Commit();
             }
@@ -279,11 +280,11 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
         }
     }
 
-    // Says each once, since the same step fails again twice a second.
-    private void Trouble(string text)
+    // Prints each cause once, since the same step fails again twice a second, on one node after the other.
+    private void Trouble(string text, string? cause = null)
     {
         const int MaxCount = 100;
-        if (_troubles.Count < MaxCount && _troubles.Add(text)) log.Note($"*** {text}\nThe backup keeps trying.");
+        if (_troubles.Count < MaxCount && _troubles.TryAdd(cause ?? text, text)) log.Note($"*** {text}\nThe backup keeps trying.");
     }
 
     private int Fail(string text)
