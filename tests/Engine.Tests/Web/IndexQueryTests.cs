@@ -147,6 +147,16 @@ public sealed class IndexQueryTests
         Assert.EndsWith("The node has dropped the reply.\n", client.Read(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("FT.SEARCH", "", "query")]
+    [InlineData("FT.EXPLAIN", "other", "explain")]
+    public void A_command_that_is_renamed_or_disabled_is_named(string command, string newName, string route)
+    {
+        (WebScene page, NetClient client) = WebScene.Standalone(options => options.RenamedCommands.Add((command, newName)));
+        client.Run(Create);
+        Answers($"403 {command} is renamed or disabled", page, Query("word", route));
+    }
+
     private static (WebScene Page, NetClient Client) Shop()
     {
         (WebScene page, NetClient client) = WebScene.Standalone();

@@ -2,6 +2,7 @@ using System;
 using System.Text;
 using System.Text.Json;
 using Hexad.Calls;
+using Hexad.Core;
 using Hexad.Serving;
 
 namespace Hexad.Web;
@@ -14,7 +15,7 @@ internal static class QueryJson
     /// <summary><c>us</c>, <c>keys</c> with their scores, <c>total</c> and <c>warnings</c>.</summary>
     public static ReportAnswer Results(NodeState node, ReadOnlySpan<byte> reply, long elapsedUs)
     {
-        if (ErrorOf(reply) is { } error) return error;
+        if (ErrorOf("FT.SEARCH", reply) is { } error) return error;
         byte[] bytes = reply.ToArray();
         return new ReportAnswer(NodeReport.Write(json =>
         {
@@ -34,7 +35,7 @@ internal static class QueryJson
     /// <summary><c>explanation</c>: the tree into which the query is parsed.</summary>
     public static ReportAnswer Explanation(ReadOnlySpan<byte> reply, long elapsedUs)
     {
-        if (ErrorOf(reply) is { } error) return error;
+        if (ErrorOf("FT.EXPLAIN", reply) is { } error) return error;
         ReadOnlySpan<byte> whole = new RespReader(reply).Text();
         ReadOnlySpan<byte> head = whole.Length <= MaxExplanationBytes ? whole : ShownText.WholeCharacters(whole[..MaxExplanationBytes]);
         string text = ShownText.IsReadable(head, allowed: "\n"u8) ? Encoding.UTF8.GetString(head) : ShownText.Quoted(head);
@@ -43,10 +44,12 @@ internal static class QueryJson
     }
 
     // The errors of search begin with all kinds of words, which belong to their text.
-    private static ReportAnswer? ErrorOf(ReadOnlySpan<byte> reply)
+    private static ReportAnswer? ErrorOf(string command, ReadOnlySpan<byte> reply)
     {
         if (reply is not [(byte)'-' or (byte)'!', ..]) return null;
         string text = Encoding.UTF8.GetString(new RespReader(reply).Text());
+        if (ForeignText.ErrorOf(text) is KnownError.UnknownCommand)
+            return ReportAnswer.Failure($"DENIED {command} is renamed or disabled on this node (rename-command).");
         return ReportAnswer.Failure(text.Split(' ')[0] switch
         {
             "NOPERM" or "ERR" => text,

@@ -20,7 +20,7 @@ export function findings() {
   if (cluster.lostBecause !== undefined) return [];
   // As in doctor: while a node runs a long script, most other findings would only follow from that.
   const finders = cluster.nodes.some(node => node.isBusy) ? [busy, missing] : [losses, storage, shardFaults, standbyFindings, missing,
-    coverage, shardRisks, replicas, memory, threads, transactions, logFindings, indexes, reports];
+    coverage, shardRisks, replicas, memory, threads, transactions, logFindings, reports];
   const all = finders.flatMap(find => [...find()]);
   return ['bad', 'warn'].flatMap(level => all.filter(found => found.level === level));
 }
@@ -137,14 +137,6 @@ function* transactions() {
   if (nodes.length === 0) return;
   yield ownFinding('bad', `A transaction stays open on ${addressesOf(nodes)}.`, 'Calls wait for the slots that it has locked.',
     'See what it waits for: ', tool('check'));
-}
-
-function* indexes() {
-  const parts = cluster.nodes.flatMap(node => node.report?.indexes ?? []);
-  const failing = new Set(parts.filter(index => index.failures > 0).map(index => index.name));
-  if (failing.size === 0) return;
-  yield ownFinding('warn', `Some writes could not be indexed in ${[...failing].join(', ')}.`, 'Queries do not find these documents.',
-    'See the last key and its error: ', atNode(ownAddress(), 'FT.INFO INDEX'));
 }
 
 function* reports() {

@@ -111,8 +111,7 @@ exports.states = async (browser, { open, address, picture }) => {
   assert.match(await page.locator('#findings [open]').textContent(), /10.0.0.0:6379 is 99% busy.*raise io-threads/);
   await reach(all => all.forEach((node, n) => {
     node.report.indexes = [{ name: '<b>i', on: 'JSON', documents: 700, bytes: 1024, percent: n === 0 ? 100 : 50, failures: n }];
-  }), 'The cluster is up, with 1 problem', 'warn');
-  assert.deepEqual(await problems(), ['Some writes could not be indexed in <b>i.']);
+  }), 'The cluster is up: 4 nodes', 'good');
   await page.locator('#index-rows tr').waitFor();
   assert.deepEqual(await page.locator('#index-rows td').allTextContents(), ['<b>i', 'JSON', '1,400', '2.0 KB', 'building, 75 %', '1']);
   await reach(all => all.pop(), 'The cluster is up, with 1 problem', 'warn');
