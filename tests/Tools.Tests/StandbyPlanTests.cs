@@ -57,6 +57,7 @@ public sealed class StandbyPlanTests
         (int code, string output) = Run("lag", $"127.0.0.1:{standby.Port}");
         Assert.Equal(1, code);
         Assert.Matches("(?s)Lag: unknown.*cannot read from its source.*would lose what the source has written after", output);
+        Assert.Contains($"standby 127.0.0.1:{standby.Port} SOURCE-ADDRESS", output, StringComparison.Ordinal);
         Assert.Matches($"lost for good: .*promote 127.0.0.1:{standby.Port}", output);
         Assert.Equal(1, Run("promote", $"127.0.0.1:{standby.Port}").Code);
         Assert.DoesNotContain("PROMOTE", Orders(standby));
@@ -107,6 +108,11 @@ public sealed class StandbyPlanTests
         Assert.True(node.Server.Asked.Contains("CLUSTER STANDBY FOLLOW 127.0.0.1 1 REPLACE"), output);
         Assert.DoesNotContain("CLUSTER STANDBY RESET", node.Server.Asked);
         Assert.Contains("(It differs).", Run("lag", node.Address).Output, StringComparison.Ordinal);
+        foreach ((string isStandby, string refusal) in ((string, string)[])[(":1", "is a standby itself."), (":0", "source needs its log")])
+        {
+            node.Replies["CLUSTER STANDBY DESCRIBE 127.0.0.1 1"] = Map("era", ":0", "standby", isStandby);
+            Assert.Contains(refusal, Run(arguments).Output, StringComparison.Ordinal);
+        }
     }
 
     [Fact]
@@ -118,12 +124,61 @@ public sealed class StandbyPlanTests
         Assert.Matches("(?s)Lag: unknown.*no changes of 384 slots", output);
     }
 
+    [Fact]
+    public void Neither_lag_nor_check_shows_the_last_lag_of_a_silent_standby()
+    {
+        var node = new ScriptedNode('a', "0-16383");
+        using var cluster = new ScriptedCluster(node);
+        node.Replies["INFO standby"] = Bulk("standby_state:none\r\n");
+        node.Replies["CLUSTER STANDBY STATUS"] = $"*2\r\n{Bulk("state")}{Bulk("none")}";
+        node.Replies["INFO changes"] = Bulk("changes_standby_position:5-0\r\nchanges_standby_idle_ms:89000\r\n");
+        Assert.All((string[])["lag", "check"],
+            name => Assert.Matches("(?s)Lag: unknown.*start the standby", Run(name, node.Address).Output));
+    }
+
+    [Fact]
+    public void The_address_of_the_source_is_one_word_in_a_command_to_paste()
+    {
+        using ScriptedServer standby = Side("stopped", "", static _ => null, "stopped");
+        Assert.Contains(" 'a;b:1'", Run("lag", $"127.0.0.1:{standby.Port}").Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("sealed", 1, "WARNING.*only while that node runs.* standby .* SOURCE-ADDRESS")]
+    [InlineData("following", 0, "WARNING.*goes on following a;b:1.* standby ")]
+    [InlineData("sealed", 0, "(?s)^(?!.*WARNING)")]
+    [InlineData("following", 1, "(?s)^(?!.*WARNING)")]
+    public void A_switch_warns_of_the_port_of_one_node_and_of_an_address_that_it_keeps(string state, int showsCluster, string pattern)
+    {
+        using ScriptedServer from = Side(state, "changes_stream:first", static _ => "+OK\r\n");
+        using ScriptedServer to = Side("promoted", $"changes_stream:first\r\ncluster_enabled:{showsCluster}", static _ => null);
+        (int code, string output) = Run("switch", $"127.0.0.1:{from.Port}", $"127.0.0.1:{to.Port}");
+        Assert.True(code == 0, output);
+        Assert.Matches(pattern, output);
+    }
+
+    [Fact]
+    public void A_switch_says_that_it_waits_for_a_shard_and_what_to_do_without_it()
+    {
+        int seals = 0;
+        using ScriptedServer late = Side("sealing", "changes_stream:first", _ => ++seals == 1 ? "-CLUSTERDOWN x\r\n" : ":7\r\n");
+        using ScriptedServer standby = Side("following", "", static _ => ":7\r\n");
+        string to = $"127.0.0.1:{standby.Port}";
+        Assert.Contains("Waiting for all shards", Run("switch", $"127.0.0.1:{late.Port}", to).Output, StringComparison.Ordinal);
+
+        using var down = new ScriptedServer(static words => words[0] == "INFO" ? Bulk("standby_state:none\r\n") : "-CLUSTERDOWN x\r\n");
+        ClusterRequest? arguments = TribArguments.Parse(["switch", $"127.0.0.1:{down.Port}", to], static _ => null, out _);
+        (int code, string output) = Run(arguments! with { PatienceSeconds = 0 });
+        Assert.Equal(1, code);
+        Assert.Matches($"(?s)Start its nodes.*Nothing was changed.*refuses writes.*would lose.*promote {to}", output);
+    }
+
     private static string[] Orders(ScriptedServer server) =>
         [.. server.Asked.Select(static call => call.Split(' ', 3)).Where(static words => words[0] == "CLUSTER").Select(static it => it[2])];
 
     private static ScriptedServer Side(string state, string changes, Func<string[], string?> order, string cause = "source-unreachable")
     {
-        string[] status = ["state", state, "source-stream", "first", "stamp", "5", "lag-ms", "-1", "cause", cause];
+        string[] status = ["state", state, "source-stream", "first", "stamp", "5", "lag-ms", "-1", "cause", cause, "source", "a;b:1"];
         return new ScriptedServer(words => words switch
         {
             ["INFO", ..] => Bulk($"standby_state:{state}\r\n{changes}\r\n"),

@@ -15,7 +15,7 @@ namespace Hexad.Standby;
 internal sealed class Follower(
     NodeState node, ServingModule serving, CallsModule calls, ShardStore store, SourceWrites writes, FirstCopy copy, Survey survey)
 {
-    private const int RetryMs = 5_000, UsualLagMs = 1_000, LeadsPerTimeout = 20;
+    private const int RetryMs = 5_000, UsualLagMs = 1_000, CountLifetimeMs = 2_000, LeadsPerTimeout = 20;
 
     private SourceLink? _link;
     private (StandbyShard? Rules, StandbySource? Source) _linkedFor;
@@ -42,8 +42,9 @@ internal sealed class Follower(
             bool isKnown = _heard is not null && _link is { Problem: null or { Fault: SourceFault.Unavailable } } && survey.Promotable > 0;
             long lagMs = isKnown ? LagBehind(survey.Promotable) : -1;
             (Cause cause, string detail) = Halt() ?? Delay(lagMs);
-            // Only a pull brings the number of bytes, and a node without memory sends none.
-            long lagBytes = isKnown && !IsShortOfMemory ? _heard!.Value.BytesBehind + store.State.WindowBytes : -1;
+            // Only a page brings the number of bytes. A node without memory asks for none, and a stalled source does not count all.
+            bool isCounted = !IsShortOfMemory && cause != Cause.SourceStalled && LastHeardMs <= CountLifetimeMs;
+            long lagBytes = isKnown && isCounted ? _heard!.Value.BytesBehind + store.State.WindowBytes : -1;
             return new Progress(copy.Copied.Bytes, lagMs, lagBytes, cause,
                 string.Concat(detail.Select(static c => char.IsControl(c) ? ' ' : c)));
         }
@@ -211,6 +212,6 @@ internal sealed class Follower(
         bool waitsForOthers = store.Rules is { HasDue: false } rules && rules.Limit < stored - UsualLagMs / 2;
         if (waitsForOthers) return (Cause.OtherShard, "Another shard of the standby is further behind");
         return _heard is null or { BytesBehind: > 0 } || store.State.WindowBytes > 0 || lagMs < 0 ? (Cause.CatchingUp, "")
-            : (Cause.SourceStalled, "A shard of the source has stopped, or a transaction is open there");
+            : (Cause.SourceStalled, "");
     }
 }

@@ -42,7 +42,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     public void Describe(Endpoint address) => Describe(address, it => End(reply => Write(reply,
         ("identity", it.Identity), ("era", it.Era), ("stream", it.Era == 0 ? "" : ChangesModule.StreamOf(it.Era)),
         ("sharded", it.IsSharded ? 1L : 0L), ("databases", (long)it.Databases), ("key-groups", $"{it.KeyGroups}"), ("stamp", it.Stamp),
-        ("keys", it.KeyCount), ("bytes", it.Bytes))));
+        ("keys", it.KeyCount), ("bytes", it.Bytes), ("standby", it.IsStandby ? 1L : 0L))));
 
     /// <summary>Only <see cref="OrderKind.FollowAfter"/> has a stamp.</summary>
     public void Follow(OrderKind kind, Endpoint address, long stamp) => Describe(address, it =>
@@ -139,7 +139,8 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     }
 
     private string? WhyUnlike(SourceDescription it) =>
-        it.Era == 0 ? "NOSOURCE The log of changes is off there. Switch it on with hexad cli --cluster changes"
+        it is { Era: 0, IsStandby: true } ? "NOSOURCE That cluster is a standby itself"
+        : it.Era == 0 ? "NOSOURCE The log of changes is off there. Switch it on with hexad cli --cluster changes"
         : it.IsSharded != node.Options.IsSharded ? "MISMATCH A source and its standby must both be sharded, or both be single shards"
         : !it.KeyGroups.Equals(node.KeySlots.Groups) ? $"MISMATCH The source has other key groups: '{it.KeyGroups}'"
         : it.Databases > node.Databases.VisibleCount

@@ -161,6 +161,29 @@ public sealed class FollowTests
     }
 
     [Fact]
+    public void The_bytes_of_the_lag_are_unknown_while_a_shard_of_the_source_is_down()
+    {
+        TwoRegions scene = new TwoRegions().Follow();
+        scene.CatchUp();
+        Assert.Equal("0", scene.Standby.Status("lag-bytes"));
+        scene.Source[1].Kill();
+        for (int i = 0; i < 4; i++)
+        {
+            scene.Net.Run(3000);
+            Assert.Equal("-1", scene.Standby.Status("lag-bytes"));
+        }
+    }
+
+    [Fact]
+    public void A_standby_that_is_named_as_a_source_says_what_it_is()
+    {
+        TwoRegions scene = new TwoRegions(sourceShards: 1).Follow();
+        string address = scene.Standby.Address;
+        Assert.EndsWith("standby\r\n:1\r\n", scene.Source.Run($"CLUSTER STANDBY DESCRIBE {address}"), StringComparison.Ordinal);
+        Assert.Contains("a standby itself", scene.Source.Run($"CLUSTER STANDBY FOLLOW {address}"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Without_memory_it_evicts_nothing_and_says_so_until_it_gets_more()
     {
         TwoRegions scene = new TwoRegions(sourceShards: 1).Follow();

@@ -30,6 +30,9 @@ public sealed record SourceDescription(
 
     public SourcePin Pin => new(Identity, Era);
 
+    /// <summary>Whether it follows another cluster, and therefore has no log. This line may be absent.</summary>
+    public bool IsStandby { get; init; }
+
     /// <summary>That of the link.</summary>
     internal long Version { get; init; } = LinkProtocol.Version;
 
@@ -46,6 +49,7 @@ public sealed record SourceDescription(
             Number("max_age_ms"), Number("max_bytes"), Number("keys"), Number("bytes"))
         {
             Version = Number("version"),
+            IsStandby = lines.GetValueOrDefault("standby") == "1",
         };
         return isValid && description.Databases > 0 ? description : null;
 
@@ -60,5 +64,5 @@ public sealed record SourceDescription(
     internal byte[] Encode() => Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture,
         $"version:{Version}\r\nidentity:{Identity}\r\nera:{Era}\r\nsharded:{(IsSharded ? 1 : 0)}\r\nkey_groups:{KeyGroups}\r\n" +
         $"databases:{Databases}\r\nstamp:{Stamp}\r\nmax_age_ms:{MaxAgeMs}\r\nmax_bytes:{MaxBytes}\r\n" +
-        $"keys:{KeyCount}\r\nbytes:{Bytes}\r\n"));
+        $"keys:{KeyCount}\r\nbytes:{Bytes}\r\nstandby:{(IsStandby ? 1 : 0)}\r\n"));
 }

@@ -1,5 +1,5 @@
 // What is wrong with a standby, as its primaries see it, and as its source does.
-import { finding, ownAddress, tool, typed } from './advice.js';
+import { finding, ownAddress, tool, typed, word } from './advice.js';
 import { cluster, servesSlots, slotCount } from './cluster.js';
 import { isoTime } from './format.js';
 import { logFigures } from './log-findings.js';
@@ -19,7 +19,8 @@ const causes = new Map([
   ['paused', ['it moves slots', () => ['wait']]],
   ['stopped', ['a promotion was begun, and not finished', follow => ['run promote again, or let it follow again: ', follow]]],
   ['source-unreachable', ['it cannot read from its source',
-    (follow, ifLost) => ['mend the network or the login. If the source has a new address, name that: ', follow, ...ifLost]]],
+    (_, ifLost) => ['mend the network or the login. If the source has another address, name that: ', tool('standby', 'SOURCE-ADDRESS'),
+      ...ifLost]]],
   ['disk', ['it cannot store what it receives', () => ['free or enlarge its disks. It goes on by itself']]],
   ['out-of-memory', ['it has no memory left', () => ['raise its maxmemory, or add a shard. It goes on by itself']]],
   ['unsupported', ['its source has a later release', () => ['upgrade the standby. It goes on by itself']]],
@@ -52,6 +53,10 @@ export function lagOf(shards) {
   return lags.every(lag => lag >= 0) && shards.length === primaries().length ? Math.max(...lags) : null;
 }
 
+// The lag as the source knows it: null while the standby, or a shard of it, does not read. Undefined without a standby.
+export const lagAtSource = ({ changes_standby_idle_ms: idleMs, changes_standby_lag_ms: lagMs, changes_standby_slots: slots }) =>
+  idleMs >= toleranceMs || slots < slotCount ? null : lagMs;
+
 export function* standbyFindings() {
   const shards = standbyShards(), sealed = shardsIn('sealing', 'sealed'), writable = shardsIn('none', 'promoted');
   const isMixed = [shards, sealed, writable].filter(some => some.length > 0).length > 1;
@@ -74,11 +79,13 @@ function ofStandby(shards) {
     `The standby ${needsOperator(worst) ? 'has stopped' : 'is behind'}: ${whyOf(worst)}${detail ? ` (${detail})` : ''}.`,
     stamp > 0 ? `A promotion would lose what the source has written after ${isoTime(stamp)}.`
       : 'It cannot be promoted before its first copy has caught up.',
-    ...remedyOf(tool('standby', worst.figures.standby_source), stamp > 0 ? ['. If the source is lost for good: ', tool('promote')] : []));
+    ...remedyOf(tool('standby', word(worst.figures.standby_source ?? '')),
+      stamp > 0 ? ['. If the source is lost for good: ', tool('promote')] : []));
 }
 
 function* ofSource({ changes_standby_idle_ms: idleMs, changes_standby_lag_ms: lagMs, changes_standby_slots: slots }) {
-  const remedy = ['it knows the cause: ', typed('hexad cli --cluster lag STANDBY-NODE')];
+  const remedy = [idleMs < toleranceMs ? 'ask the standby for the cause: ' : 'start the standby. If it runs, ask it: ',
+    typed('hexad cli --cluster lag STANDBY-NODE')];
   if (idleMs < toleranceMs && slots < slotCount) {
     yield finding('warn', `The standby reads no changes of ${slotCount - slots} slots, as during its first copy.`,
       'It may not be ready for a promotion.', ...remedy);

@@ -3,11 +3,11 @@ import { byId, cells, facts, fill, panel } from './dom.js';
 import { bytes, count, durationOfMs, timeOfStamp } from './format.js';
 import { logFigures } from './log-findings.js';
 import { shardColor } from './slots.js';
-import { hasStopped, isLate, lagOf, promotableStamp, shardsIn, standbyShards, whyOf } from './standby-findings.js';
+import { hasStopped, isLate, lagAtSource, lagOf, promotableStamp, shardsIn, standbyShards, whyOf } from './standby-findings.js';
 
 // The figure for the header, on either side; none without a standby.
 export function lagFact() {
-  const shards = standbyShards(), lagMs = shards.length > 0 ? lagOf(shards) : logFigures()?.changes_standby_lag_ms;
+  const shards = standbyShards(), lagMs = shards.length > 0 ? lagOf(shards) : lagAtSource(logFigures() ?? {});
   return lagMs === undefined ? [] : [['Standby lag', lagMs === null ? 'unknown' : durationOfMs(lagMs)]];
 }
 
@@ -36,8 +36,8 @@ function ofStandby(shards) {
   const source = shards[0].figures.standby_source ?? '', lagMs = lagOf(shards), stamp = promotableStamp(shards);
   const isCopying = shardsIn('copying').length > 0, isStopped = shards.some(hasStopped);
   const state = isStopped ? 'has stopped following' : isCopying ? 'copies' : 'follows';
-  const size = shards.every(node => node.figures.standby_lag_bytes >= 0) ? `, ${bytes(sum('lag_bytes'))}` : '';
-  const lag = lagMs === null ? 'unknown' : durationOfMs(lagMs) + size;
+  const size = shards.every(node => node.figures.standby_lag_bytes >= 0) ? bytes(sum('lag_bytes')) : 'an unknown number of bytes';
+  const lag = lagMs === null ? 'unknown' : `${durationOfMs(lagMs)}, ${size}`;
   return {
     isActive: shards.some(node => hasStopped(node) || isLate(node)) || isCopying,
     digest: [`the lag is ${lag}; ${state} ${source}`, isStopped ? 'bad' : shards.some(isLate) ? 'warn' : 'quiet'],
@@ -51,9 +51,11 @@ function ofStandby(shards) {
 function ofSource() {
   const log = logFigures() ?? {}, [sealed] = shardsIn('sealing', 'sealed'), [promoted] = shardsIn('promoted');
   const lastStamp = Math.max(...shardsIn('sealing', 'sealed').map(node => Number(node.figures.standby_last_stamp)));
+  const lagMs = lagAtSource(log);
   const digest = sealed ? ['this side accepts no writes, for a switch', 'warn']
-    : log.changes_standby_position ? `a standby follows this cluster, ${durationOfMs(log.changes_standby_lag_ms)} behind`
-      : 'this cluster was a standby, and has been promoted';
+    : lagMs === null ? ['this cluster has a standby, whose lag is unknown', 'warn']
+      : log.changes_standby_position ? `a standby follows this cluster, ${durationOfMs(lagMs)} behind`
+        : 'this cluster was a standby, and has been promoted';
   return {
     isActive: Boolean(sealed),
     digest,

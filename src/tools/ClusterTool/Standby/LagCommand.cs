@@ -34,16 +34,32 @@ public sealed class LagCommand(ClusterRequest request, ClusterLog log)
     public static Finding? Trouble(string changes, CommandText commands)
     {
         long idleMs = InfoText.Number(changes, "changes_standby_idle_ms"), lagMs = InfoText.Number(changes, "changes_standby_lag_ms");
+        string remedy = (idleMs < SilenceMs ? "ask the standby for the cause: " : "start the standby. If it runs, ask it: ")
+            + commands.Tool("lag STANDBY-NODE");
         if (idleMs < SilenceMs && UnreadSlots(changes) is > 0 and var unread)
         {
             return new Finding($"The standby reads no changes of {unread} slots, as during its first copy.",
-                "It may not be ready for a promotion.", $"it knows the cause: {commands.Tool("lag STANDBY-NODE")}");
+                "It may not be ready for a promotion.", remedy);
         }
 
         return idleMs < SilenceMs && lagMs < StandbyText.LagToleranceMs ? null : new Finding(
             idleMs < SilenceMs ? $"The standby is {lagMs / 1000} s behind."
                 : $"The standby has not asked for changes for {idleMs / 1000} s.",
-            "A disaster would lose what has been written since.", $"it knows the cause: {commands.Tool("lag STANDBY-NODE")}");
+            "A disaster would lose what has been written since.", remedy);
+    }
+
+    /// <summary>The stamp and the lag of a standby, from INFO changes of its source.</summary>
+    internal static StandbyStatus SeenBySource(string changes)
+    {
+        bool hasAll = UnreadSlots(changes) == 0;
+        long stamp = hasAll ? InfoText.Number(changes, "changes_standby_position") : 0;
+        bool isKnown = hasAll && InfoText.Number(changes, "changes_standby_idle_ms") < SilenceMs;
+        return new StandbyStatus(StandbyState.None, IsWritable: true)
+        {
+            Stamp = stamp,
+            LagMs = isKnown ? InfoText.Number(changes, "changes_standby_lag_ms") : null,
+            LagBytes = isKnown && InfoText.Field(changes, "changes_standby_lag_bytes") is { } bytes ? CNumber.Integer(bytes) : null,
+        };
     }
 
     private static long UnreadSlots(string changes) =>
@@ -57,15 +73,7 @@ public sealed class LagCommand(ClusterRequest request, ClusterLog log)
             return false;
         }
 
-        bool hasAll = UnreadSlots(changes) == 0;
-        long stamp = hasAll ? InfoText.Number(changes, "changes_standby_position") : 0;
-        bool isKnown = hasAll && InfoText.Number(changes, "changes_standby_idle_ms") < SilenceMs;
-        var seen = new StandbyStatus(StandbyState.None, IsWritable: true)
-        {
-            Stamp = stamp,
-            LagMs = isKnown ? InfoText.Number(changes, "changes_standby_lag_ms") : null,
-            LagBytes = isKnown && InfoText.Field(changes, "changes_standby_lag_bytes") is { } bytes ? CNumber.Integer(bytes) : null,
-        };
+        StandbyStatus seen = SeenBySource(changes);
         log.Report.Results.Add(seen.Facts);
         log.Line($"{StandbyText.Lag(seen)}\n{StandbyText.Loss(seen)}");
         if (Trouble(changes, log.Commands) is not { } trouble) return true;

@@ -48,7 +48,7 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         log.Warn(status.LagMs is null
             ? "[WARNING] The source may be alive, and only cut off. Keep all clients away from it: it is not told, and accepts writes."
             : "[WARNING] The source still answers, and will go on accepting writes. To change the roles without loss: "
-                + log.Commands.Tool($"switch {status.Source} {side}"));
+                + log.Commands.Tool($"switch {Invocation.Word(status.Source)} {side}"));
         return new PlanStep("promote", $"Let {side} stop following, and accept writes", () => side.Order(out _, "PROMOTE"));
     }
 
@@ -57,7 +57,11 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         log.Report.Results.Add(status.Facts);
         log.Good($"[OK] {StandbyText.Role($"{side}", status)}");
         if (status.State == StandbyState.Promoted)
-            log.Line($"When the old side is back, this lists what it has beyond that: {log.Commands.Tool($"lost {side} {status.Source}")}");
+        {
+            log.Line("When the old side is back, this lists what it has beyond that: "
+                + log.Commands.Tool($"lost {side} {Invocation.Word(status.Source)}"));
+        }
+
         return 0;
     }
 }

@@ -1,6 +1,7 @@
 using System;
 using System.Diagnostics;
 using System.Threading;
+using System.Threading.Tasks;
 using Hexad.Client;
 
 namespace Hexad.ClusterTool;
@@ -11,16 +12,20 @@ namespace Hexad.ClusterTool;
 /// </summary>
 internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog log) : IDisposable
 {
-    private const int RetryMs = 20, LongestRetryMs = 500;
+    private const int RetryMs = 20, LongestRetryMs = 500, SilentMs = 2_000;
 
     // Twice the default of cluster-call-timeout, for which the node tries by itself.
     private const int ReplyTimeoutMs = 60_000;
     private ClusterNode? _node;
+    private bool _hasAnnouncedWait;
 
     public Endpoint Endpoint => endpoint;
 
     /// <summary>The connection; null before <see cref="Open"/>, and after a call that has lost it.</summary>
     public ClusterNode? Node => _node;
+
+    /// <summary>Whether a call has failed because a shard of this cluster is down.</summary>
+    public bool LacksShard { get; private set; }
 
     /// <summary>Connects, and returns the state; null after an error.</summary>
     public StandbyStatus? Open()
@@ -44,6 +49,10 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
     /// <summary>INFO changes; null after an error.</summary>
     public string? Changes() => Ask(out Reply info, "INFO", "changes") ? info.Text : null;
 
+    /// <summary>Whether the address leads to the ordinary port of a node in a sharded cluster. A primary-port hides its cluster.</summary>
+    public bool IsOrdinaryPort() => _node is { IsSingleShard: false } && _node.TryRequest(out Reply info, out _, "INFO", "cluster")
+        && InfoText.Field(info.Text, "cluster_enabled") == "1";
+
     /// <summary>Sends a subcommand of CLUSTER STANDBY.</summary>
     public bool Order(out Reply reply, params string[] words) => Ask(out reply, ["CLUSTER", "STANDBY", .. words]);
 
@@ -54,12 +63,17 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
         while (!Try(out reply, out string fault, command))
         {
             TimeSpan waited = Stopwatch.GetElapsedTime(start);
+            bool isDown = reply.IsError && reply.StartsWith("CLUSTERDOWN"u8);
             if (!IsTransient(reply) || waited.TotalSeconds >= request.PatienceSeconds)
             {
-                log.Bad($"[ERR] {endpoint}: {fault}");
+                LacksShard = isDown;
+                log.Bad(!isDown ? $"[ERR] {endpoint}: {fault}"
+                    : $"[ERR] A shard of {endpoint} is down ({fault.TrimEnd('.')}). Start its nodes. To see which: "
+                        + log.Commands.Tool($"doctor {endpoint}"));
                 return false;
             }
 
+            if (isDown || waited.TotalMilliseconds >= SilentMs) AnnounceWait();
             Thread.Sleep((int)Math.Clamp(waited.TotalMilliseconds / 10, RetryMs, LongestRetryMs));
         }
 
@@ -73,13 +87,30 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
     private static bool IsTransient(Reply reply) =>
         !reply.IsError || reply.Text.Split(' ')[0] is "TRYAGAIN" or "CLUSTERDOWN" or "UNCOMMITTED" or "MASTERDOWN" or "LOADING" or "BUSY";
 
+    private void AnnounceWait()
+    {
+        if (!_hasAnnouncedWait) log.Note($"*** Waiting for all shards of {endpoint} to respond, for about {request.PatienceSeconds} s.");
+        _hasAnnouncedWait = true;
+    }
+
+    // The node itself waits long for a missing shard. Another thread takes the reply, so that this one can say so meanwhile.
+    private (bool IsDone, Reply Reply, string Fault) Request(ClusterNode node, string[] command)
+    {
+        Task<(bool, Reply, string)> call = Task.Factory.StartNew(
+            () => (node.TryRequest(out Reply reply, out string fault, command), reply, fault),
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        if (Task.WaitAny([call], SilentMs) < 0) AnnounceWait();
+        return call.GetAwaiter().GetResult();
+    }
+
     private bool Try(out Reply reply, out string fault, string[] command)
     {
         (reply, fault) = (Reply.Null(), "it does not respond");
         _node ??= ClusterNode.Connect(endpoint, ClusterLog.Quiet(), request.Credentials);
         if (_node is null) return false;
         _node.SetTimeout(ReplyTimeoutMs);
-        if (_node.TryRequest(out reply, out fault, command)) return true;
+        (bool isDone, reply, fault) = Request(_node, command);
+        if (isDone) return true;
         if (reply.IsError) return false;
         _node.Dispose();
         _node = null;

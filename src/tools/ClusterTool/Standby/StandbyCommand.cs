@@ -114,8 +114,10 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     {
         ClusterNode node = map.Nodes[0];
         if (map.Missing.FirstOrDefault(static view => view.Slots.Count > 0) is { } silent) return map.WhyMissing(silent, log.Commands);
+        if (source.Find("standby")?.Integer == 1)
+            return "The source is a standby itself. Name the standby first, and then the cluster that accepts writes.";
         if (source.Find("era")?.Integer is null or 0)
-            return $"The source is a standby itself, or needs its log of changes: {log.Commands.Tool("changes SOURCE-NODE on")}";
+            return $"The source needs its log of changes: {log.Commands.Tool("changes SOURCE-NODE on")}";
         if (changes is null) return "The standby does not respond.";
         if (source.Find("stream")?.Text == InfoText.Field(changes, "changes_stream")) return "Both addresses lead to the same cluster.";
         if (source.Find("sharded")?.Integer == 1 == node.IsSingleShard)

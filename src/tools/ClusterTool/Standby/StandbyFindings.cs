@@ -27,7 +27,7 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
     private List<Finding> OfSource()
     {
         if (!node.TryRequest(out Reply info, out _, "INFO", "changes") || !LagCommand.HasStandby(info.Text)) return [];
-        log.Step($">>> This cluster has a standby. Lag: {StandbyText.Seconds(InfoText.Number(info.Text, "changes_standby_lag_ms"))}. "
+        log.Step($">>> This cluster has a standby. {StandbyText.Lag(LagCommand.SeenBySource(info.Text))}. "
             + "On the standby, doctor compares the two sides.");
         return LagCommand.Trouble(info.Text, log.Commands) is { } trouble ? [trouble] : [];
     }

@@ -51,7 +51,7 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
     /// <summary>Null while the source cannot be reached.</summary>
     public long? LagMs { get; init; }
 
-    /// <summary>Null while the source cannot be reached.</summary>
+    /// <summary>Null while the source cannot be reached or has stalled, and while the standby pulls nothing.</summary>
     public long? LagBytes { get; init; }
 
     /// <summary>The code of why the lag grows; <c>none</c> if it does not.</summary>

@@ -49,7 +49,7 @@ public static class StandbyText
 
     private static (string Why, string Remedy) Cause(string address, StandbyStatus status, CommandText commands)
     {
-        string follow = commands.Tool($"standby {address} {status.Source}");
+        string follow = commands.Tool($"standby {address} {Invocation.Word(status.Source)}");
         string ifLost = status.Stamp == 0 ? "" : $". If the source is lost for good: {commands.Tool($"promote {address}")}";
         string anew = "it may have the only copy of some writes, so make a backup of it first. Then delete its keys and copy again: "
             + $"{follow} {commands.Option("replace")}";
@@ -57,7 +57,8 @@ public static class StandbyText
         {
             "copying" => ("its first copy has not ended", "wait"),
             "source-unreachable" => ("it cannot read from its source",
-                $"mend the network or the login. If the source has a new address, name that: {follow}{ifLost}"),
+                "mend the network or the login. If the source has another address, name that: "
+                + commands.Tool($"standby {address} SOURCE-ADDRESS") + ifLost),
             "source-stalled" => ("a shard of the source has stopped, or has an open transaction", "run doctor on the source"),
             "other-shard" => ("one of its shards does not advance", "bring the nodes of that shard back"),
             "paused" => ("it moves slots", "wait"),

@@ -21,12 +21,13 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         if (request.Via is { } text && !Endpoint.TryParse(text, out via))
             return Stop($"{log.Option("via")} needs HOST:PORT, not '{text}'.");
         using Side from = new(source, request, log), to = new(standby, request, log);
-        if (Look(from) is not { } old || Look(to) is not { } next) return 1;
+        if (Look(from) is not { } old || Look(to) is not { } next) return ExplainUnseen(from, to);
         var plan = SwitchPlan.Of(old, next, log.Commands);
         if (plan.Stage == SwitchStage.Refused)
             return Stop($"{plan.Refusal}\n{StandbyText.Role(old.Address, old.Status)}\n{StandbyText.Role(next.Address, next.Status)}");
         if (plan.Stage == SwitchStage.Begin && !IsReady(from, to, via)) return Stop("The switch has not begun.");
         if (plan.Stage is SwitchStage.Seal or SwitchStage.Follow) log.Note("*** An earlier run was interrupted. This one finishes it.");
+        WarnOfAddress(plan.Stage, old, to, via);
         _stamp = next.Status.Stamp;
         List<PlanStep> steps = Steps(plan.Stage, from, to, via);
         foreach (PlanStep step in steps) log.Line(step.Text);
@@ -38,6 +39,41 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
 
     private static SwitchSide? Look(Side side) => side.Open() is { } status && side.Changes() is { } changes
         ? new SwitchSide($"{side}", status, InfoText.Field(changes, "changes_stream")) : null;
+
+    private int ExplainUnseen(Side from, Side to)
+    {
+        if (!from.LacksShard && !to.LacksShard) return 1;
+        Stop("A switch needs all shards of both sides. Run this command again when they are back.");
+        if (from.LacksShard && to.Open() is { } status)
+        {
+            log.Line(StandbyText.Role($"{to}", status));
+            if (status is { IsStandby: true, Stamp: > 0 })
+            {
+                log.Line($"{StandbyText.Loss(status)} If the shard is lost for good, keep all clients away from {from}, and run: "
+                    + log.Commands.Tool($"promote {to}"));
+            }
+        }
+
+        return 1;
+    }
+
+    // A repetition keeps the address, since it may only lack the --via of the first run.
+    private void WarnOfAddress(SwitchStage stage, SwitchSide from, Side to, Endpoint via)
+    {
+        bool keepsOther = stage == SwitchStage.Done && Endpoint.TryParse(from.Status.Source, out Endpoint present) && present != via;
+        bool isOneNode = via == to.Endpoint && to.IsOrdinaryPort();
+        if (keepsOther && !isOneNode)
+        {
+            log.Warn($"[WARNING] The switch is done already, and {from.Address} goes on following {from.Status.Source}. To change that: "
+                + log.Commands.Tool($"standby {from.Address} {via}"));
+        }
+        else if (isOneNode && !keepsOther)
+        {
+            log.Warn($"[WARNING] {via} is the ordinary port of a node, so {from.Address} can follow only while that node runs. After the "
+                + "switch, name an address that leads to the primary-port of any node: "
+                + log.Commands.Tool($"standby {from.Address} SOURCE-ADDRESS"));
+        }
+    }
 
     // Whatever could fail after the seal is tried before it.
     private bool IsReady(Side from, Side to, Endpoint via)

@@ -83,6 +83,9 @@ exports.troubles = async (browser, { open, address, hostile, picture }) => {
 
   await reach(all => set(all, { changes_standby_position: `${now}-0`, changes_standby_lag_ms: '80', changes_standby_idle_ms: '5' }));
   await digest('standby', 'a standby follows this cluster, 80 ms behind');
+  await reach(all => set(all, { changes_standby_position: `${now}-0`, changes_standby_lag_ms: '80', changes_standby_idle_ms: '89000' }));
+  await digest('standby', 'whose lag is unknown');
+  assert.match(await page.locator('#totals').textContent(), /Standby lagunknown/);
 
   await reach(all => set(all, following));
   await page.locator('#state.good', { hasText: 'The standby is up' }).waitFor();

@@ -35,9 +35,10 @@ internal static class Descriptions
             if (served.Has(slot)) (keys, bytes) = (keys + node.Databases.CountInSlot(index), bytes + node.Databases.BytesInSlot(index));
         }
 
-        rpc.Respond(new SourceDescription(
+        var description = new SourceDescription(
             settings.Identity, settings.Era, node.Options.IsSharded, node.KeySlots.Groups, node.Databases.VisibleCount,
-            clock.Read(node.Now), settings.MaxAgeMs, settings.MaxBytes, keys, bytes).Encode());
+            clock.Read(node.Now), settings.MaxAgeMs, settings.MaxBytes, keys, bytes);
+        rpc.Respond((description with { IsStandby = node.IsStandby }).Encode());
     }
 
     /// <summary>Null if a part is malformed. The first one is that of slot 0.</summary>
@@ -48,6 +49,7 @@ internal static class Descriptions
         {
             Version = LinkProtocol.Version,
             Era = Array.Exists(parts, static part => part.Era == 0) ? 0 : parts.Max(static part => part.Era),
+            IsStandby = Array.Exists(parts, static part => part.IsStandby),
             Stamp = parts.Max(static part => part.Stamp),
             KeyCount = parts.Sum(static part => part.KeyCount),
             Bytes = parts.Sum(static part => part.Bytes),
