@@ -96,6 +96,15 @@ public sealed class BackgroundTests
     }
 
     [Fact]
+    public void A_hash_behind_many_expired_keys_expires_as_a_key_although_its_fields_are_due()
+    {
+        _client.Run("HSETEX h PX 10600 FIELDS 1 f v");
+        _client.Run("PEXPIRE h 10500");
+        for (Func<bool> isDone = Begin("expiration"); !isDone();) Iterate(1000);
+        Assert.Contains($"expired_keys:{Keys + 1}\r\n", _client.Run("INFO stats"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Expiration_gets_more_time_while_it_falls_further_behind()
     {
         Begin("expiration");

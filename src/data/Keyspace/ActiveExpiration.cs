@@ -25,8 +25,6 @@ internal sealed class ActiveExpiration(Databases all, Predicate<Entry> stays)
             removed += turn % 2 == 0 ? RemoveKeys(all[turn / 2], ref budget) : _fields.Slice(all[turn / 2], ref budget);
         }
 
-        // Without a backlog, a hash expires before its fields.
-        if (!budget.IsSpent) _nextTurn = 0;
         return removed;
     }
 

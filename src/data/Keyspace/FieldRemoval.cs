@@ -35,9 +35,17 @@ internal sealed class FieldRemoval(Databases all, Predicate<Entry> stays)
             return 0;
         }
 
+        // The hash itself may wait among the expired keys, and must be reported as one.
+        long beforeMs = all.RemovalMsOf(key);
+        if (entry.HasExpiry && entry.Entry.ExpiryMs < beforeMs)
+        {
+            budget.Spend();
+            database.RemoveExpired(entry);
+            return 1;
+        }
+
         _removed.Clear();
         CollectionEdit edit = database.Edit(ref entry);
-        long beforeMs = all.RemovalMsOf(key);
         bool isEmpty = edit.Root == 0 ? Remove(ref edit.Packed, beforeMs, ref budget) : Remove(edit.Root, beforeMs, ref budget);
         edit.Commit(ref entry);
         if (isEmpty) database.Delete(entry);
