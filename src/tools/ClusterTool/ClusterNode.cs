@@ -482,9 +482,6 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Whether the loss of its connection has been printed.</summary>
     internal bool IsLost => _lostConnection is not null && _lostConnection == _connection;
 
-    /// <summary>Called before that is printed.</summary>
-    internal Action? OnLoss { get; set; }
-
     private ConnectOptions Options =>
         new() { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ConnectTimeoutMs, Tls = _credentials.Tls };
 
@@ -506,7 +503,6 @@ public sealed class ClusterNode : IDisposable
         }
 
         _lostConnection = _connection;
-        OnLoss?.Invoke();
         _log.Bad(text);
     }
 

@@ -14,7 +14,7 @@ namespace Hexad.ClusterTool;
 /// </summary>
 internal sealed class DumpServer : IDisposable
 {
-    private const int LookEveryMs = 50, InterruptPatienceMs = 1000;
+    private const int LookEveryMs = 50;
     private const int LogEndBytes = 2000;
 
     private readonly ScratchFolder _scratch;
@@ -66,7 +66,6 @@ internal sealed class DumpServer : IDisposable
         while (!server.IsLoaded())
         {
             if (!server._process.WaitForExit(LookEveryMs)) continue;
-            server.YieldToInterrupt();
             string text = File.Exists(server.LogFile) ? File.ReadAllText(server.LogFile) : "";
             log.Bad($"[ERR] {file} cannot be loaded:\n{text[Math.Max(0, text.Length - LogEndBytes)..]}");
             server.Dispose();
@@ -74,20 +73,12 @@ internal sealed class DumpServer : IDisposable
         }
 
         node = ClusterNode.Connect(new Endpoint("", 0, server.Socket), log, Credentials.None);
-        node?.OnLoss = server.YieldToInterrupt;
         if (node is not null) return server;
         server.Dispose();
         return null;
     }
 
     public void Dispose() => _scratch.Dispose();
-
-    // Ctrl-C reaches the server, too, which can end a moment before this process does. That is no error to print.
-    private void YieldToInterrupt()
-    {
-        const int EndedBySigint = 130;
-        if (_process.WaitForExit(InterruptPatienceMs) && _process.ExitCode is 0 or EndedBySigint) Thread.Sleep(InterruptPatienceMs);
-    }
 
     // Returns the options that load it. A server creates a lock file beside its dump, and writes to its append-only file.
     private string[] Provide(string path)
