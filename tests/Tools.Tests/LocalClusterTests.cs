@@ -168,10 +168,11 @@ public sealed class LocalClusterTests
     [InlineData("none", "following", true, "lag b:2")]
     [InlineData("following", "promoted 5", false, "lag a:1")]
     [InlineData("none", "promoted 5", false, "standby a:1 b:2 --cluster-replace")]
+    [InlineData("none", "promoted 5", false, "If you opened a:1 again with promote")]
     [InlineData("promoted 7", "promoted 5", true, "standby b:2 a:1 --cluster-replace")]
     [InlineData("sealed", "promoted 5", false, "Finish the switch: hexad cli --cluster switch a:1 b:2")]
     [InlineData("none", "following,promoted 5", true, "b:2 has shards with different roles.")]
-    [InlineData("following", "", false, "b:2 has no primary that responds.")]
+    [InlineData("following", "", false, "[WARNING] a:1 refuses writes, and b:2 has no primary that responds.")]
     public void Hints_follow_the_roles_of_both_sides(string first, string second, bool writesToFirst, string expected)
     {
         var hints = new Hints("hexad", "") { Standby = () => new PairHints("hexad", Side("a", 1, first), Side("b", 2, second), null) };

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Hexad.Client;
+using Hexad.ClusterTool;
 
 namespace Hexad.Up;
 
@@ -40,15 +41,23 @@ public sealed record PairHints(string Program, LocalSide First, LocalSide Second
 
     private IEnumerable<string> Warning()
     {
-        yield return $"[WARNING] Neither side follows the other: {First.Role}, and {Second.Role}.";
+        bool areKnown = First.State is not null && Second.State is not null;
+        yield return $"[WARNING] {(areKnown ? "Neither side follows the other: " : "")}{First.Role}, and {Second.Role}.";
         foreach ((LocalSide side, LocalSide other) in ((LocalSide, LocalSide)[])[(First, Second), (Second, First)])
         {
             string both = $"{side.Entrance} {other.Entrance}";
             if (side.IsWritable && other.HasReplaced(side))
             {
-                yield return $"{other.Entrance} was promoted in place of {side.Entrance}. Keep all clients away from that old side.";
+                yield return $"{other.Entrance} was promoted in place of {side.Entrance}. Keep all clients on one side.";
+                // A side that was opened again looks like one that was never sealed.
+                if (side.State == StandbyState.None)
+                {
+                    yield return $"If you opened {side.Entrance} again with promote after a failed switch, it has the newer data. Then do "
+                        + $"not run the commands below, but make {other.Entrance} its standby.";
+                }
+
                 yield return $"Its lost writes:   {Program} cli --cluster lost {other.Entrance} {side.Entrance}";
-                yield return $"Making it the standby deletes all data of {side.Entrance}, including these writes.";
+                yield return $"Making {side.Entrance} the standby deletes all its data, including these writes.";
                 yield return $"Make it follow:    {Program} cli --cluster standby {both} --cluster-replace";
             }
             else if (side.IsSealed)

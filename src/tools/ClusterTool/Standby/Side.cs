@@ -68,8 +68,8 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
             {
                 LacksShard = isDown;
                 log.Bad(!isDown ? $"[ERR] {endpoint}: {fault}"
-                    : $"[ERR] A shard of {endpoint} is down ({fault.TrimEnd('.')}). Start its nodes. To see which: "
-                        + log.Commands.Tool($"doctor {endpoint}"));
+                    : $"[ERR] {endpoint} cannot reach a shard ({fault.TrimEnd('.')}). Start its nodes, or mend the network. "
+                        + $"To see which: {log.Commands.Tool($"doctor {endpoint}")}");
                 return false;
             }
 

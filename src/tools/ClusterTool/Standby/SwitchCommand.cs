@@ -49,8 +49,8 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
             log.Line(StandbyText.Role($"{to}", status));
             if (status is { IsStandby: true, Stamp: > 0 })
             {
-                log.Line($"{StandbyText.Loss(status)} If the shard is lost for good, keep all clients away from {from}, and run: "
-                    + log.Commands.Tool($"promote {to}"));
+                log.Line($"{StandbyText.Loss(status)} If that source is the cluster of {from}, and its shard is lost for good, keep all "
+                    + $"clients away from it, and run: {log.Commands.Tool($"promote {to}")}");
             }
         }
 
