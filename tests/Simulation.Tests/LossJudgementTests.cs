@@ -71,9 +71,13 @@ public sealed class LossJudgementTests
     }
 
     [Fact]
-    public void Reads_may_miss_writes_that_a_failover_has_lost_and_a_restart_brings_back()
+    public void Reads_may_miss_writes_that_a_failover_has_lost_and_a_restart_brings_back() =>
+        Assert.Contains((ulong[])[1, 2, 3, 4, 5, 6, 7, 8], RestartBringsLostWritesBack);
+
+    // Which of the two nodes goes on depends on the timing of their starts. The verdict must be the same.
+    private static bool RestartBringsLostWritesBack(ulong seed)
     {
-        VirtualCluster cluster = MadeWithClients(1, AppendFsync.Always);
+        VirtualCluster cluster = MadeWithClients(seed, AppendFsync.Always);
         (NodeSeat primary, NodeSeat replica) = (cluster.Seats[0], cluster.Seats[3]);
         cluster.World.Network.Cut(primary.Machine, replica.Machine, 1);
         cluster.World.RunFor(3 * Second / 2);
@@ -84,8 +88,9 @@ public sealed class LossJudgementTests
         replica.Process!.Kill();
         cluster.World.Network.Cut(primary.Machine, replica.Machine, -1);
         StartShard(cluster);
-        Assert.Same(primary, cluster.Server(0));
+        bool isBack = cluster.Server(0) == primary;
         AssertExcused(cluster, Fault.Failover);
+        return isBack;
     }
 
     [Fact]

@@ -225,8 +225,9 @@ public sealed class RecoveryTests
     public void A_primary_with_a_full_disk_hands_over_and_no_write_is_lost(bool isDurable)
     {
         using var scene = new DurableScene(OneShard, switchesOn: isDurable);
-        // A durable shard would hand over by itself.
+        // A durable shard would hand over by itself, until its primary has heard of this.
         for (int seat = 1; seat <= 2; seat++) scene.Ask(seat, "CONFIG", "SET", "cluster-replica-no-failover", "yes");
+        scene.World.RunFor(2 * Second);
         Write(scene, 0, 0, 10);
         scene[0].Machine.Disk.CapacityBytes = 0;
         scene.Await(() => scene.Ask(0, "SET", Key, new string('x', 50_000)) != "OK", 10 * Second, "a refusal");
