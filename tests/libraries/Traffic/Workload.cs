@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using System.Threading.Tasks;
 using Hexad.Core;
 using Hexad.Histories;
 using Hexad.Traffic.Subjects;
@@ -42,6 +43,15 @@ public sealed class Workload(History history, LoadOptions options)
 
     /// <summary>Whether clients begin nothing but the reads of an audit.</summary>
     public bool IsPaused { get; set; }
+
+    /// <summary>Waits without load. Clients that give up on a long script and send the next can keep a primary busy for ever.</summary>
+    public async Task<bool> WhilePaused(Func<Task<bool>> wait)
+    {
+        (bool wasPaused, IsPaused) = (IsPaused, true);
+        bool hasEnded = await wait();
+        IsPaused = wasPaused;
+        return hasEnded;
+    }
 
     /// <summary>Unless 0, the next write to several keys is a transaction with a script that loops this often.</summary>
     public int EndlessSteps { get; set; }

@@ -69,7 +69,7 @@ public sealed class ChangeLoad : ISideLoad
     public async Task Audit()
     {
         Traffic.BeginAudit();
-        if (!await EndAudit() && (Source.Plan.ScriptSteps == 0 || !await EndAuditAlone()))
+        if (!await EndAudit() && (Source.Plan.ScriptSteps == 0 || !await Source.Load.Workload.WhilePaused(EndAudit)))
         {
             Source.Verdict.Violated($"The write of an audit does not reach the reader of changes, which is at {Traffic.Reading?.Position}" +
                 $"\n    {string.Join("\n    ", _clients)}", "ChangesStall");
@@ -91,16 +91,6 @@ public sealed class ChangeLoad : ISideLoad
 
     private Task<bool> EndAudit() => World.Timeline.Until(() => Traffic.Violations.Count > 0 || Traffic.TryEndAudit(),
         Source.AuditBoundUs + TimeoutsUs[^1], VirtualCluster.LookEveryUs / 10);
-
-    // Clients that give up on a long script and send the next can keep a primary from serving anybody.
-    private async Task<bool> EndAuditAlone()
-    {
-        bool wasPaused = Source.Load.Workload.IsPaused;
-        Source.Load.Workload.IsPaused = true;
-        bool hasEnded = await EndAudit();
-        Source.Load.Workload.IsPaused = wasPaused;
-        return hasEnded;
-    }
 
     private bool IsExcused(Break found)
     {

@@ -52,7 +52,8 @@ public sealed class SearchLoad : ISideLoad
 
     public async Task Audit()
     {
-        if (!await _cluster.World.Timeline.Until(IsSettled, _cluster.AuditBoundUs, VirtualCluster.LookEveryUs))
+        Task<bool> Settles() => _cluster.World.Timeline.Until(IsSettled, _cluster.AuditBoundUs, VirtualCluster.LookEveryUs);
+        if (!await Settles() && !(Running.Any(IsInScript) && await _cluster.Load.Workload.WhilePaused(Settles)))
         {
             _cluster.Verdict.Violated("The definitions of search differ, or a build does not end: " + string.Join("; ",
                 Running.Select(seat =>
@@ -84,8 +85,10 @@ public sealed class SearchLoad : ISideLoad
 
     private NodeSeat? Owner(string key) => _cluster.Server(SlotIndex.Of(Encoding.ASCII.GetBytes(key)).Value);
 
+    private static bool IsInScript(NodeSeat seat) => ModuleOf(seat).Serving.Dispatcher.Depth > 0;
+
     private bool IsSettled() => Running.Select(static seat => ModuleOf(seat).Definitions.Current.Digest).Distinct().Count() == 1
-        && Running.All(static seat => ModuleOf(seat).Serving.Dispatcher.Depth == 0
+        && Running.All(static seat => !IsInScript(seat)
             && ModuleOf(seat).Indexes.All.All(static live => live is { IsComplete: true, HasLeftovers: false }));
 
     // A reply from before the last rest says nothing: a fault of that time may have undone it.
