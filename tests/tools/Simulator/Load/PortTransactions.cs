@@ -41,7 +41,7 @@ public sealed class PortTransactions : ISideLoad
     public async Task Audit()
     {
         _load.BeginAudit();
-        bool isRead = await ReadAll() || (_cluster.Plan.ScriptSteps > 0 && await ReadAllAlone());
+        bool isRead = await ReadAll() || (_cluster.Plan.ScriptSteps > 0 && await _cluster.Load.Workload.WhilePaused(ReadAll));
         long deadlineUs = World.NowUs + _cluster.AuditBoundUs;
         string? left;
         while ((left = await FindLeftovers()) is not null && isRead && World.NowUs < deadlineUs)
@@ -58,16 +58,6 @@ public sealed class PortTransactions : ISideLoad
     }
 
     private Task<bool> ReadAll() => World.Timeline.Until(() => !_load.IsAuditing, _cluster.AuditBoundUs + TimeoutsUs[^1]);
-
-    // Clients that give up on a long script and send the next can keep a primary from serving anybody.
-    private async Task<bool> ReadAllAlone()
-    {
-        bool wasPaused = _cluster.Load.Workload.IsPaused;
-        _cluster.Load.Workload.IsPaused = true;
-        bool isRead = await ReadAll();
-        _cluster.Load.Workload.IsPaused = wasPaused;
-        return isRead;
-    }
 
     private async Task<string?> FindLeftovers()
     {
