@@ -1,6 +1,7 @@
 using System;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
+using Hexad.Engine.Tests.SingleShard;
 using Hexad.Serving.Seam;
 using Xunit;
 using static Hexad.Engine.Tests.Persistence.AofTests;
@@ -67,9 +68,7 @@ public sealed class AofLateFaultTests
     [InlineData(false, ":2\r\n")]
     public void A_sync_counts_only_when_the_one_that_it_has_overtaken_has_succeeded(bool fails, string reply)
     {
-        _node.Hanging = FileVerb.Sync;
-        _family.Net.Run(1500);
-        _node.Hanging = null;
+        HangBackgroundSync(_family.Net, _node);
         NetClient writer = _node.Connect();
         writer.Run("APPEND k b");
         Send(Always);
@@ -79,6 +78,50 @@ public sealed class AofLateFaultTests
         _node.EndHanging();
         _family.Net.Run(50);
         Assert.Equal((reply, fails), (writer.Read(), writer.IsClosed));
+    }
+
+    [Theory]
+    [InlineData(Always)]
+    [InlineData("CONFIG SET appendonly no")]
+    [InlineData("SHUTDOWN NOW")]
+    public void No_write_reaches_the_next_file_while_a_background_sync_can_still_fail(string flush)
+    {
+        _family.Run(_node, "CONFIG SET rdb-key-save-delay 1000000");
+        HangBackgroundSync(_family.Net, _node);
+        Send("BGREWRITEAOF");
+        _family.Net.Run(50);
+        Send("APPEND k b", flush);
+        _family.Net.Run(50);
+        FailNext(FileVerb.Sync, work => _node.Disk[work.Path] = []);
+        _node.EndHanging();
+        Assert.Equal("", ValueAfterCrash());
+    }
+
+    [Theory]
+    [InlineData("everysec", Worker.Sync)]
+    [InlineData("everysec", Worker.Log)]
+    [InlineData("no", Worker.Log)]
+    [InlineData("everysec", null)]
+    [InlineData("no", null)]
+    public void A_member_vouches_for_its_files_only_if_each_sync_before_its_shutdown_has_succeeded(string policy, Worker? failing)
+    {
+        var scene = new ShardScene(isDurable: true, MemberFiles.EverySecond);
+        NetHost member = scene[1];
+        Assert.Equal(Ok, member.Connect().Run($"CONFIG SET appendfsync {policy}"));
+        scene.Write(0, 1);
+        HangBackgroundSync(scene.Net, member);
+        member.OnFileWork = work =>
+        {
+            if (work.Verb == FileVerb.Sync && work.Worker == failing) (work.Fault, work.Error) = (FileFault.Other, "Input/output error");
+        };
+        member.Connect().Run("SHUTDOWN NOSAVE NOW");
+        scene.Net.Run(50);
+        member.EndHanging();
+        scene.Until(() => !member.IsUp);
+        member.OnFileWork = null;
+        member.Lines.Clear();
+        scene.Start(member);
+        Assert.Equal(failing is null, member.Lines.Exists(static line => line.Contains("have every write", StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -113,6 +156,13 @@ public sealed class AofLateFaultTests
         _family.Follow(_node, primary);
         _family.Net.Run(3000);
         Assert.Equal("copied", ValueAfterCrash());
+    }
+
+    private static void HangBackgroundSync(NodeNet net, NetHost node)
+    {
+        node.Hanging = FileVerb.Sync;
+        net.Run(1500);
+        node.Hanging = null;
     }
 
     private void Send(params string[] lines) => Array.ForEach(lines, line => _node.Connect().Run(line));

@@ -141,6 +141,8 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
     public void Create(AofFile file, Action<string?> then)
     {
         node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.MakeFolder, Path = Folder });
+        // An unlisted increment of an earlier process may have had this name.
+        Delete(Worker.Log, file.Name + UnsyncedSuffix);
         node.Host.Submit(new FileWork
         {
             Worker = Worker.Log,
@@ -160,8 +162,8 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
     {
         if (Unlisted is not { } file) return;
         storage.ChangeMarks?.FileVanishes(file);
-        node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.Delete, Path = PathOf(file.Name) });
-        node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.Delete, Path = PathOf(file.Name) + UnsyncedSuffix });
+        Delete(Worker.Log, file.Name);
+        Delete(Worker.Log, file.Name + UnsyncedSuffix);
     }
 
     /// <summary>Reserves disk space for the first appends to an empty file; reports that there is none, or null.</summary>
@@ -174,14 +176,14 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         WhenDone = work => then(work is FileWork { Fault: FileFault.NoSpace } failed ? $"{failed.Path}: {failed.Error}" : null),
     });
 
-    /// <summary>Puts an increment on disk, with the appends that are under way; reports why that failed, or null.</summary>
-    public void Sync(string path, Action<string?> then) => node.Host.Submit(new FileWork
+    /// <summary>Puts an increment on disk, with the appends that are under way.</summary>
+    public void Sync(string path, Action<FileWork> then) => node.Host.Submit(new FileWork
     {
         Worker = Worker.Log,
         Verb = FileVerb.Sync,
         Path = path,
         OtherPath = path + UnsyncedSuffix,
-        WhenDone = work => then(work is FileWork { Fault: not FileFault.None } failed ? failed.Error : null),
+        WhenDone = work => then((FileWork)work),
     });
 
     /// <summary>
@@ -243,7 +245,7 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         // Deleting a large file can take long, and writes wait for the other worker.
         foreach (AofFile file in old)
         {
-            node.Host.Submit(new FileWork { Worker = Worker.Snapshot, Verb = FileVerb.Delete, Path = PathOf(file.Name) + UnsyncedSuffix });
+            Delete(Worker.Snapshot, file.Name + UnsyncedSuffix);
             node.Host.Submit(new FileWork
             {
                 Worker = Worker.Snapshot,
@@ -252,13 +254,22 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
                 OtherPath = file.KeptIn is null ? "" : PathOf($"{file.KeptIn}/{file.Name}"),
                 WhenDone = work =>
                 {
-                    // A file that is not found has been moved before a restart.
-                    if (work is FileWork { Verb: FileVerb.Rename, Fault: not (FileFault.None or FileFault.NotFound) } failed)
-                        node.Host.Log(LogLevel.Warning, $"{failed.Path} stays, since it cannot become {failed.OtherPath}: {failed.Error}");
+                    WarnIfStays(work);
                     if (file == old[^1]) Removed(folder, old);
                 },
             });
         }
+    }
+
+    private void Delete(Worker worker, string name) =>
+        node.Host.Submit(new FileWork { Worker = worker, Verb = FileVerb.Delete, Path = PathOf(name), WhenDone = WarnIfStays });
+
+    // A file that is not found has been moved before a restart.
+    private void WarnIfStays(Work work)
+    {
+        if (work is not FileWork { Fault: not (FileFault.None or FileFault.NotFound) } failed) return;
+        string change = failed.Verb == FileVerb.Rename ? $"become {failed.OtherPath}" : "be deleted";
+        node.Host.Log(LogLevel.Warning, $"{failed.Path} stays, since it cannot {change}: {failed.Error}");
     }
 
     private bool IsListed(AofFile file) => Manifest.Files.Any(listed => listed.Name == file.Name);

@@ -283,10 +283,10 @@ public sealed class AofModule : IModule
         if (Writer.IsMarked) Writer.Note(LogAuthors.EndNote);
         Writer.NotePlace();
         Writer.Close();
-        _files.Sync(path, fault =>
+        _files.Sync(path, work =>
         {
-            if (fault is not null) _node.Host.Log(LogLevel.Warning, $"Fail to fsync the AOF file: {fault}.");
-            then();
+            if (work.Fault != FileFault.None) Writer.Fail(work);
+            Writer.AfterBackgroundSync(then);
         });
     }
 
@@ -396,13 +396,13 @@ public sealed class AofModule : IModule
         });
         return true;
 
-        void Prepared(string? fault)
+        void Prepared(string? fault) => Writer.AfterBackgroundSync(() =>
         {
             _isPreparing = false;
             if (fault is not null) RewriteFailed(fault);
             else if (_isOn && !HasToWait) BeginRewrite(next);
             else _isScheduled = _isOn;
-        }
+        });
     }
 
     private void BeginRewrite(AofFile? next)
@@ -536,8 +536,9 @@ public sealed class AofModule : IModule
     private void Stop()
     {
         CancelRewrite("the append-only file is disabled");
-        _files.Leave();
         Writer.Close();
+        _files.DeleteUnlisted();
+        _files.Leave();
         _isScheduled = false;
         _retryAt = new MonotonicMs(long.MaxValue);
         _pause.End();

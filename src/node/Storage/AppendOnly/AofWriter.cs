@@ -39,7 +39,6 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private CommandEncoder _appending = new() { GrowsInPlace = true };
     private WriteChain _chain = new();
     private long _submitted;
-    private long _switchedAt;
     private int _selected = -1;
     private int _depth;
     private bool _transactionBegun;
@@ -185,15 +184,26 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         storage.ChangeMarks?.FileBegins(continues: false);
     }
 
+    /// <summary>
+    /// Calls <paramref name="then"/> when no background sync is under way, and outside of scripts. The kernel reports an error only once,
+    /// so until then another sync of the file can succeed although bytes are lost.
+    /// </summary>
+    public void AfterBackgroundSync(Action then)
+    {
+        if (!_isSyncingInBackground) then();
+        else node.Host.Submit(new Barrier { Worker = Worker.Sync, WhenDone = _ => AfterBackgroundSync(then) });
+    }
+
     /// <summary>Puts the rest of the commands so far on disk, and continues with another file.</summary>
     public void SwitchTo(string path)
     {
+        // Only the work of one worker has an order, in which a failed sync of this file keeps commands from the next one.
+        Invariant.That(!_isSyncingInBackground);
         storage.ChangeMarks?.FileEnds();
         NotePlace();
         Flush();
         // With any policy: a power failure must not keep commands of the next file, and lose earlier ones.
         if (IsOpen && !HasFailed && node.Options.AppendFsync == AppendFsync.No) SyncAppended();
-        _switchedAt = _submitted;
         Continue(path, 0);
         storage.ChangeMarks?.FileBegins(continues: true);
     }
@@ -211,8 +221,6 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         if (_filling.Length > MaxWaitingBytes || _needsNewFile) DropHopeless();
         if (!IsOpen || (_filling.Length == 0 && !(node.IsDurableMember && LacksNote)) || _appends > 0 || HasFailed || IsDelayed()) return;
-        // A sync that fails drops the end of the previous file. Commands in this one would then follow a gap.
-        if (Synced < _switchedAt && PendingSyncs > 0) return;
         // Commands that wait for a sync anyway gather until it is done, and share the next one.
         if (PendingSyncs > 0 && node.Options.AppendFsync == AppendFsync.Always) return;
         // In the middle of a script of the primary, the replication offset is not that of the commands so far.
@@ -543,5 +551,13 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         _wasFull = failed.Fault == FileFault.NoSpace;
         whenFailed(failed);
+    }
+
+    /// <summary>Is done when the earlier work of its worker is.</summary>
+    private sealed class Barrier : Computation
+    {
+        public override void Run()
+        {
+        }
     }
 }

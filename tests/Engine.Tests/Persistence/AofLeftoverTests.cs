@@ -1,0 +1,60 @@
+using System;
+using System.Linq;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Replication;
+using Hexad.Serving.Seam;
+using Hexad.Storage;
+using Xunit;
+using static Hexad.Engine.Tests.Persistence.AofTests;
+
+namespace Hexad.Engine.Tests.Persistence;
+
+/// <summary>Files in the append-only directory that its manifest does not name.</summary>
+public sealed class AofLeftoverTests
+{
+    private readonly Family _family = new();
+
+    [Fact]
+    public void Switching_the_file_off_during_its_first_base_leaves_no_increment()
+    {
+        NetHost node = _family.Add(6379);
+        _family.Run(node, "SET k v");
+        _family.Run(node, "CONFIG SET rdb-key-save-delay 1000000 appendonly yes");
+        _family.Net.Run(50);
+        Assert.Single(Increments(node));
+        _family.Run(node, "CONFIG SET appendonly no");
+        _family.Net.Run(50);
+        Assert.Empty(Increments(node));
+    }
+
+    [Fact]
+    public void A_new_increment_does_not_inherit_the_mark_of_a_failed_sync()
+    {
+        NetHost node = Logging(_family);
+        string next = Increments(node).Single().Replace(".1.", ".2.", StringComparison.Ordinal);
+        node.Disk[next + AofFiles.UnsyncedSuffix] = [];
+        _family.Run(node, "BGREWRITEAOF");
+        _family.Net.Run(100);
+        Assert.Equal([next], Increments(node));
+        _family.Reboot(node, orderly: true);
+        _family.Net.Run(100);
+        Assert.DoesNotContain(node.Lines, static line => line.Contains("a sync has failed", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_log_names_an_old_file_that_cannot_be_deleted()
+    {
+        NetHost node = Logging(_family);
+        string old = Increments(node).Single();
+        node.OnFileWork = work =>
+        {
+            if (work.Verb == FileVerb.Delete && work.Path == old) (work.Fault, work.Error) = (FileFault.Other, "Operation not permitted");
+        };
+        _family.Run(node, "BGREWRITEAOF");
+        _family.Net.Run(100);
+        Assert.Contains($"Warning {old} stays, since it cannot be deleted: Operation not permitted", node.Lines);
+    }
+
+    private static string[] Increments(NetHost node) =>
+        [.. node.Disk.Keys.Where(static path => path.EndsWith(".incr.aof", StringComparison.Ordinal))];
+}
