@@ -137,12 +137,15 @@ public sealed class AggregateTests
     {
         Fill(1);
         static string Times(int count, Func<int, string> part) => string.Concat(Enumerable.Range(0, count).Select(part));
+        string large = "APPLY 'x' AS large" + Times(18, static _ => " APPLY format('%s%s',@large,@large) AS large")
+            + " APPLY split('0" + Times(100, static i => $",{i + 1}") + "') AS list";
         foreach ((string steps, string error) in ((string, string)[])
         [
             ("FILTER " + Times(9000, static _ => "("), "128 deep"), ("FILTER 1" + Times(9000, static _ => "+1"), "1024 operands"),
             ("FILTER 1" + Times(300, static _ => " FILTER 1"), "256 steps"), ("LOAD 2000" + Times(2000, static i => $" p{i}"), "1024 prop"),
             ("FILTER 1" + Times(60, static _ => " APPLY format('%s%s',@t,@t) AS t"), "16 MB"),
             (Times(40, static i => $"APPLY split('a,a') AS p{i} ") + "GROUPBY 40" + Times(40, static i => $" @p{i}"), "16 MB"),
+            (large + " GROUPBY 2 @large @list", "16 MB"), (large + " GROUPBY 2 @list @large", "16 MB"),
         ])
         {
             Assert.Contains(error, Run($"FT.AGGREGATE i * {steps}"), StringComparison.Ordinal);

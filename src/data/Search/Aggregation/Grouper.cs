@@ -99,8 +99,7 @@ internal sealed class Grouper(GroupStage stage, Account account) : Collector
         // The table has kept the array.
         Value[] kept = _keys;
         _keys = new Value[kept.Length];
-        // Callers set the last key anew, but the items of a list share those before it.
-        for (int i = 0; i < kept.Length - 1; i++) _keys[i] = kept[i];
+        for (int i = 0; i < kept.Length; i++) _keys[i] = kept[i];
         return reducers;
     }
 
