@@ -171,6 +171,9 @@ public sealed class LocalClusterTests
     [InlineData("none", "promoted 5", false, "If you opened a:1 again with promote")]
     [InlineData("promoted 7", "promoted 5", true, "standby b:2 a:1 --cluster-replace")]
     [InlineData("sealed", "promoted 5", false, "Finish the switch: hexad cli --cluster switch a:1 b:2")]
+    [InlineData("following", "none,promoted 5", false, "The sides have switched")]
+    [InlineData("none", "none,promoted 5", false, "standby a:1 b:2 --cluster-replace")]
+    [InlineData("sealing,sealed", "following", false, "Finish the switch")]
     [InlineData("none", "following,promoted 5", true, "b:2 has shards with different roles.")]
     [InlineData("following", "", false, "[WARNING] a:1 refuses writes, and b:2 has no primary that responds.")]
     public void Hints_follow_the_roles_of_both_sides(string first, string second, bool writesToFirst, string expected)

@@ -18,14 +18,17 @@ public sealed class LocalSide(Endpoint entrance, IReadOnlyList<string> infos)
     {
         [] => null,
         [var common] => common,
-        var all => all.All(IsFollowing) ? StandbyState.Copying : StandbyState.Mixed,
+        var all when all.All(IsFollowing) => StandbyState.Copying,
+        var all when all.All(IsSealing) => StandbyState.Sealing,
+        // A shard that has been added since a promotion knows nothing of it.
+        var all => all.All(AcceptsWrites) ? StandbyState.Promoted : StandbyState.Mixed,
     };
 
-    public bool IsWritable => State is StandbyState.None or StandbyState.Promoted;
+    public bool IsWritable => State is { } state && AcceptsWrites(state);
 
     public bool Follows => State is { } state && IsFollowing(state);
 
-    public bool IsSealed => State is StandbyState.Sealing or StandbyState.Sealed;
+    public bool IsSealed => State is { } state && IsSealing(state);
 
     /// <summary>Its address and its role, as part of a sentence.</summary>
     public string Role => $"{entrance} " + (IsWritable ? "accepts writes" : State switch
@@ -40,6 +43,10 @@ public sealed class LocalSide(Endpoint entrance, IReadOnlyList<string> infos)
     /// <summary>Whether it was promoted in place of the other side, which an earlier switch may have promoted, too.</summary>
     public bool HasReplaced(LocalSide other) => State == StandbyState.Promoted && (PromotedStamp == other.PromotedStamp
         ? Field("standby_source_stream") == other.Field("changes_stream") : PromotedStamp > other.PromotedStamp);
+
+    private static bool AcceptsWrites(StandbyState state) => state is StandbyState.None or StandbyState.Promoted;
+
+    private static bool IsSealing(StandbyState state) => state is StandbyState.Sealing or StandbyState.Sealed;
 
     private static bool IsFollowing(StandbyState state) => state is StandbyState.Copying or StandbyState.Following;
 
