@@ -159,8 +159,9 @@ internal abstract class BackgroundWork(ServerUnderTest server)
 
         public override void Begin() => Move(Server, _target);
 
+        // A target names itself as the owner before it has saved that, and counts the keys only then.
         public override bool IsOver() => Array.Exists(_target.Call("CLUSTER", "NODES").Text.Split('\n'),
-            static line => line.Contains("myself") && line.Contains($" 0-{LastSlot}"));
+            static line => line.Contains("myself") && line.Contains($" 0-{LastSlot}")) && _target.Call("DBSIZE").Text != "0";
 
         public override void Undo()
         {
