@@ -57,7 +57,9 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
 
     void IDataHistory.LogAdvanced() => Waits.Acknowledged();
 
-    void IDataHistory.Reloading() => Member.DataDiffers("its data is loaded again");
+    void IDataHistory.Reloading() => Member.LeaveHistory("its data is loaded again");
+
+    void IDataHistory.Replacing() => Member.DataDiffers("its data is replaced by that of its files");
 
     // A member has left the history of its shard at the start, and keeps its term.
     void IDataHistory.WritesGivenUp()
@@ -265,8 +267,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     /// <summary>Starts another replication history, which no other node can continue.</summary>
     public void ChangeHistory()
     {
-        History.Renew(_node.SeededRandom);
-        Member.DataDiffers("its replication ID has been changed");
+        if (!Member.LeaveHistory("its replication ID has been changed")) History.Renew(_node.SeededRandom);
     }
 
     /// <summary>Creates the backlog if there is none; true if it did.</summary>

@@ -189,15 +189,27 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         replication.Append(unit);
     }
 
-    /// <summary>The data has changed outside the stream, so it is in no history that others know, and the life is over.</summary>
+    /// <summary>The data has changed outside the stream, so it also has no position any more.</summary>
     public void DataDiffers(string why)
     {
-        if (!IsJoined || !storage.Persistence.IsReady) return;
+        if (LeaveHistory(why)) replication.History.Marker = default;
+    }
+
+    /// <summary>
+    /// The data is in no history that others know, and the life is over. Its term and offset stay, so that a recovery can compare it with
+    /// that of other members. Returns false, and does nothing, if the node is no member with data.
+    /// </summary>
+    public bool LeaveHistory(string why)
+    {
+        if (!IsJoined || !storage.Persistence.IsReady) return false;
         node.Host.Log(LogLevel.Warning, $"This member of a durable shard is out of sync until it has copied all data: {why}");
+        TermMarker marker = replication.History.Marker;
         replication.History.Renew(node.SeededRandom);
+        replication.History.Marker = marker;
         replication.Primary.DropAll();
         replication.Replica.Reconnect();
         BeginLife();
+        return true;
     }
 
     /// <summary>A shutdown saves the data next, or has been cancelled. What is saved must include all that has been confirmed.</summary>

@@ -18,8 +18,11 @@ public interface IDataHistory
     /// <summary>The metadata for an RDB file of the current data.</summary>
     RdbFacts DescribeData();
 
-    /// <summary>The data is about to be loaded from files again, while the node runs.</summary>
+    /// <summary>The data is about to be loaded again from a snapshot that has just been made of it.</summary>
     void Reloading();
+
+    /// <summary>Files replace the data while the node runs, and may have other data.</summary>
+    void Replacing();
 
     /// <summary>The data stays without some writes of its history, whose replay has failed.</summary>
     void WritesGivenUp();

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.SingleShard;
+using Hexad.Options;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Persistence;
@@ -77,6 +78,29 @@ public sealed class MemberPositionTests
         scene[2].Disk.Remove("dump.rdb");
         scene.Start([.. scene.Net.Hosts]);
         Assert.Equal(["known", "unknown", "empty"], scene.Net.Hosts.Select(host => State(scene, host)));
+    }
+
+    [Theory]
+    [InlineData("RELOAD", false, "known")]
+    [InlineData("CHANGE-REPL-ID", false, "known")]
+    [InlineData("RELOAD", true, "unknown")]
+    [InlineData("RELOAD NOSAVE", false, "unknown")]
+    [InlineData("LOADAOF", false, "unknown")]
+    public void A_member_keeps_its_position_through_a_reload_only_if_its_data_stays_the_same(string debug, bool fails, string state)
+    {
+        var scene = new ShardScene(isDurable: true, MemberFiles.EverySecond);
+        NetHost member = scene[0];
+        scene.Write(0, 3);
+        Assert.Equal("+OK\r\n", scene.Ask(member, "SAVE"));
+        scene[1].Kill();
+        scene[2].Kill();
+        member.Node.State.Options.EnableDebugCommand = ProtectedAction.Yes;
+        scene.Ask(member, $"DEBUG {debug}{(fails ? " NOFLUSH" : "")}");
+        scene.Net.Run(1500);
+        Assert.Equal(state, State(scene, member));
+        member.Kill();
+        scene.Start(member);
+        Assert.Equal((state, 3), (State(scene, member), member.KeyCount()));
     }
 
     [Fact]

@@ -167,17 +167,18 @@ public sealed class MemberStreamTests : IDisposable
     }
 
     [Theory]
-    [InlineData("RELOAD")]
-    [InlineData("LOADAOF")]
-    [InlineData("CHANGE-REPL-ID")]
-    public void A_reload_ends_the_life_and_the_history(string subcommand)
+    [InlineData("RELOAD", true)]
+    [InlineData("LOADAOF", false)]
+    [InlineData("CHANGE-REPL-ID", true)]
+    public void A_reload_ends_the_life_and_the_history(string subcommand, bool keepsTerm)
     {
         (MemberSeat primary, MemberSeat replica) = _scene.Pair(Always);
         Life life = replica.Member.Life;
         Assert.Equal("OK", _scene.Ask(replica, "DEBUG", subcommand));
         Assert.NotEqual(life, replica.Member.Life);
         _scene.AwaitConfirmed(replica, primary);
-        Assert.Equal((default, false), (primary.Rules.Requests[^1].Position.Term, primary.Rules.Requests[^1].CanContinue));
+        Term term = keepsTerm ? primary.Member.Position.Term : default;
+        Assert.Equal((term, false), (primary.Rules.Requests[^1].Position.Term, primary.Rules.Requests[^1].CanContinue));
 
         Assert.Equal("OK", _scene.Ask(primary, "DEBUG", subcommand));
         Assert.Equal((1, default), (primary.Rules.EndedLives, primary.Member.Confirmable));

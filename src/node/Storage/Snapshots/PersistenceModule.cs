@@ -367,6 +367,7 @@ public sealed class PersistenceModule : IModule
             return;
         }
 
+        _storage.DataHistory.Replacing();
         BeginLoading(drops: true);
         _storage.Aof.Reload(() =>
         {
@@ -382,10 +383,13 @@ public sealed class PersistenceModule : IModule
             _loading = null;
             LoadedAgain(fault);
             if (fault is null) _node.Host.Log(LogLevel.Notice, "DB reloaded by DEBUG RELOAD");
+            else _storage.DataHistory.Replacing();
             if ((steps & ReloadSteps.Save) == 0) _storage.Aof.DataReplaced();
             then(fault is null);
         }
 
+        if ((steps & ReloadSteps.Save) != 0) _storage.DataHistory.Reloading();
+        else _storage.DataHistory.Replacing();
         BeginLoading(drops: (steps & ReloadSteps.Flush) != 0);
         _loading = new FileLoad(
             _node, _serving, _functions, _storage, _storage.Files.Dump, Over, (_, error) => Over(error),
@@ -407,7 +411,6 @@ public sealed class PersistenceModule : IModule
 
     private void BeginLoading(bool drops)
     {
-        _storage.DataHistory.Reloading();
         _loadStartedAt = _node.Now.Monotonic;
         _node.Set(NodeConditions.Loading, true);
         if (!drops) return;
