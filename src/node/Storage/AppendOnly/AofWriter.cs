@@ -191,7 +191,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     public void AfterBackgroundSync(Action then)
     {
         if (!_isSyncingInBackground) then();
-        else node.Host.Submit(new Barrier { Worker = Worker.Sync, WhenDone = _ => AfterBackgroundSync(then) });
+        // A worker keeps the order of its work, so this ends after the sync.
+        else node.Host.Compute(Worker.Sync, static () => true, _ => AfterBackgroundSync(then));
     }
 
     /// <summary>Puts the rest of the commands so far on disk, and continues with another file.</summary>
@@ -551,13 +552,5 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         _wasFull = failed.Fault == FileFault.NoSpace;
         whenFailed(failed);
-    }
-
-    /// <summary>Is done when the earlier work of its worker is.</summary>
-    private sealed class Barrier : Computation
-    {
-        public override void Run()
-        {
-        }
     }
 }

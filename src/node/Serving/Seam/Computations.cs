@@ -1,10 +1,9 @@
 using System;
-using Hexad.Serving.Seam;
 
-namespace Hexad.ChangeLog;
+namespace Hexad.Serving.Seam;
 
-/// <summary>Compression and decoding, which stay off the node's thread.</summary>
-internal static class LinkWork
+/// <summary>Computations that need no class.</summary>
+public static class Computations
 {
     /// <summary>Runs a function on a worker, and gives its result to an action on the node's thread.</summary>
     public static void Compute<T>(this IHost host, Worker worker, Func<T> compute, Action<T> then) =>
