@@ -35,6 +35,16 @@ public sealed class BackgroundTests
         }
     }
 
+    [Fact]
+    public void A_job_that_fills_huge_pages_has_a_worker_prefault_the_next()
+    {
+        Assert.Equal("+OK\r\n", _client.Run("DEBUG POPULATE 70000 filler 1000"));
+        Func<bool> isDone = Begin("index");
+        int arenaCount = _node.Node.State.Databases.ArenaCount, prefaultCount = 0;
+        for (; !isDone(); Iterate(0)) prefaultCount += _node.Host.Submitted.FindAll(static work => work.Worker == Worker.Compute).Count;
+        Assert.InRange(prefaultCount, 2, _node.Node.State.Databases.ArenaCount - arenaCount);
+    }
+
     [Theory]
     [MemberData(nameof(KindsAndIterations))]
     public void Work_gets_its_share_however_long_the_iterations_of_a_busy_node_are(string kind, int iterationUs)

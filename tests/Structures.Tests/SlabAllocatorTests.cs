@@ -22,6 +22,40 @@ public class SlabAllocatorTests
     }
 
     [Fact]
+    public unsafe void An_arena_that_is_mapped_ahead_is_counted_used_next_and_returned()
+    {
+        const int BlockBytes = 1024, ArenaBytes = 4 << 20;
+        using var slabs = new SlabAllocator(hugePages: true);
+        nint FirstBlockOfNextArena()
+        {
+            int count = slabs.ArenaCount;
+            while (true)
+            {
+                nint block = slabs.Allocate(BlockBytes);
+                if (slabs.ArenaCount > count) return block;
+            }
+        }
+
+        FirstBlockOfNextArena();
+        Assert.Null(slabs.PrepareGrowth());
+        while (slabs.ArenaCount < 16) FirstBlockOfNextArena();
+        long before = slabs.ReservedBytes;
+        Func<bool> prefault = slabs.PrepareGrowth()!;
+        Assert.Equal((before + ArenaBytes, null), (slabs.ReservedBytes, slabs.PrepareGrowth()));
+
+        // The worker may come late: when the arena is in use, or gone.
+        var bytes = new Span<byte>((void*)FirstBlockOfNextArena(), BlockBytes);
+        Assert.Equal(before + ArenaBytes, slabs.ReservedBytes);
+        bytes.Fill(7);
+        prefault();
+        Assert.False(bytes.ContainsAnyExcept((byte)7));
+        prefault = slabs.PrepareGrowth()!;
+        slabs.Trim();
+        prefault();
+        Assert.Equal(before + ArenaBytes, slabs.ReservedBytes);
+    }
+
+    [Fact]
     public void Blocks_keep_what_is_written_to_them_and_every_byte_is_counted() =>
         Gen.ULong.Sample(
             seed =>

@@ -53,6 +53,12 @@ public static unsafe class AddressSpace
     }
 
     /// <summary>
+    /// Gives pages their memory now, so that their first use has no page fault; false if that cannot be done here. It changes no contents,
+    /// so any thread may call it, also while the pages are used or unmapped.
+    /// </summary>
+    public static bool Prefault(byte* start, nuint bytes) => Platform.IsNative && LinuxMemory.Prefault(start, bytes);
+
+    /// <summary>
     /// Makes malloc map every block from this size on individually, so that freeing it returns its memory. By default, glibc raises the
     /// threshold whenever such a block is freed, up to 32 MB, and then takes such blocks from heaps that hardly ever shrink. A C library
     /// without this option has a fixed threshold.

@@ -13,6 +13,7 @@ internal static unsafe partial class LinuxMemory
     private const int MapPrivateAnonymousNoReserve = 0x02 | 0x20 | 0x4000;
     private const int AdviseDontNeed = 4;
     private const int AdviseHugePage = 14;
+    private const int AdvisePopulateWrite = 23;
     private const int AdviseCollapse = 25;
     private const int MayMove = 1;
     private const int MallocMapThreshold = -3;
@@ -55,6 +56,9 @@ internal static unsafe partial class LinuxMemory
     {
         if (PageBytes == 4096 && madvise(start, bytes, AdviseHugePage) == 0) _ = madvise(start, bytes, AdviseCollapse);
     }
+
+    // Kernels before 5.14 refuse.
+    internal static bool Prefault(byte* start, nuint bytes) => madvise(start, bytes, AdvisePopulateWrite) == 0;
 
     internal static void MapLargeMallocs(int fromBytes)
     {

@@ -235,6 +235,12 @@ public sealed class Databases : IDisposable
     /// <summary>Returns memory that is kept for later allocations to the system (MEMORY PURGE).</summary>
     public void ReturnUnusedMemory() => Memory.Trim();
 
+    /// <summary>See <see cref="SlabAllocator.ArenaCount"/>.</summary>
+    public int ArenaCount => Memory.ArenaCount;
+
+    /// <summary>See <see cref="SlabAllocator.PrepareGrowth"/>.</summary>
+    public Func<bool>? PrepareGrowth() => Memory.PrepareGrowth();
+
     /// <summary>Whether the tables of keys get smaller when keys go (DEBUG DICT-RESIZING).</summary>
     public bool TablesShrink
     {

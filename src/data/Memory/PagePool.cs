@@ -18,7 +18,8 @@ namespace Hexad.Memory;
 /// only free pages is unmapped.
 ///
 /// Pages of 2 MB can be requested, since random reads in a large keyspace are mostly TLB misses: for a new arena from the sixteenth on, and
-/// for earlier ones once they are full, when that costs next to no memory. Since there is no fork, they are never copied.
+/// for earlier ones once they are full, when that costs next to no memory. Since there is no fork, they are never copied. Their first
+/// use stops the thread while the system clears them, so the next arena can be mapped ahead, for another thread to prefault.
 /// </summary>
 internal sealed unsafe class PagePool(bool hugePages) : IDisposable
 {
@@ -37,6 +38,7 @@ internal sealed unsafe class PagePool(bool hugePages) : IDisposable
     private int _firstWithRoom;
     private long _pagesInUse;
     private long _pagesKept;
+    private byte* _nextArena;
 
     private struct Arena
     {
@@ -47,7 +49,11 @@ internal sealed unsafe class PagePool(bool hugePages) : IDisposable
     }
 
     /// <summary>Memory behind pages, in use or kept.</summary>
-    public long ReservedBytes => (_pagesInUse + _pagesKept) * PageBytes;
+    public long ReservedBytes => ((_pagesInUse + _pagesKept) * PageBytes) + (_nextArena == null ? 0 : ArenaBytes);
+
+    public int ArenaCount => _liveArenas;
+
+    private bool IsNextArenaHuge => hugePages && _liveArenas + 1 >= FirstHugeArena;
 
     /// <summary>Allocates a page, aligned to its size. Its contents are undefined.</summary>
     public nint Take()
@@ -83,9 +89,18 @@ internal sealed unsafe class PagePool(bool hugePages) : IDisposable
         if (arena.Free == ulong.MaxValue && _liveArenas > 1) RemoveArena(index);
     }
 
+    /// <summary>Maps the next arena, if it will have huge pages and is not mapped yet. Returns what prefaults it, or null.</summary>
+    public Func<bool>? MapNextArena()
+    {
+        if (_nextArena != null || !IsNextArenaHuge) return null;
+        nint memory = (nint)(_nextArena = MapArena());
+        return () => AddressSpace.Prefault((byte*)memory, ArenaBytes);
+    }
+
     /// <summary>Returns the memory kept behind free pages to the system.</summary>
     public void Trim()
     {
+        UnmapNextArena();
         for (int i = 0; i < _arenaCount; i++)
         {
             ref Arena arena = ref _arenas[i];
@@ -102,6 +117,7 @@ internal sealed unsafe class PagePool(bool hugePages) : IDisposable
     /// <summary>Releases all address space.</summary>
     public void Dispose()
     {
+        UnmapNextArena();
         for (int i = 0; i < _arenaCount; i++)
         {
             if (_arenas[i].Memory != null) AddressSpace.Unmap(_arenas[i].Memory, ArenaBytes);
@@ -120,12 +136,25 @@ internal sealed unsafe class PagePool(bool hugePages) : IDisposable
             _arenaCount++;
         }
 
-        byte* memory = AddressSpace.Map(ArenaBytes, ArenaBytes);
-        bool isHuge = ++_liveArenas >= FirstHugeArena && hugePages;
-        if (isHuge) AddressSpace.PreferHugePages(memory, ArenaBytes);
+        byte* memory = _nextArena == null ? MapArena() : _nextArena;
+        _nextArena = null;
         if (hugePages) EnlargeOne();
-        _arenas[_firstWithRoom] = new Arena { Memory = memory, Free = ulong.MaxValue, IsHuge = isHuge };
+        _arenas[_firstWithRoom] = new Arena { Memory = memory, Free = ulong.MaxValue, IsHuge = IsNextArenaHuge };
+        _liveArenas++;
         _indexOf.Add((nint)memory, _firstWithRoom);
+    }
+
+    private byte* MapArena()
+    {
+        byte* memory = AddressSpace.Map(ArenaBytes, ArenaBytes);
+        if (IsNextArenaHuge) AddressSpace.PreferHugePages(memory, ArenaBytes);
+        return memory;
+    }
+
+    private void UnmapNextArena()
+    {
+        if (_nextArena != null) AddressSpace.Unmap(_nextArena, ArenaBytes);
+        _nextArena = null;
     }
 
     // All arenas before the new one are full. The first is left as it is: it has the first page of each size class, which is mostly unused.
@@ -147,6 +176,7 @@ internal sealed unsafe class PagePool(bool hugePages) : IDisposable
         _indexOf.Remove((nint)arena.Memory);
         AddressSpace.Unmap(arena.Memory, ArenaBytes);
         _liveArenas--;
+        UnmapNextArena();
         arena = new Arena { Free = ulong.MaxValue };
     }
 }

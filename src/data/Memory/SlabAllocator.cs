@@ -88,6 +88,9 @@ public sealed unsafe class SlabAllocator : IDisposable
     /// <summary>Memory taken from the system or from malloc, whether it has been used or not.</summary>
     public long ReservedBytes => _pages.ReservedBytes + _blocks.ReservedBytes + _mallocBytes;
 
+    /// <summary>The number of arenas of 4 MB that small blocks come from.</summary>
+    public int ArenaCount => _pages.ArenaCount;
+
     /// <summary>What a request of <paramref name="bytes"/> bytes adds to <see cref="UsedBytes"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static long ChargeOf(nuint bytes) =>
@@ -282,6 +285,9 @@ public sealed unsafe class SlabAllocator : IDisposable
 
     /// <summary>To be called at intervals: memory of blocks that were freed before the last call is not kept any longer.</summary>
     public void Age() => _blocks.Age();
+
+    /// <summary>Prepares for more small blocks. Returns what another thread should call, or null if there is nothing to do.</summary>
+    public Func<bool>? PrepareGrowth() => _pages.MapNextArena();
 
     /// <summary>Returns some of the memory behind free blocks to the system.</summary>
     public void TrimNext() => _blocks.TrimNext();

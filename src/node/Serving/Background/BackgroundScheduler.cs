@@ -8,6 +8,7 @@
 // the CPU time that the foreground has taken, its work goes on at the same pace whether iterations are short or long.
 using System;
 using Hexad.Core;
+using Hexad.Serving.Seam;
 using Hexad.Structures;
 
 namespace Hexad.Serving;
@@ -108,7 +109,9 @@ public sealed class BackgroundScheduler : IModule, ITickSource
             if (queue.IsReady) readyCount++;
         }
 
+        int arenaCount = _node.Databases.ArenaCount;
         if (readyCount > 0) RunSteps(readyCount);
+        if (_node.Databases.ArenaCount > arenaCount) PrepareGrowth();
         _hasJobs = Array.Exists(_queues, static queue => queue.Count > 0);
     }
 
@@ -140,6 +143,12 @@ public sealed class BackgroundScheduler : IModule, ITickSource
             queue.Charge(tookNs);
             Count(queue, tookNs);
         }
+    }
+
+    // A job that has filled an arena goes on to fill the next. Clearing a huge page would be its longest step, so a worker does that.
+    private void PrepareGrowth()
+    {
+        if (_node.Databases.PrepareGrowth() is { } prefault) _node.Host.Compute(Worker.Compute, prefault, static _ => { });
     }
 
     private void Count(JobQueue queue, long tookNs)
