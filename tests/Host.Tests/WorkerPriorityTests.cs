@@ -25,7 +25,7 @@ public sealed class WorkerPriorityTests
         var probe = new Probe { Worker = worker };
         node.Do(n => n.Host.Submit(probe));
         Assert.StartsWith("done", node.Next());
-        Assert.Equal(givesWay && mayChange ? (BatchPolicy, Math.Min(19, nice + 5)) : (policy, nice), probe.Result);
+        Assert.Equal(givesWay && mayChange ? (BatchPolicy, Math.Min(19, nice + 10)) : (policy, nice), probe.Result);
     }
 
     // The fields 41 and 19 of proc_pid_stat(5). The third follows the name.

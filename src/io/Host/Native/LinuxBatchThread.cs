@@ -12,8 +12,8 @@ internal static unsafe partial class LinuxBatchThread
     // SCHED_OTHER and SCHED_BATCH. A batch thread preempts no other when it wakes.
     private const uint UsualPolicy = 0, BatchPolicy = 3;
 
-    // Beside a busy thread it keeps a quarter of the core, which is enough to encode what that thread copies in its share.
-    private const int NiceIncrement = 5, MaxNice = 19;
+    // Beside a busy thread it keeps a tenth of the core.
+    private const int NiceIncrement = 10, MaxNice = 19;
 
     // From Linux 6.12 on, a thread that wakes preempts one with a longer time slice. The default is 3 ms at most.
     private const ulong SliceNs = 10_000_000;
