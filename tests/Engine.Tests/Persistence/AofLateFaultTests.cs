@@ -98,22 +98,26 @@ public sealed class AofLateFaultTests
     }
 
     [Theory]
-    [InlineData("everysec", Worker.Sync)]
-    [InlineData("everysec", Worker.Log)]
-    [InlineData("no", Worker.Log)]
-    [InlineData("everysec", null)]
-    [InlineData("no", null)]
-    public void A_member_vouches_for_its_files_only_if_each_sync_before_its_shutdown_has_succeeded(string policy, Worker? failing)
+    [InlineData("everysec", Worker.Sync, "PING")]
+    [InlineData("everysec", Worker.Sync, "BGREWRITEAOF")]
+    [InlineData("everysec", Worker.Log, "PING")]
+    [InlineData("no", Worker.Log, "PING")]
+    [InlineData("everysec", null, "PING")]
+    [InlineData("everysec", null, "BGREWRITEAOF")]
+    [InlineData("no", null, "PING")]
+    public void A_member_vouches_for_its_files_after_a_shutdown_only_if_each_sync_has_succeeded(string policy, Worker? failing, string last)
     {
         var scene = new ShardScene(isDurable: true, MemberFiles.EverySecond);
         NetHost member = scene[1];
-        Assert.Equal(Ok, member.Connect().Run($"CONFIG SET appendfsync {policy}"));
+        Assert.Equal(Ok, member.Connect().Run($"CONFIG SET appendfsync {policy} rdb-key-save-delay 1000000"));
         scene.Write(0, 1);
         HangBackgroundSync(scene.Net, member);
         member.OnFileWork = work =>
         {
             if (work.Verb == FileVerb.Sync && work.Worker == failing) (work.Fault, work.Error) = (FileFault.Other, "Input/output error");
         };
+        member.Connect().Run(last);
+        scene.Net.Run(50);
         member.Connect().Run("SHUTDOWN NOSAVE NOW");
         scene.Net.Run(50);
         member.EndHanging();
@@ -122,6 +126,36 @@ public sealed class AofLateFaultTests
         member.Lines.Clear();
         scene.Start(member);
         Assert.Equal(failing is null, member.Lines.Exists(static line => line.Contains("have every write", StringComparison.Ordinal)));
+        Assert.DoesNotContain(member.Lines, static line => line.Contains("NOT loaded", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("/used")]
+    [InlineData("/new")]
+    public void A_rewrite_that_waits_for_a_sync_does_not_take_its_increment_to_another_directory(string directory)
+    {
+        _node.Node.State.Options.EnableProtectedConfigs = Hexad.Options.ProtectedAction.Yes;
+        MoveTo("/used");
+        Run("BGREWRITEAOF", "APPEND k b");
+        MoveTo("/other");
+        Run("SET other 1");
+        HangBackgroundSync(_family.Net, _node);
+        Run("BGREWRITEAOF", "CONFIG SET appendfsync no");
+        MoveTo(directory);
+        _node.EndHanging();
+        _family.Net.Run(200);
+        Run("APPEND k c", "DEBUG LOADAOF");
+        Assert.Equal("$3\r\nabc\r\n", _family.Run(_node, "GET k"));
+
+        void MoveTo(string path) => Run("CONFIG SET appendonly no", $"CONFIG SET dir {path}", "CONFIG SET appendonly yes");
+
+        void Run(params string[] lines) => Array.ForEach(lines, line =>
+        {
+            NetClient client = _node.Connect();
+            string reply = client.Run(line);
+            _family.Net.Run(100);
+            Assert.Matches("^[+:]", reply + client.Read());
+        });
     }
 
     [Theory]

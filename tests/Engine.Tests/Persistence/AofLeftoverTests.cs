@@ -27,13 +27,18 @@ public sealed class AofLeftoverTests
         Assert.Empty(Increments(node));
     }
 
-    [Fact]
-    public void A_new_increment_does_not_inherit_the_mark_of_a_failed_sync()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_new_increment_does_not_inherit_the_mark_of_a_failed_sync(bool restarts)
     {
         NetHost node = Logging(_family);
         string next = Increments(node).Single().Replace(".1.", ".2.", StringComparison.Ordinal);
         node.Disk[next + AofFiles.UnsyncedSuffix] = [];
-        _family.Run(node, "BGREWRITEAOF");
+        if (restarts) _family.Reboot(node, orderly: false);
+        else _family.Run(node, "CONFIG SET appendonly no");
+        _family.Net.Run(100);
+        _family.Run(node, restarts ? "BGREWRITEAOF" : "CONFIG SET appendonly yes");
         _family.Net.Run(100);
         Assert.Equal([next], Increments(node));
         _family.Reboot(node, orderly: true);

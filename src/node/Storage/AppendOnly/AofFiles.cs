@@ -107,9 +107,10 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
             return;
         }
 
-        Read(ManifestPath, int.MaxValue, file =>
+        ListAndReadManifest((names, file) =>
         {
             Manifest = AofManifest.Parse(TextFile.Read(file.Result), out _, out _) ?? AofManifest.Empty;
+            DeleteUnlistedMarks(names);
             _hasFailed = false;
             IsTaken = true;
             then(null);
@@ -126,14 +127,17 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         }
 
         IsTaken = true;
-        // The worker lists the directory before it reads the manifest.
-        string[] names = [];
-        List(found => names = found);
-        Read(ManifestPath, int.MaxValue, manifest =>
+        ListAndReadManifest((names, manifest) =>
         {
-            if (manifest.Fault == FileFault.NotFound) Upgrade(names, then);
-            else if (manifest.Fault == FileFault.None) Parse(manifest.Result, names, then);
+            if (manifest.Fault == FileFault.NotFound) Upgrade(names, Opened);
+            else if (manifest.Fault == FileFault.None) Parse(manifest.Result, names, Opened);
             else End($"Fatal error: can't open the AOF manifest file {ManifestPath} for reading: {manifest.Error}");
+
+            void Opened()
+            {
+                DeleteUnlistedMarks(names);
+                then();
+            }
         });
     });
 
@@ -141,8 +145,6 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
     public void Create(AofFile file, Action<string?> then)
     {
         node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.MakeFolder, Path = Folder });
-        // An unlisted increment of an earlier process may have had this name.
-        Delete(Worker.Log, file.Name + UnsyncedSuffix);
         node.Host.Submit(new FileWork
         {
             Worker = Worker.Log,
@@ -261,6 +263,16 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         }
     }
 
+    // The next increment can get the name of one that an earlier process has left unlisted.
+    private void DeleteUnlistedMarks(string[] names)
+    {
+        foreach (string name in names.Except(Manifest.Files.Select(static file => file.Name + UnsyncedSuffix)))
+        {
+            if (name.EndsWith(UnsyncedSuffix, StringComparison.Ordinal) && IsBaseOrIncrement(name[..^UnsyncedSuffix.Length]))
+                Delete(Worker.Log, name);
+        }
+    }
+
     private void Delete(Worker worker, string name) =>
         node.Host.Submit(new FileWork { Worker = worker, Verb = FileVerb.Delete, Path = PathOf(name), WhenDone = WarnIfStays });
 
@@ -351,13 +363,12 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
     private void SetOrphansAside(string[] names, Action then) =>
         SetAside([.. names.Where(IsBaseOrIncrement)], "there is no manifest", then);
 
-    private void List(Action<string[]> then) => node.Host.Submit(new FileWork
+    private void ListAndReadManifest(Action<string[], FileWork> then)
     {
-        Worker = Worker.Log,
-        Verb = FileVerb.List,
-        Path = Folder,
-        WhenDone = work => then(((FileWork)work).Names),
-    });
+        var listing = new FileWork { Worker = Worker.Log, Verb = FileVerb.List, Path = Folder };
+        node.Host.Submit(listing);
+        Read(ManifestPath, int.MaxValue, manifest => then(listing.Names, manifest));
+    }
 
     private bool IsBaseOrIncrement(string name) => name.StartsWith(node.Options.AppendFileName + ".", StringComparison.Ordinal)
         && Array.Exists([".base.rdb", ".base.aof", ".incr.aof"], end => name.EndsWith(end, StringComparison.Ordinal));

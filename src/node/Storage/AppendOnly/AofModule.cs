@@ -32,13 +32,14 @@ public sealed class AofModule : IModule
     private readonly PauseSwitch _pause;
     private AofLoad? _load;
     private SnapshotFile? _rewrite;
+    private object? _preparation;
     private MonotonicMs _retryAt = new(long.MaxValue);
     private MonotonicMs _rewriteStartedAt;
     private bool _isOn;
     private bool _isScheduled;
     private bool _hasForeignBase;
     private bool _needsRdb;
-    private bool _isPreparing;
+    private bool _isFinished;
     private bool _wasFirstBase;
     private bool _lastRewriteFailed;
     private string _error = "";
@@ -98,7 +99,7 @@ public sealed class AofModule : IModule
     public bool UsesFolder => _files.IsTaken;
 
     /// <summary>Whether a rewrite is in progress, or begins as soon as its folder and its first file are there.</summary>
-    public bool IsRewriting => _rewrite is not null || _isPreparing;
+    public bool IsRewriting => _rewrite is not null || _preparation is not null;
 
     /// <summary>
     /// Whether the first base of the current data is not on disk yet: a node that ends now would start with older data, or none.
@@ -258,10 +259,10 @@ public sealed class AofModule : IModule
     {
         _isScheduled = true;
         if (_files.IsTaken) return atOnce && TryRewrite();
-        _isPreparing = true;
+        _preparation = new object();
         Prepare(fault =>
         {
-            _isPreparing = false;
+            _preparation = null;
             if (fault is not null) RewriteFailed(fault);
             else TryRewrite();
         });
@@ -271,6 +272,7 @@ public sealed class AofModule : IModule
     /// <summary>Puts everything on disk before the node ends.</summary>
     public void Finish(Action then)
     {
+        _isFinished = true;
         if (!Writer.IsOpen || Writer.HasFailed)
         {
             then();
@@ -338,9 +340,9 @@ public sealed class AofModule : IModule
         Options.AutoRewritePercent > 0 && CurrentBytes > Options.AutoRewriteMinBytes
         && (CurrentBytes - _bytesAfterRewrite) * 100 / Math.Max(1, _bytesAfterRewrite) >= Options.AutoRewritePercent;
 
-    // Another snapshot is on its way, or the data is not complete.
+    // Another snapshot is on its way, the data is not complete, or the node ends.
     private bool HasToWait => _storage.Persistence.IsLoading || _storage.Persistence.IsSnapshotting || _storage.Persistence.IsSaving
-        || !_node.Databases.CanStartWalk || _storage.ArrivingValues.Count > 0;
+        || !_node.Databases.CanStartWalk || _storage.ArrivingValues.Count > 0 || _isFinished;
 
     private void LoadFiles(Action<string?> then)
     {
@@ -384,7 +386,7 @@ public sealed class AofModule : IModule
         if (!LeadsHere) Writer.Close();
         _files.DeleteUnlisted();
         // If it cannot be created, the present increment is continued.
-        _isPreparing = true;
+        object preparation = _preparation = new object();
         AofFile next = _files.NextIncrement;
         _files.Create(next, fault =>
         {
@@ -398,10 +400,12 @@ public sealed class AofModule : IModule
 
         void Prepared(string? fault) => Writer.AfterBackgroundSync(() =>
         {
-            _isPreparing = false;
+            // Cancelled meanwhile: the node may use another directory by now.
+            if (_preparation != preparation) return;
+            _preparation = null;
             if (fault is not null) RewriteFailed(fault);
-            else if (_isOn && !HasToWait) BeginRewrite(next);
-            else _isScheduled = _isOn;
+            else if (HasToWait) _isScheduled = true;
+            else BeginRewrite(next);
         });
     }
 
@@ -526,6 +530,7 @@ public sealed class AofModule : IModule
 
     private void CancelRewrite(string why)
     {
+        _preparation = null;
         if (_rewrite is not { } cancelled) return;
         _node.Host.Log(LogLevel.Notice, $"Cancelling the AOF rewrite: {why}");
         // Not a failure, after which the next one would have to wait.
