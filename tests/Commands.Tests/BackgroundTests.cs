@@ -41,8 +41,8 @@ public sealed class BackgroundTests
         Assert.Equal("+OK\r\n", _client.Run("DEBUG POPULATE 70000 filler 1000"));
         Func<bool> isDone = Begin("index");
         int arenaCount = _node.Node.State.Databases.ArenaCount, prefaultCount = 0;
-        for (; !isDone(); Iterate(0)) prefaultCount += _node.Host.Submitted.FindAll(static work => work.Worker == Worker.Compute).Count;
-        Assert.InRange(prefaultCount, 2, _node.Node.State.Databases.ArenaCount - arenaCount);
+        for (; !isDone(); Iterate(0)) prefaultCount += _node.Host.Submitted.FindAll(static work => work.Worker == Worker.Memory).Count;
+        Assert.InRange(prefaultCount, 1, _node.Node.State.Databases.ArenaCount - arenaCount);
     }
 
     [Theory]

@@ -17,6 +17,7 @@ public sealed class WorkerPriorityTests
     [InlineData(Worker.Snapshot, true)]
     [InlineData(Worker.Log, false)]
     [InlineData(Worker.Records, false)]
+    [InlineData(Worker.Memory, false)]
     public void Only_the_workers_of_snapshots_give_way_and_none_under_a_filter_of_system_calls(Worker worker, bool givesWay)
     {
         (int policy, int nice) = OfThisThread();

@@ -148,7 +148,7 @@ public sealed class BackgroundScheduler : IModule, ITickSource
     // A job that has filled an arena goes on to fill the next. Clearing a huge page would be its longest step, so a worker does that.
     private void PrepareGrowth()
     {
-        if (_node.Databases.PrepareGrowth() is { } prefault) _node.Host.Compute(Worker.Compute, prefault, static _ => { });
+        if (_node.Databases.PrepareGrowth() is { } prefault) _node.Host.Compute(Worker.Memory, prefault, static _ => { });
     }
 
     private void Count(JobQueue queue, long tookNs)

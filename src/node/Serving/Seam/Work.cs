@@ -25,6 +25,9 @@ public enum Worker
 
     /// <summary>Reading the log of changes, which must delay no write.</summary>
     Changes,
+
+    /// <summary>Prefaulting memory. It must not give way, since the node's thread can map nothing meanwhile.</summary>
+    Memory,
 }
 
 /// <summary>
