@@ -1,4 +1,5 @@
 using System;
+using System.Text.Json;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Options;
 using Xunit;
@@ -40,6 +41,25 @@ public sealed class KeyAccessTests
             bool isShown = expected.Contains(key, StringComparison.Ordinal);
             Assert.Equal(isShown ? 1 : 0, page.Search($"find={key}").Length);
             Answers(isShown ? "200 " : "404 The key does not exist, or", page, KeyBrowserTests.Value(key));
+        }
+    }
+
+    [Theory]
+    [InlineData("+@read ~*", "encoding memory ttlMs")]
+    [InlineData("+scan +get ~*", "")]
+    [InlineData("+@read -object|encoding -pttl ~*", "memory ttlMs")]
+    [InlineData("+@read -memory -ttl -pttl ~*", "encoding")]
+    [InlineData("+scan +get ~* (+@read ~other)", "")]
+    public void A_viewer_sees_of_a_key_only_the_facts_that_its_commands_could_read(string rules, string expected)
+    {
+        (WebScene page, NetClient client) = WebScene.Standalone();
+        client.Run("SET k v EX 100");
+        Assert.Equal("+OK\r\n", client.Run($"{Viewer} {rules}"));
+        page = page with { Login = "viewer:pw" };
+        foreach (JsonElement key in (JsonElement[])[page.Json("/keys.json").GetProperty("keys")[0], page.Json(KeyBrowserTests.Value("k"))])
+        {
+            Assert.Equal(expected, string.Join(' ', Array.FindAll(["encoding", "memory", "ttlMs"],
+                (string fact) => key.TryGetProperty(fact, out JsonElement value) && value.ValueKind != JsonValueKind.Null)));
         }
     }
 

@@ -75,7 +75,7 @@ internal sealed class KeyBrowser(NodeState node, ServingModule serving, UserTabl
             return ReportAnswer.Failure("NOTFOUND The key does not exist, or your user may not read it.");
         return new ReportAnswer(NodeReport.Write(json =>
         {
-            KeyJson.WriteKey(json, node, db, entry, preview);
+            KeyJson.WriteKey(json, node, db, entry, preview, rights);
             KeyJson.WritePage(json, preview.Read(db, entry, from));
         }));
     }

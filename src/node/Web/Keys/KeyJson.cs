@@ -23,13 +23,15 @@ internal static class KeyJson
         if (name.Length <= MaxNameBytes && node.Options.IsSharded) json.WriteNumber("slot", node.KeySlots.Of(name).Value);
     }
 
-    public static void WriteKey(Utf8JsonWriter json, NodeState node, Database db, EntryRef entry, ValuePreview preview)
+    /// <summary>Without the right to them, encoding and memory are left out. <c>ttlMs</c> is null then: it is absent for "never".</summary>
+    public static void WriteKey(Utf8JsonWriter json, NodeState node, Database db, EntryRef entry, ValuePreview preview, KeyRights rights)
     {
         WriteName(json, node, entry.Key);
         json.WriteString("type", preview.Title);
-        json.WriteString("encoding", DataType.EncodingNameOf(entry));
-        json.WriteNumber("memory", db.MemoryUsage(entry));
-        if (entry.TryGetExpiry(out UnixMs expiry)) json.WriteNumber("ttlMs", expiry.Value - node.Now.Wall.Value);
+        if (rights.MayRun("object|encoding", entry.Key)) json.WriteString("encoding", DataType.EncodingNameOf(entry));
+        if (rights.MayRun("memory|usage", entry.Key)) json.WriteNumber("memory", db.MemoryUsage(entry));
+        if (!rights.MayRun("ttl", entry.Key) && !rights.MayRun("pttl", entry.Key)) json.WriteNull("ttlMs");
+        else if (entry.TryGetExpiry(out UnixMs expiry)) json.WriteNumber("ttlMs", expiry.Value - node.Now.Wall.Value);
         if (preview.Unit is null) return;
         json.WriteString("unit", preview.Unit);
         json.WriteNumber("size", DataType.Of(entry.Type).SizeOf(db, entry));

@@ -29,11 +29,14 @@ internal sealed class KeyRights(NodeState node, Permissions permissions, Session
         return true;
     }
 
-    private bool MayRun(string command, ReadOnlySpan<byte> argument)
+    /// <summary>Whether the user may run a command, or a "container|subcommand", with this first argument.</summary>
+    public bool MayRun(string command, ReadOnlySpan<byte> argument)
     {
-        if (!_rows.TryGetValue(command, out CommandRow? row)) _rows[command] = row = node.Commands[Encoding.ASCII.GetBytes(command)];
-        // The row stands for the name of the command.
-        ReadOnlySpan<ArgumentRange> ranges = [new ArgumentRange(0, 0), new ArgumentRange(0, argument.Length)];
-        return permissions.Check(user, row, new Arguments(argument, ranges), database, out _) == Denial.None;
+        if (!_rows.TryGetValue(command, out CommandRow? row))
+            _rows[command] = row = node.Commands.FindFull(Encoding.ASCII.GetBytes(command))!;
+        // The row stands for the names of the command and its container.
+        ReadOnlySpan<ArgumentRange> ranges = [new ArgumentRange(0, 0), new ArgumentRange(0, 0), new ArgumentRange(0, argument.Length)];
+        var call = new Arguments(argument, command.Contains('|') ? ranges : ranges[1..]);
+        return permissions.Check(user, row, call, database, out _) == Denial.None;
     }
 }

@@ -57,7 +57,7 @@ internal sealed class KeySearch(NodeState node, Database db, KeyRights rights, K
         _found++;
         _nameBytes += entry.Key.Length;
         json.WriteStartObject();
-        KeyJson.WriteKey(json, node, db, entry, preview);
+        KeyJson.WriteKey(json, node, db, entry, preview, rights);
         json.WriteEndObject();
     }
 }

@@ -63,9 +63,10 @@ function showValue(isSameKey) {
 }
 
 function factsOf(page) {
+  const expires = page.ttlMs === undefined ? 'never' : page.ttlMs !== null && `in ${duration(page.ttlMs * 1000)}`;
   return [
     ['Type', page.type], ['Size', page.unit && counted(page.size, page.unit)], ['Memory', bytes(page.memory)],
-    ['Expires', page.ttlMs === undefined ? 'never' : `in ${duration(page.ttlMs * 1000)}`], ['Encoding', page.encoding],
+    ['Expires', expires], ['Encoding', page.encoding],
     ['Slot', page.slot?.toString()], ['Node', cluster.isCluster && nameOf(view.node)],
     ...Object.entries(page.facts).map(([name, value]) => [name, /^\d+$/.test(value) ? count(value) : value]),
   ].filter(([, value]) => value);
