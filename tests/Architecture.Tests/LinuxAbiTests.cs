@@ -60,7 +60,7 @@ public sealed class LinuxAbiTests
         ["Core.LinuxMemory"] = """
             ProtectReadWrite=PROT_READ|PROT_WRITE MapPrivateAnonymousNoReserve=MAP_PRIVATE|MAP_ANONYMOUS|MAP_NORESERVE
             AdviseDontNeed=MADV_DONTNEED AdviseHugePage=MADV_HUGEPAGE MayMove=MREMAP_MAYMOVE MallocMapThreshold=M_MMAP_THRESHOLD
-            AdviseCollapse=MADV_COLLAPSE
+            AdvisePopulateWrite=MADV_POPULATE_WRITE AdviseCollapse=MADV_COLLAPSE
             """,
         ["Client.LinuxInput"] = "InterruptedCall=EINTR ForInput=(long)POLLIN<<8*AT(pollfd,events) EventsShift=8*AT(pollfd,revents)",
         ["Up.LinuxSignals"] = "SigTerm=SIGTERM",
