@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Replication;
+using Hexad.Options;
 using Hexad.Serving.Seam;
 using Hexad.Storage;
 using Xunit;
@@ -44,6 +45,40 @@ public sealed class AofLeftoverTests
         _family.Reboot(node, orderly: true);
         _family.Net.Run(100);
         Assert.DoesNotContain(node.Lines, static line => line.Contains("a sync has failed", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_directory_whose_manifest_cannot_be_read_is_left_as_it_is()
+    {
+        NetHost node = Logging(_family);
+        _family.Run(node, "SET k v");
+        _family.Run(node, "CONFIG SET appendonly no");
+        _family.Net.Run(50);
+        node.Disk[Increments(node).Single() + AofFiles.UnsyncedSuffix] = [];
+        var before = node.Disk.ToArray();
+        node.OnFileWork = static work =>
+        {
+            if (work.Verb == FileVerb.Read) (work.Fault, work.Error) = (FileFault.Other, "Input/output error");
+        };
+        Assert.Contains("Input/output error", _family.Run(node, "CONFIG SET appendonly yes"), StringComparison.Ordinal);
+        _family.Net.Run(100);
+        Assert.Equal(before, node.Disk.ToArray());
+    }
+
+    [Fact]
+    public void A_rewrite_takes_the_directory_to_which_the_node_has_moved_meanwhile()
+    {
+        NetHost node = _family.Add(6379, static options => options.EnableProtectedConfigs = ProtectedAction.Yes);
+        _family.Net.Run(100);
+        node.OnFileWork = work => node.Hanging = work.Verb == FileVerb.List && work.Worker == Worker.Log ? FileVerb.Read : node.Hanging;
+        _family.Run(node, "BGREWRITEAOF");
+        _family.Net.Run(50);
+        node.OnFileWork = null;
+        Assert.Equal("+OK\r\n", _family.Run(node, "CONFIG SET dir /b"));
+        node.EndHanging();
+        _family.Net.Run(100);
+        Assert.Contains("/b/appendonlydir/appendonly.aof.1.base.rdb", node.Disk.Keys);
+        Assert.Contains(node.HeldLocks.Keys, static path => path.StartsWith("/b/appendonlydir/", StringComparison.Ordinal));
     }
 
     [Fact]

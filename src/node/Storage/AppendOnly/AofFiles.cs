@@ -99,23 +99,28 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
     /// <summary>
     /// Takes the folder for a running node; reports why that is impossible, or null. Files of an earlier run are replaced by the next base.
     /// </summary>
-    public void Take(Action<string?> then) => Lock(fault =>
+    public void Take(Action<string?> then)
     {
-        if (fault is not null)
+        string folder = Folder;
+        Lock(fault =>
         {
-            then(fault);
-            return;
-        }
-
-        ListAndReadManifest((names, file) =>
-        {
-            Manifest = AofManifest.Parse(TextFile.Read(file.Result), out _, out _) ?? AofManifest.Empty;
-            DeleteUnlistedMarks(names);
-            _hasFailed = false;
-            IsTaken = true;
-            then(null);
+            if (fault is null) ListAndReadManifest(Taken);
+            else then(fault);
         });
-    });
+
+        void Taken(string[] names, FileWork file)
+        {
+            if (folder != Folder) Take(then);
+            else if (file.Fault is not (FileFault.None or FileFault.NotFound)) then($"Can't read {ManifestPath}: {file.Error}");
+            else
+            {
+                Manifest = AofManifest.Parse(TextFile.Read(file.Result), out _, out _) ?? AofManifest.Empty;
+                DeleteUnlistedMarks(names);
+                (_hasFailed, IsTaken) = (false, true);
+                then(null);
+            }
+        }
+    }
 
     /// <summary>Takes the folder and reads the manifest, for a node that starts. The node ends if that is impossible.</summary>
     public void Open(Action then) => Lock(fault =>
