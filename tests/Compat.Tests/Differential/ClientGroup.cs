@@ -75,8 +75,9 @@ internal sealed class ClientGroup : IDisposable
     public void AwaitMove()
     {
         if (_move is not var (key, target)) return;
-        Server.Until(() => !IsRedirected(target, key, to: "")
-            && _servers.All(server => server == target || IsRedirected(server, key, to: $":{target.Port}")), $"{key} has moved");
+        Patience.Until(() => !IsRedirected(target, key, to: "")
+            && _servers.All(server => server == target || IsRedirected(server, key, to: $":{target.Port}")), $"{key} has moved",
+            limitMs: 60_000, explanation: () => MoveStatusOf(target));
         _move = null;
     }
 
@@ -84,6 +85,12 @@ internal sealed class ClientGroup : IDisposable
     {
         for (int client = 0; client < Size; client++) Disconnect(client);
         foreach (Server server in _servers) server.Dispose();
+    }
+
+    private static string MoveStatusOf(Server target)
+    {
+        using RawClient tool = new(target.Port);
+        return tool.Call("CLUSTER", "MIGRATION", "STATUS", "ALL");
     }
 
     // This command leaves an expired key where it is.

@@ -132,6 +132,9 @@ public sealed class SeveralClientsTests : IDisposable
     // Returns false if the servers now differ in a known way.
     private bool Run(int client, params Call[][] steps)
     {
+        // As in Redis, these make a move fail, which would then never end.
+        IEnumerable<Call> calls = steps.SelectMany(step => step).SelectMany(call => call.Inner.Append(call));
+        if (calls.Any(call => call.Is("FLUSHALL", "FLUSHDB", "SWAPDB"))) _ours.AwaitMove();
         List<string>[] expected = _real.Run(client, steps), actual = _ours.Run(client, steps);
         Comparison comparison = new((long)Stopwatch.GetElapsedTime(_began).TotalMilliseconds + 2, excuses: true);
         foreach ((int i, Call[] step) in steps.Index())
