@@ -77,7 +77,7 @@ internal sealed class ClientGroup : IDisposable
         if (_move is not var (key, target)) return;
         Patience.Until(() => !IsRedirected(target, key, to: "")
             && _servers.All(server => server == target || IsRedirected(server, key, to: $":{target.Port}")), $"{key} has moved",
-            limitMs: 60_000, explanation: () => MoveStatusOf(target));
+            explanation: () => MoveStatusOf(target));
         _move = null;
     }
 

@@ -132,7 +132,7 @@ public sealed class SeveralClientsTests : IDisposable
     // Returns false if the servers now differ in a known way.
     private bool Run(int client, params Call[][] steps)
     {
-        // As in Redis, these make a move fail, which would then never end.
+        // These make a move fail, and the wait for it would never end.
         IEnumerable<Call> calls = steps.SelectMany(step => step).SelectMany(call => call.Inner.Append(call));
         if (calls.Any(call => call.Is("FLUSHALL", "FLUSHDB", "SWAPDB"))) _ours.AwaitMove();
         List<string>[] expected = _real.Run(client, steps), actual = _ours.Run(client, steps);
