@@ -120,6 +120,15 @@ public sealed class RunTestsTests : IDisposable
         Assert.EndsWith("\n8 passed, 1 failed, 0 skipped\n", outcome.Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_long_message_of_a_failure_is_shown_with_its_end_and_its_place() => Assert.Matches(
+        @"\nScene \[FAIL\]\nstep 1\n(?s:.*)\.\.\.\n(?s:.*)step 500\nPage.cs\nScene.cs\nOther \[FAIL\]\nshort\n8 passed, 2 failed",
+        Play("""
+            { echo 'Scene [FAIL]'; seq -f 'step %g' 500; printf '%s\n' 'Stack Trace:' Page.cs Scene.cs Runtime.cs; } >Host.says
+            printf '%s\n' 'Other [FAIL]' short '  Finished:' 'Total: 2, Errors: 0, Failed: 2, Skipped: 0, Not Run: 0' >>Host.says
+            run
+            """).Output);
+
     [Theory]
     [InlineData(":", 0, "10 passed, 0 failed")]
     [InlineData("touch format.fails", 1, "10 passed, 1 failed")]
