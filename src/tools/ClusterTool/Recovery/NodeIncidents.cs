@@ -66,7 +66,8 @@ internal sealed class NodeIncidents(Survey survey)
         List<Order> orders = hasJoined ? [] : [new Order(primary.Address, [spare, primary.Address]) { Kind = OrderKind.Add }];
         if (old is not null) orders.Add(new Order(primary.Address, [old]) { Kind = OrderKind.Remove });
         if (orders.Count == 0) return null;
-        return new Incident(IncidentKind.Replacement, $"{spare} is to replace {(old is null ? "a lost node" : survey.Name(old))}.",
+        string replaced = old is null ? "a lost node" : survey.Name(old) == spare ? "the node that had its address" : survey.Name(old);
+        return new Incident(IncidentKind.Replacement, $"{spare} is to replace {replaced}.",
         [
             new WayOut($"{string.Join(". ", orders)}.", "Nothing is lost: the new node copies the data of its primary.")
             {

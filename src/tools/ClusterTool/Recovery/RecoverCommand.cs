@@ -58,7 +58,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private bool Look()
     {
         _poll = ClusterPoll.Take(_first, request.Credentials);
-        _plan = RecoveryPlan.Of(_poll.Replies, log.Commands, request.From, _spare, _poll.Busy);
+        _plan = RecoveryPlan.Of(_poll.Replies, log.Commands, request.From, _spare, _poll.Busy, earlier: _plan);
         return _poll.Fault is null;
     }
 
@@ -114,34 +114,33 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private int? TakeWay()
     {
         RecoveryPlan confirmed = _plan;
-        var plan = new Plan([.. confirmed.Orders.Select(order => new PlanStep("send", order.ToString(), () => Send(order))
-        {
-            Facts = [("node", order.Address), ("command", string.Join(' ', order.Arguments))],
-        })]);
-        if (request.DryRun) return new PlanRun(request, log).Run(plan);
+        if (request.DryRun) return new PlanRun(request, log).Run(Steps());
         string stopped = confirmed.MustBeStopped.Count == 0 ? ""
             : $"Make sure that these nodes do not run, or a shard gets two primaries: {string.Join(", ", confirmed.MustBeStopped)}.\n";
         if (request.Yes) log.Part(stopped);
         else if (!Question.IsAccepted(log, $"{stopped}{(stopped.Length > 0 ? "Are they stopped, and shall" : "Shall")} this command go on? "
             + "(type 'yes' to accept): ")) return Fail("Nothing was changed.");
 
-        // A node may have come back, with more data, while the operator was thinking.
-        if (!Look() || Signature(_plan) != Signature(confirmed) || Obstacle() is not null)
+        // While the operator was thinking, a node may have come back with more data, or the nodes may have done a step by themselves.
+        if (!Look() || !_plan.IsCoveredBy(confirmed) || Obstacle() is not null)
         {
             log.Step(">>> The cluster has changed meanwhile, so nothing was sent.");
             return null;
         }
 
-        if (new PlanRun(request, log).Run(plan with { IsShown = true }) != 0) return 1;
-        if (confirmed.Incidents.Any(static incident => incident is { Kind: IncidentKind.Replacement, Orders.Count: > 0 })) _spare = null;
-        _afterwards.AddRange(confirmed.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static i => i.Afterwards));
+        if (new PlanRun(request, log).Run(Steps() with { IsShown = true }) != 0) return 1;
+        if (_plan.Incidents.Any(static incident => incident is { Kind: IncidentKind.Replacement, Orders.Count: > 0 })) _spare = null;
+        _afterwards.AddRange(_plan.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static i => i.Afterwards));
         log.Step(">>> Waiting for the nodes...");
-        int refused = confirmed.Incidents.Count(static incident => incident is { Refusal: not null, Kind: not IncidentKind.LostShard });
+        int refused = _plan.Incidents.Count(static incident => incident is { Refusal: not null, Kind: not IncidentKind.LostShard });
         Polling.Until(() => !Look() || HasTakenEffect(refused), PatienceMs);
         return null;
     }
 
-    private static string Signature(RecoveryPlan plan) => $"{string.Join('\n', plan.Orders)}\n{string.Join(' ', plan.MustBeStopped)}";
+    private Plan Steps() => new([.. _plan.Orders.Select(order => new PlanStep("send", order.ToString(), () => Send(order))
+    {
+        Facts = [("node", order.Address), ("command", string.Join(' ', order.Arguments))],
+    })]);
 
     private bool HasTakenEffect(int refusedBefore)
     {

@@ -24,17 +24,24 @@ public sealed class RecoveryPlan
     public IReadOnlyList<string> MustBeStopped =>
         [.. Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static incident => incident.MustBeStopped).Distinct()];
 
+    private Dictionary<string, string> Names { get; init; } = [];
+
+    /// <summary>Whether this plan has orders, and the operator's confirmation of another plan also holds for them.</summary>
+    public bool IsCoveredBy(RecoveryPlan confirmed) => Orders.Count > 0 && MustBeStopped.SequenceEqual(confirmed.MustBeStopped)
+        && !Orders.Select(static order => $"{order}").Except(confirmed.Orders.Select(static order => $"{order}")).Any();
+
     /// <summary>Decides.</summary>
     /// <param name="replies">The replies of every node that responds.</param>
     /// <param name="commands">Writes the commands that the operator is to type; null for the plain form.</param>
     /// <param name="chosen">The address of the member that the operator wants to go on with; null for the best.</param>
     /// <param name="spare">The address of an empty node that is to replace an absent one; null if there is none.</param>
     /// <param name="busy">The addresses of the nodes that have replied BUSY.</param>
+    /// <param name="earlier">The previous plan of the same run, whose names for the nodes stay; null if there is none.</param>
     public static RecoveryPlan Of(
         IEnumerable<NodeReplies> replies, CommandText? commands = null, string? chosen = null, string? spare = null,
-        IEnumerable<string>? busy = null)
+        IEnumerable<string>? busy = null, RecoveryPlan? earlier = null)
     {
-        var survey = new Survey(replies, commands ?? CommandText.Plain) { Busy = [.. busy ?? []] };
+        var survey = new Survey(replies, commands ?? CommandText.Plain) { Busy = [.. busy ?? []], EarlierNames = earlier?.Names ?? [] };
         if (survey.Nodes.Count == 0) return new RecoveryPlan([]);
         var slots = new SlotIncidents(survey);
         var nodes = new NodeIncidents(survey);
@@ -58,6 +65,6 @@ public sealed class RecoveryPlan
         found.AddRange(nodes.KeptFiles());
         found.AddRange(survey.Nodes.SelectMany(node =>
             node.OldRecords.Select(record => OpenTransactions.IncidentOf(node.Address, record, survey.Commands))));
-        return new RecoveryPlan(found) { Notes = [.. survey.Nameless()] };
+        return new RecoveryPlan(found) { Notes = [.. survey.Nameless()], Names = survey.AllNames() };
     }
 }

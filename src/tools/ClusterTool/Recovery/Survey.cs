@@ -26,6 +26,9 @@ internal sealed class Survey
     /// <summary>The addresses of the absent nodes that run a long script.</summary>
     public IReadOnlyList<string> Busy { get; init; } = [];
 
+    /// <summary>The names of nodes in an earlier survey, by id. A node keeps its name when the others drop its address.</summary>
+    public IReadOnlyDictionary<string, string> EarlierNames { get; init; } = new Dictionary<string, string>();
+
     public IReadOnlyList<Respondent> Nodes { get; }
 
     /// <summary>The ids of the nodes that somebody knows, and that do not respond.</summary>
@@ -37,7 +40,11 @@ internal sealed class Survey
     public bool Responds(string id) => _byId.ContainsKey(id);
 
     public string Name(string id) => _byId.GetValueOrDefault(id)?.Address
-        ?? _absent[id].Where(static view => view.Port > 0).Select(static view => $"{view.Host}:{view.Port}").FirstOrDefault() ?? id;
+        ?? _absent[id].Where(static view => view.Port > 0).Select(static view => $"{view.Host}:{view.Port}").FirstOrDefault()
+        ?? EarlierNames.GetValueOrDefault(id, id);
+
+    /// <summary>The names of all nodes, by id.</summary>
+    public Dictionary<string, string> AllNames() => _byId.Keys.Concat(Absent).ToDictionary(static id => id, Name);
 
     /// <summary>Whether another node has been found at the address of an absent one.</summary>
     public bool HasLostAddress(string id) => _absent[id].Any(static view => view.Has("noaddr"));

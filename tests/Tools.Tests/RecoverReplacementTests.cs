@@ -1,0 +1,72 @@
+using System;
+using System.Linq;
+using Xunit;
+using static Hexad.Tools.Tests.ScriptedCluster;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>
+/// <c>recover --to</c> names an empty node at the address of a lost replica. By itself, that node joins a single shard, and the primary
+/// drops the address of the lost one. Each can happen while the operator reads the question.
+/// </summary>
+public sealed class RecoverReplacementTests : IDisposable
+{
+    private static readonly string Lost = new('c', 40), OtherLost = new('d', 40);
+    private readonly ScriptedNode _primary = new('a', "0-16383"), _spare = new('b', "");
+    private readonly ScriptedCluster _cluster;
+
+    public RecoverReplacementTests() => _cluster = new ScriptedCluster(_primary, _spare);
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public void One_confirmation_is_enough_when_the_nodes_go_ahead_by_themselves(bool joins, bool dropsAddress)
+    {
+        (int code, string output) = Recover(() => Describe(joins, Replica(Lost, dropsAddress ? null : _spare.Address)));
+        Assert.True(code == 0, output);
+        Assert.Contains($"CLUSTER FORGET {Lost}", _primary.Server.Asked);
+        Assert.Equal(!joins, _spare.Server.Asked.Contains($"CLUSTER REPLICATE {_primary.Id}"));
+        Assert.DoesNotContain("two primaries", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_confirmation_does_not_count_for_the_removal_of_another_node()
+    {
+        (int code, string output) = Recover(() => Describe(hasJoined: true, Replica(OtherLost, _spare.Address)));
+        Assert.True(code == 1 && output.Contains("has changed meanwhile", StringComparison.Ordinal), output);
+        Assert.Empty(_primary.Changes);
+    }
+
+    /// <summary>Answers yes once. The cluster changes before the tool asks the nodes for the second time.</summary>
+    private (int Code, string Output) Recover(Action change)
+    {
+        int polls = 0;
+        Describe(hasJoined: false, Replica(Lost, _spare.Address));
+        _primary.OnCommand = command =>
+        {
+            if (command == "CLUSTER NODES" && ++polls == 2) change();
+            if (command.StartsWith("CLUSTER FORGET", StringComparison.Ordinal)) Describe(hasJoined: true, "");
+        };
+        _spare.OnCommand = command =>
+        {
+            if (command.StartsWith("CLUSTER MEET", StringComparison.Ordinal)) Describe(hasJoined: true, Replica(Lost, null));
+        };
+        return RunWithAnswer("yes", "recover", "--patience", "0", "--to", _spare.Address, _primary.Address);
+    }
+
+    private string Replica(string id, string? address) =>
+        $"{id} {address ?? ":0"}@0 slave,fail{(address is null ? ",noaddr" : "")} {_primary.Id} 0 0 1 disconnected\n";
+
+    private void Describe(bool hasJoined, string lost)
+    {
+        string Primary(string myself) => $"{_primary.Id} {_primary.Address}@1 {myself}master - 0 0 1 connected 0-16383\n";
+        string Spare(string myself) =>
+            $"{_spare.Id} {_spare.Address}@1 {myself}{(hasJoined ? $"slave {_primary.Id}" : "master -")} 0 0 1 connected\n";
+        _primary.Replies["CLUSTER NODES"] = Bulk(Primary("myself,") + (hasJoined ? Spare("") : "") + lost);
+        _spare.Replies["CLUSTER NODES"] = Bulk(Spare("myself,") + (hasJoined ? Primary("") : ""));
+        _spare.Replies["CLUSTER INFO"] = Bulk($"cluster_known_nodes:{(hasJoined ? 2 : 1)}\r\n");
+    }
+}
