@@ -81,6 +81,24 @@ public sealed class AofLeftoverTests
         Assert.Contains(node.HeldLocks.Keys, static path => path.StartsWith("/b/appendonlydir/", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("CONFIG SET maxmemory 0")]
+    [InlineData("SAVE")]
+    public void A_directory_stays_locked_while_its_manifest_is_read(string meanwhile)
+    {
+        NetHost node = _family.Add(6379);
+        _family.Net.Run(100);
+        node.OnFileWork = work => node.Hanging = work.Verb == FileVerb.List && work.Worker == Worker.Log ? FileVerb.Read : node.Hanging;
+        _family.Run(node, "BGREWRITEAOF");
+        _family.Net.Run(50);
+        node.OnFileWork = null;
+        Assert.Equal("+OK\r\n", _family.Run(node, meanwhile));
+        node.EndHanging();
+        _family.Net.Run(100);
+        Assert.Contains(node.Disk.Keys, static path => path.EndsWith(".1.base.rdb", StringComparison.Ordinal));
+        Assert.Contains(node.HeldLocks.Keys, static path => path.EndsWith(".manifest.lock", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void The_log_names_an_old_file_that_cannot_be_deleted()
     {

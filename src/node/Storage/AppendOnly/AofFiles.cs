@@ -33,6 +33,7 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
 
     private const int FirstReservedBytes = 64 << 10;
     private int _manifestsInProgress;
+    private int _takesInProgress;
     private bool _hasFailed;
     private (AofFile File, string Folder)? _unlisted;
     private (AofManifest? Manifest, string Directory, string? Path) _last;
@@ -51,6 +52,9 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
 
     /// <summary>Whether the folder is this node's.</summary>
     public bool IsTaken { get; private set; }
+
+    /// <summary>Whether the folder is this node's, or is being taken.</summary>
+    public bool NeedsLock => IsTaken || _takesInProgress > 0;
 
     /// <summary>The directory.</summary>
     public string Folder => node.InFolder(node.Options.AppendDirName);
@@ -102,22 +106,30 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
     public void Take(Action<string?> then)
     {
         string folder = Folder;
+        _takesInProgress++;
         Lock(fault =>
         {
             if (fault is null) ListAndReadManifest(Taken);
-            else then(fault);
+            else Report(fault);
         });
+
+        void Report(string? fault)
+        {
+            _takesInProgress--;
+            then(fault);
+        }
 
         void Taken(string[] names, FileWork file)
         {
-            if (folder != Folder) Take(then);
-            else if (file.Fault is not (FileFault.None or FileFault.NotFound)) then($"Can't read {ManifestPath}: {file.Error}");
+            if (folder != Folder) Take(Report);
+            else if (file.Fault is not (FileFault.None or FileFault.NotFound)) Report($"Can't read {ManifestPath}: {file.Error}");
             else
             {
+                // No node could start from a damaged manifest, and the next base replaces the files of a whole one, too.
                 Manifest = AofManifest.Parse(TextFile.Read(file.Result), out _, out _) ?? AofManifest.Empty;
                 DeleteUnlistedMarks(names);
                 (_hasFailed, IsTaken) = (false, true);
-                then(null);
+                Report(null);
             }
         }
     }

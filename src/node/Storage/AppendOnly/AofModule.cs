@@ -95,9 +95,6 @@ public sealed class AofModule : IModule
     /// <summary>The number of rewrites that have succeeded, and of those that have failed since the last of them.</summary>
     public (long Done, long Failed) RewriteCounts => (_rewrites, _failures);
 
-    /// <summary>Whether the folder is this node's.</summary>
-    public bool UsesFolder => _files.IsTaken;
-
     /// <summary>Whether a rewrite is in progress, or begins as soon as its folder and its first file are there.</summary>
     public bool IsRewriting => _rewrite is not null || _preparation is not null;
 

@@ -79,7 +79,7 @@ public sealed class OwnedFiles(NodeState node, StorageModule storage)
         foreach ((string path, Worker lane) in new Dictionary<string, Worker>(_held))
         {
             if (path == Dump || path == ClusterConfig || path == inUse) continue;
-            if (storage.Aof.UsesFolder && path == storage.Aof.ManifestPath) continue;
+            if (storage.Aof.Files.NeedsLock && path == storage.Aof.ManifestPath) continue;
             _held.Remove(path);
             node.Host.Submit(new FileWork { Worker = lane, Verb = FileVerb.Unlock, Path = LockOf(path) });
         }
