@@ -203,9 +203,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     {
         if (!IsJoined || !storage.Persistence.IsReady) return false;
         node.Host.Log(LogLevel.Warning, $"This member of a durable shard is out of sync until it has copied all data: {why}");
-        TermMarker marker = replication.History.Marker;
-        replication.History.Renew(node.SeededRandom);
-        replication.History.Marker = marker;
+        replication.History.RenewKeepingMarker(node.SeededRandom);
         replication.Primary.DropAll();
         replication.Replica.Reconnect();
         BeginLife();

@@ -164,9 +164,7 @@ internal sealed class StreamSession(
     private void LeaveHistoryIfChanged(long changesBefore)
     {
         if (serving.Services.Changes == changesBefore) return;
-        TermMarker marker = replication.History.Marker;
-        replication.History.Renew(node.SeededRandom);
-        replication.History.Marker = marker;
+        replication.History.RenewKeepingMarker(node.SeededRandom);
         replication.Member.AppliedInPart();
     }
 }

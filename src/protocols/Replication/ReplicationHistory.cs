@@ -48,6 +48,14 @@ public sealed class ReplicationHistory
         Forget();
     }
 
+    /// <summary>The same, but the term of the data stays known, so that a recovery can compare members.</summary>
+    public void RenewKeepingMarker(SeededRandom random)
+    {
+        TermMarker marker = Marker;
+        Renew(random);
+        Marker = marker;
+    }
+
     /// <summary>Starts a new history that continues the current one: for a replica that becomes a primary.</summary>
     public void Branch(SeededRandom random)
     {
