@@ -90,7 +90,7 @@ public sealed class FaultySystemTests : IDisposable
         foreach (string fault in (string[])["files", "folders"])
         {
             SetFault(fault, true);
-            Assert.NotEqual("OK", server.Ask("SAVE"));
+            Assert.True(server.Call("SAVE").IsError);
             SetFault(fault, false);
             Assert.Equal("OK", server.Ask("SAVE"));
         }

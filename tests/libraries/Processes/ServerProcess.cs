@@ -14,10 +14,12 @@ namespace Hexad.Processes;
 /// </summary>
 public sealed class ServerProcess : IDisposable
 {
-    private static readonly ConnectOptions Hasty = new() { ConnectTimeoutMs = 300, ReplyTimeoutMs = 300 };
+    // On a busy machine any reply can be late, and a test must not fail by that. Only a frozen server is not waited for.
+    private const int ReplyTimeoutMs = 10_000, FrozenTimeoutMs = 300;
     private readonly string[] _command;
     private Process? _process;
     private bool _ownsFolder;
+    private volatile bool _isFrozen;
 
     /// <summary>A server that is not running yet.</summary>
     /// <param name="command">The program and all its arguments.</param>
@@ -91,6 +93,7 @@ public sealed class ServerProcess : IDisposable
     {
         if (Runs) throw new InvalidOperationException($"{Endpoint} runs already");
         _process?.Dispose();
+        _isFrozen = false;
         _process = Shell.Start(_command[0], _command.Skip(1));
         _process.StandardInput.Close();
         _process.OutputDataReceived += static (_, _) => { };
@@ -119,7 +122,9 @@ public sealed class ServerProcess : IDisposable
     /// <exception cref="ConnectionException">There was no reply.</exception>
     public Reply Call(params string[] words)
     {
-        using Connection connection = Connection.Open(Endpoint, Hasty);
+        int timeoutMs = _isFrozen ? FrozenTimeoutMs : ReplyTimeoutMs;
+        using Connection connection =
+            Connection.Open(Endpoint, new ConnectOptions { ConnectTimeoutMs = timeoutMs, ReplyTimeoutMs = timeoutMs });
         return connection.Call(words);
     }
 
@@ -144,10 +149,18 @@ public sealed class ServerProcess : IDisposable
     }
 
     /// <summary>Stops it where it stands, as a machine that hangs.</summary>
-    public void Freeze() => Signal("STOP");
+    public void Freeze()
+    {
+        _isFrozen = true;
+        Signal("STOP");
+    }
 
     /// <summary>Lets it go on after <see cref="Freeze"/>.</summary>
-    public void Thaw() => Signal("CONT");
+    public void Thaw()
+    {
+        Signal("CONT");
+        _isFrozen = false;
+    }
 
     /// <summary>Asks it to read changed files again.</summary>
     public void Reload() => Signal("HUP");
