@@ -1,7 +1,7 @@
 // Graceful shutdown, for SHUTDOWN, SIGTERM and SIGINT:
 //
 //   wait for a replica that synchronizes ─▶ hand over (cluster) ─▶ wait for replicas to catch up
-//       ─▶ after a signal, wait for the first base of the log ─▶ save the data, and the backlog for replicas that are behind ─▶ exit 0
+//       ─▶ wait for the first base of the log ─▶ save the data, and the backlog for replicas that are behind ─▶ exit 0
 //
 // The primary of a durable shard takes the first two steps as one: it waits until an in-sync replica has taken over.
 // All waits together end after shutdown-timeout. Writes go on while a replica synchronizes, and are paused while replicas catch up.
@@ -203,8 +203,9 @@ public sealed class Shutdown(
 
     private void SaveAndEnd(bool hasWaited)
     {
-        // A client gets an error and can ask again. Whoever has sent a signal would only wait, and then kill the node.
-        if (storage.Aof.LacksBase && _waiting.Count == 0 && (_ways & (ShutdownModes.Now | ShutdownModes.Force)) == 0 && LeftMs > 0)
+        // After CONFIG SET appendonly yes, a client gets an error, as from Redis. Other bases it cannot foresee; a signal has no reply.
+        bool waitsForBase = _waiting.Count == 0 ? storage.Aof.LacksBase : storage.Aof.IsWritingOwnBase;
+        if (waitsForBase && (_ways & (ShutdownModes.Now | ShutdownModes.Force)) == 0 && LeftMs > 0)
         {
             _phase = Phase.WaitingForBase;
             node.Host.Log(LogLevel.Notice, "Waiting for the initial AOF before shutting down.");

@@ -80,6 +80,29 @@ public sealed class ShutdownTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_shutdown_waits_for_the_first_base_of_a_start_or_of_a_full_copy(bool isCopy)
+    {
+        NetHost primary = _family.Add(25022), node = _family.Add(25021);
+        NetHost source = isCopy ? primary : node;
+        for (int i = 0; i < 30; i++) _family.Run(source, $"SET key:{i} 1");
+        _family.Run(source, "SAVE");
+        node.Kill();
+        node.Change = static options => (options.AppendOnly, options.RdbKeySaveDelayUs) = (true, 100_000);
+        node.Boot();
+        _family.Net.Run(300);
+        if (isCopy) _family.Follow(node, primary);
+        Assert.Contains("aof_rewrite_in_progress:1", node.Connect().Run("INFO persistence"), StringComparison.Ordinal);
+        node.Connect().Run("SHUTDOWN NOSAVE");
+        Assert.NotEqual(-1, _family.Net.RunUntil(() => !node.IsUp, 8_000));
+        node.Disk.Remove("dump.rdb");
+        node.Boot();
+        _family.Net.Run(300);
+        Assert.Equal(":30\r\n", node.Connect().Run("DBSIZE"));
+    }
+
+    [Theory]
     [InlineData(10, true)]
     [InlineData(1, false)]
     public void A_signal_waits_for_the_append_only_file_within_the_timeout(int timeoutSeconds, bool ends)

@@ -37,6 +37,7 @@ public sealed class AofModule : IModule
     private MonotonicMs _rewriteStartedAt;
     private bool _isOn;
     private bool _isScheduled;
+    private bool _isSwitchingOn;
     private bool _hasForeignBase;
     private bool _needsRdb;
     private bool _isFinished;
@@ -102,6 +103,9 @@ public sealed class AofModule : IModule
     /// Whether the first base of the current data is not on disk yet: a node that ends now would start with older data, or none.
     /// </summary>
     public bool LacksBase => _isOn && !LeadsHere;
+
+    /// <summary>Whether that base is due to a start or a full copy, not to CONFIG SET, and no attempt to write it has failed.</summary>
+    public bool IsWritingOwnBase => LacksBase && !_isSwitchingOn && _failures == 0;
 
     /// <summary>Whether the files on disk lead up to the end of what has been synced. Not so before the first base is complete.</summary>
     public bool IsComplete => LeadsHere && _files.IsSaved;
@@ -210,7 +214,7 @@ public sealed class AofModule : IModule
         if (_storage.Persistence.IsReady && Options.AppendOnly != _isOn)
         {
             _isOn = Options.AppendOnly;
-            _isScheduled = _isOn;
+            _isScheduled = _isSwitchingOn = _isOn;
             if (!_isOn) Stop();
         }
 
@@ -491,7 +495,7 @@ public sealed class AofModule : IModule
             _bytesAfterRewrite = CurrentBytes;
             _failures = 0;
             _rewrites++;
-            _hasForeignBase = false;
+            _hasForeignBase = _isSwitchingOn = false;
             IsOnlyCopy &= !_isBaseOfEmptiedMemory;
             if (_acceptsFailedCommands) GoOnWithoutFailedCommands();
             _node.Host.Log(LogLevel.Notice, "Background AOF rewrite finished successfully");
