@@ -139,6 +139,8 @@ public sealed class VersionTests
 
     private static void AssertSame(Server primary, Server replica, string commands = "")
     {
+        // For a write from before its first replica, Redis's WAIT counts one that is still loading.
+        replica.Await("master_link_status", "up");
         // A write, so that WAIT has something to wait for.
         primary.Call("INCR", "comparisons");
         Patience.Until(() => primary.Call("WAIT", "1", "200") == "1", "the replica has every write", 20_000,
