@@ -22,7 +22,16 @@ internal sealed class Server : IDisposable
         _arguments = arguments;
         _process = ServerProcess.At(program, Directory.CreateTempSubdirectory("hexad-compat-").FullName, "127.0.0.1", FreePorts.Take(),
             arguments);
-        _process.Start();
+        try
+        {
+            _process.Start();
+            _process.AwaitAnswer();
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
     }
 
     /// <summary>Where it listens.</summary>
