@@ -36,6 +36,7 @@ public sealed unsafe class BucketTables<TKeys> where TKeys : IBlockKeys
     internal const int AtOnceBits = 6;
     private const int MiddleJitter = 8;
     private const int MaxReservedBits = 20;
+    private const int FreeAhead = 4;
 
     private readonly SlabAllocator _memory;
     private readonly KeyHasher _hasher;
@@ -280,6 +281,9 @@ public sealed unsafe class BucketTables<TKeys> where TKeys : IBlockKeys
         {
             if (budget.IsSpent) return false;
             int units = 1;
+            // The size of a block stands in it, so freeing reads each.
+            if (state == null && position + FreeAhead < 1L << smallBits)
+                Bucket.PrefetchBlocks(BucketAt(header->Buckets, smallBits, (ulong)position + FreeAhead));
             if (state == null || position < state->Index)
                 units += DrainLike(header->Buckets, header->Bits, smallBits, position, ref visitor);
             else units += DrainLike(state->OldBuckets, state->OldBits, smallBits, position, ref visitor);

@@ -90,7 +90,20 @@ public sealed unsafe class MemberTables : ICollection, IUnorderedNodes
         fetch.Run();
     }
 
+    /// <summary>The same for up to that many members of one collection, by their <see cref="HashOf"/>.</summary>
+    public void Fetch(nint root, ReadOnlySpan<ulong> hashes)
+    {
+        var fetch = default(BlockFetch);
+        foreach (ulong hash in hashes) _tables.Include(ref fetch, TableOf(root), hash);
+        fetch.Run();
+    }
+
+    /// <summary>The hash of a name, which is the same in all collections.</summary>
+    public ulong HashOf(ReadOnlySpan<byte> name) => _tables.HashOf(name);
+
     public bool Contains(nint root, ReadOnlySpan<byte> name) => Find(root, name).Found;
+
+    public bool Contains(nint root, ReadOnlySpan<byte> name, ulong hash) => _tables.Find(TableOf(root), hash, name) != 0;
 
     /// <summary>Adds a member to a set. Returns false if the set already has it.</summary>
     public bool Add(nint root, ReadOnlySpan<byte> member)

@@ -40,9 +40,8 @@ internal static class SetAlgebra
         SortBySize(ref call, sets, descending: false);
         call.Reply.BeginCounted();
         long count = 0;
-        foreach (ListpackElement member in SetView.Of(call, sets[0]))
+        foreach (ListpackElement member in SetFilter.InAll(call, sets))
         {
-            if (!IsInAll(ref call, sets[1..], member)) continue;
             call.Reply.Bulk(member);
             count++;
         }
@@ -65,10 +64,8 @@ internal static class SetAlgebra
         if (missing == 0)
         {
             SortBySize(ref call, sets, descending: false);
-            foreach (ListpackElement member in SetView.Of(call, sets[0]))
-            {
-                if (IsInAll(ref call, sets[1..], member) && ++count == limit) break;
-            }
+            foreach (ListpackElement _ in SetFilter.InAll(call, sets))
+                if (++count == limit) break;
         }
 
         call.Reply.Integer(count);
@@ -166,20 +163,6 @@ internal static class SetAlgebra
 
     private static long SizeOf(ref CommandContext call, EntryRef set) => set.Found ? SetView.Of(call, set).Count : 0;
 
-    private static bool IsInAll(ref CommandContext call, scoped ReadOnlySpan<EntryRef> sets, scoped ListpackElement member)
-    {
-        foreach (EntryRef set in sets)
-            if (!SetView.Of(call, set).Contains(member)) return false;
-        return true;
-    }
-
-    private static bool IsInAny(ref CommandContext call, scoped ReadOnlySpan<EntryRef> sets, scoped ListpackElement member)
-    {
-        foreach (EntryRef set in sets)
-            if (set.Found && SetView.Of(call, set).Contains(member)) return true;
-        return false;
-    }
-
     private static void Reply(ref CommandContext call, Operation operation)
     {
         Span<EntryRef> sets = call.Count <= MaxOnStack ? stackalloc EntryRef[call.Count - 1] : new EntryRef[call.Count - 1];
@@ -226,9 +209,8 @@ internal static class SetAlgebra
             ? SetEdit.Build(call, ObjectEncoding.IntegerSet)
             : SetEdit.Build(call, ObjectEncoding.Listpack);
         bool onlyIntegers = true;
-        foreach (ListpackElement member in SetView.Of(call, sets[0]))
+        foreach (ListpackElement member in SetFilter.InAll(call, sets))
         {
-            if (!IsInAll(ref call, sets[1..], member)) continue;
             onlyIntegers = onlyIntegers && member.TryInteger(out _);
             result.AddNew(member);
         }
@@ -251,8 +233,7 @@ internal static class SetAlgebra
         if (ofFirst / 2 <= ofAll)
         {
             SortBySize(ref call, sets[1..], descending: true);
-            foreach (ListpackElement member in SetView.Of(call, sets[0]))
-                if (!IsInAny(ref call, sets[1..], member)) result.AddNew(member);
+            foreach (ListpackElement member in SetFilter.InNone(call, sets)) result.AddNew(member);
             return;
         }
 
