@@ -70,7 +70,13 @@ public readonly unsafe struct Member : IBlockKeys
         : IsFar ? Unsafe.ReadUnaligned<long>(ExpiryAt + 4) : Unsafe.ReadUnaligned<long>(ExpiryAt + 2) >>> (64 - NearBits);
 
     /// <summary>The size of the block as it was requested.</summary>
-    internal nuint Bytes => IsBare ? (nuint)(LengthsAt + _block[1] - Bare) : SizeOf(_block[1], NameLength, ValueLength);
+    internal nuint Bytes
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => IsBare ? (nuint)(LengthsAt + _block[1] - Bare)
+            : _block[1] == FlagValue ? (nuint)(LengthsAt + 2 + _block[LengthsAt] + _block[LengthsAt + 1])
+            : SizeOf(_block[1], NameLength, ValueLength);
+    }
 
     internal byte Mark
     {
