@@ -90,7 +90,7 @@ public sealed class FaultySystemTests : IDisposable
         foreach (string fault in (string[])["files", "folders"])
         {
             SetFault(fault, true);
-            Assert.True(server.Call("SAVE").IsError);
+            Assert.StartsWith("ERR", server.Ask("SAVE"), StringComparison.Ordinal);
             SetFault(fault, false);
             Assert.Equal("OK", server.Ask("SAVE"));
         }
