@@ -89,6 +89,17 @@ public sealed class DurabilityToolTests : IDisposable
     }
 
     [Fact]
+    public void Switching_off_ends_when_the_replicas_have_left_their_shards_too()
+    {
+        int questions = 0;
+        Leads(_a);
+        Says(_replica, "mode:on", "state:in-sync");
+        _replica.OnCommand = _ => Says(_replica, Switches(_a).Length > 0 && ++questions >= 3 ? "mode:off" : "mode:on");
+        Assert.Equal(0, Run("durability", _a.Address, "off").Code);
+        Assert.Equal(3, questions);
+    }
+
+    [Fact]
     public void Another_server_is_not_added_to_a_durable_shard_and_is_named_if_it_is_there()
     {
         Leads(_a);

@@ -175,6 +175,23 @@ public sealed class RecoverTests : IDisposable
         AssertRefused("has changed meanwhile", Recover("yes"));
     }
 
+    [Fact]
+    public void The_command_ends_when_no_node_sends_clients_to_the_former_primary()
+    {
+        int polls = 0;
+        string Line(ScriptedNode node, ScriptedNode me, string rest) =>
+            $"{node.Id} {node.Address}@1 {(node == me ? "myself," : "")}{rest}\n";
+        string View(ScriptedNode me) => Bulk(Line(_b, me, "master - 0 0 2 connected 0-16383")
+            + Line(_c, me, $"slave {_b.Id} 0 0 2 connected") + Line(_dead, me, "master,fail - 0 0 1 disconnected"));
+        _b.OnCommand += command => _ = command == Takeover && _b.Replies.TryAdd("CLUSTER NODES", View(_b));
+        _c.OnCommand += command => _ = command == "CLUSTER NODES" && TakenOver().Length > 0 && ++polls == 3
+            && _c.Replies.TryAdd(command, View(_c));
+        _dead.Server.Dispose();
+        (int code, string output) = RunWithAnswer("yes", "recover", _b.Address);
+        Assert.True(code == 0, output);
+        Assert.Equal(3, polls);
+    }
+
     private void AssertRefused(string reason, (int Code, string Output) run)
     {
         Assert.True(run.Code == 1 && run.Output.Contains(reason, StringComparison.Ordinal), run.Output);

@@ -15,6 +15,7 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
 {
     private const int FewestNodes = 3;
     private const int RetryPauseMs = 100;
+    private const int ReplicasLeaveMs = 5_000;
 
     // A primary replies when its replicas have caught up, or after five times its cluster-durable-timeout.
     private const int ReplyTimeoutMs = 300_000;
@@ -47,6 +48,8 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
         if (map is null || (!isOn && !StandbyGuard.IsWritable(map, log)) || Steps(map, isOn) is not { } steps) return 1;
         int exitCode = new PlanRun(request, log).Run(new Plan(steps));
         if (exitCode != 0 || request.DryRun) return exitCode;
+        // Replicas learn of it a moment after their primaries. Until then, the next command would find durable shards.
+        if (!isOn) Polling.Until(() => !map.Nodes.Any(static node => node.IsReplica && DurableShards.Has(node)), ReplicasLeaveMs);
         if (isOn && ShardHealth.Of(map, log.Commands)?.Show(log) is null) return 1;
         log.Good(isOn ? "[OK] Durability is on: no acknowledged write is lost while one in-sync member of its shard keeps its data."
             : "[OK] Durability is off: a failover can lose acknowledged writes.");

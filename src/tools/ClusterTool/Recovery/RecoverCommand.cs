@@ -147,7 +147,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         if (_plan.Orders.Any(order => _sent.Contains(order.ToString()))) return false;
         if (refusedBefore > 0)
             return _plan.Incidents.Count(static i => i is { Refusal: not null, Kind: not IncidentKind.LostShard }) <= refusedBefore;
-        return !IsUnsettled && (_poll.Down.Count == 0 || _plan.Incidents.Any(static incident => incident.IsFault));
+        bool allServe = _poll.Down.Count == 0 && !_plan.HasStaleRoutes;
+        return !IsUnsettled && (allServe || _plan.Incidents.Any(static incident => incident.IsFault));
     }
 
     private bool Send(Order order)

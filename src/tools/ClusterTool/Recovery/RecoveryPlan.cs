@@ -24,6 +24,9 @@ public sealed class RecoveryPlan
     public IReadOnlyList<string> MustBeStopped =>
         [.. Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static incident => incident.MustBeStopped).Distinct()];
 
+    /// <summary>Whether a node has yet to learn that the slots of an absent one have a new owner.</summary>
+    public bool HasStaleRoutes { get; private init; }
+
     private Dictionary<string, string> Names { get; init; } = [];
 
     /// <summary>Whether this plan has orders, and the operator's confirmation of another plan also holds for them.</summary>
@@ -65,6 +68,11 @@ public sealed class RecoveryPlan
         found.AddRange(nodes.KeptFiles());
         found.AddRange(survey.Nodes.SelectMany(node =>
             node.OldRecords.Select(record => OpenTransactions.IncidentOf(node.Address, record, survey.Commands))));
-        return new RecoveryPlan(found) { Notes = [.. survey.Nameless()], Names = survey.AllNames() };
+        return new RecoveryPlan(found)
+        {
+            Notes = [.. survey.Nameless()],
+            Names = survey.AllNames(),
+            HasStaleRoutes = survey.HasStaleRoutes,
+        };
     }
 }

@@ -37,6 +37,10 @@ internal sealed class Survey
     /// <summary>The address that commands for the whole cluster name.</summary>
     public string Any => Nodes[0].Address;
 
+    /// <summary>Whether a node still sends clients to an absent one, for slots that a node which responds has taken.</summary>
+    public bool HasStaleRoutes => _absent.SelectMany(static views => views)
+        .Any(view => view.Slots.Count > 0 && Nodes.Any(node => node.Self.Slots.Overlaps(view.Slots.Bits)));
+
     public bool Responds(string id) => _byId.ContainsKey(id);
 
     public string Name(string id) => _byId.GetValueOrDefault(id)?.Address
