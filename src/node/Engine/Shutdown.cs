@@ -74,6 +74,13 @@ public sealed class Shutdown(
         }
 
         _signalDeadline = null;
+        if (_phase == Phase.WaitingForBase && (ways & ShutdownModes.Force) != 0)
+        {
+            _ways = ways;
+            WaitForReplicas();
+            return;
+        }
+
         if (IsInProgress) return;
         _ways = ways;
         _attempt++;

@@ -102,6 +102,22 @@ public sealed class ShutdownTests
         Assert.Equal(":30\r\n", node.Connect().Run("DBSIZE"));
     }
 
+    [Fact]
+    public void A_forced_shutdown_does_not_wait_behind_one_that_waits_for_the_first_base()
+    {
+        NetHost node = _family.Add(25021);
+        for (int i = 0; i < 30; i++) _family.Run(node, $"SET key:{i} 1");
+        _family.Run(node, "SAVE");
+        node.Change = static options => (options.AppendOnly, options.RdbKeySaveDelayUs) = (true, 1_000_000);
+        _family.Reboot(node, orderly: false);
+        _family.Net.Run(300);
+        node.Connect().Run("SHUTDOWN NOSAVE");
+        _family.Net.Run(300);
+        Assert.Null(node.ExitCode);
+        node.Connect().Run("SHUTDOWN NOSAVE FORCE");
+        Assert.NotEqual(-1, _family.Net.RunUntil(() => node.ExitCode is not null, 1_000));
+    }
+
     [Theory]
     [InlineData(10, true)]
     [InlineData(1, false)]
