@@ -52,7 +52,7 @@ public sealed partial class NodeOptions
     public partial bool LazyServerDelete { get; set; }
 
     [Option("lazyfree-lazy-user-del", false, Live = true,
-        Help = "Whether DEL frees memory asynchronously, as UNLINK does.")]
+        Help = "Whether DEL frees memory asynchronously, as UNLINK does. A very large collection is freed that way in any case.")]
     public partial bool LazyUserDelete { get; set; }
 
     [Option("lazyfree-lazy-user-flush", false, Live = true,

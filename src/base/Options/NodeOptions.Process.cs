@@ -102,7 +102,8 @@ public sealed partial class NodeOptions
     public partial bool DynamicHz { get; set; }
 
     [Option("shutdown-timeout", 10, Live = true,
-        Help = "Maximum number of seconds that a shutdown waits for replicas to receive the latest writes. 0 means no waiting.")]
+        Help = "Maximum number of seconds that a shutdown waits for replicas to receive the latest writes, and for the first base of "
+            + "the append-only file. 0 means no waiting.")]
     public partial int ShutdownTimeoutSeconds { get; set; }
 
     [Option("shutdown-on-sigint", "default", Live = true,
