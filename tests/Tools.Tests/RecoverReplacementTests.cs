@@ -33,10 +33,41 @@ public sealed class RecoverReplacementTests : IDisposable
     }
 
     [Fact]
+    public void A_node_that_joins_by_itself_in_the_middle_of_add_node_counts_as_added()
+    {
+        (int code, string output) = Recover(() => _spare.OnCommand = command =>
+        {
+            if (command != "DBSIZE") return;
+            Describe(hasJoined: true, Replica(Lost, null));
+            _spare.Keys[1] = ["copied"];
+        });
+        Assert.True(code == 0 && output.Contains("has joined by itself", StringComparison.Ordinal), output);
+        Assert.Contains($"CLUSTER FORGET {Lost}", _primary.Server.Asked);
+    }
+
+    [Fact]
+    public void A_node_with_keys_of_its_own_is_not_added_and_nothing_is_removed()
+    {
+        _spare.Keys[1] = ["own"];
+        (int code, string output) = Recover(static () => { });
+        Assert.True(code == 1 && output.Contains("is not empty", StringComparison.Ordinal), output);
+        Assert.Empty(_primary.Changes);
+    }
+
+    [Fact]
     public void A_confirmation_does_not_count_for_the_removal_of_another_node()
     {
         (int code, string output) = Recover(() => Describe(hasJoined: true, Replica(OtherLost, _spare.Address)));
         Assert.True(code == 1 && output.Contains("has changed meanwhile", StringComparison.Ordinal), output);
+        Assert.Empty(_primary.Changes);
+    }
+
+    [Fact]
+    public void A_node_with_slots_replaces_no_other()
+    {
+        Describe(hasJoined: false, Replica(Lost, null));
+        (int code, string output) = RunWithAnswer("yes", "recover", "--patience", "0", "--to", _primary.Address, _primary.Address);
+        Assert.True(code == 1 && output.Contains($"{_primary.Address} has slots", StringComparison.Ordinal), output);
         Assert.Empty(_primary.Changes);
     }
 

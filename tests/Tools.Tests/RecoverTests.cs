@@ -151,6 +151,24 @@ public sealed class RecoverTests : IDisposable
     }
 
     [Fact]
+    public void A_returned_shard_is_not_removed_without_the_copy_that_the_operator_has_confirmed()
+    {
+        ScriptedNode owner = new('d', "0-16383"), full = new('e', ""), empty = new('f', "") { Primary = full };
+        using var cluster = new ScriptedCluster(owner, full, empty);
+        string returned = $"slots: slots_taken:0-100 in_sync:{full.Id} voters:{owner.Id},{full.Id},{empty.Id}";
+        Says(full, 100, $"{returned} data_state:known data_term:1 data_offset:9");
+        Says(empty, 0, $"{returned} data_state:empty");
+        int polls = 0;
+        owner.OnCommand = command =>
+        {
+            if (command == "CLUSTER NODES" && ++polls == 2) full.Server.Dispose();
+        };
+        string output = RunWithAnswer("yes", "recover", "--patience", "0", owner.Address).Output;
+        Assert.Matches($"(?s)Copy the missing keys from {full.Address}.*has changed meanwhile", output);
+        Assert.DoesNotContain(empty.Server.Asked, static command => command.StartsWith("SHUTDOWN", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_member_that_has_been_removed_is_not_to_be_started_again()
     {
         foreach (ScriptedNode node in (ScriptedNode[])[_b, _c])
@@ -175,8 +193,10 @@ public sealed class RecoverTests : IDisposable
         AssertRefused("has changed meanwhile", Recover("yes"));
     }
 
-    [Fact]
-    public void The_command_ends_when_no_node_sends_clients_to_the_former_primary()
+    [Theory]
+    [InlineData("60", 3)]
+    [InlineData("0", 1)]
+    public void The_command_waits_for_a_node_that_sends_clients_to_the_former_primary_or_names_it(string patience, int expectedPolls)
     {
         int polls = 0;
         string Line(ScriptedNode node, ScriptedNode me, string rest) =>
@@ -187,9 +207,9 @@ public sealed class RecoverTests : IDisposable
         _c.OnCommand += command => _ = command == "CLUSTER NODES" && TakenOver().Length > 0 && ++polls == 3
             && _c.Replies.TryAdd(command, View(_c));
         _dead.Server.Dispose();
-        (int code, string output) = RunWithAnswer("yes", "recover", _b.Address);
+        (int code, string output) = RunWithAnswer("yes", "recover", "--patience", patience, _b.Address);
         Assert.True(code == 0, output);
-        Assert.Equal(3, polls);
+        Assert.Equal((expectedPolls, expectedPolls < 3), (polls, output.Contains($"former owner: {_c.Address}", StringComparison.Ordinal)));
     }
 
     private void AssertRefused(string reason, (int Code, string Output) run)

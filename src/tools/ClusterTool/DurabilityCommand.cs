@@ -48,8 +48,7 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
         if (map is null || (!isOn && !StandbyGuard.IsWritable(map, log)) || Steps(map, isOn) is not { } steps) return 1;
         int exitCode = new PlanRun(request, log).Run(new Plan(steps));
         if (exitCode != 0 || request.DryRun) return exitCode;
-        // Replicas learn of it a moment after their primaries. Until then, the next command would find durable shards.
-        if (!isOn) Polling.Until(() => !map.Nodes.Any(static node => node.IsReplica && DurableShards.Has(node)), ReplicasLeaveMs);
+        if (!isOn) AwaitReplicas(map);
         if (isOn && ShardHealth.Of(map, log.Commands)?.Show(log) is null) return 1;
         log.Good(isOn ? "[OK] Durability is on: no acknowledged write is lost while one in-sync member of its shard keeps its data."
             : "[OK] Durability is off: a failover can lose acknowledged writes.");
@@ -80,6 +79,14 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
         }
 
         return true;
+    }
+
+    /// <summary>Replicas leave a durable shard a moment after their primary. Until then, the next command would still find it.</summary>
+    private void AwaitReplicas(ClusterMap map)
+    {
+        ClusterNode[] members = [.. map.Nodes.Where(static node => node.IsReplica)];
+        if (Polling.Until(() => (members = Array.FindAll(members, DurableShards.Has)).Length == 0, ReplicasLeaveMs)) return;
+        log.Warn($"[WARNING] These replicas have not heard of it yet: {string.Join(", ", members.Select(static node => node.Address))}.");
     }
 
     private List<PlanStep>? Steps(ClusterMap map, bool isOn)

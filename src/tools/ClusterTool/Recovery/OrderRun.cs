@@ -1,5 +1,6 @@
 using System;
 using System.Diagnostics;
+using System.Linq;
 using Hexad.Client;
 using Hexad.Core;
 
@@ -8,7 +9,7 @@ namespace Hexad.ClusterTool;
 /// <summary>Carries out the orders of <c>recover</c>. Each method returns false after an error, which is printed.</summary>
 internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patienceMs)
 {
-    private const int LeastTimeoutMs = 10_000;
+    private const int LeastTimeoutMs = 10_000, JoinMs = 10_000;
 
     public bool Run(Order order, Endpoint endpoint) => order.Kind switch
     {
@@ -19,13 +20,27 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
         {
             AreSlotsOfSource = true,
         }.Run(endpoint, order.Arguments[0]) == 0,
-        OrderKind.Add => Endpoint.TryParse(order.Arguments[0], out Endpoint added)
-            && new NodeCommands(For("add-node") with { Slave = true, MasterId = order.Arguments[1] }, log).Add(added, endpoint) == 0,
+        OrderKind.Add => Endpoint.TryParse(order.Arguments[0], out Endpoint added) && Add(added, endpoint, order.Arguments[1]),
         OrderKind.Remove => new NodeCommands(For("del-node"), log).Remove(endpoint, order.Arguments[0]) == 0,
         _ => throw new UnreachableException(),
     };
 
     private ClusterRequest For(string command) => request with { Command = command, Yes = true, Replace = false, From = null, To = null };
+
+    private bool Add(Endpoint added, Endpoint existing, string primary)
+    {
+        if (new NodeCommands(For("add-node") with { Slave = true, MasterId = primary }, log).Add(added, existing) == 0) return true;
+        // At the address of a lost member, an empty node joins a single shard by itself. Halfway, add-node finds that it is not empty.
+        Respondent[] nodes = [];
+        Polling.Until(() => Poll() < 2 || HasJoined(), Math.Min(JoinMs, patienceMs));
+        if (HasJoined()) log.Step($">>> That does no harm: {nodes[0].Address} has joined by itself meanwhile.");
+        return HasJoined();
+
+        int Poll() => (nodes = [.. ClusterPoll.Take(added, request.Credentials).Replies.Select(Respondent.Of).OfType<Respondent>()]).Length;
+
+        bool HasJoined() =>
+            nodes.Any(node => node.Address == primary && nodes[0].Self.MasterId == node.Id && node.ViewOf(nodes[0].Id) is not null);
+    }
 
     private bool OnNode(Endpoint endpoint, Func<ClusterNode, bool> action)
     {

@@ -36,6 +36,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         if (!Look()) return Unreachable();
         if (request.From is { } chosen && !_poll.Replies.Exists(node => node.Address == chosen))
             return Fail($"{chosen} is none of the nodes that respond: {string.Join(", ", _poll.Replies.Select(static n => n.Address))}.");
+        if (_poll.Replies.Exists(node => node.Address == _spare && Respondent.Of(node) is { Self.Slots.Count: > 0 }))
+            return Fail($"{_spare} has slots, and {log.Option("to")} needs an empty node. Nothing was changed.");
         for (int round = 0; round < MaxRounds; round++)
         {
             if (_sent.Count == 0 && _plan.Orders.Count == 0 && IsUnsettled)
@@ -121,7 +123,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         else if (!Question.IsAccepted(log, $"{stopped}{(stopped.Length > 0 ? "Are they stopped, and shall" : "Shall")} this command go on? "
             + "(type 'yes' to accept): ")) return Fail("Nothing was changed.");
 
-        // While the operator was thinking, a node may have come back with more data, or the nodes may have done a step by themselves.
+        // While the operator was thinking, a node may have come back with more data, or the empty one may have joined.
         if (!Look() || !_plan.IsCoveredBy(confirmed) || Obstacle() is not null)
         {
             log.Step(">>> The cluster has changed meanwhile, so nothing was sent.");
@@ -147,7 +149,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         if (_plan.Orders.Any(order => _sent.Contains(order.ToString()))) return false;
         if (refusedBefore > 0)
             return _plan.Incidents.Count(static i => i is { Refusal: not null, Kind: not IncidentKind.LostShard }) <= refusedBefore;
-        bool allServe = _poll.Down.Count == 0 && !_plan.HasStaleRoutes;
+        bool allServe = _poll.Down.Count == 0 && _plan.WithStaleRoutes.Count == 0;
         return !IsUnsettled && (allServe || _plan.Incidents.Any(static incident => incident.IsFault));
     }
 
@@ -174,6 +176,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
                 + log.Commands.Tool($"doctor {_poll.Replies[0].Address}"));
         }
 
+        if (_plan.WithStaleRoutes.Count > 0)
+            log.Warn($"[WARNING] These nodes still send clients to a former owner: {string.Join(", ", _plan.WithStaleRoutes)}.");
         bool hasKept = _plan.Incidents.Any(static incident => incident.Kind is IncidentKind.KeptFile or IncidentKind.OpenTransaction);
         log.Good(_sent.Count > 0 ? "[OK] All shards serve again."
             : "[OK] All shards serve." + (hasKept ? "" : " There is nothing to recover."));

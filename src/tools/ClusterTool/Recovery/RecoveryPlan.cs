@@ -24,14 +24,22 @@ public sealed class RecoveryPlan
     public IReadOnlyList<string> MustBeStopped =>
         [.. Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static incident => incident.MustBeStopped).Distinct()];
 
-    /// <summary>Whether a node has yet to learn that the slots of an absent one have a new owner.</summary>
-    public bool HasStaleRoutes { get; private init; }
+    /// <summary>The addresses of the nodes that have yet to learn that the slots of an absent one have a new owner.</summary>
+    public IReadOnlyList<string> WithStaleRoutes { get; private init; } = [];
 
     private Dictionary<string, string> Names { get; init; } = [];
 
-    /// <summary>Whether this plan has orders, and the operator's confirmation of another plan also holds for them.</summary>
-    public bool IsCoveredBy(RecoveryPlan confirmed) => Orders.Count > 0 && MustBeStopped.SequenceEqual(confirmed.MustBeStopped)
-        && !Orders.Select(static order => $"{order}").Except(confirmed.Orders.Select(static order => $"{order}")).Any();
+    /// <summary>
+    /// Whether this plan has orders, and the operator's confirmation of another plan holds for them. They must be the same, except that an
+    /// empty node may have joined by itself. Another step that is missing may have become impossible, such as copying keys.
+    /// </summary>
+    public bool IsCoveredBy(RecoveryPlan confirmed)
+    {
+        bool adds = Orders.Any(static order => order.Kind == OrderKind.Add);
+        IEnumerable<Order> expected = confirmed.Orders.Where(order => adds || order.Kind != OrderKind.Add);
+        return Orders.Count > 0 && MustBeStopped.SequenceEqual(confirmed.MustBeStopped)
+            && string.Join('\n', Orders) == string.Join('\n', expected);
+    }
 
     /// <summary>Decides.</summary>
     /// <param name="replies">The replies of every node that responds.</param>
@@ -72,7 +80,7 @@ public sealed class RecoveryPlan
         {
             Notes = [.. survey.Nameless()],
             Names = survey.AllNames(),
-            HasStaleRoutes = survey.HasStaleRoutes,
+            WithStaleRoutes = [.. survey.Nodes.Where(survey.HasStaleRoutes).Select(static node => node.Address)],
         };
     }
 }

@@ -38,8 +38,8 @@ internal sealed class Survey
     public string Any => Nodes[0].Address;
 
     /// <summary>Whether a node still sends clients to an absent one, for slots that a node which responds has taken.</summary>
-    public bool HasStaleRoutes => _absent.SelectMany(static views => views)
-        .Any(view => view.Slots.Count > 0 && Nodes.Any(node => node.Self.Slots.Overlaps(view.Slots.Bits)));
+    public bool HasStaleRoutes(Respondent node) => node.Views.Any(view => !Responds(view.Id) && view.Slots.Count > 0
+        && Nodes.Any(owner => owner.Self.Slots.Overlaps(view.Slots.Bits)));
 
     public bool Responds(string id) => _byId.ContainsKey(id);
 
