@@ -33,6 +33,32 @@ public sealed class RecoverReplacementTests : IDisposable
     }
 
     [Fact]
+    public void A_link_to_the_address_of_the_new_node_is_no_sign_of_the_lost_one()
+    {
+        string linked = Replica(Lost, _spare.Address).Replace("disconnected", "connected", StringComparison.Ordinal);
+        (int code, string output) = Recover(() => Describe(hasJoined: true, linked));
+        Assert.True(code == 0, output);
+        Assert.Contains($"CLUSTER FORGET {Lost}", _primary.Server.Asked);
+    }
+
+    [Fact]
+    public void The_command_ends_when_the_new_node_has_forgotten_the_lost_one_too()
+    {
+        int polls = 0;
+        (int code, string output) = Recover(() =>
+        {
+            Describe(hasJoined: true, Replica(Lost, null));
+            _spare.OnCommand = command =>
+            {
+                if (command != "CLUSTER NODES" || _primary.Changes.Count == 0) return;
+                Describe(hasJoined: true, "", knownToSpare: ++polls < 3 ? Replica(Lost, null) : "");
+            };
+        }, patience: "60");
+        Assert.True(code == 0, output);
+        Assert.Equal(3, polls);
+    }
+
+    [Fact]
     public void A_node_that_joins_by_itself_in_the_middle_of_add_node_counts_as_added()
     {
         (int code, string output) = Recover(() => _spare.OnCommand = command =>
@@ -72,7 +98,7 @@ public sealed class RecoverReplacementTests : IDisposable
     }
 
     /// <summary>Answers yes once. The cluster changes before the tool asks the nodes for the second time.</summary>
-    private (int Code, string Output) Recover(Action change)
+    private (int Code, string Output) Recover(Action change, string patience = "0")
     {
         int polls = 0;
         Describe(hasJoined: false, Replica(Lost, _spare.Address));
@@ -85,19 +111,19 @@ public sealed class RecoverReplacementTests : IDisposable
         {
             if (command.StartsWith("CLUSTER MEET", StringComparison.Ordinal)) Describe(hasJoined: true, Replica(Lost, null));
         };
-        return RunWithAnswer("yes", "recover", "--patience", "0", "--to", _spare.Address, _primary.Address);
+        return RunWithAnswer("yes", "recover", "--patience", patience, "--to", _spare.Address, _primary.Address);
     }
 
     private string Replica(string id, string? address) =>
         $"{id} {address ?? ":0"}@0 slave,fail{(address is null ? ",noaddr" : "")} {_primary.Id} 0 0 1 disconnected\n";
 
-    private void Describe(bool hasJoined, string lost)
+    private void Describe(bool hasJoined, string lost, string knownToSpare = "")
     {
         string Primary(string myself) => $"{_primary.Id} {_primary.Address}@1 {myself}master - 0 0 1 connected 0-16383\n";
         string Spare(string myself) =>
             $"{_spare.Id} {_spare.Address}@1 {myself}{(hasJoined ? $"slave {_primary.Id}" : "master -")} 0 0 1 connected\n";
         _primary.Replies["CLUSTER NODES"] = Bulk(Primary("myself,") + (hasJoined ? Spare("") : "") + lost);
-        _spare.Replies["CLUSTER NODES"] = Bulk(Spare("myself,") + (hasJoined ? Primary("") : ""));
+        _spare.Replies["CLUSTER NODES"] = Bulk(Spare("myself,") + (hasJoined ? Primary("") : "") + knownToSpare);
         _spare.Replies["CLUSTER INFO"] = Bulk($"cluster_known_nodes:{(hasJoined ? 2 : 1)}\r\n");
     }
 }

@@ -122,7 +122,8 @@ public sealed class RecoveryPageTests : PageScene
         test $(count 300) = 300
         rm -r c/127.0.0.2-6379
         hexad up --detach --dir c | grep 'cluster recover' > advice
-        echo yes | sh -e advice
+        # The new node joins by itself meanwhile, and the tool asks again whenever its plan changes.
+        yes yes | sh -e advice
         await durability_state:in-sync hexad cli -h 127.0.0.2 info durability
         test $(hexad cli -h 127.0.0.2 dbsize) = 300
         test $(hexad cli --cluster recover 127.0.0.1:6379 | grep -c 'do not respond') = 0

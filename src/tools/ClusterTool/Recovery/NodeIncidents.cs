@@ -66,7 +66,9 @@ internal sealed class NodeIncidents(Survey survey)
         List<Order> orders = hasJoined ? [] : [new Order(primary.Address, [spare, primary.Address]) { Kind = OrderKind.Add }];
         if (old is not null) orders.Add(new Order(primary.Address, [old]) { Kind = OrderKind.Remove });
         if (orders.Count == 0) return null;
-        string replaced = old is null ? "a lost node" : survey.Name(old) == spare ? "the node that had its address" : survey.Name(old);
+        // If the new node answers at its address, the old one does not run, and links to that address are no sign of it.
+        string[] mayRun = old is null || survey.Name(old) == spare ? [] : [old];
+        string replaced = old is null ? "a lost node" : mayRun.Length == 0 ? "the node that had its address" : survey.Name(old);
         return new Incident(IncidentKind.Replacement, $"{spare} is to replace {replaced}.",
         [
             new WayOut($"{string.Join(". ", orders)}.", "Nothing is lost: the new node copies the data of its primary.")
@@ -75,8 +77,8 @@ internal sealed class NodeIncidents(Survey survey)
             },
         ])
         {
-            Refusal = old is null ? null : survey.WhoHears([old]),
-            MustBeStopped = old is null || survey.Name(old) == spare ? [] : [survey.Name(old)],
+            Refusal = survey.WhoHears(mayRun),
+            MustBeStopped = [.. mayRun.Select(survey.Name)],
         };
     }
 

@@ -18,6 +18,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
     private readonly HashSet<string> _shown = [];
     private readonly HashSet<string> _sent = [];
+    private readonly List<string> _removedIds = [];
     private readonly List<string> _afterwards = [];
     private Endpoint _first = endpoint;
     private string? _spare = request.To;
@@ -146,7 +147,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
     private bool HasTakenEffect(int refusedBefore)
     {
-        if (_plan.Orders.Any(order => _sent.Contains(order.ToString()))) return false;
+        if (_plan.Orders.Any(order => _sent.Contains(order.ToString())) || _removedIds.Exists(_plan.Knows)) return false;
         if (refusedBefore > 0)
             return _plan.Incidents.Count(static i => i is { Refusal: not null, Kind: not IncidentKind.LostShard }) <= refusedBefore;
         bool allServe = _poll.Down.Count == 0 && _plan.WithStaleRoutes.Count == 0;
@@ -159,7 +160,12 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         Endpoint node = _poll.EndpointOf(order.Address);
         _sent.Add(order.ToString());
         // The node that the operator has named may be one that leaves.
-        if (order.Kind == OrderKind.Remove) _first = node;
+        if (order.Kind == OrderKind.Remove)
+        {
+            _first = node;
+            _removedIds.Add(order.Arguments[0]);
+        }
+
         if (new OrderRun(request, log, PatienceMs).Run(order, node)) return true;
         log.Bad("What has been done stays so. To go on, run the command again.");
         return false;

@@ -29,6 +29,9 @@ public sealed class RecoveryPlan
 
     private Dictionary<string, string> Names { get; init; } = [];
 
+    /// <summary>Whether any node knows the one with this id.</summary>
+    public bool Knows(string id) => Names.ContainsKey(id);
+
     /// <summary>
     /// Whether this plan has orders, and the operator's confirmation of another plan holds for them. They must be the same, except that an
     /// empty node may have joined by itself. Another step that is missing may have become impossible, such as copying keys.
