@@ -33,10 +33,22 @@ public sealed class RecoverReplacementTests : IDisposable
     }
 
     [Fact]
-    public void A_link_to_the_address_of_the_new_node_is_no_sign_of_the_lost_one()
+    public void A_member_that_only_runs_a_script_does_not_replace_itself()
+    {
+        Describe(hasJoined: true, "");
+        _spare.Replies["INFO everything"] = "-BUSY A script runs\r\n";
+        (int code, string output) = RunWithAnswer("yes", "recover", "--patience", "0", "--to", _spare.Address, _primary.Address);
+        Assert.True(code == 1 && output.Contains("does nothing about it now", StringComparison.Ordinal), output);
+        Assert.Empty(_primary.Changes.Concat(_spare.Changes));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_link_to_the_address_of_the_new_node_is_no_sign_of_the_lost_one(bool hasJoined)
     {
         string linked = Replica(Lost, _spare.Address).Replace("disconnected", "connected", StringComparison.Ordinal);
-        (int code, string output) = Recover(() => Describe(hasJoined: true, linked));
+        (int code, string output) = Recover(() => Describe(hasJoined, linked));
         Assert.True(code == 0, output);
         Assert.Contains($"CLUSTER FORGET {Lost}", _primary.Server.Asked);
     }
@@ -58,15 +70,17 @@ public sealed class RecoverReplacementTests : IDisposable
         Assert.Equal(3, polls);
     }
 
-    [Fact]
-    public void A_node_that_joins_by_itself_in_the_middle_of_add_node_counts_as_added()
+    [Theory]
+    [InlineData("127.0.0.1")]
+    [InlineData("localhost")]
+    public void A_node_that_joins_by_itself_in_the_middle_of_add_node_counts_as_added(string host)
     {
         (int code, string output) = Recover(() => _spare.OnCommand = command =>
         {
             if (command != "DBSIZE") return;
             Describe(hasJoined: true, Replica(Lost, null));
             _spare.Keys[1] = ["copied"];
-        });
+        }, host: host);
         Assert.True(code == 0 && output.Contains("has joined by itself", StringComparison.Ordinal), output);
         Assert.Contains($"CLUSTER FORGET {Lost}", _primary.Server.Asked);
     }
@@ -98,7 +112,7 @@ public sealed class RecoverReplacementTests : IDisposable
     }
 
     /// <summary>Answers yes once. The cluster changes before the tool asks the nodes for the second time.</summary>
-    private (int Code, string Output) Recover(Action change, string patience = "0")
+    private (int Code, string Output) Recover(Action change, string patience = "0", string host = "127.0.0.1")
     {
         int polls = 0;
         Describe(hasJoined: false, Replica(Lost, _spare.Address));
@@ -111,7 +125,7 @@ public sealed class RecoverReplacementTests : IDisposable
         {
             if (command.StartsWith("CLUSTER MEET", StringComparison.Ordinal)) Describe(hasJoined: true, Replica(Lost, null));
         };
-        return RunWithAnswer("yes", "recover", "--patience", patience, "--to", _spare.Address, _primary.Address);
+        return RunWithAnswer("yes", "recover", "--patience", patience, "--to", _spare.Address, $"{host}:{_primary.Server.Port}");
     }
 
     private string Replica(string id, string? address) =>

@@ -64,7 +64,9 @@ public sealed class Shutdown(
     public MonotonicMs NextWake =>
         _phase is Phase.None or Phase.Saving or Phase.Ended ? new MonotonicMs(long.MaxValue) : node.Now.Monotonic + LookEveryMs;
 
-    /// <summary>Begins a shutdown, or joins the one in progress. The session gets a reply only if it fails.</summary>
+    private bool IsForced => (_ways & ShutdownModes.Force) != 0;
+
+    /// <summary>Begins a shutdown, or joins the one in progress and adds its FORCE. The session gets a reply only if it fails.</summary>
     public void Begin(Session? session, ShutdownModes ways)
     {
         if (session is not null)
@@ -74,14 +76,12 @@ public sealed class Shutdown(
         }
 
         _signalDeadline = null;
-        if (_phase == Phase.WaitingForBase && (ways & ShutdownModes.Force) != 0)
+        if (IsInProgress)
         {
-            _ways = ways;
-            WaitForReplicas();
+            _ways |= ways & ShutdownModes.Force;
             return;
         }
 
-        if (IsInProgress) return;
         _ways = ways;
         _attempt++;
         node.IsStopping = true;
@@ -188,7 +188,7 @@ public sealed class Shutdown(
         else if (_phase == Phase.WaitingForSync && !SynchronizingReplicas.AreWorthWaitingFor(node, replication, cluster)) HandOver();
         else if (_phase == Phase.HandingOver && late) WaitForReplicas();
         else if (_phase == Phase.WaitingForReplicas && (late || !MustWait())) SaveAndEnd(hasWaited: true);
-        else if (_phase == Phase.WaitingForBase && (late || !storage.Aof.LacksBase)) WaitForReplicas();
+        else if (_phase == Phase.WaitingForBase && (late || IsForced || !storage.Aof.LacksBase)) WaitForReplicas();
     }
 
     private void WaitForReplicas()
@@ -229,9 +229,8 @@ public sealed class Shutdown(
 
         if (storage.Aof.LacksBase)
         {
-            bool isForced = (_ways & ShutdownModes.Force) != 0;
-            node.Host.Log(LogLevel.Warning, isForced ? "Writing initial AOF. Exit anyway." : "Writing initial AOF, can't exit");
-            if (!isForced)
+            node.Host.Log(LogLevel.Warning, IsForced ? "Writing initial AOF. Exit anyway." : "Writing initial AOF, can't exit");
+            if (!IsForced)
             {
                 Fail();
                 return;
@@ -255,7 +254,7 @@ public sealed class Shutdown(
         {
             if (_phase != Phase.Saving || attempt != _attempt) return;
             if (saved) End(isSaved: true);
-            else if ((_ways & ShutdownModes.Force) != 0)
+            else if (IsForced)
             {
                 node.Host.Log(LogLevel.Warning, "Error trying to save the DB. Exit anyway.");
                 End(isSaved: false);
@@ -272,10 +271,9 @@ public sealed class Shutdown(
     private bool IsSafeToEnd()
     {
         if ((_ways & ShutdownModes.Safe) == 0 || cluster is not { IsStarted: true, Machine.Myself.ServesSlots: true }) return true;
-        bool isForced = (_ways & ShutdownModes.Force) != 0;
         node.Host.Log(LogLevel.Warning,
-            "This is a voting primary. Shutting down may cause the cluster to go down. " + (isForced ? "Exit anyway." : "Can't exit."));
-        return isForced;
+            "This is a voting primary. Shutting down may cause the cluster to go down. " + (IsForced ? "Exit anyway." : "Can't exit."));
+        return IsForced;
     }
 
     private void End(bool isSaved)

@@ -102,19 +102,24 @@ public sealed class ShutdownTests
         Assert.Equal(":30\r\n", node.Connect().Run("DBSIZE"));
     }
 
-    [Fact]
-    public void A_forced_shutdown_does_not_wait_behind_one_that_waits_for_the_first_base()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_forced_shutdown_does_not_wait_behind_one_that_waits_for_the_first_base(int isHeldEarlier)
     {
         NetHost node = _family.Add(25021);
         for (int i = 0; i < 30; i++) _family.Run(node, $"SET key:{i} 1");
         _family.Run(node, "SAVE");
-        node.Change = static options => (options.AppendOnly, options.RdbKeySaveDelayUs) = (true, 1_000_000);
+        node.Change = static options =>
+            (options.AppendOnly, options.RdbKeySaveDelayUs, options.EnableDebugCommand) = (true, 1_000_000, Options.ProtectedAction.Yes);
         _family.Reboot(node, orderly: false);
         _family.Net.Run(300);
+        Assert.Equal("+OK\r\n", _family.Run(node, $"DEBUG PAUSE-CRON {isHeldEarlier}"));
         node.Connect().Run("SHUTDOWN NOSAVE");
         _family.Net.Run(300);
         Assert.Null(node.ExitCode);
         node.Connect().Run("SHUTDOWN NOSAVE FORCE");
+        if (node.ExitCode is null) _family.Client(node).Run("DEBUG PAUSE-CRON 0");
         Assert.NotEqual(-1, _family.Net.RunUntil(() => node.ExitCode is not null, 1_000));
     }
 

@@ -66,9 +66,8 @@ internal sealed class NodeIncidents(Survey survey)
         List<Order> orders = hasJoined ? [] : [new Order(primary.Address, [spare, primary.Address]) { Kind = OrderKind.Add }];
         if (old is not null) orders.Add(new Order(primary.Address, [old]) { Kind = OrderKind.Remove });
         if (orders.Count == 0) return null;
-        // If the new node answers at its address, the old one does not run, and links to that address are no sign of it.
-        string[] mayRun = old is null || survey.Name(old) == spare ? [] : [old];
-        string replaced = old is null ? "a lost node" : mayRun.Length == 0 ? "the node that had its address" : survey.Name(old);
+        bool hasItsAddress = old is not null && survey.Name(old) == spare;
+        string replaced = old is null ? "a lost node" : hasItsAddress ? "the node that had its address" : survey.Name(old);
         return new Incident(IncidentKind.Replacement, $"{spare} is to replace {replaced}.",
         [
             new WayOut($"{string.Join(". ", orders)}.", "Nothing is lost: the new node copies the data of its primary.")
@@ -77,8 +76,9 @@ internal sealed class NodeIncidents(Survey survey)
             },
         ])
         {
-            Refusal = survey.WhoHears(mayRun),
-            MustBeStopped = [.. mayRun.Select(survey.Name)],
+            // Once another id has answered at its address, links to that address are no sign of the old node.
+            Refusal = old is null || (hasItsAddress && (hasJoined || survey.Replaced.Contains(old))) ? null : survey.WhoHears([old]),
+            MustBeStopped = old is null || hasItsAddress ? [] : [survey.Name(old)],
         };
     }
 

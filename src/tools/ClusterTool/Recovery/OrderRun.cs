@@ -1,6 +1,5 @@
 using System;
 using System.Diagnostics;
-using System.Linq;
 using Hexad.Client;
 using Hexad.Core;
 
@@ -31,16 +30,17 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
     {
         if (new NodeCommands(For("add-node") with { Slave = true, MasterId = primary }, log).Add(added, existing) == 0) return true;
         // At the address of a lost member, an empty node joins a single shard by itself. Halfway, add-node finds that it is not empty.
-        Respondent[] nodes = [];
-        Polling.Until(() => Poll() < 2 || HasJoined(), Math.Min(JoinMs, patienceMs));
-        if (HasJoined()) log.Step($">>> That does no harm: {nodes[0].Address} has joined by itself meanwhile.");
-        return HasJoined();
-
-        int Poll() => (nodes = [.. ClusterPoll.Take(added, request.Credentials).Replies.Select(Respondent.Of).OfType<Respondent>()]).Length;
-
-        bool HasJoined() =>
-            nodes.Any(node => node.Address == primary && nodes[0].Self.MasterId == node.Id && node.ViewOf(nodes[0].Id) is not null);
+        if (Ask(existing)?.Id is not { } primaryId) return false;
+        Respondent? node = null;
+        Polling.Until(() => (node = Ask(added)) is not { Self: { IsSlave: false, Slots.Count: 0 } } || node.ViewOf(primaryId) is null,
+            Math.Min(JoinMs, patienceMs));
+        if (node?.Self.MasterId != primaryId) return false;
+        log.Step($">>> That does no harm: {node.Address} has joined by itself meanwhile.");
+        return true;
     }
+
+    private Respondent? Ask(Endpoint endpoint) =>
+        ClusterPoll.Take(endpoint, request.Credentials).Replies is [var replies, ..] ? Respondent.Of(replies) : null;
 
     private bool OnNode(Endpoint endpoint, Func<ClusterNode, bool> action)
     {
