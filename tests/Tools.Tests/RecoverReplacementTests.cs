@@ -42,15 +42,18 @@ public sealed class RecoverReplacementTests : IDisposable
         Assert.Empty(_primary.Changes.Concat(_spare.Changes));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_link_to_the_address_of_the_new_node_is_no_sign_of_the_lost_one(bool hasJoined)
+    /// <summary>The first node names only the lost one at that address. The other replies after the new node, and knows it.</summary>
+    [Fact]
+    public void A_new_node_that_only_a_later_reply_names_is_not_taken_for_the_lost_one()
     {
-        string linked = Replica(Lost, _spare.Address).Replace("disconnected", "connected", StringComparison.Ordinal);
-        (int code, string output) = Recover(() => Describe(hasJoined, linked));
-        Assert.True(code == 0, output);
-        Assert.Contains($"CLUSTER FORGET {Lost}", _primary.Server.Asked);
+        var first = new ScriptedNode('e', "");
+        using var third = new ScriptedCluster(first);
+        Describe(hasJoined: true, Replica(Lost, _spare.Address));
+        first.Replies["CLUSTER NODES"] = Bulk($"{first.Id} {first.Address}@1 myself,slave {_primary.Id} 0 0 1 connected\n"
+            + Replica(Lost, _spare.Address) + $"{_primary.Id} {_primary.Address}@1 master - 0 0 1 connected 0-16383\n");
+        string output = Run("recover", "--patience", "0", "--dry-run", "--to", _spare.Address, first.Address).Output;
+        Assert.Contains($"(this command): Remove node {Lost}", output, StringComparison.Ordinal);
+        Assert.DoesNotContain(_spare.Id, output, StringComparison.Ordinal);
     }
 
     [Fact]

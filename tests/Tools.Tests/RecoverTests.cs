@@ -46,6 +46,18 @@ public sealed class RecoverTests : IDisposable
     }
 
     [Fact]
+    public void A_member_that_disconnects_its_clients_once_is_not_taken_for_absent()
+    {
+        int questions = 0;
+        _c.OnCommand = command =>
+        {
+            if (command != "CLUSTER INFO") return;
+            _c.Replies[command] = ++questions == 1 ? null! : Bulk("");
+        };
+        Assert.Contains($"{_c.Address} has 5 keys", Recover("no").Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_operator_reads_what_is_lost_and_confirms_that_the_primary_is_stopped()
     {
         (int code, string output) = Recover("yes");

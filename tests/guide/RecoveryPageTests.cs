@@ -117,7 +117,7 @@ public sealed class RecoveryPageTests : PageScene
         hexad cli --cluster recover 127.0.0.3:6379 --cluster-yes
         test $(count 300) = 100
         begin 127.0.0.1-6379
-        await 'kept-.*/appendonly.aof.1.incr.aof' find c/127.0.0.1-6379
+        for file in base.rdb incr.aof; do await "kept-.*/appendonly.aof.1.$file" find c/127.0.0.1-6379; done
         hexad cli --cluster restore 127.0.0.3:6379 c/127.0.0.1-6379/appendonlydir/kept-* --cluster-only-missing
         test $(count 300) = 300
         rm -r c/127.0.0.2-6379
@@ -125,7 +125,8 @@ public sealed class RecoveryPageTests : PageScene
         # The new node joins by itself meanwhile, and the tool asks again whenever its plan changes.
         yes yes | sh -e advice
         await durability_state:in-sync hexad cli -h 127.0.0.2 info durability
-        test $(hexad cli -h 127.0.0.2 dbsize) = 300
+        # A second after it has joined, it disconnects the clients that may have taken it for the primary.
+        await '^300$' hexad cli -h 127.0.0.2 dbsize
         test $(hexad cli --cluster recover 127.0.0.1:6379 | grep -c 'do not respond') = 0
         """);
 

@@ -43,6 +43,7 @@ internal sealed class ClusterPoll
     {
         var poll = new ClusterPoll();
         HashSet<string> known = [];
+        List<Answer> strangers = [];
         Answer start = AskDirectly(first, credentials);
         for (Answer[] answers = [start]; answers.Length > 0;)
         {
@@ -52,7 +53,13 @@ internal sealed class ClusterPoll
                 poll._answers[AddressOf(answer.Endpoint)] = answer;
                 // A new node, or one of another cluster, may have the address of a lost one.
                 bool isKnown = answer == start || (answer.Self is { } self && known.Contains(self.Id));
-                if (answer.Replies is null || !isKnown) continue;
+                if (answer.Replies is null) continue;
+                if (!isKnown)
+                {
+                    strangers.Add(answer);
+                    continue;
+                }
+
                 poll.Replies.Add(answer.Replies);
                 if (answer.IsDown) poll.Down.Add(answer.Replies.Address);
                 heardOf.AddRange(answer.Views.Where(static view => !view.InHandshake && !view.IsMyself));
@@ -64,7 +71,10 @@ internal sealed class ClusterPoll
                 .Select(static view => new Endpoint(view.Host, view.Port)).Distinct().Where(e => !poll._answers.ContainsKey(AddressOf(e)))
                 .Select(endpoint => Task.Factory.StartNew(
                     () => Ask(endpoint, credentials), default, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
-            answers = [.. asked.Select(static task => task.Result)];
+            // A node that has just joined may be named only by one that has replied after it.
+            Answer[] named = [.. strangers.Where(stranger => known.Contains(stranger.Self!.Id))];
+            strangers.RemoveAll(named.Contains);
+            answers = [.. named, .. asked.Select(static task => task.Result)];
         }
 
         (poll.Fault, poll.IsFirstRunning) = (start.Fault, start.IsRunning);
@@ -91,7 +101,7 @@ internal sealed class ClusterPoll
 
     private static string AddressOf(Endpoint endpoint) => endpoint.SocketPath ?? $"{endpoint.Host}:{endpoint.Port}";
 
-    private static Answer Ask(Endpoint endpoint, Credentials credentials)
+    private static Answer Ask(Endpoint endpoint, Credentials credentials, bool isRetry = false)
     {
         try
         {
@@ -114,7 +124,9 @@ internal sealed class ClusterPoll
         }
         catch (ConnectionException e)
         {
-            return new Answer(endpoint, e.Message);
+            // A node disconnects its clients when its role has changed, and runs all the same.
+            bool wasDisconnected = e.Fault is ConnectionFault.Closed or ConnectionFault.Broken;
+            return wasDisconnected && !isRetry ? Ask(endpoint, credentials, isRetry: true) : new Answer(endpoint, e.Message);
         }
     }
 

@@ -76,8 +76,7 @@ internal sealed class NodeIncidents(Survey survey)
             },
         ])
         {
-            // Once another id has answered at its address, links to that address are no sign of the old node.
-            Refusal = old is null || (hasItsAddress && (hasJoined || survey.Replaced.Contains(old))) ? null : survey.WhoHears([old]),
+            Refusal = old is null ? null : survey.WhoHears([old]),
             MustBeStopped = old is null || hasItsAddress ? [] : [survey.Name(old)],
         };
     }

@@ -61,8 +61,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private bool Look()
     {
         _poll = ClusterPoll.Take(_first, request.Credentials);
-        _plan = RecoveryPlan.Of(
-            _poll.Replies, log.Commands, request.From, _spare, _poll.Busy, _poll.Replaced.Select(static lost => lost.Id), earlier: _plan);
+        _plan = RecoveryPlan.Of(_poll.Replies, log.Commands, request.From, _spare, _poll.Busy, earlier: _plan);
         return _poll.Fault is null;
     }
 

@@ -50,18 +50,12 @@ public sealed class RecoveryPlan
     /// <param name="chosen">The address of the member that the operator wants to go on with; null for the best.</param>
     /// <param name="spare">The address of an empty node that is to replace an absent one; null if there is none.</param>
     /// <param name="busy">The addresses of the nodes that have replied BUSY.</param>
-    /// <param name="replaced">The ids of the nodes at whose addresses an unknown one has answered.</param>
     /// <param name="earlier">The previous plan of the same run, whose names for the nodes stay; null if there is none.</param>
     public static RecoveryPlan Of(
         IEnumerable<NodeReplies> replies, CommandText? commands = null, string? chosen = null, string? spare = null,
-        IEnumerable<string>? busy = null, IEnumerable<string>? replaced = null, RecoveryPlan? earlier = null)
+        IEnumerable<string>? busy = null, RecoveryPlan? earlier = null)
     {
-        var survey = new Survey(replies, commands ?? CommandText.Plain)
-        {
-            Busy = [.. busy ?? []],
-            Replaced = [.. replaced ?? []],
-            EarlierNames = earlier?.Names ?? [],
-        };
+        var survey = new Survey(replies, commands ?? CommandText.Plain) { Busy = [.. busy ?? []], EarlierNames = earlier?.Names ?? [] };
         if (survey.Nodes.Count == 0) return new RecoveryPlan([]);
         var slots = new SlotIncidents(survey);
         var nodes = new NodeIncidents(survey);

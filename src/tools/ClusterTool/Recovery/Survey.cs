@@ -26,9 +26,6 @@ internal sealed class Survey
     /// <summary>The addresses of the absent nodes that run a long script.</summary>
     public IReadOnlyList<string> Busy { get; init; } = [];
 
-    /// <summary>The ids of the absent nodes at whose addresses a node answers that is no part of the cluster.</summary>
-    public IReadOnlyList<string> Replaced { get; init; } = [];
-
     /// <summary>The names of nodes in an earlier survey, by id. A node keeps its name when the others drop its address.</summary>
     public IReadOnlyDictionary<string, string> EarlierNames { get; init; } = new Dictionary<string, string>();
 
