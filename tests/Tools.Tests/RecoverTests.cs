@@ -54,7 +54,9 @@ public sealed class RecoverTests : IDisposable
             if (command != "CLUSTER INFO") return;
             _c.Replies[command] = ++questions == 1 ? null! : Bulk("");
         };
-        Assert.Contains($"{_c.Address} has 5 keys", Recover("no").Output, StringComparison.Ordinal);
+        string output = Recover("no").Output;
+        Assert.Contains($"{_c.Address} has 5 keys", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("Waiting", output, StringComparison.Ordinal);
     }
 
     [Fact]
