@@ -78,7 +78,9 @@ public sealed class Shutdown(
         _signalDeadline = null;
         if (IsInProgress)
         {
-            _ways |= ways & ShutdownModes.Force;
+            // Without the first base, only the snapshot keeps the data. So it is saved if either caller would save it.
+            if ((ways & ShutdownModes.Force) != 0)
+                _ways = (_ways & (ways | ~ShutdownModes.NoSave)) | (ways & (ShutdownModes.Force | ShutdownModes.Save));
             return;
         }
 

@@ -103,9 +103,13 @@ public sealed class ShutdownTests
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public void A_forced_shutdown_does_not_wait_behind_one_that_waits_for_the_first_base(int isHeldEarlier)
+    [InlineData(0, "NOSAVE", "NOSAVE", false)]
+    [InlineData(1, "NOSAVE", "NOSAVE", false)]
+    [InlineData(0, "NOSAVE", "SAVE", true)]
+    [InlineData(0, "NOSAVE", "NOW", true)]
+    [InlineData(0, "SAVE", "NOSAVE", true)]
+    public void A_forced_shutdown_ends_the_wait_for_the_first_base_and_saves_if_either_would(
+        int isHeldEarlier, string first, string second, bool saves)
     {
         NetHost node = _family.Add(25021);
         for (int i = 0; i < 30; i++) _family.Run(node, $"SET key:{i} 1");
@@ -114,13 +118,17 @@ public sealed class ShutdownTests
             (options.AppendOnly, options.RdbKeySaveDelayUs, options.EnableDebugCommand) = (true, 1_000_000, Options.ProtectedAction.Yes);
         _family.Reboot(node, orderly: false);
         _family.Net.Run(300);
+        node.Connect().Call("CONFIG", "SET", "save", "3600 1");
         Assert.Equal("+OK\r\n", _family.Run(node, $"DEBUG PAUSE-CRON {isHeldEarlier}"));
-        node.Connect().Run("SHUTDOWN NOSAVE");
+        node.Connect().Run($"SHUTDOWN {first}");
         _family.Net.Run(300);
         Assert.Null(node.ExitCode);
-        node.Connect().Run("SHUTDOWN NOSAVE FORCE");
+        node.Connect().Run($"SHUTDOWN {second} FORCE");
         if (node.ExitCode is null) _family.Client(node).Run("DEBUG PAUSE-CRON 0");
-        Assert.NotEqual(-1, _family.Net.RunUntil(() => node.ExitCode is not null, 1_000));
+        _family.Net.Run(1_000);
+        Assert.Contains(node.Lines, static line => line.Contains("Writing initial AOF. Exit anyway.", StringComparison.Ordinal));
+        Assert.Equal(saves, node.Lines.Exists(static line => line.Contains("Saving the final RDB snapshot", StringComparison.Ordinal)));
+        Assert.Equal(saves, node.ExitCode is null);
     }
 
     [Theory]
