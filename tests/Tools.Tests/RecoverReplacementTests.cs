@@ -42,6 +42,36 @@ public sealed class RecoverReplacementTests : IDisposable
         Assert.Empty(_primary.Changes.Concat(_spare.Changes));
     }
 
+    [Fact]
+    public void A_member_that_answers_again_after_the_confirmation_is_not_removed()
+    {
+        int polls = 0;
+        Describe(hasJoined: true, "");
+        string member = _primary.Replies["CLUSTER NODES"];
+        _primary.Replies["CLUSTER NODES"] = Bulk($"{_primary.Id} {_primary.Address}@1 myself,master - 0 0 1 connected 0-16383\n"
+            + Replica(_spare.Id, _spare.Address));
+        _spare.Replies["INFO everything"] = null!;
+        _primary.OnCommand = command =>
+        {
+            if (command != "CLUSTER NODES" || ++polls != 3) return;
+            _primary.Replies[command] = member;
+            _spare.Replies.Remove("INFO everything");
+        };
+        (int code, string output) = RunWithAnswer("yes", "recover", "--patience", "0", "--to", _spare.Address, _primary.Address);
+        Assert.True(code == 1 && output.Contains("responds again", StringComparison.Ordinal), output);
+        Assert.Empty(_primary.Changes.Concat(_spare.Changes));
+    }
+
+    [Fact]
+    public void A_replica_that_the_primary_has_forgotten_has_not_joined()
+    {
+        (int code, string output) = Recover(() => _spare.Replies["CLUSTER NODES"] = Bulk(
+            $"{_spare.Id} {_spare.Address}@1 myself,slave {_primary.Id} 0 0 1 connected\n"
+            + $"{_primary.Id} {_primary.Address}@1 master - 0 0 1 connected 0-16383\n"));
+        Assert.True(code == 1 && output.Contains("is not empty", StringComparison.Ordinal), output);
+        Assert.Empty(_primary.Changes);
+    }
+
     /// <summary>The first node names only the lost one at that address. The other replies after the new node, and knows it.</summary>
     [Fact]
     public void A_new_node_that_only_a_later_reply_names_is_not_taken_for_the_lost_one()

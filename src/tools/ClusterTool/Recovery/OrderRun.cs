@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics;
+using System.Linq;
 using Hexad.Client;
 using Hexad.Core;
 
@@ -20,7 +22,7 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
             AreSlotsOfSource = true,
         }.Run(endpoint, order.Arguments[0]) == 0,
         OrderKind.Add => Endpoint.TryParse(order.Arguments[0], out Endpoint added) && Add(added, endpoint, order.Arguments[1]),
-        OrderKind.Remove => new NodeCommands(For("del-node"), log).Remove(endpoint, order.Arguments[0]) == 0,
+        OrderKind.Remove => Remove(endpoint, order.Arguments[0]),
         _ => throw new UnreachableException(),
     };
 
@@ -30,17 +32,33 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
     {
         if (new NodeCommands(For("add-node") with { Slave = true, MasterId = primary }, log).Add(added, existing) == 0) return true;
         // At the address of a lost member, an empty node joins a single shard by itself. Halfway, add-node finds that it is not empty.
-        if (Ask(existing)?.Id is not { } primaryId) return false;
         Respondent? node = null;
-        Polling.Until(() => (node = Ask(added)) is not { Self: { IsSlave: false, Slots.Count: 0 } } || node.ViewOf(primaryId) is null,
-            Math.Min(JoinMs, patienceMs));
-        if (node?.Self.MasterId != primaryId) return false;
-        log.Step($">>> That does no harm: {node.Address} has joined by itself meanwhile.");
-        return true;
+        bool hasJoined = false;
+        Polling.Until(IsDecided, Math.Min(JoinMs, patienceMs));
+        if (hasJoined) log.Step($">>> That does no harm: {node!.Address} has joined by itself meanwhile.");
+        return hasJoined;
+
+        bool IsDecided()
+        {
+            node = Ask(added).FirstOrDefault();
+            if (node is null || Ask(existing).FirstOrDefault() is not { } owner) return true;
+            hasJoined = node.Self.MasterId == owner.Id && owner.ViewOf(node.Id) is not null;
+            return hasJoined || node.Self.Slots.Count > 0 || node.ViewOf(owner.Id) is null;
+        }
     }
 
-    private Respondent? Ask(Endpoint endpoint) =>
-        ClusterPoll.Take(endpoint, request.Credentials).Replies is [var replies, ..] ? Respondent.Of(replies) : null;
+    /// <summary>Only nodes that are absent, or have been stopped, are removed. One that was stalled may be back by now.</summary>
+    private bool Remove(Endpoint existing, string id)
+    {
+        if (Ask(existing).FirstOrDefault(node => node.Id == id) is not { } running)
+            return new NodeCommands(For("del-node"), log).Remove(existing, id) == 0;
+        log.Bad($"[ERR] Node {running.Address} responds again, and is not removed.");
+        return false;
+    }
+
+    /// <summary>The node at this address first, then the others of its cluster.</summary>
+    private IEnumerable<Respondent> Ask(Endpoint endpoint) =>
+        ClusterPoll.Take(endpoint, request.Credentials).Replies.Select(Respondent.Of).OfType<Respondent>();
 
     private bool OnNode(Endpoint endpoint, Func<ClusterNode, bool> action)
     {
