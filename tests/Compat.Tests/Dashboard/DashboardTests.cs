@@ -22,9 +22,9 @@ public class DashboardTests
             Outcome up = Shell.Run(SourceTree.Hexad, ["up", "--detach", "--dir", folder, "--port", Text(port)]);
             Assert.True(up.Code == 0 && Regex.IsMatch(up.Output, @"Dashboard: +http://127\.0\.0\.\d:\d+/"), up.ToString());
 
-            // The printed dashboard is one that survives the kill of the demo. The script uses that of the first node.
-            Outcome option = Shell.Run(SourceTree.Hexad, ["cli", "-p", Text(port), "CONFIG", "GET", "metrics-port"]);
-            string dashboard = option.Output.Split('\n')[1];
+            // The script kills the node of its page. A port that "up" has chosen would then go to the next cluster that starts.
+            string dashboard = Text(FreePorts.Take());
+            Run(SourceTree.Hexad, "cli", "-e", "-p", Text(port), "CONFIG", "SET", "metrics-port", dashboard);
             Run(SourceTree.Hexad, "cli", "--cluster", "call", $"127.0.0.1:{port}", "CONFIG", "SET", "hotkey-top-k", "10");
             Run("node", Path.Combine(scripts, "dashboard.js"), SourceTree.Hexad, Text(port), dashboard);
         }

@@ -48,7 +48,8 @@ async function healthy(page) {
   const [, version, commit] = execFileSync(hexad, ['--version'], { encoding: 'utf8' }).match(/^Hexad (\S+),.* commit (\S+)/);
   assert.equal(await nodesWith(page, commit === 'unknown' ? `Hexad ${version}` : `Hexad ${version} (${commit})`), 6);
   assert.equal(await nodesWith(page, 'primary'), 3);
-  assert.equal(await nodesWith(page, 'in sync'), 3);
+  // The offsets of a primary and its replica are read at different moments, with perhaps a PING between them.
+  await page.locator('#node-rows tr', { hasText: 'in sync' }).nth(2).waitFor(patience);
   await picture(page, 'healthy');
 }
 
