@@ -71,6 +71,18 @@ public sealed class DurableShardsTests : IDisposable
         Assert.EndsWith($"[OK] Node {_replica.Address} has been removed from the cluster.\n", output, StringComparison.Ordinal);
     }
 
+    /// <summary>It has stopped, so it would never replace the voter.</summary>
+    [Fact]
+    public void The_removal_of_a_voter_does_not_wait_for_a_shard_whose_slots_have_been_given_to_others()
+    {
+        _replica.Server.Dispose();
+        _c.Replies[Status] = ScriptedCluster.Bulk("durability_mode:on\r\ndurability_state:stopped\r\ndurability_shard:c\r\n"
+            + $"durability_slots:\r\ndurability_slots_taken:16383\r\ndurability_voters:{_c.Id},{_replica.Id},{_a.Id}\r\n");
+        (int code, string output) = ScriptedCluster.Run("del-node", _a.Address, _replica.Id);
+        Assert.True(code == 0, output);
+        Assert.Contains($"CLUSTER FORGET {_replica.Id}", _a.Changes);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

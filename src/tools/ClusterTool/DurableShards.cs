@@ -99,7 +99,10 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
     public bool IsAtRestSince(ClusterMap earlier) => map.Masters.All(master => !Has(master)
         || (Status(master) is { OpenMoves: 0 } && earlier.Find(master.Id)?.View.Epoch == master.View.Epoch));
 
-    /// <summary>Only the primary of a shard knows that a voter has been replaced, so one that does not answer proves nothing.</summary>
+    /// <summary>
+    /// Only the primary of a shard knows that a voter has been replaced, so one that does not answer proves nothing. A shard whose slots
+    /// have all been given to others serves nobody, and may have stopped for good.
+    /// </summary>
     private bool MayBeVoter(string id)
     {
         var members = new List<DurabilityStatus>();
@@ -118,7 +121,7 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
         }
 
         return members.GroupBy(static member => member.Shard).Any(shard => shard.Any(member => member.Voters.Contains(id))
-            && !shard.Any(member => member.State == "primary" && !member.Voters.Contains(id)));
+            && !shard.Any(member => member.HasLostAllSlots || (member.State == "primary" && !member.Voters.Contains(id))));
     }
 
     /// <summary>Null if the node has no durable shards, or does not answer: the next command reports that.</summary>
