@@ -6,6 +6,7 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
@@ -51,6 +52,34 @@ public sealed class PointInTimeTests : ContentsScene
         File.WriteAllBytes(segment, File.ReadAllBytes(segment)[..^1]);
         Assert.Contains($"{segment} is damaged", Tool("restore", target[0].Address, History, "--cluster-until", "latest").Output);
         Assert.Empty(Keys(target, 0));
+    }
+
+    [Fact]
+    public void No_earlier_flush_is_undone_in_place_of_one_that_the_backup_has_not_read_yet()
+    {
+        ServerProcess[] nodes = StartLogging(3, replicas: 0);
+        string[] restore = ["restore", nodes[0].Address, History, "--cluster-before-flush", "--cluster-only-missing"];
+        using (var stopped = new Backup(nodes[0], History))
+        {
+            stopped.Await("covers the times");
+            Call(nodes, 0, "SET", "first", "1");
+            Empty(nodes);
+            stopped.Stop();
+        }
+
+        Call(nodes, 0, "SET", "second", "2");
+        Empty(nodes);
+        Outcome refused = Tool(restore);
+        Assert.True(refused.Code == 1 && refused.Output.Contains("the backup ends before that", StringComparison.Ordinal), $"{refused}");
+        Assert.Empty(Strings(nodes));
+
+        // A restore would give the stream a new name, and the backup could no longer catch up.
+        string earlier = Regex.Match(refused.Output, @"(\d+-\d+)  flushall").Groups[1].Value;
+        Assert.Matches("1 are missing.*\"first\"", Succeed(
+            "restore", nodes[0].Address, History, "--cluster-until", earlier, "--cluster-pattern", "*", "--cluster-dry-run"));
+        using (var resumed = new Backup(nodes[0], History)) resumed.Stop();
+        Succeed(restore);
+        Assert.Equal(["0 second 2"], Strings(nodes));
     }
 
     [Fact, Trait("length", "long")]

@@ -31,7 +31,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         log.Step($">>> Restoring {path} to cluster {endpoint.Host}:{endpoint.Port}");
         var history = new HistoryFolder(path);
         if (!history.Exists && request is { Until: null, BeforeFlush: false }) return Run(endpoint, path, slots);
-        using (_replay = new RestoreTime(request, log, history).Prepare())
+        using (_replay = new RestoreTime(request, log, history, endpoint).Prepare())
         {
             if (_replay is null) return 1;
 

@@ -32,10 +32,16 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     /// <summary>The node that is asked.</summary>
     public Endpoint Node => _connection?.Endpoint ?? _nodes[_turn % _nodes.Count];
 
+    /// <summary>The name of the connection, by which the nodes know a backup; null for none.</summary>
+    public string? ClientName { get; init; }
+
+    /// <summary>The present era; null while the log is off.</summary>
+    public long? FindEra() =>
+        InfoText.Field(Call("INFO", "changes").Text, "changes_stream")?.Split(':') is [_, var era] ? CNumber.Integer(era) : null;
+
     /// <summary>The present era.</summary>
-    public long AskForEra() =>
-        InfoText.Field(Call("INFO", "changes").Text, "changes_stream")?.Split(':') is [_, var era] ? CNumber.Integer(era)
-        : throw new StreamRefusal(InfoText.Field(Call("INFO", "standby").Text, "standby_state") is "copying" or "following" or "stopped"
+    public long AskForEra() => FindEra()
+        ?? throw new StreamRefusal(InfoText.Field(Call("INFO", "standby").Text, "standby_state") is "copying" or "following" or "stopped"
             ? "This cluster is a standby, and has no log of changes until it is promoted. Back up its source"
             : $"The log of changes is off. To switch it on: {commands.Tool($"changes {Node.Host}:{Node.Port} on")}");
 
@@ -122,8 +128,7 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
         _connection = Connection.Open(
             Node, new() { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ReplyTimeoutMs, Tls = credentials.Tls });
         if (credentials.Authenticate(_connection) is { } refusal) throw new StreamRefusal($"{refusal}");
-        // The nodes know a backup by this name.
-        Call("CLIENT", "SETNAME", $"hexad-backup:{Environment.MachineName.Replace(' ', '-')}");
+        if (ClientName is not null) Call("CLIENT", "SETNAME", ClientName);
         LearnNodes();
         return _connection;
     }

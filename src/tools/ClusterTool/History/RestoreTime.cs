@@ -7,7 +7,7 @@ using Hexad.Client;
 namespace Hexad.ClusterTool;
 
 /// <summary>Finds the stamp that <c>until</c> or <c>before-flush</c> means, and says what it has understood.</summary>
-internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, HistoryFolder history)
+internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, HistoryFolder history, Endpoint cluster)
 {
     private const int ListedFlushCount = 10;
 
@@ -60,8 +60,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
     {
         List<Flush> flushes = Flush.Latest(
             history, index, ListedFlushCount, fault => log.Warn($"*** Earlier flushes cannot be listed: {fault}"));
-        if (flushes.Count == 0) throw Uncovered(index, "The backup has no flush.");
-        log.Line($"The last flushes, each with the position that {log.Option("until")} takes to stop before it:");
+        if (flushes.Count > 0) log.Line($"The last flushes, each with the position that {log.Option("until")} takes to stop before it:");
         foreach ((long stamp, int? database, var slots) in Enumerable.Reverse(flushes))
         {
             log.Line($"  {TimeText.Of(stamp)}  {StreamPosition.EndOf(stamp - 1)}  {(database is null ? "flushall" : $"flushdb {database}")}"
@@ -69,7 +68,38 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         }
 
         // A backup that lags or has stopped may lack the flush that the user means.
+        if (index.Spans is [.., var last] && UnreadFlush(last) is { } unread)
+        {
+            throw new InvalidDataException($"The cluster was flushed at {TimeText.Of(unread)}, and the backup ends before that. Start the "
+                + "backup if it does not run, let it catch up, and run this command again."
+                + (flushes.Count > 0 ? $" To undo an earlier flush instead, give {log.Option("until")} its position." : ""));
+        }
+
+        if (flushes.Count == 0) throw Uncovered(index, "The backup has no flush.");
         log.Line($"The backup ends at {TimeText.Of(index.Spans[^1].Last + 1)}, and lacks any later flush.");
         return flushes[0];
+    }
+
+    /// <summary>The stamp of the first flush behind a span, if the cluster is the one that has the span's stream.</summary>
+    private long? UnreadFlush(HistorySpan span)
+    {
+        using var source = new ChangeSource(cluster, request.Credentials, log.Commands);
+        try
+        {
+            if (source.FindEra() != span.Era) return null;
+            long now = source.AskForNow(span.Era).WholeStamp;
+            List<StoredChange> changes = [];
+            for (StreamPosition? read = span.End.Position; read is { } position && position.WholeStamp < now; changes.Clear())
+            {
+                read = source.Read(span.Era, $"{position}", blockMs: 0, changes);
+                if (Flush.In(changes) is [_, ..] found) return found.Min(static flush => flush.Stamp);
+            }
+        }
+        catch (Exception e) when (e is ConnectionException or StreamRefusal)
+        {
+            log.Warn($"*** {cluster} cannot be asked for a flush that the backup lacks: {e.Message}");
+        }
+
+        return null;
     }
 }
