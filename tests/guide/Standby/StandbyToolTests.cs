@@ -159,4 +159,24 @@ public sealed class StandbyToolTests : RegionScene
         AwaitStep(standby);
         Assert.Equal(["", "2"], Call(standby, "MGET", "own", "key").Elements.Select(static value => value.Text));
     }
+
+    [Fact]
+    public void A_restore_says_that_it_stops_the_standby_and_a_switch_then_leads_to_the_remedy()
+    {
+        Region source = StartSource(3, 0), standby = Start(3, 0);
+        string backup = Path.Combine(source.Nodes[0].Folder, "backup");
+        Call(source, "SET", "key", "1");
+        source.Succeed("backup", source.Address, backup);
+        Call(source, "FLUSHALL");
+        Follow(standby, source);
+        Patience.Until(() => source.Tool("lag", source.Address).Code == 0, "the source knows its standby");
+        Assert.Matches("The standby stops, and needs a new copy.*lag STANDBY-NODE", source.Succeed("restore", source.Address, backup));
+
+        Refuses(source, $"lag {standby.Balancer.Address}", Switch(source, standby));
+        AwaitComplaint(standby, "--cluster-replace");
+        Follow(standby, source, "--cluster-replace");
+        AwaitStep(standby);
+        source.Succeed(Switch(source, standby));
+        Assert.Equal(2, Call(standby, "INCR", "key").Integer);
+    }
 }

@@ -45,7 +45,13 @@ public sealed record SwitchPlan(SwitchStage Stage, string Refusal = "")
 
         if (from.Reads(to) && to.Status.IsSealed)
             return Refuse($"First finish the switch in the other direction: {commands.Tool($"switch {to.Address} {from.Address}")}");
-        if (!to.Reads(from)) return Refuse($"{to.Address} is not the standby of {from.Address}.");
+        if (!to.Reads(from))
+        {
+            return Refuse(!to.Status.IsStandby ? $"{to.Address} is not the standby of {from.Address}."
+                : $"{to.Address} does not read the present stream of {from.Address}: it has stopped, or follows another cluster. "
+                    + $"To see which: {commands.Tool($"lag {to.Address}")}");
+        }
+
         if (to.Status.IsWritable && from.Status.IsWritable)
         {
             return Refuse($"Both sides accept writes, since {to.Address} was promoted. To see what only the old side has: "
