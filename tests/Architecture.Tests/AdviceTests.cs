@@ -49,7 +49,7 @@ public sealed partial class AdviceTests
         ["tools/ClusterTool/DurableShards.cs"] = (1, "Removing_the_nodes_that_the_tools_name"),
         ["tools/ClusterTool/KeyGroupsCommand.cs"] = (1, "Each_change_has_a_backup_of_its_own"),
         ["tools/ClusterTool/NodeCommands.cs"] = (1, NoAdvice),
-        ["tools/ClusterTool/Recovery/DurableIncident.cs"] = (1, "The_keys_of_a_lost_shard_come_back"),
+        ["tools/ClusterTool/Recovery/DurableIncident.cs"] = (2, "The_keys_of_a_lost_shard_come_back"),
         ["tools/ClusterTool/Recovery/NodeIncidents.cs"] = (3, "A_stopped_shard_serves_again_and_a_node_with_damaged"),
         ["tools/ClusterTool/Recovery/SlotIncidents.cs"] = (1, "The_keys_of_a_lost_shard_come_back"),
         ["tools/ClusterTool/ReshardCommands.cs"] = (1, "The_file_of_an_interrupted_plan_is_named"),

@@ -165,6 +165,15 @@ public sealed class RecoverTests : IDisposable
     }
 
     [Fact]
+    public void A_shard_that_has_returned_empty_promises_no_keys_and_names_the_restore()
+    {
+        foreach (ScriptedNode node in (ScriptedNode[])[_b, _c]) Says(node, 0, "slots: slots_taken:0-16383 data_state:empty");
+        string output = Recover("no").Output;
+        Assert.DoesNotContain("Copy the missing keys", output, StringComparison.Ordinal);
+        Assert.Matches("Stop the members.*\n.*no keys to copy.*\n.*restore \\S+ BACKUP --\\S*only-slots 0-16383", output);
+    }
+
+    [Fact]
     public void A_returned_shard_is_not_removed_without_the_copy_that_the_operator_has_confirmed()
     {
         ScriptedNode owner = new('d', "0-16383"), full = new('e', ""), empty = new('f', "") { Primary = full };

@@ -82,6 +82,25 @@ public sealed class RecoveryPageTests : PageScene
         "hexad cli --cluster recover 127.0.0.1:6379");
 
     [Fact]
+    [Trait("length", "long")]
+    public void The_keys_of_a_lost_shard_come_back_from_a_backup_if_it_returns_empty() => Run(Tools, """
+        hexad up --durable --detach --dir c
+        write 1 30
+        mkdir backup
+        hexad cli --cluster backup 127.0.0.1:6379 backup
+        end 127.0.0.1-6381 127.0.0.3-6381
+        hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes
+        for member in c/*-6381; do rm -r $member/appendonlydir; echo 'appendonly no' >> $member/redis-6381.conf; done
+        begin 127.0.0.3-6381 127.0.0.1-6381
+        both() { hexad cli --cluster recover 127.0.0.1:6379 --cluster-patience 0 | grep -c 'has no data'; }
+        await '^2$' both
+        hexad cli --cluster recover 127.0.0.1:6379 --cluster-yes > output
+        test $(count 30) -lt 30 -a $(hexad cli cluster nodes | grep -c 6381) = 0
+        grep BACKUP output | sed s/BACKUP/backup/ | head -1 | sh -e
+        test $(count 30) = 30
+        """);
+
+    [Fact]
     public void A_shard_that_returns_after_its_backup_was_restored_gives_its_newer_values_as_recover_advises() => Run(Tools, """
         hexad up --durable --detach --dir c
         write 1 30

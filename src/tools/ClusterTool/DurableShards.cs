@@ -121,7 +121,8 @@ internal sealed class DurableShards(ClusterMap map, ClusterLog log)
         }
 
         return members.GroupBy(static member => member.Shard).Any(shard => shard.Any(member => member.Voters.Contains(id))
-            && !shard.Any(member => member.HasLostAllSlots || (member.State == "primary" && !member.Voters.Contains(id))));
+            && !shard.Any(member => member.State == "primary" && !member.Voters.Contains(id))
+            && !shard.All(static member => member.HasLostAllSlots));
     }
 
     /// <summary>Null if the node has no durable shards, or does not answer: the next command reports that.</summary>

@@ -72,18 +72,15 @@ internal sealed class DurableIncident
             new WayOut($"Start {_survey.Names(awaited)} first, and run this command again.",
                 "That may bring newer values, which cannot be copied once older ones are in the cluster."),
         ];
+        WayOut removal = best.Keys == 0
+            ? new("Stop the members, and remove them.", $"{best.Address} has no keys to copy. A backup may have those of its slots:\n"
+                + SlotIncidents.Restore(_survey.Commands, other, "BACKUP", _status.TakenSlots))
+            : new($"Copy the missing keys from {best.Address} into the cluster. Then stop the members, and remove them.",
+                "Keys that the cluster has keep their values, also older ones from a backup; those that differ are named. Keys that were "
+                + "deleted since come back. The members keep their files.");
         return new Incident(IncidentKind.ReturnedShard, string.Join('\n', [
             $"The shard of {_newest.Address} is back, but its slots {_status.TakenSlots} have been given to others. It serves no keys.",
-            .. _members.Select(ranking.Describe)]),
-        [
-            .. first,
-            new WayOut($"Copy the missing keys from {best.Address} into the cluster. Then stop the members, and remove them.",
-                "Keys that the cluster has keep their values, also older ones from a backup; those that differ are named. Keys that were "
-                + "deleted since come back. The members keep their files.")
-            {
-                Orders = orders,
-            },
-        ])
+            .. _members.Select(ranking.Describe)]), [.. first, removal with { Orders = orders }])
         {
             Refusal = WhoLoads(),
             Afterwards =
