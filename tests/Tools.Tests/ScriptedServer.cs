@@ -6,6 +6,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Processes;
 
 namespace Hexad.Tools.Tests;
 
@@ -14,7 +15,8 @@ namespace Hexad.Tools.Tests;
 /// </summary>
 internal sealed class ScriptedServer : IDisposable
 {
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    // Tests expect the port of a disposed server to refuse. One that the system chooses may go to another test at once.
+    private readonly TcpListener _listener = new(IPAddress.Loopback, FreePorts.Take());
     private readonly Func<string[], string?> _answer;
 
     public ScriptedServer(Func<string[], string?> answer)
