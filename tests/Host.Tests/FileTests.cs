@@ -13,6 +13,9 @@ namespace Hexad.Host.Tests;
 /// <summary>The file operations that a node submits, done by the lanes and told back through the loop.</summary>
 public sealed class FileTests : IDisposable
 {
+    // A child that another test is starting holds a released lock until it runs its program.
+    private const int ReleaseMs = 10_000;
+
     private readonly string _folder = Directory.CreateTempSubdirectory("hexad-files-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
@@ -142,8 +145,14 @@ public sealed class FileTests : IDisposable
     [Fact]
     public void Only_one_node_may_lock_a_file_until_it_ends_or_unlocks_it()
     {
-        FileWork Lock(string who) =>
-            new() { Worker = Worker.State, Verb = FileVerb.Lock, Path = At("nodes.conf.lock"), Bytes = Encoding.ASCII.GetBytes(who) };
+        FileWork Lock(string who, int patienceMs = ReleaseMs) => new()
+        {
+            Worker = Worker.State,
+            Verb = FileVerb.Lock,
+            Path = At("nodes.conf.lock"),
+            Bytes = Encoding.ASCII.GetBytes(who),
+            PatienceMs = patienceMs,
+        };
         using ScriptedNode second = new ScriptedNode("epoll").Start();
         using (ScriptedNode first = new ScriptedNode("epoll").Start())
         {
@@ -151,7 +160,7 @@ public sealed class FileTests : IDisposable
             Submit(second, new FileWork { Worker = Worker.State, Verb = FileVerb.Unlock, Path = At("nodes.conf.lock") });
             Assert.Equal(FileFault.None, Submit(first, Lock("first")).Fault);
             Assert.Equal(FileFault.None, Submit(first, Lock("first")).Fault);
-            FileWork refused = Submit(second, Lock("second"));
+            FileWork refused = Submit(second, Lock("second", patienceMs: 0));
             Assert.Equal((FileFault.Locked, Platform.IsNative ? "first" : ""),
                 (refused.Fault, Encoding.ASCII.GetString(refused.Result)));
         }
@@ -172,8 +181,8 @@ public sealed class FileTests : IDisposable
         Submit(first, new FileWork { Worker = Worker.Snapshot, Verb = FileVerb.Lock, Path = At("temp") });
         Submit(first, new FileWork { Worker = Worker.Snapshot, Verb = verb, Path = At("temp"), OtherPath = At("whole") });
         foreach (string name in new[] { "temp", "whole" })
-            Assert.Equal(FileFault.None,
-                Submit(second, new FileWork { Worker = Worker.Snapshot, Verb = FileVerb.Lock, Path = At(name) }).Fault);
+            Assert.Equal(FileFault.None, Submit(second,
+                new FileWork { Worker = Worker.Snapshot, Verb = FileVerb.Lock, Path = At(name), PatienceMs = ReleaseMs }).Fault);
     }
 
     [Fact]

@@ -26,6 +26,7 @@ public sealed class SharedListenerTests
         });
         client.Send([7]);
         Assert.Equal([7], ScriptedNode.Read(client, 1));
-        Assert.Throws<SocketException>(() => ScriptedNode.Client("127.0.0.1", port));
+        // A child that another test is starting holds the listener until it runs its program.
+        Patience.Until(() => Record.Exception(() => ScriptedNode.Client("127.0.0.1", port).Dispose()) is SocketException, "it is closed");
     }
 }
