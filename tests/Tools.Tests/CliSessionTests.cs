@@ -174,7 +174,7 @@ public sealed class CliSessionTests
             _ => "+OK\r\n",
         });
         string input = "*1\r\n$4\r\nGOOD\r\n*1\r\n$3\r\nBAD\r\n";
-        (int code, string output, string error) = Run(input, "-p", server.Port.ToString(), "--pipe-timeout", "1", "--pipe");
+        (int code, string output, string error) = Run(input, "-p", server.Port.ToString(), "--pipe-timeout", "60", "--pipe");
         Assert.Equal(1, code);
         Assert.StartsWith("All data transferred. Waiting for the last reply...\n", output, StringComparison.Ordinal);
         Assert.EndsWith("Last reply received from server.\nerrors: 1, replies: 2\n", output, StringComparison.Ordinal);

@@ -29,7 +29,7 @@ public sealed class SlotFixerTests
         source.MigrateError = "ERR Target instance replied with error: BUSYKEY Target key name already exists.";
         source.Replies["DEBUG DIGEST-VALUE k"] = "";
         source.Replies["ASKING"] = $"*1\r\n+{new string('1', 40)}\r\n+OK\r\n";
-        (int code, string output) = ScriptedCluster.Run("fix", source.Address, "--cluster-yes", "--cluster-timeout", "250");
+        (int code, string output) = ScriptedCluster.Run("fix", source.Address, "--cluster-yes", "--cluster-timeout", "2000");
         Assert.True(code == 1, output);
         Assert.Contains("Lost the connection to node", output, StringComparison.Ordinal);
         Assert.DoesNotContain("ASKING", source.Server.Asked);

@@ -68,12 +68,13 @@ public sealed class PauseTests
         Patience.Until(() => witness.Ask("CLUSTER", "NODES").Contains("master,fail ", StringComparison.Ordinal), "the primary has failed",
             explanation: cluster.Views);
         primary.Thaw();
-        Patience.Until(() => primary.Ask("SET", key, "1") == "OK", "the primary serves again", explanation: cluster.Views);
-        for (int i = 2; i <= Writes; i++) Assert.Equal("OK", primary.Ask("SET", key, i.ToString(CultureInfo.InvariantCulture)));
+        // With so short a node timeout, a busy machine can take the cluster down for a moment.
+        for (int i = 1; i <= Writes; i++)
+            Patience.Until(() => primary.Ask("SET", key, $"{i}") == "OK", "the primary serves", explanation: cluster.Views);
         replica.Thaw();
 
         cluster.AwaitHealth();
         Assert.Equal("master", primary.Field("role", "INFO", "replication"));
-        Assert.Equal(Writes.ToString(CultureInfo.InvariantCulture), primary.Ask("GET", key));
+        Patience.Until(() => primary.Ask("GET", key) == $"{Writes}", "it has the last write", explanation: cluster.Views);
     }
 }

@@ -188,12 +188,13 @@ public sealed class ReplicationTests
     public void What_is_written_while_a_replica_loads_reaches_it(bool diskless)
     {
         using Server primary = Server.Real("--save", "", "--repl-diskless-sync", diskless ? "yes" : "no");
-        using Server replica = Server.Ours("--key-load-delay", "10000");
+        using Server replica = Server.Ours("--key-load-delay", "1000000");
         Fill(primary, 200);
         replica.Follow(primary);
         replica.Await("loading", "1");
         for (int i = 0; i < 50; i++) primary.Call("SET", $"during{i}", i.ToString(CultureInfo.InvariantCulture));
         Assert.Equal("1", replica.Info("loading"));
+        replica.Call("CONFIG", "SET", "key-load-delay", "0");
         replica.Await("master_link_status", "up");
         replica.AwaitSameData(primary);
         Assert.Equal("1", primary.Info("sync_full"));
