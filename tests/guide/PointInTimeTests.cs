@@ -6,7 +6,6 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
-using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
@@ -54,32 +53,45 @@ public sealed class PointInTimeTests : ContentsScene
         Assert.Empty(Keys(target, 0));
     }
 
-    [Fact]
-    public void No_earlier_flush_is_undone_in_place_of_one_that_the_backup_has_not_read_yet()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_earlier_flush_is_undone_in_place_of_one_that_the_backup_has_not_read(bool isPurged)
     {
         ServerProcess[] nodes = StartLogging(3, replicas: 0);
-        string[] restore = ["restore", nodes[0].Address, History, "--cluster-before-flush", "--cluster-only-missing"];
+        string[] restore = ["restore", nodes[0].Address, History, "--cluster-only-missing"];
         using (var stopped = new Backup(nodes[0], History))
         {
             stopped.Await("covers the times");
-            Call(nodes, 0, "SET", "first", "1");
+            Write("first");
             Empty(nodes);
+            Write("second");
             stopped.Stop();
         }
 
-        Call(nodes, 0, "SET", "second", "2");
+        string written = Write("third");
+        if (isPurged) Succeed("changes", nodes[0].Address, "purge", $"{StampOf(written) + 1}");
         Empty(nodes);
-        Outcome refused = Tool(restore);
-        Assert.True(refused.Code == 1 && refused.Output.Contains("the backup ends before that", StringComparison.Ordinal), $"{refused}");
+        Outcome refused = Tool([.. restore, "--cluster-before-flush"]);
+        Assert.True(refused.Code == 1, $"{refused}");
+        Assert.Contains(isPurged ? "or latest" : "let it catch up", refused.Output, StringComparison.Ordinal);
         Assert.Empty(Strings(nodes));
 
-        // A restore would give the stream a new name, and the backup could no longer catch up.
-        string earlier = Regex.Match(refused.Output, @"(\d+-\d+)  flushall").Groups[1].Value;
-        Assert.Matches("1 are missing.*\"first\"", Succeed(
-            "restore", nodes[0].Address, History, "--cluster-until", earlier, "--cluster-pattern", "*", "--cluster-dry-run"));
-        using (var resumed = new Backup(nodes[0], History)) resumed.Stop();
-        Succeed(restore);
-        Assert.Equal(["0 second 2"], Strings(nodes));
+        if (!isPurged)
+        {
+            using var resumed = new Backup(nodes[0], History);
+            resumed.Stop();
+        }
+
+        Succeed([.. restore, .. isPurged ? (string[])["--cluster-until", "latest"] : ["--cluster-before-flush"]]);
+        Assert.Equal(isPurged ? ["0 second 1"] : ["0 second 1", "0 third 1"], Strings(nodes));
+
+        // A write with the stamp of the next flush would not be before it.
+        string Write(string key)
+        {
+            Call(nodes, 0, "SET", key, "1");
+            return Now(nodes[0]);
+        }
     }
 
     [Fact, Trait("length", "long")]

@@ -32,8 +32,8 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     /// <summary>The node that is asked.</summary>
     public Endpoint Node => _connection?.Endpoint ?? _nodes[_turn % _nodes.Count];
 
-    /// <summary>The name of the connection, by which the nodes know a backup; null for none.</summary>
-    public string? ClientName { get; init; }
+    /// <summary>Whether it reads the arguments of the commands too, and tells the nodes that it is a backup.</summary>
+    public bool IsBackup { get; init; }
 
     /// <summary>The present era; null while the log is off.</summary>
     public long? FindEra() =>
@@ -56,7 +56,7 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     public StreamPosition? Read(long era, string after, int blockMs, List<StoredChange> changes)
     {
         string[] blocks = blockMs > 0 ? ["BLOCK", $"{blockMs}"] : [];
-        Reply reply = Connect().Call(["XREAD", .. blocks, "STREAMS", $"__changes__:{era}:arguments", after]);
+        Reply reply = Connect().Call(["XREAD", .. blocks, "STREAMS", $"__changes__:{era}{(IsBackup ? ":arguments" : "")}", after]);
         // While the log is off, the name is that of a key which does not exist.
         if ((reply.IsNull || reply.StartsWith("MOVED "u8)) && AskForEra() > era)
             throw new StreamRefusal("CHANGESLOST The stream of changes has a new name");
@@ -128,7 +128,8 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
         _connection = Connection.Open(
             Node, new() { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ReplyTimeoutMs, Tls = credentials.Tls });
         if (credentials.Authenticate(_connection) is { } refusal) throw new StreamRefusal($"{refusal}");
-        if (ClientName is not null) Call("CLIENT", "SETNAME", ClientName);
+        // The nodes know a backup by this name.
+        if (IsBackup) Call("CLIENT", "SETNAME", $"hexad-backup:{Environment.MachineName.Replace(' ', '-')}");
         LearnNodes();
         return _connection;
     }

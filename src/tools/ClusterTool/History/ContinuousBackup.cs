@@ -25,9 +25,7 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
     // A restore replays at most this many times the size of its snapshot, or these segments.
     private const int MaxReplayRatio = 4, MinReplaySegments = 16;
 
-    private readonly ChangeSource _source =
-        new(endpoint, request.Credentials, log.Commands) { ClientName = $"hexad-backup:{Environment.MachineName.Replace(' ', '-')}" };
-
+    private readonly ChangeSource _source = new(endpoint, request.Credentials, log.Commands) { IsBackup = true };
     private readonly long? _everyMs = TimeText.DurationMsOf(request.SnapshotEvery ?? "24h");
     private readonly Dictionary<string, string> _troubles = [];
     private readonly Standstill _standstill = new(Now);

@@ -68,36 +68,44 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         }
 
         // A backup that lags or has stopped may lack the flush that the user means.
-        if (index.Spans is [.., var last] && UnreadFlush(last) is { } unread)
-        {
-            throw new InvalidDataException($"The cluster was flushed at {TimeText.Of(unread)}, and the backup ends before that. Start the "
-                + "backup if it does not run, let it catch up, and run this command again."
-                + (flushes.Count > 0 ? $" To undo an earlier flush instead, give {log.Option("until")} its position." : ""));
-        }
-
+        if (index.Spans is [.., var last] && Obstacle(last) is { } obstacle) throw new InvalidDataException(obstacle);
         if (flushes.Count == 0) throw Uncovered(index, "The backup has no flush.");
         log.Line($"The backup ends at {TimeText.Of(index.Spans[^1].Last + 1)}, and lacks any later flush.");
         return flushes[0];
     }
 
-    /// <summary>The stamp of the first flush behind a span, if the cluster is the one that has the span's stream.</summary>
-    private long? UnreadFlush(HistorySpan span)
+    /// <summary>Why the last flush may be behind a span; null if it is not, or if the cluster does not have the span's stream.</summary>
+    private string? Obstacle(HistorySpan span)
     {
         using var source = new ChangeSource(cluster, request.Credentials, log.Commands);
         try
         {
             if (source.FindEra() != span.Era) return null;
-            long now = source.AskForNow(span.Era).WholeStamp;
-            List<StoredChange> changes = [];
-            for (StreamPosition? read = span.End.Position; read is { } position && position.WholeStamp < now; changes.Clear())
-            {
-                read = source.Read(span.Era, $"{position}", blockMs: 0, changes);
-                if (Flush.In(changes) is [_, ..] found) return found.Min(static flush => flush.Stamp);
-            }
+            log.Step($">>> Looking for a later flush in the cluster's log of changes. With {log.Option("until")}, this is not needed.");
+            return FirstFlush(source, span) is not { } stamp ? null
+                : $"The cluster was flushed at {TimeText.Of(stamp)}, and the backup ends before that. Start the backup if it does not "
+                + "run, let it catch up, and run this command again. After a restore, it cannot read those changes any more.";
+        }
+        catch (StreamRefusal e) when (e.IsGap)
+        {
+            return $"The backup ends at {TimeText.Of(span.Last + 1)}, and the cluster no longer has the next changes, so there may be a "
+                + $"later flush. Give {log.Option("until")} a position, or latest.";
         }
         catch (Exception e) when (e is ConnectionException or StreamRefusal)
         {
             log.Warn($"*** {cluster} cannot be asked for a flush that the backup lacks: {e.Message}");
+            return null;
+        }
+    }
+
+    private static long? FirstFlush(ChangeSource source, HistorySpan span)
+    {
+        long now = source.AskForNow(span.Era).WholeStamp;
+        List<StoredChange> changes = [];
+        for (StreamPosition? read = span.End.Position; read is { } position && position.WholeStamp < now; changes.Clear())
+        {
+            read = source.Read(span.Era, $"{position}", blockMs: 0, changes);
+            if (Flush.In(changes) is [_, ..] found) return found.Min(static flush => flush.Stamp);
         }
 
         return null;
