@@ -40,7 +40,7 @@ public sealed class PointInTimeTests : ContentsScene
         string[] expected = Describe(source, isImport: false);
         Empty(source);
         Assert.DoesNotContain("new span", backup.Stop());
-        Assert.Matches("flushall in all slots\nThe backup ends at 20.*, and lacks any later flush",
+        Assert.Matches("flushall in all slots\nThe backup ends at 20.*A later flush would not be in it",
             Succeed("restore", target[0].Address, History, "--cluster-before-flush"));
         Assert.Equal(expected, Describe(target, isImport: false));
 
@@ -74,16 +74,13 @@ public sealed class PointInTimeTests : ContentsScene
         Empty(nodes);
         Outcome refused = Tool([.. restore, "--cluster-before-flush"]);
         Assert.True(refused.Code == 1, $"{refused}");
-        Assert.Contains(isPurged ? "or latest" : "let it catch up", refused.Output, StringComparison.Ordinal);
+        Assert.Contains(isPurged ? "latest" : "let it catch up", refused.Output, StringComparison.Ordinal);
         Assert.Empty(Strings(nodes));
 
-        if (!isPurged)
-        {
-            using var resumed = new Backup(nodes[0], History);
-            resumed.Stop();
-        }
-
-        Succeed([.. restore, .. isPurged ? (string[])["--cluster-until", "latest"] : ["--cluster-before-flush"]]);
+        if (isPurged) Succeed([.. restore, "--cluster-until", "latest"]);
+        using (var resumed = new Backup(nodes[0], History)) resumed.Stop();
+        string output = Succeed([.. restore, "--cluster-before-flush", .. isPurged ? (string[])["--cluster-dry-run"] : []]);
+        Assert.Equal(isPurged, output.Contains("has a gap after that flush", StringComparison.Ordinal));
         Assert.Equal(isPurged ? ["0 second 1"] : ["0 second 1", "0 third 1"], Strings(nodes));
 
         // A write with the stamp of the next flush would not be before it.

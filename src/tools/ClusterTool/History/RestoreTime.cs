@@ -70,7 +70,9 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         // A backup that lags or has stopped may lack the flush that the user means.
         if (index.Spans is [.., var last] && Obstacle(last) is { } obstacle) throw new InvalidDataException(obstacle);
         if (flushes.Count == 0) throw Uncovered(index, "The backup has no flush.");
-        log.Line($"The backup ends at {TimeText.Of(index.Spans[^1].Last + 1)}, and lacks any later flush.");
+        log.Line($"The backup ends at {TimeText.Of(index.Spans[^1].Last + 1)}. A later flush would not be in it.");
+        if (index.Spans.SkipLast(1).FirstOrDefault(span => flushes[0].Stamp <= span.End.Position.Stamp) is { } ended)
+            log.Warn($"*** The backup has a gap after that flush, from {TimeText.Of(ended.Last + 1)} on, which may hide a later one.");
         return flushes[0];
     }
 
@@ -89,7 +91,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         catch (StreamRefusal e) when (e.IsGap)
         {
             return $"The backup ends at {TimeText.Of(span.Last + 1)}, and the cluster no longer has the next changes, so there may be a "
-                + $"later flush. Give {log.Option("until")} a position, or latest.";
+                + $"later flush. For one that is listed above, give {log.Option("until")} its position. For a later one, give it latest.";
         }
         catch (Exception e) when (e is ConnectionException or StreamRefusal)
         {
