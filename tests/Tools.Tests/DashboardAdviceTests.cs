@@ -79,7 +79,7 @@ public sealed class DashboardAdviceTests
         (1, [.. Standby("stopped", 5), "123 standby_state:stopped", "123 standby_source:it's;far:6379"]),
         .. "other-shard catching-up source-stalled paused disk".Split(' ').Select(static cause => (1, Standby(cause, 10_000))),
         .. "out-of-memory unsupported changes-lost new-era other-source diverged".Split(' ').Select(static cause =>
-            (1, (string[])[.. Standby(cause, 5), "2 standby_needs_operator:1", "2 standby_cause_detail:A detail."])),
+            (1, (string[])[.. Standby(cause, 5), "2 standby_needs_operator:1", "2 standby_cause_detail:A detail. Some advice."])),
     ];
 
     [Fact]

@@ -72,9 +72,13 @@ export function* standbyFindings() {
   }
 }
 
+// Where a new copy is needed, the node's text goes on after its first sentence with the same advice in other words.
+const detailOf = ({ figures: { standby_cause: cause, standby_cause_detail: text = '' } }) =>
+  (['changes-lost', 'new-era', 'other-source', 'diverged'].includes(cause) ? text.split('. ')[0] : text).replace(/\.+$/, '');
+
 function ofStandby(shards) {
   const worst = shards.reduce((a, b) => rankOf(b) > rankOf(a) ? b : a), stamp = promotableStamp(shards);
-  const [, remedyOf] = causes.get(worst.figures.standby_cause) ?? slow, detail = worst.figures.standby_cause_detail?.replace(/\.+$/, '');
+  const [, remedyOf] = causes.get(worst.figures.standby_cause) ?? slow, detail = detailOf(worst);
   return finding(shards.some(hasStopped) ? 'bad' : 'warn',
     `The standby ${needsOperator(worst) ? 'has stopped' : 'is behind'}: ${whyOf(worst)}${detail ? ` (${detail})` : ''}.`,
     stamp > 0 ? `A promotion would lose what the source has written after ${isoTime(stamp)}.`
