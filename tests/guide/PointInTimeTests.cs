@@ -6,6 +6,7 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
@@ -74,13 +75,21 @@ public sealed class PointInTimeTests : ContentsScene
         Empty(nodes);
         Outcome refused = Tool([.. restore, "--cluster-before-flush"]);
         Assert.True(refused.Code == 1, $"{refused}");
-        Assert.Contains(isPurged ? "latest" : "let it catch up", refused.Output, StringComparison.Ordinal);
+        Assert.Contains(isPurged ? "its position, or else latest" : "let it catch up", refused.Output, StringComparison.Ordinal);
         Assert.Empty(Strings(nodes));
 
         if (isPurged) Succeed([.. restore, "--cluster-until", "latest"]);
+        Assert.Equal(isPurged ? ["0 second 1"] : [], Strings(nodes));
         using (var resumed = new Backup(nodes[0], History)) resumed.Stop();
         string output = Succeed([.. restore, "--cluster-before-flush", .. isPurged ? (string[])["--cluster-dry-run"] : []]);
-        Assert.Equal(isPurged, output.Contains("has a gap after that flush", StringComparison.Ordinal));
+        Match advice = Regex.Match(output, @"has a gap after that flush.*--cluster-until (\d+-\d+)");
+        Assert.Equal(isPurged, advice.Success);
+        if (isPurged)
+        {
+            Empty(nodes);
+            Succeed([.. restore, "--cluster-until", advice.Groups[1].Value]);
+        }
+
         Assert.Equal(isPurged ? ["0 second 1"] : ["0 second 1", "0 third 1"], Strings(nodes));
 
         // A write with the stamp of the next flush would not be before it.

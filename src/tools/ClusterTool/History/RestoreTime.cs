@@ -72,7 +72,11 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         if (flushes.Count == 0) throw Uncovered(index, "The backup has no flush.");
         log.Line($"The backup ends at {TimeText.Of(index.Spans[^1].Last + 1)}. A later flush would not be in it.");
         if (index.Spans.SkipLast(1).FirstOrDefault(span => flushes[0].Stamp <= span.End.Position.Stamp) is { } ended)
-            log.Warn($"*** The backup has a gap after that flush, from {TimeText.Of(ended.Last + 1)} on, which may hide a later one.");
+        {
+            log.Warn("*** The backup has a gap after that flush, which may hide a later one. The data before the gap is that of "
+                + $"{log.Option("until")} {StreamPosition.EndOf(ended.Last)}.");
+        }
+
         return flushes[0];
     }
 
@@ -91,7 +95,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         catch (StreamRefusal e) when (e.IsGap)
         {
             return $"The backup ends at {TimeText.Of(span.Last + 1)}, and the cluster no longer has the next changes, so there may be a "
-                + $"later flush. For one that is listed above, give {log.Option("until")} its position. For a later one, give it latest.";
+                + $"later flush. If the one that you mean is listed above, give {log.Option("until")} its position, or else latest.";
         }
         catch (Exception e) when (e is ConnectionException or StreamRefusal)
         {
