@@ -29,7 +29,7 @@ public sealed class TransactionToolTests : IDisposable
     [InlineData(true, Traits = ["length", "long"])]
     public async Task A_backup_has_each_transaction_whole(bool isDurable)
     {
-        using Connection port = Start(isDurable);
+        using Connection port = Start(isDurable, nodeOfClient: 1);
         using var stop = new CancellationTokenSource();
         Assert.Equal("OK", port.Call("MSET", "a", "0", "b", "0", "c", "0").Text);
         Task load = Task.Factory.StartNew(() =>
@@ -50,21 +50,21 @@ public sealed class TransactionToolTests : IDisposable
     [Trait("length", "long")]
     public void An_intent_whose_home_has_stopped_is_listed_stops_a_backup_and_ends_as_recover_says()
     {
-        using Connection port = Start(isDurable: false);
+        using Connection port = Start(isDurable: false, nodeOfClient: 0);
         Assert.Equal("OK", port.Call("MSET", "a", "old", "b", "old", "c", "old").Text);
-        // The home waits for the third shard, which hangs, while the second has its intent.
+        // The client's node is the home. It waits for the third shard, which hangs, while the second has its intent.
         Patience.Until(() =>
         {
             _nodes[2].Freeze();
             port.Write("MSET", "a", "new", "b", "new", "c", "new");
             port.Flush();
-            Patience.Until(() => Intents() == "1" || _nodes[1].Field("txn_retries", "INFO", "transactions") != "0", "it has begun");
+            Patience.Until(() => Intents() == "1" || _nodes[0].Field("txn_retries", "INFO", "transactions") != "0", "it has begun");
             _nodes[0].Freeze();
             _nodes[2].Thaw();
             if (Intents() == "1") return true;
             _nodes[0].Thaw();
             port.Read();
-            return _nodes[1].Ask("CONFIG", "RESETSTAT") != "OK";
+            return _nodes[0].Ask("CONFIG", "RESETSTAT") != "OK";
         }, "an intent is open");
         _nodes[0].Kill();
         string address = _nodes[1].Address;
@@ -86,21 +86,22 @@ public sealed class TransactionToolTests : IDisposable
         return outcome.Output;
     }
 
-    // Returns a client of the second node's primary-port, the only one that is open.
-    private Connection Start(bool isDurable)
+    // Returns a client of a primary-port. Only the first two nodes have one.
+    private Connection Start(bool isDurable, int nodeOfClient)
     {
-        int count = isDurable ? 6 : 3, first = FreePorts.Take(count + 1);
+        int count = isDurable ? 6 : 3, first = FreePorts.Take(count + 2);
         for (int i = 0; i < count; i++)
         {
             string folder = Directory.CreateDirectory(Path.Combine(_folder, $"{i}")).FullName;
             _nodes.Add(ServerProcess.At([SourceTree.Hexad, "server"], folder, "127.0.0.1", first + i, "--cluster-enabled", "yes",
-                "--cluster-require-full-coverage", "no", "--primary-port", i == 1 ? $"{first + count}" : "0"));
+                "--cluster-require-full-coverage", "no", "--primary-port", i < 2 ? $"{first + count + i}" : "0"));
             _nodes[i].Start();
         }
 
         foreach (ServerProcess node in _nodes) node.AwaitAnswer();
         string[] mode = isDurable ? ["--cluster-replicas", "1", "--cluster-durable"] : [];
         Tool(0, ["create", .. _nodes.Select(static node => node.Address), "--cluster-yes", .. mode]);
-        return Connection.Open(new Endpoint("127.0.0.1", first + count), new ConnectOptions { ReplyTimeoutMs = Patience.UsualMs });
+        return Connection.Open(
+            new Endpoint("127.0.0.1", first + count + nodeOfClient), new ConnectOptions { ReplyTimeoutMs = Patience.UsualMs });
     }
 }
