@@ -216,6 +216,15 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
 
     public List<Link> Closed { get; } = [];
 
+    /// <summary>The links that the node does not want to read. Tests decide whether they obey.</summary>
+    public HashSet<Link> Unread { get; } = [];
+
+    /// <summary>Whether what other nodes send to it stays in their output.</summary>
+    public bool HasFullSockets { get; set; }
+
+    /// <summary>The memory of its machine; 0: unknown.</summary>
+    public long MachineBytes { get; set; }
+
     /// <summary>A client on the TLS port, and the names in its certificate.</summary>
     public NetClient ConnectWithTls(PeerNames? names = null) => Connect(LinkKind.Client, "127.0.0.1", tls: true, names);
 
@@ -336,7 +345,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
 
     void IHost.Flush(Link link)
     {
-        if (!_ends.TryGetValue(link, out (NetHost Host, Link Link) end) || link.Output.Sendable == 0) return;
+        if (!_ends.TryGetValue(link, out (NetHost Host, Link Link) end) || link.Output.Sendable == 0 || end.Host.HasFullSockets) return;
         byte[] bytes = link.Output.ToArray()[..(int)link.Output.Sendable];
         link.Output.Consume(bytes.Length);
         ChangesOutput?.Invoke(bytes);
@@ -366,6 +375,8 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
 
     void IHost.SetReading(Link link, bool reading)
     {
+        if (reading) Unread.Remove(link);
+        else Unread.Add(link);
     }
 
     void IHost.SetAckTimeout(Link link, int timeoutMs)
@@ -412,7 +423,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
 
     void IHost.FillSecret(Span<byte> secret) => secret.Fill(0xA5);
 
-    ProcessFacts IHost.Facts() => new(1, "", "", "", "", 0, 0, 0, 0, 0, 0, 0, 20_000);
+    ProcessFacts IHost.Facts() => new(1, "", "", "", "", 0, 0, MachineBytes, 0, 0, 0, 0, 20_000);
 
     private void LoseLater(Link link, LinkFault fault, Link from) => net.At(1, () =>
     {
@@ -529,6 +540,8 @@ public sealed class NetClient(NodeNet net, NetHost host, Link link)
     }
 
     public bool IsClosed => host.Closed.Contains(link);
+
+    public bool IsRead => !host.Unread.Contains(link);
 
     public bool IsBeingAnswered => link.Owner!.IsAnswering;
 
