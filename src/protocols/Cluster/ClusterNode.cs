@@ -106,6 +106,9 @@ public sealed class ClusterNode
     /// <summary>Whether it is known to run Hexad 0.5.0 or later.</summary>
     public bool HasVersion05Features => IsMyself || Is(HexadFlags.HasVersion05Features);
 
+    /// <summary>Whether it is known to have version 0.6.0 or newer.</summary>
+    public bool HasVersion06Features => IsMyself || (HasVersion05Features && Is(HexadFlags.HasVersion06Features));
+
     /// <summary>The key groups that it has last announced; null before it is heard.</summary>
     public GroupStatus? KeyGroups { get; internal set; }
 

@@ -223,7 +223,7 @@ internal sealed class PacketBuilder(ClusterState state)
     public HexadFlags MyStanding()
     {
         HexadFlags standing = HexadFlags.HasRedis88Features | HexadFlags.ReadsShortPackets | HexadFlags.ReadsValueParts
-            | HexadFlags.TakesCalls | HexadFlags.HasVersion05Features;
+            | HexadFlags.TakesCalls | HexadFlags.HasVersion05Features | HexadFlags.HasVersion06Features;
         if (state.Stopping) standing |= HexadFlags.Stopping;
         if (state.Shards is not null) standing |= HexadFlags.KnowsRecords;
         if (state.Role.IsMember) standing |= HexadFlags.Member;

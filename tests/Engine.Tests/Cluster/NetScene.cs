@@ -76,6 +76,10 @@ internal static class NetScene
     public static void AnnounceVersion04(NodeNet net, NetHost host) =>
         Hide(net, host, HexadFlags.HasVersion05Features, static node => node.IsOlderHexad);
 
+    /// <summary>Makes a node announce the flags of 0.5.0.</summary>
+    public static void AnnounceVersion05(NodeNet net, NetHost host) =>
+        Hide(net, host, HexadFlags.HasVersion06Features, static node => !node.HasVersion06Features);
+
     private static void Hide(NodeNet net, NetHost host, HexadFlags hidden, Predicate<ClusterNode> isKnown)
     {
         host.ChangesOutput = bytes =>

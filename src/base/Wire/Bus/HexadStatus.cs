@@ -97,6 +97,9 @@ public enum HexadFlags : uint
 
     /// <summary>It knows the records and the requests of version 0.5.0. Without this, a node has the features of 0.4.0 at most.</summary>
     HasVersion05Features = 1 << 29,
+
+    /// <summary>It knows the calls between nodes of version 0.6.0.</summary>
+    HasVersion06Features = 1 << 30,
 }
 
 /// <summary>
