@@ -18,6 +18,12 @@ public sealed partial class NodeOptions
             + "only within a hash slot, and MGET, MSET and DEL are not atomic; faster, for caches). MULTI is always atomic.")]
     public partial PortOrder PrimaryPortOrder { get; set; }
 
+    [Option("primary-port-unknown-outcome", UnknownOutcome.Error, Live = true,
+        Help = "Hexad only. What a client of primary-port gets if its command may or may not have run, as in a failover: error "
+            + "(UNCOMMITTED) or close (only a closed connection, as from a Redis that dies). Workers of job queues need close. "
+            + "Some clients then send the command again, so it can run twice.")]
+    public partial UnknownOutcome PrimaryPortUnknownOutcome { get; set; }
+
     [Option("primary-port-bind", null,
         Help = "Hexad only. The address on which a node of a sharded cluster listens for primary-port. Empty means those of bind.")]
     public partial string? PrimaryPortBind { get; set; }

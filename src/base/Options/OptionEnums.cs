@@ -106,6 +106,12 @@ public enum PortOrder : byte
     Strict, Relaxed,
 }
 
+/// <summary>How a client of <c>primary-port</c> learns that a command may or may not have run.</summary>
+public enum UnknownOutcome : byte
+{
+    Error, Close,
+}
+
 public enum PropagationError : byte
 {
     Ignore, Panic, PanicOnReplicas, Resync,

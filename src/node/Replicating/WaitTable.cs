@@ -142,7 +142,8 @@ public sealed class WaitTable(NodeState node, ServingModule serving, StorageModu
                 || node.Now.Monotonic >= waiter.Until)
             {
                 _waiters.RemoveAt(i);
-                if (all)
+                if (all && serving.Commit.ClosesSilently(waiter.Session.Link)) serving.Sessions.Close(waiter.Session, CloseMode.AfterFlush);
+                else if (all)
                 {
                     // As Redis: the client has to find the new primary.
                     waiter.Session.EndWait(static reply =>

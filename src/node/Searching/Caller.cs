@@ -1,6 +1,7 @@
 using System;
 using Hexad.Core;
 using Hexad.Serving;
+using Hexad.Serving.Seam;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Searching;
@@ -53,4 +54,11 @@ internal sealed class Caller(ServingModule serving, Session? session, ReplyWrite
     }
 
     public void Fail(string error) => End(writer => writer.Error(error));
+
+    /// <summary>The same for a command that may still take effect.</summary>
+    public void FailAsUnknown(string error)
+    {
+        if (_isWaiting && serving.Commit.ClosesSilently(session!.Link)) serving.Sessions.Close(session, CloseMode.AfterFlush);
+        Fail(error);
+    }
 }

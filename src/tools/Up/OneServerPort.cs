@@ -14,6 +14,9 @@ namespace Hexad.Up;
 /// </summary>
 internal sealed class OneServerPort(IReadOnlyList<LocalNode> nodes, ClusterFolder folder)
 {
+    /// <summary>A new port gets this option and value, so that workers survive a failover.</summary>
+    public const string OutcomeOption = "primary-port-unknown-outcome", NewOutcome = "close";
+
     private const string OwnHost = "127.1.0.1", LocalHost = "127.0.0.1";
     private const string PortOption = "primary-port", BindOption = "primary-port-bind", SharedOption = "primary-port-shared";
 
@@ -37,13 +40,15 @@ internal sealed class OneServerPort(IReadOnlyList<LocalNode> nodes, ClusterFolde
     public void Write(int? port)
     {
         if (port is null && FirstTaken(port) is not null) return;
-        foreach (LocalNode node in nodes.Where(node => At(node) != Planned(node, port))) Write(node, Planned(node, port));
+        foreach (LocalNode node in nodes.Where(node => At(node) != Planned(node, port)))
+            Write(node, Planned(node, port), At(node) is null ? NewOutcome : folder.ReadOption(node, OutcomeOption));
     }
 
     /// <summary>Gives an instance with a new configuration the port of the others.</summary>
     public void Copy(LocalNode from, LocalNode to)
     {
-        if (At(from) is { } at) Write(to, new Endpoint(at.Host, at.Port + OffsetOf(to) - OffsetOf(from)));
+        if (At(from) is { } at)
+            Write(to, new Endpoint(at.Host, at.Port + OffsetOf(to) - OffsetOf(from)), folder.ReadOption(from, OutcomeOption));
     }
 
     /// <summary>
@@ -68,10 +73,10 @@ internal sealed class OneServerPort(IReadOnlyList<LocalNode> nodes, ClusterFolde
     private Endpoint? FirstTaken(int? port) => nodes.Select(node => Planned(node, port)).FirstOrDefault(at => at is not null
         && (!IsFree(at) || nodes.Any(node => node.Host == at.Host && at.Port - node.Port is 0 or Layout.BusPortOffset)));
 
-    private void Write(LocalNode node, Endpoint? at)
+    private void Write(LocalNode node, Endpoint? at, string? outcome)
     {
         bool isShared = at is not null && Platform.IsNative;
         folder.SetOptions(node, (PortOption, at is null ? null : $"{at.Port}"), (BindOption, isShared ? at!.Host : null),
-            (SharedOption, isShared ? "yes" : null));
+            (SharedOption, isShared ? "yes" : null), (OutcomeOption, at is null ? null : outcome));
     }
 }

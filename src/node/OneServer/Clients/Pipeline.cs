@@ -382,7 +382,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     // The later requests of the client must not run as if this one had.
     private void Abandon(string error, bool wantsReply)
     {
-        if (wantsReply) Write(RawReply.Error(error));
+        if (wantsReply && !_serving.Commit.ClosesSilently(_link)) Write(RawReply.Error(error));
         _serving.State.Statistics.UncommittedReplies++;
         _serving.Sessions.Close(Session, CloseMode.AfterFlush);
     }

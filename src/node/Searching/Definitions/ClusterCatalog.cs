@@ -81,12 +81,13 @@ internal sealed class ClusterCatalog
         {
             if (answer.Error is not null || CatalogEntry.Decode(answer.Body) is not { } entries)
             {
-                caller.Fail(answer.Error ?? SearchErrors.BadMessage);
+                if (answer.Fault == CallFault.Unknown) caller.FailAsUnknown(answer.Error!);
+                else caller.Fail(answer.Error ?? SearchErrors.BadMessage);
                 return;
             }
 
             Spread(entries, () => caller.EndWrite(reply => CatalogChange.Reply(reply, kind, entries.Count)),
-                error => caller.Fail(SearchErrors.NotSpread(error)));
+                error => caller.FailAsUnknown(SearchErrors.NotSpread(error)));
         }
     }
 

@@ -253,7 +253,8 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
     {
         foreach (Waiter waiter in Snapshot())
         {
-            Refuse(waiter, "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)");
+            if (!_serving.Commit.ClosesSilently(waiter.Session.Link))
+                Refuse(waiter, "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)");
             _serving.Sessions.Close(waiter.Session, CloseMode.AfterFlush);
         }
     }

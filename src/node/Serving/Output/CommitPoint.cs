@@ -13,6 +13,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Core;
+using Hexad.Options;
 using Hexad.Serving.Seam;
 using Hexad.Wire;
 using Hexad.Wire.Resp;
@@ -79,6 +80,10 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
         if (!link.Commit.IsOpen) _open.Add(link);
         link.Commit.IsOpen = true;
     }
+
+    /// <summary>Whether a call that a failover interrupts gets no error before its connection is closed.</summary>
+    public bool ClosesSilently(Link? link) =>
+        link?.Listener is { LeadsToPrimary: true } && node.Options.PrimaryPortUnknownOutcome == UnknownOutcome.Close;
 
     /// <summary>Whether the output of a link acknowledges a write that a durable shard has yet to commit.</summary>
     public static bool HoldsWrites(Link link) =>
@@ -323,7 +328,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     {
         var replies = new ReplyCounter(hasMessages: link.Commit.HasPushes);
         link.Output.TakeBack(HeldFrom(link), replies.Add);
-        for (long i = 0; i < replies.Count; i++) link.Output.Write(Uncommitted);
+        for (long left = ClosesSilently(link) ? 0 : replies.Count; left > 0; left--) link.Output.Write(Uncommitted);
         node.Statistics.UncommittedReplies += replies.Count;
     }
 
