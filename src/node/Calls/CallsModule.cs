@@ -50,10 +50,9 @@ public sealed class CallsModule : IModule
         cluster.Sources = new SlotSources(cluster, this);
         cluster.WhyNoCalls = () => Access.RefusesItself ? CallAccess.Advice : null;
         serving.Sessions.Ended += session => _clients.GetValueOrDefault(session)?.Close();
-        serving.Sessions.Drained += session =>
-        {
-            if (_clients.TryGetValue(session, out ClientCalls? client)) Scheduler.Soon(client);
-        };
+        serving.Sessions.Drained += TakeMoreReplies;
+        serving.Sessions.InputStopped += TakeMoreReplies;
+        Memory = serving.ClientMemory.Transit;
     }
 
     /// <summary>The function from key to slot.</summary>
@@ -64,6 +63,12 @@ public sealed class CallsModule : IModule
 
     /// <summary>Who may call this node.</summary>
     public CallAccess Access { get; }
+
+    /// <summary>Where the buffers of calls are charged.</summary>
+    public TransitMemory Memory { get; }
+
+    /// <summary>Whether another node has a connection for calls to this one.</summary>
+    public bool HasCallers => Peers.InboundCount > 0;
 
     /// <summary>This node.</summary>
     public ClusterNode Myself => _cluster.Machine.Myself;
@@ -118,6 +123,9 @@ public sealed class CallsModule : IModule
 
     /// <summary>Announces the token now and not at the first call. Other nodes see from a new one that this node has restarted.</summary>
     public void AnnounceToken() => Peers.AnnounceToken();
+
+    /// <summary>The node is about to exit: it returns the calls that have not run, and asks their nodes to disconnect.</summary>
+    public void HandBack() => Peers.HandBack();
 
     /// <summary>The node with this id, or null.</summary>
     public ClusterNode? Find(NodeId id) => _cluster.Machine.Nodes.Find(id);
@@ -270,6 +278,11 @@ public sealed class CallsModule : IModule
         if (!call.Reset() || _spareCount == MaxSpareCalls) return;
         (call.Next, _spare) = (_spare, call);
         _spareCount++;
+    }
+
+    private void TakeMoreReplies(Session session)
+    {
+        if (_clients.TryGetValue(session, out ClientCalls? client)) Scheduler.Soon(client);
     }
 
     private PendingRpc Begin(PendingRpc rpc)

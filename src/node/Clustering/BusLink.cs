@@ -81,11 +81,12 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
         serving.Commit.Send(Link);
     }
 
-    /// <summary>Drops the oldest messages of a backlog if the node does not answer.</summary>
+    /// <summary>Drops the oldest messages of a backlog if the node does not answer, or if it takes a quarter of the machine.</summary>
     public void LimitBacklog(bool isSuspected)
     {
         if (Link.Output.Sent != _sentBefore) (_sentBefore, _progressAt) = (Link.Output.Sent, node.Now.Monotonic);
-        if (!IsBacklogged || (!isSuspected && node.Now.Monotonic - _progressAt < StalledMs)) return;
+        bool isStalled = isSuspected || node.Now.Monotonic - _progressAt >= StalledMs;
+        if (!IsBacklogged || (!isStalled && _messageBytes <= 2 * serving.Services.Propagation.AssuredBytes)) return;
         while (IsBacklogged) _messageBytes -= _messages.Dequeue().Length;
         if (_hasDropped) return;
         _hasDropped = true;

@@ -233,7 +233,7 @@ public sealed class InfoReport(Node node) : IInfoSections
         text.Line("mem_total_replication_buffers", node.Replication.Backlog?.Capacity ?? 0);
         text.Line("mem_clients_slaves", node.Replication.Primary.MemoryBytes);
         text.Line("mem_clients_normal", node.Serving.ClientMemory.NormalBytes);
-        text.Line("mem_cluster_links", node.Cluster?.LinkBytes ?? 0);
+        text.Line("mem_cluster_links", (node.Cluster?.LinkBytes ?? 0) + node.Serving.ClientMemory.Transit.BytesWithOutput);
         text.Line("mem_aof_buffer", node.Storage.Aof.Writer.BufferedBytes);
         text.Line("mem_allocator", "hexad-slabs");
         text.Line("active_defrag_running", node.Serving.Cron.DefragPercent);

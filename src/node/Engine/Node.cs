@@ -86,7 +86,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Web = new WebModule(State, Serving, Users, Permissions, Replication, Cluster, SlotMigrations, () => new InfoReport(this));
         if (Calls is not null) Web.Reports = new ReportCalls(State, Serving, Calls);
         Listeners = new Listeners(State);
-        Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable);
+        Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable, Calls);
         Connect();
         IModule[] cluster = Cluster is null ? [] : [Cluster, Cluster.KeyGroups, Durable!, SlotMigrations!, Calls!, CrossShard!, Changes!];
         if (Standby is not null) cluster = [.. cluster, Standby];

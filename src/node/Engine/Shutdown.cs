@@ -1,7 +1,8 @@
 // Graceful shutdown, for SHUTDOWN, SIGTERM and SIGINT:
 //
 //   wait for a replica that synchronizes ─▶ hand over (cluster) ─▶ wait for replicas to catch up
-//       ─▶ wait for the first base of the log ─▶ save the data, and the backlog for replicas that are behind ─▶ exit 0
+//       ─▶ wait for the first base of the log ─▶ save the data, and the backlog for replicas that are behind
+//       ─▶ hand the calls of other nodes back ─▶ exit 0
 //
 // The primary of a durable shard takes the first two steps as one: it waits until an in-sync replica has taken over.
 // All waits together end after shutdown-timeout. Writes go on while a replica synchronizes, and are paused while replicas catch up.
@@ -12,6 +13,7 @@
 // the data, the node waits for such a script without a limit.
 using System;
 using System.Collections.Generic;
+using Hexad.Calls;
 using Hexad.Clustering;
 using Hexad.Core;
 using Hexad.DurableNode;
@@ -26,7 +28,7 @@ namespace Hexad.Engine;
 /// <summary>The shutdown of a node.</summary>
 public sealed class Shutdown(
     NodeState node, ServingModule serving, StorageModule storage, ReplicationModule replication, ClusterModule? cluster,
-    DurableModule? durable)
+    DurableModule? durable, CallsModule? calls)
     : IModule
 {
     private enum Phase
@@ -38,10 +40,14 @@ public sealed class Shutdown(
         WaitingForReplicas,
         WaitingForBase,
         Saving,
+        HandingBack,
         Ended,
     }
 
     private const int LookEveryMs = 10;
+
+    // For callers that hang, and those before 0.6.0, which do not disconnect.
+    private const int HandBackMs = 500;
 
     // With a low shutdown-timeout, a script that is merely slow must not cost the final snapshot.
     private const int LeastScriptMs = 5000;
@@ -52,6 +58,7 @@ public sealed class Shutdown(
     private MonotonicMs _deadline;
     private MonotonicMs? _signalDeadline;
     private bool _hasWarnedOfScript;
+    private bool _isSaved;
     private int _attempt;
 
     /// <summary>Whether a shutdown is in progress.</summary>
@@ -166,7 +173,7 @@ public sealed class Shutdown(
     /// <summary>Cancels the shutdown; false if none is in progress. Clients that wait for it get an error.</summary>
     public bool Abort()
     {
-        if (_phase is Phase.None or Phase.Ended) return false;
+        if (_phase is Phase.None or Phase.HandingBack or Phase.Ended) return false;
         node.Host.Log(LogLevel.Notice, "Shutdown manually aborted.");
         Cancel();
         return true;
@@ -191,6 +198,7 @@ public sealed class Shutdown(
         else if (_phase == Phase.HandingOver && late) WaitForReplicas();
         else if (_phase == Phase.WaitingForReplicas && (late || !MustWait())) SaveAndEnd(hasWaited: true);
         else if (_phase == Phase.WaitingForBase && (late || IsForced || !storage.Aof.LacksBase)) WaitForReplicas();
+        else if (_phase == Phase.HandingBack && (late || !calls!.HasCallers)) FinishFiles();
     }
 
     private void WaitForReplicas()
@@ -280,8 +288,21 @@ public sealed class Shutdown(
 
     private void End(bool isSaved)
     {
+        _isSaved = isSaved;
+        if (calls is not { HasCallers: true } || (_ways & ShutdownModes.Now) != 0)
+        {
+            FinishFiles();
+            return;
+        }
+
+        (_phase, _deadline) = (Phase.HandingBack, node.Now.Monotonic + HandBackMs);
+        calls.HandBack();
+    }
+
+    private void FinishFiles()
+    {
         _phase = Phase.Ended;
-        isSaved |= storage.Aof.Writer is { IsOpen: true, HasFailed: false };
+        bool isSaved = _isSaved || storage.Aof.Writer is { IsOpen: true, HasFailed: false };
         storage.Aof.Finish(() =>
         {
             if (isSaved) storage.LifeFile.Finish(() => replication.SaveBacklog(Exit));

@@ -26,22 +26,23 @@ public sealed class Eviction(NodeState node, ServingModule serving)
     {
         get
         {
-            long bytes = node.Databases.UsedBytes + serving.ClientMemory.Bytes;
+            long bytes = node.Databases.UsedBytes + serving.ClientMemory.Bytes + serving.ClientMemory.Transit.Bytes;
             for (int i = 0; i < serving.MemoryUsers.Count; i++) bytes += serving.MemoryUsers[i].MemoryBytes;
             return bytes;
         }
     }
 
     /// <summary>
-    /// What does not count against the limit: memory that waits for replicas and for the append-only file, and messages about evicted keys
+    /// What does not count against the limit: memory that waits for other nodes or the append-only file, and messages about evicted keys
     /// until they have had time to leave. Every evicted key adds to it. Nor does the output of closed clients that an I/O thread still has.
     /// </summary>
     public long UncountedBytes
     {
         get
         {
-            long bytes = node.Segments.AbandonedBytes;
-            if (IsInGrace) bytes = Math.Max(bytes, serving.ClientMemory.NormalBytes - _grace.ClientBytes);
+            TransitMemory transit = serving.ClientMemory.Transit;
+            long bytes = node.Segments.AbandonedBytes + transit.BytesWithOutput;
+            if (IsInGrace) bytes = Math.Max(bytes, serving.ClientMemory.NormalBytes + transit.Bytes - _grace.ClientBytes);
             for (int i = 0; i < serving.MemoryUsers.Count; i++) bytes += serving.MemoryUsers[i].UncountedBytes;
             return bytes;
         }
@@ -146,8 +147,9 @@ public sealed class Eviction(NodeState node, ServingModule serving)
     // Clients that track prefixes get their messages only when the batch ends. NormalBytes visits each replica, so it is read last.
     private void BeginGrace(long messageBytes)
     {
+        long outputForNodes = serving.ClientMemory.Transit.BytesWithOutput - serving.ClientMemory.Transit.Bytes;
         if (messageBytes > 0 || serving.IsTracking)
-            _grace = (serving.ClientMemory.NormalBytes - messageBytes, node.Now.Monotonic + MessageGraceMs);
+            _grace = (serving.ClientMemory.NormalBytes - messageBytes - outputForNodes, node.Now.Monotonic + MessageGraceMs);
     }
 
     private bool Evict(long target, long until)

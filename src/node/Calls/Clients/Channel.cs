@@ -108,9 +108,9 @@ internal sealed class Channel : IExchange
         return true;
     }
 
-    public void Lost(string error)
+    public void Lost(bool mayHaveRun, string error)
     {
-        End(mayHaveRun: true, error);
+        End(mayHaveRun, error);
         _client.Continue();
     }
 

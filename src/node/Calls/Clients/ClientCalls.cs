@@ -12,6 +12,7 @@ using System.Collections.Generic;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Serving;
+using Hexad.Serving.Seam;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Calls;
@@ -140,7 +141,13 @@ public sealed class ClientCalls : ScheduledTask
         if (_channels.Exists(static channel => channel.Node.IsMyself))
             _calls.Peers.From(_calls.Myself)!.SessionOf(Client.Id)?.StopWaiting();
         _channels.Clear();
-        for (ForwardedCall? call = _oldest; call is not null; call = call.Next) call.Request.Clear();
+        for (ForwardedCall? call = _oldest; call is not null; call = call.Next)
+        {
+            DropReply(call);
+            call.Request.Clear();
+        }
+
+        Charge(-Bytes);
         (_oldest, _unsent, _newest, _partlySent, Count, Bytes) = (null, null, null, null, 0, 0);
         _calls.Scheduler.Cancel(this);
         _calls.Forget(this);
@@ -185,7 +192,7 @@ public sealed class ClientCalls : ScheduledTask
         }
 
         if (call == _oldest && call.Reply is not { Length: > 0 }) DeliverReply(call, part);
-        else (call.Reply ??= new CommandEncoder { GrowsInPlace = true }).AddEncoded(part);
+        else KeepReply(call, part);
     }
 
     internal void Blocked() => _receiver.Blocked();
@@ -215,7 +222,7 @@ public sealed class ClientCalls : ScheduledTask
     internal void Lost(ForwardedCall call, bool mayHaveRun, string error)
     {
         EndAttempt(call, CallStage.Unsent);
-        call.DropReply();
+        DropReply(call);
         call.WasLost = mayHaveRun;
         if (call.IsPartlyDelivered || (mayHaveRun && (call.Traits & CallTraits.Writes) != 0)) FailAsUnknown(call);
         else Refused(call, error);
@@ -275,6 +282,7 @@ public sealed class ClientCalls : ScheduledTask
         _newest = call;
         Count++;
         Bytes += call.Request.Length;
+        Charge(call.Request.Length);
         if (!_settings.FitsFrame) Fail(call, CallFault.Error, CallErrors.LongUserName);
         if (_unsent is not null) return;
         _unsent = call;
@@ -400,8 +408,22 @@ public sealed class ClientCalls : ScheduledTask
         if (_replying != call.Channel) _replying = call.Channel;
         _receiver.Replied(call.Tag, part, isLast);
         if (isLast) _calls.Return(call);
-        else call.DropReply();
+        else DropReply(call);
     }
+
+    private void KeepReply(ForwardedCall call, ReadOnlySpan<byte> part)
+    {
+        (call.Reply ??= new CommandEncoder { GrowsInPlace = true }).AddEncoded(part);
+        Charge(part.Length);
+    }
+
+    private void DropReply(ForwardedCall call)
+    {
+        Charge(-(call.Reply?.Length ?? 0));
+        call.DropReply();
+    }
+
+    private void Charge(long bytes) => _calls.Memory.Charge(bytes, Client);
 
     private void RemoveOldest(ForwardedCall call)
     {
@@ -410,12 +432,16 @@ public sealed class ClientCalls : ScheduledTask
         if (_oldest is null) (_newest, _failingSince, _retry, _timedOutOwners) = (null, null, null, null);
         Count--;
         Bytes -= call.Request.Length;
+        Charge(-(long)call.Request.Length - (call.Reply?.Length ?? 0));
     }
 
     // A channel gets no credit while the client does not read, or while its replies would only queue here behind that of another node.
+    // But a client that is not read may be unable to read until it has sent the rest.
     private void GrantCredit()
     {
-        _owesCredit = Client is { HasLostLink: false, Link.Output.Length: > Frame.WindowBytes };
+        bool hasUnread = Client is { HasLostLink: false, Link.Output.Length: > Frame.WindowBytes };
+        if (hasUnread) Backpressure.Apply(Client);
+        _owesCredit = hasUnread && !Client.Link!.IsStoppedFor(ReadingStop.WaitingRequests);
         if (_owesCredit)
         {
             Client.Link!.WantsDrained = true;

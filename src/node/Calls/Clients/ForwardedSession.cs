@@ -34,7 +34,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     private readonly Queue<Outcome> _outcomes = new();
     private readonly Session _session;
     private SessionState _state;
-    private int _roomBytes = Frame.WindowBytes, _takenBytes, _endedCount;
+    private int _roomBytes = Frame.WindowBytes, _takenBytes, _chargedBytes, _endedCount;
     private (int Number, bool WithError)? _unblock;
 
     // Those of the next call, and those that the session has.
@@ -107,6 +107,9 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
 
     public Session? Session => _state == SessionState.Open && !_session.IsClosing ? _session : null;
 
+    /// <summary>Whether each call that has begun has its outcome on the connection.</summary>
+    public bool IsSettled => _call == CallState.Idle && _outcomes.Count == 0;
+
     private bool MayRunRequests => _state is SessionState.Open or SessionState.Draining;
 
     private bool HasWholeRequest => _call is CallState.Running or CallState.Blocked;
@@ -173,6 +176,8 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
         _isInRunRequests = true;
         bool hasMore = RunRequests();
         _isInRunRequests = false;
+        ChargeQueue(_requests.Length);
+        if (!_connection.TakesCalls) HandBack();
         if (hasMore) _calls.Scheduler.InNextIteration(this);
         if (_takenBytes >= Frame.WindowBytes / 4)
         {
@@ -208,6 +213,21 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
             _ => _call == CallState.Running,
         });
         _call = state;
+    }
+
+    private void ChargeQueue(int bytes)
+    {
+        if (bytes != _chargedBytes) _calls.Memory.Charge(bytes - _chargedBytes, _session);
+        _chargedBytes = bytes;
+    }
+
+    // The node is about to exit. A call that is running gets its reply; one that waits would be left with an unknown outcome.
+    private void HandBack()
+    {
+        bool hasNotRun = !HasWholeRequest || _session.WaitsWithoutEffect;
+        if (_call == CallState.Idle || _session.IsClosing || (!hasNotRun && _session.WaitsFor is null)) return;
+        if (IsOutcomeOpen) _current.Kind = hasNotRun ? FrameKind.Refused : FrameKind.Lost;
+        _serving.Sessions.Close(_session, CloseMode.AfterFlush);
     }
 
     private void Drain(bool mayHaveMissedOutput)
@@ -249,6 +269,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
         bool isAsking = frame.Has(FrameFlags.Asking);
         if (frame.Has(FrameFlags.Resumes)) _gate = RequestGate.Admitting;
         if (_gate == RequestGate.Skipping) _current = new Outcome(FrameKind.Skipped);
+        else if (!_connection.TakesCalls) _current = new Outcome(FrameKind.Refused);
         else if (_slot >= 0 && !isAsking && _calls.OwnerOf(_slot) is not { IsMyself: true }) _current = new Outcome(FrameKind.Refused);
         else if (ApplySettings() is { } error) _current = new Outcome(FrameKind.Error, Text: error);
         else _current = new Outcome(FrameKind.Reply);
@@ -355,6 +376,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     {
         bool mustTellCaller = _state == SessionState.Open;
         Enter(SessionState.Ended);
+        ChargeQueue(0);
         _serving.Sessions.Remove(_session);
         _link.Output.Close();
         _connection.Remove(this);

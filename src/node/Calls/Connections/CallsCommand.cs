@@ -33,6 +33,10 @@ public static class CallsCommand
         {
             call.Reply.Error("ERR Another node has this address now"u8);
         }
+        else if (calls.Peers.IsHandingBack)
+        {
+            call.Reply.Error("ERR This node shuts down"u8);
+        }
         else if (!NodeId.TryParse(call[2], out NodeId from) || calls.Find(from) is not { IsMyself: false } peer
             || calls.Access.SecretOf(call[4], peer, calls.Myself) is not { } secret)
         {

@@ -20,7 +20,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     private readonly FieldWriter _payload = new();
 
     // Long messages take turns, and leave the buffer short for the frames of others.
-    private readonly Queue<(Frame Frame, Queue<ReadOnlyMemory<byte>> Unsent)> _long = new();
+    private readonly Queue<LongMessage> _long = new();
     private bool _awaitsFlush;
     private long _sentStamp;
 
@@ -37,6 +37,9 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     public bool HasOutput => !_output.IsEmpty || _long.Count > 0;
 
     public long UnsentBytes => _output.Length;
+
+    /// <summary>The long messages that have not been written whole.</summary>
+    protected (int Count, long Bytes) Queued { get; private set; }
 
     protected NodeState Node => node;
 
@@ -80,7 +83,9 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
             foreach (ReadOnlyMemory<byte> piece in (ReadOnlySpan<ReadOnlyMemory<byte>>)[header.ToArray(), .. body])
                 for (int at = 0; at < piece.Length; at += Frame.MaxPayloadBytes)
                     payloads.Enqueue(piece.Slice(at, Math.Min(piece.Length - at, Frame.MaxPayloadBytes)));
-            _long.Enqueue((frame, payloads));
+            var message = new LongMessage(frame, payloads, header.Length + LengthOf(body));
+            _long.Enqueue(message);
+            CountQueued(1, message.Bytes);
         }
 
         FlushLater();
@@ -90,20 +95,26 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     public void DropMessage(int id)
     {
         for (int left = _long.Count; left > 0; left--)
-            if (_long.Dequeue() is var message && message.Frame.Id != id) _long.Enqueue(message);
+        {
+            LongMessage message = _long.Dequeue();
+            if (message.Frame.Id != id) _long.Enqueue(message);
+            else CountQueued(-1, -message.Bytes);
+        }
     }
 
     /// <summary>Passes what has been written to the host.</summary>
     public void Flush()
     {
-        while (_output.Length < Frame.WindowBytes && _long.TryDequeue(out (Frame Frame, Queue<ReadOnlyMemory<byte>> Unsent) message))
+        while (_output.Length < Frame.WindowBytes && _long.TryDequeue(out LongMessage message))
         {
             bool isLast = message.Unsent.Count == 1;
             Write(isLast ? message.Frame : message.Frame.Continued(), message.Unsent.Dequeue().Span);
             if (!isLast) _long.Enqueue(message);
+            else CountQueued(-1, -message.Bytes);
         }
 
         _awaitsFlush = false;
+        serving.ClientMemory.Transit.NoteOutput(_output);
         if (link is null || IsClosed) return;
         link.WantsDrained = _long.Count > 0;
         serving.Commit.SendIndependent(link);
@@ -153,6 +164,18 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
 
     protected abstract void Ended(string reason);
 
+    /// <summary>A long message has been written whole, or dropped.</summary>
+    protected virtual void MessageLeft()
+    {
+    }
+
+    private void CountQueued(int count, long bytes)
+    {
+        Queued = (Queued.Count + count, Queued.Bytes + bytes);
+        serving.ClientMemory.Transit.Charge(bytes);
+        if (count < 0) MessageLeft();
+    }
+
     private void WriteHeader(Frame frame, int payloadBytes)
     {
         if (serving.ChangeLog is { } log && log.LastStamp > _sentStamp) WriteStamp(log.LastStamp);
@@ -183,6 +206,7 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     {
         IsClosed = true;
         _long.Clear();
+        CountQueued(-Queued.Count, -Queued.Bytes);
         _input.Release();
         Ended(reason);
     }
@@ -225,4 +249,6 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
 
         return used;
     }
+
+    private readonly record struct LongMessage(Frame Frame, Queue<ReadOnlyMemory<byte>> Unsent, int Bytes);
 }

@@ -64,6 +64,11 @@ internal enum FrameKind : byte
 
     /// <summary>Both ways, and only while the log of changes is on: the sender's stamp, for all frames that follow.</summary>
     Stamp,
+
+    /// <summary>
+    /// The node that is called exits. No call without an outcome has run, or will. Nodes before 0.6.0 ignore it, since its id is 0.
+    /// </summary>
+    GoAway,
 }
 
 [Flags]

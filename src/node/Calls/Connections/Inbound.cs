@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Serving;
@@ -18,13 +19,41 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
     // Passwords are changed on one node after the other, and the calls that are under way should outlast that.
     private const int MaxLoginRequests = 4;
 
+    // No RPC begins while the responses that wait reach both limits. So one very long response delays nobody.
+    private const int MaxWaitingResponses = 4, MaxWaitingBytes = 16 << 20;
+
+    // How long a node that exits waits for its RPCs. Some never end by themselves.
+    private const int RpcGraceMs = 100;
+
     private readonly Dictionary<int, ForwardedSession> _sessions = [];
     private readonly Dictionary<long, ForwardedSession> _sessionsByClient = [];
     private readonly Dictionary<int, IncomingRpc> _rpcs = [];
     private readonly Dictionary<int, ArrivingRpc> _arriving = [];
+    private readonly Queue<IncomingRpc> _deferred = new();
     private string _lastTopic = "";
     private int _loginRequests;
     private bool _awaitsLogin;
+    private State _state;
+    private MonotonicMs _rpcsEndAt;
+
+    // The responses at the commit point.
+    private (int Count, long Bytes) _held;
+
+    private enum State : byte
+    {
+        Serving,
+
+        /// <summary>The node is about to exit, and refuses new calls. Those that have begun get their outcomes.</summary>
+        HandingBack,
+
+        /// <summary>It has sent <see cref="FrameKind.GoAway"/>.</summary>
+        GoneAway,
+    }
+
+    public bool TakesCalls => _state == State.Serving;
+
+    /// <summary>Whether new RPCs have to wait, so that responses are not made faster than they leave.</summary>
+    public bool IsCongested => Queued.Bytes + _held.Bytes >= MaxWaitingBytes && Queued.Count + _held.Count >= MaxWaitingResponses;
 
     /// <summary>What the caller has shown; null if that is this node.</summary>
     public Credentials? Shown { get; set; }
@@ -42,6 +71,33 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
     }
 
     public void Remove(IncomingRpc call) => _rpcs.Remove(call.Id);
+
+    /// <summary>Continues an RPC when the connection is no longer congested.</summary>
+    public void Defer(IncomingRpc call) => _deferred.Enqueue(call);
+
+    /// <summary>Responses begin to wait at the commit point, or with negative numbers end that.</summary>
+    public void CountHeld(int count, long bytes)
+    {
+        _held = (_held.Count + count, _held.Bytes + bytes);
+        calls.Memory.Charge(bytes);
+        if (count < 0) MessageLeft();
+    }
+
+    public void HandBack()
+    {
+        if (_state != State.Serving) return;
+        (_state, _rpcsEndAt) = (State.HandingBack, Node.Now.Monotonic + RpcGraceMs);
+        foreach (ForwardedSession forwarded in _sessions.Values) calls.Scheduler.Soon(forwarded);
+    }
+
+    public void GoAwayIfSettled()
+    {
+        if (_state != State.HandingBack || Queued.Count + _held.Count > 0 || !_sessions.Values.All(static it => it.IsSettled)) return;
+        if (_rpcs.Count > 0 && Node.Now.Monotonic < _rpcsEndAt) return;
+        foreach (IncomingRpc call in _rpcs.Values) call.HandBack();
+        _state = State.GoneAway;
+        Write(new Frame(FrameKind.GoAway, 0));
+    }
 
     /// <summary>Takes a request of this node that has not been encoded.</summary>
     public void TakeOwn(Frame frame, RpcMessage header, IMessage message) => Invariant.That(TryBegin(frame, header, message));
@@ -89,7 +145,7 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
             case FrameKind.RpcRequest:
                 return TakeRpc(frame, payload);
             case FrameKind.Cancel:
-                _arriving.Remove(frame.Id);
+                ForgetArriving(frame.Id);
                 DropMessage(frame.Id);
                 _rpcs.GetValueOrDefault(frame.Id)?.Cancel();
                 return true;
@@ -101,9 +157,19 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
     protected override void Ended(string reason)
     {
         calls.Peers.Remove(this);
-        _arriving.Clear();
+        foreach (int id in _arriving.Keys) ForgetArriving(id);
         foreach (ForwardedSession forwarded in _sessions.Values) forwarded.Abandon();
         foreach (IncomingRpc call in _rpcs.Values) call.Cancel();
+    }
+
+    protected override void MessageLeft()
+    {
+        while (!IsCongested && _deferred.TryDequeue(out IncomingRpc? call)) calls.Scheduler.Soon(call);
+    }
+
+    private void ForgetArriving(int id)
+    {
+        if (_arriving.Remove(id, out ArrivingRpc? arriving)) calls.Memory.Charge(-arriving.Bytes);
     }
 
     // One attempt for each request, so that passwords cannot be tried here.
@@ -121,8 +187,11 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
         if (Link is not null) calls.Peers.StartSilenceChecks();
         if (frame.IsLast && !_arriving.ContainsKey(frame.Id)) return TryBegin(frame, RpcMessage.Read(payload, _lastTopic), null);
         if (!_arriving.TryGetValue(frame.Id, out ArrivingRpc? arriving)) arriving = _arriving[frame.Id] = new ArrivingRpc();
-        if (frame.IsLast) _arriving.Remove(frame.Id);
-        return arriving.Add(payload) && (!frame.IsLast || TryBegin(frame, arriving.Message, null));
+        int bytesBefore = arriving.Bytes;
+        bool isValid = arriving.Add(payload);
+        calls.Memory.Charge(arriving.Bytes - bytesBefore);
+        if (frame.IsLast) ForgetArriving(frame.Id);
+        return isValid && (!frame.IsLast || TryBegin(frame, arriving.Message, null));
     }
 
     private bool TryBegin(Frame frame, RpcMessage? request, IMessage? own)

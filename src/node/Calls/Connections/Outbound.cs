@@ -17,7 +17,7 @@ internal interface IExchange
     bool Take(Frame frame, ReadOnlySpan<byte> payload);
 
     /// <summary>The connection has ended.</summary>
-    void Lost(string error);
+    void Lost(bool mayHaveRun, string error);
 }
 
 /// <summary>The caller's end of a connection. It begins with CLUSTER CALLS on the client port; frames follow its reply.</summary>
@@ -29,6 +29,7 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
     private readonly Dictionary<int, IExchange> _open = [];
     private string _greeting = "";
     private int _lastId;
+    private bool _hasGoneAway;
 
     public bool IsReady { get; private set; } = link is null;
 
@@ -81,6 +82,13 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
 
     protected override bool Take(Frame frame, ReadOnlySpan<byte> payload)
     {
+        if (frame.Kind == FrameKind.GoAway)
+        {
+            _hasGoneAway = true;
+            Close("it shuts down");
+            return true;
+        }
+
         if (frame.Kind is not (FrameKind.Ping or FrameKind.Login))
             return !_open.TryGetValue(frame.Id, out IExchange? exchange) || exchange.Take(frame, payload);
         if (frame.Kind == FrameKind.Ping) return true;
@@ -94,7 +102,7 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
     {
         (IsReady, EndedAt, Error) = (false, Node.Now.Monotonic, IsDenied ? reason : CallErrors.Unreachable(Peer, reason));
         foreach (int id in (int[])[.. _open.Keys])
-            if (_open.Remove(id, out IExchange? exchange)) exchange.Lost(Error);
+            if (_open.Remove(id, out IExchange? exchange)) exchange.Lost(mayHaveRun: !_hasGoneAway, Error);
         calls.Scheduler.RetryNow();
     }
 

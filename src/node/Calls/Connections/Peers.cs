@@ -41,6 +41,8 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
 
     public int InboundCount => _inbound.Count - (_loop is null ? 0 : 1);
 
+    public bool IsHandingBack { get; private set; }
+
     private long SilenceLimitMs => Math.Max(node.Options.ClusterNodeTimeoutMs, MinSilenceLimitMs);
 
     /// <summary>The connection to a node, if it is ready. Otherwise one is opened, and the scheduler is notified of the result.</summary>
@@ -96,8 +98,18 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
 
     public void FlushLater(Connection connection) => _unflushed.Add(connection);
 
+    /// <summary>The calls of this node's own clients end with their connections.</summary>
+    public void HandBack()
+    {
+        IsHandingBack = true;
+        foreach (Inbound connection in _inbound.Values)
+            if (!connection.Peer.IsMyself) connection.HandBack();
+    }
+
     public void Flush()
     {
+        if (IsHandingBack)
+            foreach (Inbound connection in _inbound.Values) connection.GoAwayIfSettled();
         for (int i = 0; i < _unflushed.Count; i++) _unflushed[i].Flush();
         _unflushed.Clear();
     }

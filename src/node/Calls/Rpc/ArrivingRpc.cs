@@ -14,6 +14,9 @@ internal sealed class ArrivingRpc
     /// <summary>Null until it has come whole.</summary>
     public RpcMessage? Message => _bodyBytes == _message?.Body.Length ? _message : null;
 
+    /// <summary>The memory of its body.</summary>
+    public int Bytes => _message?.Body.Length ?? 0;
+
     /// <summary>Takes the next frame; false if the request is malformed.</summary>
     public bool Add(ReadOnlySpan<byte> payload)
     {

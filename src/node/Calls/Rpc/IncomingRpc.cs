@@ -79,6 +79,7 @@ public sealed class IncomingRpc : ScheduledTask, ICommitWaiter
     {
         if (!TryEndWith(body)) return;
         _heldResponse = body;
+        _connection.CountHeld(1, body.Length);
         _calls.Holds.Add(this);
     }
 
@@ -111,6 +112,7 @@ public sealed class IncomingRpc : ScheduledTask, ICommitWaiter
     {
         if (isCommitted) _connection.WriteMessage(new Frame(FrameKind.RpcResponse, Id), [], _heldResponse);
         else _connection.Write(new Frame(FrameKind.Lost, Id));
+        _connection.CountHeld(-1, -_heldResponse.Length);
         _heldResponse = [];
     }
 
@@ -152,10 +154,23 @@ public sealed class IncomingRpc : ScheduledTask, ICommitWaiter
         Cancel();
     }
 
+    /// <summary>The node is about to exit.</summary>
+    internal void HandBack()
+    {
+        if (_ownership is null) Refuse();
+        else Lose();
+    }
+
     private void Admit()
     {
+        if (_connection.IsCongested && !PassesScripts)
+        {
+            _connection.Defer(this);
+            return;
+        }
+
         _ownership = _calls.OwnershipVersion;
-        if (!TakeSlots()) Refuse(WhyNotServed());
+        if (!_connection.TakesCalls || !TakeSlots()) Refuse(WhyNotServed());
         else if (_calls.Resolve(_message.Settings, out SessionUser? user) is { } error) Fail(error);
         else if (_calls.HandlerOf(_message.Topic) is { } handler) (User, _next) = (user, handler);
         else Fail($"ERR {CallErrors.NameOf(_calls.Myself)} does not know calls about '{_message.Topic}'");

@@ -183,7 +183,7 @@ public sealed class PendingRpc : ScheduledTask
     {
         FrameKind kind = frame.Kind;
         _attempts.Remove(attempt);
-        attempt.Connection.Remove(attempt.Id);
+        attempt.Close();
         _mayHaveRun |= kind != FrameKind.Refused;
         if (kind == FrameKind.RpcResponse)
         {
@@ -220,7 +220,7 @@ public sealed class PendingRpc : ScheduledTask
         _calls.Scheduler.Cancel(this);
         foreach (Attempt attempt in _attempts)
         {
-            attempt.Connection.Remove(attempt.Id);
+            attempt.Close();
             attempt.Connection.DropMessage(attempt.Id);
             attempt.Connection.Write(new Frame(FrameKind.Cancel, attempt.Id));
         }
@@ -248,7 +248,7 @@ public sealed class PendingRpc : ScheduledTask
             switch (frame.Kind)
             {
                 case FrameKind.RpcResponse:
-                    if (!frame.IsLast || _parts is not null) (_parts ??= new FieldWriter()).RawPiece(payload.ToArray());
+                    if (!frame.IsLast || _parts is not null) Keep(payload);
                     if (frame.IsLast) _rpc.Ended(this, frame, _parts?.ToArray() ?? payload.ToArray(), "");
                     return _parts is not { Length: > Frame.MaxMessageBytes };
                 case FrameKind.Push when _rpc._request.OnData is { } onData:
@@ -270,6 +270,20 @@ public sealed class PendingRpc : ScheduledTask
             }
         }
 
-        public void Lost(string error) => _rpc.Ended(this, new Frame(FrameKind.Lost, Id), [], error);
+        public void Lost(bool mayHaveRun, string error) =>
+            _rpc.Ended(this, new Frame(mayHaveRun ? FrameKind.Lost : FrameKind.Refused, Id), [], error);
+
+        public void Close()
+        {
+            Connection.Remove(Id);
+            if (_parts is not null) _rpc._calls.Memory.Charge(-_parts.Length, _rpc._request.Client);
+            _parts = null;
+        }
+
+        private void Keep(ReadOnlySpan<byte> part)
+        {
+            (_parts ??= new FieldWriter()).RawPiece(part.ToArray());
+            _rpc._calls.Memory.Charge(part.Length, _rpc._request.Client);
+        }
     }
 }

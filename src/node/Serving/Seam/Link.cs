@@ -168,6 +168,9 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
         (Remote, PeerNames) = (client, names);
     }
 
+    /// <summary>Whether reading has been stopped for this reason.</summary>
+    public bool IsStoppedFor(ReadingStop reason) => (_stops & reason) != 0;
+
     /// <summary>Stops reading for one reason, or ends that stop. The host reads while there is none.</summary>
     public void SetReading(IHost host, ReadingStop reason, bool reading)
     {
@@ -187,6 +190,9 @@ public enum ReadingStop
 
     /// <summary>A long script: the input so far waits for its end.</summary>
     Script = 2,
+
+    /// <summary>A session with too many requests that cannot run yet.</summary>
+    WaitingRequests = 4,
 }
 
 /// <summary>An address at which connections are accepted.</summary>

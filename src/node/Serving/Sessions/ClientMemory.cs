@@ -13,6 +13,9 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
     private long _limitedBytes;
     private bool _mayExceedLimit;
 
+    /// <summary>What is on its way between nodes, which <see cref="Bytes"/> does not include.</summary>
+    public TransitMemory Transit => field ??= new TransitMemory(this);
+
     /// <summary>All of it, replicas included.</summary>
     public long Bytes => serving.Sessions.Count * (long)SessionText.ObjectBytes + serving.Sessions.SpareInput.UsedBytes
         + node.Segments.RentedBytes + serving.Transactions.MemoryBytes + serving.KeyWaits.MemoryBytes + serving.Watches.MemoryBytes
@@ -48,6 +51,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
         const long TrimBytes = 64 * 1024 * 1024;
         node.Segments.Trim(TrimBytes);
         serving.Sessions.SpareInput.Trim();
+        Transit.Trim();
     }
 
     /// <summary>Gives some of the buffers back that take too much, if any do.</summary>

@@ -192,6 +192,12 @@ public sealed class Session : ILinkOwner
     /// <summary>Its share of <c>maxmemory-clients</c>, for <see cref="ClientMemory"/>.</summary>
     internal long LimitedBytes { get; set; }
 
+    /// <summary>Its share of <see cref="TransitMemory"/>.</summary>
+    internal long TransitBytes { get; set; }
+
+    /// <summary>Whether it waits with a request that has had no effect: for a key, a lock, a pause or a migration.</summary>
+    public bool WaitsWithoutEffect => (Flags & SessionFlags.Blocked) != 0 && (_isHeldBack || WaitsFor is KeyWaits) && Stopped is null;
+
     /// <summary>Number of bytes that it has sent.</summary>
     internal long BytesIn { get; private set; }
 
@@ -308,6 +314,7 @@ public sealed class Session : ILinkOwner
         }
 
         if (!IsClosing) Take(bytes);
+        if (PendingBytes >= Backpressure.MaxWaitingBytes) Backpressure.Apply(this);
     }
 
     private void Take(ReadOnlySpan<byte> bytes)
@@ -328,6 +335,7 @@ public sealed class Session : ILinkOwner
     {
         Invariant.That(_serving.Sessions.IsRunningQueue);
         Resume();
+        Backpressure.Apply(this);
         Link?.Carrier?.Continued();
     }
 

@@ -70,6 +70,9 @@ internal sealed class SessionSweep(NodeState node, ServingModule serving)
         if (isStranger && _pass.StrangersBytes > StrangersInputBytes && !session.IsClosing) serving.Sessions.QueryBufferExceeded(session);
         if (session.IsClosing) return;
 
+        // A call may have begun to wait for other clients since reading was stopped.
+        Backpressure.Apply(session);
+
         MonotonicMs idleEnd = IdleEndOf(session);
         if (node.Now.Monotonic >= idleEnd)
         {

@@ -190,6 +190,11 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>Raised when a client with <see cref="Link.WantsDrained"/> has taken all its output.</summary>
     public event Action<Session>? Drained;
 
+    /// <summary>Raised when <see cref="Backpressure"/> has stopped reading from a client.</summary>
+    public event Action<Session>? InputStopped;
+
+    internal void ReportInputStopped(Session session) => InputStopped?.Invoke(session);
+
     internal void OutputDrained(Session session)
     {
         if (session.IsClient) Drained?.Invoke(session);
@@ -279,7 +284,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         long length = link.Output.Length + aside;
         long longest = LongReplyBytes + serving.Dispatcher.RunningBytes + node.Databases.UsedBytes * MaxDataInReply;
         if (session.ReplyBytes + aside > longest) return false;
-        if (length >= LargeOutputBytes && length > _outputBudgetBytes - node.Segments.RentedBytes) return false;
+        if (ExceedsBudget(length)) return false;
         OutputBufferLimit limit = OutputLimitOf(session);
         return limit.HardBytes == 0 || (ulong)length < limit.HardBytes;
     }
@@ -303,6 +308,8 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         if (!overSoft) session.OverSoftLimitSince = default;
         else if (session.OverSoftLimitSince.Value == 0) session.OverSoftLimitSince = node.Now.Monotonic;
         bool tooLong = overSoft && node.Now.Monotonic - session.OverSoftLimitSince > limit.SoftSeconds * 1000;
+        // MayGrow does not see replies that come from other nodes, or after a wait.
+        tooLong |= session.IsClient && ExceedsBudget((long)length);
         if (!tooLong && !session.Link.Output.IsCut && (limit.HardBytes == 0 || length < limit.HardBytes)) return;
         if (!session.Link.Output.IsClosed)
         {
@@ -314,6 +321,8 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
 
         Close(session, CloseMode.Now);
     }
+
+    private bool ExceedsBudget(long bytes) => bytes >= LargeOutputBytes && bytes > _outputBudgetBytes - node.Segments.RentedBytes;
 
     private OutputBufferLimit OutputLimitOf(Session session)
     {

@@ -22,7 +22,7 @@ public static class SessionText
     /// <summary>The memory that a session takes with its buffers and its name.</summary>
     public static long MemoryOf(Session session) =>
         ObjectBytes + session.PendingCapacity + session.ArgumentBytes + (session.Link?.Output.Capacity ?? 0) + session.Name.Length
-        + (session.Link?.HeldInput?.Length ?? 0);
+        + (session.Link?.HeldInput?.Length ?? 0) + session.TransitBytes;
 
     /// <summary>The memory for what the node keeps for a session beyond one command.</summary>
     public static long MemoryBeyond(Session session)
@@ -61,7 +61,8 @@ public static class SessionText
         int used = runs ? serving.Dispatcher.RunningBytes : session.PendingBytes;
         int room = runs ? session.RoomLeft : session.PendingCapacity - session.PendingBytes;
         int argumentBytes = runs ? serving.Dispatcher.RunningBytes : 0;
-        long total = ObjectBytes + used + room + session.ArgumentBytes + outputRoom + argumentBytes + MemoryBeyond(session);
+        long total = ObjectBytes + used + room + session.ArgumentBytes + outputRoom + argumentBytes + MemoryBeyond(session)
+            + session.TransitBytes;
         Span<byte> part = text.Reserve(MaxPartBytes);
         bool fits = Utf8.TryWrite(part, CultureInfo.InvariantCulture,
             $"id={id} addr={session.PeerText} laddr={session.LocalText} fd={session.Link?.Descriptor ?? -1} name=",

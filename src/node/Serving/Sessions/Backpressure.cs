@@ -1,0 +1,30 @@
+// A client can send faster than its requests run if they wait for other nodes, a lock or a pause. The node then stops reading, and TCP
+// slows the client down. There are two exceptions:
+//
+// - A client that waits for other clients is read on, since its end must be noticed before it takes an element.
+// - A client may send everything before it reads, so requests and replies must never both be held back. Its waiting requests may be as long
+//   as its unread replies, and other nodes hold replies back only while it is read. So it takes about twice the shorter of the two.
+using System;
+using Hexad.Serving.Seam;
+
+namespace Hexad.Serving;
+
+/// <summary>Decides whether a client whose requests wait is read.</summary>
+public static class Backpressure
+{
+    /// <summary>The length of waiting requests at which reading stops. One read of the host can exceed it.</summary>
+    internal const int MaxWaitingBytes = 256 * 1024;
+
+    /// <summary>Stops or resumes reading, as the session's buffers require now.</summary>
+    public static void Apply(Session session)
+    {
+        if (session.Link is not { } link) return;
+        bool stops = session.PendingBytes >= Math.Max(MaxWaitingBytes, link.Output.Length) && WaitsForNode(session);
+        if (stops == link.IsStoppedFor(ReadingStop.WaitingRequests)) return;
+        link.SetReading(session.Serving.State.Host, ReadingStop.WaitingRequests, reading: !stops);
+        if (stops) session.Serving.Sessions.ReportInputStopped(session);
+    }
+
+    private static bool WaitsForNode(Session session) => session is { IsClient: true, IsClosing: false }
+        && (session.Flags & SessionFlags.Blocked) != 0 && (session.WaitsFor is null || session.IsAnswering);
+}
