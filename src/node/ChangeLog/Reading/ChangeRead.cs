@@ -40,7 +40,9 @@ internal sealed record ReadResult(List<PlacedChange<ReadOnlyMemory<byte>>> Chang
     public long BytesBehind { get; init; }
 }
 
-internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall call, Action<ReadResult> ended)
+/// <summary>Its owner closes it when the result has been used, or is not wanted any more.</summary>
+internal sealed class ChangeRead(
+    NodeState node, CallsModule calls, PageBudget budget, Session client, StreamCall call, Action<ReadResult> ended)
 {
     /// <summary>A reply ends with the entry that reaches this length.</summary>
     public const int MaxBytes = 4 << 20;
@@ -65,7 +67,7 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
     private Scope _scope;
     private bool _isWatching, _isSurveyComplete, _owesProgress;
     private long? _target, _namedEra;
-    private long _newestEra, _bytes, _stamp, _bytesBehind;
+    private long _newestEra, _bytes, _stamp, _bytesBehind, _chargedBytes;
     private MonotonicMs _advancedAt = node.Now.Monotonic;
 
     // Each stands for a survey that asks for more than the one before.
@@ -108,13 +110,30 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
 
     public void Fail(string error) => End(error);
 
-    public void Cancel() => EndStep();
+    public void Close()
+    {
+        EndStep();
+        ReleasePages();
+    }
+
+    private void ReleasePages()
+    {
+        Charge(-_chargedBytes);
+        budget.Release(this);
+    }
+
+    private void Charge(long bytes)
+    {
+        _chargedBytes += bytes;
+        calls.Memory.Charge(bytes, client);
+    }
 
     private void EndStep()
     {
         _rpcs.ForEach(static rpc => rpc.Cancel());
         _rpcs.Clear();
         (WakeAt, _isWatching) = (ChangesModule.Never, false);
+        if (_entries.Count == 0) ReleasePages();
     }
 
     private RpcRequest SurveyOf(long wanted = 0, long writtenAbove = 0) => new(
@@ -257,10 +276,21 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
         else WakeAt = node.Now.Monotonic + RetryMs;
     }
 
-    // The sources share the room, and the page ends where the first of theirs does.
+    // The wait for memory does not count towards the timeout.
     private void Fetch(ReadPlan plan)
     {
         EndStep();
+        MonotonicMs since = node.Now.Monotonic;
+        budget.Reserve(this, () =>
+        {
+            _advancedAt += node.Now.Monotonic - since;
+            AskSources(plan);
+        });
+    }
+
+    // The sources share the room, and the page ends where the first of theirs does.
+    private void AskSources(ReadPlan plan)
+    {
         var whole = new PageRequest(call.Slots, _position, ChangePosition.EndOf(plan.Through), Room, MaxBytes - _bytes);
         var merged = new ChangePage<ReadOnlyMemory<byte>>(whole, isSingleShard: false);
         merged.EndAt(call.End);
@@ -279,6 +309,7 @@ internal sealed class ChangeRead(NodeState node, CallsModule calls, StreamCall c
             ClusterNode member = _members[source.Member].Node;
             _rpcs.Add(calls.RequestFromNode(member, request, response =>
             {
+                Charge(response.Body.Length);
                 if (response.Error is not null) Avoid(member);
                 else if (!PageMessage.TryMerge(response.Body, merged, ref offeredBytes)) Fail(Malformed);
                 else if (--left == 0) Take(merged, offeredBytes);

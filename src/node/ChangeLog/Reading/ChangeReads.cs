@@ -13,16 +13,15 @@ internal sealed class ChangeReads : ISessionWait
     public const int MaxCount = 256;
 
     private readonly NodeState _node;
+    private readonly ServingModule _serving;
     private readonly CallsModule _calls;
+    private readonly PageBudget _budget;
     private readonly Dictionary<Session, ChangeRead> _open = [];
 
     public ChangeReads(NodeState node, ServingModule serving, CallsModule calls)
     {
-        (_node, _calls) = (node, calls);
-        serving.Sessions.Ended += session =>
-        {
-            if (_open.Remove(session, out ChangeRead? read)) read.Cancel();
-        };
+        (_node, _serving, _calls, _budget) = (node, serving, calls, new PageBudget(node));
+        serving.Sessions.Ended += Close;
     }
 
     public int Count => _open.Count;
@@ -43,10 +42,11 @@ internal sealed class ChangeReads : ISessionWait
     {
         if (_open.Count == MaxCount) return false;
         session.Wait(this);
-        _open.Add(session, new ChangeRead(_node, _calls, call, result =>
+        _open.Add(session, new ChangeRead(_node, _calls, _budget, session, call, result =>
         {
-            _open.Remove(session);
+            Close(session);
             session.EndWait(reply => StreamReply.Write(reply, call, result, ChangeCommands.MayRead(session, _node)));
+            _serving.Sessions.CheckOutput(session);
         }));
         _open[session].Begin();
         return true;
@@ -62,4 +62,9 @@ internal sealed class ChangeReads : ISessionWait
 
     public void Unblock(Session session, bool withError) =>
         _open[session].Interrupt(withError ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null);
+
+    private void Close(Session session)
+    {
+        if (_open.Remove(session, out ChangeRead? read)) read.Close();
+    }
 }

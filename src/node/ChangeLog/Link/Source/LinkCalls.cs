@@ -34,12 +34,15 @@ internal sealed class LinkCalls
     private readonly ChangesModule _changes;
     private readonly Dictionary<Session, Call> _open = [];
 
+    // Standbys have their own, so that they never wait behind clients.
+    private readonly PageBudget _budget;
+
     // Only the worker touches it. A new one for each page would keep the collector of large objects busy.
     private readonly FieldWriter _page = new();
 
     public LinkCalls(NodeState node, ServingModule serving, CallsModule calls, ChangesModule changes)
     {
-        (_node, _calls, _changes) = (node, calls, changes);
+        (_node, _calls, _changes, _budget) = (node, calls, changes, new PageBudget(node));
         serving.Sessions.Ended += Drop;
     }
 
@@ -134,7 +137,7 @@ internal sealed class LinkCalls
         if (after > ChangePosition.EndOf(after.Stamp) || !isName) return Syntax;
         call.Session.Name = Encoding.ASCII.GetBytes(name);
         if (era == _changes.Settings.Era) _changes.Readers.Note(call.Session, ReaderKind.Standby, slots, after);
-        call.Read = new ChangeRead(_node, _calls, StreamCall.OfPull(era.Value, slots, after), result =>
+        call.Read = new ChangeRead(_node, _calls, _budget, call.Session, StreamCall.OfPull(era.Value, slots, after), result =>
         {
             if (result.Error is null && era == _changes.Settings.Era)
                 _changes.Readers.Note(call.Session, ReaderKind.Standby, slots, after, result.BytesBehind);
@@ -149,7 +152,8 @@ internal sealed class LinkCalls
     {
         if (ticket is null || offset is null) return Syntax;
         if (_calls.Nodes.FirstOrDefault(it => $"{it.Id}" == member) is not { } node) return "TRYAGAIN No known node has this change";
-        call.Rpc = _calls.RequestFromNode(node, LargeChanges.Request(ticket.Value, offset.Value), it => Finish(call, it.Body, it.Error));
+        RpcRequest request = LargeChanges.Request(ticket.Value, offset.Value);
+        _budget.Reserve(call, () => call.Rpc = _calls.RequestFromNode(node, request, it => Finish(call, it.Body, it.Error)));
         return null;
     }
 
@@ -174,7 +178,7 @@ internal sealed class LinkCalls
     private void Reply(Call call)
     {
         (call.IsAwaited, call.DueAt) = (false, _node.Now.Monotonic + AbandonedMs);
-        if (call.IsFinished) _open.Remove(call.Session);
+        if (call.IsFinished) Drop(call.Session);
         // The user may have lost rights meanwhile.
         string? error = ChangeCommands.MayRead(call.Session, _node) ? call.Error : ChangeCommands.NoPermission;
         call.Session.EndWait(reply =>
@@ -189,7 +193,8 @@ internal sealed class LinkCalls
     {
         if (!_open.Remove(session, out Call? call)) return;
         call.Rpc?.Cancel();
-        call.Read?.Cancel();
+        call.Read?.Close();
+        _budget.Release(call);
     }
 
     private sealed class Call(Session session)
