@@ -341,7 +341,7 @@ public sealed class SearchIndex
     // Reads all fields, and checks those that have changed, before anything is indexed.
     private bool TryRead(int document, out string language)
     {
-        language = ReadLanguage();
+        language = ReadLanguage(_written);
         ulong textSeed = HashOf(language, Seed + _textRules);
         long bytes = 0;
         foreach (IndexedField field in Fields)
@@ -397,9 +397,12 @@ public sealed class SearchIndex
         return false;
     }
 
-    private string ReadLanguage()
+    /// <summary>How the texts of the document that <see cref="Reader"/> has open were split into words.</summary>
+    internal WordBreaks ReadBreaks() => Definition.BreaksOf(ReadLanguage(Reader));
+
+    private string ReadLanguage(DocumentReader reader)
     {
-        if (Definition.LanguageField is not { } path || _written.Values(path) is not { Count: > 0 } values) return Definition.Language;
+        if (Definition.LanguageField is not { } path || reader.Values(path) is not { Count: > 0 } values) return Definition.Language;
         string language = ArgumentCursor.Shown(values.Text(0)).ToLowerInvariant();
         return Analyzer.IsLanguage(language) ? language : Definition.Language;
     }

@@ -91,7 +91,7 @@ internal sealed class DocumentRow(Account account, Column[] columns, SearchIndex
     private Value MatchedTerms()
     {
         HashSet<Value> terms = [];
-        WordBreaks breaks = index.Definition.BreaksOf(index.Definition.Language);
+        WordBreaks breaks = index.ReadBreaks();
         foreach (FieldDefinition field in index.Definition.Fields.Where(static field => field.Type == FieldType.Text))
         {
             FieldValues values = index.Reader.Values(field.Path);

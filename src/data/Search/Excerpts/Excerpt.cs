@@ -20,9 +20,9 @@ internal sealed class Excerpt
     private readonly List<List<Hit>> _fragments = [];
     private readonly List<byte> _output = [];
 
-    public Excerpt(byte[] text, Tags tags, IndexDefinition definition, Func<ReadOnlySpan<byte>, bool> isMatchedWord)
+    public Excerpt(byte[] text, Tags tags, IndexDefinition definition, WordBreaks breaks, Func<ReadOnlySpan<byte>, bool> isMatchedWord)
     {
-        (_text, _tags, _breaks) = (text, tags, definition.BreaksOf(definition.Language));
+        (_text, _tags, _breaks) = (text, tags, breaks);
         using var scratch = new GrowableBuffer();
         int position = 0, hits = 0;
         for (var words = new Tokenizer(text, scratch, _breaks); hits < MaxHits && words.MoveNext();)

@@ -39,9 +39,10 @@ public sealed class ExcerptOptions
     }
 
     /// <summary>The text of such a field, as the reply shows it.</summary>
-    public byte[] Apply(IndexDefinition definition, FieldDefinition field, byte[] text, Func<ReadOnlySpan<byte>, bool> isMatchedWord)
+    internal byte[] Apply(
+        IndexDefinition definition, FieldDefinition field, byte[] text, WordBreaks breaks, Func<ReadOnlySpan<byte>, bool> isMatchedWord)
     {
-        var excerpt = new Excerpt(text, For(_tags, field) ?? new([], []), definition, isMatchedWord);
+        var excerpt = new Excerpt(text, For(_tags, field) ?? new([], []), definition, breaks, isMatchedWord);
         return For(_summaries, field) is { } summary ? excerpt.Summarize(summary) : excerpt.Whole();
     }
 

@@ -110,7 +110,7 @@ internal sealed class ContentLoader
         IndexDefinition definition = _request.Query.Definition;
         if (_request.Excerpts.FieldOf(definition, name) is not { } field) return text;
         if ((_excerptedBytes += text.Length) <= SearchLimits.DocumentBytes)
-            return _request.Excerpts.Apply(definition, field, text, _matches.IsMatchedWord);
+            return _request.Excerpts.Apply(definition, field, text, _index.ReadBreaks(), _matches.IsMatchedWord);
         Error = $"A result has more than {SearchLimits.DocumentBytes} bytes to highlight or summarize";
         return text;
     }
