@@ -1,5 +1,6 @@
 using System;
 using System.Text;
+using Hexad.Cluster;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Wire;
@@ -32,19 +33,28 @@ internal readonly record struct ClientName(long Id, Endpoint Address)
 internal sealed record ClientSettings(string? User, int Database, bool Resp3, SessionFlags Flags, bool Tracks)
 {
     public const SessionFlags Carried = SessionFlags.NoTouch | SessionFlags.NoEvict | SessionFlags.SkipsCommit | SessionFlags.ImportSource;
-    private const int FixedBytes = 2 * sizeof(int) + 3;
+    private const int FixedBytes = 2 * sizeof(int) + 3, MaxNameBytes = 1024;
 
     /// <summary>Those of a call that a node makes for itself.</summary>
     public static ClientSettings OfNode { get; } = new(null, 0, false, SessionFlags.None, false);
 
+    /// <summary>That of CLIENT SETNAME, for the logs of calls. It follows the user after a space, which neither can contain.</summary>
+    public byte[] Name { get; private init; } = [];
+
     /// <summary>The number of bytes that <see cref="Write"/> adds.</summary>
-    public int Length => FixedBytes + (User?.Length ?? 0);
+    public int Length => FixedBytes + (User?.Length ?? 0) + NameText.Length;
+
+    private string NameText =>
+        Name.Length == 0 ? "" : field ??= " " + Encoding.Latin1.GetString(Name, 0, Math.Min(Name.Length, MaxNameBytes));
 
     public bool FitsFrame => Length <= Frame.MaxPayloadBytes;
 
     public static ClientSettings Of(Session? session) => session is null
         ? OfNode
-        : new(session.User?.Name, session.Db.Index, session.Resp3, session.Flags & Carried, session.Tracking is not null);
+        : new(session.User?.Name, session.Db.Index, session.Resp3, session.Flags & Carried, session.Tracking is not null)
+        {
+            Name = session.Name,
+        };
 
     public static ClientSettings? Read(ReadOnlySpan<byte> bytes)
     {
@@ -52,14 +62,20 @@ internal sealed record ClientSettings(string? User, int Database, bool Resp3, Se
         var fields = new FieldReader(bytes);
         (int database, SessionFlags flags) = (fields.Int32(), (SessionFlags)fields.Int32() & Carried);
         (bool resp3, bool hasUser, bool tracks) = (fields.Flag(), fields.Flag(), fields.Flag());
-        string user = Encoding.Latin1.GetString(fields.Rest());
-        return fields.IsComplete ? new ClientSettings(hasUser ? user : null, database, resp3, flags, tracks) : null;
+        ReadOnlySpan<byte> rest = fields.Rest();
+        int space = rest.IndexOf((byte)' ');
+        string? user = hasUser ? Encoding.Latin1.GetString(space < 0 ? rest : rest[..space]) : null;
+        byte[] name = space < 0 ? [] : rest[(space + 1)..].ToArray();
+        return fields.IsComplete ? new ClientSettings(user, database, resp3, flags, tracks) { Name = name } : null;
     }
+
+    /// <summary>What a node can read of them.</summary>
+    public ClientSettings For(ClusterNode node) => Name.Length == 0 || node.HasVersion06Features ? this : this with { Name = [] };
 
     public bool Describes(Session session) =>
         Database == session.Db.Index && Resp3 == session.Resp3 && Flags == (session.Flags & Carried) && User == session.User?.Name
-        && Tracks == session.Tracking is not null;
+        && Tracks == session.Tracking is not null && ReferenceEquals(Name, session.Name);
 
     public FieldWriter Write(FieldWriter fields) =>
-        fields.Int32(Database).Int32((int)Flags).Flag(Resp3).Flag(User is not null).Flag(Tracks).RawText(User);
+        fields.Int32(Database).Int32((int)Flags).Flag(Resp3).Flag(User is not null).Flag(Tracks).RawText(User).RawText(NameText);
 }

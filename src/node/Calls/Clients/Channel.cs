@@ -38,7 +38,11 @@ internal sealed class Channel : IExchange
     public void Begin(ForwardedCall call, bool isAsking)
     {
         if (!ReferenceEquals(call.Settings, _settings))
-            _connection.Write(new Frame(FrameKind.Settings, _id), (_settings = call.Settings).Write(_connection.NewPayload()).Written);
+        {
+            _settings = call.Settings;
+            _connection.Write(new Frame(FrameKind.Settings, _id), _settings.For(Node).Write(_connection.NewPayload()).Written);
+        }
+
         _flags = (_sent.Count == 0 ? FrameFlags.Resumes : 0) | (isAsking ? FrameFlags.Asking : 0);
         call.Enter(CallStage.Sent);
         (call.Channel, call.SentBytes) = (this, 0);

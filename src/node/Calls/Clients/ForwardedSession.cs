@@ -284,7 +284,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
         if (ReferenceEquals(settings, _appliedSettings) && settings.Database == _session.Db.Index) return null;
         if (_calls.Resolve(settings, out SessionUser? user) is { } error) return error;
         (_session.User, _session.Db, _session.Resp3) = (user, _node.Databases[settings.Database], settings.Resp3);
-        _appliedSettings = settings;
+        (_appliedSettings, _session.Name) = (settings, settings.Name);
         _session.Flags = (_session.Flags & ~ClientSettings.Carried) | settings.Flags;
         return null;
     }

@@ -26,6 +26,7 @@ public sealed class CommandRun(NodeState node, ServingModule serving, IncomingRp
         Session session = _session =
             serving.Sessions.Add(new Link(LinkKind.Client, node.Segments) { Carrier = this, Remote = call.ClientAddress });
         (session.User, session.Db, session.Resp3) = (call.User, node.Databases[call.Database], call.Resp3);
+        session.Name = call.NameOfClient;
         session.Flags |= SessionFlags.SkipsCommit;
         call.Cancelled = End;
         session.Receive(commands);

@@ -56,6 +56,9 @@ public sealed class IncomingRpc : ScheduledTask, ICommitWaiter
     /// <summary>The address of the client.</summary>
     public Endpoint ClientAddress => _message.Client.Address;
 
+    /// <summary>The name that the client has given itself.</summary>
+    internal byte[] NameOfClient => _message.Settings.Name;
+
     /// <summary>Whether a response is of no use any more.</summary>
     public bool IsCancelled { get; private set; }
 

@@ -156,7 +156,7 @@ public sealed class PendingRpc : ScheduledTask
         FrameFlags flags = (_request.AllowsMoving ? FrameFlags.AllowsMoving : 0)
             | (_request.IsRepeatable && !IsTriedOnce ? FrameFlags.AllowsPart : 0);
         var frame = new Frame(FrameKind.RpcRequest, attempt.Id, flags, (short)Slot);
-        RpcMessage message = _message with { Slots = slots };
+        RpcMessage message = _message with { Slots = slots, Settings = _message.Settings.For(owner) };
         if (owner.IsMyself && _request.Message is { } own) _calls.Peers.From(owner)!.TakeOwn(frame, message, own);
         else if (encoded is null) connection.WriteRequest(frame, message, message.Body);
         else connection.WriteRequest(frame, message, encoded.ToPieces());
