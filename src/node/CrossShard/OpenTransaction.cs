@@ -5,6 +5,7 @@
 //                     └─ a timeout, a failover, a move ─┴─▶ Pausing ─▶ Probing: until all its shards answer
 //
 // Each attempt has a new id and reads the slot map anew. Waits for locks are in order of arrival, so the second attempt cannot starve.
+// Nor can expiration starve it: after that has spoiled one attempt, it reads as ReadMode.Isolated says.
 // While it pauses and probes, it holds no locks. A step has about 100 ms, and more when a shard has answered late.
 //
 // An attempt that waits for a lock or for its coordinator sends nothing that a sick shard would fail to answer in time. So it probes all
@@ -48,6 +49,7 @@ public sealed class OpenTransaction : IClientNode
     private readonly MonotonicMs _deadline;
     private State _state = State.Pausing;
     private PartFormat _newestFormat = PartFormat.KeyLocks;
+    private ReadMode _reads;
     private List<PendingRpc>? _probes;
     private int _failures, _pauseMs, _leastStepTimeoutMs, _leastProbeTimeoutMs;
 
@@ -167,7 +169,8 @@ public sealed class OpenTransaction : IClientNode
         MoveTo(State.Attempting);
         PartFormat format = Transport.AllKnowKeyLocks ? _newestFormat : PartFormat.SlotLocks;
         _phase = format == PartFormat.SlotLocks && _first.ForOlderNodes is { } older ? older() : _first;
-        (_parts, _attemptedAt) = (new ShardParts(_node, _calls, format, _phase, Watched), _node.Now.Monotonic);
+        if (_reads == ReadMode.Isolated && _phase.Next is not null) _phase = _phase.AfterLocking();
+        (_parts, _attemptedAt) = (new ShardParts(_node, _calls, format, _phase, Watched, _reads), _node.Now.Monotonic);
         Invariant.That(_parts.Count > 0);
         _lockedAt = null;
         _locking = _failures > 0 || _parts.Count == 1 || (IsLargeWrite && _module.OptimisticLocking.SkipsNext())
@@ -254,6 +257,7 @@ public sealed class OpenTransaction : IClientNode
         // A slow link or a large transaction must not fail in the same way for ever.
         if (_lockedAt is { } since && _node.Now.Monotonic - since >= _attempt!.StepTimeoutMs && failure.Verdict != Verdict.Busy)
             _leastStepTimeoutMs = Grown(_attempt.StepTimeoutMs);
+        if (failure.IsExpiring) _reads = ReadMode.Isolated;
         if (failure.Verdict == Verdict.Unsupported) _newestFormat = PartFormat.SlotLocks;
         if (failure.Verdict is Verdict.Busy or Verdict.Unsupported) BeginAttempt();
         else Pause();

@@ -74,7 +74,7 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
             if (call.Slot >= 0 && slot != call.Slot) return Misplaced(CrossSlot);
             if (!part.Locks.Covers(call.ResourceOf(row, slot, key), writes)) return Misplaced(Malformed);
             if (!writes && LockWaits.MeetsExpired(node.Databases, call.Database, slot, key, time))
-                return Response.Later("a key expires while another transaction reads it");
+                return Response.Expiring("a key expires while another transaction reads it", part, time);
         }
 
         return hasKeys ? null : Response.Refused(PartRunner.NotAllowed(row));

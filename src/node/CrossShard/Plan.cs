@@ -15,6 +15,9 @@ namespace Hexad.CrossShard;
 /// <summary>A read phase with what follows from it, or the calls that end a transaction.</summary>
 public sealed class Plan
 {
+    /// <summary>Shards whose first reads are at most this far apart run all later phases at the latest of these times.</summary>
+    public const int MaxClockSkewMs = 500;
+
     internal const int ArgumentOverheadBytes = 16;
 
     private Plan(IReadOnlyList<TransactionCall> calls) => Calls = calls;
@@ -27,7 +30,7 @@ public sealed class Plan
     /// <summary>What the first phase locks for later ones, besides the keys of its own calls.</summary>
     internal IReadOnlyList<KeyLock> Locks { get; private init; } = [];
 
-    /// <summary>Calls of the last phase that are known in the first, which locks their keys too.</summary>
+    /// <summary>Calls of later phases that are known in the first, which locks their keys too.</summary>
     internal IReadOnlyList<TransactionCall> LaterCalls { get; private init; } = [];
 
     /// <summary>How long its replies are expected to be, if they are long.</summary>
@@ -120,6 +123,9 @@ public sealed class Plan
     /// <summary>The client's reply, in pieces, if the calls of the last phase have these replies.</summary>
     public ReadOnlyMemory<byte>[] ReplyOf(ReadOnlyMemory<byte>[] replies) =>
         MakeReply is null ? replies : Array.ConvertAll(MakeReply(ArraysOf(replies)), static piece => new ReadOnlyMemory<byte>(piece));
+
+    /// <summary>The same first read phase, behind one that only takes its locks.</summary>
+    internal Plan AfterLocking() => new([]) { Next = _ => this, Locks = Locks, LaterCalls = [.. LaterCalls, .. Calls] };
 
     internal static byte[][] ArraysOf(ReadOnlyMemory<byte>[] replies) => Array.ConvertAll(replies, static reply => reply.ToArray());
 }

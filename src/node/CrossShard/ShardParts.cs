@@ -19,6 +19,16 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.CrossShard;
 
+/// <summary>When an attempt runs its first reads, and under which locks.</summary>
+internal enum ReadMode
+{
+    /// <summary>In the request that locks, and beside other readers. That fails if something expires between two of these locks.</summary>
+    WhileLocking,
+
+    /// <summary>Once it has all locks, and so the time of the transaction. They are exclusive, so no reader has another time.</summary>
+    Isolated,
+}
+
 /// <summary>The parts of an attempt, in the order in which shards are locked. Slots without an owner are a part too.</summary>
 internal sealed class ShardParts
 {
@@ -31,14 +41,17 @@ internal sealed class ShardParts
     private readonly CallsModule _calls;
     private readonly PartFormat _format;
     private readonly bool _isPipelined;
+    private readonly ReadMode _reads;
     private readonly KeyGroups _groups;
     private readonly List<Shard> _shards = [];
     private IReadOnlyList<TransactionCall> _assigned = [];
     private Shard? _firstWritten;
 
     /// <summary>Lists the locks that the plan and the watched keys need, and assigns the calls of its first phase.</summary>
-    public ShardParts(NodeState node, CallsModule calls, PartFormat format, Plan first, IReadOnlyList<KeyName> watched)
+    public ShardParts(
+        NodeState node, CallsModule calls, PartFormat format, Plan first, IReadOnlyList<KeyName> watched, ReadMode reads = default)
     {
+        _reads = reads;
         (_node, _calls, _format, _isPipelined, _groups) = (node, calls, format, first.IsPipelined, node.KeySlots.Groups);
         for (int i = 0; i < first.Locks.Count; i++) AddLock(first.Locks[i].Resource, first.Locks[i].IsExclusive);
         for (int i = 0; i < watched.Count; i++)
@@ -81,7 +94,7 @@ internal sealed class ShardParts
 
     /// <summary>A slot of each shard that is locked for a write.</summary>
     public int[] WrittenSlots() =>
-        [.. _shards.FindAll(shard => Writes ? shard.Writes : shard.Locks.HasExclusive).ConvertAll(static shard => shard.Locks.Slot)];
+        [.. _shards.FindAll(shard => Writes ? shard.Writes : shard.MayWrite).ConvertAll(static shard => shard.Locks.Slot)];
 
     /// <summary>Assigns the calls of a later phase. Their keys must be locked.</summary>
     public void Assign(IReadOnlyList<TransactionCall> calls) => Assign(calls, locks: false);
@@ -185,6 +198,8 @@ internal sealed class ShardParts
     private Shard AddLock(Resource resource, bool isExclusive)
     {
         Shard shard = ShardOwning(resource.Slot);
+        shard.MayWrite |= isExclusive;
+        isExclusive |= _reads == ReadMode.Isolated;
         shard.Wanted.Add(_format == PartFormat.KeyLocks ? resource : Resource.OfSlot(resource.Slot), isExclusive);
         return shard;
     }
@@ -261,6 +276,9 @@ internal sealed class ShardParts
         public List<KeyName>? Watched;
         public long Bytes;
         public bool Writes, RunsScript;
+
+        /// <summary>Whether a key is locked for a write in any phase.</summary>
+        public bool MayWrite;
 
         public ReadOnlySpan<int> KeysOf(Share share) => CollectionsMarshal.AsSpan(Keys).Slice(share.FirstKey, share.KeyCount);
 

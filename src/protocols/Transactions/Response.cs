@@ -43,7 +43,16 @@ public sealed record Response(Verdict Verdict, byte[][] Results, string Reason =
     /// <summary>When a part with <see cref="PartFormat.KeyLocks"/> has got its locks; otherwise 0, which is not sent.</summary>
     public UnixMs LockTime { get; init; }
 
+    /// <summary>Whether it is <see cref="Expiring"/>.</summary>
+    public bool IsExpiring => Verdict == Verdict.Later && LockTime != default;
+
     public static Response Later(string reason) => new(Verdict.Later, [], reason);
+
+    /// <summary>
+    /// Later, because a key or a field expires between the times of two locks. Its time marks it, since older nodes know no new verdict.
+    /// </summary>
+    public static Response Expiring(string reason, Part part, UnixMs time) =>
+        Later(reason) with { LockTime = part.Format == PartFormat.KeyLocks ? time : default };
 
     public static Response Refused(string error) => new(Verdict.Refused, [], error);
 

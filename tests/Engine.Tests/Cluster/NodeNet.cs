@@ -82,6 +82,11 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>What is sent to this node does not arrive before.</summary>
     public long ReceivesAtMs { get; set; }
 
+    /// <summary>How far its wall clock is ahead of the others.</summary>
+    public long ClockAheadMs { get; set; }
+
+    public StepTime Time => net.Time with { WallUs = net.Time.WallUs + ClockAheadMs * 1000 };
+
     /// <summary>Changes the bytes that this node sends, as another release would send them.</summary>
     public Action<byte[]>? ChangesOutput { get; set; }
 
@@ -173,7 +178,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         Change?.Invoke(options);
         Node = new Node(options, this, (ulong)(port * 31 + life));
         ExecutedCommands.Watch(Node);
-        Step(() => Node.Start(net.Time));
+        Step(() => Node.Start(Time));
         Tick(life);
     }
 
@@ -211,7 +216,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     public void Say(string text)
     {
         foreach ((NetHost host, Link link) in new List<(NetHost, Link)>(_ends.Values))
-            host.Step(() => host.Node.Received(net.Time, link, Encoding.Latin1.GetBytes(text)));
+            host.Step(() => host.Node.Received(host.Time, link, Encoding.Latin1.GetBytes(text)));
     }
 
     public List<Link> Closed { get; } = [];
@@ -257,7 +262,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
             Remote = new Endpoint(from, 50000),
             Local = new Endpoint("127.0.0.1", port),
         };
-        Step(() => Node.LinkOpened(net.Time, link));
+        Step(() => Node.LinkOpened(Time, link));
         return new NetClient(net, this, link);
     }
 
@@ -267,11 +272,11 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         input();
         if (_isPumping)
         {
-            Node.Tick(net.Time);
+            Node.Tick(Time);
             return;
         }
 
-        Node.EndBatch(net.Time);
+        Node.EndBatch(Time);
         // Background work and calls between nodes go on in the next iteration: they do not wait for the regular tick.
         bool isDue = Node.Storage.Persistence.NextWake <= net.Time.Monotonic || Node.Calls?.NextWake <= net.Time.Monotonic
             || Node.Serving.Background.NextWake <= net.Time.Monotonic;
@@ -280,7 +285,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         Later(() =>
         {
             _ticksSoon = false;
-            Node.Tick(net.Time);
+            Node.Tick(Time);
         });
     }
 
@@ -296,7 +301,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         _readings = 0;
         OnPump?.Invoke();
         net.Run(passedMs);
-        Node.Tick(net.Time);
+        Node.Tick(Time);
         _isPumping = false;
     }
 
@@ -305,7 +310,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     void IHost.Listen(Listener listener)
     {
         _listeners.Add(listener);
-        Later(() => Node.ListenerOpened(net.Time, listener, net.TakenPorts.Contains(listener.At.Port) ? "Address already in use" : null));
+        Later(() => Node.ListenerOpened(Time, listener, net.TakenPorts.Contains(listener.At.Port) ? "Address already in use" : null));
     }
 
     void IHost.StopListening(Listener listener) => _listeners.Remove(listener);
@@ -318,13 +323,13 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
             // It may have started again in the meantime, and not listen yet.
             if (to is not { IsUp: true } || to._listeners.Find(l => l.At.Port == link.Remote.Port) is not { } listener)
             {
-                Node.LinkClosed(net.Time, link, LinkFault.Refused);
+                Node.LinkClosed(Time, link, LinkFault.Refused);
                 return;
             }
 
             if (link.UsesTls != listener.UsesTls)
             {
-                Node.LinkClosed(net.Time, link, LinkFault.Tls);
+                Node.LinkClosed(Time, link, LinkFault.Tls);
                 return;
             }
 
@@ -338,8 +343,8 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
             };
             _ends[link] = (to, other);
             to._ends[other] = (this, link);
-            to.Step(() => to.Node.LinkOpened(net.Time, other));
-            Node.LinkOpened(net.Time, link);
+            to.Step(() => to.Node.LinkOpened(to.Time, other));
+            Node.LinkOpened(Time, link);
         });
     }
 
@@ -351,14 +356,14 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         ChangesOutput?.Invoke(bytes);
         net.At(Math.Max(1, end.Host.ReceivesAtMs - net.NowMs), () => end.Host.Step(() =>
         {
-            if (end.Host._ends.ContainsKey(end.Link)) end.Host.Node.Received(net.Time, end.Link, bytes);
+            if (end.Host._ends.ContainsKey(end.Link)) end.Host.Node.Received(end.Host.Time, end.Link, bytes);
         }));
         if (link.Output.IsEmpty && Closed.Contains(link)) Disconnect(link);
         if (!link.WantsDrained || !link.Output.IsEmpty) return;
         link.WantsDrained = false;
         Later(() =>
         {
-            if (_ends.ContainsKey(link)) Node.Drained(net.Time, link);
+            if (_ends.ContainsKey(link)) Node.Drained(Time, link);
         });
     }
 
@@ -412,7 +417,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
             tls.Server = TlsCertificate;
         }
         else ((Computation)work).Run();
-        Node.WorkDone(net.Time, work);
+        Node.WorkDone(Time, work);
     }
 
     void IHost.Exit(int code)
@@ -427,7 +432,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
 
     private void LoseLater(Link link, LinkFault fault, Link from) => net.At(1, () =>
     {
-        if (_ends.Remove(link)) Step(() => Node.LinkClosed(net.Time, link, fault));
+        if (_ends.Remove(link)) Step(() => Node.LinkClosed(Time, link, fault));
         _ = from;
     });
 
@@ -443,7 +448,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     private void Tick(int life)
     {
         if (life != _life || !IsUp) return;
-        Step(() => Node.Tick(net.Time));
+        Step(() => Node.Tick(Time));
         net.At(TickMs, () => Tick(life));
     }
 
@@ -527,7 +532,7 @@ public sealed class NetClient(NodeNet net, NetHost host, Link link)
     {
         var text = new StringBuilder($"*{words.Length}\r\n");
         foreach (string word in words) text.Append($"${word.Length}\r\n{word}\r\n");
-        host.Step(() => host.Node.Received(net.Time, link, Encoding.Latin1.GetBytes(text.ToString())));
+        host.Step(() => host.Node.Received(host.Time, link, Encoding.Latin1.GetBytes(text.ToString())));
         string reply = Read();
         // What changes nodes.conf is answered when that is on disk.
         for (int i = 0; i < 20 && reply.Length == 0 && words is ["CLUSTER", not "SAVECONFIG", ..]; i++)
@@ -545,10 +550,10 @@ public sealed class NetClient(NodeNet net, NetHost host, Link link)
 
     public bool IsBeingAnswered => link.Owner!.IsAnswering;
 
-    public void Send(byte[] bytes) => host.Step(() => host.Node.Received(net.Time, link, bytes));
+    public void Send(byte[] bytes) => host.Step(() => host.Node.Received(host.Time, link, bytes));
 
     /// <summary>Passes bytes to the node within a step that has begun.</summary>
-    public void Deliver(byte[] bytes) => host.Node.Received(net.Time, link, bytes);
+    public void Deliver(byte[] bytes) => host.Node.Received(host.Time, link, bytes);
 
     public string Read()
     {
@@ -564,7 +569,7 @@ public sealed class NetClient(NodeNet net, NetHost host, Link link)
         while (link.WantsDrained)
         {
             link.WantsDrained = false;
-            host.Step(() => host.Node.Drained(net.Time, link));
+            host.Step(() => host.Node.Drained(host.Time, link));
             text.Append(Read());
         }
 
@@ -572,7 +577,7 @@ public sealed class NetClient(NodeNet net, NetHost host, Link link)
     }
 
     /// <summary>Closes the connection.</summary>
-    public void Leave(LinkFault fault = LinkFault.ClosedByPeer) => host.Step(() => host.Node.LinkClosed(net.Time, link, fault));
+    public void Leave(LinkFault fault = LinkFault.ClosedByPeer) => host.Step(() => host.Node.LinkClosed(host.Time, link, fault));
 
     public Session Session => (Session)link.Owner!;
 

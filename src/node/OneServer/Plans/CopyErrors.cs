@@ -34,6 +34,10 @@ internal static class CopyErrors
 
     public static string TooLong(int maxMs) => $"ERR {Subject} may run for at most {maxMs} ms{Hint}";
 
+    public static string ClocksApart(CommandRow row, long ms) =>
+        $"ERR {Subject} cannot set an expiration with {PortErrors.NameOf(row)} on shards whose clocks are {ms} ms apart. "
+        + "Nothing has run. Synchronize the clocks";
+
     public static string Killed(string reason) => $"ERR {reason.TrimEnd('.')}. Nothing has run";
 
     private static string Shown(ReadOnlySpan<byte> key) =>

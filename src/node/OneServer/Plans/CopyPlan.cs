@@ -5,6 +5,9 @@
 //                 └── it has reached another database ───┘   locks hold in all databases
 //
 // A transaction that is tried again begins with new copies, so a run has no effect before the commit.
+//
+// Each copy has the time at which its shard runs the transaction. That is the same for all, unless their clocks are far apart. Then the
+// keys are read once more, since each shard has chosen its time only when it has learned that of the latest lock.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -16,6 +19,9 @@ using Hexad.Serving;
 using Hexad.Storage;
 
 namespace Hexad.OneServer;
+
+/// <summary>The time of a transaction, and that of each of its slots if some shards may have kept their own.</summary>
+internal readonly record struct CopyTimes(UnixMs Latest, Dictionary<int, long>? BySlot);
 
 /// <summary>The plan of calls that run on copies.</summary>
 internal sealed class CopyPlan
@@ -93,15 +99,24 @@ internal sealed class CopyPlan
     {
         if (RawReply.FirstError(seen) is { } error) return Refusal(error);
         List<KeyCopy> large = [];
+        (long earliest, bool isFirst) = (long.MaxValue, progress is { Known.Count: 0, TimeBySlot: null });
         for (int i = 0; i < keys.Length; i++)
         {
             KeyCopy copy = SourceCommand.Read(keys[i], seen[i], out long time);
             (progress.Time, progress.Bytes) = (Math.Max(progress.Time, time), progress.Bytes + copy.Bytes);
+            earliest = Math.Min(earliest, time);
+            progress.TimeBySlot?.TryAdd(keys[i].Slot, time);
             progress.Known.Add(keys[i].Identity);
             if (copy.Bytes > 0) (copy.Payload.IsEmpty ? large : progress.Copies).Add(copy);
         }
 
         if (progress.Bytes > MaxBytes) return Plan.Refusal(CopyErrors.TooLarge(progress.Bytes, MaxBytes) + AdviceFor(LongestKey()));
+        if (isFirst && progress.Time - earliest > Plan.MaxClockSkewMs)
+        {
+            var anew = new Progress(progress.HasOlderNodes) { TimeBySlot = [] };
+            return Plan.ReadMore(ReadsOf(keys, progress.HasOlderNodes), again => Measured(anew, keys, again));
+        }
+
         return large.Count == 0 ? Run(progress) : Plan.ReadMore(
             [.. large.SelectMany(static copy => new[] { copy.Key.Call("DUMP"), copy.Key.Call("PEXPIRETIME") })],
             values => Fetched(progress, large, values), replyBytes: large.Sum(static copy => copy.Bytes));
@@ -145,7 +160,7 @@ internal sealed class CopyPlan
 
     private Plan RunOnLoaded(Progress progress)
     {
-        CopyRun run = _module.Run(this, progress.Known, TimeOf(progress), progress.CpuNs);
+        CopyRun run = _module.Run(this, progress.Known, new CopyTimes(TimeOf(progress), progress.TimeBySlot), progress.CpuNs);
         if (run.MissingDatabase is { } database)
         {
             progress.CpuNs = run.CpuNs;
@@ -171,10 +186,11 @@ internal sealed class CopyPlan
         });
     }
 
-    // The latest of the locks, so that no owner takes a new expiration for past. But the owners have decided that their keys exist.
+    // Version 0.4.0 reports no time, but it has decided that its keys exist.
     private UnixMs TimeOf(Progress progress)
     {
-        long time = progress.Time > 0 ? progress.Time : _module.Now.Value;
+        if (!progress.HasOlderNodes) return new UnixMs(progress.Time);
+        long time = _module.Now.Value;
         foreach (KeyCopy copy in progress.Copies)
             if (copy.Expiry > 0) time = Math.Min(time, copy.Expiry);
         return new UnixMs(time);
@@ -193,6 +209,8 @@ internal sealed class CopyPlan
         public HashSet<(int Database, string Name)> Known { get; } = [];
 
         public long Time { get; set; }
+
+        public Dictionary<int, long>? TimeBySlot { get; init; }
 
         public long Bytes { get; set; }
 
