@@ -25,6 +25,9 @@ public sealed class User(string name, UserRights rights) : SessionUser
 
     public override bool KnowsKey(ReadOnlySpan<byte> key) => Rights.KnowsKey(key);
 
+    /// <inheritdoc/>
+    public override bool MayReadKey(ReadOnlySpan<byte> key) => Rights.KnowsKey(key, KeyAccess.Read);
+
     /// <summary>The user as a line of a configuration or of an ACL file.</summary>
     public override string ToString() => $"user {name} {Rights}";
 }
@@ -91,11 +94,11 @@ public sealed class UserRights
     /// <summary>Whether a selector allows all keys.</summary>
     public bool AllowsAllKeys => _selectors.Exists(static selector => selector.AllowsAllKeys);
 
-    /// <summary>Whether a selector allows any access to this key.</summary>
-    public bool KnowsKey(ReadOnlySpan<byte> key)
+    /// <summary>Whether a selector allows this access to a key; by default, any.</summary>
+    public bool KnowsKey(ReadOnlySpan<byte> key, KeyAccess access = KeyAccess.None)
     {
         foreach (Selector selector in _selectors)
-            if (selector.AllowsKey(key, KeyAccess.None)) return true;
+            if (selector.AllowsKey(key, access)) return true;
         return false;
     }
 

@@ -35,7 +35,7 @@ public sealed class InfoBytes : InfoText
     public override void Line(string name, ReadOnlySpan<char> value)
     {
         Name(name);
-        EndLine(value);
+        EndLine(SafeValue(value));
     }
 
     /// <inheritdoc/>
@@ -64,7 +64,7 @@ public sealed class InfoBytes : InfoText
 
     private void Name(string name)
     {
-        Append(name);
+        Append(SafeName(name));
         Room(1)[0] = (byte)':';
         _length++;
     }

@@ -1,19 +1,24 @@
 using System;
 using System.Globalization;
+using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Hexad.Core;
 
 namespace Hexad.Serving;
 
-/// <summary>Builds the text of INFO: sections of lines "name:value".</summary>
+/// <summary>Builds the text of INFO: sections of lines "name:value", which clients can parse whatever the texts contain.</summary>
 public class InfoText
 {
     private const int NumberChars = 48;
+    private const char LastControl = '\u001f';
     private readonly StringBuilder _text = new();
 
     /// <summary>Whether the lines become metrics, in which a figure that does not exist is left out.</summary>
     public virtual bool IsForMetrics => false;
+
+    /// <summary>The user who gets the text; null if it has no restrictions.</summary>
+    public SessionUser? Reader { get; set; }
 
     /// <summary>Begins a section.</summary>
     public virtual void Section(string title)
@@ -23,7 +28,8 @@ public class InfoText
     }
 
     /// <summary>A line.</summary>
-    public virtual void Line(string name, string value) => _text.Append(name).Append(':').Append(value).Append("\r\n");
+    public virtual void Line(string name, string value) =>
+        _text.Append(SafeName(name)).Append(':').Append(SafeValue(value)).Append("\r\n");
 
     /// <summary>A line whose value is in a buffer.</summary>
     public virtual void Line(string name, ReadOnlySpan<char> value) => Line(name, value.ToString());
@@ -69,6 +75,41 @@ public class InfoText
 
     /// <summary>All lines so far.</summary>
     public override string ToString() => _text.ToString();
+
+    /// <summary>Whether a value has no control character, and either is no list of pairs or has "=" in each part.</summary>
+    public static bool IsParseable(ReadOnlySpan<char> value)
+    {
+        if (value.ContainsAnyInRange('\0', LastControl)) return false;
+        if (!value.Contains('=')) return true;
+        foreach (Range part in value.Split(','))
+            if (!value[part].Contains('=')) return false;
+        return true;
+    }
+
+    /// <summary>As Redis: a character that would end the name or the line becomes "_".</summary>
+    protected static string SafeName(string name) =>
+        name.Contains(':', StringComparison.Ordinal) || name.AsSpan().ContainsAnyInRange('\0', LastControl)
+            ? string.Concat(name.Select(static each => each is ':' or <= LastControl ? '_' : each)) : name;
+
+    /// <summary>Writes control characters as %XX, and in a list of pairs also the commas that separate none.</summary>
+    protected static ReadOnlySpan<char> SafeValue(ReadOnlySpan<char> value)
+    {
+        if (IsParseable(value)) return value;
+        var safe = new StringBuilder();
+        int firstPair = value.IndexOf('=');
+        foreach (Range part in value.Split(','))
+        {
+            bool separates = firstPair < 0 || (firstPair < part.Start.Value && value[part].Contains('='));
+            if (part.Start.Value > 0) safe.Append(separates ? "," : "%2C");
+            foreach (char each in value[part])
+            {
+                if (each <= LastControl) safe.Append(CultureInfo.InvariantCulture, $"%{(int)each:X2}");
+                else safe.Append(each);
+            }
+        }
+
+        return safe.ToString();
+    }
 
     /// <summary>The name of the line that repeats a number of bytes in readable form.</summary>
     protected virtual string HumanName(string name) => name + "_human";

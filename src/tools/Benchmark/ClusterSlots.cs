@@ -33,7 +33,7 @@ public sealed class ClusterSlots
     internal static ClusterSlots Read(Connection connection, Credentials credentials)
     {
         string named = InfoText.Field(connection.Call("INFO", "cluster").Text, "cluster_key_groups") ?? "";
-        var cluster = new ClusterSlots(credentials, KeyGroups.TryParse(named, out KeyGroups? groups, out _) ? groups : KeyGroups.None);
+        var cluster = new ClusterSlots(credentials, KeyGroupsField.Read(named));
         foreach ((Endpoint primary, List<ushort> slots) in cluster.Ask(connection))
         {
             if (!SocketAddress.TryResolve(primary.Host, primary.Port, out SocketAddress address))

@@ -73,7 +73,8 @@ public sealed class KeyGroupsModule : IModule
     {
         GroupStatus own = Membership.Active;
         if (own == GroupStatus.Initial && !IsChanging) return;
-        text.Line("cluster_key_groups", own.InUse.ToString());
+        // The tools of 0.5.0 read only the usual text.
+        text.Line("cluster_key_groups", InfoText.IsParseable($"{own.InUse}") ? $"{own.InUse}" : KeyGroupsField.WithoutCommas(own.InUse));
         text.Line("cluster_key_groups_version", own.Version);
         text.Line("cluster_key_groups_changing", IsChanging);
         if (IsChanging) text.Line("cluster_key_groups_stage", own.Stage.ToString().ToLowerInvariant());

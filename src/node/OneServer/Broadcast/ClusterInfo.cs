@@ -10,32 +10,19 @@ using Hexad.Serving;
 namespace Hexad.OneServer;
 
 /// <summary>
-/// INFO through the port: that of this node, as a standalone primary without replicas, with the keys and the memory of all primaries.
+/// INFO through the port: that of this node, as a standalone primary without replicas, merged as <see cref="InfoMerges"/> declares.
 /// Clients send it when they connect, so it does not wait for a failover: <c>slots_not_counted</c> says what the sums lack.
 /// </summary>
 internal sealed class ClusterInfo(BroadcastRunner runner)
 {
     private const int PatienceMs = 1_000;
 
-    private static readonly string[] summedSections = ["Memory", "Persistence", "Stats", "Keyspace"];
-
-    // Besides the bytes of the section Memory.
-    private static readonly HashSet<string> summed =
-    [
-        "rdb_changes_since_last_save", "expired_keys", "expired_subkeys", "expired_fields", "evicted_keys", "keyspace_hits",
-        "keyspace_misses", "lazyfree_pending_objects", "lazyfreed_objects",
-    ];
-
-    // Set if they are on any primary.
-    private static readonly HashSet<string> states =
-        ["loading", "rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled"];
-
     public void Info(BroadcastCommand broadcast) =>
         runner.Calls.RequestFromNode(runner.Calls.Myself, broadcast.For(BroadcastRunner.OnNode, isRepeatable: true), own =>
         {
             if (broadcast.FailsWith(own)) return;
             string[] lines = LinesOf(own);
-            byte[][] sections = [.. summedSections.Where(title => lines.Contains("# " + title)).Select(BroadcastCommand.Ascii)];
+            byte[][] sections = [.. SectionsOf(lines).Where(InfoMerges.CoversShards).Select(BroadcastCommand.Ascii)];
             RpcRequest request = (broadcast with { Words = [broadcast.Words[0], .. sections] })
                 .For(BroadcastRunner.OnBusyNode, isRepeatable: true);
             runner.AskEach(runner.Members.Where(node => sections.Length > 0
@@ -52,25 +39,36 @@ internal sealed class ClusterInfo(BroadcastRunner runner)
     private static string[] LinesOf(RpcResponse response) =>
         Encoding.Latin1.GetString(new RespReader(response.Body).Text()).Split("\r\n", StringSplitOptions.RemoveEmptyEntries);
 
-    private static string Merge(string[] lines, RpcResponse[] primaries)
+    private static IEnumerable<(string Section, string Name, string Value)> FieldsOf(string[] lines)
     {
-        ILookup<string, string> all = primaries.SelectMany(LinesOf).Select(static line => line.Split(':', 2))
-            .ToLookup(static pair => pair[0], static pair => pair[^1]);
-        int missing = SlotIndex.Count - primaries.Sum(static response => response.Node!.Slots.Count);
-        var text = new InfoText();
         string section = "";
         foreach (string line in lines)
         {
-            if (line.StartsWith("# ", StringComparison.Ordinal))
-            {
-                text.Section(section = line[2..]);
-                if (missing > 0 && summedSections.Contains(section)) text.Line("slots_not_counted", missing);
-                if (section == "Keyspace") AddDatabases(text, all);
-            }
-            else if (line.Split(':', 2) is [string name, string value] && section != "Keyspace" && !IsAboutReplicas(section, name))
-            {
-                text.Line(name, (section == "Memory" ? MemoryOf(name, all) : null) ?? Replacement(name, all) ?? value);
-            }
+            if (line[0] == '#') section = line[2..];
+            else if (line.Split(':', 2) is [string name, string value]) yield return (section, name, value);
+        }
+    }
+
+    private static IEnumerable<string> SectionsOf(string[] lines) =>
+        lines.Where(static line => line[0] == '#').Select(static line => line[2..]);
+
+    private static string Merge(string[] lines, RpcResponse[] primaries)
+    {
+        (string Section, string Name, string Value)[] theirs = [.. primaries.Select(LinesOf).SelectMany(FieldsOf)];
+        ILookup<string, string> all = theirs.ToLookup(static field => field.Name, static field => field.Value);
+        ILookup<string, (string Section, string Name, string Value)> own = FieldsOf(lines).ToLookup(static field => field.Section);
+        int missing = SlotIndex.Count - primaries.Sum(static response => response.Node!.Slots.Count);
+        var text = new InfoText();
+        foreach (string section in SectionsOf(lines))
+        {
+            text.Section(section);
+            if (missing > 0 && InfoMerges.CoversShards(section)) text.Line("slots_not_counted", missing);
+            // A node lists only the databases in which it has keys.
+            IEnumerable<(string Section, string Name, string Value)> fields = section is not ("Keyspace" or "Keysizes") ? own[section]
+                : theirs.Where(field => field.Section == section).DistinctBy(static field => field.Name)
+                    .OrderBy(static field => Number(field.Name.Split('_')[0][2..]));
+            foreach ((_, string name, string value) in fields.Where(field => !IsAboutReplicas(section, field.Name)))
+                text.Line(name, OfStandalone(name) ?? Merged(InfoMerges.Of(section, name), name, value, all));
         }
 
         return text.ToString();
@@ -80,53 +78,69 @@ internal sealed class ClusterInfo(BroadcastRunner runner)
     private static bool IsAboutReplicas(string section, string name) => section == "Replication" && name.Split('_') is not
         (["role"] or ["connected", _] or ["repl" or "second", ..] or ["master", "failover" or "repl" or "replid" or "replid2", ..]);
 
-    private static string? Replacement(string name, ILookup<string, string> all) => name switch
+    private static string? OfStandalone(string name) => name switch
     {
         "redis_mode" or "server_mode" => "standalone",
         "cluster_enabled" or "connected_slaves" => "0",
         "role" => "master",
-        _ => summed.Contains(name) ? $"{Sum(all[name])}" : states.Contains(name) ? $"{Math.Min(1, Sum(all[name]))}" : null,
+        _ => null,
     };
 
-    private static string? MemoryOf(string name, ILookup<string, string> all)
+    private static string Merged(InfoMerge? merge, string name, string own, ILookup<string, string> all) => merge switch
     {
-        return name.Split('_') switch
+        InfoMerge.Limit when all[name].Contains("0") => "0",
+        InfoMerge.Sum or InfoMerge.Limit => $"{Sum(all[name])}",
+        InfoMerge.Least => all[name].MinBy(Number) ?? own,
+        InfoMerge.Greatest => all[name].MaxBy(Number) ?? own,
+        InfoMerge.Status => all[name].FirstOrDefault(static status => status != "ok") ?? own,
+        InfoMerge.Derived => Derived(name, all),
+        InfoMerge.Database => Database(all[name]),
+        InfoMerge.Histogram => Histogram(all[name]),
+        _ => own,
+    };
+
+    private static string Derived(string name, ILookup<string, string> all)
+    {
+        return name switch
         {
-            [.., "human"] => MemoryOf(name[..^"_human".Length], all) is { } bytes ? InfoText.Human(Sum([bytes])) : null,
-            ["used", "memory", "peak", "perc"] => Ratio(100.0 * Of("used_memory"), Of("used_memory_peak")) + "%",
-            ["used", "memory", "dataset", "perc"] =>
-                Ratio(100.0 * Of("used_memory_dataset"), Of("used_memory") - Of("used_memory_startup")) + "%",
-            ["allocator", "frag", "ratio"] => Ratio(Of("allocator_active"), Of("allocator_allocated")),
-            ["rss", "overhead", "ratio"] => Ratio(Resident(), Of("allocator_resident")),
-            ["mem", "fragmentation", "ratio"] => Ratio(Resident(), Resident() - Of("mem_fragmentation_bytes")),
-            [.., "time" or "ratio" or "allocator"] => null,
-            ["maxmemory"] when all[name].Contains("0") => "0",
-            ["maxmemory"] or ["used" or "allocator" or "rss" or "mem", ..] => $"{Of(name)}",
-            _ => null,
+            "used_memory_peak_perc" => Ratio(100.0 * Of("used_memory"), Of("used_memory_peak")) + "%",
+            "used_memory_dataset_perc" => Ratio(100.0 * Of("used_memory_dataset"), Of("used_memory") - Of("used_memory_startup")) + "%",
+            "allocator_frag_ratio" => Ratio(Of("allocator_active"), Of("allocator_allocated")),
+            "rss_overhead_ratio" => Ratio(Resident(), Of("allocator_resident")),
+            "mem_fragmentation_ratio" => Ratio(Resident(), Resident() - Of("mem_fragmentation_bytes")),
+            "current_fork_perc" => Ratio(100.0 * Of("current_save_keys_processed"), Of("current_save_keys_total")),
+            _ => Human(name[..^"_human".Length]),
         };
 
         long Of(string figure) => Sum(all[figure]);
         long Resident() => Of("allocator_resident") + Of("rss_overhead_bytes");
+        string Human(string figure) => InfoText.Human(Number(Merged(InfoMerges.Of("Memory", figure), figure, "0", all)));
         static string Ratio(double part, long whole) => (whole == 0 ? 0 : part / whole).ToString("F2", CultureInfo.InvariantCulture);
     }
 
-    // db0:keys=1,expires=0,avg_ttl=0
-    private static void AddDatabases(InfoText text, ILookup<string, string> all)
+    // keys=1,expires=0,avg_ttl=0
+    private static string Database(IEnumerable<string> values)
     {
-        foreach (IGrouping<string, string> db in all.Where(static line => line.Key is ['d', 'b', >= '0' and <= '9', ..])
-            .OrderBy(static line => Sum([line.Key[2..]])))
+        (long keys, long expires, double ttls) = (0, 0, 0);
+        foreach (string value in values)
         {
-            (long keys, long expires, double ttls) = (0, 0, 0);
-            foreach (string line in db)
-            {
-                if (line.Split(',', '=') is not [_, string count, _, string expiring, _, string ttl, ..]) continue;
-                (keys, expires, ttls) = (keys + Sum([count]), expires + Sum([expiring]), ttls + (double)Sum([expiring]) * Sum([ttl]));
-            }
-
-            text.Line(db.Key, $"keys={keys},expires={expires},avg_ttl={(expires == 0 ? 0 : (long)(ttls / expires))}");
+            if (value.Split(',', '=') is not [_, string count, _, string expiring, _, string ttl, ..]) continue;
+            (keys, expires, ttls) = (keys + Number(count), expires + Number(expiring), ttls + (double)Number(expiring) * Number(ttl));
         }
+
+        return $"keys={keys},expires={expires},avg_ttl={(expires == 0 ? 0 : (long)(ttls / expires))}";
     }
 
+    // 512=3,1K=1
+    private static string Histogram(IEnumerable<string> values) => string.Join(',', values
+        .SelectMany(static value => value.Split(',')).Select(static pair => pair.Split('='))
+        .GroupBy(static pair => pair[0], static pair => pair[^1])
+        .OrderBy(static size => size.Key is [.. var digits, >= 'A' and var unit]
+            ? Number(digits) << 10 * " KMGTPE".IndexOf(unit, StringComparison.Ordinal) : Number(size.Key))
+        .Select(static size => $"{size.Key}={Sum(size)}"));
+
+    private static long Number(string value) => long.TryParse(value, CultureInfo.InvariantCulture, out long number) ? number : 0;
+
     private static long Sum(IEnumerable<string> values) =>
-        (long)Math.Min(long.MaxValue, values.Sum(static value => long.TryParse(value, CultureInfo.InvariantCulture, out long n) ? n : 0m));
+        (long)Math.Min(long.MaxValue, values.Sum(static value => (decimal)Number(value)));
 }

@@ -19,4 +19,7 @@ public abstract class SessionUser
 
     /// <summary>Whether it may use this key in any way.</summary>
     public abstract bool KnowsKey(ReadOnlySpan<byte> key);
+
+    /// <summary>Whether it may read this key.</summary>
+    public abstract bool MayReadKey(ReadOnlySpan<byte> key);
 }

@@ -52,8 +52,8 @@ public sealed class CopyingScripts
         text.Line("txn_copied_bytes", _bytes);
         foreach ((string name, Entry entry) in _scripts.OrderByDescending(static each => each.Value.Bytes))
         {
-            text.Line($"copying_script_{name}",
-                $"calls={entry.Calls},bytes={entry.Bytes},max_bytes={entry.MaxBytes},prefix={KeyGroup.Escape(entry.Prefix)}");
+            string prefix = text.Reader?.MayReadKey(entry.Prefix) == false ? "" : KeyGroup.Escape(entry.Prefix);
+            text.Line($"copying_script_{name}", $"calls={entry.Calls},bytes={entry.Bytes},max_bytes={entry.MaxBytes},prefix={prefix}");
         }
     }
 
