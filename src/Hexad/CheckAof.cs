@@ -215,6 +215,7 @@ internal static class CheckAof
         else Console.WriteLine($"AOF analyzed: filename={name}, size={file.Length}, ok_up_to={scan.ValidTo}, ok_up_to_line={scan.Line}, " +
             $"diff={damaged}");
         if (damaged == 0) return true;
+        if (scan.HasUnknownCommand) Console.WriteLine("If rename-command has given it that name, a server with that line loads the file.");
         if (fixes) return Repair(file, name, isLast, scan.ValidTo);
         Console.WriteLine(scan.HasUnknownCommand
             ? $"AOF {name} is not valid for this release. If a newer server or one with modules has written it, keep it as it is, and "

@@ -180,7 +180,7 @@ public sealed class ChangesModule : IModule, IChangeLog
         (ReferenceEquals(row, _read) || ReferenceEquals(row, _range)) && StreamCall.NamesStream(row, call) ? _own : row;
 
     bool IChangeLog.IsCopied(in Arguments call) =>
-        LogNotes.IsChange(_node.Commands.Find(call)) || LogNotes.LabelOf(call, out _) != Label.None;
+        LogNotes.IsChange(_node.Names.FindLogged(call)) || LogNotes.LabelOf(call, out _) != Label.None;
 
     void IChangeLog.LabelRemoval(int database, ReadOnlySpan<byte> key, bool isEviction)
     {

@@ -1,5 +1,4 @@
 using System;
-using System.Text;
 using Hexad.Commands;
 using Hexad.TransactionRules;
 using Hexad.Wire.Resp;
@@ -27,8 +26,7 @@ public readonly record struct TransactionCall(int Slot, int Database, ReadOnlyMe
     /// <summary>Copies a client's call. The spelling of its name stays, since some errors show it, unless the command is renamed.</summary>
     public static TransactionCall Of(int slot, int database, CommandRow row, in Arguments call)
     {
-        ReadOnlySpan<char> name = row.FullName.AsSpan(0, row.FullName.Length - (row.FullName == row.Name ? 0 : row.Name.Length + 1));
-        ReadOnlySpan<byte> first = Ascii.EqualsIgnoreCase(call[0], name) ? call[0] : Encoding.ASCII.GetBytes(name.ToString());
+        ReadOnlySpan<byte> first = row.OriginalNameFor(call[0]);
         var ranges = new ArgumentRange[call.Count];
         int length = 0;
         for (int i = 0; i < ranges.Length; length += ranges[i++].Length)

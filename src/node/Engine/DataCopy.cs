@@ -44,7 +44,7 @@ internal sealed class DataCopy : IHost, IDataCopy
     public void Get(in Arguments call, int database)
     {
         _node.State.SetClock(_source.State.Now);
-        if (_node.State.Commands.Find(call) is not { } row || !row.Accepts(call.Count)) return;
+        if (_node.State.Names.Find(call) is not { } row || !row.Accepts(call.Count)) return;
         var keys = new CallKeys(row, call);
         while (keys.MoveNext()) Get(call[keys.Position], database);
     }

@@ -140,8 +140,8 @@ public static class RestorePartCommand
 
     private static void PropagateAbsolute(ref CommandContext call, UnixMs expiry)
     {
-        call.Propagation.Instead(call.Db.Index, call.Count + 1);
-        for (int i = 0; i < call.Count; i++)
+        call.PropagateRewritten(call.Count + 1);
+        for (int i = 1; i < call.Count; i++)
         {
             if (i == 3) call.Propagation.Add(expiry.Value);
             else call.Propagation.Add(call[i]);

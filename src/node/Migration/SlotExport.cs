@@ -217,7 +217,13 @@ public sealed class SlotExport(
         _parser.Reset();
         _parser.Parse(command, new RequestLimits { MaxBulkLength = 1L << 40 });
         Arguments call = _parser.Request(0, command);
-        if (database >= node.Databases.VisibleCount || node.Commands.Find(call) is not { } row) return;
+        if (database >= node.Databases.VisibleCount) return;
+        if (node.Commands.Find(call) is not { } row)
+        {
+            Fail("a write has an unknown command");
+            return;
+        }
+
         if (row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases)) Fail($"{row.Name.ToUpperInvariant()} has deleted all keys");
         else if (row.Has(Traits.SwapsDatabases)) Fail("SWAPDB has exchanged two databases");
         var keys = new CallKeys(row, call);

@@ -11,7 +11,6 @@
 // has this module, since it serves the clients of the others.
 using System;
 using System.Collections.Generic;
-using System.Text;
 using Hexad.Calls;
 using Hexad.Clustering;
 using Hexad.Commands;
@@ -133,7 +132,7 @@ public sealed class OneServerModule : IModule, IDisposable
         {
             Arguments arguments = call.Arguments;
             _encoder.Begin(arguments.Count);
-            _encoder.Add(PresentNameOf(arguments[0]));
+            _encoder.Add(_node.Names.Configured(arguments[0]));
             for (int i = 1; i < arguments.Count; i++) _encoder.Add(arguments[i]);
         }
 
@@ -143,13 +142,6 @@ public sealed class OneServerModule : IModule, IDisposable
     /// <summary>The same between MULTI and EXEC.</summary>
     internal ReadOnlySpan<byte> EncodeTransaction(IEnumerable<TransactionCall> calls) =>
         Encode([ClientCall.WithoutKeys("multi"), .. calls, ClientCall.WithoutKeys("exec")]);
-
-    private ReadOnlySpan<byte> PresentNameOf(ReadOnlySpan<byte> command)
-    {
-        foreach ((string name, string newName) in _node.Options.RenamedCommands)
-            if (Ascii.EqualsIgnoreCase(command, name)) command = LosslessUtf8.GetBytes(newName);
-        return command;
-    }
 
     private Route[] AllRoutes()
     {

@@ -8,9 +8,9 @@ using Hexad.Wire.Resp;
 namespace Hexad.Replicating;
 
 /// <summary>Appends propagated commands to the backlog, from which replicas are fed.</summary>
-internal sealed class BacklogSink(ReplicationModule replication) : IPropagationSink
+internal sealed class BacklogSink(ReplicationModule replication, CommandNames names) : IPropagationSink
 {
-    private readonly CommandEncoder _encoder = new();
+    private readonly CommandEncoder _encoder = new(), _renamed = new();
 
     // A replica passes its primary's stream on and adds nothing to it.
     public bool WantsOwn => replication.Backlog is not null && !replication.IsReplica;
@@ -33,7 +33,14 @@ internal sealed class BacklogSink(ReplicationModule replication) : IPropagationS
         Invariant.That(WantsOwn);
         Select(database);
         if ((target & PropagationTarget.AppendOnlyFile) != 0) replication.Member.Committed.LastWrite = replication.Offset + 1;
-        replication.Append(encoded);
+        if (!replication.Primary.Screen.UsesConfiguredNames)
+        {
+            replication.Append(encoded);
+            return;
+        }
+
+        replication.Append(names.WithConfiguredName(encoded, _renamed));
+        _renamed.Clear();
     }
 
     private void Select(int database)

@@ -24,7 +24,7 @@ using Hexad.Wire.Resp;
 namespace Hexad.Replicating;
 
 /// <summary>Decides what a replica can be sent.</summary>
-internal readonly struct ReplicaReach(Replica replica, CommandSet commands, NodeOptions options, string knownVersion)
+internal readonly struct ReplicaReach(Replica replica, CommandNames names, NodeOptions options, string knownVersion)
 {
     private const int WithListpackSets = 7_02_00, WithExpiringFields = 7_04_00, WithRdbChannel = 8_00_00, FirstOfValkeysOwn = 9_00_00;
     private const string VersionOfFirstBuild = "7.2.0";
@@ -34,7 +34,10 @@ internal readonly struct ReplicaReach(Replica replica, CommandSet commands, Node
     public bool IsHexad => replica.Has(ReplicaCapabilities.Hexad);
 
     /// <summary>Whether the replica may not support all commands that this node propagates.</summary>
-    public bool IsLimited => !IsTool && (!IsHexad || Features != Commands.Features.Own);
+    public bool IsLimited => !IsTool && (!IsHexad || Features != Commands.Features.Own || NeedsConfiguredNames);
+
+    /// <summary>Whether it would not know a renamed command by its original name. It is taken to have the renames of this node.</summary>
+    public bool NeedsConfiguredNames => names.AnyRenamed && !IsTool && !replica.Has(ReplicaCapabilities.OriginalNames);
 
     /// <summary>The features that it can read.</summary>
     public FeatureSet Features
@@ -89,7 +92,8 @@ internal readonly struct ReplicaReach(Replica replica, CommandSet commands, Node
             for (int i = 0; i < parser.Count; i++)
             {
                 Arguments call = parser.Request(i, stream);
-                if (commands.Find(call) is { } row && row.Accepts(call.Count) && Unknown(row, call, version) is { } unknown) return unknown;
+                if (names.FindLogged(call) is { } row && row.Accepts(call.Count) && Unknown(row, call, version) is { } unknown)
+                    return unknown;
                 end = parser.EndOf(i);
             }
 
@@ -121,6 +125,7 @@ internal readonly struct ReplicaReach(Replica replica, CommandSet commands, Node
 
     private string? Unknown(CommandRow row, in Arguments call, int version)
     {
+        if (NeedsConfiguredNames && names.LacksConfiguredName(call)) return $"{row.FullName.ToUpperInvariant()} under its original name";
         FeatureSet needed = Commands.Features.Of(row, call);
         if (!needed.IsEmpty && needed.Without(Features) is { IsEmpty: false } missing)
             return $"{row.FullName.ToUpperInvariant()} with the feature '{missing.First.Name}'";

@@ -20,6 +20,9 @@ internal sealed class ReplicaScreen(NodeState node, ServingModule serving, Stora
     /// <summary>Whether a replica may not support all commands that are propagated.</summary>
     public bool AnyLimited => _limited.Length > 0;
 
+    /// <summary>Whether a replica has needed the names of rename-command. The stream keeps them, so that it can continue later.</summary>
+    public bool UsesConfiguredNames { get; private set; }
+
     /// <summary>Whether every replica has these features.</summary>
     public bool AllRead(FeatureSet features) => Array.TrueForAll(_limited, replica => features.Without(ReachOf(replica).Features).IsEmpty);
 
@@ -28,13 +31,14 @@ internal sealed class ReplicaScreen(NodeState node, ServingModule serving, Stora
 
     /// <summary>What a replica can read.</summary>
     public ReplicaReach ReachOf(Replica replica) => new(
-        replica, node.Commands, node.Options,
+        replica, node.Names, node.Options,
         _formerPrimary is var (address, version) && address.Port == replica.Port && address.Address == replica.KnownAddress ? version : "");
 
     /// <summary>A replica has come or gone.</summary>
     public void Update()
     {
         _limited = [.. primary.Table.All.Where(replica => ReachOf(replica).IsLimited)];
+        UsesConfiguredNames |= Array.Exists(_limited, replica => ReachOf(replica).NeedsConfiguredNames);
         // One that is about to be refused holds up no writes.
         serving.Refusals.OlderMembers.SetReplicas(_limited.Where(replica => ReachOf(replica).IsHexad && Unloadable(replica) is null)
             .Select(replica => new OlderMember($"replica {PrimarySide.Name(replica)}", ReachOf(replica).Features)));

@@ -486,6 +486,7 @@ public static class ReplicationCommands
         else if (Ascii.EqualsIgnoreCase(value, "psync2")) replica.Capabilities |= ReplicaCapabilities.SecondHistory;
         else if (Ascii.EqualsIgnoreCase(value, "hexad")) replica.Capabilities |= ReplicaCapabilities.Hexad;
         else if (Ascii.EqualsIgnoreCase(value, "rdb-channel-repl")) replica.Capabilities |= ReplicaCapabilities.RdbChannel;
+        else if (Ascii.EqualsIgnoreCase(value, "original-names")) replica.Capabilities |= ReplicaCapabilities.OriginalNames;
         else if (value.StartsWith("features="u8)) replica.Features = Encoding.Latin1.GetString(value[9..]);
         else if (value.StartsWith("spool="u8) && NumberText.TryInt64(value[6..], out long spool))
             replica.SpoolBytes = Math.Max(0, spool);

@@ -45,7 +45,7 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
         Kept = new KeptData(node, functions, storage, this);
         Waits = new WaitTable(node, serving, storage, this);
         Failover = new PlannedFailover(node, serving, this);
-        serving.Sinks.Add(new BacklogSink(this));
+        serving.Sinks.Add(new BacklogSink(this, node.Names));
     }
 
     /// <summary>This node in its cluster; null outside cluster mode.</summary>

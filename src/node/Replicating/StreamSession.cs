@@ -20,7 +20,7 @@ internal sealed class StreamSession(
 {
     private readonly StreamErrors _errors = new(node, serving, scripts);
     private readonly RareWarnings _warnings = new();
-    private readonly CommandEncoder _copy = new();
+    private readonly CommandEncoder _copy = new(), _renamed = new();
     private Session? _session;
     private bool _hasReplacedWrite;
     private int? _missingDatabase;
@@ -78,13 +78,13 @@ internal sealed class StreamSession(
             return null;
         }
 
-        if (_missingDatabase is { } missing && SelectedDatabase.IsUsedBy(node.Commands.Find(call)))
+        if (_missingDatabase is { } missing && SelectedDatabase.IsUsedBy(node.Names.FindLogged(call)))
             return _errors.LacksDatabase(missing, call);
         Session session = Current;
         session.LastActive = node.Now.Monotonic;
         long changes = serving.Services.Changes, ofClients = node.Statistics.ClientCommands;
         bool isCopied = storage.Aof.Writer.IsMuted = serving.ChangeLog?.IsCopied(call) == true;
-        string? fault = replication.Software.Json.IsForeign && node.Commands.Find(call) is { } row && ForeignWrites.Concerns(row)
+        string? fault = replication.Software.Json.IsForeign && node.Names.FindLogged(call) is { } row && ForeignWrites.Concerns(row)
             ? ApplyForeign(row, call, size) : _errors.Watch(session, call, size);
         if (isCopied) EndCopy(call, hasRun: fault is null);
         node.Statistics.CountAsNodeCommands(ofClients);
@@ -128,15 +128,16 @@ internal sealed class StreamSession(
         AofWriter writer = storage.Aof.Writer;
         writer.IsMuted = false;
         if (!hasRun || !writer.WantsOwn) return;
-        if (call.TryGetEncoded(out ReadOnlySpan<byte> encoded))
+        if (!call.TryGetEncoded(out ReadOnlySpan<byte> encoded))
         {
-            writer.Append(Database, encoded, PropagationTarget.AppendOnlyFile);
-            return;
+            _copy.Add(call);
+            encoded = _copy.Bytes;
         }
 
-        _copy.Add(call);
-        writer.Append(Database, _copy.Bytes, PropagationTarget.AppendOnlyFile);
+        if (node.Names.AnyRenamed) encoded = node.Names.WithLoggedName(encoded, node.Names.FindLogged(call)!, _renamed);
+        writer.Append(Database, encoded, PropagationTarget.AppendOnlyFile);
         _copy.Clear();
+        _renamed.Clear();
     }
 
     private string? ApplyForeign(CommandRow row, in Arguments call, int size)

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Text;
 using Hexad.Commands;
@@ -6,7 +7,7 @@ using Hexad.Serving;
 
 namespace Hexad.Searching;
 
-/// <summary>A copy of a call of a search command. Argument 0 is the name by which it was called.</summary>
+/// <summary>A copy of a call of a search command. Argument 0 is its original name, or the alias by which it was called.</summary>
 internal sealed record SearchCall(CommandRow Row, IReadOnlyList<byte[]> Arguments)
 {
     /// <summary>The first argument: the name of an index, an alias or a dictionary.</summary>
@@ -16,6 +17,8 @@ internal sealed record SearchCall(CommandRow Row, IReadOnlyList<byte[]> Argument
     {
         byte[][] arguments = new byte[call.Count][];
         for (int i = 0; i < arguments.Length; i++) arguments[i] = call[i].ToArray();
+        if (!call.Row.OriginalName.SequenceEqual(SearchAliases.Resolve(call[0])))
+            arguments[0] = call.Row.OriginalNameFor(call[0]).ToArray();
         return new SearchCall(call.Row, arguments);
     }
 

@@ -20,6 +20,7 @@ public sealed class NodeState
     internal NodeState(NodeOptions options, IHost host, CommandSet commands, ulong seed, IKeyspaceEvents events)
     {
         (Options, Host, Commands) = (options, host, commands);
+        Names = new CommandNames(options, commands);
         SeededRandom = new SeededRandom(seed);
         RunId = SeededRandom.Id();
         var settings = new KeyspaceSettings(options.IsSharded ? options.ClusterDatabases : options.Databases, options.IsSharded);
@@ -42,6 +43,9 @@ public sealed class NodeState
 
     /// <summary>The commands that exist.</summary>
     public CommandSet Commands { get; }
+
+    /// <summary>Their names for clients and in logs.</summary>
+    public CommandNames Names { get; }
 
     /// <summary>The source of all random numbers that are no secrets.</summary>
     public SeededRandom SeededRandom { get; }

@@ -113,7 +113,8 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
 
     private string? WhyUnfit(in Arguments call, int database, out CommandRow row)
     {
-        row = (call.Count == 0 ? null : node.Commands.Find(call))!;
+        // A large write in the log of an older release keeps the name that its client has used.
+        row = (call.Count == 0 ? null : node.Commands.Find(call) ?? node.Names.Find(call))!;
         if (row is null || !row.Accepts(call.Count))
         {
             string name = call.Count == 0 ? "" : Encoding.Latin1.GetString(call[0][..Math.Min(call[0].Length, 64)]);

@@ -111,7 +111,7 @@ public sealed class ForeignWrites(ServingModule serving, StorageModule storage, 
             for (int i = 0; i < parser.Count && fault is null; end = parser.EndOf(i++))
             {
                 Arguments part = parser.Request(i, rest);
-                fault = isSplit && serving.Dispatcher.Names.Find(part) is { } partRow
+                fault = isSplit && serving.Dispatcher.Names.FindLogged(part) is { } partRow
                     ? Repeat(source, db, partRow, part, parser.EndOf(i) - end, goesOn) : run(part, parser.EndOf(i) - end);
             }
 

@@ -215,7 +215,8 @@ public sealed class Handshake(Introduction introduction)
         string[] capabilities = ["REPLCONF", "capa", "eof", "capa", "psync2", "capa", "hexad", "capa", $"spool={introduction.SpoolBytes}"];
         if (introduction.Node.Length > 0) capabilities = [.. capabilities, "capa", $"node={introduction.Node}"];
         if (introduction.Claim is { } claim) capabilities = [.. capabilities, "capa", $"member={claim}"];
-        if (introduction.Features is { } features) capabilities = [.. capabilities, "capa", $"features={features}"];
+        if (introduction.Features is { } features)
+            capabilities = [.. capabilities, "capa", $"features={features}", "capa", "original-names"];
         if (introduction.KeyGroups is { } groups) capabilities = [.. capabilities, "capa", $"groups={groups}"];
         Send(Step.Capabilities, capabilities);
         if (introduction.AsksIdentity) Send(Step.Hello, "HELLO", "2");

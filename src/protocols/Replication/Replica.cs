@@ -41,6 +41,8 @@ public enum ReplicaCapabilities
     Hexad = 32,
     /// <summary>"rdb-channel-repl": would accept the snapshot on a second connection. Only Redis 8 and newer report this.</summary>
     RdbChannel = 64,
+    /// <summary>"original-names": knows a command by its original name, also if rename-command has changed that.</summary>
+    OriginalNames = 128,
 }
 
 /// <summary>What a primary knows about one of its replicas.</summary>

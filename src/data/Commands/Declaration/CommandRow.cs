@@ -14,6 +14,7 @@ namespace Hexad.Commands;
 public sealed unsafe class CommandRow
 {
     private readonly PackedName packed;
+    private readonly byte[] _originalName;
     private readonly int nameLength;
 
     /// <param name="name">Lower case, without its container.</param>
@@ -26,6 +27,7 @@ public sealed unsafe class CommandRow
         Id = id;
         Name = name;
         FullName = fullName;
+        _originalName = Encoding.ASCII.GetBytes(fullName.Split('|')[0].ToUpperInvariant());
         Arity = arity;
         Flags = flags;
         Group = group;
@@ -63,6 +65,13 @@ public sealed unsafe class CommandRow
     public string Name { get; }
 
     public string FullName { get; }
+
+    /// <summary>The first argument of its calls, in upper case and whatever rename-command says.</summary>
+    public ReadOnlySpan<byte> OriginalName => _originalName;
+
+    /// <summary>The same in the spelling of a call, unless that has used another name.</summary>
+    public ReadOnlySpan<byte> OriginalNameFor(ReadOnlySpan<byte> called) =>
+        Ascii.EqualsIgnoreCase(called, OriginalName) ? called : OriginalName;
 
     public Group Group { get; }
 

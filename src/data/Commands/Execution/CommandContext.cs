@@ -245,8 +245,15 @@ public ref struct CommandContext
     /// <summary>Propagates only the arguments before <paramref name="end"/>, because the others were refused.</summary>
     public readonly void PropagateBefore(int end)
     {
-        Propagation.Instead(Db.Index, end);
-        for (int i = 0; i < end; i++) Propagation.Add(Arguments[i]);
+        PropagateRewritten(end);
+        for (int i = 1; i < end; i++) Propagation.Add(Arguments[i]);
+    }
+
+    /// <summary>Begins to propagate the same command with other arguments. It adds the name, which counts as one of them.</summary>
+    public readonly void PropagateRewritten(int arguments, PropagationTarget target = PropagationTarget.Both)
+    {
+        Propagation.Instead(Db.Index, arguments, target);
+        Propagation.Add(Row.OriginalNameFor(Arguments[0]));
     }
 
     private readonly bool IsTimeout(long timeoutMs)

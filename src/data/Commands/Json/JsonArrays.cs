@@ -76,8 +76,7 @@ internal static class JsonArrays
         if (!hasChanged || pathAt == 2 || call.Propagation.InsteadOfCall) return;
 
         // The replication stream speaks RESP2, where other servers refuse FORMAT.
-        call.Propagation.Instead(call.Db.Index, 4);
-        call.Propagation.Add(call[0]);
+        call.PropagateRewritten(4);
         call.Propagation.Add(call[1]);
         call.Propagation.Add(path);
         call.Propagation.Add(index);

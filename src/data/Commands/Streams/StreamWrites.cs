@@ -250,8 +250,8 @@ internal static class StreamWrites
         Propagation instead = call.Propagation;
         Span<byte> text = stackalloc byte[StreamId.MaxBytes];
         bool isApproximate = arguments.HasTrim && arguments.Trim.IsApproximate;
-        instead.Instead(call.Db.Index, call.Count);
-        for (int i = 0; i < call.Count; i++)
+        call.PropagateRewritten(call.Count);
+        for (int i = 1; i < call.Count; i++)
         {
             if (isApproximate && i == arguments.ThresholdAt - 1) instead.Add("="u8);
             else if (isApproximate && i == arguments.ThresholdAt && arguments.Trim.ByMinId)

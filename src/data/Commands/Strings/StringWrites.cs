@@ -274,8 +274,8 @@ internal static class StringWrites
         for (int i = 3; i < call.Count; i++)
             if (!call.IsKeyword(i, "GET"u8)) kept++;
         Propagation instead = call.Propagation;
-        instead.Instead(call.Db.Index, kept);
-        for (int i = 0; i < call.Count; i++)
+        call.PropagateRewritten(kept);
+        for (int i = 1; i < call.Count; i++)
             if (i < 3 || !call.IsKeyword(i, "GET"u8)) instead.Add(call[i]);
     }
 

@@ -20,7 +20,7 @@ internal static class RequestSlot
             for (int i = 0; i < parser.Count; i++)
             {
                 Arguments call = parser.Request(i, commands);
-                if (node.Commands.Find(call) is not { } row) continue;
+                if (node.Names.Find(call) is not { } row) continue;
                 var keys = new CallKeys(row, call);
                 if (keys.MoveNext()) return keys.SlotBy(node.KeySlots);
             }

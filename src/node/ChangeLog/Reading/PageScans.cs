@@ -109,8 +109,9 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
         private (Label Kind, long Stamp) _removal;
         private int _database;
         private bool _isComplete;
+        private string? _fault;
 
-        public bool WantsMore => !_isComplete && !rpc.IsCancelled;
+        public bool WantsMore => !_isComplete && _fault is null && !rpc.IsCancelled;
 
         public void Next(long offset) => new FileScan(node, _path = paths.Dequeue(), _offset = offset, long.MaxValue, this).Begin();
 
@@ -127,9 +128,10 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
             if (_marked is not { } marked) return;
             (Label cause, long stamp) = _removal.Kind != Label.None ? _removal : (Label.None, _partStamp);
             _removal = default;
-            CommandRow? row = node.Commands.Find(call);
+            CommandRow? row = node.Names.FindLogged(call);
             if (stamp <= 0) stamp = marked;
-            if (!LogNotes.IsChange(row)) TakeOther(row, call);
+            if (row is null && page.Concerns(stamp)) _fault = UnknownAt(offset);
+            else if (!LogNotes.IsChange(row)) TakeOther(row, call);
             else if (_database < node.Databases.VisibleCount && page.Concerns(stamp))
                 TakeChange(new Found(row!, call, cause, encoded, offset), stamp);
         }
@@ -145,11 +147,15 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
             }
 
             if (_isComplete) Respond();
-            else rpc.Refuse($"TRYAGAIN A node cannot read its log of changes: {fault ?? "a file ends early"}");
+            else rpc.Refuse($"TRYAGAIN A node cannot read its log of changes: {fault ?? _fault ?? "a file ends early"}");
             _store.Release();
             scans._running--;
             scans.BeginNext();
         }
+
+        // Without the name, which may be a secret.
+        private string UnknownAt(long offset) =>
+            $"{_path} has an unknown command at byte {offset}. Start that node with the rename-command lines that it had when it wrote it";
 
         private void Respond()
         {
@@ -184,18 +190,28 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
 
         private void Add(ChangePosition position, in Found found, int? flushedSlot)
         {
-            int length = found.Encoded.Length;
             if (request.Form != ChangeForm.Command)
             {
                 WriteEntry(position, found.Row, found.Call, found.Cause, flushedSlot);
                 Keep(position, _entry.Bytes, [], _entry.Length);
+                return;
             }
-            else if (length <= LargeChanges.PartBytes)
+
+            _entry.Clear();
+            ReadOnlySpan<byte> command = node.Names.WithLoggedName(found.Encoded, found.Row, _entry);
+            int length = command.Length;
+            if (length <= LargeChanges.PartBytes)
             {
-                Keep(position, LinkRecord.Head(_record, _database), found.Encoded, _record.Length + length);
+                Keep(position, LinkRecord.Head(_record, _database), command, _record.Length + length);
+            }
+            else if (node.Commands.Find(found.Call) is { } other && other != found.Row)
+            {
+                // A large change is fetched as the file has it.
+                _fault = $"{_path} has a large write under the name of another command at byte {found.Offset}";
             }
             else
             {
+                length = found.Encoded.Length;
                 Keep(position, LinkRecord.Of(_record, _database, scans.Offer(_path, found.Offset, length)), [], length);
             }
         }

@@ -105,8 +105,8 @@ public static class PubSubCommands
 
         if (pubSub.Cluster is null)
         {
-            call.Propagation.Instead(call.Db.Index, 3, PropagationTarget.Replicas);
-            for (int i = 0; i < 3; i++) call.Propagation.Add(call[i]);
+            call.PropagateRewritten(3, PropagationTarget.Replicas);
+            for (int i = 1; i < 3; i++) call.Propagation.Add(call[i]);
         }
 
         IRemoteSubscribers? remote = call.Services.ShowsOneServer ? pubSub.RemoteSubscribers : null;

@@ -1,4 +1,13 @@
-// The names of commands on this node: those of the table, unless rename-command has changed them.
+// A command has an original name, which is that of the table, and a configured one, which rename-command may have changed or removed.
+// Clients and scripts use configured names. Files, streams and transactions have original names, so every reader understands them.
+//
+// Redis and Hexad before 0.6.0 log the configured name, and need it as replicas. So a log can have both kinds, and a name is ambiguous
+// there if it was given to another command. This node then writes the original name with only its first letter in lower case:
+//
+//   rename-command DEL ""          dEL k     is DEL
+//   rename-command UNLINK DEL      DEL k     is UNLINK
+//
+// A reader without these renames ignores the case, and one that begins in the middle of a file needs no earlier note.
 //
 // Without renamed commands this costs one comparison. The lines of the configuration are applied in order: a name that has been removed is
 // free for another command. Subcommands keep their names.
@@ -17,39 +26,132 @@ namespace Hexad.Serving;
 public sealed class CommandNames
 {
     private readonly CommandSet _commands;
+    private readonly Dictionary<CommandRow, byte[]> _newNames = [];
+
+    // For each command whose original name is ambiguous: how this node spells it in logs.
+    private readonly Dictionary<CommandRow, byte[]> _markedNames = [];
     private Dictionary<string, CommandRow?>? _renamed;
+    private char[] _nameChars = [];
 
     internal CommandNames(NodeOptions options, CommandSet commands)
     {
         _commands = commands;
-        if (options.RenamedCommands.Count == 0) return;
-        _renamed = new Dictionary<string, CommandRow?>(StringComparer.OrdinalIgnoreCase);
         foreach ((string name, string newName) in options.RenamedCommands)
         {
             byte[] bytes = LosslessUtf8.GetBytes(name);
             CommandRow? row = Top(bytes);
-            _renamed[Encoding.Latin1.GetString(bytes)] = null;
-            if (newName.Length > 0) _renamed[Encoding.Latin1.GetString(LosslessUtf8.GetBytes(newName))] = row;
+            Add(Encoding.Latin1.GetString(bytes), null);
+            if (newName.Length > 0) Add(Encoding.Latin1.GetString(LosslessUtf8.GetBytes(newName)), row);
+        }
+
+        foreach ((string name, CommandRow? row) in _renamed ?? [])
+        {
+            byte[] bytes = Encoding.Latin1.GetBytes(name);
+            CommandRow? original = commands.Find(bytes);
+            if (row is null || row == original) continue;
+            _newNames[row] = original is null ? bytes : original.OriginalName.ToArray();
+            if (original is not null && !IsControl(original))
+                _markedNames[original] = [(byte)original.Name[0], .. original.OriginalName[1..]];
         }
     }
 
-    /// <summary>Adds a command that is not in the table (for tests).</summary>
-    internal void Add(string name, CommandRow row) =>
-        (_renamed ??= new Dictionary<string, CommandRow?>(StringComparer.OrdinalIgnoreCase))[name] = row;
+    public bool AnyRenamed => _renamed is not null;
 
-    /// <summary>The row of a call: the sub-command's where there is one; null when there is no such command.</summary>
+    /// <summary>Gives a name to a command, or to none. Tests add commands that are not in the table.</summary>
+    internal void Add(string name, CommandRow? row)
+    {
+        (_renamed ??= new Dictionary<string, CommandRow?>(StringComparer.OrdinalIgnoreCase))[name] = row;
+        if (name.Length > _nameChars.Length) _nameChars = new char[name.Length];
+    }
+
+    /// <summary>The row of a client's call: the sub-command's where there is one; null when there is no such command.</summary>
     public CommandRow? Find(in Arguments call) => Within(Top(call[0]), call);
+
+    /// <summary>The same for a command of a file or a replication stream, whichever server has written it.</summary>
+    public CommandRow? FindLogged(in Arguments call) => Within(LoggedTop(call), call);
+
+    /// <summary>The same for a request of any session. What a node sends on its own behalf cannot be disabled.</summary>
+    internal CommandRow? Find(Session session, in Arguments call) =>
+        (session.Flags & SessionFlags.Primary) != 0 ? FindLogged(call)
+        : (session.Flags & SessionFlags.Internal) != 0 ? _commands.Find(call)
+        : session is { IsForwarded: true, CallerId: null, User: null } ? Find(call) ?? _commands.Find(call)
+        : Find(call);
 
     /// <summary>The row of a call, given the command or container that its first argument names.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static CommandRow? Within(CommandRow? top, in Arguments call) =>
         top?.Subcommands is null || call.Count == 1 ? top : top.Subcommands.Find(call[1]);
 
-    /// <summary>The row of a command or container.</summary>
-    public CommandRow? Top(ReadOnlySpan<byte> name)
+    /// <summary>The row of a command or container, by its configured name.</summary>
+    public CommandRow? Top(ReadOnlySpan<byte> name) => _renamed is null ? _commands.Find(name) : RenamedTop(name);
+
+    /// <summary>The configured name for an original one. A disabled command keeps the original.</summary>
+    public ReadOnlySpan<byte> Configured(ReadOnlySpan<byte> original) =>
+        AnyRenamed && _commands.FindFull(original) is { } row && _newNames.TryGetValue(row, out byte[]? name) ? name : original;
+
+    /// <summary>Whether a replica that knows only configured names would miss or mistake a command of the stream.</summary>
+    public bool LacksConfiguredName(in Arguments logged) =>
+        AnyRenamed && LoggedTop(logged) is { } row && !IsControl(row) && _newNames.ContainsKey(row) && Top(logged[0]) != row;
+
+    /// <summary>An encoded command as this node logs it. If its name has to change, the result is appended to the empty buffer.</summary>
+    public ReadOnlySpan<byte> WithLoggedName(ReadOnlySpan<byte> command, CommandRow row, CommandEncoder buffer)
     {
-        if (_renamed is null) return _commands.Find(name);
+        if (!AnyRenamed) return command;
+        ReadOnlySpan<byte> name = NameIn(command, out _);
+        CommandRow top = _commands[row.OriginalName];
+        return WithName(command, _markedNames.GetValueOrDefault(top) ?? (_commands.Find(name) == top ? name : top.OriginalName), buffer);
+    }
+
+    /// <summary>The same for a command that has its original name.</summary>
+    internal ReadOnlySpan<byte> WithLoggedName(ReadOnlySpan<byte> command, CommandEncoder buffer) =>
+        _markedNames.Count == 0 ? command : WithLoggedName(command, _commands.Find(NameIn(command, out _))!, buffer);
+
+    /// <summary>A command that this node logs, for a replica that knows only configured names.</summary>
+    public ReadOnlySpan<byte> WithConfiguredName(ReadOnlySpan<byte> command, CommandEncoder buffer)
+    {
+        ReadOnlySpan<byte> original = NameIn(command, out _), name = Configured(original);
+        return IsControl(_commands.Find(original)) || IsControl(_commands.Find(name)) ? command : WithName(command, name, buffer);
+    }
+
+    // These give a log its structure, and have their original names in that of every server.
+    private static bool IsControl(CommandRow? row) => row?.Name is "multi" or "exec" or "select" or "ping" or "replconf" or "cluster";
+
+    // "*" count CRLF "$" length CRLF name CRLF
+    private static ReadOnlySpan<byte> NameIn(ReadOnlySpan<byte> command, out int end)
+    {
+        int digits = command.IndexOf((byte)'$') + 1, start = digits + command[digits..].IndexOf((byte)'\n') + 1;
+        int length = 0;
+        foreach (byte digit in command[digits..(start - 2)]) length = char.IsAsciiDigit((char)digit) ? 10 * length + digit - '0' : length;
+        end = start + length + 2;
+        return command.Slice(start, length);
+    }
+
+    private static ReadOnlySpan<byte> WithName(ReadOnlySpan<byte> command, ReadOnlySpan<byte> name, CommandEncoder buffer)
+    {
+        if (NameIn(command, out int end).SequenceEqual(name)) return command;
+        Invariant.That(buffer.Length == 0);
+        buffer.AddEncoded(command[..command.IndexOf((byte)'$')]);
+        buffer.Add(name);
+        buffer.AddEncoded(command[end..]);
+        return buffer.Bytes;
+    }
+
+    private CommandRow? RenamedTop(ReadOnlySpan<byte> name)
+    {
         if (SearchAliases.Resolve(name) is { } command) name = command;
-        return _renamed.TryGetValue(Encoding.Latin1.GetString(name), out CommandRow? row) ? row : _commands.Find(name);
+        return Encoding.Latin1.TryGetChars(name, _nameChars, out int length)
+            && _renamed!.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(_nameChars.AsSpan(0, length), out CommandRow? row)
+                ? row : _commands.Find(name);
+    }
+
+    // Other servers use original names for the writes that they derive, such as SET for SETEX. No read is in a log.
+    private CommandRow? LoggedTop(in Arguments call)
+    {
+        CommandRow? original = _commands.Find(call[0]);
+        if (!AnyRenamed) return original;
+        if (original is null) return Top(call[0]);
+        if (!_markedNames.TryGetValue(original, out byte[]? marked) || call[0].SequenceEqual(marked)) return original;
+        bool fits = Find(call) is { } row && (row.MayWrite || (row.Flags & Flags.MayReplicate) != 0) && row.Accepts(call.Count);
+        return fits ? Top(call[0]) : original;
     }
 }

@@ -12,8 +12,12 @@ namespace Hexad.Serving;
 /// </summary>
 internal sealed class PropagationWriter(ServingModule serving)
 {
+    private readonly CommandEncoder _respelled = new();
+
     // Whether the running transaction or script has called a write command.
     private bool _hasInnerWrite;
+
+    private CommandNames Names => serving.State.Names;
 
     /// <summary>After a call that is not within another one.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -41,7 +45,7 @@ internal sealed class PropagationWriter(ServingModule serving)
         if (itself && IsWanted(session))
         {
             if (serving.Part.SpansSlots) AlsoKeyByKey(said, session.Db.Index, row, call);
-            else said.Also(session.Db.Index, call);
+            else Also(said, session.Db.Index, row, call);
         }
 
         _hasInnerWrite |= said.Count > 0 && (row.Flags & Flags.Write) != 0;
@@ -60,6 +64,19 @@ internal sealed class PropagationWriter(ServingModule serving)
         }
 
         said.Clear();
+    }
+
+    private void Also(Propagation said, int database, CommandRow row, in Arguments call)
+    {
+        if (!Names.AnyRenamed)
+        {
+            said.Also(database, call);
+            return;
+        }
+
+        said.Also(database, call.Count);
+        said.Add(row.OriginalNameFor(call[0]));
+        for (int i = 1; i < call.Count; i++) said.Add(call[i]);
     }
 
     // Replicas, the log and slot moves know only commands with one slot.
@@ -86,7 +103,8 @@ internal sealed class PropagationWriter(ServingModule serving)
         if (IsWanted(session))
         {
             // Most calls are propagated as they came: then nothing is encoded again.
-            if (itself && said.Count == 0 && call.TryGetEncoded(out ReadOnlySpan<byte> received)) Pass(session, received);
+            if (itself && said.Count == 0 && !Names.AnyRenamed && call.TryGetEncoded(out ReadOnlySpan<byte> received))
+                Pass(session, received);
             else PassAll(session, row, call, itself, said);
             // Calls that need no replicas propagate, too: a message, or the removal of an expired key.
             bool isWrite = (row.Flags & Flags.Write) != 0 || _hasInnerWrite;
@@ -106,7 +124,7 @@ internal sealed class PropagationWriter(ServingModule serving)
 
     private void PassAll(Session session, CommandRow row, in Arguments call, bool itself, Propagation said)
     {
-        if (itself) said.Also(session.Db.Index, call);
+        if (itself) Also(said, session.Db.Index, row, call);
         // Expired keys that a scan has removed on its way are no transaction.
         bool several = (said.Count > 1 && (row.Flags & Flags.TouchesArbitraryKeys) == 0) || MayHaveLabels(said);
         Mark(said);
@@ -123,11 +141,15 @@ internal sealed class PropagationWriter(ServingModule serving)
     // A label of the log of changes must stay with its command.
     private bool MayHaveLabels(Propagation said) => said.Count > 1 && serving.ChangeLog is not null;
 
-    private static void Items(IPropagationSink sink, Propagation said, bool isTransaction)
+    private void Items(IPropagationSink sink, Propagation said, bool isTransaction)
     {
         if (isTransaction) sink.BeginTransaction();
         foreach (PropagatedCommand item in said.Items)
-            sink.Append(item.Database, said.Bytes.Slice(item.Start, item.Length), item.Target);
+        {
+            sink.Append(item.Database, Names.WithLoggedName(said.Bytes.Slice(item.Start, item.Length), _respelled), item.Target);
+            if (_respelled.Length > 0) _respelled.Clear();
+        }
+
         if (isTransaction) sink.EndTransaction();
     }
 }

@@ -117,7 +117,7 @@ internal sealed class AofLoad : IStreamTarget
     }
 
     /// <inheritdoc/>
-    public string? WhyNot(in Arguments call) => _node.Commands.Find(call) is null
+    public string? WhyNot(in Arguments call) => _node.Names.FindLogged(call) is null
         ? $"Unknown command '{Encoding.Latin1.GetString(call[0])}' reading the append only file" : null;
 
     /// <inheritdoc/>
@@ -140,7 +140,7 @@ internal sealed class AofLoad : IStreamTarget
     {
         if (SlotNotes.TryApply(_node.Databases, _storage.Indexes, _groups.Present, call)) return null;
         if (StreamErrors.Execute(_serving, _session, call, size) is not { } error) return null;
-        string name = _node.Commands.Find(call)!.FullName;
+        string name = _node.Names.FindLogged(call)!.FullName;
         if (name == "select") return $"The file uses more than the {_node.Databases.VisibleCount} databases of the configuration";
         if (StreamErrors.WhyUnsupported(_node, error, call) is { } reason) return reason;
         string text = $"The command '{name}' in the append only file {_file!.Name} has failed: {error}";

@@ -111,7 +111,7 @@ internal sealed class LogAuthors(NodeState node, ForeignWrites foreign, LogAutho
         if (IsForeign && _hasOlderNote) OlderHasWritten();
         bool isForeign = IsForeign;
         _commands++;
-        if (!isForeign || node.Commands.Find(call) is not { } row) return false;
+        if (!isForeign || node.Names.FindLogged(call) is not { } row) return false;
         if (call.Count == 2 && Ascii.EqualsIgnoreCase(call[0], "SELECT"u8) && NumberText.TryInt64(call[1], out long database))
         {
             if (database == _selected) _secondSelect = Math.Min(_secondSelect, _commands);
@@ -133,7 +133,7 @@ internal sealed class LogAuthors(NodeState node, ForeignWrites foreign, LogAutho
         if (!IsKnownForeign || _isInOwnPart || _commands > OwnFrom) return;
         bool followsReplaced = _lastReplaced >= 0 && _lastReplaced < _commands - 1;
         _hasSignOfOlder |= followsReplaced && _refusal is null;
-        if (node.Commands.Find(call) is { } row && JsonPlan.IsJsonWrite(row)) Refuse(ForeignWrites.Describe(Source, row, call, error));
+        if (node.Names.FindLogged(call) is { } row && JsonPlan.IsJsonWrite(row)) Refuse(ForeignWrites.Describe(Source, row, call, error));
     }
 
     /// <summary>A command, a transaction or an annotation has been read.</summary>

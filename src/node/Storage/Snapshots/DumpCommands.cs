@@ -206,8 +206,8 @@ public static class DumpCommands
     private static void PropagateAbsolute(ref CommandContext call, UnixMs expiry)
     {
         Propagation said = call.Propagation;
-        said.Instead(call.Db.Index, call.Count + 1);
-        for (int i = 0; i < call.Count; i++)
+        call.PropagateRewritten(call.Count + 1);
+        for (int i = 1; i < call.Count; i++)
         {
             if (i == 2) said.Add(expiry.Value);
             else said.Add(call[i]);

@@ -42,7 +42,7 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
     /// <summary>Why the stream ends before the unit that has this command, or null.</summary>
     public string? WhyNot(in Arguments call)
     {
-        if (node.Commands.Find(call) is not null || Behavior == PropagationError.Ignore) return null;
+        if (node.Names.FindLogged(call) is not null || Behavior == PropagationError.Ignore) return null;
         node.Statistics.UnexpectedErrorReplies++;
         return $"Hexad does not support the command '{Encoding.Latin1.GetString(call[0])}'";
     }
@@ -56,7 +56,7 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
         // A script that has run to its end may return an error as its result, and did so on the primary, too.
         bool isResult = scripts.ReturnedCount != returned;
         // A primary in a cluster reports the state of its slots, also to a replica that is in no cluster. That changes no data.
-        bool isAboutSlots = node.Commands.Find(call) is { Group: Group.Cluster } row && (row.Flags & Flags.Write) == 0;
+        bool isAboutSlots = node.Names.FindLogged(call) is { Group: Group.Cluster } row && (row.Flags & Flags.Write) == 0;
         return Failed(error, call, isHarmless: isResult || isAboutSlots);
     }
 
@@ -88,19 +88,19 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
     }
 
     /// <summary>
-    /// No server propagates a malformed command, so an error about the syntax means an option of a newer version, or a command that is
-    /// renamed here. Returns the message about that, or null for other errors. A script can return any error, and did so elsewhere, too.
+    /// No server propagates a malformed command, so an error about the syntax means an option of a newer version.
+    /// Returns the message about that, or null for other errors. A script can return any error, and did so elsewhere, too.
     /// </summary>
     public static string? WhyUnsupported(NodeState node, string error, in Arguments call) =>
         Array.Exists(SyntaxErrors, beginning => error.StartsWith(beginning, StringComparison.Ordinal))
-            && (node.Commands.Find(call)?.Flags & Flags.RunsScript) is null or 0
+            && (node.Names.FindLogged(call)?.Flags & Flags.RunsScript) is null or 0
             ? $"Hexad does not support this form of the command '{Encoding.Latin1.GetString(call[0])}' ({error})" : null;
 
     // Whether commands may be applied although saving fails; if not, the node shuts down.
     private bool MayWrite(in Arguments call)
     {
         if ((node.Conditions & (uint)NodeConditions.DiskFailed) == 0) return true;
-        if (node.Commands.Find(call) is not { } row || (row.Flags & Flags.Write) == 0) return true;
+        if (node.Names.FindLogged(call) is not { } row || (row.Flags & Flags.Write) == 0) return true;
         // A member of a durable shard is a copy also from memory, and its shard knows that it cannot store.
         if (!node.Options.ReplicaIgnoreDiskErrors && !node.IsDurableMember)
         {
@@ -119,7 +119,7 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
         // This node has started from a dump that was written in the middle of the value. Nobody has made an error.
         if (error == ArrivingValues.NotOpen && !isHarmless) return "the first parts of a value are missing";
         node.Statistics.UnexpectedErrorReplies++;
-        string command = node.Commands.Find(call)?.FullName ?? "<unknown>";
+        string command = node.Names.FindLogged(call)?.FullName ?? "<unknown>";
         Log($"== CRITICAL == This replica is sending an error to its master: '-{OneLine(error)}' after processing the command '{command}'");
         PropagationError behavior = Behavior;
         if (behavior == PropagationError.Ignore) return null;
