@@ -18,7 +18,7 @@ internal sealed class FormerSlots(ClusterState state)
     public void NoteOwn()
     {
         SlotSet own = state.Myself.Root.Slots;
-        for (int slot = own.Next(0, present: true); slot < SlotIndex.Count; slot = own.Next(slot + 1, present: true)) _had.Add(slot);
+        for (int slot = NextOnlyIn(own, _had, 0); slot < SlotIndex.Count; slot = NextOnlyIn(own, _had, slot + 1)) _had.Add(slot);
     }
 
     /// <summary>The slot comes back key by key: keys that are here from now on are no leftovers.</summary>
@@ -30,7 +30,8 @@ internal sealed class FormerSlots(ClusterState state)
     public string Describe()
     {
         var former = new SlotSet();
-        for (int slot = _had.Next(0, present: true); slot < SlotIndex.Count; slot = _had.Next(slot + 1, present: true))
+        SlotSet own = (state.Myself.Root.ShardId == state.Myself.ShardId ? state.Myself.Root : state.Myself).Slots;
+        for (int slot = NextOnlyIn(_had, own, 0); slot < SlotIndex.Count; slot = NextOnlyIn(_had, own, slot + 1))
             if (Has(slot)) former.Add(slot);
         return former.Count == 0 ? "" : $" formerSlots {former.Describe(',')}";
     }
@@ -40,5 +41,13 @@ internal sealed class FormerSlots(ClusterState state)
         if (SlotSet.Parse(text, ',') is not { } slots) return false;
         _had.Set(slots.Bits);
         return true;
+    }
+
+    // Each write of nodes.conf asks this, and the two sets are mostly equal. So it skips whole ranges.
+    private static int NextOnlyIn(SlotSet set, SlotSet other, int from)
+    {
+        int slot = set.Next(from, present: true);
+        while (slot < SlotIndex.Count && other.Has(slot)) slot = set.Next(other.Next(slot, present: false), present: true);
+        return slot;
     }
 }
