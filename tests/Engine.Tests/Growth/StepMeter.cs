@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Growth;
@@ -24,6 +25,7 @@ internal static class StepMeter
     {
         long nativeBefore = NativeBytes, accountedBefore = AccountedBytes(net), longestStep = 0, mostBuffers = 0;
         long[] before = DataBytes(net), peak = DataBytes(net), last = before;
+        foreach (NetHost host in net.Hosts) host.OnFileWork = work => EmptyTemporaryFile(host, work);
         for (int step = 0; step == 0 || !isOver(); step++)
         {
             Assert.True(step < MaxSteps, "The operation does not end");
@@ -36,9 +38,9 @@ internal static class StepMeter
             mostBuffers = Math.Max(mostBuffers, Math.Max(NativeBytes - nativeBefore, AccountedBytes(net) - accountedBefore));
             for (int i = 0; i < now.Length; i++) peak[i] = Math.Max(peak[i], now[i]);
             last = now;
-            EmptyTemporaryFiles(net);
         }
 
+        foreach (NetHost host in net.Hosts) host.OnFileWork = null;
         return new Cost(longestStep, mostBuffers + peak.Select((most, i) => most - Math.Max(before[i], last[i])).Sum());
     }
 
@@ -52,12 +54,8 @@ internal static class StepMeter
         host.Node.Serving.Eviction.AllBytes - host.Node.State.Databases.UsedBytes + host.Node.State.Databases.SnapshotHeldBytes);
 
     // The disk of the net copies a file for each write to it, which would count.
-    private static void EmptyTemporaryFiles(NodeNet net)
+    private static void EmptyTemporaryFile(NetHost host, FileWork work)
     {
-        foreach (NetHost host in net.Hosts)
-        {
-            foreach (string path in host.Disk.Keys.Where(static path => path.Contains("temp-", StringComparison.Ordinal)).ToArray())
-                host.Disk[path] = [];
-        }
+        if (work.Verb == FileVerb.Append && work.Path.Contains("temp-", StringComparison.Ordinal)) host.Disk[work.Path] = [];
     }
 }
