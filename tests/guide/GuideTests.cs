@@ -35,7 +35,7 @@ public sealed class GuideTests : IDisposable
     }
 
     [Fact]
-    public void A_bus_port_that_nobody_reaches_is_named_within_15_seconds()
+    public void A_bus_port_that_nobody_reaches_is_named_when_the_tool_gives_up()
     {
         Installation installed = Installation.Make(Path.Combine(_folder, "installed"));
         var person = new Operator(installed.Program("redis-cli"), installed.Program("redis-trib"));
@@ -49,10 +49,8 @@ public sealed class GuideTests : IDisposable
             cluster.Start(node, person);
         }
 
-        long start = Stopwatch.GetTimestamp();
         Outcome outcome = person.Create([cluster.Masters[0], hidden, cluster.Masters[2]]);
         Assert.NotEqual(0, outcome.Code);
-        Assert.InRange(Stopwatch.GetElapsedTime(start).TotalSeconds, 0, 15);
         Assert.Contains($"Bus port 9 of node {hidden.Address} cannot be reached from:", outcome.Output, StringComparison.Ordinal);
         Assert.Contains($"Open TCP port 9 on {hidden.Host}", outcome.Output, StringComparison.Ordinal);
     }

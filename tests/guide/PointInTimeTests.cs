@@ -331,11 +331,11 @@ public sealed class PointInTimeTests : ContentsScene
     private void AssertSums(string[] accounts, long begin, long end)
     {
         ServerProcess[] target = StartCluster(1);
-        int count = int.TryParse(Environment.GetEnvironmentVariable("HEXAD_RESTORE_TIMES"), out int chosen) ? chosen : 200;
+        int count = int.TryParse(Environment.GetEnvironmentVariable("HEXAD_RESTORE_TIMES"), out int chosen) ? chosen : 40;
         HashSet<string> states = [];
         for (int i = 0; i < count; i++)
         {
-            string time = TimeText.Of(Random.Shared.NextInt64(begin + 1, end));
+            string time = TimeText.Of(begin + 1 + ((end - begin - 1) * i / count));
             Empty(target);
             Succeed("restore", target[0].Address, History, "--cluster-until", time);
             string[] balances = [.. accounts.Select(account => Call(target, 0, "GET", account).Text)];

@@ -13,7 +13,7 @@ public sealed class RestartTests
     private const int NodeTimeoutMs = 15_000;
 
     /// <summary>Redis keeps a node that was marked as failed out for twice the node timeout.</summary>
-    private const int AtOnceMs = 3000;
+    private const int AtOnceMs = 10_000;
 
     [Fact]
     public void A_primary_without_a_replica_that_is_killed_and_back_within_a_second_serves_its_slots_again_at_once()

@@ -21,12 +21,18 @@ public sealed class TransactionAttemptTests
         cluster[3].Kill();
         cluster[3].Boot();
         cluster.Until(() => cluster[3].ListensOn(cluster[3].Port + ShardedCluster.PrimaryOffset) && !cluster[3].Node.State.IsLoading);
-        var sent = new List<byte>();
-        cluster[3].ChangesOutput = sent.AddRange;
-        Assert.Equal("+OK", cluster.Talk(cluster.Port(3), call));
+        Assert.False(SendsKeyLock(cluster, 3, call));
+        Assert.True(SendsKeyLock(PortScene.Start(), 0, call));
+
         // A part with key locks has the hash of each key.
-        byte[] keyLock = BitConverter.GetBytes(Resource.OfKey(ShardedCluster.SlotOf("c"), "c"u8).Id << 1 | 1);
-        Assert.Equal(-1, sent.ToArray().AsSpan().IndexOf(keyLock));
+        static bool SendsKeyLock(ShardedCluster cluster, int node, string call)
+        {
+            var sent = new List<byte>();
+            cluster[node].ChangesOutput = sent.AddRange;
+            Assert.Equal("+OK", cluster.Talk(cluster.Port(node), call));
+            byte[] keyLock = BitConverter.GetBytes(Resource.OfKey(ShardedCluster.SlotOf("c"), "c"u8).Id << 1 | 1);
+            return sent.ToArray().AsSpan().IndexOf(keyLock) >= 0;
+        }
     }
 
     [Fact]
@@ -42,7 +48,10 @@ public sealed class TransactionAttemptTests
             if (cluster[0].Node.CrossShard!.OpenCount < 4) clients.Add(cluster.Port().Post("MULTI; MSETNX b 2 c 2; MGET rq:1 a; EXEC"));
             return cluster[0].Node.State.KeySlots.HasGroups;
         });
-        Assert.All(clients, client => Assert.Matches(@"QUEUED \*2 :0 |TRYAGAIN The key groups", cluster.Hear(client, 4)));
+        List<string> replies = clients.ConvertAll(client => cluster.Hear(client, 4));
+        Assert.All(replies, static reply => Assert.Matches(@"QUEUED \*2 :0 |TRYAGAIN The key groups", reply));
+        Assert.Contains(replies, static reply => reply.Contains("QUEUED *2 :0 ", StringComparison.Ordinal));
+        Assert.Contains(replies, static reply => reply.Contains("TRYAGAIN", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -22,6 +22,7 @@ public sealed class StandbyFaultTests : RegionScene
     public void A_promotion_after_five_disasters_has_whole_transfers_and_all_before_its_time(int shards)
     {
         Region source = StartSource(3, 1), standby = Start(shards, 1, QuickFailovers);
+        var random = new Random(shards);
         for (int round = 0; round < 5; round++)
         {
             Assert.Equal("OK", Call(source, "FLUSHALL").Text);
@@ -29,9 +30,10 @@ public sealed class StandbyFaultTests : RegionScene
             Follow(standby, source, "--cluster-replace");
             bank.AwaitTransfers(source.Balancer.Port, 50);
             // A node of the standby dies before the source or with it. In every other round, it is back at once.
-            standby.Nodes[Random.Shared.Next(standby.Nodes.Count)].Kill();
+            standby.Nodes[random.Next(standby.Nodes.Count)].Kill();
             if (round % 2 == 1) standby.Start();
-            Thread.Sleep(Random.Shared.Next(round < 2 ? 300 : 4000));
+            bank.AwaitTransfers(source.Balancer.Port, round * random.Next(100));
+            if (round >= 3) AwaitStep(standby);
             source.Kill();
             bank.Dispose();
 
@@ -140,16 +142,24 @@ public sealed class StandbyFaultTests : RegionScene
         Assert.Equal(all.Order(), bank.Audit(standby.Balancer.Port).Order());
     }
 
-    // The tool has a slow line to both sides, so that the kill falls between two of its calls.
+    // The tool has a slow line to both sides, so that the kill falls between two of its calls. It gets one reply for each look at
+    // the sides, so it cannot run to its end unseen.
     private static void KillSwitch(Region from, Region to, Func<bool> moment)
     {
+        using var permits = new SemaphoreSlim(0);
         using LoadBalancer first = new(from.PrimaryPorts) { RoundTripMs = 200 }, second = new(to.PrimaryPorts) { RoundTripMs = 200 };
+        first.ReplyPermits = second.ReplyPermits = permits;
         using Process tool = Shell.Start(SourceTree.Hexad,
             ["cli", "--cluster", "switch", first.Address, second.Address, "--cluster-via", to.Balancer.Address, "--cluster-yes"]);
         try
         {
-            Patience.Until(() => moment() || tool.HasExited, "the switch reaches its step");
-            if (tool.HasExited) Assert.True(tool.ExitCode == 0, tool.StandardOutput.ReadToEnd());
+            Patience.Until(() =>
+            {
+                bool needsPermit = permits.CurrentCount == 0, isReached = moment();
+                if (tool.HasExited) Assert.Fail($"The tool has ended before the kill:\n{tool.StandardOutput.ReadToEnd()}");
+                if (needsPermit && !isReached) permits.Release();
+                return isReached;
+            }, "the switch reaches its step");
         }
         finally
         {

@@ -38,6 +38,9 @@ public sealed class LoadBalancer : IDisposable
     /// <summary>What it adds to each round trip.</summary>
     public int RoundTripMs { get; set; }
 
+    /// <summary>If set, each piece of a reply waits for one of these.</summary>
+    public SemaphoreSlim? ReplyPermits { get; set; }
+
     /// <summary>Whether it drops all bytes. A connection that has lost some stays open and silent, as behind a firewall.</summary>
     public bool IsCut { get => _isCut; set => _isCut = value; }
 
@@ -100,6 +103,7 @@ public sealed class LoadBalancer : IDisposable
             {
                 TimeSpan left = TimeSpan.FromMilliseconds(RoundTripMs / 2.0) - Stopwatch.GetElapsedTime(received);
                 if (left > TimeSpan.Zero) await Task.Delay(left, closed);
+                if (isReply && ReplyPermits is { } permits) await permits.WaitAsync(closed);
                 await to.SendAsync(bytes, closed);
                 if (isReply) Interlocked.Add(ref _returnedBytes, bytes.Length);
             }
