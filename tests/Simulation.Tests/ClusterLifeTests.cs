@@ -179,7 +179,7 @@ public sealed class ClusterLifeTests
         EndsClean(cluster);
     }
 
-    [Fact]
+    [Fact, Trait("length", "long")]
     public void A_killed_primary_that_starts_again_at_once_hands_over_to_the_replica_that_has_more()
     {
         for (ulong seed = 20; seed < 24; seed++)
@@ -347,7 +347,7 @@ public sealed class ClusterLifeTests
     public void A_short_reset_of_the_bus_costs_no_write_at_the_default_node_timeout() =>
         A_firewall_that_resets_the_bus_of_a_living_primary_costs_no_write(15_000, 1_000);
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [InlineData(2_000, 1_000)]
     [InlineData(2_000, 6_000)]
     public void A_firewall_that_resets_the_bus_of_a_living_primary_costs_no_write(int timeoutMs, int blipMs)
@@ -368,7 +368,7 @@ public sealed class ClusterLifeTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("length", "long")]
     public void A_primary_that_was_replaced_during_a_pause_acknowledges_nothing_that_waited_in_its_sockets()
     {
         for (ulong seed = 40; seed < 45; seed++)

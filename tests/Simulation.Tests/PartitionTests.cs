@@ -50,7 +50,7 @@ public sealed class PartitionTests
         Assert.Empty(cluster.Verdict.Violations);
     }
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [InlineData(2_000, 15)]
     [InlineData(15_000, 15)]
     [InlineData(15_000, 30)]

@@ -30,11 +30,11 @@ public sealed class ScheduleTests
         for (ulong seed = 4; seed <= 16; seed++) AssertClean(Scenario.Draw(seed), $"run --seed {seed}");
     }
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [MemberData(nameof(Regressions))]
     public void A_named_scenario_finds_no_violation(string name) => AssertClean(Scenarios.Regressions[name], $"scenario {name}");
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [MemberData(nameof(Bugs))]
     public void The_scenario_of_a_bug_fails_with_it_and_not_without(InjectedBug bug)
     {

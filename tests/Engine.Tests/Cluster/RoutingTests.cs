@@ -157,7 +157,7 @@ public sealed class RoutingTests
     }
 
     /// <summary>With cluster-allow-replica-migration no, it does not follow the slot by itself.</summary>
-    [Fact]
+    [Fact, Trait("length", "long")]
     public void The_replica_of_a_master_that_became_a_replica_changes_to_the_new_master()
     {
         NodeNet net = NetScene.Three();

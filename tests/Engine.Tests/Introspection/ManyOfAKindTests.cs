@@ -26,7 +26,7 @@ public sealed class ManyOfAKindTests
         _client = _host.Connect();
     }
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [InlineData("~k", " ~k")]
     [InlineData("&c", " &c")]
     [InlineData("+select|", " +select|")]
@@ -55,7 +55,7 @@ public sealed class ManyOfAKindTests
         Assert.Equal(":1\r\n", _client.Run($"FCALL f{Many} 0"));
     }
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [InlineData("'CREATE', 's', name, 0", "XINFO STREAM s", "groups\r\n:200001\r\n")]
     [InlineData("'CREATECONSUMER', 's', 'g', name", "XINFO GROUPS s", "consumers\r\n:200000\r\n")]
     public void A_stream_with_very_many_groups_or_consumers_is_saved_and_loaded(string arguments, string look, string expected)

@@ -86,7 +86,7 @@ public sealed class MissingReplicaTests
     }
 
     /// <summary>At a long node timeout, the source loses patience before the replica is suspected.</summary>
-    [Theory]
+    [Theory, Trait("length", "long")]
     [InlineData(2_000)]
     [InlineData(40_000)]
     public void Whenever_it_goes_missing_the_slots_stay_or_it_has_their_keys(int nodeTimeoutMs)

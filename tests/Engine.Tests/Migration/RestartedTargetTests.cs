@@ -11,7 +11,7 @@ namespace Hexad.Engine.Tests.Migration;
 /// <summary>The target of an atomic migration is killed just after it has got the slots.</summary>
 public sealed class RestartedTargetTests
 {
-    [Theory]
+    [Theory, Trait("length", "long")]
     [InlineData(true)]
     [InlineData(false)]
     public void It_keeps_all_keys_if_it_learns_that_the_slots_are_its_own_while_it_loads(bool hasLog)

@@ -244,7 +244,7 @@ public sealed class SlotInPartsTests
         }
     }
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [InlineData(true)]
     [InlineData(false)]
     public void A_durable_shard_that_fails_over_in_the_middle_of_a_value_keeps_all_of_it_or_nothing(bool isTarget)

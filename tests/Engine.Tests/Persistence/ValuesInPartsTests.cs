@@ -34,7 +34,7 @@ public sealed class ValuesInPartsTests
 
     private Databases Databases => _node.Node.State.Databases;
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [MemberData(nameof(LargeValues.Types), MemberType = typeof(LargeValues))]
     public void A_value_that_changes_is_written_and_read_in_small_parts_as_it_was(string name)
     {
@@ -124,7 +124,7 @@ public sealed class ValuesInPartsTests
         Assert.False(FunctionPayload.Fits(Enumerable.Repeat(source, 2001)));
     }
 
-    [Fact]
+    [Fact, Trait("length", "long")]
     public void INFO_counts_what_a_save_takes()
     {
         _client.Run("CMS.INITBYDIM k 3000000 2");

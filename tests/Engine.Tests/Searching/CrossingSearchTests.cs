@@ -54,7 +54,7 @@ public sealed class CrossingSearchTests
     public static TheoryData<int, bool> Runs => [.. Enumerable.Range(1, int.Parse(
         Environment.GetEnvironmentVariable("HEXAD_CROSSING_RUNS") ?? "4")).Select(static seed => (seed, seed % 2 == 0))];
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [MemberData(nameof(Runs))]
     public void Every_call_gets_its_reply_and_no_index_goes_wrong(int seed, bool isSharded)
     {
