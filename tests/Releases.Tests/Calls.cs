@@ -17,9 +17,11 @@ internal static class Calls
     {
         using Connection connection = server.Connect();
         Reply reply = connection.Call(arguments);
-        if (!reply.IsError || !reply.StartsWith("MOVED "u8) || !Endpoint.TryParse(reply.Text.Split(' ')[2], out Endpoint owner))
+        if (!reply.IsError || reply.Text.Split(' ') is not [("MOVED" or "ASK") and var kind, _, var address]
+            || !Endpoint.TryParse(address, out Endpoint owner))
             return reply;
         using Connection redirected = owner.Connect();
+        if (kind == "ASK") redirected.Call("ASKING");
         return redirected.Call(arguments);
     }
 

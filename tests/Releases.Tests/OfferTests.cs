@@ -13,7 +13,7 @@ public sealed class OfferTests
     private static readonly Lazy<Dictionary<string, Offers>> OfServer =
         new(static () => ServerOffers.Of(SourceTree.Hexad, SourceTree.Root));
 
-    [Theory]
+    [Theory, Trait("stage", "smoke")]
     [InlineData("commands.txt")]
     [InlineData("options.txt")]
     [InlineData("info.txt")]

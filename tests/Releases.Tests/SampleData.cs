@@ -8,6 +8,8 @@ namespace Hexad.Releases.Tests;
 /// <summary>Keys of every type, in the encodings for small and for large values, with the commands that read them.</summary>
 internal static class SampleData
 {
+    public const string KeyGroup = "shop=cart:,order:";
+
     // In the year 2200.
     private const string Deadline = "7258118400000";
     private static readonly string LongValue = new('x', 100);
@@ -98,6 +100,13 @@ internal static class SampleData
             foreach (string write in writes) server.Require([.. write.Split(' ').Select(argument => argument == "*" ? key : argument)]);
             reads.AddRange(keyReads.Append("PEXPIRETIME *").Select(read => read.Replace("*", key, StringComparison.Ordinal)));
         }
+    }
+
+    /// <summary>Writes two keys that share a slot only by <see cref="KeyGroup"/>; returns the commands that read them.</summary>
+    public static string[] WriteGrouped(Endpoint server, string name)
+    {
+        server.Require("MSET", $"cart:{name}", "book", $"order:{name}", "paid");
+        return [$"MGET cart:{name} order:{name}", $"CLUSTER KEYSLOT cart:{name}"];
     }
 
     // An index of hashes and one of JSON documents, with an alias, synonyms, a dictionary and suggestions.

@@ -20,7 +20,7 @@ public sealed class StoredFileTests
         AssertContents(workspace, workspace.StartConfigured());
     }
 
-    [Theory]
+    [Theory, Trait("stage", "smoke")]
     [MemberData(nameof(With), "append-only")]
     public void An_append_only_directory_and_a_configuration_with_users_open(string release)
     {
@@ -107,6 +107,57 @@ public sealed class StoredFileTests
         workspace.Run("cli", "--cluster", "restore", $"{node}", folder, "--cluster-until", "latest");
         File.Copy(Path.Combine(folder, Transcript.FileName), workspace.PathTo(Transcript.FileName));
         AssertContents(workspace, node);
+    }
+
+    [Theory]
+    [MemberData(nameof(With), "key-groups")]
+    public void The_keys_of_a_group_stay_in_their_slot(string release)
+    {
+        using Workspace workspace = Open(release, "key-groups");
+        Endpoint node = workspace.Start("", workspace.Port, "--cluster-enabled", "yes");
+        node.AwaitLine("cluster_state:ok", "CLUSTER", "INFO");
+        AssertContents(workspace, node);
+    }
+
+    [Theory]
+    [MemberData(nameof(With), Regions.Source)]
+    public void A_log_has_all_its_changes_and_a_reader_resumes_at_its_id(string release)
+    {
+        using Workspace workspace = Open(release, Regions.Source);
+        Endpoint node = Regions.Open(workspace);
+        AssertContents(workspace, node);
+        string[] range = File.ReadLines(workspace.PathTo(Transcript.FileName)).Last().Split(' ');
+        (string stream, string lastId) = (range[1], range[3]);
+        node.Require("SET", "after", "the upgrade");
+        Reply later = node.Require("XRANGE", stream, lastId, Regions.EndOfLog(node));
+        Assert.Equal("after", Assert.Single(later.Elements).Elements[1].Find("key")?.Text);
+    }
+
+    [Theory]
+    [MemberData(nameof(With), Regions.Standby)]
+    public void A_standby_serves_and_is_promoted_without_its_source(string release)
+    {
+        using Workspace workspace = Open(release, Regions.Standby);
+        Endpoint node = Regions.Open(workspace);
+        AssertContents(workspace, node);
+        Assert.StartsWith("READONLY", node.Call("SET", "b", "2").Text);
+        workspace.Run("cli", "--cluster", "promote", $"{node}", "--cluster-yes");
+        AssertContents(workspace, node);
+        Assert.Equal(2, node.Require("INCR", "b").Integer);
+    }
+
+    [Theory]
+    [MemberData(nameof(With), Regions.Standby)]
+    public void A_standby_gets_what_it_has_missed_from_the_log_of_its_source(string release)
+    {
+        using Workspace source = Open(release, Regions.Source), standby = Open(release, Regions.Standby);
+        Regions.Open(source);
+        Endpoint node = Regions.Open(standby);
+
+        // This changes only the address: a new copy would need --cluster-replace.
+        standby.Run("cli", "--cluster", "standby", $"{node}", $"{Regions.PrimaryPort(source)}");
+        Patience.Until(() => node.Call("GET", Regions.MissedKey).Text == "write", "the standby has caught up");
+        AssertContents(standby, node, ignored: $"^GET {Regions.MissedKey} .*");
     }
 
     private static Workspace Open(string release, string folder)

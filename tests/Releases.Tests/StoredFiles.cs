@@ -19,6 +19,9 @@ namespace Hexad.Releases.Tests;
 /// durable       the folder of "hexad up --durable" after a slot has moved, with the logs, records and lives of six nodes
 /// transaction   the folders of three durable shards after a crash, with a decision and an intent
 /// history       a continuous backup of three shards: a snapshot, and the changes after it with a flush of one shard
+/// key-groups    the dump and nodes.conf of a node with a key group
+/// source        the folders of three durable shards with a key group and a log of changes
+/// standby       the folders of their standby
 /// </code>
 /// </summary>
 internal sealed class StoredFiles(Release release, string program)
@@ -52,22 +55,28 @@ internal sealed class StoredFiles(Release release, string program)
         Cluster();
         if (hasDurability) DurableCluster();
         if (hasTransactions) OpenTransaction.Record(release, program);
-        if (Shell.Run(program, ["trib", "help"]).Output.Contains("--continuous", StringComparison.Ordinal)) ContinuousBackup();
+        if (!Shell.Run(program, ["trib", "help"]).Output.Contains("--continuous", StringComparison.Ordinal)) return;
+
+        // These features have come in one release.
+        ContinuousBackup();
+        KeyGroups();
+        Regions.Record(release, program);
     }
 
     /// <summary>Its files have checksums, so their ports stay as they are.</summary>
     public void ContinuousBackup()
     {
         using var workspace = new Workspace(program);
-        Endpoint node = workspace.Up("--port", $"{workspace.Port}", "--changes", "--nodes", "3", "--replicas", "0");
+        Endpoint node = workspace.Up(
+            "--port", $"{workspace.Port}", "--changes", "--nodes", "3", "--replicas", "0", "--key-group", SampleData.KeyGroup);
         string folder = release.PathTo("history");
-        List<string> reads = [.. SampleData.Write(node, "a"), "GET {b}flushed", "FCALL answer 0"];
+        List<string> reads = [.. SampleData.Write(node, "a"), .. SampleData.WriteGrouped(node, "1"), "GET {b}flushed", "FCALL answer 0"];
         node.Require("SET", "{b}flushed", "value");
         using Process backup = Shell.Start(program, ["trib", "backup", "--continuous", $"{node}", folder]);
         while (backup.StandardOutput.ReadLine()?.StartsWith("[OK]", StringComparison.Ordinal) == false) continue;
         node.Require("FLUSHALL");
         node.Require("FUNCTION", "LOAD", "#!lua name=sample\nredis.register_function('answer', function() return 42 end)");
-        reads.AddRange(SampleData.Write(node, "b"));
+        reads.AddRange([.. SampleData.Write(node, "b"), .. SampleData.WriteGrouped(node, "2")]);
         Shell.Signal("TERM", backup.Id);
         backup.WaitForExit();
         Transcript.Record(node, reads, Path.Combine(folder, Transcript.FileName));
@@ -104,6 +113,16 @@ internal sealed class StoredFiles(Release release, string program)
         server.AwaitLine("aof_rewrite_in_progress:0", "INFO");
         server.Require("CONFIG", "REWRITE");
         Finish(workspace, server, [.. reads, .. SampleData.Write(server, "increment"), .. OtherDatabase(server), "KEYS *"], "append-only");
+    }
+
+    private void KeyGroups()
+    {
+        using var workspace = new Workspace(program);
+        Endpoint node = workspace.Start("", workspace.Port, "--cluster-enabled", "yes");
+        node.Require("CLUSTER", "KEY-GROUPS", "ADD", SampleData.KeyGroup);
+        node.Require("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        node.AwaitLine("cluster_state:ok", "CLUSTER", "INFO");
+        Finish(workspace, node, [.. SampleData.WriteGrouped(node, "1"), "KEYS *"], "key-groups");
     }
 
     private void Cluster()
