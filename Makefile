@@ -4,8 +4,9 @@
 # make packages   builds NuGet packages, a Debian package, a container image and Kubernetes manifests in out/packages
 # make dist       builds what a release page offers in out/dist: the packages, archives for x86-64 and arm64, and checksums
 # make demo       builds it and starts a durable cluster of six nodes on 127.0.0.1, 127.0.0.2 and 127.0.0.3
-# make test       runs the tests; scripts/run-tests NAME runs a program or a class
-# make test-all   runs "make lint", and the tests with the long ones
+# make test       runs the short tests, and smoke tests with real servers; scripts/run-tests NAME runs a program or a class
+# make test-rest  runs the others on the native program, with the long ones and earlier releases; PROGRAM=Guide selects a test program
+# make test-all   runs "make lint" and all these tests
 # make test-kubernetes  runs the Helm chart on real control planes of Kubernetes; needs root and micromamba
 # make test-arm64     builds out/arm64/hexad with the cross compiler, and tests it under qemu-user
 # make test-packages  builds a release, and runs a cluster from each package and archive
@@ -22,6 +23,7 @@ INSTRUCTION_SET ?=
 SEED ?=
 SCHEDULES ?=
 TARGET ?=
+PROGRAM ?=
 CHAOS ?=
 CASE ?=
 RELEASE ?=
@@ -32,7 +34,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT = 1
 export DOTNET_NOLOGO = 1
 export INSTRUCTION_SET
 
-.PHONY: all install packages dist demo test test-all test-kubernetes test-arm64 test-packages lint format bench sim chaos fuzz clean
+.PHONY: all install packages dist demo test test-rest test-all test-kubernetes test-arm64 test-packages lint format bench sim chaos fuzz clean
 
 all:
 	@scripts/build
@@ -60,8 +62,11 @@ test:
 	@scripts/prepare build
 	@scripts/run-tests
 
+test-rest:
+	@scripts/prepare build
+	@scripts/run-tests --rest $(PROGRAM)
+
 test-all: lint
-	@scripts/prepare libraries
 	@scripts/run-tests --long
 
 test-kubernetes:

@@ -11,21 +11,24 @@ using Xunit;
 namespace Hexad.Releases.Tests;
 
 /// <summary>A cluster in which every other node runs the program of a release, as in the middle of a rolling upgrade.</summary>
+[Trait("length", "long")]
 public sealed class MixedClusterTests
 {
-    private const string Variable = "HEXAD_RELEASE_BINARY";
+    private const string WithoutLogAndGroups = "0.4.0";
     private const int Shards = 5;
     private const int NodeTimeoutMs = 3_000;
 
-    [Fact]
-    public void It_stays_healthy_and_both_versions_replace_primaries_of_both()
+    public static TheoryData<string> Releases => [.. EarlierReleases.Versions];
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public void It_stays_healthy_and_both_versions_replace_primaries_of_both(string version)
     {
-        string? release = Environment.GetEnvironmentVariable(Variable);
-        Assert.SkipWhen(release is null, $"{Variable} names no program of a release (run scripts/test-release COMMIT)");
+        string release = ProgramOf(version);
         using var cluster = new ProcessCluster();
         int port = FreePorts.Take(2 * Shards);
         for (int i = 0; i < 2 * Shards; i++)
-            cluster.Add([i % 2 == 0 ? release! : SourceTree.Hexad, "server"], "127.0.0.1", port + i, NodeTimeoutMs);
+            cluster.Add([i % 2 == 0 ? release : SourceTree.Hexad, "server"], "127.0.0.1", port + i, NodeTimeoutMs);
         cluster.Start();
         cluster.Create([SourceTree.Hexad, "cli"], 2 * Shards, replicas: 1);
         cluster.AwaitHealth();
@@ -42,14 +45,14 @@ public sealed class MixedClusterTests
         Assert.All(cluster.Nodes, static node => Assert.DoesNotContain("Bad message", node.Log, StringComparison.Ordinal));
     }
 
-    [Fact]
-    public async Task A_durable_cluster_is_upgraded_node_by_node_without_losing_a_write()
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task A_durable_cluster_is_upgraded_node_by_node_without_losing_a_write(string version)
     {
-        string? release = Environment.GetEnvironmentVariable(Variable);
-        Assert.SkipWhen(release is null, $"{Variable} names no program of a release (run scripts/test-release COMMIT)");
+        string release = ProgramOf(version);
         using var workspace = new Workspace(SourceTree.Hexad);
         string link = workspace.PathTo("hexad");
-        File.CreateSymbolicLink(link, release!);
+        File.CreateSymbolicLink(link, release);
         using var cluster = new ProcessCluster();
         int port = FreePorts.Take(6);
         for (int i = 0; i < 6; i++) cluster.Add([link, "server", "--appendonly", "yes"], "127.0.0.1", port + i, NodeTimeoutMs);
@@ -76,8 +79,7 @@ public sealed class MixedClusterTests
     [Fact]
     public void The_log_of_changes_needs_all_nodes_upgraded_and_after_its_end_they_can_be_downgraded()
     {
-        string? release = Environment.GetEnvironmentVariable(Variable);
-        Assert.SkipWhen(release is null, $"{Variable} names no program of a release (run scripts/test-release COMMIT)");
+        string release = ProgramOf(WithoutLogAndGroups);
         using var workspace = new Workspace(SourceTree.Hexad);
         string link = workspace.PathTo("hexad");
         void Link(string program)
@@ -86,13 +88,12 @@ public sealed class MixedClusterTests
             File.CreateSymbolicLink(link, program);
         }
 
-        Link(release!);
+        Link(release);
         using var cluster = new ProcessCluster();
         int port = FreePorts.Take(3);
         for (int i = 0; i < 3; i++) cluster.Add([link, "server", "--appendonly", "yes"], "127.0.0.1", port + i, NodeTimeoutMs);
         cluster.Start();
         Endpoint first = cluster.Nodes[0].Endpoint;
-        Assert.SkipUnless(first.Has("CLUSTER|DURABILITY") && !first.Has("XCHANGES"), "the release has no durable shards, or has the log");
         Outcome Tool(string command, string mode) =>
             Shell.Run(SourceTree.Hexad, ["cli", "--cluster", command, $"{first}", mode, "--cluster-yes"]);
         cluster.Create([link, "cli"], 3, replicas: 0);
@@ -107,7 +108,7 @@ public sealed class MixedClusterTests
         foreach (string key in keys) Patience.Until(() => TryWrite(first, key), "a key is written");
         Assert.Equal(0, Tool("changes", "off").Code);
 
-        Link(release!);
+        Link(release);
         cluster.Nodes.ToList().ForEach(node => Restart(cluster, node));
         Assert.All(keys, key => Assert.Equal("kept", first.Require("GET", key).Text));
     }
@@ -118,10 +119,8 @@ public sealed class MixedClusterTests
     [InlineData("appendonlydir", "--appendonly", "keygroups")]
     public void A_release_without_key_groups_refuses_their_files_until_the_groups_are_removed(string file, string? option, string reason)
     {
-        string? release = Environment.GetEnvironmentVariable(Variable);
-        Assert.SkipWhen(release is null, $"{Variable} names no program of a release (run scripts/test-release COMMIT)");
-        using Workspace today = new(SourceTree.Hexad), older = new(release!);
-        Assert.SkipWhen(older.Start("probe", older.Port + 1).Has("CLUSTER|KEY-GROUPS"), "the release has key groups");
+        string release = ProgramOf(WithoutLogAndGroups);
+        using Workspace today = new(SourceTree.Hexad), older = new(release);
         string[] options = option is null ? [] : [option, "yes"];
         Assert.Contains(reason, Assert.Throws<InvalidOperationException>(() => StartAfter("ADD", "rq=rq:")).Message);
         Assert.Equal("PONG", StartAfter("REMOVE", "rq").Require("PING").Text);
@@ -142,16 +141,21 @@ public sealed class MixedClusterTests
     [Fact]
     public void A_release_without_key_groups_is_told_why_it_cannot_join_a_cluster_that_has_them()
     {
-        string? release = Environment.GetEnvironmentVariable(Variable);
-        Assert.SkipWhen(release is null, $"{Variable} names no program of a release (run scripts/test-release COMMIT)");
-        using Workspace today = new(SourceTree.Hexad), older = new(release!);
+        string release = ProgramOf(WithoutLogAndGroups);
+        using Workspace today = new(SourceTree.Hexad), older = new(release);
         ServerProcess member = today.StartProcess("0", today.Port, "--cluster-enabled", "yes");
         Endpoint added = older.Start("0", older.Port, "--cluster-enabled", "yes");
-        Assert.SkipWhen(added.Has("CLUSTER|KEY-GROUPS"), "the release has key groups");
         member.Call("CLUSTER", "KEY-GROUPS", "ADD", "rq=rq:");
         member.Call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
         Outcome refused = Shell.Run(SourceTree.Hexad, ["cli", "--cluster", "add-node", $"{added}", member.Address]);
         Assert.Matches("the key groups 'rq=rq:'.* runs Hexad 0\\.", refused.Output);
+    }
+
+    private static string ProgramOf(string version)
+    {
+        string? program = EarlierReleases.Program(version);
+        Assert.SkipWhen(program is null, EarlierReleases.HowToBuild);
+        return program!;
     }
 
     private static void Restart(ProcessCluster cluster, ServerProcess node)

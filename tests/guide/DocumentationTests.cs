@@ -46,7 +46,7 @@ public sealed partial class DocumentationTests : PageScene
     }
 
     /// <summary>It follows the demo's hints, too. The node that they kill must have the key, or reading it proves nothing.</summary>
-    [Fact]
+    [Fact, Trait("stage", "smoke")]
     public void The_demo_kills_the_primary_of_a_key_and_the_key_survives()
     {
         string[] blocks = Commands(Read("README.md"));
@@ -155,7 +155,7 @@ public sealed partial class DocumentationTests : PageScene
         }
     }
 
-    [Theory]
+    [Theory, Trait("stage", "smoke")]
     [InlineData("README.md")]
     [InlineData("CONTRIBUTING.md")]
     [InlineData("docs/start/cluster.md")]

@@ -1,4 +1,5 @@
 using System;
+using Hexad.Processes;
 using Xunit;
 
 namespace Hexad.Guide;
@@ -8,14 +9,18 @@ public sealed class DowngradePageTests : PageScene
 {
     private const string Page = "docs/operations/operations.md";
 
-    /// <summary>Without the program of a release (see scripts/test-release), the nodes restart with the present one.</summary>
-    [Fact, Trait("length", "long")]
-    public void No_file_has_anything_newer_and_the_older_release_serves_all_keys()
+    public static TheoryData<string> Releases => [.. EarlierReleases.Versions];
+
+    [Theory, Trait("length", "long")]
+    [MemberData(nameof(Releases))]
+    public void No_file_has_anything_newer_and_the_older_release_serves_all_keys(string version)
     {
+        string? program = EarlierReleases.Program(version);
+        Assert.SkipWhen(program is null, EarlierReleases.HowToBuild);
         string example = Commands(Section(Page, "The example cluster"))[0];
         string start = example[..(example.IndexOf("\n}\n", StringComparison.Ordinal) + 3)];
         string[] recipe = Commands(Section(Page, "Downgrade"));
-        string older = Environment.GetEnvironmentVariable("HEXAD_RELEASE_BINARY") is { } release ? $"'{release}'" : "hexad";
+        string older = $"'{program}'";
         Run(example.Replace("--cluster-enabled yes", "--cluster-enabled yes --primary-port 6380", StringComparison.Ordinal), """
             newer() { grep -rli synctxn node-*/appendonlydir | cut -d/ -f1 | sort -u | wc -l; }
             hexad cli --cluster changes 127.0.0.1:6379 on --cluster-yes
@@ -24,8 +29,7 @@ public sealed class DowngradePageTests : PageScene
             """, start, recipe[0], "newer # prints 0",
             start.Replace("hexad server", $"{older} server", StringComparison.Ordinal), recipe[1], $"""
             for machine in 1 2 3 4 5 6; do
-              version=$(hexad cli -h 127.0.0.$machine info server | sed -n 's/^hexad_version:\([0-9.]*\).*/\1/p')
-              {older} --version | grep -F "$version"
+              hexad cli -h 127.0.0.$machine info server | grep -F hexad_version:{version}
             done
             seq 100 | sed 's/.*/get k&/' | hexad cli -c | grep -c '^v3$' # prints 100
             """);

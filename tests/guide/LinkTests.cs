@@ -9,6 +9,7 @@ using Xunit;
 namespace Hexad.Guide;
 
 /// <summary>What the pages refer to exists, and they use the same words.</summary>
+[Trait("stage", "smoke")]
 public sealed partial class LinkTests
 {
     public static TheoryData<string> Pages() => [.. AllPages()];

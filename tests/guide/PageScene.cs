@@ -2,6 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.RegularExpressions;
 using Hexad.Processes;
 using Xunit;
@@ -14,6 +16,9 @@ namespace Hexad.Guide;
 /// </summary>
 public abstract partial class PageScene : IDisposable
 {
+    /// <summary>Names the file that gets the hash of each block that has run to its end.</summary>
+    private protected const string ExecutedVariable = "HEXAD_EXECUTED_RECIPES";
+
     private protected string Folder { get; } = Directory.CreateTempSubdirectory("hexad-docs-").FullName;
 
     public void Dispose()
@@ -25,10 +30,7 @@ public abstract partial class PageScene : IDisposable
     /// <summary>Runs commands in one shell, and returns their trace and output. None may fail or print an error reply.</summary>
     private protected string Run(params IEnumerable<string> commands)
     {
-        Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "unshare --net ip link set lo up"]).Code == 0,
-            "A network namespace cannot be made here");
-        Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "command -v redis-server"]).Code == 0,
-            "There is no redis-server here (Debian: apt-get install redis-server)");
+        SkipUnlessPagesCanRun();
         string script = Prints().Replace(string.Join('\n', commands), "echo '[begin]'\n$0\necho '[end]'");
         Prepare();
         File.WriteAllText(Path.Combine(Folder, "page.sh"), script + "\n");
@@ -37,13 +39,21 @@ public abstract partial class PageScene : IDisposable
         Outcome outcome = Shell.Run("unshare",
             ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
             $"ip link set lo up; cd '{Folder}'; PATH='{Folder}/bin':'{Folder}/out':$PATH XDG_STATE_HOME='{Folder}' sh -eux page.sh 2>&1"],
-            limitMs: 240_000);
+            limitMs: 480_000);
         Assert.True(outcome.Code == 0 && !outcome.Output.Contains("\nERR ", StringComparison.Ordinal), outcome.ToString());
         (MatchCollection expected, MatchCollection printed) = (Prints().Matches(script), Printed().Matches(outcome.Output));
         Assert.Equal(expected.Count, printed.Count);
         foreach ((Match line, Match output) in expected.Zip(printed))
             Assert.True(output.Value.Split('\n').Contains(line.Groups[1].Value), $"{line.Value}\n{output.Value}");
         return outcome.Output;
+    }
+
+    private protected static void SkipUnlessPagesCanRun()
+    {
+        Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "unshare --net ip link set lo up"]).Code == 0,
+            "A network namespace cannot be made here");
+        Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "command -v redis-server"]).Code == 0,
+            "There is no redis-server here (Debian: apt-get install redis-server)");
     }
 
     private protected static string Read(string page) => File.ReadAllText(SourceTree.PathTo(page));
@@ -55,8 +65,11 @@ public abstract partial class PageScene : IDisposable
 
     private protected static string Heading(string section) => section[..section.IndexOf('\n')];
 
-    /// <summary>The <c>sh</c> blocks.</summary>
-    private protected static string[] Commands(string text) => [.. Blocks(text).Where(b => b.Language == "sh").Select(b => b.Text)];
+    /// <summary>The <c>sh</c> blocks. Each gets a last line that notes for <see cref="RecipeTests"/> that it has run.</summary>
+    private protected static string[] Commands(string text) => [.. Blocks(text).Where(b => b.Language == "sh")
+        .Select(b => $"{b.Text}echo {HashOf(b.Text)} >> \"${{{ExecutedVariable}:-/dev/null}}\"\n")];
+
+    private protected static string HashOf(string block) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(block)), 0, 8);
 
     /// <summary>The fenced blocks with their languages.</summary>
     private protected static IEnumerable<(string Language, string Text)> Blocks(string text) =>

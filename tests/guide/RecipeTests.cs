@@ -11,17 +11,20 @@ namespace Hexad.Guide;
 /// <summary>Every <c>sh</c> block of the manual is run by a test, or follows a line <c>&lt;!-- not run: REASON --&gt;</c>.</summary>
 public sealed partial class RecipeTests : PageScene
 {
-    [Fact]
+    /// <summary>scripts/run-tests runs this after all other tests of the manual.</summary>
+    [Fact(Explicit = true)]
     public void A_block_of_commands_is_run_or_says_why_not()
     {
-        string[] tests =
-            [.. Directory.GetFiles(SourceTree.PathTo("tests/guide"), "*Tests.cs", SearchOption.AllDirectories).Select(File.ReadAllText)];
-        Assert.Empty(
-            from page in Pages().Except(PagesOfTheTheory())
+        SkipUnlessPagesCanRun();
+        Assert.SkipWhen(EarlierReleases.Program(EarlierReleases.Versions[0]) is null, EarlierReleases.HowToBuild);
+        HashSet<string> executed = [.. File.ReadLines(Environment.GetEnvironmentVariable(ExecutedVariable)!)];
+        string[] missing = [..
+            from page in Pages()
             from section in Sections(page)
             from block in Opening().Matches(section).Index()
-            where !block.Item.Groups["reason"].Success && !tests.Any(test => Plays(test, page, Heading(section), block.Index))
-            select $"{page}: block {block.Index} of \"{Heading(section)}\"");
+            where !block.Item.Groups["reason"].Success && !executed.Contains(HashOf(Blocks(section[block.Item.Index..]).First().Text))
+            select $"{page}: block {block.Index} of \"{Heading(section)}\""];
+        Assert.True(missing.Length == 0, "No test has run these to their end:\n" + string.Join('\n', missing));
     }
 
     /// <summary>A block without an end would not be run.</summary>
@@ -31,21 +34,6 @@ public sealed partial class RecipeTests : PageScene
 
     private static IEnumerable<string> Pages() => Directory.GetFiles(SourceTree.PathTo("docs"), "*.md", SearchOption.AllDirectories)
         .Select(static file => Path.GetRelativePath(SourceTree.Root, file)).Append("README.md");
-
-    private static IEnumerable<string> PagesOfTheTheory() => typeof(DocumentationTests)
-        .GetMethod(nameof(DocumentationTests.The_commands_of_the_page_work))!.GetCustomAttributes(inherit: false)
-        .OfType<InlineDataAttribute>().Select(static row => (string)row.Data[0]!);
-
-    /// <summary>Whether a file of tests takes the commands of the whole page, of the section, or of this block.</summary>
-    private static bool Plays(string test, string page, string heading, int block)
-    {
-        bool isItsPage = Has($"Page = \"{page}\"");
-        string name = isItsPage ? "Page" : $"\"{page}\"";
-        return Has($"Commands(Read({name}))") || Has($"Sections({name})") || Has($"Commands(Section({name}, \"{heading}\"))")
-            || (isItsPage && Has($"Step(\"{heading}\", {block})"));
-
-        bool Has(string text) => test.Contains(text, StringComparison.Ordinal);
-    }
 
     [GeneratedRegex(@"(?<reason>^<!-- not run: .+ -->\n)?^```sh$", RegexOptions.Multiline)]
     private static partial Regex Opening();

@@ -12,7 +12,7 @@ public sealed class RunTestsTests : IDisposable
         mkdir -p scripts stand-ins src gen
         cp "$0/scripts/run-tests" "$0/scripts/build" scripts
         touch Directory.Build.props Directory.Build.targets BannedSymbols.txt global.json .editorconfig src/Get.cs src/Set.cs stand-ins/gcc
-        printf '#!/bin/sh\ntouch prepared\n' >scripts/prepare
+        printf '#!/bin/sh\necho "$*" >>prepared\n' >scripts/prepare
         cat >stand-ins/dotnet <<'END'
         #!/bin/sh
         echo "$1 $2" >>calls
@@ -33,7 +33,8 @@ public sealed class RunTestsTests : IDisposable
         echo 'Total: 2, Errors: 0, Failed: 0, Skipped: 0, Not Run: 0'
         END
         done
-        echo SourceTree'.'Hexad >>tests/Host.Tests/Tests.cs
+        echo SourceTree'.'Hexad EarlierReleases.All '"stage", "smoke"' >>tests/Host.Tests/Tests.cs
+        echo '"length", "long"' >>tests/Wire.Tests/Tests.cs
         chmod 755 scripts/prepare stand-ins/* tests/*/bin/Release/net10.0/*
         """;
 
@@ -55,11 +56,32 @@ public sealed class RunTestsTests : IDisposable
     [InlineData("rm src/Get.cs")]
     public void The_native_program_is_tested_only_while_it_is_current(string change)
     {
-        Assert.Matches(@"^build Hexad.slnx\n(?s:.*)publish (?s:.*)Host on out/hexad", Calls("run; test -e prepared"));
+        Assert.Matches(@"^build Hexad.slnx\n(?s:.*)publish (?s:.*)Host on out/hexad", Calls("run --long; test -e prepared"));
         Assert.Matches(@"^build tests/Host.Tests/\S+\nHost on out/hexad", Calls("run Host"));
         Assert.Matches(@"\nbuild src/Hexad\nHost on src/Hexad/bin/", Calls($"{change}; run Host"));
-        Assert.Contains("publish ", Calls("run"));
-        Assert.DoesNotContain("publish ", Calls("run"));
+        Assert.Contains("publish ", Calls("run --long"));
+        Assert.DoesNotContain("publish ", Calls("run --long"));
+    }
+
+    [Fact]
+    public void The_first_stage_has_the_short_tests_and_smoke_tests_and_needs_no_native_program()
+    {
+        string calls = Calls("run; test $(cat prepared) = smoke");
+        Assert.Matches("Wire on .* -trait- length=long ", calls);
+        Assert.Matches("Host on src/Hexad/bin/.* -trait stage=smoke ", calls);
+        Assert.Matches("Architecture on .* -explicit only\n$", calls);
+        Assert.DoesNotMatch("publish|Aspire", calls);
+    }
+
+    [Fact]
+    public void The_second_stage_has_all_that_the_first_leaves_out()
+    {
+        string calls = Calls("run --rest; grep libraries prepared; grep releases prepared");
+        Assert.Matches("Wire on .* -trait length=long ", calls);
+        Assert.Contains("Host on out/hexad: -noColor -trait- needs=packages -result-xml", calls);
+        Assert.Contains("Aspire on : -noColor -trait- needs=packages -result-xml", calls);
+        Assert.DoesNotContain("Architecture", calls);
+        Assert.Matches(@"^build tests/Wire\S+\nWire on .* -trait length=long .*\n$", Calls("run --rest Wire"));
     }
 
     [Fact]
@@ -77,13 +99,13 @@ public sealed class RunTestsTests : IDisposable
     [InlineData("publish")]
     public void A_build_that_fails_ends_the_run(string verb)
     {
-        Outcome outcome = Play($"touch {verb}.fails; run");
+        Outcome outcome = Play($"touch {verb}.fails; run --long");
         Assert.Equal(1, outcome.Code);
         Assert.EndsWith("\n0 passed, 1 failed, 0 skipped\n", outcome.Output, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_build_keeps_a_release() => Assert.Contains("publish ", Calls("mkdir -p out/dist; run; test -d out/dist"));
+    public void A_build_keeps_a_release() => Assert.Contains("publish ", Calls("mkdir -p out/dist; run --long; test -d out/dist"));
 
     [Theory]
     [InlineData("Wire", false)]
@@ -115,7 +137,7 @@ public sealed class RunTestsTests : IDisposable
     [InlineData("echo Total: 0 >Host.says")]
     public void A_program_that_crashes_ends_early_or_runs_no_test_fails_the_run(string fault)
     {
-        Outcome outcome = Play($"{fault}; run");
+        Outcome outcome = Play($"{fault}; run --long");
         Assert.Equal(1, outcome.Code);
         Assert.EndsWith("\n8 passed, 1 failed, 0 skipped\n", outcome.Output, StringComparison.Ordinal);
     }
@@ -126,21 +148,22 @@ public sealed class RunTestsTests : IDisposable
         Play("""
             { echo 'Scene [FAIL]'; seq -f 'step %g' 500; printf '%s\n' 'Stack Trace:' Page.cs Scene.cs Runtime.cs; } >Host.says
             printf '%s\n' 'Other [FAIL]' short '  Finished:' 'Total: 2, Errors: 0, Failed: 2, Skipped: 0, Not Run: 0' >>Host.says
-            run
+            run --long
             """).Output);
 
     [Theory]
-    [InlineData(":", 0, "10 passed, 0 failed")]
-    [InlineData("touch format.fails", 1, "10 passed, 1 failed")]
-    [InlineData("touch format.fails Host.crashes", 1, "8 passed, 2 failed")]
+    [InlineData(":", 0, "14 passed, 0 failed")]
+    [InlineData("touch format.fails", 1, "14 passed, 1 failed")]
+    [InlineData("touch format.fails Host.crashes", 1, "6 passed, 2 failed")]
+    [InlineData("touch Aspire.crashes", 1, "12 passed, 1 failed")]
     [InlineData("touch format.fails build.fails", 1, "0 passed, 2 failed")]
-    [InlineData("echo '[ $1 != test ]' >>scripts/prepare", 1, "0 passed, 1 failed")]
-    [InlineData("echo '[ $1 != publish ] || touch out/hexad.dll' >>stand-ins/dotnet", 1, "10 passed, 1 failed")]
+    [InlineData("echo '[ $1 != test ]' >>scripts/prepare", 1, "8 passed, 1 failed")]
+    [InlineData("echo '[ $1 != publish ] || touch out/hexad.dll' >>stand-ins/dotnet", 1, "14 passed, 1 failed")]
     public void CI_ends_with_totals_that_count_every_step(string fault, int code, string totals)
     {
         Outcome outcome = Play($"""
             install -D "$0/.ci/run" .ci/run
-            install /bin/true stand-ins/make
+            cp "$0/Makefile" .
             printf '#!/bin/sh\necho checked\n! test -e format.fails\n' >scripts/format; chmod 755 scripts/format
             {fault}
             PATH=$PWD/stand-ins:$PATH .ci/run
@@ -188,6 +211,6 @@ public sealed class RunTestsTests : IDisposable
     }
 
     private Outcome Play(string commands) => Shell.Run("env",
-        ["-C", _folder, "-u", SourceTree.BinaryVariable, "sh", "-ec",
+        ["-C", _folder, "-u", SourceTree.BinaryVariable, "-u", "MAKEFLAGS", "-u", "PROGRAM", "sh", "-ec",
         $"run() {{ : >calls; PATH=$PWD/stand-ins:$PATH scripts/run-tests \"$@\"; }}\n{commands}", SourceTree.Root], limitMs: 240_000);
 }

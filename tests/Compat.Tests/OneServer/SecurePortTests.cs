@@ -11,7 +11,7 @@ namespace Hexad.Compat.Tests.OneServer;
 /// <summary>The primary-port of a sharded cluster, with TLS, client certificates and I/O threads.</summary>
 public sealed class SecurePortTests
 {
-    [Fact]
+    [Fact, Trait("stage", "smoke")]
     public void A_client_is_the_user_of_its_certificate_on_every_shard()
     {
         using var certificates = new Certificates();

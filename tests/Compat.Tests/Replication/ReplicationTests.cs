@@ -10,7 +10,7 @@ namespace Hexad.Compat.Tests.Replication;
 /// <summary>Our nodes and real ones as each other's replicas, over real sockets.</summary>
 public sealed class ReplicationTests
 {
-    [Theory]
+    [Theory, Trait("stage", "smoke")]
     [InlineData(true, true)]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -200,7 +200,7 @@ public sealed class ReplicationTests
         Assert.Equal("1", primary.Info("sync_full"));
     }
 
-    [Theory]
+    [Theory, Trait("stage", "smoke")]
     [InlineData(true)]
     [InlineData(false)]
     public void A_data_file_of_one_starts_the_other(bool writtenByOurs)
