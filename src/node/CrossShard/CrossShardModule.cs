@@ -136,7 +136,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         foreach (OpenPart part in Shard.Parts.All)
         {
             preparing += part.Stage == Stage.Preparing ? 1 : 0;
-            intents += part.Stage == Stage.Prepared ? 1 : 0;
+            intents += part.Record is Intent ? 1 : 0;
             decisions += part.Stage == Stage.Decided ? 1 : 0;
             if (part.Record is { } record) oldestMs = Math.Max(oldestMs, _node.Now.Wall.Value - record.Time.Value);
         }

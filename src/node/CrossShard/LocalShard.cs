@@ -19,7 +19,7 @@ namespace Hexad.CrossShard;
 /// <summary>This node's side of the transactions that use its slots.</summary>
 internal sealed class LocalShard : IShardLinks, IOpenTransactions
 {
-    private const int TickMs = 20;
+    private const int TickMs = 20, MaxDrainMs = 1_000;
 
     private readonly NodeState _node;
     private readonly ServingModule _serving;
@@ -99,6 +99,22 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
         return $"the transaction {part.Id.Transaction} is open. See hexad cli --cluster check";
     }
 
+    /// <inheritdoc/>
+    public bool TryDrain(MonotonicMs since)
+    {
+        // During another pause, none could end.
+        OpenPart? open = Data.CanWrite ? Parts.All.FirstOrDefault(static part => part.Stage is not (Stage.Waiting or Stage.Locked)) : null;
+        bool waits = open is not null && _node.Now.Monotonic - since < MaxDrainMs;
+        Data.HoldBackRecords(waits);
+        if (open is not null && !waits)
+        {
+            _node.Host.Log(LogLevel.Warning, $"Writes stop although the transaction {open.Id.Transaction} is open: another shard has not " +
+                $"answered within {MaxDrainMs} ms. Its keys may stay locked until writes go on.");
+        }
+
+        return !waits;
+    }
+
     /// <summary>Applies a change from the primary's stream or the log.</summary>
     public void Apply(RecordChange change)
     {
@@ -115,7 +131,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
         for (; Data.CanWrite && RecordsOf(id).FirstOrDefault() is { } part; count++)
         {
             _node.Host.Log(LogLevel.Warning, $"An operator has ended the transaction {id} here with {(commits ? "COMMIT" : "ABORT")}.");
-            if (commits && part.Record is Intent) _participant.Commit(part);
+            if (commits && part.Stage == Stage.Prepared) _participant.Commit(part);
             else _participant.Drop(part);
         }
 

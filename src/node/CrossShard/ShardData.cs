@@ -15,10 +15,11 @@ internal sealed class ShardData(
     NodeState node, ServingModule serving, ReplicationModule replication, ClusterModule cluster, CallsModule calls, PartChecks checks,
     PartRunner runner) : IShardData
 {
-    // A move asks again well within this time, unless it has ended.
+    // A move or a pause asks again well within this time, unless it has stopped waiting.
     private const int LeavingMs = 300;
 
     private readonly List<(SlotSet Slots, MonotonicMs Until)> _leaving = [];
+    private MonotonicMs? _drainsUntil;
 
     public StepTime Now => node.Now;
 
@@ -63,12 +64,16 @@ internal sealed class ShardData(
         _leaving.Add((slots, Now.Monotonic + LeavingMs));
     }
 
+    /// <summary>Stores no new records for a short time, or ends that.</summary>
+    public void HoldBackRecords(bool isOn) => _drainsUntil = isOn ? Now.Monotonic + LeavingMs : null;
+
     public Response? Check(ref Part part, UnixMs time, bool storesRecord)
     {
         if (!storesRecord) return checks.Check(ref part, time);
         if (Lack(Features.Transactions) is { } lack)
             return Response.Refused($"ERR A transaction that writes on several shards is refused: {lack}");
         if (part.Format == PartFormat.KeyLocks && Lack(Features.KeyLocks) is { } older) return new Response(Verdict.Unsupported, [], older);
+        if (_drainsUntil > Now.Monotonic) return Response.Later("writes are about to be paused");
         return IsHeldForBackup ? Response.Later("a backup holds back transactions") : checks.Check(ref part, time);
     }
 

@@ -4,7 +4,7 @@ using Hexad.Core;
 
 namespace Hexad.TransactionRules;
 
-/// <summary>How far a part has come. The last two stages are data, and the others end with the term.</summary>
+/// <summary>How far a part has come. The last three stages are data, and the others end with the term.</summary>
 public enum Stage
 {
     /// <summary>It waits for its locks.</summary>
@@ -21,6 +21,9 @@ public enum Stage
 
     /// <summary>It is the coordinator's, and has run. The decision is stored until the others have committed.</summary>
     Decided,
+
+    /// <summary>Its transaction has been aborted during a pause. It has no locks, and its intent is deleted after the pause.</summary>
+    Aborted,
 }
 
 /// <summary>A part of an open transaction on this node.</summary>
@@ -36,6 +39,8 @@ public sealed class OpenPart
     public PartId Id { get; }
 
     public Stage Stage { get; private set; }
+
+    public bool HasLocks => Claim is { IsGranted: true };
 
     /// <summary>Its intent or decision.</summary>
     public TransactionRecord? Record { get; internal set; }
@@ -76,7 +81,8 @@ public sealed class OpenPart
     internal void MoveTo(Stage next)
     {
         Invariant.That((Stage, next) is (Stage.Waiting or Stage.Locked, Stage.Locked)
-            or (Stage.Locked, Stage.Preparing or Stage.Prepared) or (Stage.Preparing, Stage.Decided));
+            or (Stage.Locked, Stage.Preparing or Stage.Prepared) or (Stage.Preparing, Stage.Decided)
+            or (Stage.Prepared or Stage.Aborted, Stage.Aborted));
         Stage = next;
     }
 

@@ -46,8 +46,10 @@ public sealed class OpenParts
         part => part.Stage != Stage.Waiting && (part.Part?.Locks.HasSlot(isMeant) ?? isMeant(part.Id.Slot)));
 
     /// <summary>Whether the oldest lock that a claim has to wait for is stuck.</summary>
-    public bool IsBehindStuckLock(Claim claim, MonotonicMs now) =>
-        Locks.LockAgainst(claim)?.Owner is OpenPart holder && holder.StuckAt <= now;
+    public bool IsBehindStuckLock(Claim claim, MonotonicMs now) => IsStuck(Locks.LockAgainst(claim), now);
+
+    /// <summary>Whether the oldest lock on a resource, or within it, is stuck.</summary>
+    public bool HasStuckLock(Resource resource, MonotonicMs now) => IsStuck(Locks.LockAgainst(resource, writes: true), now);
 
     internal bool Obeys(TransactionRule rule) => (Disabled & rule) == 0;
 
@@ -97,4 +99,6 @@ public sealed class OpenParts
 
         return all;
     }
+
+    private static bool IsStuck(Claim? held, MonotonicMs now) => held?.Owner is OpenPart holder && holder.StuckAt <= now;
 }

@@ -2,6 +2,7 @@
 //
 //   Lock ─▶ Waiting ─▶ Locked ─┬─ Confirm, Release, the end of its lease or of the term ─▶ gone
 //                              ├─ Prepare ────▶ Prepared ─ Commit, Abort, "no" to its inquiry ─▶ gone
+//                              │                  └─ Abort or "no" in a pause ─▶ Aborted ─ the pause ends ─▶ gone
 //                              └─ Coordinate ─▶ Preparing: see Coordinator
 //
 // Prepare and Coordinate take the locks themselves if no Lock has come before. No part waits for a lock that is stuck: meanwhile it would
@@ -104,7 +105,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     /// <summary>Deletes an intent or a decision.</summary>
     public void Drop(OpenPart part)
     {
-        Invariant.That(part.Stage is Stage.Prepared or Stage.Decided);
+        Invariant.That(part.Stage is Stage.Prepared or Stage.Decided or Stage.Aborted);
         if (part.Request is { } request) Refuse(request, Response.Unknown("the transaction has been ended before all shards had run it"));
         parts.Remove(part);
         data.Store(new RecordChange(part.Id, null));
@@ -115,6 +116,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         Invariant.That(part.Stage != Stage.Preparing);
         part.Due = OpenPart.Never;
         if (part.Stage == Stage.Decided) _coordinator.BeginRound(part);
+        else if (part.Stage == Stage.Aborted) Abort(part);
         else if (part.Record is not Intent intent) End(part, part.Stage == Stage.Waiting ? WhyWaits(part) : LockLost);
         else if (!parts.Obeys(TransactionRule.AskCoordinator) && data.CanWrite) Drop(part);
         else links.Send(new Request(Verb.Inquire, part.Id with { Slot = intent.CoordinatorSlot }, []) { FromSlot = part.Id.Slot });
@@ -125,8 +127,22 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     // A coordinator that has decided sends Commit, and wants the result.
     private void Inquired(OpenPart part, Response response)
     {
-        if (response.Verdict == Verdict.No && data.CanWrite) Drop(part);
+        if (response.Verdict == Verdict.No) Abort(part);
         else part.Due = data.Now.Monotonic + InquireEveryMs;
+    }
+
+    // A successor that inherits the intent locks its keys again, asks the coordinator, and gets the same "no".
+    private void Abort(OpenPart part)
+    {
+        if (data.CanWrite)
+        {
+            Drop(part);
+            return;
+        }
+
+        part.MoveTo(Stage.Aborted);
+        parts.Unlock(part);
+        part.Due = data.Now.Monotonic + InquireEveryMs;
     }
 
     private void Lock(Request request, OpenPart? known)
@@ -218,11 +234,11 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
             Withdraw(request.Id);
             RespondOnceReplicated(request, Response.Yes);
         }
-        else if (!data.CanWrite) Refuse(request, Paused);
-        else if (request.Verb == Verb.Abort
+        else if (request.Verb == Verb.Commit && !data.CanWrite) Refuse(request, Paused);
+        else if (request.Verb == Verb.Abort || part.Stage == Stage.Aborted
             || (!parts.Obeys(TransactionRule.CheckFirst) && data.Check(ref work, intent.Time, storesRecord: true) is not null))
         {
-            Drop(part);
+            Abort(part);
             RespondOnceReplicated(request, Response.Yes);
         }
         else RespondOnceReplicated(request, new Response(Verdict.Yes, [Commit(part, request.Time, request.Stamp)]));

@@ -8,7 +8,7 @@ namespace Hexad.Durability.Tests.Exploration;
 /// <summary>HEXAD_EXPLORE=n takes n times as many random walks. <see cref="TransactionWorld"/> explains the plans.</summary>
 public sealed class TransactionExplorationTests(ITestOutputHelper output)
 {
-    private static readonly Faults Many = new(Failovers: 2, Losses: 2, Timeouts: 3, Moves: 2, Shortages: 1);
+    private static readonly Faults Many = new(Failovers: 2, Losses: 2, Timeouts: 3, Moves: 2, Shortages: 1, Pauses: 2);
 
     private static readonly long Scale =
         long.Parse(Environment.GetEnvironmentVariable("HEXAD_EXPLORE") ?? "1", CultureInfo.InvariantCulture);
@@ -24,6 +24,13 @@ public sealed class TransactionExplorationTests(ITestOutputHelper output)
     [InlineData("AB! wa!$", 0, 0, 0, 0)]
     public void No_state_within_small_bounds_breaks_a_promise(string plans, int failovers, int losses, int timeouts, int moves) =>
         AssertSafe(Explorer.All(new TransactionWorld(plans, new Faults(failovers, losses, timeouts, moves))), "states");
+
+    [Theory]
+    [InlineData("ww", 1, 0, 1)]
+    [InlineData("ww", 0, 1, 2)]
+    [InlineData("ww -w", 0, 0, 2)]
+    public void No_pause_breaks_a_promise(string plans, int failovers, int timeouts, int pauses) =>
+        AssertSafe(Explorer.All(new TransactionWorld(plans, new Faults(failovers, Timeouts: timeouts, Pauses: pauses))), "states");
 
     [Theory]
     [Trait("length", "long")]

@@ -5,6 +5,7 @@
 //   failover   the successor starts from any prefix of these steps; the old primary goes on and takes messages, but commits nothing
 //   messages   arrive in any order; a request can be given up and still arrive, and a response can be lost
 //   timeouts   happen at any time
+//   pauses     a primary stores and writes nothing for a while, whatever is open
 //   moves      a slot passes to the next shard with its committed data; messages may still reach the old one
 using System;
 using System.Collections.Generic;
@@ -16,7 +17,8 @@ using Hexad.TransactionRules;
 namespace Hexad.Durability.Tests.Exploration;
 
 /// <summary>How often each fault may happen. <paramref name="Shortages"/>: a primary runs out of memory.</summary>
-internal readonly record struct Faults(int Failovers = 0, int Losses = 0, int Timeouts = 0, int Moves = 0, int Shortages = 0);
+internal readonly record struct Faults(
+    int Failovers = 0, int Losses = 0, int Timeouts = 0, int Moves = 0, int Shortages = 0, int Pauses = 0);
 
 internal sealed class TransactionWorld : IWorld<TransactionWorld>
 {
@@ -90,7 +92,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
     public ulong Fingerprint()
     {
         Digest digest = new Digest(1).And(_left.Failovers).And(_left.Losses).And(_left.Timeouts).And(_left.Moves).And(_left.Shortages);
-        foreach (int number in (int[])[.. _owners, .. _formerOwners, .. _after]) digest = digest.And(number);
+        foreach (int number in (int[])[_left.Pauses, .. _owners, .. _formerOwners, .. _after]) digest = digest.And(number);
         foreach (Client client in _clients) digest = client.AddTo(digest);
         foreach (Primary primary in _primaries) digest = primary.AddTo(digest);
         return digest.And(Sum(_messages, static message => message.Digest)).Value;
@@ -168,6 +170,8 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         if (primary.IsReplaced) return;
         foreach (int kept in Enumerable.Range(0, _left.Failovers > 0 ? primary.Steps.Length + 1 : 0))
             steps.Add(new($"is replaced after {kept} steps", index, 0.05, world => world.Replace(world._primaries[index], kept)));
+        if (primary.IsPaused) steps.Add(new("resumes", index, 0.3, world => world._primaries[index].IsPaused = false));
+        else if (_left.Pauses > 0) steps.Add(new("pauses", index, 0.1, world => world.Pause(index)));
         if (_left.Shortages == 0) return;
         steps.Add(new("runs short", index, 0.02, world =>
         {
@@ -179,7 +183,16 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
     private void Deliver(Message message, int primary)
     {
         _messages.Remove(message);
-        _primaries[primary].Rules.Receive(message.Request);
+        (Primary to, Request request) = (_primaries[primary], message.Request);
+        to.Rules.Receive(request);
+        if (request.Verb == Verb.Abort && to.Serves(request.Id.Slot) && to.Parts.Find(request.Id) is { HasLocks: true })
+            Violation ??= "an aborted part keeps its locks";
+    }
+
+    private void Pause(int primary)
+    {
+        Spend(_left with { Pauses = _left.Pauses - 1 });
+        _primaries[primary].IsPaused = true;
     }
 
     private void Deliver(Message message, Response response)
@@ -279,7 +292,9 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
 
         public StepTime Now => new(0, 1000);
 
-        public bool CanWrite => true;
+        public bool IsPaused { get; set; }
+
+        public bool CanWrite => !IsPaused;
 
         private ImmutableArray<Message> Held { get; set; } = [];
 
@@ -337,7 +352,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         }
 
         public Digest AddTo(Digest digest) => Steps.Aggregate(Committed.AddTo(digest), static (all, step) => step.AddTo(all))
-            .And(shard).And(SlotMask).And(IsShort).And(Sum(Held, static message => message.Digest)).And(Sum(Awaited, Of))
+            .And(shard).And(SlotMask).And(IsShort).And(IsPaused).And(Sum(Held, static message => message.Digest)).And(Sum(Awaited, Of))
             .And(Sum(parts.All, part => And(Of(part.Id), part.Results).And((int)part.Stage).And(part.Due.Value).And(part.CommitsUnderWay)
                 .And(part.Awaited.Sum(static slot => 1 << slot)).And(Of(part.Request).Value)
                 .And(part.Stage == Stage.Waiting ? parts.All.Count(other => other.Claim?.Order < part.Claim!.Order) : -1)));
@@ -348,6 +363,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
             SlotMask = SlotMask,
             IsReplaced = IsReplaced,
             IsShort = IsShort,
+            IsPaused = IsPaused,
             Held = Held,
             Awaited = Awaited,
         };
@@ -357,6 +373,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
 
         private void Append(State step)
         {
+            if (IsPaused) world.Violation ??= "a paused primary has written";
             if (IsReplaced) Committed = step with { Ran = null };
             else Steps = Steps.Add(step);
         }

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Serving;
@@ -18,6 +19,12 @@ public interface IOpenTransactions
 
     /// <summary>The node gives up its data. FLUSHALL does not.</summary>
     void Clear(bool isPropagated = false);
+
+    /// <summary>
+    /// Lets the open transactions end before a pause or a shutdown, which would keep their keys locked. Returns whether the caller may go
+    /// on: they have ended, or it has waited for a second. No new ones begin as long as it asks again every 100 ms.
+    /// </summary>
+    bool TryDrain(MonotonicMs since);
 
     /// <summary>Why slots cannot move now, or null. They get no new locks as long as the caller asks again every 100 ms.</summary>
     string? WhyStays(SlotSet slots);
