@@ -34,14 +34,15 @@ internal static class OpenTransaction
         client.Call("MULTI");
         foreach (string key in Keys) client.Call("INCR", key);
 
-        // The last shard delays the decision until the second has its intent, which a pause then keeps from running.
+        // The last shard delays the decision until the second has its intent, and has said so: DBSIZE waits for the same commit.
         nodes[2].Freeze();
         Task<Reply> execution = Task.Run(() => client.Call("EXEC"));
         Patience.Until(() => IsOpenOn(nodes[1]), "the intent is stored");
-        nodes[1].Endpoint.Require("CLIENT", "PAUSE", "600000", "WRITE");
+        nodes[1].Endpoint.Require("DBSIZE");
+        nodes[1].Freeze();
         nodes[2].Thaw();
         Patience.Until(() => nodes[2].Ask("GET", Keys[2]) == "1", "the transaction is decided");
-        Assert.True(IsOpenOn(nodes[0]) && IsOpenOn(nodes[1]) && !execution.IsCompleted, "the transaction is open");
+        Assert.True(IsOpenOn(nodes[0]) && !execution.IsCompleted, "the transaction is open");
         foreach (ServerProcess node in nodes) node.Kill();
         File.WriteAllLines(workspace.PathTo(Transcript.FileName), Keys.Select(static key => $"GET {key} => \"1\""));
         workspace.CopyOut("", release.PathTo(Folder));

@@ -119,6 +119,9 @@ public sealed class KeyGroups : IEquatable<KeyGroups>
     /// </summary>
     public SlotIndex SlotOf(ReadOnlySpan<byte> key) => Place(ref key)?.Slot ?? SlotIndex.OfWhole(key);
 
+    /// <summary>What gives a key its slot: the first prefix of its group, its hash tag, or else all of it.</summary>
+    public ReadOnlySpan<byte> HashedPartOf(ReadOnlySpan<byte> key) => Place(ref key) is { } group ? group.Prefixes[0] : key;
+
     /// <summary>The group that gives a key its slot, or null.</summary>
     public KeyGroup? GroupOf(ReadOnlySpan<byte> key) => Place(ref key);
 

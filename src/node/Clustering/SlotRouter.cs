@@ -76,8 +76,16 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         };
     }
 
-    /// <inheritdoc/>
-    public bool HasAllKeysOf(int slot) => view.Slots.Owner(slot) is { } owner && (owner.IsMyself || view.Primary == owner)
+    private static string SlotIsSplit(int slot) => $"TRYAGAIN Hash slot {slot} is moving key by key, and this command may use any of its "
+        + "keys. If the move has been left open, hexad cli --cluster fix ends it";
+
+    // The rules of a series move with it, but a new one gets destinations by ts-compaction-policy, whose names may be in use.
+    private bool ReachesSlot(CommandRow row, in Arguments call) => !row.NamesAllKeys && ((row.Flags & Flags.RunsScript) != 0
+        || ((row.Categories & Acl.TimeSeries) != 0
+            ? row.MayWrite && node.Options.SeriesCompaction.Rules.Count > 0
+            : SortPatterns.NameKeys(row, call, node.KeySlots)));
+
+    private bool HasAllKeysOf(int slot) => view.Slots.Owner(slot) is { } owner && (owner.IsMyself || view.Primary == owner)
         && view.Slots.MigratingTo(slot) is null;
 
     /// <summary>The slot that a call of a client or the primary counts for in the statistics of slots, -1 for none.</summary>
@@ -97,7 +105,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     public string? Redirection(Session session, Transaction transaction)
     {
         int listed = session.IsForwarded ? GroupedCalls.SlotOfListing(transaction, node.KeySlots) : -1;
-        if (listed >= 0 && !HasAllKeysOf(listed)) return TryAgain;
+        if (listed >= 0 && !HasAllKeysOf(listed)) return view.Slots.MigratingTo(listed) is null ? TryAgain : SlotIsSplit(listed);
         var found = new FoundKeys(transaction.Any);
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {
@@ -194,6 +202,8 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     // The slot is on its way from us or to us.
     private string? Moving(Session session, in FoundKeys found, in KeysHere keys)
     {
+        // primary-port forwards all calls for such a slot, also to its own node, and repeats those that are refused.
+        if (keys.ReachesSlot && session.IsForwarded) return SlotIsSplit(found.Slot);
         SlotMap slots = view.Slots;
         bool isServed = Elsewhere(session, found) is null;
         if (isServed && slots.MigratingTo(found.Slot) is { } target && (keys.Missing > 0 || keys.InTwoDatabases))
@@ -274,20 +284,21 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
 
     private KeysHere Count(Session session, Transaction transaction)
     {
-        var all = new KeysHere(0, 0, false);
+        KeysHere all = default;
         Database database = session.Db;
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
         {
             if (row.Has(Traits.SelectsDatabase) && NumberText.TryInt64(call.Words[1], out long index) && index >= 0
                 && index < node.Databases.VisibleCount) database = node.Databases[(int)index];
             KeysHere keys = Count(database, row, call.Words);
-            all = new KeysHere(all.Existing + keys.Existing, all.Missing + keys.Missing, all.InTwoDatabases || keys.InTwoDatabases);
+            all = new KeysHere(all.Existing + keys.Existing, all.Missing + keys.Missing, all.InTwoDatabases || keys.InTwoDatabases,
+                all.ReachesSlot || keys.ReachesSlot);
         }
 
         return all;
     }
 
-    private static KeysHere Count(Database database, CommandRow row, in Arguments call)
+    private KeysHere Count(Database database, CommandRow row, in Arguments call)
     {
         int existing = 0, missing = 0;
         var keys = new CallKeys(row, call);
@@ -299,7 +310,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         }
 
         bool usesTwo = row.Has(Traits.WritesOtherDatabase) || (row.Has(Traits.MayWriteOtherDatabase) && NamesDatabase(call));
-        return new KeysHere(existing, missing, usesTwo);
+        return new KeysHere(existing, missing, usesTwo, existing + missing > 0 && ReachesSlot(row, call));
     }
 
     private static bool NamesDatabase(in Arguments call)
@@ -311,9 +322,9 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
 
     /// <summary>
     /// How many keys of a call, or of a transaction, are here while their slot is moving. One that works in two databases (MOVE, COPY … DB)
-    /// cannot know what the other node has.
+    /// cannot know what the other node has. Nor can one that reaches keys of the slot which it does not name.
     /// </summary>
-    private readonly record struct KeysHere(int Existing, int Missing, bool InTwoDatabases);
+    private readonly record struct KeysHere(int Existing, int Missing, bool InTwoDatabases, bool ReachesSlot);
 
     /// <summary>What is known of the keys of a call or a transaction.</summary>
     private ref struct FoundKeys(Flags does)

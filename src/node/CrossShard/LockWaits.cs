@@ -6,7 +6,12 @@
 // A call holds no lock, so one that meets no lock runs at once, also if others wait.
 //
 // A claim on more than one key keeps new locks from all of them. Behind a lock that is stuck, it would stop transactions that have nothing
-// to do with that lock. Such a call then waits without a claim, and is checked again at each tick.
+// to do with that lock. Such a call then waits without a claim, and is checked again at each tick. So are CLUSTER SETSLOT and
+// CLIENT PAUSE, which wait for transactions to end.
+//
+// A call that can reach keys which it does not name waits for its whole slot. If a lock there is stuck, it waits only for the keys that are
+// related to it (RelatedLocks). A script that can start again even begins before these are free, and stops at the key that it meets, or
+// before its first effect.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -22,11 +27,15 @@ namespace Hexad.CrossShard;
 
 internal sealed class LockWaits : ITransactionLocks
 {
+    // After so many runs, a script waits for all keys of the node, so that its next run meets no lock.
+    private const int MaxStoppedRuns = 4;
+
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly OpenParts _parts;
     private readonly LockTable _locks;
-    private readonly CommandRow _setSlot;
+    private readonly RelatedLocks _related;
+    private readonly CommandRow _setSlot, _pause;
     private readonly Dictionary<Session, Waiter> _waiting = [];
     private readonly Dictionary<Session, Waiter> _resumed = [];
 
@@ -36,6 +45,7 @@ internal sealed class LockWaits : ITransactionLocks
     public LockWaits(NodeState node, ServingModule serving, OpenParts parts)
     {
         (_node, _serving, _parts, _locks, _setSlot) = (node, serving, parts, parts.Locks, node.Commands.FindFull("cluster|setslot"u8)!);
+        (_related, _pause) = (new RelatedLocks(node, serving, parts), node.Commands.FindFull("client|pause"u8)!);
         serving.Sessions.Ended += session =>
         {
             if (_waiting.Remove(session, out Waiter waiter) && waiter.Claim is { } claim) _locks.Release(claim);
@@ -59,9 +69,10 @@ internal sealed class LockWaits : ITransactionLocks
     /// <inheritdoc/>
     public bool Holds(Session session, CommandRow row, in Arguments call, Flags effective)
     {
-        bool movesSlot = ReferenceEquals(row, _setSlot);
-        if (!MayWait(session, row) || (movesSlot ? !DelaysMove(call) : LockAgainst(session, row, call, effective) is null)) return false;
-        LockSet? used = movesSlot ? null : _used.Build();
+        if (!MayWait(session, row)) return false;
+        bool meetsLock = LockAgainst(session, row, call, effective) is not null;
+        if (!meetsLock && !(ReferenceEquals(row, _setSlot) ? DelaysMove(call) : DelaysPause(session, row))) return false;
+        LockSet? used = meetsLock ? _used.Build() : null;
         bool isWide = used is not { Count: 1 } || !used[0].Resource.IsKey;
         // Only these are resumed before a grant. After a claim that was granted, this is the next call of the session.
         bool hasWaited = _resumed.TryGetValue(session, out Waiter earlier) && earlier.Claim is not { IsGranted: true } && isWide;
@@ -70,8 +81,8 @@ internal sealed class LockWaits : ITransactionLocks
         if (claim is not null && isWide && IsBehindStuckLock(claim)) claim = null;
         if (claim is not null) _locks.Enqueue(claim);
         if (!hasWaited) _node.Statistics.Transactions.LockWaits++;
-        MonotonicMs until = hasWaited ? earlier.Until : _node.Now.Monotonic + _node.Options.ClusterCallTimeoutMs;
-        _waiting[session] = new Waiter(claim, until, isWide, MayBlock: (row.Flags & Flags.Blocking) != 0);
+        MonotonicMs since = ScriptRestart.Of(session)?.Since ?? (hasWaited ? earlier.Since : _node.Now.Monotonic);
+        _waiting[session] = new Waiter(claim, since, isWide, MayBlock: (row.Flags & Flags.Blocking) != 0);
         session.Wait();
         return true;
     }
@@ -87,10 +98,18 @@ internal sealed class LockWaits : ITransactionLocks
             : null;
 
     /// <inheritdoc/>
-    public string? ScriptRefusal(Session session, CommandRow row, in Arguments call) =>
-        !IsReplica && LockAgainst(session, row, call, Flags.None) is not null
-            ? "TRYAGAIN Script attempted to access a hash slot that it has not declared, and that a transaction has locked"
-            : null;
+    public ScriptRestart? RestartBeforeEffect(Session caller, CommandRow row, in Arguments call)
+    {
+        _used.Clear();
+        Gather(caller, caller.Db.Index, row, call);
+        return IsReplica || LockAgainstUsed() is null ? null : new LockRestart(caller, _node.Now.Monotonic, met: null);
+    }
+
+    /// <inheritdoc/>
+    public ScriptRestart? RestartAt(Session caller, Session script, CommandRow row, in Arguments call) =>
+        IsReplica || LockAgainst(script, row, call, Flags.None) is null
+            ? null
+            : new LockRestart(caller, _node.Now.Monotonic, _used.Build());
 
     /// <summary>Lets a session go on: its claim has been granted.</summary>
     public void Resume(Session session, bool isOverdue = false)
@@ -114,11 +133,12 @@ internal sealed class LockWaits : ITransactionLocks
     /// <summary>Resumes the calls that have waited too long or may keep no claim, and all if this node is no primary any more.</summary>
     public void Tick(bool isLeading)
     {
-        MonotonicMs now = _node.Now.Monotonic;
         var due = _waiting.Where(entry => !isLeading || IsDue(entry.Value)).ToList();
-        foreach ((Session session, Waiter waiter) in due) Resume(session, isOverdue: waiter.Until <= now);
+        foreach ((Session session, Waiter waiter) in due) Resume(session, IsOverdue(waiter));
 
-        bool IsDue(Waiter waiter) => waiter.Claim is null || waiter.Until <= now || (waiter.IsWide && IsBehindStuckLock(waiter.Claim));
+        bool IsOverdue(Waiter waiter) => _node.Now.Monotonic - waiter.Since >= _node.Options.ClusterCallTimeoutMs;
+
+        bool IsDue(Waiter waiter) => waiter.Claim is null || IsOverdue(waiter) || (waiter.IsWide && IsBehindStuckLock(waiter.Claim));
     }
 
     private bool IsBehindStuckLock(Claim claim) => _parts.IsBehindStuckLock(claim, _node.Now.Monotonic);
@@ -131,13 +151,28 @@ internal sealed class LockWaits : ITransactionLocks
         && NumberText.TryInt64(call[2], out long slot) && slot is >= 0 and < SlotIndex.Count
         && _serving.OpenTransactions!.WhyStays((int)slot) is not null;
 
+    private bool DelaysPause(Session session, CommandRow row)
+    {
+        bool pauses = ReferenceEquals(row, _pause);
+        if (_serving.Transactions.IsExec(row) && session.Transaction is { } transaction)
+            foreach ((CommandRow queued, _) in transaction.Calls) pauses |= ReferenceEquals(queued, _pause);
+        return pauses && !_serving.OpenTransactions!.TryDrain(
+            _resumed.TryGetValue(session, out Waiter earlier) && earlier.Claim is null ? earlier.Since : _node.Now.Monotonic);
+    }
+
     private Claim? LockAgainst(Session session, CommandRow row, in Arguments call, Flags effective)
     {
         _used.Clear();
         if (_serving.Transactions.IsExec(row) && session.Transaction is { } transaction) Gather(session, transaction);
-        else Gather(session.Db.Index, row, call);
+        else if (ScriptRestart.Of(session) is { } restart) Gather(session, row, call, restart);
+        else Gather(session, session.Db.Index, row, call, (row.Flags & Flags.RunsScript) != 0 && ScriptRestart.IsPossibleFor(session));
         if (_serving.Eviction.WaitsForLocks && _serving.Refusals.Concerns(RefusalCause.Memory, effective))
             _used.Add(Resource.Everything, isExclusive: true);
+        return LockAgainstUsed();
+    }
+
+    private Claim? LockAgainstUsed()
+    {
         for (int i = 0; i < _used.Count; i++)
             if (_locks.LockAgainst(_used[i].Resource, _used[i].IsExclusive) is { } held) return held;
         return null;
@@ -152,33 +187,62 @@ internal sealed class LockWaits : ITransactionLocks
         {
             if (row.Has(Traits.SelectsDatabase) && NumberText.TryInt64(call.Words[1], out long index) && _node.Databases.Has(index))
                 database = (int)index;
-            Gather(database, row, call.Words);
+            Gather(session, database, row, call.Words);
         }
     }
 
-    private void Gather(int database, CommandRow row, in Arguments call)
+    private void Gather(Session session, CommandRow row, in Arguments call, ScriptRestart latest)
+    {
+        Gather(session, session.Db.Index, row, call);
+        if (latest.RunCount >= MaxStoppedRuns) _used.Add(Resource.Everything, isExclusive: true);
+        for (ScriptRestart? restart = latest; restart is not null; restart = restart.Earlier)
+        {
+            if (restart is not LockRestart { Met: { } met }) continue;
+            for (int i = 0; i < met.Count; i++) _used.Add(met[i].Resource, met[i].IsExclusive);
+        }
+    }
+
+    private void Gather(Session session, int database, CommandRow row, in Arguments call, bool mayRestart = false)
     {
         bool isExclusive = KeyLock.IsExclusiveFor(row) || row.Has(Traits.EmptiesSlots);
         if (!isExclusive && (row.Flags & DataFlags.Shows) == 0) return;
         // FUNCTION LOAD and its kind write no key.
         if (row.Group == Group.Scripting && (row.Flags & Flags.RunsScript) == 0 && !_parts.All.Any(CallsFunction)) return;
         int before = _used.Count;
+        bool? needsSlot = null;
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
         {
             ReadOnlySpan<byte> key = call[keys.Position];
             int slot = keys.SlotBy(_node.KeySlots);
             bool writes = isExclusive || MeetsExpired(_node.Databases, database, slot, key, _node.Now.Wall);
-            _used.Add(KeyLock.ResourceOf(row, slot, key), writes);
+            // The router has refused a call with several slots.
+            needsSlot ??= !row.NamesAllKeys && NeedsSlot(slot, database, row, call, mayRestart);
+            _used.Add(needsSlot.Value ? Resource.OfSlot(slot) : Resource.OfKey(slot, key), writes);
         }
 
         if (_used.Count != before) return;
         int ofGroup = GroupedCalls.SlotOfPattern(row, call, _node.KeySlots);
-        _used.Add(ofGroup >= 0 ? Resource.OfSlot(ofGroup) : Resource.Everything, isExclusive);
+        if (ofGroup >= 0 ? NeedsSlot(ofGroup, database, row, call, mayRestart) : NeedsEverything(session, row, mayRestart))
+            _used.Add(ofGroup >= 0 ? Resource.OfSlot(ofGroup) : Resource.Everything, isExclusive);
     }
+
+    private bool NeedsSlot(int slot, int database, CommandRow row, in Arguments call, bool mayRestart) =>
+        !_parts.HasStuckLock(Resource.OfSlot(slot), _node.Now.Monotonic) || (!mayRestart && _related.Exist(slot, database, row, call));
+
+    // On primary-port, a script that declares no key can use none.
+    private bool NeedsEverything(Session session, CommandRow row, bool mayRestart) => (row.Flags & Flags.RunsScript) == 0
+        || !(mayRestart || session.Port is not null || session.IsForwarded)
+        || !_parts.HasStuckLock(Resource.Everything, _node.Now.Monotonic);
 
     private bool CallsFunction(OpenPart part) => part.Stage is Stage.Preparing or Stage.Prepared
         && PartWork.Of(part.Part!.Work)!.Calls.Any(call => _node.Commands.Find(call.Arguments)?.Has(Traits.NamesFunction) == true);
 
     /// <summary>A call that waits. One that is wide needs more than one key: several, a slot, or all.</summary>
-    private readonly record struct Waiter(Claim? Claim, MonotonicMs Until, bool IsWide, bool MayBlock, bool IsOverdue = false);
+    private readonly record struct Waiter(Claim? Claim, MonotonicMs Since, bool IsWide, bool MayBlock, bool IsOverdue = false);
+
+    private sealed class LockRestart(Session caller, MonotonicMs now, LockSet? met) : ScriptRestart(caller, now)
+    {
+        /// <summary>What the call uses that has met a lock; null if the script has stopped before its first effect.</summary>
+        public LockSet? Met => met;
+    }
 }

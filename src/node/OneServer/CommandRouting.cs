@@ -1,5 +1,3 @@
-using System;
-using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.CrossShard;
@@ -85,12 +83,8 @@ public static class CommandRouting
     {
         if (route == Route.OneSlot && slot == SeveralSlots) return PortErrors.CrossSlot;
         bool findsKeysInData = route == Route.Computed && row.Keys[^1].Begin == KeyBegin.Unknown;
-        return findsKeysInData && HasPatternBeyond(call, slot, slots) ? PortErrors.SortPattern : null;
+        return findsKeysInData && SortPatterns.LeaveSlot(call, slot, slots) ? PortErrors.SortPattern : null;
     }
-
-    /// <summary>Whether a call finds the names of further keys in its data.</summary>
-    internal static bool FindsKeysInData(CommandRow row, in Arguments call, KeySlots slots) =>
-        row.Keys is [.., { Begin: KeyBegin.Unknown }] && HasPatternBeyond(call, NoSlot, slots);
 
     internal static bool LeadsToKeys(Route route) =>
         route is Route.OneKey or Route.OneSlot or Route.SplitByKey or Route.Conditional or Route.Computed or Route.Script;
@@ -134,20 +128,5 @@ public static class CommandRouting
         if (row.AcrossSlots != AcrossSlots.None) return Route.Conditional;
         if (row.Keys.Length > 1 || row.FirstKey == 0 || row.LastKey != row.FirstKey) return Route.None;
         return (row.Flags & Flags.Blocking) != 0 ? Route.OneSlot : Route.OneKey;
-    }
-
-    // SORT key [BY pattern] [LIMIT offset count] [GET pattern …] [STORE destination]
-    private static bool HasPatternBeyond(in Arguments call, int slot, KeySlots slots)
-    {
-        for (int i = 2; i < call.Count - 1; i++)
-        {
-            bool isBy = Ascii.EqualsIgnoreCase(call[i], "BY"u8), isGet = Ascii.EqualsIgnoreCase(call[i], "GET"u8);
-            if (!isBy && !isGet && !Ascii.EqualsIgnoreCase(call[i], "STORE"u8)) continue;
-            ReadOnlySpan<byte> pattern = call[++i];
-            bool namesKeys = isBy ? pattern.Contains((byte)'*') : isGet && !pattern.SequenceEqual("#"u8);
-            if (namesKeys && !(slots.TryOfPattern(pattern, out SlotIndex own) && own.Value == slot)) return true;
-        }
-
-        return false;
     }
 }

@@ -62,6 +62,15 @@ public class ScriptRun(
     /// <summary>Whether it has called a command that may change data.</summary>
     public bool HasWritten { get; private set; }
 
+    /// <summary>Why it has ended without a reply, to start again; otherwise null.</summary>
+    public ScriptRestart? Restart { get; private set; }
+
+    /// <summary>Whether it can still start again: its caller can wait, and it has neither written nor published.</summary>
+    internal bool MayRestart { get; set; }
+
+    /// <inheritdoc cref="ITransactionLocks.RestartBeforeEffect"/>
+    internal ScriptRestart? RestartBeforeEffect { get; init; }
+
     /// <summary>The keys that the caller has declared, and its other arguments, as the script has them.</summary>
     public required (Table Keys, Table Others) Arguments { get; init; }
 
@@ -182,12 +191,12 @@ public class ScriptRun(
         }
 
         if (isFunction != IsFunction) return serving.LongScripts.BusyError;
-        StopReason = "Script killed by user with SCRIPT KILL...";
+        EndWith("Script killed by user with SCRIPT KILL...");
         return null;
     }
 
     /// <summary>Ends the script with an error. What it has written stays, as after any error.</summary>
-    public void EndWith(string reason) => StopReason = reason;
+    public void EndWith(string reason) => (StopReason, Restart) = (reason, null);
 
     // Fills the buffer with the arguments of a call; returns the error if they are no command.
     private static string? FaultOf(Call call, CommandBuffer buffer)
@@ -217,6 +226,7 @@ public class ScriptRun(
             return "ERR Write commands are not allowed from read-only scripts.";
         if (Admit(row, call) is { } refusal) return refusal;
         HasWritten |= (row.Flags & Flags.Write) != 0;
+        MayRestart &= !HasEffect(row);
         return null;
     }
 
@@ -224,7 +234,7 @@ public class ScriptRun(
     protected virtual string? Admit(CommandRow row, in Arguments call)
     {
         if (Holds(NodeConditions.Stale) && (row.Flags & Flags.Stale) == 0) return "ERR Can not execute the command on a stale replica";
-        if (!_isObeyed && (ByNode(row, call) ?? ByHolds(row)) is { } refusal) return refusal;
+        if (!_isObeyed && (ByNode(row, call) ?? ByHolds(row) ?? ByLocks(row, call)) is { } refusal) return refusal;
         if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && BySize(call) is { } excess) return excess;
         if ((row.Flags & Flags.Write) == 0) return null;
         if (_isObeyed && serving.ScriptScreen?.Refuse(session.Db, row, call) is { } difference) return difference;
@@ -253,16 +263,30 @@ public class ScriptRun(
         && Holds(NodeConditions.Paused | NodeConditions.MovingKeys)
             ? "TRYAGAIN A debugged script cannot write while clients are paused or keys are migrated" : null;
 
+    private static bool HasEffect(CommandRow row) => (row.Flags & (Flags.Write | Flags.MayReplicate)) != 0;
+
+    // A script in a part of a transaction has the lock of its slot.
+    private string? ByLocks(CommandRow row, in Arguments call)
+    {
+        if (serving.Locks is not { } locks || serving.Part.Session is not null) return null;
+        if ((locks.RestartAt(caller, session, row, call) ?? (HasEffect(row) ? RestartBeforeEffect : null)) is not { } restart) return null;
+        if (MayRestart) StartAgain(restart);
+        return "TRYAGAIN Script attempted to access a key that it has not declared, and that a transaction has locked" + Aftermath;
+    }
+
+    // It does not return: the interrupt raises an error that pcall cannot catch.
+    private void StartAgain(ScriptRestart restart)
+    {
+        Invariant.That(MayRestart && !HasWritten);
+        (StopReason, Restart) = ("The script starts again", restart);
+        sandbox.State.RunInterrupt();
+    }
+
     // Keys that the caller has not declared may be elsewhere, or in another slot than the others.
     private string? ByNode(CommandRow row, in Arguments call)
     {
-        if (caller.Port is not null || caller.IsForwarded)
-        {
-            if (LeavesSlot(row, call)) return (row.Keys.Length > 0 ? BeyondSlot : OnAllKeys(row)) + Aftermath + Advice(row, call);
-            if (GroupedCalls.SlotOfPattern(row, call, node.KeySlots) >= 0 && serving.Router?.HasAllKeysOf(_slot) == false)
-                return "TRYAGAIN A script cannot list the keys of a group while its hash slot moves key by key" + Aftermath;
-        }
-
+        if ((caller.Port is not null || caller.IsForwarded) && LeavesSlot(row, call))
+            return (row.Keys.Length > 0 ? BeyondSlot : OnAllKeys(row)) + Aftermath + Advice(row, call);
         if (node.Options.ClusterSingleShard && !_isUnshardable && (_isUnshardable = LeavesCopies(row, call) ?? LeavesSlot(row, call)))
             node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name + Advice(row, call));
         bool isShortOfMemory = _isShortOfMemory && !HasWritten && (request.Flags & ScriptFlags.AllowOom) == 0;

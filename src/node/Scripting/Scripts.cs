@@ -293,15 +293,20 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         }
 
         Inherit(inner, session, session.Db);
+        bool mayRestart = ScriptRestart.IsPossibleFor(session);
         var run = new ScriptRun(_node, _serving, _permissions, this, sandbox, session, inner, request)
         {
             Arguments = arguments,
             Slot = SlotOf(call.Arguments, arguments.Keys.Length),
+            MayRestart = mayRestart,
+            RestartBeforeEffect = mayRestart ? _serving.Locks?.RestartBeforeEffect(session, call.Row, call.Arguments) : null,
         };
         if (_node.Options.ClusterSingleShard) run.CountIfUnshardable(call.Arguments);
         TryRun(run, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
         call.Propagation.Nothing();
-        Reply(_serving.Dispatcher.ReplyTo(session), run, results, error);
+        ReplyWriter reply = _serving.Dispatcher.ReplyTo(session);
+        if (run.Restart is { } restart) call.Yield(restart);
+        else Reply(reply, run, results, error);
         sandbox.State.ForgetResults();
     }
 

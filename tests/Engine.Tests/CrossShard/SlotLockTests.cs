@@ -90,10 +90,12 @@ public sealed class SlotLockTests
     [Theory]
     [InlineData("redis.call('get','{c}')")]
     [InlineData("redis.call('flushall')")]
-    public void A_script_cannot_reach_a_locked_slot_that_it_has_not_declared(string script)
+    public void A_script_that_has_written_cannot_reach_a_locked_slot_that_it_has_not_declared(string script)
     {
         _scene.Stall(200, "INCR {b}", "INCR {c}");
-        Begins("-TRYAGAIN Script attempted", _scene[1].Connect().Call("EVAL", script, "1", "{g}"));
+        string reply = _scene[1].Connect().Call("EVAL", $"redis.call('incr', KEYS[1]) {script}", "1", "{g}");
+        Assert.Matches("^-TRYAGAIN Script attempted.*written before stays", reply);
+        Assert.Equal("$-1\r\n", _scene.Cluster.Read(_scene.Waiting(1, "EVAL", script, "1", "{g}")));
     }
 
     [Theory]

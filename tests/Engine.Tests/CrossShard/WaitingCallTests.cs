@@ -41,7 +41,7 @@ public sealed class WaitingCallTests
     }
 
     [Theory]
-    [InlineData("EVAL return(1) 0")]
+    [InlineData("EVAL redis.call('del','{g}x') 0")]
     [InlineData("CLUSTER FLUSHSLOT 7365")]
     public void A_call_on_all_keys_behind_an_old_lock_holds_back_no_other_slot(string line)
     {

@@ -122,7 +122,7 @@ internal sealed class CopyRun(
     {
         if (row.Has(Traits.NamesChannel)) return Publish(call[1], call[2], isSharded: row.Keys.Length > 0);
         if (IsUnavailable(row)) Refuse(CopyErrors.Unavailable(row));
-        else if (CommandRouting.FindsKeysInData(row, call, serving.State.KeySlots)) Refuse(CopyErrors.Unavailable("SORT with patterns"));
+        else if (SortPatterns.NameKeys(row, call, serving.State.KeySlots)) Refuse(CopyErrors.Unavailable("SORT with patterns"));
         else CheckKeys(row, call, database);
         if (Refusal is not null) return default;
         (long changes, long signals) = (scratch.Changes, scratch.Signals);

@@ -333,7 +333,8 @@ public sealed class Dispatcher
             (row, key, sharesTime) = (own, default, false);
         bool hasRun = CheckAndCall(session, row, call, reply, key, sharesTime);
         IsRunningAgain = false;
-        if (!hasRun) session.Flags |= resumed | (once & SessionFlags.Asking);
+        if (!hasRun) session.Flags |= resumed;
+        else if ((session.Flags & SessionFlags.Asking) != 0 && _gatekeeper.EndsAsking(session, row)) session.Flags &= ~SessionFlags.Asking;
         if ((session.Flags & SessionFlags.Unfinished) != 0) session.Flags |= once;
         else if (resumed != 0) session.EndProgress();
         return hasRun && (session.Flags & SessionFlags.Unfinished) == 0;

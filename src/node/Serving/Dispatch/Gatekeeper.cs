@@ -28,8 +28,6 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
             string? redirection = transaction is null
                 ? router.Redirection(session, row, call, firstKey)
                 : router.Redirection(session, transaction);
-            // Within a transaction ASKING applies to all calls.
-            if ((flags & SessionFlags.Multi) == 0 || transaction is not null) session.Flags &= ~SessionFlags.Asking;
             isRedirection = redirection is not null;
             if (isRedirection) return redirection;
         }
@@ -56,7 +54,6 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         if (serving.Refusals.OfScriptCall(row.Flags, isShortOfMemory, out RefusalCause cause) is { } error)
             return Report(serving.Dispatcher.ClientOf(session), cause, error);
         if (serving.Refusals.OlderMembers.RefusalOf(row, call) is { } unreadable) return unreadable;
-        if (serving.Locks?.ScriptRefusal(session, row, call) is { } locked) return locked;
         return serving.Router is { } router && IsRouted(row) ? router.ScriptRefusal(session, row, call, out slot) : null;
     }
 
@@ -90,6 +87,10 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         if (error is not null) session.Link?.Carrier?.TimedOutAtLock(error);
         return error;
     }
+
+    /// <summary>Whether ASKING ends with this request. It applies to all calls of a script or a transaction.</summary>
+    public bool EndsAsking(Session session, CommandRow row) =>
+        serving.Transactions.IsExec(row) || ((session.Flags & SessionFlags.Multi) == 0 && IsRouted(row));
 
     private bool IsRouted(CommandRow row) => row.Keys.Length > 0 || row.FirstKey > 0
         || (row.Flags & (node.IsDurableMember ? DataFlags.Uses : Flags.Write)) != 0;

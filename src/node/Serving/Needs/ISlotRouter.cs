@@ -26,9 +26,6 @@ public interface ISlotRouter
     /// <summary>For a call of a script; <paramref name="slot"/> is that of its keys, or -1.</summary>
     string? ScriptRefusal(Session session, CommandRow row, in Arguments call, out int slot);
 
-    /// <summary>Whether this shard has a slot, which is not moving key by key.</summary>
-    bool HasAllKeysOf(int slot);
-
     /// <summary>The slot that a call counts for in the statistics, or -1.</summary>
     int SlotOf(Session session, CommandRow row, in Arguments call);
 }

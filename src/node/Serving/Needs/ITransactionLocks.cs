@@ -16,6 +16,9 @@ public interface ITransactionLocks : IFrozenKeys
     /// <summary>The error for a call that has waited too long, or null.</summary>
     string? Refusal(Session session, CommandRow row, in Arguments call, Flags effective);
 
-    /// <summary>The error for a call of a script, which cannot wait, or null.</summary>
-    string? ScriptRefusal(Session session, CommandRow row, in Arguments call);
+    /// <summary>For a script that begins: the restart that replaces its first effect, if it could meet a lock afterwards.</summary>
+    ScriptRestart? RestartBeforeEffect(Session caller, CommandRow row, in Arguments call);
+
+    /// <summary>For a call in the session of a script: the restart that waits for the lock which it meets, or null.</summary>
+    ScriptRestart? RestartAt(Session caller, Session script, CommandRow row, in Arguments call);
 }

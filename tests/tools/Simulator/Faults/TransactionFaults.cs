@@ -82,14 +82,15 @@ public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom rando
         return Nothing;
     }
 
-    /// <summary>The decision finds a shard that cannot run its part yet.</summary>
+    /// <summary>The decision finds a shard that cannot run its part yet. CLIENT PAUSE would wait for it.</summary>
     private async Task<Mend?> PauseWrites()
     {
         if (!await Catch(static part => part.Stage == Stage.Prepared)) return null;
         long us = Second / 10 + Random.Below(3 * Second / 2);
         StallAll(_seat, Second / 20);
         Tell($"{_seat} pauses writes for {us / 1000} ms");
-        Cluster.Operator.Send(_seat.Address, null, "CLIENT", "PAUSE", $"{us / 1000}", "WRITE");
+        var node = (Node)_seat.Occupant.Node;
+        node.Serving.Pause.ByCommand.Begin(Serving.PauseScope.Writes, node.State.Now.Monotonic + us / 1000);
         await Delay(us);
         return Nothing;
     }

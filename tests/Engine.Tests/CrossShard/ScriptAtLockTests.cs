@@ -1,0 +1,161 @@
+using System;
+using System.Linq;
+using Hexad.CrossShard;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Groups;
+using Hexad.Engine.Tests.OneServer;
+using Hexad.TransactionRules;
+using Xunit;
+using static Hexad.Engine.Tests.CrossShard.TransactionScene;
+
+namespace Hexad.Engine.Tests.CrossShard;
+
+/// <summary>Calls that can reach keys which they do not name, on a shard with locks. n9394 has the slot of {c} by chance.</summary>
+public sealed class ScriptAtLockTests
+{
+    private const string Increment = "EVAL return(redis.call('incr',KEYS[1])) 1";
+
+    private readonly TransactionScene _scene = new(
+        hasPort: true, stepTimeoutMs: null, change: static options => options.ClusterNodeTimeoutMs = 60_000);
+
+    [Fact]
+    public void A_stuck_lock_holds_no_call_on_a_key_that_only_shares_its_slot()
+    {
+        Hang("INCR {c}");
+        foreach (NetClient client in Clients())
+        {
+            Assert.Equal(":1 :1", Talk(client, $"{Increment} n9394; DEL n9394"));
+            Assert.Equal("+OK +QUEUED +QUEUED *2 :1 :1", Talk(client, $"MULTI; {Increment} n9394; DEL n9394; EXEC"));
+            Assert.Equal("*0 :5 :1", Talk(client, "SORT n9394 BY {n9394}*; TS.ADD n9394 5 1; DEL n9394"));
+            Assert.Equal(":1 :0", Talk(client, "EVAL return(1) 0; EVAL return(redis.call('exists',KEYS[1])) 1 {c}other"));
+        }
+
+        Assert.Equal(":0", _scene.Cluster.Talk(_scene.Cluster.Port(1), "EVAL return(redis.call('publish','news',1)) 0"));
+    }
+
+    [Theory]
+    [InlineData("redis.call('incr','{c}')")]
+    [InlineData("redis.pcall('incr','{c}')")]
+    [InlineData("select(2,xpcall(function()return(redis.call('incr','{c}'))end,function()redis.call('incr','{c}')end))")]
+    [InlineData("select(2,coroutine.resume(coroutine.create(function()return(redis.call('incr','{c}'))end)))")]
+    public void A_script_without_an_effect_waits_at_the_key_that_it_meets_and_starts_again(string call)
+    {
+        Hang("INCR {c}");
+        NetClient[] clients = [.. Clients().Select(client => client.Post($"EVAL redis.call('time')return({call}) 1 n9394; ECHO next"))];
+        AssertWaitUntilCommit(clients);
+        Assert.Equal([":2 $4 next", ":3 $4 next", ":4 $4 next"], clients.Select(client => _scene.Cluster.Hear(client, 2)).Order());
+        string counts = _scene.Ask(1, "INFO commandstats");
+        Assert.Matches("cmdstat_eval:calls=3,.*rejected_calls=0,failed_calls=0", counts);
+        Assert.Contains("cmdstat_time:calls=6,", counts, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("EVAL redis.call('incr',KEYS[1])return(redis.call('incr','{c}')) 1 {c}other", ":2")]
+    [InlineData("EVAL redis.call('incr',KEYS[1])return(redis.call('incr','{c}')) 1 c", ":2")]
+    [InlineData("EVAL redis.call('incr',KEYS[1])return(redis.call('incr',ARGV[1])) 1 n9394 {c}", ":2")]
+    [InlineData("EVAL redis.call('publish','news',1)return(redis.call('incr','{c}')) 1 {c}other", ":2")]
+    [InlineData("EVAL redis.call('incr','{g}')return(redis.call('incr','{c}')) 0", ":2")]
+    [InlineData("FCALL both 1 {c}other", ":2")]
+    [InlineData("SORT {c}other BY {c}*", "*0")]
+    public void No_call_has_an_effect_while_a_key_of_its_hash_tag_is_locked(string call, string reply)
+    {
+        _scene[1].Connect().Call("FUNCTION", "LOAD", "#!lua name=library\n"
+            + "redis.register_function('both', function(keys) redis.call('incr', keys[1]) return redis.call('incr', '{c}') end)");
+        NetClient subscriber = _scene[1].Connect();
+        subscriber.Run("SUBSCRIBE news");
+        Hang("INCR {c}");
+        NetClient client = _scene[1].Connect().Post(call);
+        _scene.Net.Run(100);
+        Assert.Equal(":0\r\n", _scene.Ask(1, "DBSIZE"));
+        AssertWaitUntilCommit(client, subscriber);
+        Assert.Equal(reply, _scene.Cluster.Hear(client));
+    }
+
+    [Fact]
+    public void A_script_within_multi_waits_before_the_transaction_begins()
+    {
+        Hang("INCR {c}");
+        NetClient client = _scene[1].Connect();
+        Talk(client, "MULTI; INCR {c}other; EVAL return(redis.call('incr','{c}')) 1 {c}other");
+        AssertWaitUntilCommit(client.Post("EXEC"));
+        Assert.Equal("*2 :1 :2", _scene.Cluster.Hear(client));
+    }
+
+    [Theory]
+    [InlineData("rq:job", true)]
+    [InlineData("n2069", false)]
+    public void The_script_of_a_group_waits_only_for_keys_of_the_group(string locked, bool waits)
+    {
+        _scene.Cluster.Change($"ADD {GroupScene.Rq}");
+        Hang(() => _scene.Cluster.Port().Post($"MSET b 1 {locked} 1"));
+        NetClient client = _scene.Cluster.Port(2).Post("EVAL redis.call('incr',KEYS[1])return(#redis.call('keys','rq:j*')) 1 rq:id");
+        if (waits) AssertWaitUntilCommit(client);
+        Assert.Equal(waits ? ":1" : ":0", _scene.Cluster.Hear(client));
+    }
+
+    [Fact]
+    public void A_series_waits_for_the_destination_of_its_rule()
+    {
+        Talk(_scene[1].Connect(), "TS.CREATE n9394; TS.CREATE {c}; TS.CREATERULE n9394 {c} AGGREGATION sum 10");
+        Hang("DEL {c}");
+        NetClient client = _scene[1].Connect().Post("TS.ADD n9394 5 1");
+        AssertWaitUntilCommit(client);
+        Assert.Equal(":5", _scene.Cluster.Hear(client));
+    }
+
+    [Fact]
+    public void The_wait_of_a_script_ends_at_the_timeout_and_the_next_one_runs()
+    {
+        _scene.Ask(1, "CONFIG SET cluster-call-timeout 500");
+        Hang("INCR {c}");
+        foreach (NetClient client in Clients())
+        {
+            Begins("-TRYAGAIN The command has not run", Talk(client, "EVAL return(redis.call('get','{c}')) 1 n9394"));
+            Assert.Equal(":1 :1", Talk(client, $"{Increment} n9394; DEL n9394"));
+        }
+    }
+
+    [Fact]
+    public void A_script_that_keeps_meeting_locks_waits_for_all_of_them()
+    {
+        var scene = new TransactionScene();
+        Result[] holders = [.. Enumerable.Range(0, 8).Select(i => scene.Begin((module, done) => module.Begin(
+            scene.Client.Session, Plan.Read(scene.Locks($"{{c}}{i}"), [], Again), [], done)))];
+        scene.Net.Run(10);
+        NetClient client = scene.Waiting(1, "EVAL", "redis.call('time') for i = 0, 7 do redis.call('get', '{c}' .. i) end", "1", "{g}");
+        foreach (Result holder in holders)
+        {
+            scene[2].Step(holder.Transaction!.Cancel);
+            scene.Net.Run(10);
+        }
+
+        Assert.Equal("$-1", scene.Cluster.Hear(client));
+        Assert.Contains("cmdstat_time:calls=5,", scene.Ask(1, "INFO commandstats"), StringComparison.Ordinal);
+
+        static Plan Again(byte[][] replies) => Plan.ReadMore([], Again);
+    }
+
+    // On the ordinary port, on the owner's primary-port, and forwarded.
+    private NetClient[] Clients() => [_scene[1].Connect(), _scene.Cluster.Port(1), _scene.Cluster.Port(2)];
+
+    private string Talk(NetClient client, string calls) => _scene.Cluster.Talk(client, calls);
+
+    private void Hang(string call) => Hang(() => _scene.Begin("INCR {b}", call));
+
+    // The coordinator hangs before it hears "yes".
+    private void Hang(Action begin)
+    {
+        begin();
+        _scene.Cluster.Until(() => Has(_scene[1], Stage.Prepared));
+        _scene[0].IsFrozen = true;
+        _scene.Net.Run(300);
+    }
+
+    private void AssertWaitUntilCommit(params NetClient[] clients)
+    {
+        _scene.Net.Run(300);
+        Assert.All(clients, static client => Assert.Equal("", client.ReadAll()));
+        string id = _scene[1].Node.CrossShard!.Intents.Single().Id.Transaction.ToString();
+        Assert.Equal(":1\r\n", _scene.Ask(1, $"CLUSTER TRANSACTIONS END {id} COMMIT"));
+    }
+}
