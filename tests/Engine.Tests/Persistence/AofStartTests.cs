@@ -83,7 +83,7 @@ public sealed class AofStartTests
     }
 
     [Fact]
-    public void A_command_that_has_been_renamed_stops_the_start()
+    public void A_command_that_has_been_disabled_since_is_loaded()
     {
         NetHost node = Logging();
         _family.Run(node, "INCR a");
@@ -91,7 +91,7 @@ public sealed class AofStartTests
         node.Change = options => options.RenamedCommands.Add(("INCR", ""));
         node.Boot();
         _family.Net.Run(50);
-        Assert.Equal(1, node.ExitCode);
+        Assert.Equal(":1\r\n", node.Connect().Run("EXISTS a"));
     }
 
     [Fact]

@@ -69,6 +69,7 @@ internal sealed class ChangeRead(
     private long? _target, _namedEra;
     private long _newestEra, _bytes, _stamp, _bytesBehind, _chargedBytes;
     private MonotonicMs _advancedAt = node.Now.Monotonic;
+    private string? _lastFault;
 
     // Each stands for a survey that asks for more than the one before.
     private enum Scope
@@ -243,7 +244,7 @@ internal sealed class ChangeRead(
         else if (_scope < Scope.AllMembersAgain) Ask(_scope + 1);
         else if (plan.Availability == Availability.Open && _unable.Count == 0)
             Retry($"the changes after {_position} are not final in all shards yet");
-        else if (!_isSurveyComplete) Retry($"no node that answers has the changes after {_position}");
+        else if (!_isSurveyComplete) Retry(_lastFault ?? $"no node that answers has the changes after {_position}");
         else
         {
             Fail($"CHANGESLOST No node has the changes after {_position} any more. The oldest position is " +
@@ -310,7 +311,7 @@ internal sealed class ChangeRead(
             _rpcs.Add(calls.RequestFromNode(member, request, response =>
             {
                 Charge(response.Body.Length);
-                if (response.Error is not null) Avoid(member);
+                if (response.Error is { } error) Avoid(member, error);
                 else if (!PageMessage.TryMerge(response.Body, merged, ref offeredBytes)) Fail(Malformed);
                 else if (--left == 0) Take(merged, offeredBytes);
             }));
@@ -318,10 +319,10 @@ internal sealed class ChangeRead(
     }
 
     // Another member may have the same changes.
-    private void Avoid(ClusterNode member)
+    private void Avoid(ClusterNode member, string error)
     {
         _unable.Add(member);
-        Retry($"{member.Address}:{member.Port} does not serve its files");
+        Retry(_lastFault = $"{member.Address}:{member.Port} does not serve its files ({error})");
     }
 
     private void Take(ChangePage<ReadOnlyMemory<byte>> page, long offeredBytes)

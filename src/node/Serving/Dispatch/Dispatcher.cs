@@ -40,7 +40,7 @@ public sealed class Dispatcher
         _serving = serving;
         _discarded = new OutputQueue(node.Segments);
         _reply = new ReplyWriter(_discarded, node.Segments);
-        Names = new CommandNames(node.Options, node.Commands);
+        Names = node.Names;
         Lookahead = new Lookahead(Names);
         _gatekeeper = new Gatekeeper(node, serving, Names);
         _propagation = new PropagationWriter(serving);
@@ -113,6 +113,7 @@ public sealed class Dispatcher
         KeyHash key = default;
         bool known = Lookahead.Has(batch);
         CommandRow? row = known ? CommandNames.Within(Lookahead.At(index, out key), call) : Names.Find(call);
+        if (Names.AnyRenamed && Names.Find(session, call) is var meant && meant != row) (row, key) = (meant, default);
         if (row is null || !row.Accepts(call.Count))
         {
             if (session.Port?.WaitsForEarlier() == true) return false;
