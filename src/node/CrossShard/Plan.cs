@@ -16,7 +16,7 @@ namespace Hexad.CrossShard;
 public sealed class Plan
 {
     /// <summary>Shards whose first reads are at most this far apart run all later phases at the latest of these times.</summary>
-    public const int MaxClockSkewMs = 500;
+    public const int MaxClockSkewMs = TransactionRules.OpenPart.MaxClockSkewMs;
 
     internal const int ArgumentOverheadBytes = 16;
 

@@ -31,8 +31,8 @@ public sealed class OpenPart
 {
     internal static readonly MonotonicMs Never = new(long.MaxValue);
 
-    // The clock of one node must not end the keys of all others early.
-    private const int MaxClockSkewMs = 500;
+    /// <summary>A part adopts no time that is further ahead: the clock of one node must not end the keys of all others early.</summary>
+    public const int MaxClockSkewMs = 500;
 
     internal OpenPart(PartId id, Stage stage) => (Id, Stage) = (id, stage);
 

@@ -190,7 +190,8 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     private Response? AdoptTime(OpenPart part, UnixMs ofTransaction)
     {
         (UnixMs own, UnixMs time) = (part.Claim!.Time, part.TimeFor(ofTransaction, data.Now.Wall));
-        if (time > own && data.ExpiresBetween(part.Part!, own, time)) return Response.Later("a key has expired while locks were taken");
+        if (time > own && data.ExpiresBetween(part.Part!, own, time))
+            return Response.Expiring("a key has expired while locks were taken", part.Part!, own);
         part.Claim.Time = time;
         return null;
     }
