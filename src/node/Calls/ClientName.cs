@@ -33,7 +33,7 @@ internal readonly record struct ClientName(long Id, Endpoint Address)
 internal sealed record ClientSettings(string? User, int Database, bool Resp3, SessionFlags Flags, bool Tracks)
 {
     public const SessionFlags Carried = SessionFlags.NoTouch | SessionFlags.NoEvict | SessionFlags.SkipsCommit | SessionFlags.ImportSource;
-    private const int FixedBytes = 2 * sizeof(int) + 3, MaxNameBytes = 1024;
+    private const int FixedBytes = 2 * sizeof(int) + 3;
 
     /// <summary>Those of a call that a node makes for itself.</summary>
     public static ClientSettings OfNode { get; } = new(null, 0, false, SessionFlags.None, false);
@@ -44,8 +44,7 @@ internal sealed record ClientSettings(string? User, int Database, bool Resp3, Se
     /// <summary>The number of bytes that <see cref="Write"/> adds.</summary>
     public int Length => FixedBytes + (User?.Length ?? 0) + NameText.Length;
 
-    private string NameText =>
-        Name.Length == 0 ? "" : field ??= " " + Encoding.Latin1.GetString(Name, 0, Math.Min(Name.Length, MaxNameBytes));
+    private string NameText => Name.Length == 0 ? "" : field ??= " " + Encoding.Latin1.GetString(Name);
 
     public bool FitsFrame => Length <= Frame.MaxPayloadBytes;
 
