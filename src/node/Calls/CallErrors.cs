@@ -10,6 +10,7 @@ public static class CallErrors
 
     internal const string NoOwner = "CLUSTERDOWN Hash slot not served";
     internal const string TooLong = "ERR A message between nodes must not be longer than 1 GB";
+    internal const string NoMemory = "TRYAGAIN This node collects too many long replies from other nodes at the moment";
     internal const string LongUserName = "ERR The name of the user is too long for calls between nodes";
 
     /// <summary>A node, as errors name it.</summary>

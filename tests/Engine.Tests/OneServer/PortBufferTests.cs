@@ -99,6 +99,21 @@ public sealed class PortBufferTests
     }
 
     [Fact]
+    public void Responses_that_wait_for_a_slow_shard_take_at_most_an_eighth_of_the_machine()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        cluster[0].MachineBytes = 8 * Megabyte;
+        cluster[0].Node.Serving.Sessions.ReadOutputLimits();
+        cluster.Talk($"SET {{a}}{new string('k', 300_000)} 1; DBSIZE");
+        cluster[1].ReceivesAtMs = cluster.Net.NowMs + 700;
+        NetClient[] clients = [.. Enumerable.Range(0, 6).Select(_ => cluster.Blocked("KEYS *"))];
+        Assert.All(clients[4..], client => Assert.StartsWith("-TRYAGAIN", cluster.Read(client), StringComparison.Ordinal));
+        Assert.All(clients[..4], client => Assert.StartsWith("*1", cluster.Read(client), StringComparison.Ordinal));
+        Assert.StartsWith("*1", cluster.Talk(clients[5], "KEYS *"), StringComparison.Ordinal);
+        Assert.Equal(0, cluster[0].Node.Calls!.Memory.Bytes);
+    }
+
+    [Fact]
     public void Events_that_another_node_does_not_take_leave_the_room_of_keys_alone()
     {
         ShardedCluster cluster = PortScene.Start(change: static options => options.MaxMemoryBytes = 4 * Megabyte);

@@ -34,6 +34,7 @@ public sealed class PendingRpc : ScheduledTask
     private (CallFault Fault, string? Error) _result;
     private (CallFault Fault, string Error) _obstacle = (CallFault.Refused, CallErrors.NoOwner);
     private bool _mayHaveRun;
+    private long _chargedBytes;
     private MonotonicMs? _failingSince;
 
     internal PendingRpc(NodeState node, CallsModule calls, RpcRequest request, Action<RpcResponse> done)
@@ -73,11 +74,14 @@ public sealed class PendingRpc : ScheduledTask
 
     private bool IsTriedOnce => _request.IsTriedOnce || Target is not null;
 
+    // The responses of fast shards wait for the slowest, for any number of clients.
+    private bool LacksMemory => _request is { IsRepeatable: true, Client: not null } && _calls.Memory.IsExhaustedBeside(_chargedBytes);
+
     /// <summary>Ends it without a result. Handlers that have not answered are notified.</summary>
     public void Cancel()
     {
-        _state = State.Closed;
         Withdraw();
+        Close();
     }
 
     internal PendingRpc Begin()
@@ -93,7 +97,7 @@ public sealed class PendingRpc : ScheduledTask
         if (_state == State.Closed) return;
         if (_state == State.Ended)
         {
-            _state = State.Closed;
+            Close();
             if (_doneAll is not null) _doneAll(new RpcResponses(_result.Fault, _result.Error, _responses!));
             else _doneOne!(_response ?? new RpcResponse(_result.Fault, _result.Error, [], Target, null));
         }
@@ -105,6 +109,18 @@ public sealed class PendingRpc : ScheduledTask
         {
             End(_obstacle.Fault, _attempts.Count > 0 ? CallErrors.Late(_attempts[0].Connection.Peer) : _obstacle.Error);
         }
+    }
+
+    private void Close()
+    {
+        _state = State.Closed;
+        Charge(-_chargedBytes);
+    }
+
+    private void Charge(long bytes)
+    {
+        _chargedBytes += bytes;
+        _calls.Memory.Charge(bytes, _request.Client);
     }
 
     private void SendUnsent()
@@ -189,6 +205,7 @@ public sealed class PendingRpc : ScheduledTask
         {
             _response = new RpcResponse(CallFault.None, null, body, attempt.Connection.Peer, attempt.Slots);
             _responses?.Add(_response);
+            Charge(body.Length);
         }
         else if (kind == FrameKind.Error) End(CallFault.Error, error);
         else if (kind == FrameKind.Lost && !_request.IsRepeatable) End(CallFault.Unknown, error);
@@ -247,6 +264,9 @@ public sealed class PendingRpc : ScheduledTask
         {
             switch (frame.Kind)
             {
+                case FrameKind.RpcResponse when !frame.IsLast && _rpc.LacksMemory:
+                    _rpc.End(CallFault.Error, CallErrors.NoMemory);
+                    return true;
                 case FrameKind.RpcResponse:
                     if (!frame.IsLast || _parts is not null) Keep(payload);
                     if (frame.IsLast) _rpc.Ended(this, frame, _parts?.ToArray() ?? payload.ToArray(), "");
@@ -276,14 +296,14 @@ public sealed class PendingRpc : ScheduledTask
         public void Close()
         {
             Connection.Remove(Id);
-            if (_parts is not null) _rpc._calls.Memory.Charge(-_parts.Length, _rpc._request.Client);
+            if (_parts is not null) _rpc.Charge(-_parts.Length);
             _parts = null;
         }
 
         private void Keep(ReadOnlySpan<byte> part)
         {
             (_parts ??= new FieldWriter()).RawPiece(part.ToArray());
-            _rpc._calls.Memory.Charge(part.Length, _rpc._request.Client);
+            _rpc.Charge(part.Length);
         }
     }
 }

@@ -14,7 +14,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
     private bool _mayExceedLimit;
 
     /// <summary>What is on its way between nodes, which <see cref="Bytes"/> does not include.</summary>
-    public TransitMemory Transit => field ??= new TransitMemory(this);
+    public TransitMemory Transit { get; } = new(serving);
 
     /// <summary>All of it, replicas included.</summary>
     public long Bytes => serving.Sessions.Count * (long)SessionText.ObjectBytes + serving.Sessions.SpareInput.UsedBytes

@@ -9,7 +9,7 @@ namespace Hexad.Serving;
 /// The memory of requests, replies and messages on their way between nodes. It is part of <c>used_memory</c>, and of the memory of the
 /// client that owns it. Like the output for replicas it evicts no key, since each of its buffers has a limit of its own.
 /// </summary>
-public sealed class TransitMemory(ClientMemory clients)
+public sealed class TransitMemory(ServingModule serving)
 {
     private readonly List<OutputQueue> _longOutputs = [];
 
@@ -27,6 +27,9 @@ public sealed class TransitMemory(ClientMemory clients)
         }
     }
 
+    /// <summary>Whether the others take more than an eighth of the machine's memory, for one that has charged these bytes.</summary>
+    public bool IsExhaustedBeside(long ownBytes) => Bytes - ownBytes > serving.Services.Propagation.AssuredBytes;
+
     /// <summary>Charges bytes to the node, and to a client if one owns them. A negative count returns them.</summary>
     public void Charge(long bytes, Session? owner = null)
     {
@@ -34,7 +37,7 @@ public sealed class TransitMemory(ClientMemory clients)
         Invariant.That(Bytes >= 0);
         if (owner is null) return;
         owner.TransitBytes += bytes;
-        clients.Changed(owner);
+        serving.ClientMemory.Changed(owner);
     }
 
     /// <summary>The output for another node has grown.</summary>
