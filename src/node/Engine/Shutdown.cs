@@ -1,6 +1,6 @@
 // Graceful shutdown, for SHUTDOWN, SIGTERM and SIGINT:
 //
-//   wait for a replica that synchronizes ─▶ hand over (cluster) ─▶ wait for replicas to catch up
+//   wait for a replica that synchronizes ─▶ hand over (cluster) ─▶ let transactions across shards end ─▶ wait for replicas to catch up
 //       ─▶ wait for the first base of the log ─▶ save the data, and the backlog for replicas that are behind
 //       ─▶ hand the calls of other nodes back ─▶ exit 0
 //
@@ -37,6 +37,7 @@ public sealed class Shutdown(
         WaitingForSuccessor,
         WaitingForSync,
         HandingOver,
+        WaitingForTransactions,
         WaitingForReplicas,
         WaitingForBase,
         Saving,
@@ -55,7 +56,7 @@ public sealed class Shutdown(
     private readonly PauseSwitch _pause = new(serving.Pause, "shutdown_in_progress");
     private Phase _phase;
     private ShutdownModes _ways;
-    private MonotonicMs _deadline;
+    private MonotonicMs _deadline, _drainsSince;
     private MonotonicMs? _signalDeadline;
     private bool _hasWarnedOfScript;
     private bool _isSaved;
@@ -196,6 +197,7 @@ public sealed class Shutdown(
         }
         else if (_phase == Phase.WaitingForSync && !SynchronizingReplicas.AreWorthWaitingFor(node, replication, cluster)) HandOver();
         else if (_phase == Phase.HandingOver && late) WaitForReplicas();
+        else if (_phase == Phase.WaitingForTransactions) WaitForReplicas();
         else if (_phase == Phase.WaitingForReplicas && (late || !MustWait())) SaveAndEnd(hasWaited: true);
         else if (_phase == Phase.WaitingForBase && (late || IsForced || !storage.Aof.LacksBase)) WaitForReplicas();
         else if (_phase == Phase.HandingBack && (late || !calls!.HasCallers)) FinishFiles();
@@ -204,6 +206,13 @@ public sealed class Shutdown(
     private void WaitForReplicas()
     {
         bool patient = (_ways & ShutdownModes.Now) == 0 && node.Options.ShutdownTimeoutSeconds > 0;
+        if (_phase != Phase.WaitingForTransactions) _drainsSince = node.Now.Monotonic;
+        if (patient && LeftMs > 0 && serving.OpenTransactions?.TryDrain(_drainsSince) == false)
+        {
+            _phase = Phase.WaitingForTransactions;
+            return;
+        }
+
         if (!patient || !MustWait())
         {
             SaveAndEnd(patient);

@@ -66,4 +66,16 @@ public sealed class PauseDrainTests
         _scene.Ask(1, "CLIENT UNPAUSE");
         Assert.Equal(":1 :1", _scene.Await(result));
     }
+
+    [Theory]
+    [InlineData(0, "GET {c}")]
+    [InlineData(1, "GET {b}")]
+    public void A_node_that_shuts_down_leaves_no_transaction_open(int node, string read)
+    {
+        Result result = _scene.Stall(200, "INCR {b}", "INCR {c}");
+        _scene.Waiting(node, "SHUTDOWN");
+        _scene.Cluster.Until(() => !_scene[node].IsUp);
+        Assert.Equal((":1 :1", "$1 1"), (_scene.Await(result), _scene.Ask(read)));
+        _scene.AwaitIdle();
+    }
 }

@@ -31,6 +31,7 @@ public sealed class ScriptAtLockTests
         }
 
         Assert.Equal(":0", _scene.Cluster.Talk(_scene.Cluster.Port(1), "EVAL return(redis.call('publish','news',1)) 0"));
+        Assert.Equal(":1", Talk(_scene.Cluster.Port(1), "EVAL return(redis.call('incr',KEYS[1])) 2 n9394 a"));
     }
 
     [Theory]
