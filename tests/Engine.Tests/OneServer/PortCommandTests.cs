@@ -35,6 +35,7 @@ public sealed class PortCommandTests
         "RPUSH d x; MULTI; PING; SET a 1; SELECT 1; INCR b; DEL a b; SELECT 0; LPOP a; BLPOP f d 0; MGET a b; PUBLISH x y; EXEC",
         "MULTI; SET a 1; SET b; SET c 1; EXEC; MULTI; SET a 1; WATCH a b; MULTI; INCR a; EXEC; EXEC; MULTI; EXEC; MULTI; DEL a; DISCARD",
         "MULTI; SORT c; PFCOUNT d; EVAL_RO return(1) 1 f; BZPOPMAX a b 0; EXEC; GeoSearchStore a b BYBOX 1 1 M STOREDIST",
+        "RPUSH a 2 1; SORT a GET constant GET #; SORT a GET constant STORE c",
         "SET d 1; MULTI; FLUSHDB; MSET a 1 b 2; DBSIZE; SELECT 1; DBSIZE; SELECT 0; EXEC",
         "WATCH a; SET a 1; MULTI; DISCARD; MULTI; GET a; EXEC",
         "MULTI; PING; BLPOP a b x; EXEC; ECHO after; MULTI; PING; EXEC; ECHO after; MULTI; SPUBLISH a x; EXEC; ECHO after",

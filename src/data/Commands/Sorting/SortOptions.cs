@@ -102,6 +102,7 @@ public struct SortOptions
     private bool IsDenied(ref CommandContext call, int pattern, ReadOnlySpan<byte> otherSlot, ReadOnlySpan<byte> notPermitted)
     {
         bool isInSlot = _ignoresSlots || call[pattern].SequenceEqual("#"u8)
+            || (call.Services.ShowsOneServer && !call[pattern].Contains((byte)'*'))
             || (call.Db.KeySlots.TryOfPattern(call[pattern], out SlotIndex slot) && slot == call.Db.KeySlots.Of(call[1]))
             || (_ignoresSlots = call.Services.MayIgnoreSlots(call));
         if (isInSlot && call.Services.MayReadAllKeys(call)) return false;

@@ -21,7 +21,7 @@ public static class SortPatterns
             bool isBy = Ascii.EqualsIgnoreCase(call[i], "BY"u8), isGet = Ascii.EqualsIgnoreCase(call[i], "GET"u8);
             if (!isBy && !isGet && !Ascii.EqualsIgnoreCase(call[i], "STORE"u8)) continue;
             ReadOnlySpan<byte> pattern = call[++i];
-            bool namesKeys = isBy ? pattern.Contains((byte)'*') : isGet && !pattern.SequenceEqual("#"u8);
+            bool namesKeys = (isBy || isGet) && pattern.Contains((byte)'*');
             if (namesKeys && !(slots.TryOfPattern(pattern, out SlotIndex own) && own.Value == slot)) return true;
         }
 
