@@ -100,6 +100,9 @@ public sealed class CallsModule : IModule
     public MonotonicMs NextWake => !_isUsed ? Scheduler.Never
         : Peers.HasOutput ? _node.Now.Monotonic : new MonotonicMs(Math.Min(Scheduler.NextWake.Value, Peers.NextCheck.Value));
 
+    /// <summary>The number of this node's published messages that are known to have reached the other nodes.</summary>
+    public long DeliveredMessages { get; set; }
+
     internal bool IsStarted => _cluster.IsStarted;
 
     internal Scheduler Scheduler { get; }
@@ -126,6 +129,15 @@ public sealed class CallsModule : IModule
 
     /// <summary>The node is about to exit: it returns the calls that have not run, and asks their nodes to disconnect.</summary>
     public void HandBack() => Peers.HandBack();
+
+    /// <summary>The user with this name, or null.</summary>
+    public SessionUser? FindUser(string name) => _users.Find(name);
+
+    /// <summary>
+    /// Holds the reply to the running call of a forwarded session until <see cref="DeliveredMessages"/> has reached a number. Returns what
+    /// to call then; null for any other session.
+    /// </summary>
+    public static Action? HoldReply(Session session, long messages) => (session.Link?.Carrier as ForwardedSession)?.HoldReply(messages);
 
     /// <summary>The node with this id, or null.</summary>
     public ClusterNode? Find(NodeId id) => _cluster.Machine.Nodes.Find(id);

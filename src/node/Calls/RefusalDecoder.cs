@@ -21,6 +21,9 @@ internal enum RefusalKind : byte
     /// <summary>The state of the node ends by itself.</summary>
     Temporary,
 
+    /// <summary>The node lacks the script that the command names.</summary>
+    NoScript,
+
     /// <summary>The node wants a login.</summary>
     NeedsLogin,
 
@@ -40,6 +43,7 @@ internal static class RefusalDecoder
         "READONLY" => RefusalKind.ReadOnly,
         "ASK" => RefusalKind.Ask,
         "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "MASTERDOWN" => RefusalKind.Temporary,
+        "NOSCRIPT" => RefusalKind.NoScript,
         "NOAUTH" => RefusalKind.NeedsLogin,
         "WRONGPASS" or "NOPERM" => RefusalKind.BadLogin,
         _ => RefusalKind.Final,

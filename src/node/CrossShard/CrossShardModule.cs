@@ -103,12 +103,12 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         Session client, Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done, Retries retries = Retries.UntilTimeout,
         int roomBytes = int.MaxValue) => Begin(new Submission(CallerOf(client, roomBytes), plan, retries, done), watched);
 
-    /// <summary>The same, but it cannot be cancelled, and may be combined with the transactions of other clients.</summary>
+    /// <summary>The same with an <see cref="OpenTransaction.Veto"/>. It may be combined with the transactions of other clients.</summary>
     public void Submit(
-        Session client, Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done, Retries retries = Retries.UntilTimeout,
-        int roomBytes = int.MaxValue)
+        Session client, Plan plan, IReadOnlyList<KeyName> watched, Func<string?> veto, Action<Outcome> done,
+        Retries retries = Retries.UntilTimeout, int roomBytes = int.MaxValue)
     {
-        var submission = new Submission(CallerOf(client, roomBytes), plan, retries, done);
+        var submission = new Submission(CallerOf(client, roomBytes), plan, retries, done, veto);
         if (watched.Count > 0 || !_combiner.TryAdd(submission)) Begin(submission, watched);
     }
 
@@ -166,6 +166,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         new OpenTransaction(_node, _calls, this, submission.Caller, submission.Plan, submission.Done)
         {
             Watched = watched,
+            Veto = submission.Veto,
             Retries = submission.Retries,
         }.Begin();
 

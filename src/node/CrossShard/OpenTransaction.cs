@@ -85,6 +85,9 @@ public sealed class OpenTransaction : IClientNode
 
     internal Retries Retries { get; init; }
 
+    /// <summary>Is asked before each attempt, and when its locks are granted. If it returns an error, nothing runs.</summary>
+    internal Func<string?>? Veto { get; init; }
+
     private TransactionTransport Transport => _module.Transport;
 
     // A conflict wastes its intents. While these transactions mostly meet one, they lock in order from the start.
@@ -118,6 +121,12 @@ public sealed class OpenTransaction : IClientNode
     void IClientNode.HasRead(byte[][] results)
     {
         Invariant.That(_state == State.Attempting);
+        if (Veto?.Invoke() is { } veto)
+        {
+            End(OutcomeKind.Refused, veto);
+            return;
+        }
+
         if (_parts.IsOutdated)
         {
             _attempt!.GiveUp(Response.Later("the key groups have changed"));
@@ -167,6 +176,12 @@ public sealed class OpenTransaction : IClientNode
     private void BeginAttempt()
     {
         MoveTo(State.Attempting);
+        if (Veto?.Invoke() is { } veto)
+        {
+            _calls.Soon(() => End(OutcomeKind.Refused, veto));
+            return;
+        }
+
         PartFormat format = Transport.AllKnowKeyLocks ? _newestFormat : PartFormat.SlotLocks;
         _phase = format == PartFormat.SlotLocks && _first.ForOlderNodes is { } older ? older() : _first;
         if (_reads == ReadMode.Isolated && _phase.Next is not null) _phase = _phase.AfterLocking();

@@ -153,7 +153,9 @@ internal sealed class PartRunner
             (session.Db, session.Resp3) = (_node.Databases[call.Database], work.Caller.Resp3 && !call.IsResp2);
             long roomBytes = Math.Min(RoomBytes, work.Caller.RoomBytes) - result?.Length ?? 0;
             bool isRepeated = i + 1 < work.Calls.Length && work.Rows?[i + 1] == row;
-            OutputQueue reply = _serving.Part.Call(row, call.Arguments, call.Slot, keys[i % keys.Length], isRepeated, roomBytes);
+            OutputQueue reply = call.ReturnsMessages
+                ? _serving.Part.CallAndReturnMessages(row, call.Arguments, call.Slot, roomBytes)
+                : _serving.Part.Call(row, call.Arguments, call.Slot, keys[i % keys.Length], isRepeated, roomBytes);
             if (result is null || reply.IsCut || reply.Length > roomBytes) result = null;
             else if (reply.FirstPart.Length < reply.Length) result.Bytes(reply.ToArray());
             else result.Bytes(reply.FirstPart);

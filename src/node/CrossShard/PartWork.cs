@@ -1,7 +1,7 @@
 // The calls of a part, as requests and intents hold them. A part with nothing to do has no bytes.
 //
 //   node, client, user?, RESP3, no-touch, room │ watched: (database, key)…
-//   calls: (slot, database, trusted, RESP2, arguments…)… │ scripts… │ further clients…, if there are any
+//   calls: (slot, database, trusted, form of the reply, arguments…)… │ scripts… │ further clients…, if there are any
 //
 // The slot of a call with keys of several slots is 16384. Only PartFormat.KeyLocks has such calls, and further clients.
 using System;
@@ -25,6 +25,9 @@ internal readonly record struct Caller(NodeId Origin, long ClientId, string? Use
 /// <summary>The work of a part, decoded. The arguments of its calls stay in its bytes.</summary>
 internal sealed class PartWork : Work
 {
+    // The bits in the form of a reply.
+    private const int InResp2 = 1, WithMessages = 2;
+
     private static readonly PartWork Nothing = new(default);
 
     private int _scriptsAt;
@@ -63,7 +66,8 @@ internal sealed class PartWork : Work
     }
 
     public static void WriteCall(FieldWriter fields, in TransactionCall call, int slot, int argumentCount) => fields
-        .Number(slot < 0 ? SlotIndex.Count : slot).Number(call.Database).Flag(call.IsTrusted).Flag(call.IsResp2).Number(argumentCount);
+        .Number(slot < 0 ? SlotIndex.Count : slot).Number(call.Database).Flag(call.IsTrusted)
+        .Number((call.IsResp2 ? InResp2 : 0) | (call.ReturnsMessages ? WithMessages : 0)).Number(argumentCount);
 
     public static Work End(FieldWriter fields, Caller caller)
     {
@@ -115,7 +119,7 @@ internal sealed class PartWork : Work
         for (int i = 0; i < calls.Length; i++)
         {
             (int slot, int database) = (fields.Below(SlotIndex.Count + 1), fields.Below(int.MaxValue));
-            (bool isTrusted, bool isResp2, int count) = (fields.Flag(), fields.Flag(), fields.Count());
+            (bool isTrusted, int form, int count) = (fields.Flag(), fields.UpTo(InResp2 | WithMessages), fields.Count());
             fields.Require(count > 0);
             if (count > room.Length) room = new ArgumentRange[Math.Max(count, Math.Min((long)count * (calls.Length - i), MaxSharedRanges))];
             foreach (ref ArgumentRange range in room.Span[..count])
@@ -127,7 +131,8 @@ internal sealed class PartWork : Work
             calls[i] = new TransactionCall(slot == SlotIndex.Count ? TransactionCall.SeveralSlots : slot, database, bytes, room[..count])
             {
                 IsTrusted = isTrusted,
-                IsResp2 = isResp2,
+                IsResp2 = (form & InResp2) != 0,
+                ReturnsMessages = (form & WithMessages) != 0,
             };
             room = room[count..];
         }

@@ -21,6 +21,9 @@ public readonly record struct TransactionCall(int Slot, int Database, ReadOnlyMe
     /// <summary>Whether its reply is in RESP2, whatever the client speaks.</summary>
     public bool IsResp2 { get; init; }
 
+    /// <summary>Whether the messages of its script follow its reply, instead of being published. It needs 0.6.0 on all nodes.</summary>
+    public bool ReturnsMessages { get; init; }
+
     public Arguments Arguments => new(Bytes.Span, Ranges.Span);
 
     /// <summary>Copies a client's call. The spelling of its name stays, since some errors show it, unless the command is renamed.</summary>

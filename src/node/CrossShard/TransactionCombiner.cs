@@ -16,7 +16,7 @@ using Hexad.Wire.Resp;
 namespace Hexad.CrossShard;
 
 /// <summary>A transaction of a client that has not begun.</summary>
-internal readonly record struct Submission(Caller Caller, Plan Plan, Retries Retries, Action<Outcome> Done);
+internal readonly record struct Submission(Caller Caller, Plan Plan, Retries Retries, Action<Outcome> Done, Func<string?>? Veto = null);
 
 /// <summary>Combines the runs of pipelines, and the commands that are split by their keys, of several clients.</summary>
 internal sealed class TransactionCombiner(NodeState node, CallsModule calls, CrossShardModule module)
@@ -118,7 +118,14 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
             FurtherClientIds = kind.Writes ? [.. members[1..].ConvertAll(static member => member.Caller.ClientId)] : null,
         };
         Plan plan = kind.IsPipelined ? Plan.OfPipeline(combined) : Plan.Of(combined);
-        module.Begin(new Submission(caller, plan, Retries.AfterConflict, outcome => Ended(kind, members, outcome)), []);
+        module.Begin(new Submission(caller, plan, Retries.AfterConflict, outcome => Ended(kind, members, outcome), Veto), []);
+
+        string? Veto()
+        {
+            foreach (Submission member in members)
+                if (member.Veto?.Invoke() is { } error) return error;
+            return null;
+        }
     }
 
     // The counts of INFO are those of the clients' transactions.

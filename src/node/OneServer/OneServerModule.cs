@@ -42,6 +42,7 @@ public sealed class OneServerModule : IModule, IDisposable
         Scripts = new KnownScripts(serving, scripts, crossShard);
         Copies = new ScriptsOnCopies(this, serving, scripts, pubSub, storage.Persistence);
         Broadcasts = new BroadcastRouting(serving, calls, scripts.Functions, pubSub, tracking);
+        Messages = new MessageOrder(_node, cluster, calls, pubSub, Broadcasts.Subscribers);
         Queues = new KeyQueues(_node, serving.KeyWaits, calls);
         DrainingSessions = new DrainingSessions(_node, serving);
         Redelivery = new PortRedelivery(serving, cluster, calls, crossShard);
@@ -49,12 +50,14 @@ public sealed class OneServerModule : IModule, IDisposable
         {
             if (session.Link!.Listener is { LeadsToPrimary: true }) session.Port = new PortClient(this, serving, session);
         };
+        cluster.Machine.Slots.Released += serving.Watches.SlotChanged;
+        cluster.Machine.Slots.MoveEnded = serving.Watches.SlotChanged;
         serving.Sessions.LinkLost += DrainingSessions.GoOnWithoutLink;
         serving.Sessions.Ended += static session => (session.Port as PortClient)?.Pipeline.Close();
     }
 
     /// <inheritdoc/>
-    public MonotonicMs NextWake => Queues.NextWake < Broadcasts.NextWake ? Queues.NextWake : Broadcasts.NextWake;
+    public MonotonicMs NextWake => new(Math.Min(Queues.NextWake.Value, Math.Min(Broadcasts.NextWake.Value, Messages.NextWake.Value)));
 
     /// <summary>The number of list elements that this node has put back.</summary>
     public long RedeliveredCount => Redelivery.Count;
@@ -70,6 +73,10 @@ public sealed class OneServerModule : IModule, IDisposable
     internal ScriptsOnCopies Copies { get; }
 
     internal BroadcastRouting Broadcasts { get; }
+
+    internal MessageOrder Messages { get; }
+
+    internal ExecRoles Roles => Broadcasts.Roles;
 
     internal KeyQueues Queues { get; }
 
@@ -94,6 +101,7 @@ public sealed class OneServerModule : IModule, IDisposable
     {
         Queues.Tick();
         Broadcasts.Tick();
+        Messages.Tick();
         Redelivery.Tick();
     }
 

@@ -16,6 +16,11 @@ internal static class PortErrors
         "ERR Nothing was changed, since the nodes could no longer call each other. " + CallAccess.Advice
         + ". CONFIG SET can set requirepass and masterauth together";
 
+    public const string ClientGone = "ERR The client has gone";
+
+    public const string MixedSettings = "EXECABORT Transaction discarded because of: on a sharded cluster, HELLO and CLIENT NO-TOUCH "
+        + "cannot run between commands with keys. Send them outside MULTI";
+
     // Client libraries compare it.
     public const string ClusterHidden = "ERR This instance has cluster support disabled";
 
@@ -29,6 +34,9 @@ internal static class PortErrors
 
     public static string AllKeysInTransaction(CommandRow row) =>
         $"CROSSSLOT {NameOf(row)} uses all keys. In a transaction it must follow all commands with keys, or precede them without WATCH";
+
+    public static string OutOfOrder(CommandRow earlier, CommandRow later) => Aborted(
+        $"on a sharded cluster, {NameOf(earlier)} cannot run before {NameOf(later)} in a transaction. Send it outside MULTI");
 
     public static string TooLarge(CommandRow row, long maxBytes) =>
         $"ERR {NameOf(row)} would move more than {maxBytes} bytes of arguments or values between slots (cluster-transaction-max-bytes)"

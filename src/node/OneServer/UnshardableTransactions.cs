@@ -23,10 +23,11 @@ public static class UnshardableTransactions
         if (!isWatching && GroupedCalls.SlotOfListing(transaction, slots) >= 0) return;
         CommandRow? usesAllKeys = null;
         bool hasKeys = false;
-        foreach ((CommandRow row, _) in CollectionsMarshal.AsSpan(transaction.Calls))
+        foreach ((CommandRow row, SavedCall call) in CollectionsMarshal.AsSpan(transaction.Calls))
         {
             if (row.Keys.Length == 0)
             {
+                if (WaitsInExec.MustWait(row) && !WaitsInExec.MayRunLate(row, call.Words)) usesAllKeys = row;
                 if ((hasKeys || isWatching) && (row.Flags & DataFlags.Uses) != 0 && CommandRouting.Of(row) != Route.Here) usesAllKeys = row;
                 continue;
             }

@@ -92,6 +92,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     {
         if (_serving.Monitors.Any) _serving.Monitors.Feed(session, call.Arguments, 0);
         string? error = Prepare(call.Arguments, bySha, isReadOnly, out Script? script, out int keyCount);
+        if (error == NoScript) session.Link?.Carrier?.Refused(error);
         // A transaction does not wait for anybody.
         if ((session.Flags & (SessionFlags.DebugsCopy | SessionFlags.DebugsInPlace)) != 0 && _serving.Dispatcher.Depth == 1)
             DebugSession.Begin(_node, _serving, _permissions, this, session, call.Arguments, script, keyCount, isReadOnly, error);

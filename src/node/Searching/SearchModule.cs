@@ -128,9 +128,7 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     {
         call.Propagation.Nothing();
         var copy = SearchCall.Of(call);
-        bool mayRunLate = kind == ChangeKind.Create
-            && !copy.Arguments.Any(static word => Ascii.EqualsIgnoreCase(word, "SKIPINITIALSCAN"u8));
-        if (CallerOf(ref call, session, mayRunLate) is not { } caller) return;
+        if (CallerOf(ref call, session, WaitsInExec.MayRunLate(call.Row, call.Arguments)) is not { } caller) return;
         if (deletesDocuments) DropWithDocuments(caller, copy);
         else Change(caller, kind, copy);
         caller.WaitUnlessEnded();

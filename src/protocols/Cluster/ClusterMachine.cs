@@ -362,6 +362,14 @@ public sealed class ClusterMachine
         End();
     }
 
+    /// <summary>Sends a shard message to one Hexad node, behind all that have been published.</summary>
+    public void PublishTo(StepTime time, ClusterNode node, ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message)
+    {
+        _state.Begin(time);
+        _state.Outbox.Send(node.Link, PacketType.PublishShard, PacketWriter.LightPublish(PacketType.PublishShard, channel, message));
+        End();
+    }
+
     /// <summary>The node was told to stop: hand over first, if there is something and someone.</summary>
     public HandOverState BeginHandOver(StepTime time)
     {

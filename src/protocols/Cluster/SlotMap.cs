@@ -66,6 +66,9 @@ public sealed class SlotMap
     /// <summary>Told of each slot whose owner loses it, before another gets it.</summary>
     public Action<int>? Released { get; set; }
 
+    /// <summary>Is called when a slot no longer moves key by key, whether it has arrived or not.</summary>
+    public Action<int>? MoveEnded { get; set; }
+
     /// <summary>Grows with each change of an owner or a move.</summary>
     public long Version { get; private set; }
 
@@ -171,6 +174,7 @@ public sealed class SlotMap
         _migrating.Clear();
         _importing.Clear();
         foreach (int slot in slots) SetRoute(slot);
+        foreach (int slot in slots) MoveEnded?.Invoke(slot);
     }
 
     /// <summary>Slots that are being moved to or from a node continue with its successor; without one, they stay where they are.</summary>
@@ -205,8 +209,8 @@ public sealed class SlotMap
 
     private void SetMoving(Dictionary<int, ClusterNode> moves, int slot, ClusterNode? peer)
     {
-        if (peer is null) moves.Remove(slot);
-        else moves[slot] = peer;
+        if (peer is not null) moves[slot] = peer;
+        else if (moves.Remove(slot)) MoveEnded?.Invoke(slot);
         SetRoute(slot);
     }
 

@@ -92,6 +92,7 @@ public sealed class PortEventTests
         NetClient client = Tracking(0, "");
         _cluster.Ask(_cluster[1], "FLUSHALL");
         Assert.Equal(Everything, Heard(client));
+        Ask(client, "GET a");
         _cluster[2].Kill();
         Assert.StartsWith(Everything, Heard(client));
     }

@@ -81,10 +81,10 @@ public sealed class ClusterSearchTests
 
     [Theory]
     [InlineData(false, "HSET d{b} t a; FT.SEARCH i * LIMIT 0 0; PING; FT._LIST", "1 61 PONG i$")]
-    [InlineData(false, "FT.SEARCH i *; HSET d{b} t a", "-ERR This command needs all shards.* 1$")]
+    [InlineData(false, "FT.SEARCH i *; HSET d{b} t a", "-EXECABORT .*FT.SEARCH needs all shards")]
     [InlineData(true, "FT.CREATE j PREFIX 1 x SCHEMA t TAG; HSET x1 t a; HSET x2 t b; FT.SEARCH j * NOCONTENT", "OK 1 1 2 x1 x2$")]
     [InlineData(true, "FT.CREATE j PREFIX 1 x SCHEMA t TAG; HSET x{b} t a; FT.SEARCH j * LIMIT 0 0", "OK 1 1$")]
-    [InlineData(true, "FT.DROPINDEX i DD; HSET dx t a; FT.SEARCH i * LIMIT 0 0", "-ERR This command needs all shards.* 1 61$")]
+    [InlineData(true, "FT.DROPINDEX i DD; HSET dx t a; FT.SEARCH i * LIMIT 0 0", "-EXECABORT .*FT.DROPINDEX cannot run before HSET")]
     public void A_transaction_searches_after_its_calls_with_keys(bool isOnPort, string calls, string reply)
     {
         Start();

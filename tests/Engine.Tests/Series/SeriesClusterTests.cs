@@ -113,7 +113,7 @@ public sealed class SeriesClusterTests
         ShardedCluster cluster = WithRules(new ShardedCluster(hasPort: true));
         NetClient client = usesPort ? cluster.Port(2) : cluster[0].Connect();
         Assert.Equal("10 {b}d 0 5 {b}e 0 2.5 a", Exec("TS.ADD {b}s 10 1", "TS.MGET FILTER a=1", "TS.QUERYLABELS LABELS"));
-        Assert.EndsWith("before a call with keys 11", Exec("TS.MGET FILTER a=1", "TS.ADD {b}s 11 1"));
+        Assert.Matches("EXECABORT .*TS.MGET", Exec("TS.MGET FILTER a=1", "TS.ADD {b}s 11 1"));
         Assert.Matches("^-.*script", Exec("EVAL redis.call('TS.QUERYINDEX','a=1') 1 {b}s"));
 
         string Exec(params string[] calls)

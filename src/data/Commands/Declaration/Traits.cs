@@ -112,6 +112,12 @@ public enum Traits : ulong
     /// <summary>Uses no data, although Redis declares it as a read (LOLWUT).</summary>
     UsesNoData = 1L << 36,
 
+    /// <summary>With <see cref="Coordinates"/>: where it may not wait, it works with what its node has (FT._LIST).</summary>
+    NeedsNoWait = 1L << 38,
+
+    /// <summary>Creates an index, which also covers the keys that exist (FT.CREATE).</summary>
+    CreatesIndex = 1L << 39,
+
     /// <summary>Switches the tracking of keys on or off.</summary>
     SwitchesTracking = 1L << 40,
 

@@ -44,6 +44,7 @@ internal sealed class Channel : IExchange
         }
 
         _flags = (_sent.Count == 0 ? FrameFlags.Resumes : 0) | (isAsking ? FrameFlags.Asking : 0);
+        if (call.Script is not null) _flags |= FrameFlags.OffersScript;
         call.Enter(CallStage.Sent);
         (call.Channel, call.SentBytes) = (this, 0);
         _sent.Enqueue(call);

@@ -88,6 +88,9 @@ public sealed class ClientCalls : ScheduledTask
 
     internal Session Client { get; }
 
+    /// <summary>Whether a node keeps a session for the client.</summary>
+    public bool HasSessionAt(ClusterNode node) => _channels.Exists(channel => channel.Node == node);
+
     /// <summary>Calls an action once <see cref="AreOwnWritesCommitted"/>, unless the calls are closed before.</summary>
     public void AfterOwnWrites(Action then)
     {
@@ -96,10 +99,11 @@ public sealed class ClientCalls : ScheduledTask
     }
 
     /// <summary>Runs a command at the owner of a slot.</summary>
-    public void Send(int slot, in Arguments command, CallTraits traits, object? tag = null)
+    public void Send(int slot, in Arguments command, CallTraits traits, object? tag = null, ScriptSource? script = null)
     {
         ForwardedCall call = _calls.RentCall();
         call.Request.Add(command);
+        if (script is not null) call.Script = script;
         Add(call, slot, traits, tag);
     }
 
@@ -214,7 +218,9 @@ public sealed class ClientCalls : ScheduledTask
         _node.Statistics.CallsRefused++;
         if (frame.Has(FrameFlags.HasBlocked)) _failingSince = null;
         if (frame.Has(FrameFlags.Asking) && NodeId.TryParse(payload, out NodeId id)) call.Importer = _calls.Find(id);
-        if (call.Importer is not null) return;
+        bool lacksScript = call.Script is not null && RefusalDecoder.KindOf(error) == RefusalKind.NoScript;
+        if (lacksScript) IncludeScript(call);
+        if (lacksScript || call.Importer is not null) return;
         if (RefusalDecoder.FaultOf(frame, error, call.Channel!.Node) == CallFault.LockTimeout) Fail(call, CallFault.LockTimeout, error);
         else Refused(call, error);
     }
@@ -308,6 +314,8 @@ public sealed class ClientCalls : ScheduledTask
         _sentCount++;
         if (isOrdered) _orderedCount++;
         _node.Statistics.CallsSent++;
+        // An older node would reply NOSCRIPT, and run the calls behind this one.
+        if (call.Script is not null && !channel.Node.HasVersion06Features) IncludeScript(call);
         channel.Begin(call, isAsking);
         if (!channel.TryWrite(call)) _partlySent = call;
     }
@@ -331,6 +339,13 @@ public sealed class ClientCalls : ScheduledTask
         else if (obstacle == Obstacle.Down) Refused(call, error);
         else RetryLater(call, error);
         return null;
+    }
+
+    private void IncludeScript(ForwardedCall call)
+    {
+        int addedBytes = call.IncludeScript();
+        Bytes += addedBytes;
+        Charge(addedBytes);
     }
 
     private void EndAttempt(ForwardedCall call, CallStage stage)

@@ -21,6 +21,9 @@ public enum CallTraits
     NeedsNoRights = 4,
 }
 
+/// <summary>The first two arguments of the EVAL that replaces an EVALSHA at a node without the script.</summary>
+public readonly record struct ScriptSource(byte[] Command, byte[] Source);
+
 /// <summary>Gets the outcomes of a client's calls, in the order in which they were sent, and never inside a command or a script.</summary>
 public interface ICallReceiver
 {
@@ -63,6 +66,9 @@ internal sealed class ForwardedCall
     /// <summary>The node that it is addressed to, in place of a slot.</summary>
     public ClusterNode? Target;
 
+    /// <summary>The script that its request names and does not contain, if this node has it.</summary>
+    public ScriptSource? Script;
+
     /// <summary>Where ASK has sent it, for its next attempt.</summary>
     public ClusterNode? Importer;
 
@@ -92,13 +98,30 @@ internal sealed class ForwardedCall
         Stage = stage;
     }
 
+    /// <summary>Puts the source of its script into its request. Returns by how many bytes that has grown.</summary>
+    public int IncludeScript()
+    {
+        if (Script is not { } script) return 0;
+        byte[] before = Request.Bytes.ToArray();
+        var reader = new RespReader(before);
+        Request.Clear();
+        Request.Begin((int)reader.Number());
+        reader.Text();
+        reader.Text();
+        Request.Add(script.Command);
+        Request.Add(script.Source);
+        Request.AddEncoded(reader.Rest);
+        Script = null;
+        return Request.Length - before.Length;
+    }
+
     /// <summary>Prepares it for another call; false if it has too much memory to be kept.</summary>
     public bool Reset()
     {
         bool isSmall = Request.Length <= KeptBytes;
         Request.Clear();
         DropReply();
-        (Next, Tag, Target, Importer, Channel, Error) = (null, null, null, null, null, null);
+        (Next, Tag, Target, Importer, Channel, Error, Script) = (null, null, null, null, null, null, null);
         (Stage, Fault, IsPartlyDelivered, WasLost, Unblocks) = (CallStage.Unsent, CallFault.None, false, false, null);
         return isSmall;
     }

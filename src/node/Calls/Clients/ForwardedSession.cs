@@ -44,6 +44,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     private CallState _call;
     private Outcome _current;
     private int _slot;
+    private bool _offersScript;
 
     // Whether the next request runs. After a refusal none does, until the caller has learned of it.
     private RequestGate _gate;
@@ -139,6 +140,13 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
         _calls.Scheduler.Soon(this);
     }
 
+    /// <inheritdoc cref="CallsModule.HoldReply"/>
+    public Action HoldReply(long messages)
+    {
+        _current.Messages = messages;
+        return SendOutcomes;
+    }
+
     void ILinkCarrier.Released() => SendOutcomes();
 
     void ILinkCarrier.Withdrawn(long from)
@@ -167,7 +175,8 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
         if (kind == RefusalKind.Ask && _slot >= 0 && _calls.Map.MigratingTo(_slot) is { } importer)
             _current = new Outcome(FrameKind.Refused, _current.Flags | FrameFlags.Asking, importer.Id.ToString());
         else if (kind is RefusalKind.NotOwner or RefusalKind.ReadOnly or RefusalKind.Ask) _current.Kind = FrameKind.Refused;
-        else if (kind == RefusalKind.Temporary) _current = new Outcome(FrameKind.Refused, _current.Flags, error);
+        else if (kind == RefusalKind.Temporary || (kind == RefusalKind.NoScript && _offersScript))
+            _current = new Outcome(FrameKind.Refused, _current.Flags, error);
     }
 
     internal override void Continue()
@@ -266,6 +275,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     {
         _node.Statistics.CallsReceived++;
         _slot = frame.Slot;
+        _offersScript = frame.Has(FrameFlags.OffersScript);
         bool isAsking = frame.Has(FrameFlags.Asking);
         if (frame.Has(FrameFlags.Resumes)) _gate = RequestGate.Admitting;
         if (_gate == RequestGate.Skipping) _current = new Outcome(FrameKind.Skipped);
@@ -342,7 +352,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
             if (isValid && length > _link.Output.Sendable) break;
             if (isValid && hasBytes && _state == SessionState.Open)
             {
-                if (!TrySendReply(length)) break;
+                if (outcome.Messages > _calls.DeliveredMessages || !TrySendReply(length)) break;
             }
             else
             {
@@ -384,5 +394,9 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     }
 
     /// <summary>What the caller learns of a call. <paramref name="End"/> is the position in the output after its reply.</summary>
-    private record struct Outcome(FrameKind Kind, FrameFlags Flags = FrameFlags.None, string? Text = null, long End = 0);
+    private record struct Outcome(FrameKind Kind, FrameFlags Flags = FrameFlags.None, string? Text = null, long End = 0)
+    {
+        /// <summary>Its reply waits until so many messages of this node are delivered.</summary>
+        public long Messages { get; set; }
+    }
 }

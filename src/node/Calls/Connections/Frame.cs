@@ -97,6 +97,9 @@ internal enum FrameFlags : byte
 
     /// <summary>A refusal: see <see cref="CallFault.LockTimeout"/>. Nodes before 0.5.0 neither set nor read it.</summary>
     LockTimeout = 128,
+
+    /// <summary>A request, which has no other use for this bit: the caller sends its script if it is refused with NOSCRIPT.</summary>
+    OffersScript = LockTimeout,
 }
 
 /// <summary>The header of a frame.</summary>

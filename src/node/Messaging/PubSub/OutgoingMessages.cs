@@ -34,6 +34,9 @@ internal sealed class OutgoingMessages
         serving.Commit.UncommittedFailed += DropUncommitted;
     }
 
+    /// <summary>The number of messages that wait.</summary>
+    public int Count => _messages.Count;
+
     /// <summary>The bytes that wait.</summary>
     public long Bytes => _end - _start + ((long)_messages.Count * OverheadBytes);
 

@@ -109,8 +109,7 @@ public static class PubSubCommands
             for (int i = 1; i < 3; i++) call.Propagation.Add(call[i]);
         }
 
-        IRemoteSubscribers? remote = call.Services.ShowsOneServer ? pubSub.RemoteSubscribers : null;
-        call.Reply.Integer(receivers + (remote?.CountReceivers(call[1], sharded) ?? 0));
+        call.Reply.Integer(receivers + (call.Services.ShowsOneServer ? pubSub.NoteRemoteReceivers(call[1], sharded) : 0));
     }
 }
 

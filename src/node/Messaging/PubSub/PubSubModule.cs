@@ -75,6 +75,21 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     /// <summary>Is notified when a channel or a pattern gains or loses a subscriber.</summary>
     public Action<ChannelKind, ReadOnlySpan<byte>>? SubscribersChanged { get; set; }
 
+    /// <summary>The shard channel on which a node asks another to confirm its earlier messages.</summary>
+    public static ReadOnlySpan<byte> MarkerChannel => "\0hexad:marker"u8;
+
+    /// <summary>Gets the messages of <see cref="MarkerChannel"/>.</summary>
+    public Action<byte[]>? MarkerArrived { get; set; }
+
+    /// <summary>Is notified when a session has published for a client of <c>primary-port</c>, and another node has a subscriber.</summary>
+    public Action<Session>? PublishedToOthers { get; set; }
+
+    /// <summary>The number of messages that have been published on this node.</summary>
+    public long PublishedCount { get; private set; }
+
+    /// <summary>The same without those that wait for a commit.</summary>
+    public long SentCount => PublishedCount - (_outgoing?.Count ?? 0);
+
     /// <summary>Delivers what another node has reported to its <see cref="Listeners"/>.</summary>
     public void Heard(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool isSharded) =>
         Send(channel, message, isSharded, Audience.Port);
@@ -235,18 +250,41 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
     /// </summary>
     public int? Publish(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool sharded)
     {
+        if (_serving.Part.ReturnedMessages is { } returned)
+        {
+            if ((long)returned.Length + name.Length + message.Length > OutgoingMessages.LimitBytes(_serving.Services.Propagation))
+                return null;
+            returned.Add(name);
+            returned.Add(message);
+            returned.Add(sharded ? 1 : 0);
+            return CountReceivers(name, sharded);
+        }
+
         if (_outgoing?.TryAdd(name, message, sharded) == false) return null;
-        int receivers = Send(name, message, sharded);
+        PublishedCount++;
+        int receivers = Send(name, message, sharded, Audience.All);
         if (!sharded || Cluster is null) return receivers;
         Listeners?.Published(name, message, isSharded: true);
         return receivers + Send(name, message, sharded, Audience.Port);
+    }
+
+    /// <summary>The running command has published for a client of the port. Returns the number of receivers on other nodes.</summary>
+    internal long NoteRemoteReceivers(ReadOnlySpan<byte> name, bool sharded)
+    {
+        long count = RemoteSubscribers?.CountReceivers(name, sharded) ?? 0;
+        if (count > 0) PublishedToOthers?.Invoke(_serving.Dispatcher.Outermost!);
+        return count;
     }
 
     /// <summary>An iteration has ended: messages whose earlier writes are committed go to the other nodes.</summary>
     public void EndBatch() => _outgoing?.EndBatch();
 
     /// <summary>Sends a message to the subscribers of this node; returns their number.</summary>
-    public int Send(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool sharded) => Send(name, message, sharded, Audience.All);
+    public int Send(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool sharded)
+    {
+        if (sharded && name.SequenceEqual(MarkerChannel)) MarkerArrived?.Invoke(message.ToArray());
+        return Send(name, message, sharded, Audience.All);
+    }
 
     private int Send(ReadOnlySpan<byte> name, ReadOnlySpan<byte> message, bool sharded, Audience audience)
     {

@@ -156,6 +156,7 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     public void Read(Session session, CommandRow row, in Arguments call)
     {
         if (row.Group == Group.Scripting) return;
+        session.Tracking?.HasDroppedAll = false;
         if (session.Tracking is { Remembers: true } client) Remember(row, call, client.Number, ref client.Keys);
         else if (Listeners?.MayTrack(session) == true) Remember(row, call, Elsewhere, ref _readElsewhere);
     }
@@ -177,7 +178,14 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     }
 
     /// <summary>Another node reports a change to its <see cref="Listeners"/>.</summary>
-    public void ChangedElsewhere(ReadOnlySpan<byte> key, Session? by) => Changed(key, by, Audience.Port);
+    public void ChangedElsewhere(ReadOnlySpan<byte> key, Session? by)
+    {
+        // A client with NOLOOP is not notified, and may have asked for the key again behind its write. So it stays a reader.
+        TrackedClient? author = by?.Tracking is { SkipsOwn: true } client && _keys.Find(0, key) is { Exists: true } tracked
+            && _keys.PositionOf(tracked, client.Number).Exists ? client : null;
+        Changed(key, by, Audience.Port);
+        if (author is { IsGone: false }) _keys.Join(0, key, author.Number, ref author.Keys);
+    }
 
     /// <summary>All keys of a database have been removed or replaced: clients drop all copies.</summary>
     public void DatabaseChanged()
@@ -218,7 +226,7 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     {
         QueuedName key = _keys.FirstOf(0);
         if (_keys.PositionOf(key, Elsewhere).Exists) Listeners?.KeyChanged(NameQueues.TextOf(key), wasRead: true, null);
-        Invalidate(key, null);
+        Invalidate(key, null, mayBeReadAgain: false);
     }
 
     // Returns whether the key has been read for a client of another node.
@@ -226,7 +234,7 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     {
         QueuedName tracked = _keys.Find(0, key);
         bool wasRead = tracked.Exists && _readElsewhere.Count > 0 && _keys.PositionOf(tracked, Elsewhere).Exists;
-        if (tracked.Exists) Invalidate(tracked, by);
+        if (tracked.Exists) Invalidate(tracked, by, mayBeReadAgain: true);
         // A key that moves here key by key is deleted there after it may have been read here.
         if (wasRead && audience == Audience.Port) _keys.Join(0, key, Elsewhere, ref _readElsewhere);
         if (!IsWanted(key)) return wasRead;
@@ -237,10 +245,11 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
         return wasRead;
     }
 
+    // Each shard reports a flush, and one message is enough.
     private void NotifyOfAll(Audience audience)
     {
         foreach (TrackedClient client in _clients.Values)
-            if (!client.IsGone && audience.Includes(client.Session)) Notify(client, default);
+            if (!client.IsGone && !client.HasDroppedAll && audience.Includes(client.Session)) Notify(client, default);
         _pubSub.EndPushes();
     }
 
@@ -252,12 +261,13 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
         return false;
     }
 
-    private void Invalidate(QueuedName key, Session? by)
+    private void Invalidate(QueuedName key, Session? by, bool mayBeReadAgain)
     {
         _message.Clear();
         _message.Begin(1);
         _message.Add(NameQueues.TextOf(key));
         NameQueues.Hold(key);
+        List<TrackedClient>? blocked = null;
         for (QueuePosition reader = NameQueues.FirstIn(key); reader.Exists; reader = NameQueues.FirstIn(key))
         {
             if (NameQueues.MemberOf(reader) == Elsewhere)
@@ -269,8 +279,12 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
             TrackedClient client = _clients[NameQueues.MemberOf(reader)];
             _keys.Leave(reader, ref client.Keys);
             if (!client.IsGone && !(client.SkipsOwn && client.Session == by)) Notify(client, _message.Bytes);
+            if (mayBeReadAgain && client is { IsGone: false, Session: { Port: not null, WaitsFor: not null, LastCommand.MayWrite: false } })
+                (blocked ??= []).Add(client);
         }
 
+        // A read that blocks on another node runs again after this change.
+        for (int i = 0; i < blocked?.Count; i++) _keys.Join(0, NameQueues.TextOf(key), blocked[i].Number, ref blocked[i].Keys);
         _keys.LetGo(key);
         _pubSub.EndPushes();
     }
@@ -316,10 +330,10 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
         return !isOwn && client.MayHearOf(name);
     }
 
-    // The keys are an encoded array; none means all.
+    // The keys are an encoded array; none means all. The reply to a blocked client of the port may come later in this iteration.
     private void Notify(TrackedClient client, ReadOnlySpan<byte> keys)
     {
-        if (client.Session.Port is not { IsAnswering: true })
+        if (client.Session is not ({ Port.IsAnswering: true } or { Port: not null, WaitsFor: not null }))
         {
             Push(client, keys);
             return;
@@ -333,6 +347,8 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     private void Push(TrackedClient client, ReadOnlySpan<byte> keys)
     {
         Session receiver = client.Session;
+        // With BCAST, other connections may fill its cache.
+        client.HasDroppedAll |= keys.IsEmpty && client.Mode != TrackingMode.Broadcast && receiver is { Port: not null, WaitsFor: null };
         if (client.Redirection != 0)
         {
             if (_serving.Sessions.Find(client.Redirection) is not { } other)

@@ -52,6 +52,8 @@ internal sealed class AdminRouting
         }
     }
 
+    public RemoteSubscribers Subscribers => _remote;
+
     public MonotonicMs NextWake => _reports.NextWake;
 
     public Action<BroadcastCommand> HandlerOf(CommandRow row) => _handlers[row];

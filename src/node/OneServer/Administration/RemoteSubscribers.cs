@@ -28,6 +28,9 @@ internal sealed class RemoteSubscribers : IRemoteSubscribers
         calls.Handle(SubscriberReports.Topic, Take, passesScripts: true);
     }
 
+    /// <summary>The nodes that have subscribers, or have had some lately.</summary>
+    public IReadOnlyCollection<ClusterNode> Nodes => _reporters.Keys;
+
     public long CountSubscribers(ChannelKind kind, ReadOnlySpan<byte> channel)
     {
         Dictionary<string, Total> totals = _totals[(int)kind];

@@ -41,7 +41,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
             : port.Scratch.WaitOf(request) is { } wait ? new BlockedCall(port, pipeline, request, wait, null) : null;
         if (call is null)
         {
-            pipeline.RunAlone(port.PlanOf(request));
+            pipeline.RunAlone(request, port.PlanOf(request));
             return;
         }
 
@@ -83,8 +83,9 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
             AcrossSlots.ReadStreams => StreamReads.PlanOf(request, port.Scratch, fixesIds: true),
             _ => ConditionalPlans.PlanOf(request, port.Scratch),
         };
-        if (port.Redelivery.Covers(request.Row)) pipeline.OpenSessions(request.Keys[..keyCount], () => pipeline.Submit(plan, [], Tried));
-        else pipeline.Submit(plan, [], Tried);
+        if (port.Redelivery.Covers(request.Row))
+            pipeline.OpenSessions(request.Keys[..keyCount], () => pipeline.Submit(request, plan, Tried));
+        else pipeline.Submit(request, plan, Tried);
     }
 
     private void Tried(Outcome outcome)

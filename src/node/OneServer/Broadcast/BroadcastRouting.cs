@@ -1,4 +1,5 @@
 using System;
+using System.Text;
 using Hexad.Calls;
 using Hexad.Commands;
 using Hexad.Core;
@@ -55,6 +56,10 @@ internal sealed class BroadcastRouting
         _ = new EventReporter(node, serving, calls, pubSub, tracking);
     }
 
+    public RemoteSubscribers Subscribers => _admin.Subscribers;
+
+    public ExecRoles Roles => field ??= new ExecRoles(_serving.State.Commands);
+
     public MonotonicMs NextWake => _feeds.NextWake < _admin.NextWake ? _feeds.NextWake : _admin.NextWake;
 
     public static bool Has(CommandRow row) => row.Has(Traits.Debugs | Traits.CoversNodes) || HandlerOf(row) is not null;
@@ -93,9 +98,9 @@ internal sealed class BroadcastRouting
             return false;
         if (session.Tracking is not { } client) return true;
         if (pipeline.IsIdle) _tracking.SendPostponed(client);
+        client.HasDroppedAll = false;
         if (session.Transaction is not { } transaction) WillRun(session, row, call);
-        else if (_serving.Transactions.IsExec(row))
-            foreach ((CommandRow queued, SavedCall saved) in transaction.Calls) WillRun(session, queued, saved.Words);
+        else if (_serving.Transactions.IsExec(row)) WillExecute(client, transaction);
         return true;
     }
 
@@ -114,6 +119,21 @@ internal sealed class BroadcastRouting
             or "clusterlink" or "drop-cluster-packet-filter" or "close-cluster-link-on-packet-drop" => null,
         _ => _nodes.OnAll,
     };
+
+    // CLIENT CACHING holds for the rest of a transaction, but runs only after its reads.
+    private void WillExecute(TrackedClient client, Transaction transaction)
+    {
+        (Session session, bool hadChosen) = (client.Session, client.HasChosen);
+        foreach ((CommandRow row, SavedCall call) in transaction.Calls)
+        {
+            if (Roles.Of(row) == ExecRole.Caching
+                && Ascii.EqualsIgnoreCase(call.Words[2], client.Mode == TrackingMode.OptIn ? "yes" : "no"))
+                session.Flags |= SessionFlags.ChoseCaching;
+            WillRun(session, row, call.Words);
+        }
+
+        if (!hadChosen) session.Flags &= ~SessionFlags.ChoseCaching;
+    }
 
     // Of a script, only the keys that it declares are known here.
     private void WillRun(Session session, CommandRow row, in Arguments call)

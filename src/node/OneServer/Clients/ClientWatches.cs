@@ -12,7 +12,7 @@ namespace Hexad.OneServer;
 /// </summary>
 internal sealed class ClientWatches
 {
-    private static readonly CallEnded Ignore = static (_, _) => { };
+    private static readonly CallTag Ignore = new(static (_, _) => { });
 
     private readonly OneServerModule _port;
     private readonly ServingModule _serving;
@@ -55,7 +55,7 @@ internal sealed class ClientWatches
             bool isOwn = _port.Calls.Serves(slot) && !_serving.LongScripts.IsServing;
             OwnSlot = isOwn && (OwnSlot == CommandRouting.NoSlot || OwnSlot == slot) ? slot : CommandRouting.SeveralSlots;
             if (isOwn) keys.ForEach(key => _serving.Watches.Add(_pipeline.Session, key.Name));
-            else _pipeline.Calls.Send(slot, _port.Encode(request.With(keys)), CallTraits.Unordered, ended);
+            else _pipeline.Calls.Send(slot, _port.Encode(request.With(keys)), CallTraits.Unordered, new CallTag(ended));
             if (!isOwn) open++;
         }
 

@@ -23,15 +23,9 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.OneServer;
 
-/// <summary>Takes the outcome of a forwarded call. The reply of one that has failed is its error.</summary>
-internal delegate void CallEnded(byte[] reply, CallFault fault);
-
 /// <summary>What a client of the port waits for.</summary>
 internal sealed class Pipeline : ICallReceiver, ISessionWait
 {
-    // The tag of a forwarded call is one of these, a CallEnded, or null for a read. WithoutReply counts as a write.
-    private static readonly object WithoutReply = new(), Writing = new();
-
     private readonly OneServerModule _port;
     private readonly ServingModule _serving;
     private readonly Link _link;
@@ -39,7 +33,6 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     private State _state;
     private ClientCalls? _calls;
     private OutputQueue? _replyParts;
-    private HashSet<ClusterNode>? _nodesWithSession;
 
     // The request that runs alone, or did last.
     private (long Number, bool WantsReply) _alone;
@@ -65,12 +58,20 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     public bool IsIdle => _state is State.Open or State.Held && _calls is not { Count: > 0 } && !_runs.HasCalls;
 
     /// <summary>Its next requests may be waiting in the queue of sessions that go on.</summary>
-    public bool IsAnswering => IsIdle ? Session.PendingBytes > 0 && _serving.Sessions.AnyWaiting : _state != State.Blocked;
+    public bool IsAnswering => IsIdle
+        ? Session.PendingBytes > 0 && (Session.Flags & SessionFlags.Blocked) == 0 && _serving.Sessions.AnyWaiting
+        : _state != State.Blocked;
 
     public bool IsRelaxed => _serving.State.Options.PrimaryPortOrder == PortOrder.Relaxed;
 
     /// <summary>Whether the client's last blocking pop was served by another key than its first.</summary>
     public bool PopsFromLaterKeys { get; set; }
+
+    /// <summary>The position of its last message from this node: see <see cref="MessageOrder"/>.</summary>
+    public long PublishedTo { get; set; }
+
+    /// <summary>Ends a transaction before its next step if the client has gone.</summary>
+    public Func<string?> VetoIfGone => field ??= () => Session.IsClosing ? PortErrors.ClientGone : null;
 
     private bool WantsReply => (Session.Flags & (SessionFlags.ReplyOff | SessionFlags.ReplySkip)) == 0;
 
@@ -90,16 +91,13 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         ClusterNode? owner = _port.Calls.OwnerOf(slot);
         if (_runs.TryCollect(row, call, slot, owner)) return PortVerdict.Taken;
         if (_runs.HasCalls || Calls.IsFull) return Hold();
-        (CallTraits traits, object? tag) = (TraitsOf(row.MayWrite), TagOf(WantsReply, row.MayWrite));
-        if ((row.Flags & Flags.RunsScript) != 0 && _port.Scripts.WithSource(Session, row, call, owner) is { } eval)
-            Calls.Send(slot, _port.Encode(eval), traits, tag);
-        else Calls.Send(slot, call, traits, tag);
+        Calls.Send(slot, call, TraitsOf(row.MayWrite), CallTag.Of(WantsReply, row.MayWrite), _port.Scripts.Use(Session, row, call));
         return PortVerdict.Taken;
     }
 
     /// <summary>The same for a call that has been collected.</summary>
     public void Forward(TransactionCall call, bool writes) =>
-        Calls.Send(call.Slot, _port.Encode(call), TraitsOf(writes), TagOf(wantsReply: true, writes));
+        Calls.Send(call.Slot, _port.Encode(call), TraitsOf(writes), CallTag.Of(wantsReply: true, writes));
 
     /// <summary>With the relaxed order: runs a call that is split by its keys slot by slot, without locks.</summary>
     public PortVerdict ForwardBySlot(ClientCall request)
@@ -116,7 +114,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
             else Write(RawReply.Error(PortErrors.TooLarge(request.Row, Array.MaxLength)));
         };
         foreach (List<CallKey> keys in groups)
-            Calls.Send(keys[0].Slot, _port.Encode(request.With(keys)), TraitsOf(request.Row.MayWrite), ended);
+            Calls.Send(keys[0].Slot, _port.Encode(request.With(keys)), TraitsOf(request.Row.MayWrite), new CallTag(ended));
         return PortVerdict.Taken;
     }
 
@@ -126,7 +124,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         BeginAlone(this);
         // What a lost pop may have taken is put back, so it can be repeated.
         CallTraits traits = row.MayWrite && !_port.Redelivery.Covers(row) ? CallTraits.Writes : CallTraits.None;
-        Calls.Send(slot, call, traits, TagOf(_alone.WantsReply, row.MayWrite));
+        Calls.Send(slot, call, traits, CallTag.Of(_alone.WantsReply, row.MayWrite));
     }
 
     /// <summary>The same for a read whose arguments follow from the reply to another read. An error of that one is the reply.</summary>
@@ -138,9 +136,9 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
             if (Session.IsClosing) return;
             if (RawReply.IsError(reply) && _alone.WantsReply) Write(reply);
             if (RawReply.IsError(reply)) return;
-            Calls.Send(first.Slot, _port.Encode(readAfter(reply)), CallTraits.None, TagOf(_alone.WantsReply, writes: false));
+            Calls.Send(first.Slot, _port.Encode(readAfter(reply)), CallTraits.None, CallTag.Of(_alone.WantsReply, writes: false));
         };
-        Calls.Send(first.Slot, _port.Encode(first), CallTraits.None, ended);
+        Calls.Send(first.Slot, _port.Encode(first), CallTraits.None, new CallTag(ended));
     }
 
     public PortVerdict Broadcast(CommandRow row, in Arguments call)
@@ -169,10 +167,10 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         return fault == CallFault.Unknown;
     }
 
-    public void RunAlone(Plan plan)
+    public void RunAlone(ClientCall request, Plan plan)
     {
         BeginAlone();
-        Submit(plan, [], End);
+        Submit(request, plan, End);
     }
 
     /// <summary>The present request runs alone, until <see cref="End(ReadOnlySpan{ReadOnlyMemory{byte}})"/>.</summary>
@@ -241,11 +239,18 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         if (outcome is { Kind: OutcomeKind.TimedOut, WrittenSlots.Length: > 0 }) WriteTimedOut();
     }
 
-    /// <summary>Begins a plan as a transaction, which goes on if the client leaves.</summary>
-    public void Submit(Plan plan, IReadOnlyList<KeyName> watched, Action<Outcome> done)
+    /// <summary>Begins the plan of one call.</summary>
+    public void Submit(ClientCall request, Plan plan, Action<Outcome> done) => Submit(plan, [], () => DenialOf(request), done);
+
+    /// <summary>
+    /// Begins a plan as a transaction. The owners check the user's rights to the client's own calls, but trust the steps of a plan that
+    /// reads first. For these, <paramref name="denial"/> is asked again after each wait.
+    /// </summary>
+    public void Submit(Plan plan, IReadOnlyList<KeyName> watched, Func<string?> denial, Action<Outcome> done)
     {
+        Func<string?> veto = plan.Next is null ? VetoIfGone : () => VetoIfGone() ?? denial();
         if (plan.Calls.Count == 0 && watched.Count == 0) done(new Outcome(OutcomeKind.Done, plan.ReplyOf([])));
-        else AfterOwnWrites(() => _port.CrossShard.Submit(Session, plan, watched, Ended));
+        else AfterOwnWrites(() => _port.CrossShard.Submit(Session, plan, watched, veto, Ended));
 
         void Ended(Outcome outcome)
         {
@@ -271,15 +276,16 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     public void OpenSessions(IEnumerable<CallKey> keys, Action then)
     {
         int open = 1;
+        HashSet<ClusterNode>? asked = null;
         CallEnded ended = (_, _) =>
         {
             if (--open == 0) then();
         };
         foreach (CallKey key in keys)
         {
-            if (_port.Calls.OwnerOf(key.Slot) is not { } owner || !(_nodesWithSession ??= []).Add(owner)) continue;
+            if (_port.Calls.OwnerOf(key.Slot) is not { } owner || Calls.HasSessionAt(owner) || !(asked ??= []).Add(owner)) continue;
             open++;
-            Calls.Send(key.Slot, "*1\r\n$4\r\nPING\r\n"u8, CallTraits.Unordered | CallTraits.NeedsNoRights, ended);
+            Calls.Send(key.Slot, "*1\r\n$4\r\nPING\r\n"u8, CallTraits.Unordered | CallTraits.NeedsNoRights, new CallTag(ended));
         }
 
         if (--open == 0) then();
@@ -309,8 +315,8 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         bool hasParts = !isLast || _replyParts is { IsEmpty: false };
         if (hasParts) (_replyParts ??= new OutputQueue(_serving.State.Segments)).Write(part);
         if (!isLast) return;
-        if (part.StartsWith("-NOSCRIPT"u8)) _port.Scripts.Forget();
-        if (tag is CallEnded ended)
+        var call = (CallTag)tag!;
+        if (call.Ended is { } ended)
         {
             bool fits = !hasParts || _replyParts!.Length <= Array.MaxLength;
             if (fits) ended(hasParts ? _replyParts!.ToArray() : part.ToArray(), CallFault.None);
@@ -318,9 +324,9 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         }
         else
         {
-            if (tag is not null) Written.Add(Calls.Replier);
+            if (call.Writes) Written.Add(Calls.Replier);
             _runs.NoteReply(hasParts ? _replyParts!.Length : part.Length);
-            if (tag != WithoutReply)
+            if (call.WantsReply)
             {
                 if (hasParts) _link.Output.TakeAll(_replyParts!);
                 else _link.Output.Write(part);
@@ -334,23 +340,25 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
 
     void ICallReceiver.Failed(object? tag, CallFault fault, string error)
     {
+        var call = (CallTag)tag!;
         _replyParts?.Clear();
-        if (fault == CallFault.Unknown) Abandon(error, wantsReply: tag != WithoutReply);
-        else if (tag is CallEnded ended) ended(RawReply.Error(error), fault);
-        else if (tag != WithoutReply) Write(RawReply.Error(error));
-        if (fault.IsTimeout() && (tag == Writing || tag == WithoutReply)) WriteTimedOut();
+        if (fault == CallFault.Unknown) Abandon(error, call.WantsReply);
+        else if (call.Ended is { } ended) ended(RawReply.Error(error), fault);
+        else if (call.WantsReply) Write(RawReply.Error(error));
+        if (fault.IsTimeout() && call.Writes) WriteTimedOut();
         CallHasEnded();
     }
 
     void ICallReceiver.Blocked() => NoteBlocked();
 
-    void ICallReceiver.StateLost(ClusterNode node)
-    {
-        _nodesWithSession?.Remove(node);
-        Lost?.Invoke(node);
-    }
+    void ICallReceiver.StateLost(ClusterNode node) => Lost?.Invoke(node);
 
-    private static object? TagOf(bool wantsReply, bool writes) => !wantsReply ? WithoutReply : writes ? Writing : null;
+    private string? DenialOf(ClientCall request)
+    {
+        if ((Session.Flags & SessionFlags.Restricted) == 0) return null;
+        Denial denial = _serving.AccessControl.Check(Session, request.Row, request.Whole.Arguments, CallOrigin.TopLevel, out _);
+        return denial == Denial.None ? null : "NOPERM " + Denials.TextOf(denial, Session.User!, request.Row);
+    }
 
     private CallTraits TraitsOf(bool writes) =>
         (writes ? CallTraits.Writes : CallTraits.None) | (IsRelaxed ? CallTraits.Unordered : CallTraits.None);

@@ -7,6 +7,7 @@
 // So the requests of a connection take effect in their order. ClientCalls keeps that order among those that are forwarded. One with keys in
 // several slots, such as MSET a 1 b 2, becomes a Plan, which CrossShardModule runs as a transaction.
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
@@ -26,6 +27,32 @@ internal sealed class PortClient : IPortClient
     {
         (_port, _serving, _session, _routes) = (port, serving, session, port.RouteById);
         Pipeline = new Pipeline(port, serving, session);
+    }
+
+    /// <summary>How a call runs, by its route and its arguments.</summary>
+    private enum Handling
+    {
+        Refused,
+
+        /// <summary>As on the ordinary port (PING).</summary>
+        Here,
+
+        /// <summary>At the owner of its slot (GET).</summary>
+        OneSlot,
+
+        /// <summary>At the owner of each slot, without locks (MGET with the relaxed order).</summary>
+        SlotBySlot,
+
+        /// <summary>As a transaction across slots (MSET).</summary>
+        Plan,
+        Blocking,
+        AnyPrimary,
+        ShardChannels,
+        WrittenShards,
+        Broadcast,
+
+        /// <summary>MULTI, EXEC, WATCH and their like.</summary>
+        Transaction,
     }
 
     public Pipeline Pipeline { get; }
@@ -60,26 +87,88 @@ internal sealed class PortClient : IPortClient
     {
         bool mayListen = route is Route.Here or Route.Channels || _session.Tracking is not null;
         if (mayListen && !_port.Broadcasts.Admits(Pipeline, row, call)) return Pipeline.Hold();
-        bool hasKeys = CommandRouting.LeadsToKeys(route) && slot != CommandRouting.NoSlot;
         string? refusal = RefusalOf(row, route, call, slot);
-        bool isPlain = hasKeys && refusal is null && !MayBlock(row, call);
-        if (isPlain && slot >= 0 && Pipeline.RunsHere(slot)) return RunHere(row);
-        bool isPipelined = isPlain && (slot >= 0
-            || (route == Route.SplitByKey && Pipeline.IsRelaxed && row.HasAllValues(call.Count)));
-        if (isPipelined && IsSurelyAllowed(row, call)) return Forward(row, call, slot);
-
+        Handling handling = refusal is null ? HandlingOf(row, route, call, slot) : Handling.Refused;
+        if (handling == Handling.OneSlot && Pipeline.RunsHere(slot)) return RunHere(row);
+        if (handling is Handling.OneSlot or Handling.SlotBySlot && IsSurelyAllowed(row, call)) return Run(handling, row, call, slot);
         if (WaitsForEarlier()) return PortVerdict.Held;
-        if (refusal is null && !hasKeys && StaysHere(row, route)) return PortVerdict.RunsHere;
-        if (_serving.Dispatcher.RefusesClient(_session, row, call)) return PortVerdict.Taken;
+        if (handling == Handling.Here) return PortVerdict.RunsHere;
+        return TryRefuseOrQueue(row, call, refusal) ? PortVerdict.Taken : Run(handling, row, call, slot);
+    }
+
+    private Handling HandlingOf(CommandRow row, Route route, in Arguments call, int slot) => route switch
+    {
+        Route.Here or Route.Hidden => Handling.Here,
+        Route.Channels => Handling.ShardChannels,
+        Route.Transaction => Handling.Transaction,
+        Route.WrittenShards => Handling.WrittenShards,
+        Route.Broadcast => _serving.LongScripts.IsServing ? Handling.Here : Handling.Broadcast,
+        // A command with keys that names none is a script, or wrong. A replica would refuse it as a write.
+        _ when route == Route.AnyPrimary || slot == CommandRouting.NoSlot => _port.IsServingPrimary ? Handling.Here : Handling.AnyPrimary,
+        _ when MayBlock(row, call) => Handling.Blocking,
+        _ when slot >= 0 => Handling.OneSlot,
+        Route.SplitByKey when Pipeline.IsRelaxed && row.HasAllValues(call.Count) => Handling.SlotBySlot,
+        _ => Handling.Plan,
+    };
+
+    private bool TryRefuseOrQueue(CommandRow row, in Arguments call, string? refusal)
+    {
+        if (_serving.Dispatcher.RefusesClient(_session, row, call)) return true;
         _session.LastCommand = row;
         if (_serving.LongScripts.IsServing && (row.Flags & Flags.AllowBusy) == 0) refusal = _serving.LongScripts.BusyError;
         if (refusal is not null) _serving.Dispatcher.Refuse(_session, row, refusal);
         else if (IsInMulti && _serving.Transactions.Queues(row)) Queue(row, call);
-        else if (isPipelined) return Forward(row, call, slot);
-        else if (hasKeys) RunAlone(row, call, slot);
-        else return RunWithoutKeys(row, route, call);
+        else return false;
+        return true;
+    }
+
+    private PortVerdict Run(Handling handling, CommandRow row, in Arguments call, int slot)
+    {
+        if (!ReferenceEquals(_session.LastCommand, row)) _session.LastCommand = row;
+        if (WaitsForPause(row, call) || WaitsForMessages(row, call)) return PortVerdict.Held;
+        switch (handling)
+        {
+            case Handling.OneSlot: return Pipeline.Forward(row, call, slot);
+            case Handling.SlotBySlot: return Pipeline.ForwardBySlot(CopyOf(row, call));
+            case Handling.AnyPrimary: return Pipeline.Forward(row, call, _port.Calls.AnySlot);
+            case Handling.Broadcast: return Pipeline.Broadcast(row, call);
+            case Handling.Transaction: return Transact(row, call);
+            case Handling.Plan: RunPlan(CopyOf(row, call)); break;
+            case Handling.Blocking: RunBlocking(row, call, slot); break;
+            case Handling.WrittenShards: Pipeline.Written.Wait(call); break;
+            default:
+                Invariant.That(handling == Handling.ShardChannels);
+                _serving.Dispatcher.Call(_session, row, call, _serving.Dispatcher.ReplyTo(_session));
+                break;
+        }
+
         return PortVerdict.Taken;
     }
+
+    // A pause of all nodes holds a request here, where it has no timeout, ends with its client, and is checked again.
+    private bool WaitsForPause(CommandRow row, in Arguments call)
+    {
+        PauseScope scope = _serving.Pause.OfCluster.Scope;
+        if (scope == PauseScope.None) return false;
+        Flags flags = FlagsOf(row, call);
+        return (scope == PauseScope.Everything || _serving.Refusals.Concerns(RefusalCause.Pause, flags))
+            && (WaitsForEarlier() || _serving.Pause.Holds(_session, flags));
+    }
+
+    // A script on another node may publish, and must not overtake the client's messages from this one.
+    private bool WaitsForMessages(CommandRow row, in Arguments call)
+    {
+        if (Pipeline.PublishedTo <= _port.Calls.DeliveredMessages || (FlagsOf(row, call) & Flags.RunsScript) == 0) return false;
+        if (WaitsForEarlier()) return true;
+        Pipeline.Hold();
+        _port.Messages.WhenDelivered(Pipeline.Advance);
+        return true;
+    }
+
+    private Flags FlagsOf(CommandRow row, in Arguments call) =>
+        (row.Flags & Flags.RunsScript) != 0 ? _serving.ScriptFlags.FlagsOf(row, call)
+        : IsInMulti && _serving.Transactions.IsExec(row) ? _session.Transaction!.Any
+        : row.Flags;
 
     private string? RefusalOf(CommandRow row, Route route, in Arguments call, int slot) => route switch
     {
@@ -110,57 +199,22 @@ internal sealed class PortClient : IPortClient
         return (_session.Flags & SessionFlags.Restricted) == 0 || _serving.AccessControl.AllowsAtOnce(_session.User!, row, call);
     }
 
-    // A command with keys that names none is a script, or wrong. A replica would refuse it as a write.
-    private bool StaysHere(CommandRow row, Route route) => route switch
-    {
-        Route.Here or Route.Hidden => true,
-        Route.Channels or Route.Transaction or Route.WrittenShards => false,
-        Route.Broadcast => _serving.LongScripts.IsServing,
-        _ => _port.IsServingPrimary,
-    };
-
-    private PortVerdict Forward(CommandRow row, in Arguments call, int slot)
-    {
-        if (!ReferenceEquals(_session.LastCommand, row)) _session.LastCommand = row;
-        return slot >= 0 ? Pipeline.Forward(row, call, slot) : Pipeline.ForwardBySlot(CopyOf(row, call));
-    }
-
     private void Queue(CommandRow row, in Arguments call)
     {
-        bool isScript = (row.Flags & Flags.RunsScript) != 0;
-        _serving.Transactions.Queue(_session, row, call, isScript ? _serving.ScriptFlags.FlagsOf(row, call) : row.Flags);
+        _serving.Transactions.Queue(_session, row, call, FlagsOf(row, call));
         _serving.Dispatcher.ReplyTo(_session).Simple("QUEUED"u8);
     }
 
-    // A call with one slot comes here only if it may block.
-    private void RunAlone(CommandRow row, in Arguments call, int slot)
+    private void RunPlan(ClientCall request) =>
+        Pipeline.RunAlone(request, request.IsScript ? _port.Copies.PlanOf(_session, request) : _port.PlanOf(request));
+
+    // A call that follows its slot to another node begins anew there, and "$" would then skip the entries that have come meanwhile.
+    private void RunBlocking(CommandRow row, in Arguments call, int slot)
     {
-        // A call that follows its slot to another node begins anew there, and "$" would then skip the entries that have come meanwhile.
         if (slot >= 0 && SeriesPositions.IsRelative(row, call)) SeriesPositions.Forward(Pipeline, CopyOf(row, call));
         else if (slot >= 0 && !(row.AcrossSlots == AcrossSlots.ReadStreams && StreamReads.HasRelativeId(call)))
             Pipeline.ForwardBlocking(row, call, slot);
-        else if (MayBlock(row, call)) BlockedCall.Begin(_port, Pipeline, CopyOf(row, call));
-        else if ((row.Flags & Flags.RunsScript) != 0) Pipeline.RunAlone(_port.Copies.PlanOf(_session, CopyOf(row, call)));
-        else Pipeline.RunAlone(_port.PlanOf(CopyOf(row, call)));
-    }
-
-    private PortVerdict RunWithoutKeys(CommandRow row, Route route, in Arguments call)
-    {
-        switch (route)
-        {
-            case Route.Channels:
-                _serving.Dispatcher.Call(_session, row, call, _serving.Dispatcher.ReplyTo(_session));
-                return PortVerdict.Taken;
-            case Route.WrittenShards:
-                Pipeline.Written.Wait(call);
-                return PortVerdict.Taken;
-            case Route.Broadcast:
-                return Pipeline.Broadcast(row, call);
-            case Route.Transaction:
-                return Transact(row, call);
-            default:
-                return Pipeline.Forward(row, call, _port.Calls.AnySlot);
-        }
+        else BlockedCall.Begin(_port, Pipeline, CopyOf(row, call));
     }
 
     private PortVerdict Transact(CommandRow row, in Arguments call)

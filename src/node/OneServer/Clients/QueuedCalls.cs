@@ -1,34 +1,44 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.InteropServices;
 using System.Text;
 using Hexad.Calls;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.CrossShard;
-using Hexad.Keyspace;
+using Hexad.Scripting;
 using Hexad.Serving;
+using Hexad.Wire;
 
-// EXEC on the port. The calls with keys are one transaction. The others cannot be a part of it, and run around it:
+// EXEC on the port. The calls with keys are one transaction. The others cannot be a part of it, and run around it: see ExecStage.
+// CLIENT PAUSE is the last of the calls for other nodes.
 //
-//   1. those for all shards that precede the first call with keys, if no key is watched
-//   2. the transaction
-//   3. the other calls for all shards, WAIT, and on a replica those that need a primary; CLIENT PAUSE is the last of these
-//   4. those for the client's node, such as SELECT and PUBLISH, while the reply is written
+// A call still has the effect that its position gives it. CallSettings and QueuedScripts apply earlier calls in advance, and ExecOrder
+// finds the remaining cases, in which nothing runs.
 
 namespace Hexad.OneServer;
 
 /// <summary>The calls between MULTI and EXEC, on their way.</summary>
 internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, Pipeline pipeline, ClientWatches? watches)
 {
+    private const Traits ChangesNodes = Traits.SetsOptions | Traits.ChangesNode | Traits.ChangesScriptCache | Traits.ChangesLibraries;
+
     private readonly Session _session = pipeline.Session;
-    private readonly Database _database = pipeline.Session.Db;
+    private readonly CallSettings _original = CallSettings.Of(pipeline.Session);
     private readonly List<(CommandRow Row, SavedCall Call)> _calls = pipeline.Session.Transaction!.Calls;
     private readonly KeySlots _slots = serving.State.KeySlots;
     private readonly byte[][]?[] _replies = new byte[pipeline.Session.Transaction!.Calls.Count][][];
     private readonly List<(int Index, ClientCall Request, Plan Plan)> _keyed = [];
-    private readonly Queue<(int Index, int Database)> _elsewhere = new(), _pauses = new();
+    private readonly Queue<(int Index, CallSettings Settings)> _elsewhere = new(), _pauses = new();
     private readonly List<KeyName> _watched = watches?.Keys ?? [];
+
+    // The calls of PUBLISH and SPUBLISH before the last script, which may publish too.
+    private readonly List<(int Index, ClientCall Request)> _messages = [];
+    private CallSettings _ofKeys = CallSettings.Of(pipeline.Session);
+
+    // The last calls that change options, users or scripts, and that run a script with keys; or -1.
+    private int _lastChange, _lastScript;
 
     public static PortVerdict Execute(OneServerModule port, ServingModule serving, Pipeline pipeline, ClientWatches? watches)
     {
@@ -82,60 +92,80 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
 
     private string? Sort()
     {
-        int database = _database.Index;
+        _lastChange = _calls.FindLastIndex(static each => each.Row.Has(ChangesNodes));
+        _lastScript = _calls.FindLastIndex(each => (each.Row.Flags & Flags.RunsScript) != 0 && HasKeys(each.Row, each.Call));
         int listed = _watched.Count == 0 ? GroupedCalls.SlotOfListing(_session.Transaction!, _slots) : -1;
+        (var order, CallSettings settings) = (new ExecOrder(serving, port.Calls, port.Roles, _session), _original);
+        QueuedScripts? scripts = _lastChange >= 0 ? new QueuedScripts(port.Scripts, port.Roles) : null;
         CommandRow? usesAllKeys = null;
         for (int i = 0; i < _calls.Count; i++)
         {
             (CommandRow row, SavedCall call) = _calls[i];
-            Route route = port.RouteById[row.Id];
-            bool hasKeys = CommandRouting.LeadsToKeys(route) && CommandRouting.SlotOf(row, call.Words, _slots) != CommandRouting.NoSlot;
-            bool needsPrimary = route == Route.AnyPrimary || (CommandRouting.LeadsToKeys(route) && !hasKeys);
-            bool isElsewhere = route is Route.Broadcast or Route.WrittenShards || (needsPrimary && !port.IsServingPrimary);
-            if ((hasKeys || isElsewhere) && Denial(row, call, database) is { } denial)
+            ExecStage stage = listed >= 0 && row.Has(Traits.ListsKeys) ? ExecStage.Keys : StageOf(i);
+            if (order.Add(row, call.Words, stage, settings.Database) is { } earlier) return PortErrors.OutOfOrder(earlier, row);
+            if (stage == ExecStage.Local)
             {
-                _replies[i] = [RawReply.Error(denial)];
+                _session.Transaction!.Database = settings.Database;
+                if (serving.AccessControl.Allows(_session, row, call.Words))
+                    settings = settings.After(row, port.Roles.Of(row), call.Words, serving.State.Databases.SelectableCount);
             }
-            else if (row.Has(Traits.SelectsDatabase))
+            else if (Denial(i, settings.Database) is { } denial) _replies[i] = [RawReply.Error(denial)];
+            else if (stage != ExecStage.Keys)
             {
-                if (NumberText.TryInt64(call.Words[1], out long index) && index >= 0 && index < serving.State.Databases.SelectableCount)
-                    database = (int)index;
+                (row.Has(Traits.SwitchesPause) ? _pauses : _elsewhere).Enqueue((i, settings));
+                if (stage == ExecStage.AfterKeys && port.RouteById[row.Id] == Route.Broadcast && (row.Flags & DataFlags.Uses) != 0)
+                    usesAllKeys = row;
             }
-            else if (listed >= 0 && row.Has(Traits.ListsKeys))
-            {
-                var request = new ClientCall(row, call.Words, database, _session.Resp3, _slots);
-                _keyed.Add((i, request, Plan.Of(request.Whole with { Slot = listed })));
-            }
-            else if (isElsewhere)
-            {
-                (row.Has(Traits.SwitchesPause) ? _pauses : _elsewhere).Enqueue((i, database));
-                bool followsKeys = _keyed.Count > 0 || _watched.Count > 0;
-                if (route == Route.Broadcast && (row.Flags & DataFlags.Uses) != 0 && followsKeys) usesAllKeys = row;
-            }
-            else if (hasKeys)
-            {
-                var request = new ClientCall(row, call.Words, database, _session.Resp3, _slots);
-                if (usesAllKeys is not null) return PortErrors.AllKeysInTransaction(usesAllKeys);
-                if (request.RunsOnCopies) _keyed.Add((i, request, Plan.Of(request.Whole)));
-                else _keyed.Add((i, request, WithSource(row, call, database) is { } eval ? Plan.Of(eval) : port.PlanOf(request)));
-            }
+            else if (usesAllKeys is not null) return PortErrors.AllKeysInTransaction(usesAllKeys);
+            else if (_keyed.Count > 0 && !settings.FitsWith(_ofKeys)) return PortErrors.MixedSettings;
+            else if (scripts?.TryProvide(row, call.Words) == false) _replies[i] = [RawReply.Error(Scripts.NoScript)];
+            else AddToTransaction(i, settings, listed);
+            if (_replies[i] is null) scripts?.Add(row, call.Words);
         }
 
         return null;
     }
 
-    private TransactionCall? WithSource(CommandRow row, SavedCall call, int database) =>
-        (row.Flags & Flags.RunsScript) != 0 && port.Scripts.WithSource(_session, row, call.Words, null) is { } eval
-            ? eval with { Database = database }
-            : null;
+    private ExecStage StageOf(int index)
+    {
+        (CommandRow row, SavedCall call) = _calls[index];
+        if (HasKeys(row, call) || (row.Has(Traits.NamesChannel) && index < _lastScript)) return ExecStage.Keys;
+        Route route = port.RouteById[row.Id];
+        bool needsPrimary = route == Route.AnyPrimary || CommandRouting.LeadsToKeys(route);
+        bool isElsewhere = route is Route.Broadcast or Route.WrittenShards || (needsPrimary && !port.IsServingPrimary);
+        bool precedesChange = index < _lastChange && (route == Route.Script || ShowsNode(row));
+        return !isElsewhere && !precedesChange ? ExecStage.Local
+            : _keyed.Count + _watched.Count == 0 ? ExecStage.BeforeKeys : ExecStage.AfterKeys;
+    }
+
+    private bool ShowsNode(CommandRow row) => port.Roles.Of(row) == ExecRole.ShowsNode;
+
+    private bool HasKeys(CommandRow row, SavedCall call) =>
+        CommandRouting.LeadsToKeys(port.RouteById[row.Id]) && CommandRouting.SlotOf(row, call.Words, _slots) != CommandRouting.NoSlot;
+
+    private void AddToTransaction(int index, CallSettings settings, int listedSlot)
+    {
+        ClientCall request = CopyOf(index, settings);
+        _ofKeys = settings with { Database = _original.Database };
+        if (request.Row.Has(Traits.NamesChannel)) _messages.Add((index, request));
+        else if (request.Row.Has(Traits.ListsKeys)) _keyed.Add((index, request, Plan.Of(request.Whole with { Slot = listedSlot })));
+        else if (request.RunsOnCopies) _keyed.Add((index, request, Plan.Of(request.Whole)));
+        else _keyed.Add((index, request, request.IsScript ? Plan.Of(port.Scripts.WithSource(_session, request)) : port.PlanOf(request)));
+    }
+
+    private ClientCall CopyOf(int index, CallSettings settings) =>
+        new(_calls[index].Row, _calls[index].Call.Words, settings.Database, settings.Resp3, _slots);
 
     // The rights of the user may have changed since the call was queued.
-    private string? Denial(CommandRow row, SavedCall call, int database)
+    private string? Denial(int index, int database)
     {
         if ((_session.Flags & SessionFlags.Restricted) == 0) return null;
         _session.Transaction!.Database = database;
-        return serving.Transactions.NoPermission(_session, row, call.Words);
+        return serving.Transactions.NoPermission(_session, _calls[index].Row, _calls[index].Call.Words);
     }
+
+    private string? FirstDenial() =>
+        _keyed.Select(call => Denial(call.Index, call.Request.Database)).FirstOrDefault(static denial => denial is not null);
 
     private bool NeedsCopies() => _keyed.Exists(static call => call.Request.RunsOnCopies)
         || (_keyed.Exists(static call => call.Plan.Next is not null) && ReadsAfterWrite());
@@ -161,13 +191,14 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     private void Broadcast(int before, Action then)
     {
         if (_session.IsClosing) return;
-        while (_elsewhere.TryPeek(out (int Index, int Database) next) && next.Index < before)
+        while (_elsewhere.TryPeek(out (int Index, CallSettings Settings) next) && next.Index < before)
         {
             _elsewhere.Dequeue();
             (CommandRow row, SavedCall call) = _calls[next.Index];
-            _session.Db = serving.State.Databases[next.Database];
+            next.Settings.ApplyTo(_session, serving.State);
             if (row.MayWrite) pipeline.Written.AddAll();
-            if (TryRunElsewhere(row, call, Replied)) return;
+            if (ShowsNode(row)) _replies[next.Index] = [RunNow(CopyOf(next.Index, next.Settings))];
+            else if (TryRunElsewhere(row, call, Replied)) return;
 
             void Replied(byte[][] reply)
             {
@@ -176,8 +207,19 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             }
         }
 
-        _session.Db = _database;
+        _original.ApplyTo(_session, serving.State);
         then();
+    }
+
+    // Runs a call on this node before its reply can be written.
+    private byte[] RunNow(ClientCall request)
+    {
+        var output = new OutputQueue(serving.State.Segments);
+        serving.Dispatcher.Clock.Skip();
+        serving.Dispatcher.CallForScript(_session, request.Row, request.Whole.Arguments, output);
+        byte[] reply = output.ToArray();
+        output.Clear();
+        return reply;
     }
 
     private bool TryRunElsewhere(CommandRow row, SavedCall call, Action<byte[][]> replied)
@@ -191,23 +233,73 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             });
         }
 
-        TransactionCall copy = WithSource(row, call, _session.Db.Index)
-            ?? TransactionCall.Of(CommandRouting.NoSlot, _session.Db.Index, row, call.Words);
+        TransactionCall copy = port.Scripts.WithSource(_session, new ClientCall(row, call.Words, _session.Db.Index, false, _slots));
         // Within a transaction, WAIT does not block.
         if (route == Route.WrittenShards) pipeline.Written.Ask(port.EncodeTransaction([copy]), call.Words.Count - 2, replied);
-        else pipeline.Calls.Send(port.Calls.AnySlot, port.Encode(copy), CallTraits.Writes, (CallEnded)((reply, _) => replied([reply])));
+        else pipeline.Calls.Send(port.Calls.AnySlot, port.Encode(copy), CallTraits.Writes, new CallTag((reply, _) => replied([reply])));
         return true;
     }
 
     private void Transact()
     {
-        Plan plan = NeedsCopies() ? OnCopies() : Together();
-        bool isOneCall = plan is { Next: null, Calls: [{ Slot: >= 0 }, ..] } && _watched.Count == 0
-            && plan.Calls.All(call => call.Slot == plan.Calls[0].Slot && call.Database == _database.Index);
-        if (isOneCall) Forward(TakeProlonging(plan.Calls[0].Slot) ? Together() : plan);
-        else pipeline.Submit(plan, _watched, Transacted);
+        _ofKeys.ApplyTo(_session, serving.State);
+        if (NeedsCopies())
+        {
+            TakeMessages(static message => message.Whole.Slot < 0 ? Plan.Of(message.Whole) : null);
+            pipeline.Submit(OnCopies(), _watched, FirstDenial, Transacted);
+            return;
+        }
 
-        Plan Together() => Plan.Together([.. _keyed.Select(static call => call.Plan)], (i, reply) => _replies[_keyed[i].Index] = reply);
+        Plan plan = Together();
+        bool isOneCall = plan is { Next: null, Calls: [{ Slot: >= 0 }, ..] } && _watched.Count == 0
+            && plan.Calls.All(call => call.Slot == plan.Calls[0].Slot && call.Database == _original.Database);
+        if (isOneCall)
+        {
+            int slot = plan.Calls[0].Slot;
+            TakeMessages(call => call.Whole.Slot < 0 || call.Whole.Slot == slot ? Plan.Of(call.Whole with { Slot = slot }) : null);
+            Forward(TakeProlonging(slot) || _messages.Count > 0 ? Together() : plan);
+        }
+        else if (_lastScript >= 0) SubmitWithScripts(plan);
+        else pipeline.Submit(plan, _watched, FirstDenial, Transacted);
+    }
+
+    private Plan Together() =>
+        Plan.Together([.. _keyed.Select(static call => call.Plan)], (i, reply) => _replies[_keyed[i].Index] = reply);
+
+    // Shards run their parts in any order. So if several nodes might publish, this one does that for all, after the commit.
+    private void SubmitWithScripts(Plan plan)
+    {
+        int[] slots = [.. _keyed.Where(static call => call.Request.IsScript).Select(static call => call.Request.Whole.Slot).Distinct()];
+        if (slots.Length == 1 && _messages.Count == 0)
+        {
+            pipeline.Submit(plan, _watched, FirstDenial, outcome => port.Messages.WhenDeliveredBy(slots[0], () => Transacted(outcome)));
+            return;
+        }
+
+        if (port.Calls.Nodes.All(static node => node.HasVersion06Features || node.InHandshake))
+        {
+            foreach (ref (int Index, ClientCall Request, Plan Plan) call in CollectionsMarshal.AsSpan(_keyed))
+                if (call.Request.IsScript) call.Plan = Plan.Of([call.Plan.Calls[0] with { ReturnsMessages = true }], PublishReturned);
+            TakeMessages(message => Plan.Of([], _ => [RunNow(message)]));
+        }
+
+        pipeline.Submit(Together(), _watched, FirstDenial, Transacted);
+    }
+
+    private byte[][] PublishReturned(byte[][] replies)
+    {
+        var reader = new RespReader(replies[0]);
+        byte[] reply = reader.Skip().ToArray();
+        while (!reader.IsAtEnd) port.Messages.Publish(_session, reader.Text(), reader.Text(), isSharded: reader.Text() is [(byte)'1']);
+        return [reply];
+    }
+
+    // A message without a plan is published with the other local calls.
+    private void TakeMessages(Func<ClientCall, Plan?> planOf)
+    {
+        foreach ((int index, ClientCall request) in _messages)
+            if (planOf(request) is { } plan) _keyed.Add((index, request, plan));
+        if (_messages.Count > 0) _keyed.Sort(static (a, b) => a.Index - b.Index);
     }
 
     private Plan OnCopies() => port.Copies.PlanOf(_session, [.. _keyed.Select(static call => call.Request)], replies =>
@@ -222,14 +314,14 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         int count = _keyed.Count;
         for (int left = _elsewhere.Count; left > 0; left--)
         {
-            (int index, int database) = _elsewhere.Dequeue();
+            (int index, CallSettings settings) = _elsewhere.Dequeue();
             (CommandRow row, SavedCall call) = _calls[index];
             if (row.ProlongsTransactionWith is { } first && call.Words.Count > 1 && Ascii.EqualsIgnoreCase(call.Words[1], first))
             {
-                var request = new ClientCall(row, call.Words, database, _session.Resp3, _slots);
+                ClientCall request = CopyOf(index, settings);
                 _keyed.Add((index, request, Plan.Of(request.Whole with { Slot = slot })));
             }
-            else _elsewhere.Enqueue((index, database));
+            else _elsewhere.Enqueue((index, settings));
         }
 
         if (_keyed.Count > count) _keyed.Sort(static (a, b) => a.Index - b.Index);
@@ -251,12 +343,13 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
                 : results.Length != plan.Calls.Count ? new Outcome(OutcomeKind.WatchedKeyChanged, [])
                 : new Outcome(OutcomeKind.Done, plan.ReplyOf(RawReply.Pieces(results))));
         };
-        pipeline.Calls.Send(slot, port.EncodeTransaction(plan.Calls), writes ? CallTraits.Writes : CallTraits.None, ended);
+        pipeline.Calls.Send(slot, port.EncodeTransaction(plan.Calls), writes ? CallTraits.Writes : CallTraits.None, new CallTag(ended));
     }
 
     private void Transacted(Outcome outcome)
     {
         if (_session.IsClosing) return;
+        _original.ApplyTo(_session, serving.State);
         if (outcome.Kind == OutcomeKind.Done) Broadcast(before: int.MaxValue, Pause);
         else if (outcome.Kind == OutcomeKind.Unknown) pipeline.End(outcome);
         else if (outcome.Kind == OutcomeKind.WatchedKeyChanged) End(RawReply.NullArray(_session.Resp3));
@@ -274,7 +367,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     private void Pause()
     {
         _session.Transaction!.PausesCluster = _pauses.Count > 0;
-        while (_pauses.TryDequeue(out (int Index, int Database) pause)) _elsewhere.Enqueue(pause);
+        while (_pauses.TryDequeue(out (int Index, CallSettings Settings) pause)) _elsewhere.Enqueue(pause);
         Broadcast(before: int.MaxValue, Complete);
     }
 

@@ -84,8 +84,8 @@ internal sealed class RunCollector(OneServerModule port, ServingModule serving, 
 
         pipeline.BeginRun();
         Retries retries = writes && calls.Count < LongRun ? Retries.None : Retries.AfterConflict;
-        pipeline.AfterOwnWrites(() =>
-            port.CrossShard.Submit(Session, Plan.OfPipeline(calls), [], Ended, retries, writes ? int.MaxValue : MaxReadReplyBytes));
+        pipeline.AfterOwnWrites(() => port.CrossShard.Submit(
+            Session, Plan.OfPipeline(calls), [], pipeline.VetoIfGone, Ended, retries, writes ? int.MaxValue : MaxReadReplyBytes));
 
         void Ended(Outcome outcome)
         {

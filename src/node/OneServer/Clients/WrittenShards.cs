@@ -67,7 +67,7 @@ internal sealed class WrittenShards : ISessionWait
             if (replies.Count == asked.Length) done(Least(goals, [.. replies]));
             else if (_unblocksWithError is { } withError) _pipeline.Calls.Unblock(withError);
         };
-        foreach (ClusterNode node in asked) _pipeline.Calls.SendTo(node, commands, CallTraits.Unordered, ended);
+        foreach (ClusterNode node in asked) _pipeline.Calls.SendTo(node, commands, CallTraits.Unordered, new CallTag(ended));
     }
 
     public void Unblock(Session session, bool withError)

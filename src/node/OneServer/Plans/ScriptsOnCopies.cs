@@ -74,11 +74,7 @@ internal sealed class ScriptsOnCopies
     public void Committed(CopyPlan plan, CopyRun run, long copiedBytes)
     {
         foreach ((byte[] channel, byte[] message, bool isSharded) in run.Messages)
-        {
-            if (_pubSub.Publish(channel, message, isSharded) is null)
-                _node.Host.Log(LogLevel.Warning, $"A message of the script {run.ScriptName} is lost: too many wait for a commit.");
-        }
-
+            _port.Messages.Publish(plan.Client, channel, message, isSharded);
         foreach ((LogLevel level, string text) in run.LogLines) _node.Host.Log(level, text);
         Statistics statistics = _node.Statistics;
         foreach (CommandRow row in run.InnerCalls) statistics.ByCommand[row.Id].Calls++;

@@ -15,7 +15,8 @@ public static class DefinitionCommands
         syntax: "index [ON type:(HASH | JSON)] [PREFIX prefixes:{count:integer prefix+}] [option+] "
             + "SCHEMA fields:{field [AS alias] kind:(TEXT | TAG | NUMERIC | GEO | GEOSHAPE | VECTOR) [field-option+]}+",
         Summary = "Creates an index of hashes or JSON documents.",
-        Complexity = "O(1), and O(N) in the background for N keys.", Categories = Acl.Search, Traits = Traits.Coordinates)]
+        Complexity = "O(1), and O(N) in the background for N keys.", Categories = Acl.Search,
+        Traits = Traits.Coordinates | Traits.CreatesIndex)]
     public static void Create(ref CommandContext call, Session session, SearchModule search)
     {
         if (call.Db.Index != 0) call.Reply.Error(SearchErrors.OtherDatabase);
@@ -85,7 +86,8 @@ public static class DefinitionCommands
 
     [Command("FT._MERGE", arity: 2, Removes | Flags.Admin | Flags.NoScript, Group.Module, since: "8.0.0", syntax: "payload",
         Summary = "Stores definitions with their versions on this shard, or with an empty payload forgets all. Replication uses it.",
-        Complexity = "O(N) where N is their size.", Categories = Acl.Search, Traits = Traits.Coordinates, Feature = "search-catalog")]
+        Complexity = "O(N) where N is their size.", Categories = Acl.Search,
+        Traits = Traits.Coordinates | Traits.NeedsNoWait, Feature = "search-catalog")]
     public static void Merge(ref CommandContext call, Session session, SearchModule search)
     {
         if (!new ReadableKeys(session.User, SearchCall.Of(call)).AllowAll([], KeyAccess.Read | KeyAccess.Write))

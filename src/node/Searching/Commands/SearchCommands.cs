@@ -42,31 +42,36 @@ public static class SearchCommands
 
     [Command("FT.EXPLAIN", arity: -3, Reads, Group.Module, since: "8.0.0", syntax: "index query [option+]",
         Summary = "Returns the tree into which a query is parsed.",
-        Complexity = "O(N) where N is the length of the query.", Categories = Acl.Search, Traits = Traits.Coordinates)]
+        Complexity = "O(N) where N is the length of the query.", Categories = Acl.Search,
+        Traits = Traits.Coordinates | Traits.NeedsNoWait)]
     public static void Explain(ref CommandContext call, Session session, SearchModule search) =>
         Explain(ref call, session, search, static (reply, text) => reply.Bulk(text));
 
     [Command("FT.EXPLAINCLI", arity: -3, Reads, Group.Module, since: "8.0.0", syntax: "index query [option+]",
         Summary = "Returns the tree into which a query is parsed, line by line.",
-        Complexity = "O(N) where N is the length of the query.", Categories = Acl.Search, Traits = Traits.Coordinates)]
+        Complexity = "O(N) where N is the length of the query.", Categories = Acl.Search,
+        Traits = Traits.Coordinates | Traits.NeedsNoWait)]
     public static void ExplainLines(ref CommandContext call, Session session, SearchModule search) =>
         Explain(ref call, session, search, static (reply, text) => Write(reply, [.. text.Split('\n')]));
 
     [Command("FT._LIST", arity: 1, Reads, Group.Module, since: "8.0.0",
         Summary = "Lists the names of all indexes.",
-        Complexity = "O(N) where N is the number of indexes.", Categories = Acl.Search, Traits = Traits.Coordinates)]
+        Complexity = "O(N) where N is the number of indexes.", Categories = Acl.Search,
+        Traits = Traits.Coordinates | Traits.NeedsNoWait)]
     public static void List(ref CommandContext call, Session session, SearchModule search) =>
         search.Read(ref call, session, static (catalog, reply) => WriteNames(reply, catalog.All(EntryKind.Index)));
 
     [Command("FT.ALIASLIST", arity: 2, Reads, Group.Module, since: "8.0.0", syntax: "index",
         Summary = "Lists the aliases of an index.",
-        Complexity = "O(N) where N is the number of all aliases.", Categories = Acl.Search, Traits = Traits.Coordinates)]
+        Complexity = "O(N) where N is the number of all aliases.", Categories = Acl.Search,
+        Traits = Traits.Coordinates | Traits.NeedsNoWait)]
     public static void ListAliases(ref CommandContext call, Session session, SearchModule search) =>
         ReadIndex(ref call, session, search, static (catalog, index, reply) => WriteNames(reply, catalog.AliasesOf(index.Name)));
 
     [Command("FT.SYNDUMP", arity: 2, Reads, Group.Module, since: "8.0.0", syntax: "index",
         Summary = "Returns the synonyms of an index, each with its groups.",
-        Complexity = "O(N) where N is the number of synonyms.", Categories = Acl.Search, Traits = Traits.Coordinates)]
+        Complexity = "O(N) where N is the number of synonyms.", Categories = Acl.Search,
+        Traits = Traits.Coordinates | Traits.NeedsNoWait)]
     public static void DumpSynonyms(ref CommandContext call, Session session, SearchModule search) =>
         ReadIndex(ref call, session, search, static (_, index, reply) =>
         {
@@ -81,7 +86,8 @@ public static class SearchCommands
 
     [Command("FT.DICTDUMP", arity: 2, Reads, Group.Module, since: "8.0.0", syntax: "dictionary",
         Summary = "Returns the terms of a dictionary.",
-        Complexity = "O(N) where N is the number of terms.", Categories = Acl.Search, Traits = Traits.Coordinates)]
+        Complexity = "O(N) where N is the number of terms.", Categories = Acl.Search,
+        Traits = Traits.Coordinates | Traits.NeedsNoWait)]
     public static void DumpDictionary(ref CommandContext call, Session session, SearchModule search)
     {
         string name = LosslessUtf8.GetString(call[1]);
@@ -90,7 +96,8 @@ public static class SearchCommands
 
     [Command("FT._DEFINITIONS", arity: 1, Reads, Group.Module, since: "8.0.0",
         Summary = "Returns the commands that create all indexes, synonyms, aliases and dictionaries.",
-        Complexity = "O(N) where N is their size.", Categories = Acl.Search, Traits = Traits.Coordinates)]
+        Complexity = "O(N) where N is their size.", Categories = Acl.Search,
+        Traits = Traits.Coordinates | Traits.NeedsNoWait)]
     public static void Definitions(ref CommandContext call, Session session, SearchModule search) =>
         search.Read(ref call, session, static (catalog, reply) =>
         {

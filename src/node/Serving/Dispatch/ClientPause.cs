@@ -80,7 +80,7 @@ public sealed class ClientPause
     }
 
     /// <summary>Whether this call has to wait; if so, its session is blocked until the pause ends.</summary>
-    internal bool Holds(Session session, Flags flags)
+    public bool Holds(Session session, Flags flags)
     {
         if (_scope == PauseScope.None) return false;
         if (!session.IsClient || _serving.Dispatcher.Depth > 0) return false;

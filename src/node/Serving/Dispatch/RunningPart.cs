@@ -15,6 +15,9 @@ public sealed class RunningPart(NodeState node, ServingModule serving)
     /// <summary>The session of the calls, which has no link; null while no part runs.</summary>
     public Session? Session { get; private set; }
 
+    /// <summary>Takes the messages of the running call if the client's node publishes them; otherwise null.</summary>
+    public CommandEncoder? ReturnedMessages { get; private set; }
+
     /// <summary>The reply of the running call.</summary>
     internal OutputQueue Output { get; } = new(node.Segments);
 
@@ -52,6 +55,15 @@ public sealed class RunningPart(NodeState node, ServingModule serving)
         dispatcher.Call(Session!, row, call, dispatcher.ReplyTo(Session!), key, sharesTime);
         if (node.Options.ClusterSlotStats)
             serving.SlotUse.Add(slot, dispatcher.Clock.LastReading - beganNs, dispatcher.RunningBytes, Output.Length);
+        return Output;
+    }
+
+    /// <summary>Runs a script. Each of its messages follows its reply as three strings: channel, message, 1 if sharded.</summary>
+    public OutputQueue CallAndReturnMessages(CommandRow row, in Arguments call, int slot, long roomBytes)
+    {
+        ReturnedMessages = new CommandEncoder();
+        Call(row, call, slot, default, isRepeated: false, roomBytes).Write(ReturnedMessages.Bytes);
+        ReturnedMessages = null;
         return Output;
     }
 

@@ -255,11 +255,13 @@ public sealed class Session : ILinkOwner
 
     /// <summary>
     /// Whether it runs, or waits for the node's own work, such as a file. A client that waits for other clients, or for the end of a pause,
-    /// has given up when it ends its input. Waits for locks, and on <see cref="Port"/> for pauses, count as work of the node.
+    /// has given up when it ends its input. Waits for locks, and on <see cref="Port"/> for one node's pause, count as work.
     /// </summary>
     public bool IsAnswering => !IsClosing && (_consuming || (Flags & SessionFlags.Yielded) != 0 || Port is { IsAnswering: true }
-        || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && (!_isHeldBack || Port is not null) : Stopped is not null)
+        || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && (!_isHeldBack || HidesPause) : Stopped is not null)
         || IsDelayedByLock);
+
+    private bool HidesPause => Port is not null && _serving.Pause.OfCluster.Scope == PauseScope.None;
 
     // The node of a forwarded client keeps that client's session until its calls have ended.
     private bool IsDelayedByLock => _serving.Locks is { } locks && !IsForwarded && locks.Delays(this);

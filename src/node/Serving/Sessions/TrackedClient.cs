@@ -51,6 +51,9 @@ public sealed class TrackedClient(Session session, long number)
     /// <summary>Invalidations that wait for replies from other nodes, which may have older values; null if there are none.</summary>
     public List<byte[]>? Postponed { get; set; }
 
+    /// <summary>On <c>primary-port</c>: whether it has been notified to drop all copies, and has sent no request since.</summary>
+    public bool HasDroppedAll { get; set; }
+
     /// <summary>Its prefixes.</summary>
     public ref MemberPositions Prefixes => ref _prefixes;
 

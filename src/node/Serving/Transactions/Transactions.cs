@@ -117,6 +117,7 @@ public sealed class Transactions
         if (_serving.Watches.AnyDiffers(session)) session.Flags |= SessionFlags.DirtyWatch;
         if ((session.Flags & SessionFlags.DirtyExec) != 0) reply.Error("EXECABORT Transaction discarded because of previous errors."u8);
         else if ((session.Flags & SessionFlags.DirtyWatch) != 0) reply.NullArray();
+        else if (_node.Options.IsSharded && session.IsClient && WaitsInExec.RefusalOf(transaction) is { } refusal) reply.Error(refusal);
         else
         {
             _serving.Watches.Forget(session);

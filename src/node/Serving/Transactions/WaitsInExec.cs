@@ -1,5 +1,7 @@
 using System.Linq;
+using System.Text;
 using Hexad.Commands;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
 
@@ -12,7 +14,31 @@ public static class WaitsInExec
     /// </summary>
     public static bool Allows(Transactions transactions, Session session, bool mayRunLate = false) =>
         session is { IsClient: true, Link: not null } && transactions.Running is { } exec
-        && exec.Calls.Skip(exec.Next).All(static later =>
-            later.Row.Has(Traits.Coordinates) || (later.Row.Flags & (DataFlags.Uses | Flags.RunsScript)) == 0)
+        && exec.Calls.Skip(exec.Next).All(static later => !MustBeAtomic(later.Row))
         && (mayRunLate || exec.OtherReplies?.Skip(exec.Next).Any(static replies => replies.Count > 0) != true);
+
+    /// <summary>Whether a command fails in a sharded cluster if it may not wait.</summary>
+    public static bool MustWait(CommandRow row) => row.Has(Traits.Coordinates) && !row.Has(Traits.NeedsNoWait);
+
+    /// <summary>Whether no call before this one may wait.</summary>
+    public static bool MustBeAtomic(CommandRow row) =>
+        !row.Has(Traits.Coordinates) && (row.Flags & (DataFlags.Uses | Flags.RunsScript)) != 0;
+
+    /// <summary>Whether a call has the same effect before and after writes of keys.</summary>
+    public static bool MayRunLate(CommandRow row, in Arguments call)
+    {
+        for (int i = 1; i < call.Count; i++)
+            if (Ascii.EqualsIgnoreCase(call[i], "SKIPINITIALSCAN"u8)) return false;
+        return row.Has(Traits.CreatesIndex);
+    }
+
+    /// <summary>The error for a transaction with a call that must wait and may not; otherwise null.</summary>
+    internal static string? RefusalOf(Transaction transaction)
+    {
+        if ((transaction.Any & Flags.Module) == 0) return null;
+        int first = transaction.Calls.FindIndex(static each => MustWait(each.Row));
+        return first < 0 || transaction.Calls.FindIndex(first, static each => MustBeAtomic(each.Row)) < 0 ? null
+            : $"EXECABORT Transaction discarded because of: {transaction.Calls[first].Row.FullName.ToUpperInvariant()} needs all shards, "
+                + "so it cannot run before calls with keys. Send it outside MULTI";
+    }
 }

@@ -24,6 +24,9 @@ public sealed class Watches : IDisposable
     private readonly ServingModule _serving;
     private readonly NameQueues _keys;
 
+    // Slots change by the thousand, so their watches end together, before the next one is added or checked.
+    private readonly HashSet<int> _changedSlots = [];
+
     public Watches(NodeState node, ServingModule serving, SeededRandom random)
     {
         _node = node;
@@ -52,6 +55,7 @@ public sealed class Watches : IDisposable
     /// <summary>Watches a key of the session's database.</summary>
     public void Add(Session session, ReadOnlySpan<byte> key)
     {
+        EndThoseOfChangedSlots();
         int before = session.Watched.Count;
         QueuedName watched = _keys.Join(session.Db.Index, key, session.Id, ref session.Watched);
         if (session.Watched.Count == before) return;
@@ -109,14 +113,12 @@ public sealed class Watches : IDisposable
     }
 
     /// <summary>Lets EXEC fail for the sessions that watch a key whose slot may change.</summary>
-    public void EndThoseOfClosedKeys()
+    public void EndThoseOfClosedKeys() => EndThose((_, key) => _node.KeySlots.IsClosed(key));
+
+    /// <summary>Another node may write the keys of a slot, or may have: they count as changed for the clients of the port.</summary>
+    public void SlotChanged(int slot)
     {
-        foreach (Session session in _serving.Sessions.ToArray())
-        {
-            QueuePosition place = NameQueues.FirstOf(session.Watched);
-            while (place.Exists && !_node.KeySlots.IsClosed(NameQueues.TextOf(NameQueues.NameOf(place)))) place = NameQueues.NextOf(place);
-            if (place.Exists) MakeDirty(place);
-        }
+        if (Count > 0) _changedSlots.Add(slot);
     }
 
     /// <summary>
@@ -125,6 +127,7 @@ public sealed class Watches : IDisposable
     /// </summary>
     public bool AnyDiffers(Session session)
     {
+        EndThoseOfChangedSlots();
         for (QueuePosition place = NameQueues.FirstOf(session.Watched); place.Exists; place = NameQueues.NextOf(place))
             if (NameQueues.TagOf(place) == ExistsFlag != (Look(NameQueues.NameOf(place)) == ExistsFlag)) return true;
         return false;
@@ -132,6 +135,24 @@ public sealed class Watches : IDisposable
 
     /// <summary>Frees all watches.</summary>
     public void Dispose() => _keys.Dispose();
+
+    private void EndThoseOfChangedSlots()
+    {
+        if (_changedSlots.Count == 0) return;
+        EndThose((session, key) =>
+            (session.Port is not null || session.IsForwarded) && _changedSlots.Contains(_node.KeySlots.Of(key).Value));
+        _changedSlots.Clear();
+    }
+
+    private void EndThose(Func<Session, ReadOnlySpan<byte>, bool> hasEnded)
+    {
+        foreach (Session session in _serving.Sessions.ToArray())
+        {
+            QueuePosition place = NameQueues.FirstOf(session.Watched);
+            while (place.Exists && !hasEnded(session, NameQueues.TextOf(NameQueues.NameOf(place)))) place = NameQueues.NextOf(place);
+            if (place.Exists) MakeDirty(place);
+        }
+    }
 
     private void LookAgain(QueuedName watched)
     {
