@@ -18,8 +18,8 @@ namespace Hexad.OneServer;
 
 /// <summary>Runs commands on the copies, refuses those that need more, and keeps what must happen only once.</summary>
 internal sealed class CopyRun(
-    ServingModule serving, PubSubModule pubSub, ScratchKeyspace scratch, CopyPlan plan, HashSet<(int Database, string Name)> known)
-    : IScriptCopies
+    ServingModule serving, PubSubModule pubSub, ScratchKeyspace scratch, CopyPlan plan, HashSet<(int Database, string Name)> known,
+    CopyTimes times) : IScriptCopies
 {
     /// <summary>Its keys are locked meanwhile, and its node serves no client.</summary>
     public const int MaxMs = 500;
@@ -126,14 +126,43 @@ internal sealed class CopyRun(
         else CheckKeys(row, call, database);
         if (Refusal is not null) return default;
         (long changes, long signals) = (scratch.Changes, scratch.Signals);
+        (long earliest, long latest) = TimesOf(row, call);
+        scratch.Databases.Now = new UnixMs(earliest);
         CommandContext context = scratch.ContextOf(row, call, database, isResp3);
         serving.OnCopies.Run(session, ref context);
+        if (earliest < latest && scratch.Changes != changes && LeavesExpiration(row, call, database))
+            Refuse(CopyErrors.ClocksApart(row, latest - earliest));
+        // Copying is an access, so the key has lost what this would show.
+        if (scratch.Output.FirstPart is [(byte)':', ..] && row.FullName is "object|idletime" or "object|freq")
+            Refuse(CopyErrors.Unavailable(row));
         scratch.Propagation.Clear();
         // Consumer groups change without a signal to watchers, and a read that finds nothing still notes that its consumer is alive.
         if ((scratch.Changes != changes && scratch.Signals == signals) || row is { AcrossSlots: AcrossSlots.ReadStreams, MayWrite: true })
             NoteQuietChanges(row, call, database);
         Keep(0);
         return TakeReply();
+    }
+
+    // A command runs at the earliest time of its keys, at which all exist that their shards have sent.
+    private (long Earliest, long Latest) TimesOf(CommandRow row, in Arguments call)
+    {
+        (long earliest, long latest) = (times.Latest.Value, 0);
+        if (times.BySlot is not { } bySlot) return (earliest, earliest);
+        for (var keys = new CallKeys(row, call); keys.MoveNext();)
+        {
+            long time = bySlot[plan.Declared[Encoding.Latin1.GetString(call[keys.Position])].Key.Slot];
+            (earliest, latest) = (Math.Min(earliest, time), Math.Max(latest, time));
+        }
+
+        return (earliest, Math.Max(earliest, latest));
+    }
+
+    // Of the commands with several keys, only those for strings take a duration.
+    private bool LeavesExpiration(CommandRow row, in Arguments call, int database)
+    {
+        for (var keys = new CallKeys(row, call); row.Group == Group.String && keys.MoveNext();)
+            if (scratch.DatabaseAt(database).PeekRaw(call[keys.Position]) is { Found: true, HasExpiry: true }) return true;
+        return false;
     }
 
     private ReadOnlySpan<byte> TakeReply()

@@ -52,7 +52,7 @@ internal sealed class ScriptsOnCopies
     public CopyRun Run(CopyPlan plan, HashSet<(int Database, string Name)> known, CopyTimes times, long earlierCpuNs)
     {
         Invariant.That(_running is null);
-        CopyRun run = _running = new CopyRun(_serving, _pubSub, Scratch, plan, known);
+        CopyRun run = _running = new CopyRun(_serving, _pubSub, Scratch, plan, known, times);
         Scratch.Databases.Now = times.Latest;
         _serving.OnCopies.Begin(plan.Client, times.Latest, Scratch.Output, run.MaxBytes);
         run.RunAll(_scripts, earlierCpuNs);
