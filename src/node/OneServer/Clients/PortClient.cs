@@ -222,6 +222,7 @@ internal sealed class PortClient : IPortClient
         if (IsInMulti && _serving.Transactions.IsExec(row)) return QueuedCalls.Execute(_port, _serving, Pipeline, _watches);
         if (row.Has(Traits.EndsWatches)) _watches?.Forget();
         if (row.Keys.Length == 0) return PortVerdict.RunsHere;
+        _serving.Monitors.FeedBroadcast(_session, row, call);
         if (IsInMulti) _serving.Dispatcher.ReplyTo(_session).Error("ERR WATCH inside MULTI is not allowed"u8);
         else (_watches ??= new ClientWatches(_port, _serving, Pipeline)).Add(CopyOf(row, call));
         return PortVerdict.Taken;

@@ -412,6 +412,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
 
     private void Discard()
     {
+        serving.Monitors.FeedExec(_session);
         serving.Transactions.Discard(_session);
         watches?.Forget();
     }

@@ -65,7 +65,7 @@ public sealed class CallObserver(NodeState node, ServingModule serving)
     {
         bool isFromFile = (session.Flags & SessionFlags.Primary) != 0 && session.Link is null;
         bool isMonitored = (row.Flags & (Flags.SkipMonitor | Flags.Admin)) == 0 && !isFromFile;
-        if (serving.Monitors.Any && isMonitored && !serving.Dispatcher.IsRunningAgain) serving.Monitors.Feed(session, call, hidden);
+        if (serving.Monitors.Any && isMonitored && !serving.Dispatcher.IsRunningAgain) serving.Monitors.Feed(session, row, call, hidden);
         if (HotKeys.IsOn) HotKeys.Add(session, row, call, cost);
         if (serving.Latency.IsOn) serving.Latency.Add((row.Flags & Flags.Fast) != 0 ? "fast-command" : "command", cost.Nanoseconds);
         // Slots arrive in a hidden database, by commands that no client has sent.

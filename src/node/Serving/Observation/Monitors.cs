@@ -62,6 +62,21 @@ public sealed class Monitors(NodeState node, ServingModule serving)
         Feed(session, call, hidden, isOfClient ? Readers.OfNode | Readers.OfCluster : Readers.OfNode);
     }
 
+    /// <summary>The same for a call that has run. One that a node has added to those of its client concerns only this node.</summary>
+    internal void Feed(Session session, CommandRow row, in Arguments call, ulong hidden)
+    {
+        if (session.IsForwarded && (row.Group == Group.Transactions || session.User is null)) Feed(session, call, hidden, Readers.OfNode);
+        else Feed(session, call, hidden);
+    }
+
+    /// <summary>Sends the line of an EXEC that the port has carried out on other nodes.</summary>
+    public void FeedExec(Session session)
+    {
+        if (!Any) return;
+        ReadOnlySpan<byte> name = node.Names.Configured("EXEC"u8);
+        Feed(session, new Arguments(name, [new ArgumentRange(0, name.Length)]), hidden: 0);
+    }
+
     /// <summary>Sends the line of a client's call that is about to run on several nodes.</summary>
     public void FeedBroadcast(Session session, CommandRow row, in Arguments call)
     {

@@ -161,8 +161,14 @@ public sealed class Transactions
 
         if ((session.Flags & SessionFlags.Blocked) == 0) WriteOtherReplies(session, transaction);
         run.End();
-        if ((session.Flags & SessionFlags.Blocked) != 0) session.Stopped = transaction;
-        else Discard(session);
+        if ((session.Flags & SessionFlags.Blocked) != 0)
+        {
+            session.Stopped = transaction;
+            return;
+        }
+
+        if (transaction.OtherReplies is not null) _serving.Monitors.FeedExec(session);
+        Discard(session);
     }
 
     /// <summary>Lets a session that waits go on with the part of its transaction that is for this node.</summary>
