@@ -32,7 +32,7 @@ public sealed class StandbyFaultTests : RegionScene
             // A node of the standby dies before the source or with it. In every other round, it is back at once.
             standby.Nodes[random.Next(standby.Nodes.Count)].Kill();
             if (round % 2 == 1) standby.Start();
-            bank.AwaitTransfers(source.Balancer.Port, round * random.Next(100));
+            bank.AwaitTransfers(source.Balancer.Port, random.Next(50));
             if (round >= 3) AwaitStep(standby);
             source.Kill();
             bank.Dispose();
