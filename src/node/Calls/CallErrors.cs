@@ -5,6 +5,9 @@ namespace Hexad.Calls;
 /// <summary>The errors that clients get for calls without a result.</summary>
 public static class CallErrors
 {
+    /// <summary>No client sees it.</summary>
+    public const string ClientGone = "ERR The client has gone";
+
     /// <summary>For a write that may have run.</summary>
     public const string Uncommitted = "UNCOMMITTED The shard has not confirmed this command: it may or may not have taken effect";
 

@@ -16,8 +16,6 @@ internal static class PortErrors
         "ERR Nothing was changed, since the nodes could no longer call each other. " + CallAccess.Advice
         + ". CONFIG SET can set requirepass and masterauth together";
 
-    public const string ClientGone = "ERR The client has gone";
-
     public const string MixedSettings = "EXECABORT Transaction discarded because of: on a sharded cluster, HELLO and CLIENT NO-TOUCH "
         + "cannot run between commands with keys. Send them outside MULTI";
 

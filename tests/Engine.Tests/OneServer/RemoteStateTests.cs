@@ -36,6 +36,14 @@ public sealed class RemoteStateTests
     }
 
     [Fact]
+    public void A_script_reaches_its_owner_although_EVAL_is_renamed()
+    {
+        ShardedCluster cluster = PortScene.Start(change: static options => options.RenamedCommands.Add(("EVAL", "RUN")));
+        string id = cluster.Ask(cluster[0], "SCRIPT LOAD return(7)")[5..^2];
+        Assert.Equal(":7 +OK +QUEUED *1 :7", cluster.Talk($"EVALSHA {id} 1 a; MULTI; EVALSHA {id} 1 c; EXEC"));
+    }
+
+    [Fact]
     public void A_script_that_returns_NOSCRIPT_runs_once()
     {
         string id = _cluster.Talk("SCRIPT LOAD redis.call('INCR',KEYS[1])return{err='NOSCRIPT\\32x'}")[4..];

@@ -76,9 +76,24 @@ public sealed class WaitingCallTests
         });
     }
 
-    private NetClient LoggedIn()
+    [Theory]
+    [InlineData("CLIENT KILL USER u")]
+    [InlineData("ACL SETUSER u -@all")]
+    public void A_change_of_an_index_does_not_outlast_its_client_or_its_rights(string order)
     {
-        NetClient client = _cluster.Port();
+        _cluster.Talk("FT.CREATE i SCHEMA t TAG");
+        NetClient client = LoggedIn(node: 1);
+        _cluster.Ask(_cluster[0], "CLIENT PAUSE 300 WRITE");
+        client.Post("FT.DROPINDEX i");
+        _cluster.Net.Run(100);
+        _cluster.Talk(order);
+        _cluster.Net.Run(600);
+        Assert.EndsWith("i", _cluster.Talk("FT._LIST"));
+    }
+
+    private NetClient LoggedIn(int node = 0)
+    {
+        NetClient client = _cluster.Port(node);
         Assert.Equal("+OK +OK", _cluster.Talk(client, "ACL SETUSER u on nopass ~* +@all; AUTH u x"));
         return client;
     }

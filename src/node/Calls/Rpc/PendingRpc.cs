@@ -72,6 +72,9 @@ public sealed class PendingRpc : ScheduledTask
 
     private bool HasUnsent => Unsent is null ? _attempts.Count == 0 && _response is null : Unsent.Count > 0;
 
+    // A client of the port keeps its session until its requests have run, unless it is killed. What concerns several nodes is completed.
+    private bool HasLostClient => Slot >= 0 && _request.Client is { IsClosing: true, Port: not null };
+
     private bool IsTriedOnce => _request.IsTriedOnce || Target is not null;
 
     // The responses of fast shards wait for the slowest, for any number of clients.
@@ -126,6 +129,7 @@ public sealed class PendingRpc : ScheduledTask
     private void SendUnsent()
     {
         if (Unsent is not null) SendSlots(Unsent);
+        else if (HasUnsent && HasLostClient) End(CallFault.Error, CallErrors.ClientGone);
         else if (HasUnsent) TrySend(Target ?? _calls.OwnerOf(Slot), null);
         ScheduleNextStep();
     }

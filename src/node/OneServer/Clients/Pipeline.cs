@@ -71,7 +71,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     public long PublishedTo { get; set; }
 
     /// <summary>Ends a transaction before its next step if the client has gone.</summary>
-    public Func<string?> VetoIfGone => field ??= () => Session.IsClosing ? PortErrors.ClientGone : null;
+    public Func<string?> VetoIfGone => field ??= () => Session.IsClosing ? CallErrors.ClientGone : null;
 
     private bool WantsReply => (Session.Flags & (SessionFlags.ReplyOff | SessionFlags.ReplySkip)) == 0;
 
