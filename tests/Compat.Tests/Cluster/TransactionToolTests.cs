@@ -79,6 +79,24 @@ public sealed class TransactionToolTests : IDisposable
         string Intents() => _nodes[1].Field("txn_intents", "INFO", "transactions");
     }
 
+    [Fact]
+    [Trait("length", "long")]
+    public void A_script_that_an_open_move_has_held_up_runs_after_fix()
+    {
+        string[] script = ["EVAL", "return redis.call('get', '{c}' .. redis.call('lpop', KEYS[1]))", "1", "{c}ids"];
+        using Connection port = Start(isDurable: false, nodeOfClient: 0);
+        Assert.Equal("OK", port.Call("SET", "{c}7", "job").Text);
+        Assert.Equal(1, port.Call("RPUSH", "{c}ids", "7").Integer);
+        Assert.Equal("OK", _nodes[2].Ask("CLUSTER", "SETSLOT", "7365", "IMPORTING", _nodes[1].Ask("CLUSTER", "MYID")));
+        Assert.Equal("OK", _nodes[1].Ask("CLUSTER", "SETSLOT", "7365", "MIGRATING", _nodes[2].Ask("CLUSTER", "MYID")));
+        Assert.Equal("OK", _nodes[1].Ask("MIGRATE", "127.0.0.1", $"{_nodes[2].Port}", "{c}7", "0", $"{Patience.UsualMs}"));
+        Assert.Equal("OK", _nodes[0].Ask("CONFIG", "SET", "cluster-call-timeout", "200"));
+        Assert.Contains("--cluster fix", port.Call(script).Text, StringComparison.Ordinal);
+        Assert.Equal("OK", _nodes[0].Ask("CONFIG", "SET", "cluster-call-timeout", $"{Patience.UsualMs}"));
+        Tool(0, "fix", _nodes[0].Address, "--cluster-yes");
+        Assert.Equal("job", port.Call(script).Text);
+    }
+
     private static string Tool(int code, params string[] arguments)
     {
         Outcome outcome = Shell.Run(SourceTree.Hexad, ["cli", "--cluster", .. arguments]);
