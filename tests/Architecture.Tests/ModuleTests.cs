@@ -45,7 +45,7 @@ public sealed partial class ModuleTests
     [Fact]
     public void The_state_that_all_modules_share_leads_to_none_of_them()
     {
-        Type[] allowed = [typeof(Statistics), typeof(CommandSet), typeof(Serving.Seam.IHost)];
+        Type[] allowed = [typeof(Statistics), typeof(CommandSet), typeof(CommandNames), typeof(Serving.Seam.IHost)];
         HashSet<Assembly> projects = [.. Modules.Select(static module => module.Assembly)];
         Assert.Empty(typeof(NodeState).GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
             .Where(field => !field.FieldType.IsValueType && projects.Contains(field.FieldType.Assembly))

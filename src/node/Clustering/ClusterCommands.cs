@@ -19,7 +19,8 @@ namespace Hexad.Clustering;
 /// them; what is checked, and done, stands in <see cref="Operator"/>.
 /// </summary>
 [Command("CLUSTER", arity: -2, Flags.None, Group.Cluster, since: "3.0.0",
-        Summary = "Contains the subcommands that inspect and manage the cluster.", Complexity = "Depends on the subcommand.")]
+        Summary = "Contains the subcommands that inspect and manage the cluster.", Complexity = "Depends on the subcommand.",
+        Traits = Traits.ControlsLog)]
 public static class ClusterCommands
 {
     private static ReadOnlySpan<byte> BadSlot => "ERR Invalid or out of range slot"u8;

@@ -117,7 +117,8 @@ public static class ReplicationCommands
     [Command("REPLCONF", arity: -1, Flags.Admin | Flags.NoScript | Flags.Loading | Flags.Stale | Flags.AllowBusy, Group.Server,
         since: "3.0.0",
         Doc = DocFlags.SysCmd,
-        Summary = "Exchanges settings and replication offsets between a replica and its primary.", Complexity = "O(1)")]
+        Summary = "Exchanges settings and replication offsets between a replica and its primary.", Complexity = "O(1)",
+        Traits = Traits.ControlsLog)]
     public static void Configure(
         ref CommandContext call, Session session, NodeState node, ServingModule serving, ReplicationModule replication)
     {

@@ -171,4 +171,10 @@ public enum Traits : ulong
 
     /// <summary>A command of the cluster that acts on all shards from any node, so <c>primary-port</c> has it.</summary>
     ActsOnCluster = 1L << 57,
+
+    /// <summary>Gives a log its structure, as MULTI does. Every server logs it under its original name.</summary>
+    ControlsLog = 1L << 58,
+
+    /// <summary>Returns when or how often a key has been used.</summary>
+    ShowsAccesses = 1L << 59,
 }

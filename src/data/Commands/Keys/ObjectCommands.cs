@@ -24,7 +24,8 @@ internal static class ObjectCommands
     [Command("OBJECT|FREQ", arity: 3, Flags.ReadOnly, Group.Generic, since: "4.0.0",
         syntax: "key:key",
         Summary = "Returns how often a key is accessed, as a logarithmic counter from 0 to 255.",
-        Complexity = "O(1)", Tips = "nondeterministic_output")]
+        Complexity = "O(1)", Tips = "nondeterministic_output",
+        Traits = Traits.ShowsAccesses)]
     [Key(2, KeyFlags.ReadOnly)]
     internal static void Frequency(ref CommandContext call)
     {
@@ -36,7 +37,8 @@ internal static class ObjectCommands
 
     [Command("OBJECT|IDLETIME", arity: 3, Flags.ReadOnly, Group.Generic, since: "2.2.3",
         syntax: "key:key",
-        Summary = "Returns the number of seconds since a key was last accessed.", Complexity = "O(1)", Tips = "nondeterministic_output")]
+        Summary = "Returns the number of seconds since a key was last accessed.", Complexity = "O(1)", Tips = "nondeterministic_output",
+        Traits = Traits.ShowsAccesses)]
     [Key(2, KeyFlags.ReadOnly)]
     internal static void IdleTime(ref CommandContext call)
     {

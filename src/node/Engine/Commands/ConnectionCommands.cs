@@ -16,7 +16,8 @@ internal static class ConnectionCommands
     [Command("PING", arity: -1, Flags.Fast | Flags.AllowSubscribed | Flags.HealthCheck, Group.Connection, since: "1.0.0",
         syntax: "[message]",
         Summary = "Returns PONG, or the given message.",
-        Complexity = "O(1)", Tips = "request_policy:all_shards response_policy:all_succeeded")]
+        Complexity = "O(1)", Tips = "request_policy:all_shards response_policy:all_succeeded",
+        Traits = Traits.ControlsLog)]
     internal static void Ping(ref CommandContext call, Session session)
     {
         if (call.Count > 2) call.Reply.Error(ErrorReplies.WrongArity("ping"));
@@ -74,7 +75,8 @@ internal static class ConnectionCommands
 
     [Command("SELECT", arity: 2, Flags.Loading | Flags.Stale | Flags.Fast, Group.Connection, since: "1.0.0",
         syntax: "index:integer",
-        Summary = "Selects the database that this connection uses.", Complexity = "O(1)", Traits = Traits.SelectsDatabase)]
+        Summary = "Selects the database that this connection uses.", Complexity = "O(1)",
+        Traits = Traits.SelectsDatabase | Traits.ControlsLog)]
     internal static void Select(ref CommandContext call, Session session, NodeState node)
     {
         if (!call.TryLong(1, out long index)) return;

@@ -133,8 +133,7 @@ internal sealed class CopyRun(
         if (earliest < latest && scratch.Changes != changes && LeavesExpiration(row, call, database))
             Refuse(CopyErrors.ClocksApart(row, latest - earliest));
         // Copying is an access, so the key has lost what this would show.
-        if (scratch.Output.FirstPart is [(byte)':', ..] && row.FullName is "object|idletime" or "object|freq")
-            Refuse(CopyErrors.Unavailable(row));
+        if (row.Has(Traits.ShowsAccesses) && scratch.Output.FirstPart is [(byte)':', ..]) Refuse(CopyErrors.Unavailable(row));
         scratch.Propagation.Clear();
         // Consumer groups change without a signal to watchers, and a read that finds nothing still notes that its consumer is alive.
         if ((scratch.Changes != changes && scratch.Signals == signals) || row is { AcrossSlots: AcrossSlots.ReadStreams, MayWrite: true })

@@ -113,8 +113,7 @@ public sealed class CommandNames
         return IsControl(_commands.Find(original)) || IsControl(_commands.Find(name)) ? command : WithName(command, name, buffer);
     }
 
-    // These give a log its structure, and have their original names in that of every server.
-    private static bool IsControl(CommandRow? row) => row?.Name is "multi" or "exec" or "select" or "ping" or "replconf" or "cluster";
+    private static bool IsControl(CommandRow? row) => row?.Has(Traits.ControlsLog) == true;
 
     // "*" count CRLF "$" length CRLF name CRLF
     private static ReadOnlySpan<byte> NameIn(ReadOnlySpan<byte> command, out int end)

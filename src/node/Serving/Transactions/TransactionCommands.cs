@@ -8,7 +8,8 @@ public static class TransactionCommands
 {
     [Command("MULTI", arity: 1, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Fast | Flags.AllowBusy, Group.Transactions,
         since: "1.2.0",
-        Summary = "Starts a transaction: the commands that follow are queued until EXEC.", Complexity = "O(1)")]
+        Summary = "Starts a transaction: the commands that follow are queued until EXEC.", Complexity = "O(1)",
+        Traits = Traits.ControlsLog)]
     public static void Multi(ref CommandContext call, Session session)
     {
         if ((session.Flags & SessionFlags.Multi) != 0)
@@ -22,7 +23,8 @@ public static class TransactionCommands
     }
 
     [Command("EXEC", arity: 1, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.SkipSlowlog, Group.Transactions, since: "1.2.0",
-        Summary = "Runs all queued commands of a transaction.", Complexity = "Depends on the queued commands.")]
+        Summary = "Runs all queued commands of a transaction.", Complexity = "Depends on the queued commands.",
+        Traits = Traits.ControlsLog)]
     public static void Exec(ref CommandContext call, Session session, ServingModule serving)
     {
         if ((session.Flags & SessionFlags.Multi) == 0) call.Reply.Error("ERR EXEC without MULTI"u8);
