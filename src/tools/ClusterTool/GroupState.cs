@@ -9,7 +9,7 @@ namespace Hexad.ClusterTool;
 public sealed class GroupState(string info)
 {
     public KeyGroups Groups { get; } =
-        KeyGroups.TryParse(InfoText.Field(info, "cluster_key_groups") ?? "", out KeyGroups? groups, out _) ? groups : KeyGroups.None;
+        KeyGroupsField.Read(InfoText.Field(info, "cluster_key_groups"));
 
     /// <summary>The number of changes that have been made or called off.</summary>
     public long Version => InfoText.Number(info, "cluster_key_groups_version");

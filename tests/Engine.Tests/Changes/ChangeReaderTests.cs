@@ -26,7 +26,7 @@ public sealed class ChangeReaderTests
         {
             Assert.Equal(("", "1"), (scene.Info(node, "warnings"), scene.Info(node, "readers")));
             Assert.Equal(written.Id, scene.Info(node, "backup_position"));
-            Assert.Matches($"^kind=backup,position={written.Id},.*,at_risk=0,name=hexad-backup:a,b$", scene.Info(node, "reader0"));
+            Assert.Matches($"^kind=backup,position={written.Id},.*,at_risk=0,name=hexad-backup:a%2Cb$", scene.Info(node, "reader0"));
             Assert.True(long.Parse(scene.Info(node, "newest_position").Split('-')[0]) >= written.Stamp);
         }
 
