@@ -85,6 +85,17 @@ public sealed class RemoteStateTests
     }
 
     [Fact]
+    public void A_blocked_write_has_its_reply_before_the_invalidation_that_it_causes()
+    {
+        NetClient client = _cluster.Port();
+        _cluster.Talk(client, "HELLO 3; CLIENT TRACKING ON; LLEN {a}done");
+        client.Post("BLMOVE a {a}done LEFT LEFT 0");
+        _cluster.Net.Run(50);
+        _cluster.Blocked("RPUSH a job");
+        Assert.Matches("(?s)job.*invalidate", client.ReadAll());
+    }
+
+    [Fact]
     public void Each_flush_of_all_shards_is_one_invalidation()
     {
         NetClient client = _cluster.Port();
