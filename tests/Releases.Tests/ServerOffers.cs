@@ -105,6 +105,8 @@ internal static class ServerOffers
         var offers = new Offers();
         if (server.Require("CONFIG", "GET", "metrics-port").Elements.Count == 0) return offers;
         server.Require("CONFIG", "SET", "metrics-port", $"{port}");
+        // The metric of errors exists only after one.
+        server.Call("GET");
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         string web = Directory.GetDirectories(Path.Combine(sources, "src/node"), "Web", SearchOption.AllDirectories)[0];
         IEnumerable<string> assets = Directory.GetFiles(web, "*", SearchOption.AllDirectories)
