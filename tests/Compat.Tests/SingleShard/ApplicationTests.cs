@@ -37,11 +37,18 @@ public sealed class ApplicationTests
         Run("--only", "ioredis", "node-redis", "redis-py", "--asynchronous", "--kills", "0", "--freeze", "0", "--partition", "12");
     }
 
-    private static void Run(params string[] arguments)
+    /// <summary>HEXAD_WORKER_KILLS raises the number of kills.</summary>
+    [Fact, Trait("length", "long")]
+    public void Idle_and_busy_workers_live_through_kills_and_a_rolling_restart_without_a_supervisor() =>
+        RunTool("workers.py", ["--kills", Environment.GetEnvironmentVariable("HEXAD_WORKER_KILLS") ?? "3"], limitMs: 1_200_000);
+
+    private static void Run(params string[] arguments) => RunTool("run.py", ["--jobs", "40", "--no-fork", .. arguments], limitMs: 300_000);
+
+    private static void RunTool(string tool, string[] arguments, int limitMs)
     {
         Assert.SkipUnless(File.Exists(Python), "Python is not installed (run scripts/prepare test)");
-        Outcome outcome = Shell.Run(Python, [SourceTree.PathTo("tests/tools/Applications/run.py"), "--hexad", SourceTree.Hexad,
-            "--jobs", "40", "--no-fork", .. arguments], limitMs: 300_000);
+        Outcome outcome = Shell.Run(
+            Python, [SourceTree.PathTo($"tests/tools/Applications/{tool}"), "--hexad", SourceTree.Hexad, .. arguments], limitMs: limitMs);
         Assert.SkipWhen(outcome.Code == NotInstalled, outcome.Output);
         Assert.True(outcome.Code == 0, $"{outcome}");
     }
