@@ -41,6 +41,18 @@ public sealed class WaitingCallTests
     }
 
     [Fact]
+    public void A_write_is_not_queued_during_a_pause()
+    {
+        NetClient client = LoggedIn();
+        _cluster.Talk("CLIENT PAUSE 9000 WRITE");
+        client.Post("MULTI; GET c; SET a late; EXEC");
+        _cluster.Net.Run(100);
+        _cluster.Talk("ACL SETUSER u -@write; CLIENT UNPAUSE");
+        _cluster.Net.Run(200);
+        Assert.Matches(@"(?s)^\+OK\s+\+QUEUED\s+-NOPERM.*-EXECABORT", client.ReadAll());
+    }
+
+    [Fact]
     public void A_client_that_leaves_during_a_pause_has_given_its_write_up()
     {
         _cluster.Talk("RPUSH g x; CLIENT PAUSE 9000 WRITE");

@@ -93,7 +93,11 @@ internal sealed class PortClient : IPortClient
         if (handling is Handling.OneSlot or Handling.SlotBySlot && IsSurelyAllowed(row, call)) return Run(handling, row, call, slot);
         if (WaitsForEarlier()) return PortVerdict.Held;
         if (handling == Handling.Here) return PortVerdict.RunsHere;
-        return TryRefuseOrQueue(row, call, refusal) ? PortVerdict.Taken : Run(handling, row, call, slot);
+        if (TryRefuse(row, call, refusal)) return PortVerdict.Taken;
+        if (!IsInMulti || !_serving.Transactions.Queues(row)) return Run(handling, row, call, slot);
+        if (WaitsForPause(row, call)) return PortVerdict.Held;
+        Queue(row, call);
+        return PortVerdict.Taken;
     }
 
     private Handling HandlingOf(CommandRow row, Route route, in Arguments call, int slot) => route switch
@@ -111,15 +115,13 @@ internal sealed class PortClient : IPortClient
         _ => Handling.Plan,
     };
 
-    private bool TryRefuseOrQueue(CommandRow row, in Arguments call, string? refusal)
+    private bool TryRefuse(CommandRow row, in Arguments call, string? refusal)
     {
         if (_serving.Dispatcher.RefusesClient(_session, row, call)) return true;
         _session.LastCommand = row;
         if (_serving.LongScripts.IsServing && (row.Flags & Flags.AllowBusy) == 0) refusal = _serving.LongScripts.BusyError;
         if (refusal is not null) _serving.Dispatcher.Refuse(_session, row, refusal);
-        else if (IsInMulti && _serving.Transactions.Queues(row)) Queue(row, call);
-        else return false;
-        return true;
+        return refusal is not null;
     }
 
     private PortVerdict Run(Handling handling, CommandRow row, in Arguments call, int slot)
