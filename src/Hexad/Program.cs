@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 
+using Hexad.Backup;
 using Hexad.Benchmark;
 using Hexad.Cli;
 using Hexad.Client;

@@ -54,8 +54,8 @@ public sealed partial class AdviceTests
         ["tools/ClusterTool/Recovery/SlotIncidents.cs"] = (1, "The_keys_of_a_lost_shard_come_back"),
         ["tools/ClusterTool/ReshardCommands.cs"] = (1, "The_file_of_an_interrupted_plan_is_named"),
         // The fourth is no advice, but a question before an overwrite that the operator has asked for.
-        ["tools/ClusterTool/RestoreCommand.cs"] = (4, "The_missing_keys_of_a_lost_shard_come_back"),
-        ["tools/ClusterTool/RestoredDefinitions.cs"] = (2, "A_restore_prints_the_commands_that_take_an_alias"),
+        ["tools/Backup/Restore/RestoreCommand.cs"] = (4, "The_missing_keys_of_a_lost_shard_come_back"),
+        ["tools/Backup/Restore/RestoredDefinitions.cs"] = (2, "A_restore_prints_the_commands_that_take_an_alias"),
         ["tools/ClusterTool/ScaleCommand.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["tools/ClusterTool/ScaleSteps.cs"] = (1, NoAdvice),
         ["tools/ClusterTool/ShardHealth.cs"] = (1, "A_replica_of_another_server_is_removed"),
@@ -63,7 +63,7 @@ public sealed partial class AdviceTests
         ["tools/ClusterTool/SlotMover.cs"] = (2, "With_replace_fix_and_reshard_keep_the_values"),
         ["tools/ClusterTool/Standby/StandbyCommand.cs"] = (2, "A_cluster_gives_up_its_keys_for_a_new_copy"),
         ["tools/ClusterTool/Standby/StandbyText.cs"] = (1, "A_cluster_gives_up_its_keys_for_a_new_copy"),
-        ["tools/ClusterTool/TransferCommands.cs"] = (3, "An_import_overwrites_a_key_of_the_cluster_only"),
+        ["tools/Backup/TransferCommands.cs"] = (3, "An_import_overwrites_a_key_of_the_cluster_only"),
         ["tools/Up/PairHints.cs"] = (1, "Up_prints_the_present_roles_and_the_way_out"),
     };
 

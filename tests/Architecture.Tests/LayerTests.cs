@@ -71,9 +71,10 @@ public sealed class LayerTests
             foreach (string target in ReferencesOf(project))
             {
                 int below = LayerOf(target);
-                // Tools are independent of the server. Only the load generator uses the sockets of the host.
+                // Tools share rules and formats with the server, and no node. Only the load generator uses the sockets of the host.
                 bool mayReachIn = project == "src/tools/Benchmark/Benchmark.csproj" && target == "src/io/Host/Host.csproj";
-                bool reachesIn = Layers.ElementAtOrDefault(layer) == "tools" && below > 0 && below < layer && !mayReachIn;
+                bool reachesIn = Layers.ElementAtOrDefault(layer) == "tools" && !mayReachIn
+                    && Layers.ElementAtOrDefault(below) is "data" or "node" or "io";
                 if (below > layer || reachesIn) wrong.Add($"{project} -> {target}");
             }
         }

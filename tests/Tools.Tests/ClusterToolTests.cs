@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Text;
+using Hexad.Cli;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Xunit;

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Cli;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Wire.Bus;

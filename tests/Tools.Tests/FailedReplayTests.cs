@@ -2,7 +2,8 @@ using System;
 using System.IO;
 using System.Linq;
 using System.Text;
-using Hexad.ClusterTool;
+using Hexad.Backup;
+using Hexad.ChangeRules;
 using Hexad.Core;
 using Hexad.Processes;
 using Xunit;
@@ -77,8 +78,8 @@ public sealed class FailedReplayTests : IDisposable
         using var writer = new HistoryWriter(new HistoryFolder(History));
         writer.Resume();
         (long stamp, int slot) = (writer.Span!.End.Position.Stamp + 1, SlotIndex.Of(Encoding.ASCII.GetBytes(Key)).Value);
-        writer.Append([.. lines.Select(line => new StoredChange(stamp, slot, 0, ChangeKind.Write,
-            StoredChange.Encode(Array.ConvertAll(line.Split(' '), Encoding.ASCII.GetBytes))))], StreamPosition.EndOf(stamp));
+        writer.Append([.. lines.Select(line => new SavedChange(stamp, slot, 0, ChangeKind.Write,
+            SavedChange.Encode(Array.ConvertAll(line.Split(' '), Encoding.ASCII.GetBytes))))], ChangePosition.EndOf(stamp));
         writer.Commit();
     }
 }

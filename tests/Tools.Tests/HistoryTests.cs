@@ -3,7 +3,8 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
-using Hexad.ClusterTool;
+using Hexad.Backup;
+using Hexad.ChangeRules;
 using Hexad.Wire.Bus;
 using Xunit;
 
@@ -129,7 +130,7 @@ public sealed class HistoryTests : IDisposable
         Assert.True(writer.Keep(ageMs: 10, nowMs: 30));
         Assert.Equal(["changes-00000002.bin", "history.txt", "snapshot-00000002"], Names());
         writer.EndSpan();
-        writer.BeginSpan(era: 8, StreamPosition.EndOf(100));
+        writer.BeginSpan(era: 8, ChangePosition.EndOf(100));
         Snapshot(writer, 110);
         Assert.False(writer.Keep(ageMs: 10, nowMs: 1000));
         Assert.Equal([false, true, true, false, false], ((long[])[19, 20, 30, 31, 100]).Select(it => writer.Index.Find(it) is not null));
@@ -145,7 +146,7 @@ public sealed class HistoryTests : IDisposable
     {
         using var file = new MemoryStream();
         var replay = new ShardReplay(file, SlotSet.Parse("1-3", ',')!);
-        StoredChange[] changes =
+        SavedChange[] changes =
         [
             Write(5, 1, "a"), Flushed(5, 1), Write(5, 1, "b"), Flushed(5, 2), Write(5, 3, "c"), Flushed(5, 3), Write(6, 1, "d"),
             Flushed(7, 2, database: 4), Write(7, 2, "e"), Flushed(7, 2), Flushed(7, 3, database: 4),
@@ -159,7 +160,7 @@ public sealed class HistoryTests : IDisposable
     [Fact]
     public void A_flush_begins_on_its_first_shard_and_takes_no_part_of_another()
     {
-        StoredChange[] changes =
+        SavedChange[] changes =
         [
             Flushed(1000, 3), Flushed(100_000, 1), Flushed(100_010, 2), Write(100_011, 1, "a"), Flushed(100_012, 1, database: 4),
             Flushed(100_020, 3), Flushed(100_030, 1),
@@ -172,11 +173,11 @@ public sealed class HistoryTests : IDisposable
     public void A_damaged_span_hides_no_later_flush_and_is_not_passed_over_for_an_earlier_one()
     {
         using HistoryWriter writer = Begin();
-        writer.Append([Flushed(11, 1)], StreamPosition.EndOf(11));
+        writer.Append([Flushed(11, 1)], ChangePosition.EndOf(11));
         writer.EndSpan();
-        writer.BeginSpan(era: 7, StreamPosition.EndOf(20));
+        writer.BeginSpan(era: 7, ChangePosition.EndOf(20));
         Snapshot(writer, 20);
-        writer.Append([Flushed(21, 1)], StreamPosition.EndOf(21));
+        writer.Append([Flushed(21, 1)], ChangePosition.EndOf(21));
         writer.Commit();
         List<string> faults = [];
         long[] Flushes() => [.. Flush.Latest(_folder, writer.Index, count: 10, faults.Add).Select(static flush => flush.Stamp)];
@@ -219,18 +220,18 @@ public sealed class HistoryTests : IDisposable
         Assert.Equal([1060], Warned(1000, 100, static _ => 11));
     }
 
-    private static StoredChange Write(long stamp, int slot, string name) =>
-        new(stamp, slot, 0, ChangeKind.Write, StoredChange.Encode(Encoding.ASCII.GetBytes(name)));
+    private static SavedChange Write(long stamp, int slot, string name) =>
+        new(stamp, slot, 0, ChangeKind.Write, SavedChange.Encode(Encoding.ASCII.GetBytes(name)));
 
-    private static StoredChange Flushed(long stamp, int slot, int? database = null) =>
+    private static SavedChange Flushed(long stamp, int slot, int? database = null) =>
         new(stamp, slot, database ?? 0, database is null ? ChangeKind.FlushAll : ChangeKind.FlushDatabase, []);
 
-    private static void Append(HistoryWriter writer, long stamp) => writer.Append([Write(stamp, 1, "a")], StreamPosition.EndOf(stamp));
+    private static void Append(HistoryWriter writer, long stamp) => writer.Append([Write(stamp, 1, "a")], ChangePosition.EndOf(stamp));
 
     private HistoryWriter Begin()
     {
         var writer = new HistoryWriter(_folder);
-        writer.BeginSpan(era: 7, StreamPosition.EndOf(10));
+        writer.BeginSpan(era: 7, ChangePosition.EndOf(10));
         Snapshot(writer, 10);
         return writer;
     }

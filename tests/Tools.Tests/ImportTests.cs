@@ -1,7 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
-using Hexad.ClusterTool;
+using Hexad.Cli;
 using Xunit;
 
 namespace Hexad.Tools.Tests;

@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Hexad.Cli;
 using Hexad.ClusterTool;
 using Xunit;
 using static Hexad.ClusterTool.StandbyState;

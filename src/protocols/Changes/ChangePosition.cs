@@ -24,6 +24,9 @@ public readonly record struct ChangePosition(long Stamp, long Number) : ICompara
     /// <summary>The first stamp that can have a change behind it.</summary>
     public long NextStamp => EndsStamp ? Stamp + 1 : Stamp;
 
+    /// <summary>The last stamp of which no change lies behind it.</summary>
+    public long WholeStamp => EndsStamp ? Stamp : Stamp - 1;
+
     public static bool operator <(ChangePosition a, ChangePosition b) => a.CompareTo(b) < 0;
     public static bool operator >(ChangePosition a, ChangePosition b) => a.CompareTo(b) > 0;
     public static bool operator <=(ChangePosition a, ChangePosition b) => a.CompareTo(b) <= 0;
@@ -33,6 +36,11 @@ public readonly record struct ChangePosition(long Stamp, long Number) : ICompara
 
     /// <summary>The position behind all changes of a stamp.</summary>
     public static ChangePosition EndOf(long stamp) => new(stamp, EndNumber);
+
+    /// <summary>Reads what <see cref="ToString"/> returns; null for other text.</summary>
+    public static ChangePosition? Parse(string text) => text.Split('-') is [var first, var second]
+        && long.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out long stamp)
+        && long.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? new(stamp, number) : null;
 
     public int CompareTo(ChangePosition other) => Stamp != other.Stamp ? Stamp.CompareTo(other.Stamp) : Number.CompareTo(other.Number);
 

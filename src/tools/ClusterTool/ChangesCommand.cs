@@ -44,7 +44,7 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>Runs a command that forms a cluster of the listed nodes, and then switches the log on if the request asks for it.</summary>
-    internal int After(Func<int> command)
+    public int After(Func<int> command)
     {
         if (!request.LogsChanges) return command();
         if (FaultOfLimits() is { } fault) return Refuse(fault);
@@ -60,7 +60,7 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>The step that gives the stream a new name and keeps its limits; none while the log is off.</summary>
-    internal PlanStep[] NewEra(ClusterMap map)
+    public PlanStep[] NewEra(ClusterMap map)
     {
         (ClusterNode Node, string State)[] logging = [.. map.Masters
             .Select(static node => (Node: node, State: node.TryRequest(out Reply info, out _, "INFO", "changes") ? info.Text : ""))

@@ -40,6 +40,15 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
         return true;
     }
 
+    /// <summary>Whether the cluster is formed, accepts writes and passes the checks; prints the refusal otherwise.</summary>
+    public bool CanTakeKeys(bool quiet)
+    {
+        if (!map.IsUnformed) return StandbyGuard.IsWritable(map, log) && Run(quiet);
+        log.Bad($"[ERR] Node {map.Nodes[0].Address} is not in a cluster. Create one first: "
+            + log.Commands.Tool("create HOST:PORT HOST:PORT HOST:PORT"));
+        return false;
+    }
+
     /// <summary>Runs the checks; returns whether there are no problems, or all were fixed.</summary>
     public bool Run(bool quiet)
     {

@@ -93,6 +93,21 @@ public sealed class ClusterMap : IDisposable
         : LeftOut.Contains(view.Id) ? $"{view.Host}:{view.Port} refuses the commands of this tool, or counts as failed."
         : $"{view.Host}:{view.Port} does not respond.";
 
+    /// <summary>The primary of each slot.</summary>
+    public ClusterNode?[] Owners()
+    {
+        var owners = new ClusterNode?[Layout.SlotCount];
+        foreach (ClusterNode master in Masters)
+        {
+            for (int slot = 0; slot < Layout.SlotCount; slot++)
+            {
+                if (master.Slots.Has(slot)) owners[slot] = master;
+            }
+        }
+
+        return owners;
+    }
+
     /// <summary>Adds a node.</summary>
     public void Add(ClusterNode node) => _nodes.Add(node);
 

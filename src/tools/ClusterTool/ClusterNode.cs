@@ -480,7 +480,7 @@ public sealed class ClusterNode : IDisposable
     public void Dispose() => _connection?.Dispose();
 
     /// <summary>Whether the loss of its connection has been printed.</summary>
-    internal bool IsLost => _lostConnection is not null && _lostConnection == _connection;
+    public bool IsLost => _lostConnection is not null && _lostConnection == _connection;
 
     private ConnectOptions Options =>
         new() { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ConnectTimeoutMs, Tls = _credentials.Tls };

@@ -2,6 +2,16 @@ using Hexad.Client;
 
 namespace Hexad.ClusterTool;
 
+/// <summary>The program whose syntax and output format is used.</summary>
+public enum CommandLineForm
+{
+    /// <summary><c>redis-cli --cluster …</c></summary>
+    RedisCli,
+
+    /// <summary><c>redis-trib …</c></summary>
+    RedisTrib,
+}
+
 /// <summary>Commands to type next, in the form that the user prefers and with the options that lead to this cluster.</summary>
 /// <param name="Form">The program that the user has started.</param>
 /// <param name="Credentials">How it connects.</param>

@@ -9,7 +9,7 @@ using Hexad.Wire.Bus;
 namespace Hexad.ClusterTool;
 
 /// <summary>What the commands that add, remove, repair and save nodes have to do in addition where shards are durable.</summary>
-internal sealed class DurableShards(ClusterMap map, ClusterLog log)
+public sealed class DurableShards(ClusterMap map, ClusterLog log)
 {
     private const int MinVoters = 3;
     private const int PatienceMs = 20_000;

@@ -5,7 +5,7 @@ using Hexad.Client;
 namespace Hexad.ClusterTool;
 
 /// <summary>Goes through the keys of the selected database of a node with SCAN.</summary>
-internal static class KeyScan
+public static class KeyScan
 {
     /// <summary>Hands each page of keys to an action. False if that fails, or after an error, which is printed.</summary>
     public static bool Run(ClusterNode node, Func<byte[][], bool> take, params string[] filter)

@@ -5,7 +5,7 @@ using System.Threading;
 namespace Hexad.ClusterTool;
 
 /// <summary>Waiting for what nodes do by themselves.</summary>
-internal static class Polling
+public static class Polling
 {
     private const int LookEveryMs = 50;
 

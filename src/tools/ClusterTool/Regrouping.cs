@@ -9,7 +9,7 @@ internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups ta
 {
     private const int NamedRules = 10;
 
-    private readonly ClusterNode?[] _owners = KeyImport.Owners(map);
+    private readonly ClusterNode?[] _owners = map.Owners();
     private readonly Dictionary<ClusterNode, long> _addedBytes = map.Masters.ToDictionary(static master => master, static _ => 0L);
     private readonly List<SeriesRule> _splitRules = [];
 
@@ -22,7 +22,8 @@ internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups ta
     /// <summary>Whether a restore after the change would bring back everything. Prints the obstacles, and changes nothing.</summary>
     public bool CanCarryOver(ClusterRequest request)
     {
-        if (!TransferCommands.CanTakeKeys(map, log, request, quiet: true)) return Refuse("A restore needs a cluster without these errors.");
+        if (!new ClusterCheck(map, log, request).CanTakeKeys(quiet: true))
+            return Refuse("A restore needs a cluster without these errors.");
         var memory = new ShardMemory(map.Nodes, request.AllowEviction);
         if (!map.Masters.All(master => master.InEachDatabase(_ => Survey(master))) || !memory.TryRead()) return false;
         if (_splitRules.Count > 0)
@@ -55,7 +56,7 @@ internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups ta
         return KeyScan.Run(master, page =>
         {
             byte[][] keys = [.. page.Where(Moves)];
-            if (KeyImport.SizesOf(master, keys) is not { } sizes) return false;
+            if (SlotLoads.SizesOf(master, keys) is not { } sizes) return false;
             KeyCount += keys.Length;
             _addedBytes[master] -= sizes.Sum();
             foreach ((byte[] key, long bytes) in keys.Zip(sizes)) _addedBytes[_owners[target.SlotOf(key).Value]!] += bytes;

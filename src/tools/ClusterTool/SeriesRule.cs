@@ -7,7 +7,7 @@ using Hexad.Core;
 namespace Hexad.ClusterTool;
 
 /// <summary>A compaction rule between two time series. A sharded cluster keeps it in force only if both keys have one slot.</summary>
-internal sealed record SeriesRule(byte[] Source, byte[] Destination)
+public sealed record SeriesRule(byte[] Source, byte[] Destination)
 {
     /// <summary>
     /// The rules in the selected database of a node that these groups would split; null after a printed error. With

@@ -5,7 +5,7 @@ using Hexad.Client;
 namespace Hexad.ClusterTool;
 
 /// <summary>The memory of the nodes of a cluster, and whether a shard has room for more keys.</summary>
-internal sealed class ShardMemory(IEnumerable<ClusterNode> nodes, bool allowsEviction)
+public sealed class ShardMemory(IEnumerable<ClusterNode> nodes, bool allowsEviction)
 {
     // The rest is for the error of the estimate, and for writes in the meantime.
     private const int FullestPercent = 95;

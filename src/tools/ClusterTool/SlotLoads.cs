@@ -22,6 +22,11 @@ public static class SlotLoads
     public static bool TryRead(ClusterNode node, bool inBytes, long[] loads) =>
         node.InEachDatabase(_ => TryAdd(node, inBytes, loads)) && (!inBytes || TryReadGroups(node, loads));
 
+    /// <summary>The memory of keys; 0 if the server does not report it. Null after an error, which is printed.</summary>
+    public static long[]? SizesOf(ClusterNode source, byte[][] keys) => source
+        .CallAll(Array.ConvertAll(keys, static key => (byte[][])[.. Words("MEMORY", "USAGE"), key, .. Words("SAMPLES", "0")]), _ => true)
+        ?.Select(static size => size.Integer).ToArray();
+
     /// <summary>The memory of a node's keys and values; 0 if it does not report that.</summary>
     public static long DatasetBytes(ClusterNode node) =>
         node.TryRequest(out Reply info, out _, "INFO", "memory") ? InfoText.Number(info.Text, "used_memory_dataset") : 0;

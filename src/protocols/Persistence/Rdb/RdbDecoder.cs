@@ -57,6 +57,9 @@ public sealed class RdbDecoder : IDisposable
     /// <summary>The number of keys and elements in one call at which decoding pauses. Storing short ones costs by their number.</summary>
     public int MaxBatchElements { get; init; } = int.MaxValue;
 
+    /// <summary>Whether it finishes with the first byte behind the <see cref="RdbHead"/>.</summary>
+    internal bool ReadsOnlyHead { get; init; }
+
     /// <summary>Whether the last batch was full: the next call goes on, also with an empty piece.</summary>
     public bool IsPaused { get; private set; }
 
@@ -172,6 +175,7 @@ public sealed class RdbDecoder : IDisposable
     {
         byte code = cursor.Byte();
         if (!cursor.IsGood) return false;
+        if (ReadsOnlyHead && code is not (RdbOpcode.Aux or RdbOpcode.ModuleAux or RdbOpcode.Function2)) return true;
         switch (code)
         {
             case RdbOpcode.ExpireMs or RdbOpcode.ExpireSeconds or RdbOpcode.Idle or RdbOpcode.Frequency:

@@ -7,8 +7,11 @@ using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
+/// <summary>Restores the keys that a dump has in the slots of a request; false after an error, which is printed.</summary>
+public delegate bool SlotRestore(ClusterRequest request, ClusterLog log, Endpoint cluster, string dump);
+
 /// <summary>Carries out the orders of <c>recover</c>. Each method returns false after an error, which is printed.</summary>
-internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patienceMs)
+internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patienceMs, SlotRestore restore)
 {
     private const int LeastTimeoutMs = 10_000, JoinMs = 10_000;
 
@@ -17,10 +20,8 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
         OrderKind.Send => OnNode(endpoint, node => Send(node, order)),
         OrderKind.Stop => OnNode(endpoint, node => Stop(node, order)),
         OrderKind.Fetch => OnNode(endpoint, node => Fetch(node, order.Arguments[0])),
-        OrderKind.Restore => new RestoreCommand(For("restore") with { OnlyMissing = true, OnlySlots = order.Arguments[1] }, log)
-        {
-            AreSlotsOfSource = true,
-        }.Run(endpoint, order.Arguments[0]) == 0,
+        OrderKind.Restore => restore(For("restore") with { OnlyMissing = true, OnlySlots = order.Arguments[1] }, log, endpoint,
+            order.Arguments[0]),
         OrderKind.Add => Endpoint.TryParse(order.Arguments[0], out Endpoint added) && Add(added, endpoint, order.Arguments[1]),
         OrderKind.Remove => Remove(endpoint, order.Arguments[0]),
         _ => throw new UnreachableException(),

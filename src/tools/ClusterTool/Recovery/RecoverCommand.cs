@@ -10,7 +10,7 @@ namespace Hexad.ClusterTool;
 /// recover host:port — says what has happened to a cluster and what each way out keeps and loses, and takes the best one after a
 /// confirmation. <see cref="RecoveryPlan"/> decides; this class asks the nodes and the operator, and sends the orders.
 /// </summary>
-public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpoint endpoint)
+public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpoint endpoint, SlotRestore restore)
 {
     // An election, or the news that a node has ended, takes some seconds.
     private const int SettleMs = 10_000;
@@ -166,7 +166,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
             _removedIds.Add(order.Arguments[0]);
         }
 
-        if (new OrderRun(request, log, PatienceMs).Run(order, node)) return true;
+        if (new OrderRun(request, log, PatienceMs, restore).Run(order, node)) return true;
         log.Bad("What has been done stays so. To go on, run the command again.");
         return false;
     }

@@ -5,7 +5,7 @@ using Hexad.Client;
 namespace Hexad.ClusterTool;
 
 /// <summary>What the other commands refuse or warn of on a standby, before they change anything.</summary>
-internal static class StandbyGuard
+public static class StandbyGuard
 {
     /// <summary>The state of a node's shard. Other servers and older releases have none.</summary>
     public static StandbyState StateOf(ClusterNode node) => node.TryRequest(out Reply info, out _, "INFO", "standby")

@@ -1,0 +1,118 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Core;
+
+namespace Hexad.Backup;
+
+/// <summary>
+/// The command backup-check: proves without a cluster that a backup is whole. Its manifest has each slot once, each dump is the one that
+/// the manifest names, and each loads as it would in a restore and has keys of its slots only.
+/// </summary>
+internal sealed class BackupCheck(ClusterLog log)
+{
+    // The limit of cluster-databases.
+    private const int MaxDatabases = 32768;
+
+    /// <summary>Returns the exit code.</summary>
+    public int Run(string folder)
+    {
+        if (CommandFor(folder) is { } command)
+        {
+            log.Bad($"[ERR] {folder} is not the directory of a backup. This checks it: {command}");
+            return 1;
+        }
+
+        log.Step($">>> Checking the backup in {folder}");
+        if (new BackupFolder(folder).Read(out string unreadable) is not { } dumps)
+        {
+            log.Bad($"[ERR] {unreadable}");
+            return 1;
+        }
+
+        CheckSlots(dumps);
+        long keys = dumps.Sum(CheckDump);
+        if (dumps.Exists(static dump => dump.HadErrors))
+            log.Warn("*** The cluster had problems during this backup. If slots were open, it may lack keys of those.");
+        if (dumps.Exists(static dump => dump.Checksum is null))
+            log.Warn("*** nodes.json has no checksums, as before Hexad 0.5.0. A file of another backup of these slots is not noticed.");
+        if (log.Errors > 0)
+        {
+            log.Bad($"[ERR] The backup in {folder} is not whole.");
+            return 1;
+        }
+
+        log.Good($"[OK] The backup in {folder} is whole: {keys} keys in {dumps.Count} files, for all {Layout.SlotCount} slots.");
+        return 0;
+    }
+
+    private string? CommandFor(string path)
+    {
+        if (DumpServer.ManifestIn(path) is { } manifest) return $"{Invocation.Of("check-aof")} {Invocation.Word(manifest)}";
+        if (!File.Exists(path)) return null;
+        return Path.GetExtension(path) switch
+        {
+            ".json" => log.Commands.Tool($"backup-check {Invocation.Word(Path.GetDirectoryName(Path.GetFullPath(path))!)}"),
+            ".aof" or ".manifest" => $"{Invocation.Of("check-aof")} {Invocation.Word(path)}",
+            _ => $"{Invocation.Of("check-rdb")} {Invocation.Word(path)}",
+        };
+    }
+
+    private void CheckSlots(List<BackupDump> dumps)
+    {
+        ILookup<int, int> byDumpCount = Enumerable.Range(0, Layout.SlotCount)
+            .ToLookup(slot => int.Min(2, dumps.Count(dump => dump.Slots.Has(slot))));
+        if (byDumpCount.Contains(0)) log.Bad($"[ERR] No file has the keys of the slots {Text(byDumpCount[0])}.");
+        if (byDumpCount.Contains(2)) log.Bad($"[ERR] Several primaries have claimed the slots {Text(byDumpCount[2])}.");
+
+        static string Text(IEnumerable<int> slots) => Layout.Text(Layout.SetOf(slots), brackets: false);
+    }
+
+    /// <summary>Returns the number of keys; 0 after an error, which is printed.</summary>
+    private long CheckDump(BackupDump dump)
+    {
+        if (BackupFolder.FaultOf(dump) is { } fault)
+        {
+            log.Bad($"[ERR] {fault}");
+            return 0;
+        }
+
+        using DumpServer? server = DumpServer.Load(dump.File, MaxDatabases, log, out ClusterNode? node);
+        using (node)
+        {
+            if (node is null || !node.Ask(out Reply info, "INFO", "keyspace") || !node.Ask(out Reply indexes, "FT._LIST")
+                || !node.Ask(out Reply libraries, "FUNCTION", "LIST")) return 0;
+            long keys = InfoText.Databases(info.Text).Sum(database => InfoText.KeyCount(info.Text, database, "keys"));
+            (int indexCount, int libraryCount) = (indexes.Elements.Count, libraries.Elements.Count);
+            log.Line($"{dump.File}: {keys} keys, {indexCount} search indexes, {libraryCount} function libraries");
+            log.Report.Results.Add([("file", dump.File), ("keys", keys), ("indexes", indexCount), ("libraries", libraryCount)]);
+            if (dump.Keys > 0 && dump.Keys != keys)
+            {
+                log.Note($"*** nodes.json names {dump.Keys} keys for this file. They are counted after the snapshot, so writes and "
+                    + "expirations make a difference.");
+            }
+
+            if (dump.Slots.Count < Layout.SlotCount) CheckKeys(dump, node, InfoText.Databases(info.Text));
+            return keys;
+        }
+    }
+
+    private void CheckKeys(BackupDump dump, ClusterNode node, List<int> databases)
+    {
+        KeyGroups groups = DumpFacts.KeyGroupsOf(dump.File);
+        (long count, byte[]? first) = (0, null);
+        bool Count(byte[][] keys)
+        {
+            foreach (byte[] key in keys.Where(key => !dump.Slots.Has(groups.SlotOf(key).Value))) (count, first) = (count + 1, first ?? key);
+            return true;
+        }
+
+        if (!databases.TrueForAll(database => node.InDatabase(database, () => KeyScan.Run(node, Count))) || first is null) return;
+        string text = $"{dump.File} has {count} keys of other slots than nodes.json gives it, such as {QuotedText.Quote(first)}.";
+        // The target of an open slot has some of its keys.
+        if (dump.HadErrors) log.Warn($"*** {text}");
+        else log.Bad($"[ERR] {text}");
+    }
+}

@@ -1,0 +1,150 @@
+// Snapshots of all primaries that have each transaction across shards whole or not at all.
+//
+//   HOLD on all ─▶ no intent or decision is left ─▶ all snapshots begin ─▶ RELEASE: has each hold lasted? ─▶ the files arrive together
+//
+// Only transactions that write on several shards wait, and only until the release.
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterLog log) : IDisposable
+{
+    // Well below the default of cluster-call-timeout, and above that of repl-diskless-sync-delay.
+    private const int HoldMs = 15_000, DrainMs = 5_000, ProgressEveryMs = 100;
+
+    private static readonly string[] StreamedSnapshot = ["REPLCONF", "capa", "eof", "rdb-only", "1"];
+
+    private readonly Dictionary<ClusterNode, Download> _downloads = [];
+
+    /// <summary>Whether clients can run transactions across shards.</summary>
+    public static bool IsNeeded(ClusterMap map) =>
+        map.Masters.Count() > 1 && map.Nodes.Any(static node => InfoText.Number(Info(node, "transactions"), "txn_enabled") == 1);
+
+    /// <summary>
+    /// Asks a primary to send the snapshot of this connection without writing it to its disk, which may be full. One that refuses, as for
+    /// a user without the right to REPLCONF, writes it first.
+    /// </summary>
+    public static void AskToStream(ClusterNode master) => master.TryRequest(out _, out _, StreamedSnapshot);
+
+    /// <summary>Whether the snapshot of a primary has begun here. Other servers and older releases have no part in a transaction.</summary>
+    public bool Has(ClusterNode master) => _downloads.ContainsKey(master);
+
+    /// <summary>Begins the snapshots; false after an error, which is printed.</summary>
+    public bool Begin()
+    {
+        foreach (ClusterNode master in map.Masters)
+        {
+            if (!master.Ask(out Reply info, "INFO", "transactions")) return false;
+            if (InfoText.Field(info.Text, "txn_intents") is null) continue;
+            if (ClusterNode.Connect(master.Endpoint, log, request.Credentials) is not { } source) return false;
+            _downloads[master] = new Download(source);
+            if (!source.Do(StreamedSnapshot)) return false;
+        }
+
+        // A node makes one snapshot at a time, and clients should not wait for the end of another.
+        Polling.Until(() => !_downloads.Keys.Any(IsSaving), (int)Math.Min(request.PatienceSeconds * 1000L, int.MaxValue));
+        if (!_downloads.Keys.All(static master => master.Do("CLUSTER", "TRANSACTIONS", "HOLD", $"{HoldMs}"))) return false;
+        if (!Polling.Until(() => _downloads.Keys.All(HasNoRecords), DrainMs))
+            return Fail($"Transactions across shards do not end. To see why: {log.Commands.Tool($"check {map.Nodes[0].Address}")}");
+        try
+        {
+            foreach (Download download in _downloads.Values) download.Stream.Request();
+            foreach ((ClusterNode master, Download download) in _downloads)
+                if (download.Stream.AwaitBegin() is { } error) return Fail($"Node {master.Address} sends no snapshot: {error}");
+        }
+        catch (ConnectionException e)
+        {
+            return Fail($"A snapshot has not begun: {e.Message}");
+        }
+
+        return _downloads.Keys.All(new DurableShards(map, log).HasAllWrites) && _downloads.Keys.All(Release);
+    }
+
+    /// <summary>Receives all files at once, since a node gives up on a reader that waits.</summary>
+    public void Receive(Func<ClusterNode, string> fileOf)
+    {
+        foreach ((ClusterNode master, Download download) in _downloads) download.Start(fileOf(master));
+    }
+
+    /// <summary>Waits for the file of a primary; false after an error, which is printed.</summary>
+    public bool Await(ClusterNode master, Action<long> advance)
+    {
+        Download download = _downloads[master];
+        while (!download.Saving!.Wait(ProgressEveryMs)) advance(download.TakeProgress());
+        log.Console.WriteError(download.Messages());
+        return download.Saving.Result == 0;
+    }
+
+    /// <summary>Waits until no file is written any more.</summary>
+    public void AwaitAll()
+    {
+        foreach (Download download in _downloads.Values) download.Saving?.Wait();
+    }
+
+    public void Dispose()
+    {
+        foreach (Download download in _downloads.Values) download.Dispose();
+    }
+
+    private static string Info(ClusterNode node, string section) =>
+        node.TryRequest(out Reply info, out _, "INFO", section) ? info.Text : "";
+
+    private static bool IsSaving(ClusterNode node) => Info(node, "persistence") is var info
+        && (InfoText.Field(info, "rdb_bgsave_in_progress") == "1" || InfoText.Field(info, "aof_rewrite_in_progress") == "1");
+
+    private static bool HasNoRecords(ClusterNode node) => Info(node, "transactions") is var info
+        && InfoText.Field(info, "txn_intents") == "0" && InfoText.Field(info, "txn_decisions") == "0";
+
+    private bool Release(ClusterNode master) => master.Ask(out Reply lasted, "CLUSTER", "TRANSACTIONS", "RELEASE") && (lasted.Integer == 1
+        || Fail($"Node {master.Address} has not held back transactions until all snapshots had begun. Run the backup again."));
+
+    private bool Fail(string text)
+    {
+        log.Bad($"[ERR] {text}");
+        return false;
+    }
+
+    private sealed class Download : IDisposable
+    {
+        private readonly ClusterNode _source;
+        private readonly MemoryStream _messages = new();
+        private readonly ToolConsole _console;
+        private long _progress;
+
+        public Download(ClusterNode source)
+        {
+            (_source, _console) = (source, new ToolConsole(System.IO.Stream.Null, _messages, _messages));
+            Stream = new ReplicationStream(source.Connection, _console) { Transferred = count => Interlocked.Add(ref _progress, count) };
+        }
+
+        public ReplicationStream Stream { get; }
+
+        public Task<int>? Saving { get; private set; }
+
+        public void Start(string file) =>
+            Saving = Task.Factory.StartNew(() => Stream.SaveDump(file), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        public long TakeProgress() => Interlocked.Exchange(ref _progress, 0);
+
+        public string Messages()
+        {
+            _console.Flush();
+            return Encoding.UTF8.GetString(_messages.ToArray());
+        }
+
+        public void Dispose()
+        {
+            Saving?.Wait();
+            _source.Dispose();
+            _messages.Dispose();
+        }
+    }
+}

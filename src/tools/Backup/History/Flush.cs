@@ -1,0 +1,86 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.ClusterTool;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Backup;
+
+/// <summary>A FLUSHALL or FLUSHDB as an operator means it, which reaches the shards under different stamps.</summary>
+/// <param name="Stamp">The earliest of them.</param>
+/// <param name="Database">Null for all.</param>
+/// <param name="Slots">Those of the shards that it has reached.</param>
+public sealed record Flush(long Stamp, int? Database, SlotSet Slots)
+{
+    /// <summary>Flushes of different shards count as one if no more than this lies between two of them.</summary>
+    public const int MaxGapMs = 60_000;
+
+    private const int MaxPartCount = 4096;
+
+    /// <summary>The latest flushes in a backup, the newest first. The list ends before a damaged span, whose fault is reported.</summary>
+    /// <exception cref="InvalidDataException">The last flush may be in such a span.</exception>
+    public static List<Flush> Latest(HistoryFolder history, HistoryIndex index, int count, Action<string> report)
+    {
+        List<Flush> flushes = [];
+        try
+        {
+            foreach (HistorySpan span in index.Spans.Reverse().TakeWhile(_ => flushes.Count < count))
+                flushes.AddRange(In(history.Read(span, span.Snapshots[0].Start, long.MaxValue, wantsOnlyFlushes: true)));
+        }
+        catch (InvalidDataException e) when (flushes.Count > 0)
+        {
+            report(e.Message);
+        }
+
+        return [.. flushes.Take(count)];
+    }
+
+    /// <summary>The latest flushes among changes, the newest first.</summary>
+    public static List<Flush> In(IEnumerable<SavedChange> changes)
+    {
+        // From the end: a flush of one shard must not claim the first shards of a flush of all that follows it.
+        List<Flush> flushes = [];
+        Dictionary<int, int> open = [];
+        foreach (Flush part in PartsIn(changes).AsEnumerable().Reverse())
+        {
+            if (open.TryGetValue(part.Database ?? -1, out int index) && flushes[index] is var later && later.Stamp - part.Stamp <= MaxGapMs
+                && !later.Slots.Overlaps(part.Slots.Bits))
+            {
+                foreach (int slot in Enumerable.Range(0, Layout.SlotCount).Where(later.Slots.Has)) part.Slots.Add(slot);
+                flushes[index] = part;
+                continue;
+            }
+
+            open[part.Database ?? -1] = flushes.Count;
+            flushes.Add(part);
+        }
+
+        return flushes;
+    }
+
+    /// <summary>The database of a change that is a flush.</summary>
+    public static int? DatabaseOf(SavedChange change) => change.Kind == ChangeKind.FlushAll ? null : change.Database;
+
+    // One for each stamp and database.
+    private static List<Flush> PartsIn(IEnumerable<SavedChange> changes)
+    {
+        List<Flush> parts = [];
+        foreach (SavedChange change in changes.Where(static change => change.Kind != ChangeKind.Write))
+        {
+            int index = parts.Count - 1;
+            while (index >= 0 && parts[index].Stamp == change.Stamp && parts[index].Database != DatabaseOf(change)) index--;
+            if (index < 0 || parts[index].Stamp != change.Stamp)
+            {
+                if (parts.Count == 2 * MaxPartCount) parts.RemoveRange(0, MaxPartCount);
+                index = parts.Count;
+                parts.Add(new Flush(change.Stamp, DatabaseOf(change), new SlotSet()));
+            }
+
+            if (change.Slot != SavedChange.AllSlots) parts[index].Slots.Add(change.Slot);
+            else parts[index].Slots.Set(Layout.SetOf(Enumerable.Range(0, Layout.SlotCount)).Bits);
+        }
+
+        return parts;
+    }
+}

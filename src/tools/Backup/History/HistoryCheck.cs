@@ -1,0 +1,63 @@
+using System;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>backup-check for a continuous backup: checks each snapshot and each change, and says which times they cover.</summary>
+internal sealed class HistoryCheck(HistoryFolder history, ClusterLog log)
+{
+    /// <summary>Returns the exit code.</summary>
+    public int Run()
+    {
+        var index = new HistoryIndex([]);
+        Check(() => index = history.ReadIndex());
+        foreach (HistorySpan span in index.Spans)
+        {
+            foreach ((int i, HistorySnapshot snapshot) in span.Snapshots.Index())
+            {
+                HistoryPlace? next = span.Snapshots.ElementAtOrDefault(i + 1)?.Start;
+                Check(() => CheckSnapshot(span, snapshot));
+                Check(() => CheckChanges(next is { } end ? span with { End = end } : span, snapshot));
+            }
+        }
+
+        if (log.Errors > 0) log.Bad($"[ERR] The continuous backup in {history.Root} is not whole.");
+        else if (!index.Covering.Any()) log.Bad($"[ERR] The continuous backup in {history.Root} covers no time yet.");
+        if (log.Errors > 0) return 1;
+        log.Good($"[OK] The continuous backup in {history.Root} is whole. It covers these times:");
+        foreach (HistorySpan span in index.Covering)
+        {
+            log.Line($"  {span.Times}");
+            log.Report.Results.Add([("from", TimeText.Of(span.First + 1)), ("to", TimeText.Of(span.Last + 1)), ("era", span.Era)]);
+        }
+
+        return 0;
+    }
+
+    private void CheckSnapshot(HistorySpan span, HistorySnapshot snapshot)
+    {
+        BackupDump[] dumps = [.. history.DumpsOf(snapshot)];
+        var own = new ClusterLog(log.Console, log.Commands);
+        if (new BackupCheck(own).Run(history.FolderOf(snapshot)) == 0)
+            Array.ForEach(dumps, dump => StampedSnapshot.StampOf(dump, span.Era));
+        log.Report.Errors.AddRange(own.Report.Errors);
+        log.Report.Warnings.AddRange(own.Report.Warnings);
+    }
+
+    private void CheckChanges(HistorySpan span, HistorySnapshot snapshot) =>
+        log.Line($"{history.Read(span, snapshot.Start, long.MaxValue).LongCount()} changes follow this snapshot.");
+
+    private void Check(Action check)
+    {
+        try
+        {
+            check();
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            log.Bad($"[ERR] {e.Message}");
+        }
+    }
+}

@@ -1,0 +1,121 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.ChangeRules;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>Finds the stamp that <c>until</c> or <c>before-flush</c> means, and says what it has understood.</summary>
+internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, HistoryFolder history, Endpoint cluster)
+{
+    private const int ListedFlushCount = 10;
+
+    /// <summary>
+    /// The last stamp before a time, or before the change with a position; null for other text. The other changes of that stamp may be
+    /// parts of the same transaction.
+    /// </summary>
+    public static long? StampBefore(string text) =>
+        // "2026-03" is no position.
+        ChangePosition.Parse(text.Trim()) is { Stamp: > int.MaxValue } position ? position.WholeStamp : TimeText.UnixMsOf(text) - 1;
+
+    /// <summary>Checks all files that the restore needs, and prepares their replay; null after an error, which is printed.</summary>
+    public Replay? Prepare()
+    {
+        Replay? replay = null;
+        try
+        {
+            if (!history.Exists) throw new InvalidDataException($"{history.Root} is not the directory of a continuous backup.");
+            HistoryIndex index = history.ReadIndex();
+            long stamp = Choose(index);
+            log.Line($"The data until {TimeText.Of(stamp + 1)}, which is position {ChangePosition.EndOf(stamp)}.");
+            if (index.Find(stamp) is not var (span, snapshot)) throw Uncovered(index, "The backup does not cover that time.");
+            replay = new Replay(stamp);
+            log.Line($"That is {history.FolderOf(snapshot)} and {replay.Fill(history, span, snapshot)} later writes.");
+            log.Report.Results.Add([("until", TimeText.Of(stamp + 1)), ("position", ChangePosition.EndOf(stamp))]);
+            return replay;
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            replay?.Dispose();
+            log.Bad($"[ERR] {e.Message}\nNothing was changed.");
+            return null;
+        }
+    }
+
+    private static InvalidDataException Uncovered(HistoryIndex index, string text) => new($"{text} It covers "
+        + $"{string.Join(",\nand ", index.Covering.Select(static span => $"the times {span.Times}").DefaultIfEmpty("no time yet"))}.");
+
+    private long Choose(HistoryIndex index)
+    {
+        if (request.BeforeFlush == request.Until is not null)
+            throw Uncovered(index, $"A continuous backup needs either {log.Option("until")} TIME or {log.Option("before-flush")}.");
+        if (request.Until is not { } text) return LastFlush(index).Stamp - 1;
+        if (text.Trim().ToLowerInvariant() is "latest" or "now")
+            return index.Covering.LastOrDefault()?.Last ?? throw new InvalidDataException("The backup covers no time yet.");
+        return StampBefore(text) ?? throw new InvalidDataException($"'{text}' is no time. It can be latest, a position, {TimeText.Forms}.");
+    }
+
+    private Flush LastFlush(HistoryIndex index)
+    {
+        List<Flush> flushes = Flush.Latest(
+            history, index, ListedFlushCount, fault => log.Warn($"*** Earlier flushes cannot be listed: {fault}"));
+        if (flushes.Count > 0) log.Line($"The last flushes, each with the position that {log.Option("until")} takes to stop before it:");
+        foreach ((long stamp, int? database, var slots) in Enumerable.Reverse(flushes))
+        {
+            log.Line($"  {TimeText.Of(stamp)}  {ChangePosition.EndOf(stamp - 1)}  {(database is null ? "flushall" : $"flushdb {database}")}"
+                + $" in {(slots.Count == Layout.SlotCount ? "all" : slots.Count)} slots");
+        }
+
+        // A backup that lags or has stopped may lack the flush that the user means.
+        if (index.Spans is [.., var last] && Obstacle(last) is { } obstacle) throw new InvalidDataException(obstacle);
+        if (flushes.Count == 0) throw Uncovered(index, "The backup has no flush.");
+        log.Line($"The backup ends at {TimeText.Of(index.Spans[^1].Last + 1)}. A later flush would not be in it.");
+        if (index.Spans.SkipLast(1).FirstOrDefault(span => flushes[0].Stamp <= span.End.Position.Stamp) is { } ended)
+        {
+            log.Warn("*** The backup has a gap after that flush, which may hide a later one. The data before the gap is that of "
+                + $"{log.Option("until")} {ChangePosition.EndOf(ended.Last)}.");
+        }
+
+        return flushes[0];
+    }
+
+    /// <summary>Why the last flush may be behind a span; null if it is not, or if the cluster does not have the span's stream.</summary>
+    private string? Obstacle(HistorySpan span)
+    {
+        using var source = new ChangeSource(cluster, request.Credentials, log.Commands);
+        try
+        {
+            if (source.FindEra() != span.Era) return null;
+            log.Step($">>> Looking for a later flush in the cluster's log of changes. With {log.Option("until")}, this is not needed.");
+            return FirstFlush(source, span) is not { } stamp ? null
+                : $"The cluster was flushed at {TimeText.Of(stamp)}, and the backup ends before that. Start the backup if it does not "
+                + "run, let it catch up, and run this command again. After a restore, it cannot read those changes any more.";
+        }
+        catch (StreamRefusal e) when (e.IsGap)
+        {
+            return $"The backup ends at {TimeText.Of(span.Last + 1)}, and the cluster no longer has the next changes, so there may be a "
+                + $"later flush. If the one that you mean is listed above, give {log.Option("until")} its position, or else latest.";
+        }
+        catch (Exception e) when (e is ConnectionException or StreamRefusal)
+        {
+            log.Warn($"*** {cluster} cannot be asked for a flush that the backup lacks: {e.Message}");
+            return null;
+        }
+    }
+
+    private static long? FirstFlush(ChangeSource source, HistorySpan span)
+    {
+        long now = source.AskForNow(span.Era).WholeStamp;
+        List<SavedChange> changes = [];
+        for (ChangePosition? read = span.End.Position; read is { } position && position.WholeStamp < now; changes.Clear())
+        {
+            read = source.Read(span.Era, $"{position}", blockMs: 0, changes);
+            if (Flush.In(changes) is [_, ..] found) return found.Min(static flush => flush.Stamp);
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,251 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Core;
+
+namespace Hexad.Backup;
+
+/// <summary>
+/// Transfers all keys of a server to the nodes of a cluster that own their slots. Keys are moved with MIGRATE, which connects the servers
+/// to each other, or copied through this machine with DUMP and RESTORE. A large value travels alone, and reaches the cluster in parts.
+/// </summary>
+public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog log, PlanRun run)
+{
+    private const int ExampleCount = 10;
+
+    // MIGRATE host port "" database timeout
+    private const int MigrateOptionsAt = 6;
+    private static readonly byte[] Dump = "DUMP"u8.ToArray(), Restore = "RESTORE"u8.ToArray();
+    private readonly ClusterNode?[] _owners = map.Owners();
+    private readonly List<byte[]> _differing = [];
+    private KeyGroups _groups = KeyGroups.None;
+
+    /// <summary>Whether keys are moved instead of copied.</summary>
+    public bool Moves { get; init; }
+
+    /// <summary>Whether existing keys are no error and keep their values, as those that an interrupted run has copied.</summary>
+    public bool KeepsExisting { get; init; }
+
+    /// <summary>
+    /// Whether a key keeps the timestamp at which it expires. Otherwise it keeps its time to live, which allows for a source whose clock
+    /// differs from that of the cluster.
+    /// </summary>
+    public bool KeepsDeadlines { get; init; }
+
+    /// <summary>Whether a key is transferred.</summary>
+    public Func<byte[], bool> IsWanted { get; set; } = static _ => true;
+
+    /// <summary>Whether the import failed because a node is at its maxmemory.</summary>
+    public bool IsOutOfMemory { get; private set; }
+
+    /// <summary>Whether the import failed because the cluster has a key already.</summary>
+    public bool FoundExisting { get; private set; }
+
+    /// <summary>The number of keys that have been transferred.</summary>
+    public long KeyCount { get; private set; }
+
+    /// <summary>The number of those that the cluster had already, and has kept.</summary>
+    public long KeptCount { get; private set; }
+
+    /// <summary>
+    /// With <c>only-missing</c>: the number of kept keys whose payloads differ. For a large set or hash, that may be only the order.
+    /// </summary>
+    public long DifferingCount { get; private set; }
+
+    /// <summary>The first of them.</summary>
+    public IReadOnlyList<byte[]> Differing => _differing;
+
+    /// <summary>If it is set, the transfer stops when a node that gets keys evicts. The caller prints that error.</summary>
+    internal Evictions? StopsAt { get; init; }
+
+    /// <summary>
+    /// Transfers the keys of databases to the same ones of the cluster; false after an error, which is printed. The state file stays for
+    /// the next run, unless the error is an existing key.
+    /// </summary>
+    public bool Run(ClusterNode source, List<int> databases, StateFile state)
+    {
+        if (GroupState.Of(map.Nodes[0]) is not { } cluster) return false;
+        _groups = cluster.Groups;
+        state.Write([]);
+        if (databases.TrueForAll(database => source.InDatabase(database, () => RunSelected(source, database)))) return true;
+        if (FoundExisting) state.Delete();
+        return false;
+    }
+
+    private bool RunSelected(ClusterNode source, int database)
+    {
+        bool sendsParts = source.TryRequest(out Reply known, out _, "COMMAND", "INFO", "RESTORE-PART")
+            && known.Elements is [{ IsNull: false }];
+        return WarnOfSplitRules(source) && KeyScan.Run(source, page =>
+        {
+            byte[][] keys = [.. page.Where(IsWanted)];
+            return (Moves && sendsParts ? new long[keys.Length] : SlotLoads.SizesOf(source, keys)) is { } sizes
+                && keys.Zip(sizes).GroupBy(value => _owners[_groups.SlotOf(value.First).Value]!)
+                    .All(values => Transfer(new Route(source, values.Key, database, sendsParts), values));
+        });
+    }
+
+    private bool WarnOfSplitRules(ClusterNode source)
+    {
+        if (map.Nodes[0].IsSingleShard || !source.TryRequest(out Reply known, out _, "COMMAND", "INFO", "TS.INFO")
+            || known.Elements is not [{ IsNull: false }]) return true;
+        // Redis 5 can have time series, but its SCAN has no TYPE.
+        if (!source.TryRequest(out _, out _, "SCAN", "0", "TYPE", "string")) return true;
+        // A warning must not need a right that the transfer does not need.
+        if (SeriesRule.SplitBy(_groups, source, skipsRefused: true) is not { } rules) return false;
+        foreach (SeriesRule rule in rules.Where(rule => IsWanted(rule.Source) || IsWanted(rule.Destination)))
+            log.Warn($"*** The compaction rule {rule} is not in force in this cluster, where these keys have two slots.");
+        return true;
+    }
+
+    private static byte[][] Words(params string[] words) => Array.ConvertAll(words, Encoding.ASCII.GetBytes);
+
+    private bool Transfer(Route route, IEnumerable<(byte[] Key, long Bytes)> values)
+    {
+        ILookup<bool, (byte[] Key, long Bytes)> byIsLarge = values.ToLookup(static value => value.Bytes > ValueParts.WholeBytes);
+        foreach (byte[][] batch in byIsLarge[false].Select(static value => value.Key).Chunk(Math.Max(1, request.Pipeline)))
+        {
+            if (!(Moves ? Migrate(route, batch) : Copy(route, batch)) || Evicts(route)) return false;
+            run.Advance(batch.Length);
+        }
+
+        foreach ((byte[] key, long bytes) in byIsLarge[true])
+        {
+            // A payload can be larger than its value in memory.
+            bool isDone = !Moves ? Copy(route, [key])
+                : bytes > ValueParts.LimitOf(route.Target) / 2 ? CopyAndDelete(route, key) : Migrate(route, [key]);
+            if (!isDone || Evicts(route)) return false;
+            run.Advance();
+        }
+
+        return true;
+    }
+
+    private bool Evicts(Route route) => StopsAt?.HaveBegunOn(route.Target) == true;
+
+    private bool Migrate(Route route, byte[][] keys)
+    {
+        byte[][] command = SlotMover.MigrateCommand(request, route.Target, route.Database, keys, request.Replace);
+        if (route.Source.Call(Moves ? command : [.. command[..MigrateOptionsAt], .. Words("COPY"), .. command[MigrateOptionsAt..]])
+            is not { } reply) return false;
+        if (reply.IsError)
+        {
+            if (!Accepts(isExisting: ForeignText.ErrorOf(reply.Text) == KnownError.KeyOnTarget))
+            {
+                log.Bad($"Source {route.Source.Address} replied with error:\n{reply.Text}");
+                return false;
+            }
+
+            KeptCount += keys.Length;
+            if (request.OnlyMissing) Array.ForEach(keys, NoteDifference);
+        }
+
+        if (reply.Text != "NOKEY") KeyCount += keys.Length;
+        Report(route.Target, keys);
+        return true;
+    }
+
+    // MIGRATE of Redis would send one RESTORE. A key that a client changes meanwhile stays at the source, and only there.
+    private bool CopyAndDelete(Route route, byte[] key)
+    {
+        long before = KeyCount;
+        byte[][] unlink = [.. Words("UNLINK"), key];
+        if (route.Source.CallAll([[.. Words("WATCH"), key]]) is null || !Copy(route, [key])) return false;
+        if (KeyCount == before) return route.Source.Do("UNWATCH");
+        if (route.Source.CallAll([Words("MULTI"), unlink, Words("EXEC")]) is not { } replies) return false;
+        if (!replies[^1].IsNull) return true;
+        KeyCount = before;
+        return route.Target.InDatabase(route.Database, () => route.Target.CallAll([unlink]) is not null);
+    }
+
+    private bool Copy(Route route, byte[][] keys)
+    {
+        (ClusterNode source, ClusterNode target) = (route.Source, route.Target);
+        byte[][] expiry = Words(KeepsDeadlines ? "PEXPIRETIME" : "PTTL");
+        byte[][][] questions = [.. keys.SelectMany(key => (byte[][][])[[Dump, key], [.. expiry, key]])];
+        // DUMP refuses a payload of 2 GB, and MIGRATE has no limit. But the source may not know how to reach a cluster with TLS.
+        bool mayMigrate = keys.Length == 1 && route.SendsParts && request.Credentials.Tls is null;
+        if (source.CallAll(questions, error => mayMigrate && error.StartsWith("ERR "u8)) is not { } values) return false;
+        if (values.Exists(static value => value.IsError)) return Migrate(route, keys);
+        byte[][] options = [.. request.Replace ? Words("REPLACE") : [], .. KeepsDeadlines ? Words("ABSTTL") : []];
+        var commands = new List<byte[][]>();
+        for (int i = 0; i < keys.Length; i++)
+        {
+            // The key may have expired before either question. To RESTORE, 0 means that it never does.
+            long expiryMs = values[2 * i + 1].Integer;
+            if (values[2 * i].IsNull || expiryMs is 0 or -2) continue;
+            commands.Add([Restore, keys[i], .. Words($"{Math.Max(0, expiryMs)}"), values[2 * i].Bytes, .. options]);
+        }
+
+        List<Reply>? replies = null;
+        bool isCopied = target.InDatabase(route.Database, () => (replies = RestoreAll(target, commands)) is not null
+            && (!request.OnlyMissing || Compare(target, [.. commands.Where((_, i) => IsExisting(replies[i]))])));
+        if (!isCopied) return false;
+        List<Reply> refusals = replies!.FindAll(IsFull);
+        KeptCount += replies.Count(IsExisting);
+        KeyCount += commands.Count - refusals.Count;
+        IsOutOfMemory = refusals.Count > 0;
+        if (IsOutOfMemory) log.Bad($"Node {target.Address} replied with error:\n{refusals[0].Text}");
+        else Report(target, keys);
+        return !IsOutOfMemory;
+    }
+
+    private List<Reply>? RestoreAll(ClusterNode target, List<byte[][]> commands)
+    {
+        if (commands.TrueForAll(static restore => restore[3].Length <= ValueParts.WholeBytes)) return target.CallAll(commands, IsAccepted);
+        var replies = new List<Reply>();
+        foreach (byte[][] restore in commands)
+        {
+            if (ValueParts.Restore(target, restore, IsAccepted, log) is not { } reply) return null;
+            replies.Add(reply);
+        }
+
+        return replies;
+    }
+
+    // The arguments of each RESTORE that has found its key.
+    private bool Compare(ClusterNode target, List<byte[][]> refused)
+    {
+        List<byte[][]> dumps = refused.ConvertAll(static restore => (byte[][])[Dump, restore[1]]);
+        // A value that is too large for DUMP differs from one that was not.
+        if (target.CallAll(dumps, static error => error.StartsWith("ERR "u8)) is not { } present) return false;
+        for (int i = 0; i < refused.Count; i++)
+            if (!present[i].IsNull && !ValueOf(present[i].Bytes).SequenceEqual(ValueOf(refused[i][3]))) NoteDifference(refused[i][1]);
+        return true;
+    }
+
+    private void NoteDifference(byte[] key)
+    {
+        if (DifferingCount++ < ExampleCount) _differing.Add(key);
+    }
+
+    private static ReadOnlySpan<byte> ValueOf(byte[] payload) => payload.AsSpan(0, Math.Max(0, payload.Length - ValueParts.FooterBytes));
+
+    private static bool IsExisting(Reply reply) => reply.IsError && reply.StartsWith("BUSYKEY"u8);
+
+    private static bool IsFull(Reply reply) => reply.IsError && reply.StartsWith("OOM "u8);
+
+    // A full node is reported when the other keys of the batch have been counted.
+    private bool IsAccepted(Reply error) => IsFull(error) || Accepts(IsExisting(error));
+
+    // A move must not delete a value that the cluster has not taken.
+    private bool Accepts(bool isExisting)
+    {
+        bool keeps = KeepsExisting && !Moves;
+        FoundExisting |= isExisting && !keeps;
+        return isExisting && keeps;
+    }
+
+    /// <summary>As redis-cli: a line for each key. A terminal shows the progress instead.</summary>
+    private void Report(ClusterNode target, byte[][] keys)
+    {
+        if (log.Console.OutputIsTerminal || request.Json || request.Command != "import") return;
+        foreach (byte[] key in keys) log.Line($"Migrating {LosslessUtf8.GetString(key)} to {target.Address}: OK");
+    }
+
+    /// <summary><paramref name="SendsParts"/>: whether MIGRATE of the source sends a large value in parts, as that of Hexad does.</summary>
+    private sealed record Route(ClusterNode Source, ClusterNode Target, int Database, bool SendsParts);
+}

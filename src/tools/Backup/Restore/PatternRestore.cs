@@ -1,0 +1,170 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Core;
+
+namespace Hexad.Backup;
+
+/// <summary>Runs an action with a temporary server that has loaded a dump, and with its databases that have keys.</summary>
+internal delegate bool DumpLoader(BackupDump dump, Func<ClusterNode, List<int>, bool> action);
+
+/// <summary>
+/// restore with a pattern: compares the matching keys of a backup with those of a running cluster, shows the difference, and writes only
+/// that. It keeps the names of these keys in memory, and loads a dump a second time to copy from it.
+/// </summary>
+internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, ClusterLog log, DumpLoader load, Func<string, int> finish)
+{
+    private const int ExampleCount = 5, ComparedAtOnce = 100;
+    private const double Megabyte = 1 << 20;
+
+    private readonly ClusterNode?[] _owners = map.Owners();
+    private readonly PlanRun _run = new(request, log);
+
+    // The matching keys of the cluster that no dump has had so far.
+    private readonly HashSet<Key> _later = [];
+    private readonly HashSet<Key> _missing = [], _differing = [];
+    private readonly Dictionary<ClusterNode, long> _addedBytes = [];
+    private KeyGroups _groups = KeyGroups.None;
+    private long _keptCount;
+
+    /// <summary>Returns the exit code.</summary>
+    public int Run(string path, List<BackupDump> dumps, bool isComplete)
+    {
+        if (!isComplete) return Fail("A restore of a pattern needs a backup of all slots.");
+        if (GroupState.Of(map.Nodes[0]) is not { } cluster || !map.Masters.All(ListKeys)) return 1;
+        _groups = cluster.Groups;
+        ClusterRequest copying = request with { Replace = !request.OnlyMissing, Pipeline = Math.Max(request.Pipeline, ComparedAtOnce) };
+        var import = new KeyImport(copying, map, log, _run) { KeepsExisting = true, KeepsDeadlines = true };
+        List<PlanStep> steps = [];
+        foreach (BackupDump dump in dumps)
+        {
+            int before = _missing.Count + _differing.Count;
+            if (!load(dump, Compare)) return 1;
+            int count = _missing.Count + _differing.Count - before;
+            if (count == 0) continue;
+            steps.Add(new PlanStep("restore", $"Copy {count} keys of {dump.File}", () => Copy(dump, import)) { Size = count });
+        }
+
+        int deletedCount = request.DeleteKeys ? _later.Count : 0;
+        if (deletedCount > 0) steps.Add(new PlanStep("delete", $"Delete {deletedCount} keys that the backup lacks", DeleteLater));
+        if (!Show()) return 1;
+        var evictions = new Evictions(map);
+        string? question = steps.Count > 0 ? "Do you want to proceed? (type 'yes' to accept): " : null;
+        int exitCode = _run.Run(new Plan(steps) { Question = question, Unit = "keys" });
+        if (request.DryRun) return exitCode;
+        long copiedCount = import.KeyCount - import.KeptCount;
+        if (exitCode != 0) return Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}.");
+        if (evictions.Count() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
+        return finish($"Restored {copiedCount} keys from {path}{(deletedCount > 0 ? $", and deleted {deletedCount}" : "")}");
+    }
+
+    private static byte[][] Command(string name, byte[] key) => [Encoding.ASCII.GetBytes(name), key];
+
+    // The payloads and the deadlines; null after an error, which is printed.
+    private static List<Reply>? ValuesOn(ClusterNode node, IEnumerable<byte[]> keys) =>
+        node.CallAll([.. keys.SelectMany(static key => (byte[][][])[Command("DUMP", key), Command("PEXPIRETIME", key)])]);
+
+    private ClusterNode OwnerOf(byte[] key) => _owners[_groups.SlotOf(key).Value]!;
+
+    private bool Scan(ClusterNode node, Func<byte[][], bool> take) => KeyScan.Run(node, take, "MATCH", request.Pattern!);
+
+    private bool ListKeys(ClusterNode master) => master.Slots.Count == 0 || (master.Ask(out Reply info, "INFO", "keyspace")
+        && InfoText.Databases(info.Text).TrueForAll(database => master.InDatabase(database, () => Scan(master, keys =>
+        {
+            _later.UnionWith(keys.Select(key => new Key(database, key)));
+            return true;
+        }))));
+
+    private bool Compare(ClusterNode source, List<int> databases) => SearchDefinitions.DropFrom(source)
+        && databases.TrueForAll(database => source.InDatabase(database, () => Scan(source, keys => keys.GroupBy(OwnerOf).All(group =>
+            group.Key.InDatabase(database, () => group.Chunk(ComparedAtOnce).All(some => Compare(source, group.Key, database, some)))))));
+
+    private bool Compare(ClusterNode source, ClusterNode target, int database, byte[][] keys)
+    {
+        if (SlotLoads.SizesOf(source, keys) is not { } saved || SlotLoads.SizesOf(target, keys) is not { } present) return false;
+        List<int> comparable = [];
+        for (int i = 0; i < keys.Length; i++)
+        {
+            if (!_later.Remove(new Key(database, keys[i]))) Note(_missing, i);
+            else if (request.OnlyMissing) _keptCount++;
+            else if (Math.Max(saved[i], present[i]) > ValueParts.WholeBytes) Note(_differing, i);
+            else comparable.Add(i);
+        }
+
+        byte[][] asked = [.. comparable.Select(i => keys[i])];
+        if (ValuesOn(source, asked) is not { } old || ValuesOn(target, asked) is not { } now) return false;
+        foreach ((int at, int i) in comparable.Index())
+        {
+            bool hasSameDeadline = old[2 * at + 1].Integer == now[2 * at + 1].Integer;
+            if (hasSameDeadline && old[2 * at].Bytes.AsSpan().SequenceEqual(now[2 * at].Bytes)) _keptCount++;
+            else Note(_differing, i);
+        }
+
+        return true;
+
+        // The order of the writes is unknown, so a value that shrinks makes no room for another.
+        void Note(HashSet<Key> changed, int i)
+        {
+            changed.Add(new Key(database, keys[i]));
+            _addedBytes[target] = _addedBytes.GetValueOrDefault(target) + Math.Max(0, saved[i] - present[i]);
+        }
+    }
+
+    // Returns whether the keys fit.
+    private bool Show()
+    {
+        log.Line($"Of the keys that match {QuotedText.Quote(LosslessUtf8.GetBytes(request.Pattern!))}:");
+        Line(_missing, "are missing in the cluster, and come back");
+        Line(_differing, "differ or are too large to compare, and get the value of the backup");
+        log.Line($"  {_keptCount} {(request.OnlyMissing ? "exist" : "are equal")}, and stay");
+        Line(_later, $"are not in the backup, and {(request.DeleteKeys ? "are deleted" : "stay")}");
+        log.Line($"That needs about {_addedBytes.Values.Sum() / Megabyte:F1} MB more memory"
+            + string.Concat(_addedBytes.Select(static it => $", {it.Value / Megabyte:F1} MB in the shard of {it.Key.Address}")) + ".");
+        log.Report.Results.Add([("missing", _missing.Count), ("differing", _differing.Count), ("kept", _keptCount),
+            ("not_in_backup", _later.Count), ("added_bytes", _addedBytes.Values.Sum())]);
+        var memory = new ShardMemory(map.Nodes, request.AllowEviction);
+        if (!memory.TryRead()) return false;
+        string[] lacks = [.. _addedBytes.Where(static it => it.Value > 0).Select(it => memory.Lack(it.Key.Id, it.Value)).OfType<string>()];
+        foreach (string lack in lacks) Fail($"{lack}. Nothing was changed. Raise maxmemory, or choose fewer keys.");
+        return lacks.Length == 0;
+
+        void Line(HashSet<Key> keys, string text) => log.Line($"  {keys.Count} {text}"
+            + (keys.Count == 0 ? "" : $": {string.Join(", ", keys.Take(ExampleCount))}{(keys.Count > ExampleCount ? ", ..." : "")}"));
+    }
+
+    private bool Copy(BackupDump dump, KeyImport import)
+    {
+        // A repeated run compares anew, so it needs no note of this one.
+        var state = new StateFile(request with { StateFolder = null }, log);
+        return load(dump, (source, databases) => SearchDefinitions.DropFrom(source) && databases.TrueForAll(database =>
+        {
+            import.IsWanted = bytes => new Key(database, bytes) is var key && (_missing.Contains(key) || _differing.Contains(key));
+            return import.Run(source, [database], state);
+        }));
+    }
+
+    private bool DeleteLater() => _later.GroupBy(key => (Owner: OwnerOf(key.Bytes), key.Database)).All(static keys =>
+        keys.Key.Owner.InDatabase(keys.Key.Database,
+            () => keys.Key.Owner.CallAll([.. keys.Select(static key => Command("UNLINK", key.Bytes))]) is not null));
+
+    private int Fail(string text)
+    {
+        log.Bad($"[ERR] {text}");
+        return 1;
+    }
+
+    private readonly record struct Key(int Database, string Name)
+    {
+        public Key(int database, byte[] bytes)
+            : this(database, Encoding.Latin1.GetString(bytes))
+        {
+        }
+
+        public byte[] Bytes => Encoding.Latin1.GetBytes(Name);
+
+        public override string ToString() => QuotedText.Quote(Bytes) + (Database == 0 ? "" : $" in database {Database}");
+    }
+}

@@ -1,0 +1,346 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.ChangeRules;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Core;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Backup;
+
+/// <summary>
+/// The command restore: copies the keys of a backup, an RDB file or an append-only file to a cluster, which may have another number of
+/// primaries. What the cluster has already may be newer, so it is overwritten only with <c>replace</c>.
+/// </summary>
+internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
+{
+    private const int DefaultDatabases = 16;
+    private readonly PlanRun _run = new(request, log);
+    private Replay? _replay;
+
+    /// <summary>Whether <c>only-slots</c> refers to the key groups of the files, and not to those of the cluster.</summary>
+    public bool AreSlotsOfSource { get; init; }
+
+    // The option for the same time in another command.
+    private string Time => _replay is null ? "" : $" {log.Option("until")} {ChangePosition.EndOf(_replay.Stamp)}";
+
+    /// <summary>Returns the exit code.</summary>
+    public int Run(Endpoint endpoint, string path)
+    {
+        if (ChosenSlots(path) is not { } slots) return 1;
+        log.Step($">>> Restoring {path} to cluster {endpoint.Host}:{endpoint.Port}");
+        var history = new HistoryFolder(path);
+        if (!history.Exists && request is { Until: null, BeforeFlush: false }) return Run(endpoint, path, slots);
+        using (_replay = new RestoreTime(request, log, history, endpoint).Prepare())
+        {
+            if (_replay is null) return 1;
+
+            // "15m", "latest" and the last flush may be other times by then.
+            log.Repetition = $"the same command with{Time} in place of its {log.Option(request.BeforeFlush ? "before-flush" : "until")}";
+            return Run(endpoint, path, slots) == 0 && _replay.FailedDumps.Count == 0 ? 0 : 1;
+        }
+    }
+
+    private int Run(Endpoint endpoint, string path, SlotSet slots)
+    {
+        if (CheckedDumps(path, slots, out bool isComplete) is not { } dumps) return 1;
+        using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
+        if (map is null || !new ClusterCheck(map, log, request).CanTakeKeys(quiet: true)) return 1;
+        foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
+        if (request.OnlyDefinitions) return RestoreDefinitions(map, path, dumps.FindAll(static dump => dump.HasDefinitions));
+        DumpLoader load = (dump, action) => WithLoaded(map, dump, action);
+        if (request.Pattern is not null) return new PatternRestore(request, map, log, load, Finish).Run(path, dumps, isComplete);
+        KeyGroups saved = dumps.Count == 0 ? KeyGroups.None : DumpFacts.KeyGroupsOf(dumps[0].File);
+        if (GroupState.Of(map.Nodes[0]) is not { } cluster || Adoption(map, cluster, saved) is not { } adoption) return 1;
+        KeyGroups groups = adoption.Length > 0 ? saved : cluster.Groups;
+        if (request.OnlySlots is not null && !AreSlotsOfSource && !groups.Equals(saved))
+        {
+            log.Note("*** The key groups have changed since the backup, so each of its files can have keys of the chosen slots.");
+            if (CheckedDumps(path, Layout.SetOf(Enumerable.Range(0, Layout.SlotCount)), out isComplete) is not { } all) return 1;
+            dumps = all;
+        }
+
+        return RestoreKeys(map, new Source(path, dumps, isComplete), adoption, slots, groups);
+    }
+
+    private int RestoreKeys(ClusterMap map, Source source, PlanStep[] adoption, SlotSet slots, KeyGroups groups)
+    {
+        (string path, string address) = (source.Path, map.Nodes[0].Address);
+        WarnOfWhatIsUndone();
+        string[] key = [map.Identity, Path.GetFullPath(path) + Time, .. request.OnlySlots is null ? (string[])[] : [request.OnlySlots]];
+        var state = new StateFile(request, log, key);
+        if (_replay is not null && !state.Exists && !MayMix(map)) return 1;
+        var import = new KeyImport(request, map, log, _run)
+        {
+            KeepsExisting = state.Exists || request.OnlyMissing || request.OnlyRegrouped,
+            KeepsDeadlines = true,
+        };
+        var shared = new RestoredDefinitions(request, map, log, Invocation.Word(path) + Time, IsOfOneShard(path));
+        var evictions = new Evictions(map);
+        string which = request.OnlySlots is null ? "" : $" in slots {Layout.Text(slots, brackets: false)}";
+        IEnumerable<PlanStep> steps = source.Dumps.Select(dump => new PlanStep("restore",
+            $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {map.Masters.Count()} masters", () =>
+            {
+                import.IsWanted = Selection(slots, DumpFacts.KeyGroupsOf(dump.File), groups);
+                return Restore(map, dump, import, shared, state);
+            })
+        {
+            Facts = [("file", dump.File), ("keys", dump.Keys)],
+            Size = dump.Keys,
+        });
+        if (!Preview(map, source.Dumps, shared)) return 1;
+        int exitCode = _run.Run(new Plan([.. adoption, .. steps, .. new ChangesCommand(request, log).NewEra(map)]) { Unit = "keys" });
+        if (request.DryRun) return exitCode;
+        long evicted = evictions.Count();
+        if (exitCode != 0)
+        {
+            if (!import.FoundExisting && (import.KeyCount > 0 || import.IsOutOfMemory)) ReportPart(import, address, path, evicted);
+            else AdviseAfterLoss(map);
+            return exitCode;
+        }
+
+        state.Delete();
+        if (shared.HasLeftOut)
+        {
+            log.Warn("*** If these definitions were not dropped on purpose, as after a flush of all shards, this creates them:\n"
+                + shared.Command);
+        }
+
+        return Report(import, address, source, evicted, shared.LacksLibrary);
+    }
+
+    // Keys that were written later would make it the data of no time.
+    private bool MayMix(ClusterMap map)
+    {
+        if (request.Replace || request.OnlyMissing || request.OnlyRegrouped || request.OnlySlots is not null) return true;
+        if (map.Masters.All(static master => master.CountKeys() == 0)) return true;
+        log.Bad("[ERR] A restore to a time needs a cluster without keys. Nothing was changed. To bring the missing keys back into this "
+            + $"one, add {log.Option("only-missing")}. To choose keys and see what would change, add {log.Option("pattern")} GLOB. "
+            + $"To finish an interrupted restore, add neither: give {log.Option("until")} the position that it has printed.");
+        return false;
+    }
+
+    private Func<byte[], bool> Selection(SlotSet slots, KeyGroups saved, KeyGroups groups)
+    {
+        KeyGroups placing = AreSlotsOfSource ? saved : groups, changed = request.RegroupedBy is { } text ? KeyGroups.Parse(text) : groups;
+        return key => slots.Has(placing.SlotOf(key).Value) && (!request.OnlyRegrouped || saved.SlotOf(key) != changed.SlotOf(key));
+    }
+
+    // A cluster whose groups have been removed does not get them back. Null after an error.
+    private PlanStep[]? Adoption(ClusterMap map, GroupState cluster, KeyGroups saved)
+    {
+        if (request.OnlyRegrouped)
+        {
+            if (request.RegroupedBy is not null || !cluster.Groups.Equals(saved)) return [];
+            log.Bad($"[ERR] The cluster has the key groups of the backup, so {log.Option("only-regrouped")} would restore no key. "
+                + $"Change the groups first. After a change that has failed or has been undone, use {log.Option("regrouped-by")} GROUPS.");
+            return null;
+        }
+
+        string lacking = string.Join(';', saved.All.Where(group => cluster.Groups.Find(group.Name)?.ToString() != group.ToString()));
+        if (lacking.Length == 0) return [];
+        bool isNew = cluster.Version == 0 && map.Masters.All(static master => master.CountKeys() == 0);
+        if (isNew && map.Nodes.All(static node => node.Knows("CLUSTER|KEY-GROUPS")))
+            return [new KeyGroupsCommand(request, log).Adding(map, saved)];
+        log.Warn($"*** The cluster lacks the key groups '{lacking}' of the backup, and places all keys without them. If programs need "
+            + $"them, this adds them:\n{log.Commands.Tool($"key-groups {map.Nodes[0].Address} add {Invocation.Word(lacking)}")}");
+        return [];
+    }
+
+    // A dry run shows what would become of the definitions that the cluster has.
+    private bool Preview(ClusterMap map, List<BackupDump> dumps, RestoredDefinitions shared) =>
+        !request.DryRun || dumps.Find(static dump => dump.HasDefinitions) is not { } first || !shared.AreOnCluster
+        || WithLoaded(map, first, (dump, _) => shared.TakeFrom(dump));
+
+    // Every shard has all definitions, but a dump may have missed a change that the others have.
+    private int RestoreDefinitions(ClusterMap map, string path, List<BackupDump> dumps)
+    {
+        var shared = new RestoredDefinitions(request, map, log, Invocation.Word(path) + Time, isOfOneShard: false);
+        if (!Preview(map, dumps, shared)) return 1;
+        int exitCode = _run.Run(new Plan([.. dumps.Select(dump => new PlanStep("definitions",
+            $"Create the search indexes and function libraries of {dump.File} that the cluster lacks",
+            () => WithLoaded(map, dump, (source, _) => shared.TakeFrom(source))) { Facts = [("file", dump.File)] })]));
+        if (exitCode != 0) AdviseAfterLoss(map);
+        if (exitCode != 0 || request.DryRun) return exitCode;
+        if (!shared.LacksLibrary) return Finish($"Restored the definitions from {path}");
+        log.Bad($"[ERR] Not all function libraries of {path} have been restored.");
+        return 1;
+    }
+
+    private static bool IsOfOneNode(string path) => File.Exists(path) || DumpServer.ManifestIn(path) is not null;
+
+    // The files of one node may also be those of a whole server, unless they only fill gaps.
+    private bool IsOfOneShard(string path) =>
+        request.OnlySlots is not null || request.OnlyRegrouped || (request.OnlyMissing && IsOfOneNode(path));
+
+    private SlotSet? ChosenSlots(string path)
+    {
+        SlotSet? slots = SlotSet.Parse(request.OnlySlots ?? $"0-{Layout.SlotCount - 1}", ',');
+        if (slots is not { Count: > 0 })
+            log.Refuse($"[ERR] {log.Option("only-slots")} takes slots and ranges of 0 to {Layout.SlotCount - 1}, such as 0-5460,7000.");
+        else if (request is { Replace: true, OnlyMissing: true })
+            log.Refuse($"[ERR] {log.Option("replace")} overwrites existing keys, and {log.Option("only-missing")} keeps them. Choose one.");
+        else if (request is { OnlyDefinitions: true, OnlySlots: not null })
+            log.Refuse($"[ERR] {log.Option("only-definitions")} copies no keys, so it takes no {log.Option("only-slots")}.");
+        else if (request.RegroupedBy is { } groups && !KeyGroups.TryParse(groups, out _, out string? error))
+            log.Refuse($"[ERR] {log.Option("regrouped-by")} takes key groups. {error}.");
+        else if (request is { Pattern: not null } and ({ OnlyDefinitions: true } or { OnlySlots: not null } or { OnlyRegrouped: true }))
+            log.Refuse($"[ERR] {log.Option("pattern")} alone chooses the keys. It takes no slots, groups or definitions.");
+        else if (request is { DeleteKeys: true } and ({ Pattern: null } or { OnlyMissing: true }))
+            log.Refuse($"[ERR] {log.Option("delete-keys")} needs {log.Option("pattern")}, and takes no {log.Option("only-missing")}.");
+        else if (request.DeleteKeys && IsOfOneNode(path))
+            log.Refuse($"[ERR] {log.Option("delete-keys")} needs the directory of a backup. The files of one node do not say which slots "
+                + "it had, so the keys of other shards would be deleted.");
+        else return slots;
+        return null;
+    }
+
+    /// <summary>The dumps with keys of these slots; null if one is missing or damaged, which is printed.</summary>
+    private List<BackupDump>? CheckedDumps(string path, SlotSet slots, out bool isComplete)
+    {
+        (string unreadable, isComplete) = ("", false);
+        // The files of one node do not say which slots it had. An append-only file is checked when it is loaded.
+        if (DumpServer.ManifestIn(path) is not null)
+        {
+            isComplete = true;
+            return [new BackupDump(path, 0, slots)];
+        }
+
+        List<BackupDump>? dumps = _replay is not null ? [.. _replay.Dumps]
+            : File.Exists(path) ? [new BackupDump(path, 0, slots)] : new BackupFolder(path).Read(out unreadable);
+        if (request.OnlySlots is not null) dumps?.RemoveAll(dump => !dump.Slots.Overlaps(slots.Bits));
+        List<string> faults = dumps is null ? [unreadable] : [.. dumps.Select(BackupFolder.FaultOf).OfType<string>()];
+        foreach (string fault in faults) log.Bad($"[ERR] {fault}");
+        if (dumps is null || faults.Count > 0) return null;
+        int covered = Enumerable.Range(0, Layout.SlotCount).Count(slot => slots.Has(slot) && dumps.Exists(dump => dump.Slots.Has(slot)));
+        isComplete = covered == slots.Count;
+        if (!isComplete) log.Warn($"*** This backup has the keys of only {covered} of {slots.Count} slots.");
+        return dumps;
+    }
+
+    private void WarnOfWhatIsUndone()
+    {
+        string where = request.OnlySlots is null ? "in all slots" : "in the chosen slots";
+        string functions = request.OnlySlots is null ? ", and to its functions" : "";
+        if (request.Replace)
+            log.Warn($"*** {log.Option("replace")} undoes every write since the backup to its keys {where}{functions}.");
+        else if (request.OnlyMissing)
+            log.Warn($"*** Keys that have been deleted since the backup are missing, too, and come back {where}.");
+    }
+
+    private int Report(KeyImport import, string address, Source source, long evicted, bool lacksLibrary)
+    {
+        bool expectsExisting = request.OnlyMissing || request.OnlyRegrouped;
+        (string path, long count) = (source.Path, import.KeyCount - (expectsExisting ? import.KeptCount : 0));
+        if (!expectsExisting) TransferCommands.WarnOfKeptKeys(import, log);
+        else log.Line($"{import.KeptCount} keys were in the cluster already, and keep their values.");
+        if (import.DifferingCount > 0) WarnOfDifferences(import, address, path);
+        if (request is { OnlyRegrouped: true, OnlyMissing: false } && import.KeptCount > 0)
+            log.Warn("*** If these are keys of an earlier change of the groups, those of them that were deleted since have come back.");
+        log.Report.Results.Add([("keys", count)]);
+        if (evicted > 0)
+        {
+            log.Bad($"[ERR] Copied {count} keys from {path}, but the cluster has evicted {evicted} keys meanwhile. Raise maxmemory or add "
+                + $"shards, and run this command again with {log.Option("only-missing")}.");
+        }
+
+        if (!source.IsComplete) log.Bad($"[ERR] Restored {count} keys from {path}, but this backup lacks the keys of some slots.");
+        if (lacksLibrary) log.Bad($"[ERR] Restored {count} keys from {path}, but not all of its function libraries.");
+        if (!source.IsComplete || evicted > 0 || lacksLibrary) return 1;
+        return Finish($"Restored {count} keys from {path}");
+    }
+
+    private void ReportPart(KeyImport import, string address, string path, long evicted)
+    {
+        long count = import.KeyCount - import.KeptCount;
+        log.Report.Results.Add([("keys", count)]);
+        log.Bad($"[ERR] The restore is partial: {count} keys have arrived"
+            + (evicted > 0 ? $", and the cluster has evicted {evicted} keys meanwhile. " : ". ")
+            + (import.IsOutOfMemory ? "Raise maxmemory or add shards." : "Mend the error above.")
+            + $" Then this copies the rest:\n{Repetition(address, path, request.Replace ? "replace" : "only-missing")}");
+    }
+
+    private void AdviseAfterLoss(ClusterMap map)
+    {
+        if (map.Nodes.Any(static node => node.IsLost))
+            log.Bad($"[ERR] The restore has not ended. Wait until all shards serve. To finish, run {log.Repetition}.");
+    }
+
+    // The command for the same keys, with another option.
+    private string Repetition(string address, string path, string option)
+    {
+        string slots = request.OnlySlots is null ? "" : $" {log.Option("only-slots")} {request.OnlySlots}";
+        string regrouped = request.RegroupedBy is { } groups ? $" {log.Option("regrouped-by")} {Invocation.Word(groups)}"
+            : request.OnlyRegrouped ? $" {log.Option("only-regrouped")}" : "";
+        return log.Commands.Tool($"restore {address} {Invocation.Word(path)}{Time}{slots}{regrouped} {log.Option(option)}");
+    }
+
+    // The file may be the newer one: that of a member which returns after a backup has been restored.
+    private void WarnOfDifferences(KeyImport import, string address, string path) =>
+        log.Warn($"*** {import.DifferingCount} of them may have other values in {path}, such as "
+            + $"{string.Join(", ", import.Differing.Select(static key => QuotedText.Quote(key)))}. If those are the newer ones, this takes "
+            + "them. It overwrites every key and function that it copies, also those that the cluster has changed since:\n"
+            + Repetition(address, path, "replace"));
+
+    /// <summary>Runs an action with a temporary server that has loaded a file, and with its databases that have keys.</summary>
+    private bool WithLoaded(ClusterMap map, BackupDump dump, Func<ClusterNode, List<int>, bool> action)
+    {
+        string file = dump.File;
+        log.Step($">>> Loading {file}{(dump.Changes is null ? "" : " and the changes after it")}");
+        int most = map.Masters.Min(static master => master.Databases() ?? 0);
+        if (most == 0) return false;
+        using DumpServer? server = DumpServer.Load(file, Math.Max(DefaultDatabases, most), log, out ClusterNode? source, dump.Changes);
+        if (server is null) return false;
+        using (source)
+        {
+            if (!AcceptsReplay(dump, server)) return false;
+            source!.SetTimeout(2 * request.TimeoutMs);
+            if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
+            List<int> databases = InfoText.Databases(info.Text);
+            if (request.OnlyDefinitions || databases.TrueForAll(database => database < most)) return action(source, databases);
+            log.Bad($"[ERR] {file} has keys in database {databases.Max()}, and the cluster has {most}. Start its nodes with a greater "
+                + "cluster-databases.");
+            return false;
+        }
+    }
+
+    // Most keys are right, so the restore goes on. It overwrites none without a question, which a pattern asks later.
+    private bool AcceptsReplay(BackupDump dump, DumpServer server)
+    {
+        string[] failures = [.. server.Failures.Distinct()];
+        if (failures.Length == 0 || _replay?.FailedDumps.Add(dump.File) != true) return true;
+        log.Bad($"[ERR] Changes after {dump.File} could not be replayed, so their keys may have wrong values:\n"
+            + string.Join('\n', failures));
+        return request is not { Replace: true, Pattern: null, Yes: false, DryRun: false }
+            || Question.IsAccepted(log, "Overwrite keys of the cluster with those of this shard? (type 'yes' to accept): ");
+    }
+
+    // Prints the last line of a restore that has done all its steps, and returns the exit code.
+    private int Finish(string result)
+    {
+        if (_replay is { FailedDumps.Count: > 0 })
+        {
+            log.Bad($"[ERR] {result}, but some changes could not be replayed, as listed above.");
+            return 1;
+        }
+
+        log.Good($"[OK] {result}.");
+        return 0;
+    }
+
+    private bool Restore(ClusterMap map, BackupDump dump, KeyImport import, RestoredDefinitions shared, StateFile state)
+    {
+        Func<ClusterNode, bool> define = dump.HasDefinitions ? shared.TakeFrom : SearchDefinitions.DropFrom;
+        if (WithLoaded(map, dump, (source, databases) => define(source) && import.Run(source, databases, state))) return true;
+        if (!import.FoundExisting) return false;
+        log.Bad($"The cluster has this key already, and its value may be newer. To keep such keys, add {log.Option("only-missing")}. "
+            + $"After the loss of a shard, also name its slots with {log.Option("only-slots")}, so that other shards do not get deleted "
+            + $"keys back. {log.Option("replace")} overwrites such keys, and so undoes all writes to them since the backup.");
+        return false;
+    }
+
+    /// <summary><paramref name="IsComplete"/>: whether the dumps have the keys of all chosen slots.</summary>
+    private sealed record Source(string Path, List<BackupDump> Dumps, bool IsComplete);
+}

@@ -1,0 +1,161 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Core;
+using Hexad.Persistence.Rdb;
+
+namespace Hexad.Backup;
+
+/// <summary>
+/// Copies indexes, aliases, synonyms and dictionaries to a cluster. That is done before the keys, which are then indexed as they arrive.
+/// </summary>
+internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, ClusterLog log)
+{
+    private const string List = "FT._DEFINITIONS";
+
+    /// <summary>Whether what the cluster lacks is only named.</summary>
+    public bool CreatesNothing { get; init; }
+
+    /// <summary>The same for TEMPORARY indexes, with their aliases and synonyms.</summary>
+    public bool CreatesNoTemporary { get; init; }
+
+    /// <summary>Takes the warnings about definitions that are not created, in place of the log.</summary>
+    public Action<string>? Warn { get; init; }
+
+    /// <summary>Whether <see cref="CreatesNothing"/> alone has kept a definition from being created.</summary>
+    public bool HasLeftOut { get; private set; }
+
+    /// <summary>Whether a server has any.</summary>
+    public static bool AreOn(ClusterNode source) =>
+        (source.TryRequest(out Reply list, out _, List) || source.TryRequest(out list, out _, "FT._LIST")) && list.Elements.Count > 0;
+
+    /// <summary>Takes them from a temporary server, and drops its indexes: a TEMPORARY one would delete keys that wait there.</summary>
+    public bool MoveFrom(ClusterNode dump) => dump.Ask(out Reply commands, List) && DropFrom(dump) && Create(commands);
+
+    /// <summary>Only drops them.</summary>
+    public static bool DropFrom(ClusterNode dump) => dump.Ask(out Reply names, "FT._LIST")
+        && dump.CallAll([.. names.Elements.Select(static name => new[] { "FT.DROPINDEX"u8.ToArray(), name.Bytes })]) is not null;
+
+    /// <summary>Copies them from a running server. Returns false after an error of the cluster, and warns of one of the source.</summary>
+    public bool CopyFrom(ClusterNode source)
+    {
+        if (source.TryRequest(out Reply commands, out _, List)) return Create(commands);
+        string file = Path.GetTempFileName();
+        try
+        {
+            File.WriteAllBytes(file, HeadOfDump(source.Endpoint));
+            using DumpServer? server = DumpServer.Load(file, databases: 1, log, out ClusterNode? dump);
+            using (dump)
+            {
+                if (server is not null) return MoveFrom(dump!);
+            }
+
+            WarnOfFailure("they cannot be loaded");
+        }
+        catch (Exception e) when (e is ConnectionException or IOException or InvalidDataException)
+        {
+            WarnOfFailure(e.Message);
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+
+        return true;
+    }
+
+    // What the cluster has already may be newer.
+    private static bool IsKept(Reply error) => ForeignText.ErrorOf(error.Text) == KnownError.NameTaken;
+
+    private static IEnumerable<Reply> Creations(Reply list) =>
+        list.Elements.Where(static command => command.Elements[0].Text == "FT.CREATE");
+
+    private static string IndexOf(Reply command) =>
+        Encoding.Latin1.GetString(command.Elements[command.Elements[0].Text == "FT.ALIASADD" ? 2 : 1].Bytes);
+
+    private static byte[][] Words(Reply command) => [.. command.Elements.Select(static word => word.Bytes)];
+
+    private static string Line(byte[][] words) => string.Join(' ', words.Select(static word => QuotedText.Quote(word)));
+
+    private static bool IsTemporary(Reply creation) =>
+        creation.Elements.Skip(2).Select(static word => word.Text).TakeWhile(static word => word != "SCHEMA").Contains("TEMPORARY");
+
+    private static bool AreEqual(byte[][] a, byte[][] b) =>
+        a.Length == b.Length && a.Zip(b).All(static pair => pair.First.AsSpan().SequenceEqual(pair.Second));
+
+    private void WarnOfFailure(string reason) =>
+        log.Warn($"*** Not imported: the definitions of search ({reason}). Create them with FT.CREATE.");
+
+    // The reply to SYNC is a line with the length or the mark of the file, after any number of empty ones.
+    private byte[] HeadOfDump(Endpoint endpoint)
+    {
+        using ClusterNode source =
+            ClusterNode.Connect(endpoint, log, request.FromCredentials) ?? throw new IOException("the server does not answer");
+        source.SetTimeout(2 * request.TimeoutMs);
+        source.Connection.Raw("SYNC\r\n"u8);
+        var line = new StringBuilder();
+        for (char next; (next = (char)source.Connection.ReadRaw(1)[0]) != '\n' || line.Length == 0;)
+            if (next is not ('\r' or '\n')) line.Append(next);
+        if (line[0] != '$') throw new IOException($"SYNC has failed: {line.ToString()[1..]}");
+        return RdbHead.Read(() => source.Connection.ReadRaw(DumpFacts.PieceBytes).ToArray(), out string fault)?.File
+            ?? throw new InvalidDataException(fault);
+    }
+
+    // Synonyms and aliases that were meant for another schema are left out.
+    private bool Create(Reply list)
+    {
+        if (list.Elements.Count == 0) return true;
+        ClusterNode target = map.Masters.First(static master => master.Slots.Count > 0);
+        if (!target.Ask(out Reply existing, List)) return false;
+        var schemas = Creations(existing).ToDictionary(IndexOf, Words);
+        HashSet<string> differing = [.. Creations(list)
+            .Where(command => schemas.TryGetValue(IndexOf(command), out byte[][]? schema) && !AreEqual(schema, Words(command)))
+            .Select(IndexOf)];
+        Action<string> warn = Warn ?? (text => log.Warn(text));
+        foreach (string name in differing)
+            warn($"*** The cluster has another index named {QuotedText.Quote(Encoding.Latin1.GetBytes(name))}, which stays as it is.");
+        WarnOfAliases(list, existing, target, warn);
+        HashSet<string> temporary = [.. Creations(list).Where(command => CreatesNoTemporary && IsTemporary(command)).Select(IndexOf)];
+        List<byte[][]> commands = [], present = [.. existing.Elements.Select(Words)];
+        foreach (Reply command in list.Elements)
+        {
+            bool isOfIndex = command.Elements[0].Text != "FT.DICTADD";
+            if (isOfIndex && differing.Contains(IndexOf(command))) continue;
+            byte[][] words = Words(command);
+            bool isTemporary = isOfIndex && temporary.Contains(IndexOf(command));
+            if (!CreatesNothing && !isTemporary)
+            {
+                commands.Add(words);
+            }
+            else if (!present.Exists(other => AreEqual(other, words)))
+            {
+                HasLeftOut |= !isTemporary;
+                warn(isTemporary ? $"*** Not created, as a TEMPORARY index takes the cluster's keys along when it expires: {Line(words)}"
+                    : $"*** Not restored, as it may have been dropped since: {Line(words)}");
+            }
+        }
+
+        return request.DryRun || target.InDatabase(0, () => target.CallAll(commands, IsKept) is not null);
+    }
+
+    private void WarnOfAliases(Reply list, Reply existing, ClusterNode target, Action<string> warn)
+    {
+        Dictionary<string, Reply> taken = Aliases(existing).ToDictionary(NameOf);
+        foreach (Reply wanted in Aliases(list))
+        {
+            if (!taken.TryGetValue(NameOf(wanted), out Reply? present) || IndexOf(wanted) == IndexOf(present)) continue;
+            string update = $"FT.ALIASUPDATE {Invocation.Word(wanted.Elements[1].Text)} {Invocation.Word(wanted.Elements[2].Text)}";
+            warn($"*** The alias {QuotedText.Quote(wanted.Elements[1].Bytes)} stays with the index "
+                + $"{QuotedText.Quote(present.Elements[2].Bytes)}. This points it to the one that it had:\n"
+                + log.Commands.Node(target.Endpoint.Host, target.Endpoint.Port, update));
+        }
+
+        static IEnumerable<Reply> Aliases(Reply all) => all.Elements.Where(static command => command.Elements[0].Text == "FT.ALIASADD");
+
+        static string NameOf(Reply alias) => Encoding.Latin1.GetString(alias.Elements[1].Bytes);
+    }
+}

@@ -1,0 +1,354 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>The commands import, backup, backup-check and restore.</summary>
+public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
+{
+    private readonly PlanRun _run = new(request, log);
+
+    /// <summary>
+    /// import host:port --from source — moves or copies all keys of another server to the cluster; returns the exit code.
+    /// </summary>
+    public int Import(Endpoint endpoint)
+    {
+        if (ChosenSource() is not { } from) return 1;
+        log.Step($">>> Importing data from {from.Host}:{from.Port} to cluster {endpoint.Host}:{endpoint.Port}");
+        using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
+        if (map is null || !new ClusterCheck(map, log, request).CanTakeKeys(quiet: false)) return 1;
+        using ClusterNode? source = ClusterNode.Connect(from, log, request.FromCredentials);
+        if (source is null || !source.Ask(out Reply info, "INFO")) return 1;
+        if (InfoText.Number(info.Text, "cluster_enabled") == 1)
+        {
+            log.Bad("[ERR] The source node should not be a cluster node.");
+            return 1;
+        }
+
+        if (!source.Ask(out Reply size, "DBSIZE")) return 1;
+        if (!request.Copy && size.Integer > 0
+            && map.Masters.Select(m => KeyTransfer.Obstacle(source, m, "RESTORE")).FirstOrDefault(o => o is not null) is { } obstacle)
+        {
+            log.Bad($"[ERR] Keys cannot be imported: {obstacle}. Nothing was changed.");
+            return 1;
+        }
+
+        log.Note($"*** Importing {size.Integer} keys from DB 0");
+        if (!request.Copy) log.Note($"*** The keys are deleted from {source.Address}. To keep them there, add {log.Option("copy")}.");
+        source.SetTimeout(2 * request.TimeoutMs);
+        var state = new StateFile(request, log, map.Identity, request.From!, request.Copy.ToString());
+        Evictions evictions = new(map);
+        var import = new KeyImport(request, map, log, _run)
+        {
+            Moves = !request.Copy,
+            KeepsExisting = state.Exists,
+            // A copy leaves every key at its source, so it can go to its end.
+            StopsAt = request.AllowEviction || request.Copy ? null : evictions,
+        };
+        string route = $"keys from {source.Address} to {map.Masters.Count()} masters";
+        string text = request.Copy ? $"Copy {size.Integer} {route}" : $"Move {size.Integer} {route}, and delete them from the source";
+        var step = new PlanStep("import", text, () => Transfer(source, import, state))
+        {
+            Facts = [("from", source.Address), ("keys", size.Integer)],
+            Size = size.Integer,
+        };
+        var definitions = new PlanStep("definitions", $"Create the search indexes of {source.Address} that the cluster lacks",
+            () => CopyDefinitions(source, map)) { Facts = [("from", source.Address)] };
+        int exitCode = _run.Run(new Plan(SearchDefinitions.AreOn(source) ? [definitions, step] : [step]) { Unit = "keys" });
+        if (!request.DryRun && !AcceptsEvictions(evictions.Count(), hasFailed: exitCode != 0)) return 1;
+        if (exitCode != 0) return exitCode;
+        WarnOfTheRest(info.Text);
+        if (request.DryRun) return 0;
+        state.Delete();
+        WarnOfKeptKeys(import, log);
+        log.Good($"[OK] {(request.Copy ? "Copied" : "Moved")} {import.KeyCount} {route}.");
+        log.Report.Results.Add([("keys", import.KeyCount)]);
+        if (!request.Copy) WarnOfNewKeys(source);
+        return 0;
+    }
+
+    internal static void WarnOfKeptKeys(KeyImport import, ClusterLog log)
+    {
+        if (import.KeptCount == 0) return;
+        log.Warn($"*** {import.KeptCount} keys were in the cluster already, as after an interrupted run, and keep their values. "
+            + $"With {log.Option("replace")}, this command overwrites them, and so undoes what clients have written to them since.");
+    }
+
+    // Null if the options of an import are refused.
+    private Endpoint? ChosenSource()
+    {
+        if (request.From is null)
+        {
+            log.Refuse("[ERR] Option '--cluster-from' is required for subcommand 'import'.");
+            return null;
+        }
+
+        if (request is { Pattern: not null } or { OnlySlots: not null } or { OnlyMissing: true } or { OnlyDefinitions: true })
+        {
+            log.Refuse($"[ERR] {log.Option("pattern")}, {log.Option("only-slots")}, {log.Option("only-missing")} and "
+                + $"{log.Option("only-definitions")} are options of restore.");
+            return null;
+        }
+
+        if (!Endpoint.TryParse(request.From, out Endpoint from))
+        {
+            log.Refuse("[ERR] Invalid --cluster-from host. You need to pass a valid address (ie. 120.0.0.1:7000).");
+            return null;
+        }
+
+        return from;
+    }
+
+    // A TEMPORARY index would take the keys that the cluster has already along when it expires.
+    private bool CopyDefinitions(ClusterNode source, ClusterMap map) =>
+        new SearchDefinitions(request, map, log) { CreatesNoTemporary = map.Masters.Any(static master => master.CountKeys() != 0) }
+            .CopyFrom(source);
+
+    // Prints them, as an error or as a warning. A move that has come to its end has seen none on the nodes that got its keys.
+    private bool AcceptsEvictions(long count, bool hasFailed)
+    {
+        if (count == 0) return true;
+        string fact = $"The cluster has evicted {count} keys during the import.";
+        if (request.AllowEviction || !(hasFailed || request.Copy))
+        {
+            log.Warn($"*** {fact}");
+            return true;
+        }
+
+        log.Bad($"[ERR] {fact} Raise maxmemory or add shards, and run this command again. If keys may be lost, add "
+            + $"{log.Option("allow-eviction")}.");
+        return false;
+    }
+
+    private void WarnOfNewKeys(ClusterNode source)
+    {
+        if (!source.Ask(out Reply rest, "DBSIZE") || rest.Integer == 0) return;
+        log.Warn($"*** Meanwhile, clients have written {rest.Integer} keys to {source.Address}. "
+            + "Let them use the cluster, then run this command again.");
+    }
+
+    /// <summary>Names what an import leaves behind, as INFO of the source shows it.</summary>
+    private void WarnOfTheRest(string info)
+    {
+        foreach (int database in InfoText.Databases(info).Where(static database => database != 0))
+            log.Warn($"*** Not imported: {InfoText.KeyCount(info, database, "keys")} keys in DB {database}. Only DB 0 is imported.");
+        if (InfoText.Number(info, "number_of_libraries") is > 0 and var libraries)
+            log.Warn($"*** Not imported: {libraries} function libraries. Load them on every master with FUNCTION LOAD.");
+    }
+
+    /// <summary>
+    /// backup host:port folder — saves an RDB file of each primary and a description of the cluster; returns the exit code.
+    /// </summary>
+    public int Backup(Endpoint endpoint, string folder)
+    {
+        if (!IsUsable(folder)) return 1;
+        if (request.Continuous) return new ContinuousBackup(request, log, endpoint, new HistoryFolder(folder)).Run();
+        if ((request.MaxAge ?? request.SnapshotEvery) is not null || new HistoryFolder(folder).Exists)
+        {
+            log.Refuse($"[ERR] This directory or these options are those of a continuous backup. Add {log.Option("continuous")}.");
+            return 1;
+        }
+
+        using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
+        if (map is null || !StandbyGuard.MayBackUp(map, log)) return 1;
+        if (request.DryRun) return Backup(map, folder);
+        FileStream? folderLock = null;
+        if (!Change(folder, () => folderLock = BackupFolder.TryLock(folder))) return 1;
+        using (folderLock)
+        {
+            if (folderLock is not null) return Backup(map, folder);
+        }
+
+        log.Bad($"[ERR] Another backup is being written to {folder}. Nothing was changed. Wait for its end, or use another folder.");
+        return 1;
+    }
+
+    private int Backup(ClusterMap map, string folder)
+    {
+        int before = log.Errors;
+        bool isHealthy = new ClusterCheck(map, log, request).Run(quiet: false);
+        int errors = isHealthy ? 0 : log.Errors - before;
+        var backup = new BackupFolder(folder);
+        List<BackupDump>? earlier = backup.Read(out _);
+        List<NodeView> missing = [.. map.Missing.Where(static view => view.Slots.Count > 0)];
+        foreach (NodeView view in missing)
+        {
+            log.Bad($"[ERR] The backup lacks the keys of {view.Slots.Count} slots: {view.Host}:{view.Port} does not respond, or "
+                + $"{map.Nodes[0].Address} counts it as failed.");
+        }
+
+        // The old dump of a primary that is missing now may be the last copy of its keys.
+        if (earlier is not null && map.Masters.Sum(static master => master.Slots.Count) < Layout.SlotCount)
+        {
+            log.Bad($"[ERR] An incomplete backup does not replace the one in {folder}. Use another folder.");
+            return 1;
+        }
+
+        if (earlier is not null) log.Warn($"*** {folder} has a backup already, which the new one replaces.");
+        List<string> files = [.. map.Masters.Select(master => FileOf(backup, master))];
+        List<string> stale = [.. (earlier ?? []).Select(static dump => BackupFolder.PublishedName(dump.File)).Except(files)];
+        using var cut = new BackupCut(map, request, log);
+        if (SavingSteps(map, cut, backup, folder) is not { } steps) return 1;
+        steps.Add(new PlanStep("describe", $"Save the nodes and their slots to {backup.Manifest}",
+            () => Publish(map, errors, backup, files))
+        {
+            Facts = [("file", backup.Manifest)],
+        });
+        steps.AddRange(stale.Select(file =>
+            new PlanStep("delete", $"Delete {file} of the earlier backup", () => Delete(file)) { Facts = [("file", file)] }));
+
+        // Scripts that were written for redis-cli use the same folder again and again, and expect no question.
+        string? question = earlier is not null && log.Console.InputIsTerminal ? "Replace it? (type 'yes' to accept): " : null;
+        int exitCode = _run.Run(new Plan(steps) { Question = question, Unit = "bytes" });
+        if (exitCode != 0)
+        {
+            cut.AwaitAll();
+            Change(folder, () => backup.Discard(files));
+            log.Bad("[ERR] Failed to back cluster!");
+            return exitCode;
+        }
+
+        if (missing.Count > 0) return 1;
+        if (request.DryRun) return 0;
+        if (!isHealthy) log.Warn("*** Cluster seems to have some problems, please be aware of it if you're going to restore this backup.");
+        log.Good($"[OK] Backup created into: {folder}");
+        return 0;
+    }
+
+    private static string FileOf(BackupFolder backup, ClusterNode master) =>
+        backup.DumpOf(master.Endpoint.Host, master.Endpoint.Port, master.Id);
+
+    private List<PlanStep>? SavingSteps(ClusterMap map, BackupCut cut, BackupFolder backup, string folder)
+    {
+        bool Prepare() => Change(folder, backup.Prepare);
+        var steps = new List<PlanStep>();
+        if (BackupCut.IsNeeded(map))
+        {
+            steps.Add(new PlanStep("hold", "Hold back transactions across shards until all snapshots have begun", () =>
+            {
+                if (!cut.Begin() || !Prepare()) return false;
+                cut.Receive(master => backup.DraftOf(FileOf(backup, master)));
+                return true;
+            }));
+        }
+
+        foreach (ClusterNode master in map.Masters)
+        {
+            if (!master.Ask(out Reply memory, "INFO", "memory")) return null;
+            string file = FileOf(backup, master);
+            steps.Add(new PlanStep("save", $"Save {master.Address} to {file}", () =>
+            {
+                if (!cut.Has(master) && !(new DurableShards(map, log).HasAllWrites(master) && Prepare())) return false;
+                log.Step($">>> Node {master.Address} -> Saving RDB...");
+                if (cut.Has(master)) return cut.Await(master, _run.Advance) || NotSaved(master);
+                BackupCut.AskToStream(master);
+                var stream = new ReplicationStream(master.Connection, log.Console) { Transferred = count => _run.Advance(count) };
+                return stream.SaveDump(backup.DraftOf(file)) == 0 || NotSaved(master);
+            })
+            {
+                Facts = [("node", master.Address), ("id", master.Id), ("file", file)],
+                Size = InfoText.Number(memory.Text, "used_memory"),
+            });
+        }
+
+        return steps;
+    }
+
+    private bool NotSaved(ClusterNode master)
+    {
+        log.Bad($"[ERR] The snapshot of node {master.Address} has not been saved. See its log, and check the free space in the "
+            + "folder of the backup, and on the disk of the node if that has written the snapshot to a file first.");
+        return false;
+    }
+
+    private bool IsUsable(string folder)
+    {
+        if (ProcessArguments.FaultOfPath(folder) is not { } fault) return true;
+        log.Bad($"[ERR] {fault}");
+        return false;
+    }
+
+    private bool Delete(string file) => Change(file, () => File.Delete(file));
+
+    /// <summary>Changes a file or the folder of a backup; false after an error, which is printed.</summary>
+    private bool Change(string path, Action change)
+    {
+        try
+        {
+            change();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            log.Bad($"[ERR] The backup cannot be written to {path}: {e.Message}");
+            return false;
+        }
+    }
+
+    /// <summary>backup-check folder — see <see cref="BackupCheck"/>; returns the exit code.</summary>
+    public int CheckBackup(string folder) => !IsUsable(folder) ? 1
+        : new HistoryFolder(folder) is { Exists: true } history ? new HistoryCheck(history, log).Run() : new BackupCheck(log).Run(folder);
+
+    /// <summary>restore host:port path — see <see cref="RestoreCommand"/>; returns the exit code.</summary>
+    public int Restore(Endpoint endpoint, string folder) => IsUsable(folder) ? new RestoreCommand(request, log).Run(endpoint, folder) : 1;
+
+    /// <summary>The <see cref="SlotRestore"/> of <c>recover</c>.</summary>
+    public static bool RestoreSlots(ClusterRequest request, ClusterLog log, Endpoint cluster, string dump) =>
+        new RestoreCommand(request, log) { AreSlotsOfSource = true }.Run(cluster, dump) == 0;
+
+    private bool Transfer(ClusterNode source, KeyImport import, StateFile state)
+    {
+        if (import.Run(source, [0], state)) return true;
+        if (import.IsOutOfMemory)
+            log.Bad($"[ERR] The import is partial: {import.KeyCount} keys have arrived. Raise maxmemory or add shards, and run it again.");
+        if (!import.FoundExisting) return false;
+        log.Bad($"The cluster has this key already. With {log.Option("replace")}, the values of {source.Address} overwrite those of the "
+            + "cluster, also newer ones.");
+        return false;
+    }
+
+    /// <summary>Writes the manifest, unless slots have moved since the first dump: then keys may be missing in all dumps.</summary>
+    private bool Publish(ClusterMap map, int errors, BackupFolder backup, List<string> files)
+    {
+        log.Step($"Saving cluster configuration to: {backup.Manifest}");
+        using ClusterMap? now = ClusterMap.Load(map.Nodes[0].Endpoint, log, request.Credentials);
+        if (now is null) return false;
+        if (Layout.Signature(now.Masters.Select(static m => m.View)) != Layout.Signature(map.Masters.Select(static m => m.View))
+            || !new DurableShards(now, log).IsAtRestSince(map))
+        {
+            log.Bad("[ERR] Slots have moved to other nodes during the backup, so that it may lack keys. Run it again.");
+            return false;
+        }
+
+        // A primary without slots that has joined meanwhile has no dump.
+        IEnumerable<ClusterNode> nodes = now.Nodes.Where(node => node.IsReplica || files.Contains(FileOf(backup, node)));
+        return Change(backup.Manifest, () => backup.Publish(files, $"[\n{string.Join(",\n", nodes.Select(Describe))}\n]"));
+
+        string Describe(ClusterNode node) =>
+            Description(node, errors, node.IsReplica ? null : BackupFolder.ChecksumOf(backup.DraftOf(FileOf(backup, node)), out _));
+    }
+
+    private static string Description(ClusterNode node, int errors, string? checksum)
+    {
+        NodeView view = node.View;
+        IEnumerable<string> ranges = Layout.Ranges(view.Slots).Select(r => r.First == r.Last ? $"[{r.First}]" : $"[{r.First},{r.Last}]");
+        string text =
+            $"  {{\n    \"name\": \"{view.Id}\",\n    \"host\": \"{node.Endpoint.Host}\",\n    \"port\": {node.Endpoint.Port},\n"
+            + $"    \"replicate\": {(view.MasterId is null ? "null" : $"\"{view.MasterId}\"")},\n    \"slots\": "
+            + $"[{string.Join(',', ranges)}],\n"
+            + $"    \"slots_count\": {view.Slots.Count},\n    \"flags\": \"{string.Join(',', view.Flags.Where(f => f != "myself"))}\",\n"
+            + $"    \"current_epoch\": {view.Epoch}";
+        if (!node.IsReplica && node.CountKeys() is >= 0 and var keys) text += $",\n    \"keys\": {keys}";
+        if (checksum is not null) text += $",\n    \"checksum\": \"{checksum}\"";
+        if (errors > 0) text += $",\n    \"cluster_errors\": {errors}";
+        text += Open("migrating", view.Migrating) + Open("importing", view.Importing);
+        return text + "\n  }";
+    }
+
+    private static string Open(string name, IReadOnlyList<(int Slot, string Id)> slots) =>
+        slots.Count == 0 ? "" : $",\n    \"{name}\": {{{string.Join(',', slots.Select(s => $"\"{s.Slot}\": \"{s.Id}\""))}}}";
+}

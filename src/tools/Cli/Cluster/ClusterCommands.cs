@@ -1,0 +1,260 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Core;
+
+namespace Hexad.Cli;
+
+/// <summary>The commands of the cluster tool.</summary>
+public static class ClusterCommands
+{
+    private const string InvalidAddress =
+        "[ERR] Invalid arguments: you need to pass either a valid address (ie. 120.0.0.1:7000) or space separated IP and port "
+        + "(ie. 120.0.0.1 7000)";
+
+    private const string AnyNode = "<host:port> or <host> <port> - separated by either colon or space";
+
+    /// <summary>A command: its number of arguments (negative: a minimum), and its arguments, purpose and options in the help.</summary>
+    private sealed record Row(string Name, int Arity, string Arguments, string Text, params (string Name, string Text)[] Options);
+
+    private static readonly (string, string)
+        Owners = ("search-multiple-owners", "Also looks for slots of which several masters have keys"),
+        Timeout = ("timeout <arg>", "Timeout of MIGRATE, in milliseconds (default: 60000)"),
+        Pipeline = ("pipeline <arg>", "Number of keys in each MIGRATE (default: 10)"),
+        Replace = ("replace", "Overwrites keys that the target has already"),
+        ShardReplicas = ("replicas <arg>", "Number of replicas for each master (default: 0)"),
+        KeptReplicas = ("replicas <arg>", "Number of replicas for each master; required if the cluster has replicas"),
+        Patience = ("patience <arg>", "Seconds to wait without progress (default: 60)"),
+        Require = ("require <option=value>", "Fails at once if a node has another value"),
+        Uptime = ("uptime <arg>", "Waits until all nodes have run for this many seconds, as for caches of the DNS"),
+        KnownGroups = ("key-groups", "Gives the cluster the key groups of BullMQ, RQ, Dramatiq and other job queues"),
+        OwnGroup = ("key-group <name=prefix,...>", "Gives the cluster a key group: all keys with these prefixes share a slot"),
+        Changes = ("changes", "Switches the log of changes on; takes max-age and max-size as the command changes"),
+        Eviction = ("allow-eviction", "Moves slots although their target has to evict keys"),
+        MissingReplicas = ("allow-missing-replicas", "Moves slots although a replica of the target could be elected without them");
+
+    private static readonly Row[] Rows =
+    [
+        new("create", -2, "host1:port1 ... hostN:portN", "Makes a cluster of empty nodes.", ShardReplicas,
+            ("durable", "Makes every shard durable: no acknowledged write is lost"), Changes, KnownGroups, OwnGroup),
+        new("check", -1, AnyNode, "Checks that all slots are served, and that the nodes agree and are ready.", Owners),
+        new("info", -1, AnyNode, "Lists the masters with their numbers of keys, slots and replicas."),
+        new("fix", -1, AnyNode, "Finishes half-moved slots, and assigns slots that have no master.", Owners,
+            ("fix-with-unreachable-masters", "Gives away the slots of unreachable masters, without their keys")),
+        new("reshard", -1, AnyNode, "Moves a number of slots to one master.",
+            ("from <arg>", "IDs or addresses of the sources, separated by commas, or all"), ("to <arg>", "ID or address of the target"),
+            ("slots <arg>", "Number of slots to move"), ("yes", "Does not ask before the slots are moved"), Timeout, Pipeline, Replace,
+            MissingReplicas),
+        new("rebalance", -1, AnyNode, "Moves slots until every master has its share.",
+            ("by <slots|keys|memory>", "What to distribute evenly (default: slots)"),
+            ("weight <node1=w1...nodeN=wN>", "Relative shares of masters (default: 1; 0 takes all slots away)"),
+            ("use-empty-masters", "Also gives slots to masters that have none"), Timeout,
+            ("simulate", "Prints the moves without making them"), Pipeline,
+            ("threshold <arg>", "Deviation from a share that is tolerated, in percent (default: 2)"), Replace, MissingReplicas),
+        new("add-node", 2, "new_host:new_port existing_host:existing_port", "Adds an empty node, by default as a master without slots.",
+            ("slave", "Adds it as a replica"),
+            ("master-id <arg>", "ID or address of its master (default: one with the fewest replicas, far from the new node)")),
+        new("del-node", 2, "host:port node_id", "Removes a node that has no slots."),
+        new("scale", -1, "host1:port1 ... hostN:portN", "Creates, grows or regroups a cluster until these nodes are equal shards.",
+            KeptReplicas, ("durable", "Makes every shard durable"), Changes, KnownGroups, OwnGroup, Patience, Require, Uptime, Eviction,
+            ("standby-of <arg>", "Makes a new cluster the standby of this host:port"),
+            ("follow", "Waits while the latest run of scale or shrink has asked for another shape"),
+            ("when <option=value>", "Moves no data until all nodes have this value, as after a rolling update")),
+        new("shrink", -1, "host1:port1 ... hostN:portN", "Moves slots, replicas and votes to these nodes, and removes all others.",
+            KeptReplicas, Patience, Require, Uptime, Eviction,
+            ("before-update", "Also waits until the nodes can be restarted one by one, from the last to the first"),
+            ("reshape", "Does the work of scale if all these nodes respond, also if none has to leave")),
+        new("call", -2, "host:port command arg arg .. arg", "Sends a command to all nodes, and fails if one replies with an error.",
+            ("only-masters", "Sends it only to masters"), ("only-replicas", "Sends it only to replicas")),
+        new("set-timeout", 2, "host:port milliseconds", "Sets cluster-node-timeout on all nodes."),
+        new("copy-config", -1, AnyNode, "Gives all nodes the users and the shared options of this node."),
+        new("durability", 2, "host:port on|off", "Makes all shards durable, so that no acknowledged write is lost, or ends that."),
+        new("changes", -2, "host:port on | off | purge time", "Switches the log of changes, or deletes its history before a time.",
+            ("max-age <arg>", "For how long each node keeps it, such as 90m or 7d (default: 24h)"),
+            ("max-size <arg>", "How much each node keeps of it, such as 10gb (default: 1gb)")),
+        new("key-groups", -1, "host:port [add known|name=prefix,... | remove name]",
+            "Lists or changes the prefixes whose keys share a slot.",
+            ("delete-keys", "Deletes the keys that would get another slot; make a backup first"),
+            ("allow-eviction", "Deletes them although their new shard would have to evict keys to take them back")),
+        new("standby", 2, "host:port source_host:port", "Makes an empty durable cluster the standby of another, and waits for its copy.",
+            ("replace", "Deletes all its keys first"), Patience),
+        new("lag", -1, AnyNode, "Shows how far a standby is behind, on either side, and what a promotion would lose."),
+        new("switch", 2, "source_host:port standby_host:port", "Exchanges the roles of a source and its standby, without loss.",
+            ("via <arg>", "host:port at which the old source follows the new one (default: the second argument)"), Patience),
+        new("promote", -1, AnyNode, "Lets a standby accept writes after its source is lost.", Patience),
+        new("lost", 2, "promoted_host:port old_host:port", "Lists the changes that the old source has beyond a promotion."),
+        new("import", 1, "host:port", "Moves the keys in database 0 of a single server to the cluster.",
+            ("from <arg>", "host:port of that server"), ("from-user <arg>", "Username for that server"),
+            ("from-pass <arg>", "Password for that server"), ("from-askpass", "Asks for that password"),
+            ("copy", "Keeps the keys on that server instead of deleting them"), Replace,
+            ("allow-eviction", "Goes on although the cluster evicts keys")),
+        new("backup", 2, "host:port backup_directory", "Saves an RDB file of each master, and the list of nodes.",
+            ("continuous", "Keeps the directory current from the log of changes, until it is stopped"),
+            ("max-age <arg>", "How far back a continuous backup reaches, such as 36h or 30d (default: as before, or 7d)"),
+            ("snapshot-every <arg>", "The time between its snapshots (default: 24h)")),
+        new("backup-check", 1, "backup_directory", "Checks without a cluster that a backup is whole, and says which times it covers."),
+        new("restore", 2, "host:port backup_directory", "Copies the keys of a backup, or of one RDB file, to a cluster.",
+            ("until <time>", "Of a continuous backup, the data just before this time or position, or the latest"),
+            ("before-flush", "Of a continuous backup, the data just before the last flush"),
+            ("pattern <glob>", "Puts only these keys back into a running cluster, and first shows what would change"),
+            ("delete-keys", "With a pattern, also deletes the matching keys that the backup lacks"),
+            ("only-slots <arg>", "Copies only the keys of these slots, such as 0-5460,7000"),
+            ("only-regrouped", "Copies only the keys that a change of the key groups has given another slot"),
+            ("regrouped-by <groups>", "The same for a change to these groups that has failed or has been undone"),
+            ("only-missing", "Copies only the keys that the cluster lacks"),
+            ("only-definitions", "Copies no keys, only the search indexes and function libraries that the cluster lacks"),
+            ("replace", "Overwrites existing keys, which undoes all writes to them since the backup")),
+        new("doctor", -1, AnyNode, "Reports what is wrong with a cluster, and how to mend it.",
+            ("from <arg>", "host:port of a standby's source, to compare the two (default: the one that it follows)"),
+            ("from-user <arg>", "Username for that source"), ("from-pass <arg>", "Password for that source")),
+        new("recover", -1, AnyNode, "Explains why a shard does not serve and what each way out loses, and takes the best one.",
+            ("from <arg>", "host:port of the member to go on with (default: the one with the most data)"),
+            ("to <arg>", "host:port of an empty node that replaces a lost one"), Patience),
+        new("help", 0, "", "Prints this help."),
+    ];
+
+    /// <summary>Whether there is a command with this name.</summary>
+    public static bool Has(string name) => Rows.Any(row => row.Name == name);
+
+    /// <summary>Runs a command; returns the exit code.</summary>
+    public static int Run(ClusterRequest request, ToolConsole console, CommandLineForm form)
+    {
+        var log = new ClusterLog(request.Json ? console.OnStandardError() : console, new CommandText(form, request.Credentials));
+        int exitCode = Run(request, log);
+        log.Console.Flush();
+        if (request.Json) console.WriteLine(log.Report.Write(request.Command, request.DryRun, exitCode));
+        console.Flush();
+        return exitCode;
+    }
+
+    private static int Run(ClusterRequest request, ClusterLog log)
+    {
+        Row? row = Rows.FirstOrDefault(r => r.Name == request.Command);
+        int count = request.Arguments.Count;
+        bool isCli = log.Form == CommandLineForm.RedisCli;
+        if (row is null)
+        {
+            log.Refuse(isCli ? "Unknown --cluster subcommand" : $"Unknown command '{request.Command}'");
+            log.Refuse(Misspelling.Question(request.Command, Rows.Select(r => r.Name))
+                ?? $"'{request.Command}' is none of these: {string.Join(", ", Rows.Select(r => r.Name))}.");
+            log.Refuse($"For their arguments and options: {(log.Commands with { Credentials = Credentials.None }).Tool("help")}");
+            return 1;
+        }
+
+        if (row.Arity > 0 ? count != row.Arity : count < -row.Arity)
+        {
+            log.Refuse("[ERR] Wrong number of arguments" + (isCli ? " for specified --cluster sub command" : ""));
+            log.Refuse($"Usage: {(isCli ? "--cluster " : "")}{row.Name} {row.Arguments}");
+            return 1;
+        }
+
+        if (KeyGroups.TryParse(request.KeyGroups, out _, out string? error)) return Dispatch(request, log);
+        log.Refuse($"[ERR] {error}.");
+        return 1;
+    }
+
+    /// <summary>The help: all commands with their options.</summary>
+    public static string Help(CommandLineForm form)
+    {
+        string prefix = form == CommandLineForm.RedisCli ? "--cluster-" : "--";
+        var text = new StringWriter { NewLine = "\n" };
+        text.WriteLine("Cluster Manager Commands:");
+        foreach (Row row in Rows)
+        {
+            text.WriteLine($"  {row.Name,-15}{row.Arguments}\n{"",17}{row.Text}");
+            foreach ((string option, string purpose) in row.Options) text.WriteLine($"{"",17}{prefix}{option,-30}{purpose}");
+        }
+
+        text.WriteLine(
+            "\nFor check, fix, reshard, del-node, set-timeout, info, rebalance, call, import, backup, restore, doctor, durability, "
+            + "recover you can specify the host and port of any working node in the cluster, or its primary-port.");
+        text.WriteLine($"\nCluster Manager Options:\n  {prefix + "yes",-19}Automatic yes to cluster commands prompts\n"
+            + $"  {prefix + "dry-run",-19}Shows the plan of a command, and changes nothing\n"
+            + $"  {prefix + "json",-19}Writes plan and result as one JSON document; all other text goes to standard error\n");
+        return text.ToString();
+    }
+
+    private static int Dispatch(ClusterRequest request, ClusterLog log)
+    {
+        IReadOnlyList<string> arguments = request.Arguments;
+        switch (request.Command)
+        {
+            case "create":
+                return new ChangesCommand(request, log).After(new CreateCommand(request, log).Run);
+            case "scale" or "shrink":
+                return new ChangesCommand(request, log).After(new ScaleCommand(request, log).Run);
+            case "help":
+                log.Console.Write(Help(log.Form));
+                return 0;
+            case "backup-check":
+                return new TransferCommands(request, log).CheckBackup(arguments[0]);
+            case "add-node" or "standby" or "switch" or "lost":
+                return TryEndpoint([arguments[0]], log, out Endpoint one) && TryEndpoint([arguments[1]], log, out Endpoint other)
+                    ? OnPair(request, log, one, other) : 1;
+            case "del-node" or "call" or "set-timeout" or "durability" or "changes" or "key-groups" or "backup" or "restore":
+                if (TryEndpoint([arguments[0]], log, out Endpoint first)) return OnNode(request, log, first);
+                if (arguments.Any(static argument => Endpoint.TryParse(argument, out _)))
+                    log.Refuse($"The address comes first: {request.Command} {Rows.First(row => row.Name == request.Command).Arguments}");
+                return 1;
+            default:
+                return TryEndpoint(arguments, log, out Endpoint any) ? OnCluster(request, log, any) : 1;
+        }
+    }
+
+    private static int OnPair(ClusterRequest request, ClusterLog log, Endpoint first, Endpoint second) => request.Command switch
+    {
+        "add-node" => new NodeCommands(request, log).Add(first, second),
+        "standby" => new StandbyCommand(request, log).Run(first, second),
+        "switch" => new SwitchCommand(request, log).Run(first, second),
+        _ => new LostCommand(request, log).Run(first, second),
+    };
+
+    private static int OnNode(ClusterRequest request, ClusterLog log, Endpoint node) => request.Command switch
+    {
+        "del-node" => new NodeCommands(request, log).Remove(node, request.Arguments[1]),
+        "call" => new NodeCommands(request, log).Call(node, request.Arguments.Skip(1).ToList()),
+        "set-timeout" => new NodeCommands(request, log).SetTimeout(node, request.Arguments[1]),
+        "key-groups" => new KeyGroupsCommand(request, log).Run(node, [.. request.Arguments.Skip(1)]),
+        "durability" => new DurabilityCommand(request, log).Run(node, request.Arguments[1]),
+        "changes" => new ChangesCommand(request, log).Run(node, [.. request.Arguments.Skip(1)]),
+        "backup" => new TransferCommands(request, log).Backup(node, request.Arguments[1]),
+        _ => new TransferCommands(request, log).Restore(node, request.Arguments[1]),
+    };
+
+    private static int OnCluster(ClusterRequest request, ClusterLog log, Endpoint node) => request.Command switch
+    {
+        "reshard" => new ReshardCommands(request, log).Reshard(node),
+        "rebalance" => new ReshardCommands(request, log).Rebalance(node),
+        "import" => new TransferCommands(request, log).Import(node),
+        "copy-config" => new CopyConfigCommand(request, log).Run(node),
+        "lag" => new LagCommand(request, log).Run(node),
+        "promote" => new PromoteCommand(request, log).Run(node),
+        "doctor" => new Doctor(request, log).Run(node),
+        "recover" => new RecoverCommand(request, log, node, TransferCommands.RestoreSlots).Run(),
+        "info" => Check(request, log, node, summaryOnly: true),
+        _ => Check(request, log, node, summaryOnly: false),
+    };
+
+    private static int Check(ClusterRequest request, ClusterLog log, Endpoint node, bool summaryOnly)
+    {
+        using ClusterMap? map = ClusterMap.Load(node, log, request.Credentials);
+        if (map is null) return 1;
+        var check = new ClusterCheck(map, log, request) { Fixer = request.Command == "fix" ? new SlotFixer(map, log, request) : null };
+        bool shown = check.ShowSummary() && GroupState.Show(map, log);
+        return summaryOnly ? (shown ? 0 : 1) : check.Run(quiet: false) ? 0 : 1;
+    }
+
+    /// <summary>Parses the address of a node: <c>host:port</c>, or host and port as two arguments.</summary>
+    private static bool TryEndpoint(IReadOnlyList<string> arguments, ClusterLog log, out Endpoint endpoint)
+    {
+        endpoint = null!;
+        bool valid = arguments.Count == 1
+            ? Endpoint.TryParse(arguments[0], out endpoint)
+            : Endpoint.TryParse($"{arguments[0]}:{arguments[1]}", out endpoint);
+        if (!valid) log.Refuse(InvalidAddress);
+        return valid;
+    }
+}

@@ -1,0 +1,79 @@
+using System;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Core;
+
+namespace Hexad.Cli;
+
+/// <summary>
+/// The options of the cluster commands: <c>--cluster-NAME</c> of redis-cli, and <c>--NAME</c> of redis-trib. Each returns the changed
+/// request, or null if there is no such option.
+/// </summary>
+public static class ClusterOptions
+{
+    /// <summary>Applies an option without a value.</summary>
+    public static ClusterRequest? Flag(ClusterRequest request, string name) => name switch
+    {
+        "yes" => request with { Yes = true },
+        "dry-run" => request with { DryRun = true },
+        "json" => request with { Json = true },
+        "slave" => request with { Slave = true },
+        "durable" => request with { Durable = true },
+        "key-groups" => request with { KeyGroups = $"{request.KeyGroups};{KeyGroups.KnownWord}" },
+        "delete-keys" => request with { DeleteKeys = true },
+        "only-regrouped" => request with { OnlyRegrouped = true },
+        "before-update" => request with { BeforeUpdate = true },
+        "reshape" => request with { Reshape = true },
+        "follow" => request with { Follow = true },
+        "allow-eviction" => request with { AllowEviction = true },
+        "copy" => request with { Copy = true },
+        "replace" => request with { Replace = true },
+        "only-missing" => request with { OnlyMissing = true },
+        "only-definitions" => request with { OnlyDefinitions = true },
+        "changes" => request with { LogsChanges = true },
+        "continuous" => request with { Continuous = true },
+        "before-flush" => request with { BeforeFlush = true },
+        "simulate" => request with { Simulate = true },
+        "use-empty-masters" => request with { UseEmptyMasters = true },
+        "allow-missing-replicas" => request with { AllowMissingReplicas = true },
+        "search-multiple-owners" => request with { SearchMultipleOwners = true },
+        "fix-with-unreachable-masters" => request with { FixWithUnreachableMasters = true },
+        "only-masters" => request with { OnlyMasters = true },
+        "only-replicas" => request with { OnlyReplicas = true },
+        _ => null,
+    };
+
+    /// <summary>Applies an option with a value.</summary>
+    public static ClusterRequest? Valued(ClusterRequest request, string name, string value) => name switch
+    {
+        "replicas" => request with { Replicas = CNumber.Int32(value), ReplicasText = value },
+        "patience" => request with { PatienceSeconds = int.TryParse(value, out int seconds) ? seconds : -1 },
+        "uptime" => request with { UptimeSeconds = int.TryParse(value, out int uptime) ? uptime : -1 },
+        "key-group" => request with { KeyGroups = $"{request.KeyGroups};{value}" },
+        "max-age" => request with { MaxAge = value },
+        "max-size" => request with { MaxSize = value },
+        "snapshot-every" => request with { SnapshotEvery = value },
+        "until" => request with { Until = value },
+        "pattern" => request with { Pattern = value },
+        "when" => request with { When = value },
+        "require" => request with { Require = value },
+        "master-id" => request with { MasterId = value },
+        "from" => request with { From = value },
+        "to" => request with { To = value },
+        "via" => request with { Via = value },
+        "standby-of" => request with { StandbyOf = value },
+        "slots" => request with { Slots = CNumber.Int32(value) },
+        "only-slots" => request with { OnlySlots = value },
+        "regrouped-by" => request with { OnlyRegrouped = true, RegroupedBy = value },
+        "by" => request with { By = value },
+        "timeout" => request with { TimeoutMs = Timeout(CNumber.Int32(value)) },
+        "pipeline" => request with { Pipeline = CNumber.Int32(value) },
+        "threshold" => request with { ThresholdPercent = CNumber.Real(value) },
+        "from-user" => request with { FromCredentials = request.FromCredentials with { User = value } },
+        "from-pass" => request with { FromCredentials = request.FromCredentials with { Password = value } },
+        _ => null,
+    };
+
+    // MIGRATE takes a second for what is no time. Twice the time is waited for its reply.
+    private static int Timeout(int ms) => ms <= 0 ? 1_000 : Math.Min(ms, int.MaxValue / 2);
+}
