@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Options;
 using Hexad.Simulator.Schedules;
 using Hexad.Simulator.Virtual;
@@ -245,7 +245,8 @@ public sealed class RecoveryTests
     private static RecoveryPlan Look(DurableScene scene, params int[] unreachable) => RecoveryPlan.Of(
     [
         .. Enumerable.Range(0, scene.Cluster.Seats.Count).Except(unreachable).Select(seat =>
-            new NodeReplies(Address(scene, seat), scene.Ask(seat, "INFO", "everything"), scene.Ask(seat, "CLUSTER", "NODES"))),
+            ObservedNode.Of(Address(scene, seat), scene.Ask(seat, "INFO", "everything"), scene.Ask(seat, "CLUSTER", "NODES")))
+            .OfType<ObservedNode>(),
     ]);
 
     private static RecoveryPlan AwaitOrders(DurableScene scene)

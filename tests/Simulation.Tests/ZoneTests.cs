@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.RegularExpressions;
-using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 using Hexad.Options;
 using Hexad.Simulator.Schedules;
@@ -115,10 +115,9 @@ public sealed partial class ZoneTests
     private static string Ask(VirtualCluster cluster, NodeSeat seat, params string[] words) =>
         cluster.Operator.Ask(seat.Address, words)?.Text ?? "no answer";
 
-    private static List<Finding> Forecast(VirtualCluster cluster) => [.. new OutageForecast([.. cluster.Seats.Select(seat =>
-    {
-        Assert.True(NodeView.TryParse(Ask(cluster, seat, "CLUSTER", "NODES"), out List<NodeView> views));
-        return new PlacedNode($"{seat.Address}", views.Single(static view => view.IsMyself), seat.View!.Myself.Location,
-            DurabilityStatus.Of(Ask(cluster, seat, "INFO", "durability")));
-    })], [], [], CommandText.Plain).Findings()];
+    private static ObservedNode Observe(VirtualCluster cluster, NodeSeat seat) =>
+        ObservedNode.Of($"{seat.Address}", Ask(cluster, seat, "INFO", "durability"), Ask(cluster, seat, "CLUSTER", "NODES"))!;
+
+    private static List<Finding> Forecast(VirtualCluster cluster) => [.. new OutageForecast(new ObservedCluster(cluster.Seats.Select(seat =>
+        Observe(cluster, seat) with { Location = seat.View!.Myself.Location })), CommandText.Plain).Findings()];
 }

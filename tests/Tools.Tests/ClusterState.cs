@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -58,34 +59,24 @@ internal sealed class ClusterState
         return views;
     }
 
-    private Patient Examine(int node)
+    private ObservedNode Examine(int node)
     {
-        string info = Info(node);
-        var options = new Dictionary<string, string>();
-        foreach (string name in (string[])["maxmemory", "maxmemory_policy", "io_threads"])
-            if (_info[node].TryGetValue(name, out string? value)) options[name.Replace('_', '-')] = value;
-        if (InfoText.Field(info, "aof_enabled") == "0") options["appendonly"] = "no";
-        return new Patient(Address(node), Views(node), 0, 0, [], options)
+        List<NodeView> views = Views(node);
+        return new ObservedNode(Address(node), views[node - 1], views.Where(static view => !view.IsMyself), Info(node))
         {
-            Location = new("", $"m{node}"),
-            IsInStep = InfoText.Field(info, "master_link_status") != "down",
-            Durability = DurabilityStatus.Of(info),
-            Changes = info,
-            Storage = new StorageHealth(info),
-            UsedBytes = InfoText.Number(info, "used_memory") - InfoText.Number(info, "mem_not_counted_for_evict"),
-            ThreadPercent = InfoText.Number(info, "main_thread_busy_percent"),
-            ThreadCpuPercent = InfoText.Number(info, "main_thread_cpu_percent"),
-            HasExpiringKeys = InfoText.KeyCount(info, 0, "expires") > 0,
+            Options = new Dictionary<string, string> { ["io-threads"] = _info[node].GetValueOrDefault("io_threads", "1") },
         };
     }
 
     public IEnumerable<string> OfTool()
     {
-        Patient[] nodes = [.. Enumerable.Range(1, 6).Except(_gone).Select(Examine)];
-        NodeView[] missing = [.. _gone.Select(node => Views(1)[node - 1])];
-        var shards = new ShardHealth(
-            [.. nodes.Select(static node => new ShardNode(node.Address, node.Self, node.Durability))], missing, CommandText.Plain);
-        IEnumerable<string> lines = new Diagnosis(nodes, missing, CommandText.Plain) { Busy = _busy }.Findings()
+        ObservedNode[] nodes = [.. Enumerable.Range(1, 6).Except(_gone).Select(Examine)];
+        var cluster = new ObservedCluster(nodes)
+        {
+            Absences = _gone.Where(node => _busy.Contains(Id(node))).ToDictionary(Address, static _ => Absence.LongScript),
+        };
+        var shards = new ShardHealth(cluster, CommandText.Plain);
+        IEnumerable<string> lines = new Diagnosis(cluster, CommandText.Plain).Findings()
             .Concat(shards.Losses()).Append(StandbyTrouble()).OfType<Finding>().Select(static finding => finding.ToLine());
         return ChangeFindings.WarningOf(nodes, CommandText.Plain) is { } warning ? lines.Append(warning) : lines;
     }
@@ -105,7 +96,7 @@ internal sealed class ClusterState
             Cause = Field(2, "cause"),
             Detail = Field(2, "cause_detail"),
         };
-        return StandbyText.Trouble(Address(1), status, CommandText.Plain);
+        return StandbyText.Trouble(Address(1), status, ClusterLog.CommandsFor());
     }
 
     private JsonObject Status(int node) => new()

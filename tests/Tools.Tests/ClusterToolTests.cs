@@ -4,6 +4,7 @@ using System.Text;
 using Hexad.Cli;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Xunit;
 
 namespace Hexad.Tools.Tests;

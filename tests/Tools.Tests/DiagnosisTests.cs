@@ -4,6 +4,7 @@ using System.Linq;
 using Hexad.Cli;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Wire.Bus;
 using Xunit;
 
@@ -18,7 +19,7 @@ public sealed class DiagnosisTests
         ["m1:1 master 0-5460", "m2:2 master 5461-10922", "m3:3 master 10923-16383", "m2:4 1", "m3:5 2", "m1:6 3"];
 
     [Fact]
-    public void A_sound_cluster_has_no_findings() => Assert.Empty(Find(Patients(Sound), []));
+    public void A_sound_cluster_has_no_findings() => Assert.Empty(Find(Nodes(Sound), []));
 
     [Theory]
     [InlineData("The loss of machine m1 would stop the shard of m1:1.",
@@ -36,31 +37,32 @@ public sealed class DiagnosisTests
     [InlineData("Master m4:7 has no slots.",
         "m1:1 master 0-5460", "m2:2 master 5461-10922", "m3:3 master 10923-16383", "m2:4 1", "m3:5 2", "m1:6 3", "m4:7 master")]
     public void A_layout_that_cannot_last_is_named(string problem, params string[] nodes) =>
-        Assert.Contains(Find(Patients(nodes), []), finding => finding.Problem == problem && finding.Remedy.Length > 0);
+        Assert.Contains(Find(Nodes(nodes), []), finding => finding.Problem == problem && finding.Remedy.Length > 0);
 
     [Fact]
     public void One_shard_with_two_replicas_on_three_machines_is_sound() =>
-        Assert.Empty(Find(Patients("m1:1 master 0-16383", "m2:2 1", "m3:3 1"), []));
+        Assert.Empty(Find(Nodes("m1:1 master 0-16383", "m2:2 1", "m3:3 1"), []));
 
     [Fact]
     public void Replicas_of_other_servers_do_not_vote()
     {
-        List<Patient> nodes = [.. Patients("m1:1 master 0-16383", "m2:2 1", "m3:3 1").Select(static node => node with { Voters = [] })];
+        List<ObservedNode> nodes =
+            [.. Nodes("m1:1 master 0-16383", "m2:2 1", "m3:3 1").Select(static node => With(node, "cluster_voters:"))];
         Assert.Equal("The cluster has 3 nodes, of which 1 vote.", Assert.Single(Find(nodes, [])).Problem);
     }
 
     [Fact]
     public void The_list_of_voters_counts_also_if_the_first_node_has_none()
     {
-        List<Patient> nodes = Patients("m1:1 master 0-16383", "m2:2 1", "m3:3 1");
-        nodes[0] = nodes[0] with { Voters = [] };
+        List<ObservedNode> nodes = Nodes("m1:1 master 0-16383", "m2:2 1", "m3:3 1");
+        nodes[0] = With(nodes[0], "cluster_voters:");
         Assert.Empty(Find(nodes, []));
     }
 
     [Fact]
     public void A_server_without_the_option_is_not_told_to_name_its_zone()
     {
-        List<Patient> nodes = [.. Patients(Sound).Select(static node => node.Port == 6 ? node
+        List<ObservedNode> nodes = [.. Nodes(Sound).Select(static node => node.Port == 6 ? node
             : node with
             {
                 Options = new Dictionary<string, string>(node.Options) { ["availability-zone"] = node.Host },
@@ -72,7 +74,7 @@ public sealed class DiagnosisTests
     [Fact]
     public void Keys_that_no_client_can_read_are_named()
     {
-        List<Patient> nodes = Patients(Sound);
+        List<ObservedNode> nodes = Nodes(Sound);
         var old = new SlotSet();
         for (int slot = 6000; slot < 6003; slot++) old.Add(slot);
         nodes[0] = nodes[0] with { OldKeys = old };
@@ -82,10 +84,10 @@ public sealed class DiagnosisTests
     [Fact]
     public void Clocks_load_and_options_are_compared()
     {
-        List<Patient> nodes = Patients(Sound);
-        nodes[0] = nodes[0] with { ClockMs = -1500, Keys = 3000 };
-        nodes[1] = nodes[1] with { Keys = 1000 };
-        nodes[2] = nodes[2] with { Keys = 1000 };
+        List<ObservedNode> nodes = Nodes(Sound);
+        nodes[0] = With(nodes[0], "db0:keys=3000") with { ClockMs = -1500 };
+        nodes[1] = With(nodes[1], "db0:keys=1000");
+        nodes[2] = With(nodes[2], "db0:keys=1000");
         var options = new Dictionary<string, string> { ["maxmemory"] = "1", ["port"] = "4", ["requirepass"] = "x" };
         nodes[3] = nodes[3] with { Options = options };
         List<Finding> findings = Find(nodes, []);
@@ -102,8 +104,9 @@ public sealed class DiagnosisTests
     [Fact]
     public void A_saturated_thread_is_named_with_the_option_that_relieves_it()
     {
-        List<Patient> nodes = Patients(Sound);
-        (nodes[0], nodes[1]) = (nodes[0] with { ThreadPercent = 89 }, nodes[1] with { ThreadPercent = 97, ThreadCpuPercent = 96 });
+        List<ObservedNode> nodes = Nodes(Sound);
+        nodes[0] = With(nodes[0], "main_thread_busy_percent:89");
+        nodes[1] = With(nodes[1], "main_thread_busy_percent:97 main_thread_cpu_percent:96");
         Finding finding = Assert.Single(Find(nodes, []));
         Assert.Equal("The thread that runs the commands of m2:2 is 97% busy.", finding.Problem);
         Assert.Contains("raise io-threads (now 1)", finding.Remedy, StringComparison.Ordinal);
@@ -112,8 +115,8 @@ public sealed class DiagnosisTests
     [Fact]
     public void A_saturated_thread_that_gets_half_a_CPU_is_not_advised_to_share_it_with_more_threads()
     {
-        List<Patient> nodes = Patients(Sound);
-        nodes[1] = nodes[1] with { ThreadPercent = 100, ThreadCpuPercent = 48 };
+        List<ObservedNode> nodes = Nodes(Sound);
+        nodes[1] = With(nodes[1], "main_thread_busy_percent:100 main_thread_cpu_percent:48");
         Finding finding = Assert.Single(Find(nodes, []));
         Assert.Contains("gets only 48% of a CPU", finding.Remedy, StringComparison.Ordinal);
         Assert.DoesNotContain("io-threads", finding.Remedy, StringComparison.Ordinal);
@@ -122,27 +125,25 @@ public sealed class DiagnosisTests
     [Fact]
     public void More_threads_than_CPUs_are_named()
     {
-        List<Patient> nodes = [.. Patients(Sound).Select(static node =>
+        List<ObservedNode> nodes = [.. Nodes(Sound).Select(static node =>
             node with { Options = new Dictionary<string, string>(node.Options) { ["io-threads"] = "4" } })];
-        (nodes[0], nodes[1]) = (nodes[0] with { CpusOfThreads = 4 }, nodes[1] with { CpusOfThreads = 2 });
+        nodes[0] = With(nodes[0], "io_threads_active:1 available_cpus:4");
+        nodes[1] = With(nodes[1], "io_threads_active:1 available_cpus:2");
         Assert.Equal("m2:2 has io-threads 4, but may use only 2 of the CPUs.", Assert.Single(Find(nodes, [])).Problem);
     }
 
     [Fact]
     public void A_bus_port_that_others_cannot_reach_is_named()
     {
-        List<Patient> nodes = Patients(Sound);
-        nodes[0] = nodes[0] with
-        {
-            Views = [.. nodes[0].Views.Select(static view => view.Port == 2 ? view with { Connected = false } : view)],
-        };
+        List<ObservedNode> nodes = Nodes(Sound);
+        nodes[0] = With(nodes[0], "", nodes[0].Views.Select(static view => view.Port == 2 ? view with { Connected = false } : view));
         Assert.Equal("Bus port 10002 of node m2:2 cannot be reached from m1:1.", Assert.Single(Find(nodes, [])).Problem);
     }
 
     [Fact]
     public void A_node_that_does_not_respond_is_named()
     {
-        List<Patient> nodes = Patients(Sound);
+        List<ObservedNode> nodes = Nodes(Sound);
         Finding finding = Find(nodes, [nodes[0].Views[5] with { Id = "x", Port = 9 }])[0];
         Assert.Equal("Node m1:9 does not respond.", finding.Problem);
         Assert.EndsWith("--cluster del-node m1:1 x", finding.Remedy, StringComparison.Ordinal);
@@ -153,10 +154,10 @@ public sealed class DiagnosisTests
     [InlineData("master,fail", "Node m1:9 responds, but m1:1 counts it as failed.", "cluster-bus-secret")]
     public void A_node_that_responds_is_not_to_be_removed(string flags, string problem, string option)
     {
-        List<Patient> nodes = Patients(Sound);
+        List<ObservedNode> nodes = Nodes(Sound);
         NodeView view = nodes[0].Views[5] with { Id = "x", Port = 9 };
         if (flags.Length > 0) view = view with { Flags = flags.Split(',') };
-        Finding finding = new Diagnosis(nodes, [view], CommandText.Plain) { LeftOut = new HashSet<string> { "x" } }.Findings()[0];
+        Finding finding = Find(nodes, [view], Absence.LeftOut)[0];
         Assert.Equal(problem, finding.Problem);
         Assert.Contains(option, finding.Remedy, StringComparison.Ordinal);
         Assert.DoesNotContain("del-node", finding.Remedy, StringComparison.Ordinal);
@@ -165,7 +166,7 @@ public sealed class DiagnosisTests
     [Fact]
     public void For_the_slots_of_a_shard_that_is_gone_the_command_that_gives_them_up_is_named()
     {
-        List<Patient> nodes = [.. Patients(Sound)];
+        List<ObservedNode> nodes = [.. Nodes(Sound)];
         string lost = nodes[1].Self.Id;
         NodeView[] shard = [.. nodes[0].Views.Where(view => view.Id == lost || view.MasterId == lost)];
         nodes.RemoveAll(node => node.Self.Id == lost || node.Self.MasterId == lost);
@@ -176,7 +177,7 @@ public sealed class DiagnosisTests
     [Fact]
     public void While_a_master_is_lost_nobody_is_told_to_add_masters()
     {
-        List<Patient> nodes = [.. Patients(Sound).Select(static node => node with { Voters = [] })];
+        List<ObservedNode> nodes = [.. Nodes(Sound).Select(static node => With(node, "cluster_voters:"))];
         NodeView lost = nodes[0].Views[1];
         nodes.RemoveAt(1);
         Finding finding = Find(nodes, [lost]).Single(static finding => finding.Problem == "The cluster has 5 nodes, of which 2 vote.");
@@ -185,21 +186,21 @@ public sealed class DiagnosisTests
 
     [Fact]
     public void A_node_that_belongs_to_no_cluster_yet_is_told_to_create_one() =>
-        Assert.Contains("--cluster create", Find(Patients("m1:1 master"), [])[0].Remedy, StringComparison.Ordinal);
+        Assert.Contains("--cluster create", Find(Nodes("m1:1 master"), [])[0].Remedy, StringComparison.Ordinal);
 
     [Fact]
     public void A_replica_that_does_not_follow_its_master_is_named()
     {
-        List<Patient> nodes = Patients(Sound);
-        nodes[4] = nodes[4] with { IsInStep = false };
+        List<ObservedNode> nodes = Nodes(Sound);
+        nodes[4] = With(nodes[4], "master_link_status:down");
         Assert.Equal("Replica m3:5 does not follow its master m2:2.", Assert.Single(Find(nodes, [])).Problem);
     }
 
     [Fact]
     public void A_lost_master_matters_as_long_as_no_replica_has_its_slots()
     {
-        List<Patient> nodes = Patients(Sound);
-        NodeView lost = nodes[1].Self with { Id = "x", Port = 9 };
+        List<ObservedNode> nodes = Nodes(Sound);
+        NodeView lost = nodes[0].Views[1] with { Id = "x", Port = 9 };
         Assert.Contains("nobody serves its slots", Find(nodes, [lost])[0].Reason, StringComparison.Ordinal);
         Assert.Equal("Its shard has a replica less.", Find(nodes, [lost with { Slots = new SlotSet() }])[0].Reason);
         Assert.Contains("may have taken its place", Find(nodes, [lost with { Slots = new SlotSet(), Host = "", Port = 0 }])[0].Reason,
@@ -209,7 +210,7 @@ public sealed class DiagnosisTests
     [Fact]
     public void Slots_whose_nodes_do_not_respond_are_not_given_to_others()
     {
-        List<Patient> nodes = Patients(Sound);
+        List<ObservedNode> nodes = Nodes(Sound);
         NodeView lost = nodes[0].Views[1];
         nodes.RemoveAt(1);
         List<Finding> findings = Find(nodes, [lost with { Host = "", Port = 0 }]);
@@ -223,11 +224,11 @@ public sealed class DiagnosisTests
     [Fact]
     public void Remedies_have_the_options_of_the_connection()
     {
-        List<Patient> nodes = Patients(Sound);
-        nodes.RemoveAt(4);
+        List<ObservedNode> nodes = Nodes([.. Sound[..4], Sound[5]]);
         string[] typed = ["doctor", "--tls", "--cacert", "a b.crt", "--user", "o'neil", "--pass", "secret", "m1:1"];
         Credentials credentials = TribArguments.Parse(typed, _ => null, out _)!.Credentials;
-        Finding finding = Assert.Single(new Diagnosis(nodes, [], new CommandText(CommandLineForm.RedisTrib, credentials)).Findings());
+        CommandText commands = ClusterLog.CommandsFor(CommandLineForm.RedisTrib, credentials);
+        Finding finding = Assert.Single(new Diagnosis(new ObservedCluster(nodes), commands).Findings());
         string options = """--tls --cacert 'a b.crt' --user 'o'\''neil' --pass PASSWORD""";
         Assert.Equal($"redis-trib add-node NEW-NODE m1:1 --slave {options} --master-id 2", finding.Remedy);
     }
@@ -235,15 +236,15 @@ public sealed class DiagnosisTests
     [Fact]
     public void Nodes_that_accept_no_commands_are_named()
     {
-        List<Patient> nodes = Patients(Sound);
-        nodes[2] = nodes[2] with { IsUp = false };
+        List<ObservedNode> nodes = Nodes(Sound);
+        nodes[2] = With(nodes[2], "cluster_state:fail");
         Assert.Equal("Nodes accept no commands: m3:3.", Assert.Single(Find(nodes, [])).Problem);
     }
 
     [Fact]
     public void Nodes_that_cannot_log_in_at_the_next_master_are_named()
     {
-        List<Patient> nodes = [.. Patients(Sound).Select(static node => node with
+        List<ObservedNode> nodes = [.. Nodes(Sound).Select(static node => node with
         {
             Options = new Dictionary<string, string> { ["requirepass"] = "x", ["masterauth"] = node.Address == "m1:1" ? "" : "x" },
         })];
@@ -254,17 +255,36 @@ public sealed class DiagnosisTests
     [Fact]
     public void The_number_of_databases_may_differ()
     {
-        List<Patient> nodes = [.. Patients(Sound).Select(static node => node with
+        List<ObservedNode> nodes = [.. Nodes(Sound).Select(static node => node with
         {
             Options = new Dictionary<string, string> { ["databases"] = node.Address == "m1:1" ? "1" : "16" },
         })];
         Assert.Empty(Find(nodes, []));
     }
 
-    private static List<Finding> Find(IReadOnlyList<Patient> nodes, IReadOnlyList<NodeView> missing) =>
-        new Diagnosis(nodes, missing, CommandText.Plain).Findings();
+    // The first node gets these lines about the missing ones.
+    private static List<Finding> Find(List<ObservedNode> nodes, NodeView[] missing, Absence why = Absence.NoReply)
+    {
+        ObservedNode first = With(nodes[0], "", missing.Concat(nodes[0].Views).DistinctBy(static view => view.Id));
+        var cluster = new ObservedCluster([first, .. nodes[1..]]) { Absences = missing.ToDictionary(static v => v.Address, _ => why) };
+        return new Diagnosis(cluster, CommandText.Plain).Findings();
+    }
 
-    private static List<Patient> Patients(params string[] nodes)
+    // The same node with further fields of INFO, which spaces separate, or with other lines of CLUSTER NODES.
+    private static ObservedNode With(ObservedNode node, string fields, IEnumerable<NodeView>? views = null)
+    {
+        fields += $" {node.Info["fields"]}";
+        string info = $"fields:{fields}\n{fields.Replace(' ', '\n')}";
+        return new ObservedNode(node.Address, node.Self, (views ?? node.Views).Where(static view => !view.IsMyself), info)
+        {
+            Options = node.Options,
+            Location = node.Location,
+            ClockMs = node.ClockMs,
+            OldKeys = node.OldKeys,
+        };
+    }
+
+    private static List<ObservedNode> Nodes(params string[] nodes)
     {
         string Lines(string me) => string.Join('\n', nodes.Select(node =>
         {
@@ -281,10 +301,10 @@ public sealed class DiagnosisTests
             : [];
         return [.. nodes.Select(node =>
         {
-            Assert.True(NodeView.TryParse(Lines(node), out List<NodeView> views));
             string address = node.Split(' ')[0];
             var options = new Dictionary<string, string> { ["maxmemory"] = "0", ["port"] = address, ["requirepass"] = "" };
-            return new Patient(address, views, 0, 0, voters, options) { Location = new("", address.Split(':')[0]) };
+            ObservedNode observed = ObservedNode.Of(address, "", Lines(node))! with { Options = options, ClockMs = 0 };
+            return With(observed, $"cluster_voters:{string.Join(',', voters)}");
         })];
     }
 }

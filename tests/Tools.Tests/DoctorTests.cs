@@ -69,7 +69,7 @@ public sealed class DoctorTests : IDisposable
     [InlineData(950, "noeviction", 0, false)]
     public void A_master_near_its_memory_limit_is_named_if_it_cannot_evict(int used, string policy, int expires, bool isNamed)
     {
-        _a.Replies["CONFIG GET *"] = ArrayOf("maxmemory", "1000", "maxmemory-policy", policy);
+        _a.Replies["INFO memory"] = Bulk($"maxmemory:1000\r\nmaxmemory_policy:{policy}\r\n");
         _a.Replies["INFO"] = Bulk($"used_memory:{used}\r\nmem_not_counted_for_evict:100\r\ndb0:keys=5,expires={expires}\r\n");
         Assert.Equal(isNamed ? [$"Master {_a.Address} uses 99% of maxmemory, and can evict no keys ({policy})."] : [],
             Lines(Examine(), "of maxmemory"));

@@ -1,6 +1,6 @@
 using System;
 using System.Linq;
-using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 using Xunit;
 using static Hexad.Tools.Tests.ScriptedCluster;

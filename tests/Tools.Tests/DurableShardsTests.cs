@@ -119,7 +119,8 @@ public sealed class DurableShardsTests : IDisposable
         _a.Replies["CLUSTER DELSLOTS 16383"] = $"-ERR {refusal}\r\n";
         (int code, string output) = ScriptedCluster.Run("fix", _a.Address, "--cluster-fix-with-unreachable-masters", "--cluster-yes");
         Assert.True(code == 0, output);
-        Assert.Equal("CLUSTER ADDSLOTSRANGE 16383 16383 TAKEOVER", _a.Server.Asked.Last(static asked => asked[..4] != "INFO"));
+        Assert.Equal("CLUSTER ADDSLOTSRANGE 16383 16383 TAKEOVER",
+            _a.Server.Asked.Last(static asked => asked.Split(' ') is ["CLUSTER", not "INFO", ..]));
     }
 
     [Fact]

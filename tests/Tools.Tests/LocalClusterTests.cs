@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Up;
 using Spectre.Console;
 using Xunit;
@@ -75,11 +76,8 @@ public sealed class LocalClusterTests
     [Fact]
     public void A_durable_cluster_is_not_healthy_while_a_replica_is_outside_the_in_sync_set()
     {
-        static NodeAnswers Durable(NodeAnswers node, string state) => node with
-        {
-            Info = node.Info + $"\r\ndurability_mode:on\r\ndurability_state:{state}\r\ndurability_warnings:one-copy\r\n",
-        };
-        ClusterStatus status = ClusterStatus.Of([Durable(Master(), "primary"), Durable(Replica("up"), "syncing")]);
+        static string Durable(string state) => $"durability_mode:on\r\ndurability_state:{state}\r\ndurability_warnings:one-copy\r\n";
+        ClusterStatus status = ClusterStatus.Of([Master(Durable("primary")), Replica("up", Durable("syncing"))]);
         Assert.Equal("1 of 2 nodes healthy, 1 primary serves 16384 of 16384 slots, durable, 1 with one copy", status.Summary);
         Assert.Equal(["primary", "syncing"], status.Rows.Select(r => r.Role));
     }
@@ -90,7 +88,7 @@ public sealed class LocalClusterTests
     [InlineData(150, "node id role slots keys lag ops/s memory")]
     public void The_table_fits_the_terminal(int width, string columns)
     {
-        ClusterStatus status = ClusterStatus.Of([Master() with { ClusterNodes = null, Info = null }, Replica("up")]);
+        ClusterStatus status = ClusterStatus.Of([Master() with { Node = null }, Replica("up")]);
         var text = new StringWriter();
         IAnsiConsole terminal = AnsiConsole.Create(
             new AnsiConsoleSettings { Ansi = AnsiSupport.No, Interactive = InteractionSupport.No, Out = new AnsiConsoleOutput(text) });
@@ -107,8 +105,8 @@ public sealed class LocalClusterTests
     public void The_table_shows_the_members_of_the_cluster_whoever_started_them()
     {
         const string Removed = "cccccccccc 127.0.0.3:6380@16380 myself,master - 0 0 1 connected\n";
-        var added = new NodeAnswers(new Endpoint("127.0.0.2", 6379), Replica("up").ClusterNodes, Replica("up").Info, IsInstance: false);
-        NodeAnswers[] answers = [new(new Endpoint("127.0.0.3", 6380), Removed, "process_id:73\r\n"), Master(), added];
+        WatchedNode added = Replica("up") with { IsInstance = false };
+        WatchedNode[] answers = [Watched(new Endpoint("127.0.0.3", 6380), Removed, "process_id:73\r\n"), Master(), added];
         Assert.Equal(["127.0.0.1:6379", "127.0.0.2:6379"], ClusterStatus.Members(answers).Select(m => $"{m.Host}:{m.Port}"));
         ClusterStatus status = ClusterStatus.Of(answers);
         Assert.True(status.IsHealthy);
@@ -116,28 +114,24 @@ public sealed class LocalClusterTests
         Assert.EndsWith("; 1 more runs outside the cluster", status.Summary, StringComparison.Ordinal);
 
         // "hexad up" cannot start it again, so there is no such hint.
-        ClusterStatus dead = ClusterStatus.Of([Master(), added with { ClusterNodes = null, Info = null }]);
+        ClusterStatus dead = ClusterStatus.Of([Master(), added with { Node = null }]);
         Assert.DoesNotContain(new Hints("hexad", "").For(dead, isAttached: true), h => h.StartsWith("Restart", StringComparison.Ordinal));
     }
 
     [Fact]
     public void Scattered_slots_are_counted_and_a_new_primary_has_none()
     {
-        NodeAnswers scattered = Master() with
-        {
-            ClusterNodes = "aaaaaaaaaa 127.0.0.1:6379@16379 myself,master - 0 0 1 connected 0-131 1365-5460 6827-6959 12288-12420\n",
-        };
+        WatchedNode scattered = Master(slots: "0-131 1365-5460 6827-6959 12288-12420");
         Assert.Equal("4494 in 4 ranges", ClusterStatus.Of([scattered]).Rows[0].Detail);
-        NodeAnswers empty = Master() with { ClusterNodes = "aaaaaaaaaa 127.0.0.1:6379@16379 myself,master - 0 0 1 connected\n" };
+        WatchedNode empty = Master(slots: "");
         Assert.Equal(("none", true), (ClusterStatus.Of([empty]).Rows[0].Detail, ClusterStatus.Of([empty]).Rows[0].IsHealthy));
     }
 
     [Fact]
     public void A_new_primary_reports_how_long_the_failover_took()
     {
-        var node = new NodeAnswers(new Endpoint("127.0.0.1", 6379), "", "cluster_enabled:1\r\n");
-        Assert.Null(node.LastFailover);
-        node = node with { Info = "cluster_last_takeover_from:127.0.0.2:6379\r\ncluster_last_takeover_ms:124\r\n" };
+        Assert.Null(Master().LastFailover);
+        WatchedNode node = Master("cluster_last_takeover_from:127.0.0.2:6379\r\ncluster_last_takeover_ms:124\r\n");
         Assert.Equal("127.0.0.1:6379 replaced 127.0.0.2:6379 after 0.124 s", node.LastFailover);
     }
 
@@ -161,7 +155,7 @@ public sealed class LocalClusterTests
         };
         Assert.Contains("Dashboard:         second", hints.For(ClusterStatus.Of([Master(), Replica("up")]), isAttached: true));
         Assert.Contains("Dashboard:         first",
-            hints.For(ClusterStatus.Of([Master(), Replica("up") with { ClusterNodes = null, Info = null }]), isAttached: true));
+            hints.For(ClusterStatus.Of([Master(), Replica("up") with { Node = null }]), isAttached: true));
     }
 
     [Theory]
@@ -202,7 +196,7 @@ public sealed class LocalClusterTests
             ["Connect:           out/hexad cli -c -h 127.0.0.2 -p 6379",
                 "Read the key:      out/hexad cli -c -h 127.0.0.2 -p 6379 get hello", "Restart the node:  out/hexad up --detach --dir x",
                 "Stop the cluster:  out/hexad down --dir x"],
-            hints.For(ClusterStatus.Of([Master() with { ClusterNodes = null, Info = null }, Replica("up")]), isAttached: false));
+            hints.For(ClusterStatus.Of([Master() with { Node = null }, Replica("up")]), isAttached: false));
     }
 
     [Theory]
@@ -239,21 +233,23 @@ public sealed class LocalClusterTests
         ClusterStatus broken = ClusterStatus.Of([Master(), Replica("down")]);
         Assert.False(broken.IsHealthy);
         Assert.Equal("link down", broken.Rows[1].Lag);
-        ClusterStatus dead = ClusterStatus.Of([Master() with { ClusterNodes = null, Info = null }, Replica("down")]);
+        ClusterStatus dead = ClusterStatus.Of([Master() with { Node = null }, Replica("down")]);
         Assert.Equal(("down, failed", "of 127.0.0.1:6379"), (dead.Rows[0].Role, dead.Rows[1].Detail));
         Assert.Equal("0 of 2 nodes healthy, 0 primaries serve 0 of 16384 slots", dead.Summary);
     }
 
-    private static NodeAnswers Master() => new(
+    private static WatchedNode Watched(Endpoint at, string views, string info) => new(at, ObservedNode.Of($"{at}", info, views));
+
+    private static WatchedNode Master(string info = "", string slots = "0-16383") => Watched(
         new Endpoint("127.0.0.1", 6379),
-        "aaaaaaaaaa 127.0.0.1:6379@16379 myself,master - 0 0 1 connected 0-16383\nbbbbbbbbbb 127.0.0.2:6379@16379 slave "
+        $"aaaaaaaaaa 127.0.0.1:6379@16379 myself,master - 0 0 1 connected {slots}\nbbbbbbbbbb 127.0.0.2:6379@16379 slave "
         + "aaaaaaaaaa 0 0 1 connected\n",
         "process_id:71\r\nused_memory_human:1.00M\r\nmaster_repl_offset:114\r\ninstantaneous_ops_per_sec:3\r\n"
-        + "db0:keys=7,expires=0,avg_ttl=0\r\n");
+        + "db0:keys=7,expires=0,avg_ttl=0\r\n" + info);
 
-    private static NodeAnswers Replica(string link) => new(
+    private static WatchedNode Replica(string link, string info = "") => Watched(
         new Endpoint("127.0.0.2", 6379),
         "aaaaaaaaaa 127.0.0.1:6379@16379 master,fail - 0 0 1 connected 0-16383\nbbbbbbbbbb 127.0.0.2:6379@16379 myself,slave "
         + "aaaaaaaaaa 0 0 1 connected\n",
-        $"process_id:72\r\nmaster_link_status:{link}\r\nslave_repl_offset:100\r\nmaster_last_io_seconds_ago:2\r\n");
+        $"process_id:72\r\nmaster_link_status:{link}\r\nslave_repl_offset:100\r\nmaster_last_io_seconds_ago:2\r\n{info}");
 }

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.RegularExpressions;
-using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 using Xunit;
 
@@ -175,10 +175,15 @@ public sealed partial class OutageForecastTests
         return moves.Count;
     }
 
-    private OutageForecast Forecast() => new([.. _shards.SelectMany(static (shard, slot) => shard.Select(node =>
+    private OutageForecast Forecast() => new(new ObservedCluster(_shards.SelectMany(static (shard, slot) => shard.Select(node =>
     {
         string role = node == shard[0] ? $"master - 0 0 1 connected {slot}" : $"slave {shard[0].Id} 0 0 1 connected";
         Assert.True(NodeView.TryParse($"{node.Id} {node.Machine}:{node.Id} {role}", out List<NodeView> views));
-        return new PlacedNode($"{node.Machine}:{node.Id}", views[0], new Location(node.Machine[..1].Trim('-'), node.Machine), null);
-    }))], [], [], CommandText.Plain);
+        string zone = node.Machine[..1].Trim('-');
+        return new ObservedNode($"{node.Machine}:{node.Id}", views[0], [], "")
+        {
+            Location = new Location(zone, node.Machine),
+            Options = new Dictionary<string, string> { ["availability-zone"] = zone },
+        };
+    }))), CommandText.Plain);
 }

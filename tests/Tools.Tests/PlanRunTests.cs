@@ -6,6 +6,7 @@ using System.Text.Json;
 using Hexad.Cli;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Xunit;
 
 namespace Hexad.Tools.Tests;

@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
-using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 using Xunit;

@@ -4,6 +4,7 @@ using System.Linq;
 using Hexad.Cli;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -160,7 +161,7 @@ public sealed class ScaleTests : IDisposable
     {
         _nodes[0].OnCommand = command =>
         {
-            if (command == "CONFIG GET maxmemory") SetOption(_nodes[0], Order, "2,3,0");
+            if (command == $"CONFIG SET {Order} 1,4,0") SetOption(_nodes[0], Order, "2,3,0");
         };
         AssertUnchanged(1, "A later run of scale or shrink has asked for 3 nodes", "scale", 4, "--when", "maxmemory=1", "--patience", "60");
     }
@@ -242,8 +243,8 @@ public sealed class ScaleTests : IDisposable
         late.Replies["CLUSTER INFO"] = ScriptedCluster.Bulk("cluster_state:fail\r\n");
         late.OnCommand = command =>
         {
-            if (command != $"INFO {section}" || !readings.TryDequeue(out int reading)) return;
-            late.Replies[command] = ScriptedCluster.Bulk($"{field}:{reading}\r\n");
+            if (command != "INFO all" || !readings.TryDequeue(out int reading)) return;
+            late.Replies[$"INFO {section}"] = ScriptedCluster.Bulk($"{field}:{reading}\r\n");
             if (readings.Count == 0) late.Replies["CLUSTER INFO"] = ScriptedCluster.Bulk("cluster_state:ok\r\n");
         };
         AssertUnchanged(code, reason, "scale", 4);
@@ -284,8 +285,8 @@ public sealed class ScaleTests : IDisposable
     public void A_node_is_known_by_its_address_or_the_first_parts_of_its_name(string host, bool isIt)
     {
         Assert.True(NodeView.TryParse("a 10.0.0.1:6379@16379,db-1.db.shop.svc master - 0 0 1 connected", out List<NodeView> views));
-        Assert.Equal(isIt, views[0].IsAt(new Endpoint(host, 6379)));
-        Assert.False(views[0].IsAt(new Endpoint(host, 6380)));
+        Assert.Equal(isIt, views[0].IsAt($"{host}:6379"));
+        Assert.False(views[0].IsAt($"{host}:6380"));
     }
 
     [Theory]

@@ -6,6 +6,7 @@ using System.Text;
 using Hexad.Cli;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Tools.Tests;
 
@@ -108,6 +109,7 @@ internal sealed class ScriptedCluster : IDisposable
         if (words is ["CLUSTER", "SETSLOT", ..]) me.OnChange?.Invoke();
         return words switch
         {
+            ["INFO", "all"] => AllSections(me),
             ["INFO", ..] => Bulk("cluster_enabled:1\r\n"),
             ["CONFIG", "GET", "cluster-databases"] => $"*2\r\n{Bulk(words[2])}{Bulk($"{me.Databases.Count}")}",
             ["SELECT", var database] => Select(me, int.Parse(database)),
@@ -127,6 +129,13 @@ internal sealed class ScriptedCluster : IDisposable
             ["MIGRATE", ..] => me.MigrateError is { } error ? $"-{error}\r\n" : Forget(me),
             _ => "+OK\r\n",
         };
+    }
+
+    private static string AllSections(ScriptedNode node)
+    {
+        string[] replies = [.. node.Replies.Where(static each => each.Key.Split(' ')[0] == "INFO").Select(static each => each.Value)];
+        return Array.Find(replies, static reply => reply is ['-', ..])
+            ?? Bulk(string.Concat(replies.Select(static reply => reply?.Split("\r\n", 2)[1])) + "cluster_enabled:1\r\n");
     }
 
     private static List<string> KeysIn(ScriptedNode node, string slot) => node.Keys.GetValueOrDefault(int.Parse(slot)) ?? [];

@@ -2,8 +2,9 @@ using System;
 using System.Linq;
 using Hexad.Cli;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Xunit;
-using static Hexad.ClusterTool.StandbyState;
+using static Hexad.Control.StandbyState;
 using static Hexad.Tools.Tests.ScriptedCluster;
 
 namespace Hexad.Tools.Tests;

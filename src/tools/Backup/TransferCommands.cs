@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Backup;
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Cli;

@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Cli;

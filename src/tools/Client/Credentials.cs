@@ -6,10 +6,6 @@ public sealed record Credentials(string? User, string? Password)
     /// <summary>The TLS options; null: without TLS.</summary>
     public ClientTls? Tls { get; init; }
 
-    /// <summary>The options that the user has typed for this, without the password: <c> --tls --user shop --pass PASSWORD</c>.</summary>
-    public string Typed =>
-        Tls?.Typed + (User is null ? "" : $" --user {Invocation.Word(User)}") + (Password is null ? "" : " --pass PASSWORD");
-
     /// <summary>No user and no password.</summary>
     public static readonly Credentials None = new(null, null);
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -102,7 +103,7 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
             return Stop($"These nodes are other servers, or releases of Hexad without the log of changes: {older}. Upgrade them first.");
         if (Where(node => InfoText.Number(states[node], "aof_enabled") == 0) is [_, ..] unlogged)
             return Stop($"The log of changes is the append-only file, so these nodes need appendonly yes: {unlogged}.");
-        if (Where(node => IsShard(node) && DurabilityStatus.TryAsk(node, out DurabilityStatus? it) && it is not { IsOn: true }) is [_, ..])
+        if (Where(node => IsShard(node) && node.TryAskDurability(out DurabilityStatus? it) && it is not { IsOn: true }) is [_, ..])
             return Stop($"The log of changes needs durable shards: {log.Commands.Tool($"durability {map.Nodes[0].Address} on")}.");
 
         string? present = logging.Select(node => states[node]).MaxBy(EraOf);

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;
@@ -73,18 +74,18 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
     /// </summary>
     private bool CheckService(bool isCovered)
     {
-        if (OutageForecast.Of(map, log.Commands) is not { } outages) return false;
-        outages.Show(log);
+        if (map.Observe(log) is not { } cluster) return false;
+        log.ShowOutages(cluster);
         bool isGood = OpenTransactions.Check(map, log);
-        foreach (ClusterNode node in map.Nodes)
+        foreach (ObservedNode node in cluster.Nodes)
         {
-            if (node.IsInStep() is not { } isInStep || node.IsUp() is not { } isUp) return false;
+            bool isUp = !node.IsDown, isInStep = node.IsLinkUp != false;
             if (!isUp) log.Bad($"[ERR] Node {node.Address} accepts no commands: its cluster_state is fail.");
             // A primary of a durable shard that waits for its election is a replica in INFO.
-            if (!isInStep && (node.IsReplica || isUp))
+            if (!isInStep && (node.Self.IsSlave || isUp))
                 log.Bad($"[ERR] Replica {node.Address} does not have all data of its master yet.");
             // Both directions count: to a node without the secret, its refused connections look established at times.
-            string[] unreached = [.. node.Others.Where(static view => !view.Connected).Select(view => map.Find(view.Id)?.Address)
+            string[] unreached = [.. node.Views.Skip(1).Where(static view => !view.Connected).Select(view => map.Find(view.Id)?.Address)
                 .OfType<string>()];
             if (unreached.Length > 0)
             {
@@ -98,14 +99,14 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
         // A rolling restart waits for this check, and must not depend on the other region.
         foreach (Finding lag in new StandbyFindings(StandbyGuard.Witness(map), request, log).Show(compares: false))
             log.Warn($"[WARNING] {lag.ToLine()}");
-        return ShardHealth.Of(map, log.Commands)?.Show(log, isCovered) == true && isGood;
+        return log.ShowShards(cluster, isCovered) && isGood;
     }
 
     // Only an operator may accept the loss that a stopped shard needs.
     private bool HasNoStoppedShard()
     {
-        if (ShardHealth.Of(map, log.Commands) is not { } shards) return false;
-        List<Finding> stops = [.. shards.Stops()];
+        if (map.Observe(log) is not { } cluster) return false;
+        List<Finding> stops = [.. new ShardHealth(cluster, log.Commands).Stops()];
         foreach (Finding stop in stops) log.Bad($"[ERR] {stop.ToLine()}");
         return stops.Count == 0;
     }

@@ -1,5 +1,6 @@
 using System.IO;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -28,7 +29,18 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
     public string Repetition { get; set; } = "the same command again";
 
     /// <summary>A log that only keeps its report.</summary>
-    public static ClusterLog Quiet() => new(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), CommandText.Plain);
+    public static ClusterLog Quiet() => new(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), CommandsFor());
+
+    /// <summary>Writes commands for the way in which this process was started.</summary>
+    public static CommandText CommandsFor(CommandLineForm form = CommandLineForm.RedisCli, Credentials? login = null) => new(form)
+    {
+        Program = Invocation.Of,
+        Word = Invocation.Word,
+        Time = TimeText.Of,
+        Tls = login?.Tls?.Typed ?? "",
+        User = login?.User,
+        HasPassword = login?.Password is not null,
+    };
 
     /// <summary>An option of the tool, as the user writes it.</summary>
     public string Option(string name) => commands.Option(name);

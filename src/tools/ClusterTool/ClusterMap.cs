@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.ClusterTool;
@@ -27,14 +28,8 @@ public sealed class ClusterMap : IDisposable
     /// <summary>The nodes that the first one knows, but that cannot be used.</summary>
     public IEnumerable<NodeView> Missing => _nodes[0].Others.Where(view => !view.InHandshake && Find(view.Id) is null);
 
-    /// <summary>The ids of nodes that respond, but refuse our commands, or that the first node counts as failed.</summary>
-    public HashSet<string> LeftOut { get; } = [];
-
-    /// <summary>Those of them that run a long script.</summary>
-    public HashSet<string> Busy { get; } = [];
-
-    /// <summary>The ids of nodes that refuse our password, or ask for one.</summary>
-    public HashSet<string> Locked { get; } = [];
+    /// <summary>Why those of them that respond cannot be used, by address.</summary>
+    public Dictionary<string, Absence> Absences { get; } = [];
 
     /// <summary>Whether this is a single node without slots, as before <c>create</c>.</summary>
     public bool IsUnformed => _nodes is [{ Others.Count: 0, Slots.Count: 0 }];
@@ -87,10 +82,19 @@ public sealed class ClusterMap : IDisposable
         return (primary.ReplicaCount, replica.Location.Crowding(shard), -shard.Sum(member => member.Crowding(shard)));
     });
 
+    /// <summary>Observes all nodes; null after an error, which is printed.</summary>
+    public ObservedCluster? Observe(ClusterLog log, params string[] options)
+    {
+        var cluster = new ObservedCluster(_nodes.Select(node => node.Observe(options))) { Absences = Absences };
+        if (cluster.Nodes.FirstOrDefault(static node => node.MissingAnswer is not null) is not { } silent) return cluster;
+        log.Bad($"[ERR] Node {silent.Address} has not answered: {silent.MissingAnswer}");
+        return null;
+    }
+
     /// <summary>Why one of <see cref="Missing"/> cannot be used, as a sentence or more.</summary>
-    public string WhyMissing(NodeView view, CommandText commands) => Locked.Contains(view.Id)
+    public string WhyMissing(NodeView view, CommandText commands) => Absences.GetValueOrDefault(view.Address) == Absence.LoginRefused
         ? NodeFindings.Locked(view, _nodes[0].Address, commands).ToLine()
-        : LeftOut.Contains(view.Id) ? $"{view.Host}:{view.Port} refuses the commands of this tool, or counts as failed."
+        : Absences.ContainsKey(view.Address) ? $"{view.Host}:{view.Port} refuses the commands of this tool, or counts as failed."
         : $"{view.Host}:{view.Port} does not respond.";
 
     /// <summary>The primary of each slot.</summary>
@@ -121,7 +125,7 @@ public sealed class ClusterMap : IDisposable
         if (view.Host.Length == 0 || view.Port == 0) return false;
         ClusterNode? node = ClusterNode.Connect(new Endpoint(view.Host, view.Port), log, credentials, out bool refusesLogin);
         bool isLoaded = node?.LoadView() == true;
-        if (refusesLogin || node is { RefusesLogin: true }) Locked.Add(view.Id);
+        if (refusesLogin || node is { RefusesLogin: true }) Absences[view.Address] = Absence.LoginRefused;
         if (node is null) return false;
         // A node that has lost its files, or one of another cluster, may have the address of a lost one.
         if (isLoaded && node.Id != view.Id && !view.InHandshake)
@@ -138,9 +142,8 @@ public sealed class ClusterMap : IDisposable
         }
 
         if (!isLoaded) log.Bad($"[ERR] Unable to load info for node {node.Address}");
-        if (NodeFindings.IsBusy(node.MissingAnswer)) Busy.Add(view.Id);
+        Absences.TryAdd(view.Address, NodeFindings.IsBusy(node.MissingAnswer) ? Absence.LongScript : Absence.LeftOut);
         node.Dispose();
-        LeftOut.Add(view.Id);
         return false;
     }
 

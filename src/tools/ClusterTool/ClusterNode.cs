@@ -7,6 +7,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 
@@ -26,7 +27,6 @@ public sealed class ClusterNode : IDisposable
     private const int ReplicatePauseMs = 200;
     private readonly Credentials _credentials;
     private ClusterLog _log;
-    private (bool Exists, string Name)? _zoneOption;
     private Connection? _connection, _lostConnection;
     private int _databases;
 
@@ -152,12 +152,44 @@ public sealed class ClusterNode : IDisposable
         return true;
     }
 
-    /// <summary>Whether the node accepts commands, as far as the state of the cluster matters; null after an error.</summary>
-    public bool? IsUp() => Ask(out Reply info, "CLUSTER", "INFO") ? InfoText.Field(info.Text, "cluster_state") != "fail" : null;
+    /// <summary>Asks for INFO, CLUSTER INFO and these options, or all for <c>*</c>. The view is the loaded one. Prints nothing.</summary>
+    public ObservedNode Observe(params string[] options)
+    {
+        string? failure = null, refusal = null;
+        MissingAnswer = null;
+        string info = Text("INFO", "all") + "\n" + Text("CLUSTER", "INFO");
+        Dictionary<string, string> values = [];
+        foreach (string name in options.Append("availability-zone"))
+        {
+            if (!TryRequest(out Reply reply, out string fault, "CONFIG", "GET", name)) refusal = fault;
+            else if (name != "*" && reply.Elements is [_, var value]) values[name] = value.Text;
+            else foreach (Reply[] pair in reply.Elements.Chunk(2)) values[pair[0].Text] = pair[^1].Text;
+        }
 
-    /// <summary>False for a replica that has no connection to its primary, or still loads its first data; null after an error.</summary>
-    public bool? IsInStep() => Ask(out Reply info, "INFO", "replication")
-        ? InfoText.Field(info.Text, "master_link_status") != "down" : null;
+        return new ObservedNode(Address, View, Others, info)
+        {
+            Location = Location,
+            IsSingleShard = IsSingleShard,
+            Options = values,
+            OptionRefusal = refusal,
+            MissingAnswer = failure ?? MissingAnswer,
+        };
+
+        string Text(params string[] command)
+        {
+            if (TryRequest(out Reply reply, out string fault, command)) return reply.Text;
+            failure ??= fault;
+            return "";
+        }
+    }
+
+    /// <summary>Asks for INFO durability; false after an error, which is printed.</summary>
+    public bool TryAskDurability(out DurabilityStatus? status)
+    {
+        bool hasReplied = Ask(out Reply info, "INFO", "durability");
+        status = hasReplied ? DurabilityStatus.Of(new InfoFields(info.Text)) : null;
+        return hasReplied;
+    }
 
     /// <summary>Sends a command; false after an error.</summary>
     public bool Do(params string[] command) => Ask(out _, command);
@@ -323,20 +355,13 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Its <c>cluster-databases</c>; null if the server does not have or show the option.</summary>
     public int? ClusterDatabases => !IsSingleShard && Option("cluster-databases") is { } count ? CNumber.Int32(count) : null;
 
-    /// <summary>Whether its server has the option <c>availability-zone</c>.</summary>
-    public bool CanNameZone => ZoneOption.Exists;
-
     /// <summary>
     /// Its zone, and its <c>cluster-machine</c> or else its address as the other nodes see it: the user may have typed a host name, or the
     /// address of a proxy.
     /// </summary>
-    public Location Location => new(ZoneOption.Name, MachineOption.Length > 0 ? MachineOption : KnownHost);
+    public Location Location => new(ZoneOption, MachineOption.Length > 0 ? MachineOption : KnownHost);
 
-    /// <summary>Its <c>replica-priority</c> in a single shard, else 0; the highest number if it is never elected.</summary>
-    public int Priority => View.Has("nofailover") ? int.MaxValue : IsSingleShard ? CNumber.Int32(Option("replica-priority") ?? "0") : 0;
-
-    private (bool Exists, string Name) ZoneOption =>
-        _zoneOption ??= Option("availability-zone") is { } name ? (true, name) : (false, "");
+    private string ZoneOption => field ??= Option("availability-zone") ?? "";
 
     private string MachineOption => field ??= Option("cluster-machine") ?? "";
 

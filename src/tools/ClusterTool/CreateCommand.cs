@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.ClusterTool;
@@ -270,9 +271,9 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         if (map is null || !new ClusterCheck(map, log, request).Run(quiet: false) || !GroupState.Show(map, log)) return false;
         if (request.Durable)
         {
-            if (ShardHealth.Of(map, log.Commands)?.Show(log) is null) return false;
-            if (OutageForecast.Of(map, log.Commands) is not { } outages) return false;
-            outages.Show(log);
+            if (map.Observe(log) is not { } cluster) return false;
+            log.ShowShards(cluster);
+            log.ShowOutages(cluster);
         }
         else if (_nodes.TrueForAll(static node => node.IsHexad()))
         {

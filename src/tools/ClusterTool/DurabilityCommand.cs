@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -26,7 +27,7 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
     /// <summary>Why these nodes cannot have durable shards, or null.</summary>
     public static string? Obstacle(IReadOnlyList<ClusterNode> nodes)
     {
-        string[] unable = [.. nodes.Where(static node => DurabilityStatus.TryAsk(node, out DurabilityStatus? status) && status is null)
+        string[] unable = [.. nodes.Where(static node => node.TryAskDurability(out DurabilityStatus? status) && status is null)
             .Select(static node => node.Address)];
         if (unable.Length > 0)
             return $"These nodes are other servers, or releases of Hexad without durable shards: {string.Join(", ", unable)}.";
@@ -49,7 +50,8 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
         int exitCode = new PlanRun(request, log).Run(new Plan(steps));
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (!isOn) AwaitReplicas(map);
-        if (isOn && ShardHealth.Of(map, log.Commands)?.Show(log) is null) return 1;
+        else if (map.Observe(log) is { } cluster) log.ShowShards(cluster);
+        else return 1;
         log.Good(isOn ? "[OK] Durability is on: no acknowledged write is lost while one in-sync member of its shard keeps its data."
             : "[OK] Durability is off: a failover can lose acknowledged writes.");
         return 0;
@@ -103,7 +105,7 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
         var steps = new List<PlanStep>();
         foreach (ClusterNode primary in map.Masters)
         {
-            if (!DurabilityStatus.TryAsk(primary, out DurabilityStatus? status)) return null;
+            if (!primary.TryAskDurability(out DurabilityStatus? status)) return null;
             if (isOn ? status is { IsOn: true } : status is null or { IsMember: false }) continue;
             if (status is { IsMember: true, State: not "primary" })
             {

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 
@@ -110,7 +111,7 @@ public sealed class DurableShards(ClusterMap map, ClusterLog log)
         {
             if (node.TryRequest(out Reply info, out _, "INFO", "durability"))
             {
-                if (DurabilityStatus.Of(info.Text) is { IsMember: true } status) members.Add(status);
+                if (DurabilityStatus.Of(new InfoFields(info.Text)) is { IsMember: true } status) members.Add(status);
             }
             else if (!node.IsReplica)
             {
@@ -127,7 +128,7 @@ public sealed class DurableShards(ClusterMap map, ClusterLog log)
 
     /// <summary>Null if the node has no durable shards, or does not answer: the next command reports that.</summary>
     private static DurabilityStatus? Status(ClusterNode node) =>
-        node.TryRequest(out Reply info, out _, "INFO", "durability") ? DurabilityStatus.Of(info.Text) : null;
+        node.TryRequest(out Reply info, out _, "INFO", "durability") ? DurabilityStatus.Of(new InfoFields(info.Text)) : null;
 
     private static string[] Voters(ClusterNode node) => [.. Status(node)?.Voters ?? []];
 

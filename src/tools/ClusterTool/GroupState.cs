@@ -1,26 +1,27 @@
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
 /// <summary>What a node's reply to INFO says about its key groups. Other servers and older releases have none.</summary>
-public sealed class GroupState(string info)
+public sealed class GroupState(InfoFields info)
 {
-    public KeyGroups Groups { get; } =
-        KeyGroupsField.Read(InfoText.Field(info, "cluster_key_groups"));
+    public KeyGroups Groups { get; } = KeyGroupsField.Read(info["cluster_key_groups"]);
 
     /// <summary>The number of changes that have been made or called off.</summary>
-    public long Version => InfoText.Number(info, "cluster_key_groups_version");
+    public long Version => info.Number("cluster_key_groups_version") ?? 0;
 
-    public bool IsChanging => InfoText.Number(info, "cluster_key_groups_changing") == 1;
+    public bool IsChanging => info.Number("cluster_key_groups_changing") == 1;
 
     /// <summary>Why this node has called the last change off, or null.</summary>
-    public string? CalledOff => InfoText.Field(info, "cluster_key_groups_called_off");
+    public string? CalledOff => info["cluster_key_groups_called_off"];
 
     /// <summary>Null after an error, which is printed.</summary>
-    public static GroupState? Of(ClusterNode node) => node.Ask(out Reply info, "INFO", "cluster") ? new GroupState(info.Text) : null;
+    public static GroupState? Of(ClusterNode node) =>
+        node.Ask(out Reply info, "INFO", "cluster") ? new GroupState(new InfoFields(info.Text)) : null;
 
     /// <summary>The groups of a cluster with the figures of their slots; null after an error, which is printed.</summary>
     public static List<GroupFigures>? Figures(ClusterMap map)
@@ -57,7 +58,7 @@ public sealed class GroupState(string info)
     /// <summary>Null unless the node is the primary of the group's slot.</summary>
     public GroupFigures? FiguresOf(KeyGroup group, ClusterNode node)
     {
-        if (InfoText.Field(info, $"key_group_{group.Name}") is not { } line) return null;
+        if (info[$"key_group_{group.Name}"] is not { } line) return null;
         long Figure(string name) =>
             line.Split(',').Select(static pair => pair.Split('=')).Where(pair => pair[0] == name).Sum(pair => CNumber.Integer(pair[^1]));
         return new GroupFigures(group, node, Figure("keys"), Figure("bytes"), Figure("calls"));

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 

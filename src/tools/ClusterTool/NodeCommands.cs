@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.ClusterTool;
@@ -62,7 +63,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
 
         if (!MayJoin(node, isMember) || !TryChooseMaster(map, node, out ClusterNode? master)) return 1;
         bool isDurable = master is null ? map.Masters.Any(DurableShards.Has) : DurableShards.Has(master);
-        if (isDurable && DurabilityStatus.TryAsk(node, out DurabilityStatus? own) && own is null)
+        if (isDurable && node.TryAskDurability(out DurabilityStatus? own) && own is null)
         {
             log.Bad("[ERR] Durable shards give their data only to Hexad nodes that have durable shards. "
                 + $"{node.Address} is another server, or an older release. Nothing was changed.");
@@ -156,7 +157,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         if (!new DurableShards(map, log).MayRemove(leaving)) return 1;
         if (map.Find(leaving.View.MasterId ?? "") is { ReplicaCount: 1, Slots.Count: > 0 } alone)
             log.Warn($"[WARNING] This is the last replica of {alone.Address}. If that master is lost, nobody takes its place.");
-        if (DurabilityStatus.TryAsk(leaving, out DurabilityStatus? status) && ChangeFindings.IsOn(ChangeFindings.InfoOf(leaving, status)))
+        if (leaving.Observe().LogsChanges)
             log.Warn($"[WARNING] {leaving.Address} may have the only copy of some changes. Readers that are behind would get an error.");
         var steps = new List<PlanStep>();
         foreach (ClusterNode orphan in map.Nodes.Where(node => node.IsReplica && node.View.MasterId == leaving.Id))

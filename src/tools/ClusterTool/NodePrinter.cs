@@ -1,4 +1,5 @@
 using System.Linq;
+using Hexad.Control;
 using Hexad.Wire.Bus;
 
 namespace Hexad.ClusterTool;

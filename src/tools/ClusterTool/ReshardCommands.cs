@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -197,7 +198,7 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
     {
         if (new ClusterCheck(map, log, request).Run(quiet)) return true;
         log.Refuse(refusal);
-        log.Refuse(map.Busy.Count > 0 ? "Run this command again when the long scripts have ended."
+        log.Refuse(map.Absences.ContainsValue(Absence.LongScript) ? "Run this command again when the long scripts have ended."
             : map.UnreachableMasters > 0 ? "Start the nodes again that cannot be reached: they have the keys of their slots."
             : $"To fix them: {log.Commands.Tool($"fix {map.Nodes[0].Address}")}");
         return false;

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -38,11 +39,12 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         while (true)
         {
             bool isHeld = turn.TryHold();
-            using var survey = new ScaleSurvey(_endpoints, request.Credentials, log);
-            Verdict verdict = Unfit(survey) ?? Precedence(survey)
-                ?? (isHeld ? Judge(survey) : new Verdict(Wait: "another run of scale or shrink is changing the cluster"));
+            using var round = new ScaleRound(_endpoints, request, log);
+            Membership survey = round.Membership;
+            Verdict verdict = Unfit(survey) ?? Precedence(round)
+                ?? (isHeld ? Judge(round) : new Verdict(Wait: "another run of scale or shrink is changing the cluster"));
             // A node that stops in the middle of a round seems to have the defaults of its options, no keys and no durable shard.
-            if (verdict.Wait is null && survey.MissingAnswer is { } missing) verdict = new Verdict(Wait: missing);
+            if (verdict.Wait is null && round.MissingAnswer is { } missing) verdict = new Verdict(Wait: missing);
             string? wait = verdict.Wait;
             if (verdict.Step is { } step)
             {
@@ -91,21 +93,22 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>Refuses a cluster that the arguments were not meant for; null if they fit.</summary>
-    private Verdict? Unfit(ScaleSurvey survey)
+    private Verdict? Unfit(Membership survey)
     {
         // Only before the first step: a primary that has given away its last slot may become a replica by itself.
         if (request.ReplicasText is null && !_hasShownGoal && survey.Reference is { IsSingleShard: false } member
-            && member.Others.Append(member.View).Any(static view => view.IsSlave))
+            && member.Views.Any(static view => view.IsSlave))
             return Refuse($"The cluster has replicas. Name the number that each shard is to have with {log.Option("replicas")}.");
         if (survey.Lack(request.Require) is not { } lack) return null;
         return lack.IsCertain ? Refuse($"A requirement is not met: {lack.Text}.") : new Verdict(Wait: lack.Text) { IsIdle = true };
     }
 
     /// <summary>Leaves the order of this run on the nodes, or gives way to another; null if this run may go on.</summary>
-    private Verdict? Precedence(ScaleSurvey survey)
+    private Verdict? Precedence(ScaleRound round)
     {
+        Membership survey = round.Membership;
         if (survey.Listed.Count == 0) return null;
-        ScaleOrder? latest = ScaleOrder.Latest(survey.Listed);
+        ScaleOrder? latest = ScaleOrder.Latest(round.Listed);
         if (request.Follow)
         {
             return latest is null || (latest.NodeCount, latest.Replicas) == (_endpoints.Count, request.Replicas) ? null
@@ -114,35 +117,37 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
 
         ScaleOrder order = _order ??= new ScaleOrder((latest?.Number ?? 0) + 1, _endpoints.Count, request.Replicas);
         if (latest?.IsLaterThan(order) == true) return Refuse($"A later run of scale or shrink has asked for {latest.Shape}.");
-        return !request.DryRun && survey.Listed.Find(node => !order.Leave(node)) is { } deaf
+        return !request.DryRun && round.Listed.Find(node => !order.Leave(node)) is { } deaf
             ? new Verdict(Wait: $"{deaf.Address} has not stored the order of this run") { IsIdle = true } : null;
     }
 
-    private Verdict Judge(ScaleSurvey survey)
+    private Verdict Judge(ScaleRound round)
     {
-        _hasBegun |= survey.Unlisted.Count > 0 || (survey is { Silence: null, Reference: not null }
+        Membership survey = round.Membership;
+        _hasBegun |= survey.Unlisted.Count > 0 || (round.Silence is null && survey.Reference is not null
             && (request.Reshape || (request.BeforeUpdate && survey.Replaced.Count > 0)));
-        if (Shrinks && !_hasBegun && WithoutLeavers(survey) is { } verdict) return verdict;
-        if (survey.Silence is { } silence) return new Verdict(Wait: silence) { IsIdle = true };
+        if (Shrinks && !_hasBegun && WithoutLeavers(round) is { } verdict) return verdict;
+        if (round.Silence is { } silence) return new Verdict(Wait: silence) { IsIdle = true };
         int replicas = request.Replicas == 0 && survey.Listed[0].IsSingleShard ? _endpoints.Count - 1 : request.Replicas;
         int shards = CreationPlan.MasterCount(_endpoints.Count, replicas);
-        if (Misfit(survey, shards) is { } misfit)
+        if (Misfit(round, shards) is { } misfit)
         {
-            return survey.Listed.Find(static node => node.IsSingleShard && SingleShard.IsConverting(node)) is { } old
+            return survey.Listed.Find(static node => node.IsSingleShard && Membership.IsConverting(node)) is { } old
                 ? new Verdict(Wait: $"{survey.Listed.Count(static node => node.IsSingleShard)} nodes, such as {old.Address}, have yet to "
                     + "restart without cluster-single-shard") : Refuse(misfit);
         }
 
         if (!_hasShownGoal) log.Note($"*** Goal: {Count(shards, "shard")} with {Count(replicas, "replica")} each");
         _hasShownGoal = true;
-        var steps = new ScaleSteps(survey, request, log);
+        var steps = new ScaleSteps(round, request, log);
         if (survey.IsUnformed) return new Verdict(steps.Create(replicas));
-        return Membership(survey, steps) ?? Shape(survey, steps, shards);
+        return Join(round, steps) ?? Shape(round, steps, shards);
     }
 
     /// <summary>What shrink does while it knows of no member that has to leave; null if too few nodes respond to know.</summary>
-    private Verdict? WithoutLeavers(ScaleSurvey survey)
+    private Verdict? WithoutLeavers(ScaleRound round)
     {
+        Membership survey = round.Membership;
         // Before a cluster grows, some of the listed nodes do not exist. An earlier run may have ended before all votes had moved.
         if (survey.Reference is not null)
         {
@@ -152,19 +157,21 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
 
         // An update may be what lets the nodes start at all. But nodes that do not run may have slots, so none of them may go.
         bool isBeforeStart = request.BeforeUpdate && request.FormerNodeCount <= _endpoints.Count
-            && survey.Listed.Count + survey.AbsentCount == _endpoints.Count;
+            && survey.Listed.Count + round.AbsentCount == _endpoints.Count;
         return isBeforeStart || survey.Listed.Count > _endpoints.Count / 2 ? Success(() =>
             log.Warn("[WARNING] No cluster was found: none of the listed nodes that respond is in one. Nothing was removed.")) : null;
     }
 
-    private string? Misfit(ScaleSurvey survey, int shards)
+    private string? Misfit(ScaleRound round, int shards)
     {
+        Membership survey = round.Membership;
         if (survey.Listed.GroupBy(static node => node.Id).FirstOrDefault(static same => same.Count() > 1) is { } twice)
             return $"Node {twice.Last().Address} is specified twice.";
-        if (SingleShard.Difference(survey.Listed) is { } difference) return difference;
+        if (SingleShard.Difference(round.Listed) is { } difference) return difference;
         if (survey.Listed[0].IsSingleShard && shards > 1) return SingleShard.StaysOne;
-        string? databases = survey.IsUnformed ? DatabaseCounts.Difference(survey.Listed)
-            : survey.Outsiders.Select(node => DatabaseCounts.Lack(node, survey.Members.Where(static member => !member.IsReplica)))
+        string? databases = survey.IsUnformed ? DatabaseCounts.Difference(round.Listed)
+            : survey.Outsiders
+                .Select(node => DatabaseCounts.Lack(round.To(node.Id), round.Members.Where(static member => !member.IsReplica)))
                 .FirstOrDefault(static lack => lack is not null);
         if (databases is not null) return databases;
         return Shrinks || survey.Unlisted.Count == 0 ? null
@@ -173,25 +180,26 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>Makes all listed nodes members, and has the cluster forget those that they replace; null when that is done.</summary>
-    private Verdict? Membership(ScaleSurvey survey, ScaleSteps steps)
+    private Verdict? Join(ScaleRound round, ScaleSteps steps)
     {
-        if (survey.ReachUnlisted() is { } silent)
+        Membership survey = round.Membership;
+        if (survey.SilentLeaver is { } silent)
         {
             return new Verdict(Wait: $"{silent.Name} is to leave, but does not respond. If it is lost for good: "
                 + log.Commands.Tool($"del-node {survey.Reference!.Address} {silent.Id}"));
         }
 
-        ClusterNode[] outsiders = [.. survey.Outsiders];
-        foreach (ClusterNode node in outsiders)
+        ObservedNode[] outsiders = [.. survey.Outsiders];
+        foreach (ObservedNode node in outsiders)
         {
-            bool isAlone = ScaleSurvey.IsAlone(node);
-            if (!isAlone && survey.Members.Exists(member => ScaleSurvey.Knows(member, node)))
+            bool isAlone = node.IsAlone;
+            if (!isAlone && survey.Members.Exists(member => Membership.Knows(member, node)))
                 return new Verdict(Wait: $"{node.Address} is joining");
-            if (isAlone ? node.Slots.Count > 0 || node.CountKeys() > 0 : !survey.Members.Exists(member => ScaleSurvey.Knows(node, member)))
+            if (isAlone ? node.Self.Slots.Count > 0 || node.Keys > 0 : !survey.Members.Exists(member => Membership.Knows(node, member)))
                 return Refuse($"Node {node.Address} has keys or slots, or is in another cluster. Start it with an empty directory.");
         }
 
-        if (outsiders.Length > 0) return new Verdict(steps.Join(outsiders));
+        if (outsiders.Length > 0) return new Verdict(steps.Join([.. outsiders.Select(node => round.To(node.Id))]));
         if (survey.Replaced.Find(static view => view.Slots.Count > 0) is { } owner)
         {
             return new Verdict(Wait: $"{owner.Name} has lost its data, and no replica has taken over. To see what helps: "
@@ -199,14 +207,15 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         }
 
         if (survey.Disagreement() is { } disagreement) return new Verdict(Wait: disagreement);
-        return survey.Replaced.Find(view => survey.Members.TrueForAll(node => node.View.MasterId != view.Id)) is { } replaced
+        return survey.Replaced.Find(view => survey.Members.TrueForAll(node => node.Self.MasterId != view.Id)) is { } replaced
             ? new Verdict(steps.Remove(replaced.Id, $"the former node {replaced.Name}")) : null;
     }
 
-    private Verdict Shape(ScaleSurvey survey, ScaleSteps steps, int shards)
+    private Verdict Shape(ScaleRound round, ScaleSteps steps, int shards)
     {
+        Membership survey = round.Membership;
         var plan = new ScalePlan([.. survey.Members.Select(node =>
-            new ScaleNode(node.Id, node.Location.Machine, node.View.MasterId, node.Slots.Count, survey.Listed.Contains(node))
+            new ScaleNode(node.Id, node.Location.Machine, node.Self.MasterId, node.Self.Slots.Count, survey.Listed.Contains(node))
             {
                 Zone = node.Location.Zone,
                 Priority = node.Priority,
@@ -218,31 +227,33 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         if (survey.Lag() is { } lag) return new Verdict(Wait: lag);
         // Clients that are sent to a node by its name may still have its former address.
         if (survey.Newcomer(request.UptimeSeconds) is { } newcomer) return new Verdict(Wait: newcomer) { IsIdle = true };
-        if (survey.OpenSlots() is { Length: > 0 } open) return new Verdict(steps.Close(open));
+        if (new ObservedCluster(survey.Members).OpenSlots is { Length: > 0 } open) return new Verdict(steps.Close(open));
 
         // Slots move only between shards of the same mode.
-        ClusterNode[] primaries = [.. survey.Members.Where(node => node.Slots.Count > 0 || plan.Primaries.Any(kept => kept.Id == node.Id))];
+        ObservedNode[] primaries =
+            [.. survey.Members.Where(node => node.Self.Slots.Count > 0 || plan.Primaries.Any(kept => kept.Id == node.Id))];
         if (step is null or { Action: ScaleAction.Balance }
-            && (request.Durable || primaries.Any(static node => node.Slots.Count > 0 && DurableShards.Has(node)))
-            && primaries.FirstOrDefault(static node => !DurableShards.IsOn(node)) is { } plain) return new Verdict(steps.SwitchOn(plain));
-        if (step?.Action == ScaleAction.Balance && Crowding(survey, steps.Moves(plan)) is { } crowding) return crowding;
+            && (request.Durable || primaries.Any(static node => node.Self.Slots.Count > 0 && node.IsMember))
+            && primaries.FirstOrDefault(static node => node.Durability is not { IsOn: true }) is { } plain)
+            return new Verdict(steps.SwitchOn(round.To(plain.Id)));
+        if (step?.Action == ScaleAction.Balance && Crowding(round, steps.Moves(plan)) is { } crowding) return crowding;
         if (step is not null) return new Verdict(steps.Of(step, plan));
         Verdict done = Done($"The cluster has {_endpoints.Count} nodes in {Count(shards, "shard")}, and all are in sync.");
-        return new Verdict(End: () => Complete(survey) ? done.End!() : 1);
+        return new Verdict(End: () => Complete(round) ? done.End!() : 1);
     }
 
     // A standby takes the key groups of its source.
-    private bool Complete(ScaleSurvey survey) => Endpoint.TryParse(request.StandbyOf ?? "", out Endpoint source)
-        ? new StandbyCommand(request with { Replace = false }, log).Ensure(survey.Reference!.Endpoint, source) == 0
-        : request.KeyGroups.Length == 0 || AddKeyGroups(survey);
+    private bool Complete(ScaleRound round) => Endpoint.TryParse(request.StandbyOf ?? "", out Endpoint source)
+        ? new StandbyCommand(request with { Replace = false }, log).Ensure(round.Reference.Endpoint, source) == 0
+        : request.KeyGroups.Length == 0 || AddKeyGroups(round);
 
     // This is no step, which would be repeated: keys that are in the way do not go by themselves.
-    private bool AddKeyGroups(ScaleSurvey survey) => new KeyGroupsCommand(request with { DeleteKeys = false }, log)
-        .Run(survey.Reference!.Endpoint, ["add", request.KeyGroups.TrimStart(';')]) == 0;
+    private bool AddKeyGroups(ScaleRound round) => new KeyGroupsCommand(request with { DeleteKeys = false }, log)
+        .Run(round.Reference.Endpoint, ["add", request.KeyGroups.TrimStart(';')]) == 0;
 
-    private Verdict? Crowding(ScaleSurvey survey, RebalancePlan moves)
+    private Verdict? Crowding(ScaleRound round, RebalancePlan moves)
     {
-        if (!new ScaleRoom(survey, request.AllowEviction).TryCheck(moves, out string? lack))
+        if (!new ScaleRoom(round, request.AllowEviction).TryCheck(moves, out string? lack))
             return new Verdict(Wait: "not all nodes report their use of memory");
         return lack is null ? null : Refuse($"The keys do not fit, so their slots are not moved: {lack}.\n"
             + "Raise maxmemory first, delete keys, or use more shards."

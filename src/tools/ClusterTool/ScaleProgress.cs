@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Diagnostics;
-using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -11,8 +11,7 @@ namespace Hexad.ClusterTool;
 /// </summary>
 internal sealed class ScaleProgress
 {
-    private static readonly (string Section, string Field)[] Counters =
-        [("replication", "master_sync_read_bytes"), ("persistence", "loading_loaded_bytes")];
+    private static readonly string[] Counters = ["master_sync_read_bytes", "loading_loaded_bytes"];
 
     private readonly HashSet<string> _reasons = [];
     private readonly Dictionary<(string Id, string Field), long> _highest = [];
@@ -25,14 +24,14 @@ internal sealed class ScaleProgress
     public bool IsNew(string reason) => _reasons.Add(reason);
 
     /// <summary>Whether a node has received or loaded more of its data than at any earlier call.</summary>
-    public bool HasMoreData(IEnumerable<ClusterNode> nodes)
+    public bool HasMoreData(IEnumerable<ObservedNode> nodes)
     {
         bool hasMore = false;
-        foreach (ClusterNode node in nodes)
+        foreach (ObservedNode node in nodes)
         {
-            foreach ((string section, string field) in Counters)
+            foreach (string field in Counters)
             {
-                long bytes = node.TryRequest(out Reply info, out _, "INFO", section) ? InfoText.Number(info.Text, field) : 0;
+                long bytes = node.Info.Number(field) ?? 0;
                 if (bytes <= _highest.GetValueOrDefault((node.Id, field))) continue;
                 _highest[(node.Id, field)] = bytes;
                 hasMore = true;

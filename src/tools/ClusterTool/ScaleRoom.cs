@@ -1,13 +1,14 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
 /// <summary>Estimates whether the shards that get slots have memory for their keys. It changes nothing.</summary>
-internal sealed class ScaleRoom(ScaleSurvey survey, bool allowsEviction)
+internal sealed class ScaleRoom(ScaleRound round, bool allowsEviction)
 {
-    private readonly ShardMemory _memory = new(survey.Members, allowsEviction);
+    private readonly ShardMemory _memory = new(round.Members, allowsEviction);
     private readonly Dictionary<string, long[]> _loads = [];
 
     /// <summary>False after an error, which is printed. <paramref name="lack"/> describes a node that would be full, or is null.</summary>
@@ -26,7 +27,7 @@ internal sealed class ScaleRoom(ScaleSurvey survey, bool allowsEviction)
     }
 
     private bool TryReadLoads(string id) =>
-        _loads.ContainsKey(id) || SlotLoads.TryRead(survey.Member(id), inBytes: true, _loads[id] = new long[Layout.SlotCount]);
+        _loads.ContainsKey(id) || SlotLoads.TryRead(round.To(id), inBytes: true, _loads[id] = new long[Layout.SlotCount]);
 
     /// <summary>The samples only give the share of the slots: the source knows its total exactly.</summary>
     private double Bytes(BalancingMove move)

@@ -1,28 +1,29 @@
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
 /// <summary>The changes that <see cref="ScaleCommand"/> makes, each as a step of a plan.</summary>
-internal sealed class ScaleSteps(ScaleSurvey survey, ClusterRequest request, ClusterLog log)
+internal sealed class ScaleSteps(ScaleRound round, ClusterRequest request, ClusterLog log)
 {
     private const int PatienceMs = 10_000;
     private const int ThresholdPercent = 1;
 
-    private ClusterNode Source => survey.Members.First(static node => node.Slots.Count > 0);
+    private ClusterNode Source => round.Members.First(static node => node.Slots.Count > 0);
 
     // The cluster itself shows what is left to do, so the other commands keep no plans.
     private ClusterRequest For(string command) => request with { Command = command, Yes = true, StateFolder = null };
 
-    public PlanStep Create(int replicas) => new("create", $"Create a cluster of {survey.Listed.Count} nodes",
+    public PlanStep Create(int replicas) => new("create", $"Create a cluster of {round.Listed.Count} nodes",
         () => new CreateCommand(For("create") with { Replicas = replicas }, log).Run() == 0);
 
     /// <summary>A node gets a new id: the cluster ignores the id of a node that it has removed, and may hold records about it.</summary>
     public PlanStep Join(IReadOnlyList<ClusterNode> nodes) =>
         new("join", $"Join {string.Join(", ", nodes.Select(static node => node.Address))} to the cluster", () =>
         {
-            ClusterNode member = survey.Reference!;
+            ClusterNode member = round.Reference;
             return member.ResolveHost() is { } host
                 && nodes.All(node => node.Do("CLUSTER", "RESET", "HARD") && node.LoadView() && node.Meet(member, host))
                 && (Polling.Until(() => member.RequestViews() is { } views && nodes.All(node => views.Any(view => view.Id == node.Id)),
@@ -31,7 +32,7 @@ internal sealed class ScaleSteps(ScaleSurvey survey, ClusterRequest request, Clu
 
     public PlanStep Remove(string id, string name) =>
         new("forget", $"Remove {name} from the cluster",
-            () => new NodeCommands(For("del-node"), log).Remove(survey.Reference!.Endpoint, id) == 0)
+            () => new NodeCommands(For("del-node"), log).Remove(round.Reference.Endpoint, id) == 0)
         {
             Facts = [("id", id)],
         };
@@ -41,7 +42,7 @@ internal sealed class ScaleSteps(ScaleSurvey survey, ClusterRequest request, Clu
     /// <summary>Ends moves of single slots that were interrupted, as <c>fix</c> does.</summary>
     public PlanStep Close(int[] slots) => new("close-slots", $"Close the open slots {string.Join(',', slots)}", () =>
     {
-        using ClusterMap? map = ClusterMap.Load(survey.Reference!.Endpoint, log, request.Credentials);
+        using ClusterMap? map = ClusterMap.Load(round.Reference.Endpoint, log, request.Credentials);
         return map is not null && slots.All(new SlotFixer(map, log, For("fix")).CloseSlot);
     });
 
@@ -56,16 +57,16 @@ internal sealed class ScaleSteps(ScaleSurvey survey, ClusterRequest request, Clu
         if (step.Node is null)
         {
             return new PlanStep("move-slots", $"Spread the slots over {plan.Primaries.Count} shards",
-                () => Balance([.. plan.Primaries.Select(primary => survey.Member(primary.Id))]));
+                () => Balance([.. plan.Primaries.Select(primary => round.To(primary.Id))]));
         }
 
-        ClusterNode node = survey.Member(step.Node.Id);
+        ClusterNode node = round.To(step.Node.Id);
         PlanStep change = step.Action switch
         {
             ScaleAction.Remove => Remove(node.Id, node.Address),
             ScaleAction.Detach => new("detach", $"Begin a shard with {node.Address}", () => node.Do("CLUSTER", "REPLICATE", "NO", "ONE")),
             ScaleAction.Promote => new("failover", $"Make {node.Address} the primary of its shard", () => Promote(node)),
-            _ => new("replicate", $"Make {node.Address} a replica of {survey.Member(step.Primary!.Id).Address}",
+            _ => new("replicate", $"Make {node.Address} a replica of {round.To(step.Primary!.Id).Address}",
                 () => node.Replicate(step.Primary.Id)),
         };
         return change with { Facts = [("node", node.Address), ("id", node.Id)] };
@@ -84,7 +85,7 @@ internal sealed class ScaleSteps(ScaleSurvey survey, ClusterRequest request, Clu
             By = "slots",
             // The plan is done when the shards have equal numbers of slots.
             CountsSlotsAlike = true,
-            Weights = [.. survey.Members.Where(static node => !node.IsReplica).Except(kept).Select(static node => $"{node.Id}=0")],
+            Weights = [.. round.Members.Where(static node => !node.IsReplica).Except(kept).Select(static node => $"{node.Id}=0")],
         };
         return kept.Where(static node => node.Slots.Count == 0).All(node => CopyFunctions(Source, node))
             && new ReshardCommands(rebalance, log).Rebalance(Source.Endpoint) == 0;

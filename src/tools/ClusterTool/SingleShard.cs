@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using System.Linq;
-using Hexad.Client;
 
 namespace Hexad.ClusterTool;
 
@@ -9,13 +8,6 @@ internal static class SingleShard
 {
     /// <summary>The reason why it has no second master, and no slots to move.</summary>
     public const string StaysOne = "This cluster is a single shard (cluster-single-shard yes): one master has all keys.";
-
-    /// <summary>The requirement that a node is no single shard, or has had CLUSTER SINGLE-SHARD CONVERT.</summary>
-    public const string Converted = "cluster-single-shard=converted";
-
-    /// <summary>Whether the members of its shard may restart as a sharded cluster, and not all of them have.</summary>
-    public static bool IsConverting(ClusterNode node) =>
-        node.TryRequest(out Reply info, out _, "INFO", "cluster") && InfoText.Number(info.Text, "cluster_converting") == 1;
 
     /// <summary>Why these nodes cannot be in one cluster; null if they can.</summary>
     public static string? Difference(IReadOnlyList<ClusterNode> nodes)

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Control;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 

@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 

@@ -7,9 +7,6 @@ namespace Hexad.ClusterTool;
 /// <summary>With one or two asynchronous shards, a list of nodes votes. A node that has left stays in it for half a minute.</summary>
 internal static class SmallCluster
 {
-    /// <summary>From this number on, the primaries vote.</summary>
-    public const int FewestPrimaries = 3;
-
     private const int PatienceMs = 60_000;
 
     /// <summary>The voters in a reply to CLUSTER INFO; none if the primaries vote.</summary>

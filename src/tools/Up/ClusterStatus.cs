@@ -4,6 +4,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 
@@ -26,12 +27,12 @@ public sealed record StatusRow(
     string Address, string Id, string Role, string Detail, string Keys, string Lag, string OpsPerSecond, string Memory, bool IsHealthy,
         string? Pid, bool IsInstance);
 
-/// <summary>The replies of a node to CLUSTER NODES and INFO; null if it did not respond.</summary>
-public sealed record NodeAnswers(Endpoint Endpoint, string? ClusterNodes, string? Info, bool IsInstance = true)
+/// <summary>An address that the table shows, with its node; null if that does not respond.</summary>
+public sealed record WatchedNode(Endpoint Endpoint, ObservedNode? Node, bool IsInstance = true)
 {
     /// <summary>Which silent primary the node has replaced in its last failover, and after how long; or null.</summary>
-    public string? LastFailover => Info is not null && InfoText.Field(Info, "cluster_last_takeover_from") is { } replaced
-        ? $"{Endpoint} replaced {replaced} after {InfoText.Number(Info, "cluster_last_takeover_ms") / 1000.0:F3} s" : null;
+    public string? LastFailover => Node?.Info["cluster_last_takeover_from"] is { } replaced
+        ? $"{Endpoint} replaced {replaced} after {Node.Info.Number("cluster_last_takeover_ms") / 1000.0:F3} s" : null;
 }
 
 /// <summary>The state of a cluster, computed from the replies of its nodes.</summary>
@@ -64,40 +65,32 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
     /// The members of the cluster, as the node that knows most of them sees it: an instance that the user has removed knows only itself.
     /// Empty if no node responds.
     /// </summary>
-    public static IReadOnlyList<NodeView> Members(IEnumerable<NodeAnswers> answers) =>
-        answers.Select(Views).MaxBy(views => views.Count)?.FindAll(v => v.Port != 0 && !v.InHandshake) ?? [];
+    public static IReadOnlyList<NodeView> Members(IEnumerable<WatchedNode> answers) =>
+        [.. answers.Select(static a => a.Node?.Views).MaxBy(static views => views?.Count)?.Where(static view => view.Port != 0) ?? []];
 
     /// <summary>Computes the state of the members of the cluster; of all instances if none responds.</summary>
-    public static ClusterStatus Of(IReadOnlyList<NodeAnswers> answers)
+    public static ClusterStatus Of(IReadOnlyList<WatchedNode> answers)
     {
         IReadOnlyList<NodeView> members = Members(answers);
-        List<NodeAnswers> shown = answers.Where(a => members.Count == 0 || members.Any(m => IsAt(m, a.Endpoint))).ToList();
-        var selves = new Dictionary<Endpoint, NodeView>();
-        foreach (NodeAnswers reply in shown)
-        {
-            if (Views(reply).Find(v => v.IsMyself) is { } me) selves[reply.Endpoint] = me;
-        }
-
-        List<StatusRow> rows = shown.Select(a => WithDurability(Row(a, shown, selves, members), StatusOf(a))).ToList();
-        int served = selves.Values.Where(v => !v.IsSlave).Sum(v => v.Slots.Count);
-        int masters = selves.Values.Count(v => !v.IsSlave && v.Slots.Count > 0);
+        List<WatchedNode> shown = answers.Where(a => members.Count == 0 || members.Any(m => IsAt(m, a.Endpoint))).ToList();
+        var cluster = new ObservedCluster(shown.Select(static a => a.Node).OfType<ObservedNode>());
+        List<StatusRow> rows = shown.ConvertAll(a => WithDurability(Row(a, cluster, members), a.Node?.Durability));
+        ObservedNode[] primaries = [.. cluster.Nodes.Where(static node => node.Serves)];
+        (int served, int masters) = (primaries.Sum(static node => node.Self.Slots.Count), primaries.Length);
         bool isHealthy = served == Layout.SlotCount && rows.TrueForAll(r => r.IsHealthy);
         string summary = $"{rows.Count(r => r.IsHealthy)} of {rows.Count} nodes healthy, "
             + $"{masters} {(masters == 1 ? "primary serves" : "primaries serve")} {served} of {Layout.SlotCount} slots";
-        var durable = new ShardHealth(
-            [.. selves.Select(self => new ShardNode($"{self.Key}", self.Value, StatusOf(shown.First(a => a.Endpoint == self.Key))))],
-            members, CommandText.Plain);
+        var durable = new ShardHealth(cluster, ClusterLog.CommandsFor());
         if (durable.Count > 0) summary += durable.WithOneCopy == 0 ? ", durable" : $", durable, {durable.WithOneCopy} with one copy";
-        KeyGroups groups = new GroupState(shown.Find(static a => a.Info is not null)?.Info ?? "").Groups;
+        KeyGroups groups = cluster.Nodes is [var first, ..] ? new GroupState(first.Info).Groups : KeyGroups.None;
         int sampleSlot = groups.SlotOf(Encoding.ASCII.GetBytes(Hints.SampleKey)).Value;
-        int outside = answers.Except(shown).Count(static a => a.Info is not null);
+        int outside = answers.Except(shown).Count(static a => a.Node is not null);
         if (outside > 0) summary += $"; {outside} more {(outside == 1 ? "runs" : "run")} outside the cluster";
         return new ClusterStatus(summary, isHealthy, rows)
         {
-            IsSingleShard = shown.Exists(static a => a.Info is { } info && InfoText.Number(info, "cluster_single_shard") == 1),
+            IsSingleShard = cluster.Nodes.Any(static node => node.Info["cluster_single_shard"] == "1"),
             IsDurable = durable.Count > 0,
-            SampleKeyPrimary = selves.Where(self => !self.Value.IsSlave && self.Value.Slots.Has(sampleSlot))
-                .Select(static self => $"{self.Key}").FirstOrDefault(),
+            SampleKeyPrimary = Array.Find(primaries, node => node.Self.Slots.Has(sampleSlot))?.Address,
             Stops = [.. durable.Stops().Select(static stop => stop.ToLine())],
         };
     }
@@ -105,14 +98,10 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
     /// <summary>Whether a line of CLUSTER NODES is about the node at this address.</summary>
     public static bool IsAt(NodeView view, Endpoint endpoint) => view.Host == endpoint.Host && view.Port == endpoint.Port;
 
-    private static List<NodeView> Views(NodeAnswers reply) =>
-        reply.ClusterNodes is { } text && NodeView.TryParse(text, out List<NodeView> views) ? views : [];
-
-    private static StatusRow Row(NodeAnswers reply, IReadOnlyList<NodeAnswers> all, Dictionary<Endpoint, NodeView> selves,
-        IReadOnlyList<NodeView> members)
+    private static StatusRow Row(WatchedNode reply, ObservedCluster cluster, IReadOnlyList<NodeView> members)
     {
         string address = reply.Endpoint.ToString();
-        if (reply.Info is not { } info || !selves.TryGetValue(reply.Endpoint, out NodeView? me))
+        if (reply.Node is not { Info: var info, Self: var me })
         {
             NodeView? seen = members.FirstOrDefault(m => IsAt(m, reply.Endpoint));
             string state = seen is null ? "down" : seen.Has("fail") ? "down, failed" : seen.Has("fail?") ? "down, suspected" : "down";
@@ -121,21 +110,19 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
         }
 
         string id = me.Id[..IdLength];
-        string keys = Keys(info).ToString();
-        string ops = InfoText.Field(info, "instantaneous_ops_per_sec") ?? "";
-        string memory = InfoText.Field(info, "used_memory_human") ?? "";
-        string? pid = InfoText.Field(info, "process_id");
+        string keys = info.Keys.ToString();
+        string ops = info["instantaneous_ops_per_sec"] ?? "";
+        string memory = info["used_memory_human"] ?? "";
+        string? pid = info["process_id"];
         if (!me.IsSlave)
             return new StatusRow(address, id, "primary", SlotsText(me.Slots), keys, "", ops, memory, IsHealthy: true, pid,
                 reply.IsInstance);
-        Endpoint? master = selves.FirstOrDefault(s => s.Value.Id == me.MasterId).Key;
-        bool linked = InfoText.Field(info, "master_link_status") == "up";
-        string lag = linked ? Lag(info, all.FirstOrDefault(a => a.Endpoint == master)?.Info) : "link down";
-        return new StatusRow(address, id, "replica", $"of {master?.ToString() ?? Name(me.MasterId, members)}", keys, lag, ops, memory,
+        ObservedNode? master = cluster.Find(me.MasterId);
+        bool linked = info["master_link_status"] == "up";
+        string lag = linked ? Lag(info, master?.Info) : "link down";
+        return new StatusRow(address, id, "replica", $"of {master?.Address ?? Name(me.MasterId, members)}", keys, lag, ops, memory,
             linked, pid, reply.IsInstance);
     }
-
-    private static DurabilityStatus? StatusOf(NodeAnswers reply) => reply.Info is { } info ? DurabilityStatus.Of(info) : null;
 
     private static StatusRow WithDurability(StatusRow row, DurabilityStatus? status) => status?.State switch
     {
@@ -154,13 +141,11 @@ public sealed record ClusterStatus(string Summary, bool IsHealthy, IReadOnlyList
     private static string Name(string? id, IReadOnlyList<NodeView> members) =>
         members.FirstOrDefault(v => v.Id == id) is { } seen ? $"{seen.Host}:{seen.Port}" : id?[..IdLength] ?? "nobody";
 
-    private static string Lag(string info, string? masterInfo)
+    private static string Lag(InfoFields info, InfoFields? masterInfo)
     {
         if (masterInfo is null) return "";
-        long behind = Math.Max(0, InfoText.Number(masterInfo, "master_repl_offset") - InfoText.Number(info, "slave_repl_offset"));
-        long silence = InfoText.Number(info, "master_last_io_seconds_ago");
+        long behind = Math.Max(0, masterInfo.Number("master_repl_offset") - info.Number("slave_repl_offset") ?? 0);
+        long silence = info.Number("master_last_io_seconds_ago") ?? 0;
         return silence <= UsualSilenceSeconds ? $"{behind} B" : $"{behind} B, {silence} s";
     }
-
-    private static long Keys(string info) => InfoText.Databases(info).Sum(database => InfoText.KeyCount(info, database, "keys"));
 }

@@ -8,6 +8,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Up;
@@ -158,7 +159,7 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
         using var steps = new MemoryStream();
         var quiet = new ToolConsole(Stream.Null, steps, steps);
         // It waits for the nodes in many places. If it is interrupted, it goes on until this process ends.
-        Task<int> run = Task.Run(() => tool(new ClusterLog(quiet, CommandText.Plain)));
+        Task<int> run = Task.Run(() => tool(new ClusterLog(quiet, ClusterLog.CommandsFor())));
         WaitHandle.WaitAny([stop.WaitHandle, ((IAsyncResult)run).AsyncWaitHandle]);
         if (stop.IsSet) return false;
         if (run.GetAwaiter().GetResult() == 0) return true;
@@ -267,7 +268,7 @@ public sealed class LocalCluster(IReadOnlyList<LocalNode> nodes, ClusterFolder f
     private static bool KnowsLostPrimary(LocalNode node) => Views(node).Exists(static view => view.Has("noaddr") && view.Slots.Count > 0);
 
     private static DurabilityStatus? Durability(LocalNode node) =>
-        Ask(node, "INFO", "durability") is { } info ? DurabilityStatus.Of(info.Text) : null;
+        Ask(node, "INFO", "durability") is { } info ? DurabilityStatus.Of(new InfoFields(info.Text)) : null;
 
     private CreationPlan Plan(IReadOnlyList<PlannedNode> planned)
     {

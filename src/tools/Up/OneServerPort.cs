@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Net;
 using Hexad.Client;
-using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Up;

@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 using Hexad.Client;
-using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Up;
 

@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 
@@ -115,7 +116,7 @@ public sealed class StatusWatch(LocalCluster cluster, Hints hints, ToolConsole c
 
     private ClusterStatus Look()
     {
-        List<NodeAnswers> answers = cluster.Nodes.Select(n => Ask(n.Endpoint, isInstance: true)).ToList();
+        List<WatchedNode> answers = cluster.Nodes.Select(n => Ask(n.Endpoint, isInstance: true)).ToList();
         IEnumerable<Endpoint> added = ClusterStatus.Members(answers)
             .Where(member => !answers.Exists(a => ClusterStatus.IsAt(member, a.Endpoint)))
             .Select(member => new Endpoint(member.Host, member.Port));
@@ -130,7 +131,9 @@ public sealed class StatusWatch(LocalCluster cluster, Hints hints, ToolConsole c
 
     private bool WasReplica(StatusRow row) => _last is { } last && last.Rows.Any(r => r.Address == row.Address && r.Role == "replica");
 
-    private NodeAnswers Ask(Endpoint node, bool isInstance) => new(node, Ask(node, "CLUSTER", "NODES"), Ask(node, "INFO"), isInstance);
+    private WatchedNode Ask(Endpoint node, bool isInstance) => new(node,
+        Ask(node, "CLUSTER", "NODES") is { } views && Ask(node, "INFO") is { } info ? ObservedNode.Of($"{node}", info, views) : null,
+        isInstance);
 
     private string? Ask(Endpoint node, params string[] command)
     {

@@ -3,6 +3,7 @@ using System.IO;
 using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Backup;

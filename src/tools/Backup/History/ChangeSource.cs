@@ -4,7 +4,7 @@ using System.Linq;
 using System.Text;
 using Hexad.ChangeRules;
 using Hexad.Client;
-using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Backup;
 

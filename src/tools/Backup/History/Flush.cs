@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Backup;

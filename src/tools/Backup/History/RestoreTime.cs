@@ -5,6 +5,7 @@ using System.Linq;
 using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Backup;
 

@@ -6,6 +6,7 @@ using System.Text;
 using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Persistence.Rdb;
 
 namespace Hexad.Backup;

@@ -4,6 +4,7 @@ using System.Linq;
 using Hexad.Backup;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Cli;
@@ -122,7 +123,7 @@ public static class ClusterCommands
     /// <summary>Runs a command; returns the exit code.</summary>
     public static int Run(ClusterRequest request, ToolConsole console, CommandLineForm form)
     {
-        var log = new ClusterLog(request.Json ? console.OnStandardError() : console, new CommandText(form, request.Credentials));
+        var log = new ClusterLog(request.Json ? console.OnStandardError() : console, ClusterLog.CommandsFor(form, request.Credentials));
         int exitCode = Run(request, log);
         log.Console.Flush();
         if (request.Json) console.WriteLine(log.Report.Write(request.Command, request.DryRun, exitCode));
@@ -140,7 +141,7 @@ public static class ClusterCommands
             log.Refuse(isCli ? "Unknown --cluster subcommand" : $"Unknown command '{request.Command}'");
             log.Refuse(Misspelling.Question(request.Command, Rows.Select(r => r.Name))
                 ?? $"'{request.Command}' is none of these: {string.Join(", ", Rows.Select(r => r.Name))}.");
-            log.Refuse($"For their arguments and options: {(log.Commands with { Credentials = Credentials.None }).Tool("help")}");
+            log.Refuse($"For their arguments and options: {ClusterLog.CommandsFor(log.Form).Tool("help")}");
             return 1;
         }
 

@@ -2,6 +2,7 @@ using System;
 using System.IO;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Cli;
 

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -19,11 +20,11 @@ internal sealed class ClusterPoll
     {
     }
 
-    /// <summary>The replies of the nodes that respond, those of the first node first.</summary>
-    public List<NodeReplies> Replies { get; } = [];
+    /// <summary>The nodes that respond, the first node first.</summary>
+    public List<ObservedNode> Nodes { get; } = [];
 
     /// <summary>The addresses of the nodes whose cluster_state is fail.</summary>
-    public List<string> Down { get; } = [];
+    public List<string> Down => [.. Nodes.Where(static node => node.IsDown).Select(static node => node.Address)];
 
     /// <summary>The addresses of the nodes that run a long script.</summary>
     public IEnumerable<string> Busy =>
@@ -53,16 +54,15 @@ internal sealed class ClusterPoll
                 poll._answers[AddressOf(answer.Endpoint)] = answer;
                 // A new node, or one of another cluster, may have the address of a lost one.
                 bool isKnown = answer == start || (answer.Self is { } self && known.Contains(self.Id));
-                if (answer.Replies is null) continue;
+                if (answer.Node is null) continue;
                 if (!isKnown)
                 {
                     strangers.Add(answer);
                     continue;
                 }
 
-                poll.Replies.Add(answer.Replies);
-                if (answer.IsDown) poll.Down.Add(answer.Replies.Address);
-                heardOf.AddRange(answer.Views.Where(static view => !view.InHandshake && !view.IsMyself));
+                poll.Nodes.Add(answer.Node);
+                heardOf.AddRange(answer.Views.Where(static view => !view.IsMyself));
             }
 
             known.UnionWith(heardOf.Select(static view => view.Id));
@@ -79,7 +79,7 @@ internal sealed class ClusterPoll
 
         (poll.Fault, poll.IsFirstRunning) = (start.Fault, start.IsRunning);
         HashSet<string> present = [.. poll._answers.Values.Select(static answer => answer.Self?.Id ?? "")];
-        poll.Replaced.AddRange(start.Views.Where(view => !view.InHandshake && !present.Contains(view.Id)
+        poll.Replaced.AddRange(start.Views.Where(view => !present.Contains(view.Id)
             && poll._answers.GetValueOrDefault($"{view.Host}:{view.Port}")?.Self is { } other && !known.Contains(other.Id)));
         return poll;
     }
@@ -111,15 +111,13 @@ internal sealed class ClusterPoll
             Reply nodes = connection.CallAsOperator(["CLUSTER", "NODES"], out bool wasHidden), state = connection.Call("CLUSTER", "INFO");
             Reply info = connection.Call("INFO", "everything");
             if (nodes.IsError || info.IsError) return new Answer(endpoint, (nodes.IsError ? nodes : info).Text) { IsRunning = true };
-            if (!NodeView.TryParse(nodes.Text, out List<NodeView> views) || !views.Exists(static view => view.IsMyself))
+            if (ObservedNode.Of(AddressOf(endpoint), $"{info.Text}\n{state.Text}", nodes.Text) is not { } node)
                 return new Answer(endpoint, "Invalid reply to CLUSTER NODES") { IsRunning = true };
             Reply open = OpenTransactions.AnyOld(info.Text) ? connection.Call("CLUSTER", "TRANSACTIONS", "LIST") : Reply.Null();
             return new Answer(endpoint, null)
             {
-                Replies = new NodeReplies(AddressOf(endpoint), info.Text, nodes.Text) { OldRecords = OpenTransactions.OldOf(open) },
-                Views = views,
+                Node = node with { OldRecords = OpenTransactions.OldOf(open) },
                 IsOneServer = wasHidden && InfoText.Number(info.Text, "cluster_single_shard") != 1,
-                IsDown = InfoText.Field(state.Text, "cluster_state") == "fail",
             };
         }
         catch (ConnectionException e)
@@ -132,17 +130,15 @@ internal sealed class ClusterPoll
 
     private sealed record Answer(Endpoint Endpoint, string? Fault)
     {
-        public NodeReplies? Replies { get; init; }
+        public ObservedNode? Node { get; init; }
 
-        public IReadOnlyList<NodeView> Views { get; init; } = [];
+        public IReadOnlyList<NodeView> Views => Node?.Views ?? [];
 
-        public NodeView? Self => Views.FirstOrDefault(static view => view.IsMyself);
+        public NodeView? Self => Node?.Self;
 
         /// <summary>Whether this is the <c>primary-port</c> of a sharded cluster, whose INFO is not that of a node.</summary>
         public bool IsOneServer { get; init; }
 
         public bool IsRunning { get; init; }
-
-        public bool IsDown { get; init; }
     }
 }

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.ClusterTool;
@@ -33,7 +34,7 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
     {
         if (new NodeCommands(For("add-node") with { Slave = true, MasterId = primary }, log).Add(added, existing) == 0) return true;
         // At the address of a lost member, an empty node joins a single shard by itself. Halfway, add-node finds that it is not empty.
-        Respondent? node = null;
+        ObservedNode? node = null;
         bool hasJoined = false;
         Polling.Until(IsDecided, Math.Min(JoinMs, patienceMs));
         if (hasJoined) log.Step($">>> That does no harm: {node!.Address} has joined by itself meanwhile.");
@@ -58,8 +59,7 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
     }
 
     /// <summary>The node at this address first, then the others of its cluster.</summary>
-    private IEnumerable<Respondent> Ask(Endpoint endpoint) =>
-        ClusterPoll.Take(endpoint, request.Credentials).Replies.Select(Respondent.Of).OfType<Respondent>();
+    private IEnumerable<ObservedNode> Ask(Endpoint endpoint) => ClusterPoll.Take(endpoint, request.Credentials).Nodes;
 
     private bool OnNode(Endpoint endpoint, Func<ClusterNode, bool> action)
     {

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -35,9 +36,9 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         if (request.PatienceSeconds < 0) return Fail($"{log.Option("patience")} needs a number of seconds.");
         if (_spare is not null && !Endpoint.TryParse(_spare, out _)) return Fail($"{log.Option("to")} needs host:port of an empty node.");
         if (!Look()) return Unreachable();
-        if (request.From is { } chosen && !_poll.Replies.Exists(node => node.Address == chosen))
-            return Fail($"{chosen} is none of the nodes that respond: {string.Join(", ", _poll.Replies.Select(static n => n.Address))}.");
-        if (_poll.Replies.Exists(node => node.Address == _spare && Respondent.Of(node) is { Self.Slots.Count: > 0 }))
+        if (request.From is { } chosen && !_poll.Nodes.Exists(node => node.Address == chosen))
+            return Fail($"{chosen} is none of the nodes that respond: {string.Join(", ", _poll.Nodes.Select(static n => n.Address))}.");
+        if (_poll.Nodes.Exists(node => node.Address == _spare && node.Self.Slots.Count > 0))
             return Fail($"{_spare} has slots, and {log.Option("to")} needs an empty node. Nothing was changed.");
         for (int round = 0; round < MaxRounds; round++)
         {
@@ -61,7 +62,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private bool Look()
     {
         _poll = ClusterPoll.Take(_first, request.Credentials);
-        _plan = RecoveryPlan.Of(_poll.Replies, log.Commands, request.From, _spare, _poll.Busy, earlier: _plan);
+        _plan = RecoveryPlan.Of(_poll.Nodes, log.Commands, request.From, _spare, _poll.Busy, earlier: _plan);
         return _poll.Fault is null;
     }
 
@@ -179,7 +180,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         if (_poll.Down.Count > 0)
         {
             return Fail($"Every slot has a primary, but these nodes accept no commands: {string.Join(", ", _poll.Down)}. To see why: "
-                + log.Commands.Tool($"doctor {_poll.Replies[0].Address}"));
+                + log.Commands.Tool($"doctor {_poll.Nodes[0].Address}"));
         }
 
         if (_plan.WithStaleRoutes.Count > 0)

@@ -1,4 +1,5 @@
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -13,7 +14,7 @@ public sealed class LagCommand(ClusterRequest request, ClusterLog log)
     {
         using var side = new Side(endpoint, request, log);
         if (side.Open() is not { } status) return 1;
-        log.Line(StandbyText.Role($"{side}", status));
+        log.Line(log.Commands.Role($"{side}", status));
         if (status.State is StandbyState.None or StandbyState.Promoted) return side.Changes() is { } changes && OfSource(changes) ? 0 : 1;
         log.Report.Results.Add(status.Facts);
         if (status.IsStandby) log.Line(StandbyText.Lag(status));
@@ -23,7 +24,7 @@ public sealed class LagCommand(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
-        log.Line(StandbyText.Loss(status));
+        log.Line(log.Commands.Loss(status));
         return 0;
     }
 
@@ -75,7 +76,7 @@ public sealed class LagCommand(ClusterRequest request, ClusterLog log)
 
         StandbyStatus seen = SeenBySource(changes);
         log.Report.Results.Add(seen.Facts);
-        log.Line($"{StandbyText.Lag(seen)}\n{StandbyText.Loss(seen)}");
+        log.Line($"{StandbyText.Lag(seen)}\n{log.Commands.Loss(seen)}");
         if (Trouble(changes, log.Commands) is not { } trouble) return true;
         log.Bad($"[ERR] {trouble.ToLine()}");
         return false;

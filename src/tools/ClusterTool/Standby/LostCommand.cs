@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -12,7 +13,7 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
     {
         using Side side = new(promoted, request, log), old = new(former, request, log);
         if (side.Open() is not { } status) return 1;
-        if (status.State != StandbyState.Promoted) return Fail($"{side} is no promoted standby. {StandbyText.Role($"{side}", status)}");
+        if (status.State != StandbyState.Promoted) return Fail($"{side} is no promoted standby. {log.Commands.Role($"{side}", status)}");
         if (old.Open() is not { } oldStatus || old.Changes() is not { } changes) return 1;
         // The old side may have come back by a takeover, which has ended the era.
         string stream = $"{status.SourceStream}:arguments";
@@ -21,7 +22,7 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
             || !old.Ask(out _, "XRANGE", stream + ":ended", $"{status.Stamp + 1}", "+", "COUNT", "1")))
         {
             return Fail($"{old} does not have the stream {status.SourceStream}, which {side} has followed. It is another cluster, or its "
-                + $"history has been deleted. {StandbyText.Role($"{old}", oldStatus)}");
+                + $"history has been deleted. {log.Commands.Role($"{old}", oldStatus)}");
         }
 
         log.Step($">>> The changes of {old} after {TimeText.Of(status.Stamp)}: time, database and command");

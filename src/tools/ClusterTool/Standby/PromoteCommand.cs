@@ -1,4 +1,5 @@
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -17,7 +18,7 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
             return 0;
         }
 
-        log.Line(StandbyText.Role($"{side}", status));
+        log.Line(log.Commands.Role($"{side}", status));
         // If a shard is a standby, the interrupted command has been a promotion, or the last step of a switch.
         bool isSealed = status.IsSealed || status is { State: StandbyState.Mixed, CopiedSlots: 0 };
         if ((isSealed ? Reopening(side) : Promotion(side, status)) is not { } step) return 1;
@@ -37,11 +38,11 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
     {
         if (status is { IsStandby: true, Stamp: 0 })
         {
-            log.Bad($"[ERR] {StandbyText.Loss(status)} Nothing was changed.");
+            log.Bad($"[ERR] {log.Commands.Loss(status)} Nothing was changed.");
             return null;
         }
 
-        if (status.IsStandby) log.Line($"{StandbyText.Lag(status)}\n{StandbyText.Loss(status)}");
+        if (status.IsStandby) log.Line($"{StandbyText.Lag(status)}\n{log.Commands.Loss(status)}");
         if (status.Cause == "diverged") log.Warn($"[WARNING] Its data differs from that of its source: {status.Detail}");
         if (status.Cause == "disk")
             log.Warn("[WARNING] A shard cannot write to its disk, and the promotion needs that. Free or enlarge the disk first.");
@@ -55,7 +56,7 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
     private int Conclude(Side side, StandbyStatus status)
     {
         log.Report.Results.Add(status.Facts);
-        log.Good($"[OK] {StandbyText.Role($"{side}", status)}");
+        log.Good($"[OK] {log.Commands.Role($"{side}", status)}");
         if (status.State == StandbyState.Promoted)
         {
             log.Line("When the old side is back, this lists what it has beyond that: "

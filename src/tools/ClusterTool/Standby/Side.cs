@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -41,7 +42,7 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
     public StandbyStatus? Status()
     {
         if (!Order(out Reply reply, "STATUS")) return null;
-        StandbyStatus? status = StandbyStatus.Of(reply);
+        StandbyStatus? status = StandbyStatus.Of(name => reply.Find(name)?.Text);
         if (status is null) log.Bad($"[ERR] {endpoint} is in a state that this program does not know. Use the program of its release.");
         return status;
     }

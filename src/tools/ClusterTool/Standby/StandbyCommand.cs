@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.ClusterTool;
@@ -32,7 +33,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
             _ => false,
         };
         if (isDue) return Run(node, source);
-        log.Line(StandbyText.Role($"{side}", status));
+        log.Line(log.Commands.Role($"{side}", status));
         return 0;
     }
 
@@ -66,7 +67,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (side.Status() is not { } now) return 1;
         log.Report.Results.Add(now.Facts);
-        log.Good($"[OK] {StandbyText.Role($"{side}", now)} {StandbyText.Lag(now)}");
+        log.Good($"[OK] {log.Commands.Role($"{side}", now)} {StandbyText.Lag(now)}");
         log.Line($"Users and options are not copied. To compare them: {log.Commands.Tool($"doctor {side}")}");
         return 0;
     }
@@ -91,7 +92,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         bool mustEmpty = counts.Sum() > 0 || status.State is not (StandbyState.None or StandbyState.Promoted);
         if (mustEmpty && !request.Replace)
         {
-            return Refuse($"{StandbyText.Role($"{side}", status)} It has {counts.Sum()} keys, which may be the only copy. To delete them "
+            return Refuse($"{log.Commands.Role($"{side}", status)} It has {counts.Sum()} keys, which may be the only copy. To delete them "
                 + $"and copy those of the source, add {log.Option("replace")}.");
         }
 
@@ -158,7 +159,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
             (slots, bytes, leastLagMs) = (status.CopiedSlots, status.CopiedBytes, Math.Min(leastLagMs, status.LagMs ?? leastLagMs));
             if (status is { State: StandbyState.Following, Stamp: > 0, LagMs: not null, NeedsOperator: false }) return true;
             if (!status.NeedsOperator && Stopwatch.GetElapsedTime(since).TotalSeconds < request.PatienceSeconds) continue;
-            log.Bad($"[ERR] {StandbyText.Role($"{side}", status)} {StandbyText.Trouble($"{side}", status, log.Commands)?.ToLine()}\n"
+            log.Bad($"[ERR] {log.Commands.Role($"{side}", status)} {StandbyText.Trouble($"{side}", status, log.Commands)?.ToLine()}\n"
                 + "To go on waiting, run this command again.");
             break;
         }

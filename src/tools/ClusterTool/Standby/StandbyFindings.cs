@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -12,13 +13,13 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
         if (!StandbyGuard.RefusesWrites(node)) return OfSource();
         // One attempt: a shard that does not answer is reported by the other checks.
         if (!node.TryRequest(out Reply reply, out string fault, "CLUSTER", "STANDBY", "STATUS")
-            || StandbyStatus.Of(reply) is not { } status)
+            || StandbyStatus.Of(name => reply.Find(name)?.Text) is not { } status)
         {
             return [new Finding($"This cluster refuses writes, and its lag is unknown: {fault}",
                 "It neither follows nor can be promoted while a shard is missing.", "bring all its shards back")];
         }
 
-        log.Step($">>> {StandbyText.Role(node.Address, status)}{(status.IsStandby ? $" {StandbyText.Lag(status)}" : "")}");
+        log.Step($">>> {log.Commands.Role(node.Address, status)}{(status.IsStandby ? $" {StandbyText.Lag(status)}" : "")}");
         List<Finding> findings = StandbyText.Trouble(node.Address, status, log.Commands) is { } trouble ? [trouble] : [];
         if (compares && status.IsStandby) findings.AddRange(Differences(request.From ?? status.Source));
         return findings;

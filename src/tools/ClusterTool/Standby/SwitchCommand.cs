@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Diagnostics;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -24,7 +25,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         if (Look(from) is not { } old || Look(to) is not { } next) return ExplainUnseen(from, to);
         var plan = SwitchPlan.Of(old, next, log.Commands);
         if (plan.Stage == SwitchStage.Refused)
-            return Stop($"{plan.Refusal}\n{StandbyText.Role(old.Address, old.Status)}\n{StandbyText.Role(next.Address, next.Status)}");
+            return Stop($"{plan.Refusal}\n{log.Commands.Role(old.Address, old.Status)}\n{log.Commands.Role(next.Address, next.Status)}");
         if (plan.Stage == SwitchStage.Begin && !IsReady(from, to, via)) return Stop("The switch has not begun.");
         if (plan.Stage is SwitchStage.Seal or SwitchStage.Follow) log.Note("*** An earlier run was interrupted. This one finishes it.");
         WarnOfAddress(plan.Stage, old, to, via);
@@ -46,10 +47,10 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         Stop("A switch needs all shards of both sides. Run this command again when they are back.");
         if (from.LacksShard && to.Open() is { } status)
         {
-            log.Line(StandbyText.Role($"{to}", status));
+            log.Line(log.Commands.Role($"{to}", status));
             if (status is { IsStandby: true, Stamp: > 0 })
             {
-                log.Line($"{StandbyText.Loss(status)} If that source is the cluster of {from}, and its shard is lost for good, keep all "
+                log.Line($"{log.Commands.Loss(status)} If that source is the cluster of {from}, and its shard is lost for good, keep all "
                     + $"clients away from it, and run: {log.Commands.Tool($"promote {to}")}");
             }
         }
@@ -132,7 +133,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
     {
         if (from.Status() is not { } status) return 1;
         log.Report.Results.Add([("writes", $"{to}"), ("standby", $"{from}"), ("stamp", _stamp)]);
-        log.Good($"[OK] {to} accepts writes, and has all that {from} had. Send the clients there.\n{StandbyText.Role($"{from}", status)}");
+        log.Good($"[OK] {to} accepts writes, and has all that {from} had. Send the clients there.\n{log.Commands.Role($"{from}", status)}");
         return 0;
     }
 

@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Threading.Tasks;
-using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 using Hexad.Serving.Seam;
 using Hexad.Simulator.Load;

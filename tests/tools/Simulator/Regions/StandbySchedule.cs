@@ -8,7 +8,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
-using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 using Hexad.Options;
 using Hexad.Serving.Seam;

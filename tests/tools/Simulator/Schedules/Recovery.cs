@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
-using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Durability;
 using Hexad.Simulator.Virtual;
 
@@ -55,7 +55,8 @@ public sealed class Recovery(VirtualCluster cluster, DurableOperator durable)
     private void Decide(Dictionary<NodeSeat, string[]> replies)
     {
         List<NodeSeat> reached = cluster.Seats.FindAll(replies.ContainsKey);
-        var plan = RecoveryPlan.Of(reached.Select(seat => new NodeReplies($"{seat.Address}", replies[seat][0], replies[seat][1])));
+        var plan = RecoveryPlan.Of(
+            [.. reached.Select(seat => ObservedNode.Of($"{seat.Address}", replies[seat][0], replies[seat][1])).OfType<ObservedNode>()]);
         foreach (Incident incident in plan.Incidents.Where(static incident => incident.Kind == IncidentKind.StoppedShard))
         {
             NodeSeat? unreached = incident.MustBeStopped.Count == 0 ? null : cluster.Seats.Except(reached).FirstOrDefault(MayRun);

@@ -1,0 +1,54 @@
+using System;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>The program whose syntax and output format is used.</summary>
+public enum CommandLineForm
+{
+    /// <summary><c>redis-cli --cluster …</c></summary>
+    RedisCli,
+
+    /// <summary><c>redis-trib …</c></summary>
+    RedisTrib,
+}
+
+/// <summary>Commands to type next, in the form that the user prefers and with the options that lead to this cluster.</summary>
+/// <param name="Form">The program that the user has started.</param>
+public sealed record CommandText(CommandLineForm Form)
+{
+    /// <summary>For a cluster without passwords and TLS.</summary>
+    public static readonly CommandText Plain = new(CommandLineForm.RedisCli);
+
+    /// <summary>Returns the command that starts a program, such as <c>cli</c>.</summary>
+    public Func<string, string> Program { get; init; } = static name => $"hexad {name}";
+
+    /// <summary>Quotes an argument for the user's shell, if it needs that.</summary>
+    public Func<string, string> Word { get; init; } = static text =>
+        text.Length > 0 && text.All(static letter => char.IsAsciiLetterOrDigit(letter) || "-_./:,+=@%".Contains(letter)) ? text
+        : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    /// <summary>Writes Unix milliseconds in the user's time zone.</summary>
+    public Func<long, string> Time { get; init; } = static ms => ms < 0 || ms > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() ? $"{ms}"
+        : $"{DateTimeOffset.FromUnixTimeMilliseconds(ms):yyyy-MM-dd'T'HH:mm:ss.fffzzz}";
+
+    /// <summary>The options for TLS, each after a space.</summary>
+    public string Tls { get; init; } = "";
+
+    public string? User { get; init; }
+
+    public bool HasPassword { get; init; }
+
+    private string Login => Tls + (User is null ? "" : $" --user {Word(User)}") + (HasPassword ? " --pass PASSWORD" : "");
+
+    /// <summary>An option of the cluster tool.</summary>
+    public string Option(string name) => (Form == CommandLineForm.RedisCli ? "--cluster-" : "--") + name;
+
+    /// <summary>A command of the cluster tool.</summary>
+    public string Tool(string command) => Form == CommandLineForm.RedisCli
+        ? $"{Program("cli")}{Login} --cluster {command}" : $"{Program("trib")} {command}{Login}";
+
+    /// <summary>A command for a single node.</summary>
+    public string Node(string host, int port, string command) =>
+        $"{Program("cli")}{Login} -h {host} -p {port} {command}";
+}

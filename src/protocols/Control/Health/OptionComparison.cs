@@ -1,0 +1,84 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Control;
+
+/// <summary>The options that differ between the nodes of a cluster, and how each of them can be changed.</summary>
+public static class OptionComparison
+{
+    public const string Hidden = "(redacted)";
+
+    /// <summary>The other options that CONFIG SET refuses.</summary>
+    private static readonly string[] FixedAtStart =
+    [
+        "cluster-enabled", "cluster-databases", "enable-debug-command", "enable-module-command", "enable-protected-configs", "hash-seed",
+        "mptcp", "repl-mptcp", "rdbchecksum", "tcp-backlog", "cluster-single-shard", "redis-version", "ts-num-threads",
+    ];
+
+    /// <summary>Whether copy-config sets an option. The secrets of the bus have to change in an order.</summary>
+    public static bool CanBeCopied(string name) =>
+        !FixedAtStart.Contains(name) && name is not ("cluster-bus-secret" or "cluster-bus-accepted-secret");
+
+    /// <summary>Whether the value of an option must not be printed.</summary>
+    public static bool IsSecret(string name) => name.Contains("pass", StringComparison.Ordinal)
+        || name.Contains("auth", StringComparison.Ordinal) || name.Contains("secret", StringComparison.Ordinal);
+
+    /// <summary>A finding for each option that differs, unless every node has the default of its server.</summary>
+    public static IEnumerable<Finding> Findings(IReadOnlyList<ObservedNode> nodes, CommandText commands)
+    {
+        IEnumerable<string> names = nodes.SelectMany(static node => node.Options.Keys).Distinct();
+        foreach (string name in names.Where(SharedOptions.Has).Order(StringComparer.Ordinal))
+        {
+            List<ObservedNode> knowing = [.. nodes.Where(node => node.Options.ContainsKey(name))];
+            // If one node hides a secret, all that can be compared is whether it is set.
+            bool isHidden = knowing.Exists(node => node.Options[name] == Hidden);
+            List<IGrouping<string, ObservedNode>> values = [.. knowing
+                .GroupBy(node => isHidden && node.Options[name].Length > 0 ? Hidden : node.Options[name])
+                .OrderByDescending(static group => group.Count())];
+            if (values.Count == 1 || knowing.TrueForAll(node => node.Options[name] == DefaultOf(name, node))) continue;
+            bool isSecret = IsSecret(name);
+            yield return new Finding(
+                isSecret ? $"The option {name} differs between nodes."
+                    : $"The option {name} is {string.Join(", and ", values.Select(static group =>
+                        $"'{group.Key}' on {Addresses(group)}"))}.",
+                "After a failover, the shard behaves differently.",
+                Remedy(name, isSecret ? null : values[0].Key, [.. values.Skip(1).SelectMany(static group => group)], commands));
+        }
+    }
+
+    // A secret has no value.
+    private static string Remedy(string name, string? value, List<ObservedNode> others, CommandText commands)
+    {
+        if (FixedAtStart.Contains(name))
+        {
+            return $"Set {name} to '{value}' in the configuration file or on the command line of {Addresses(others)}. "
+                + "It takes effect with a restart.";
+        }
+
+        string word = value is null ? "VALUE" : $"'{value.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+        return commands.Node(others[0].Host, others[0].Port, $"CONFIG SET {name} {word}") + ", then CONFIG REWRITE"
+            + (others.Count > 1 ? $"; the same on {Addresses(others.Skip(1))}" : "");
+    }
+
+    /// <summary>The default of an option for which servers or their versions have different ones; null for any other option.</summary>
+    private static string? DefaultOf(string name, ObservedNode node)
+    {
+        Version version = Version.TryParse(node.Version.Split('-', '+')[0], out Version? parsed) ? parsed : new Version();
+        bool isValkey8 = node.Server == ServerKind.Valkey && version.Major >= 8;
+        bool isRedis6 = node.Server == ServerKind.Redis && version.Major < 7;
+        return name switch
+        {
+            "lazyfree-lazy-eviction" or "lazyfree-lazy-expire" or "lazyfree-lazy-server-del" or "lazyfree-lazy-user-del"
+                or "lazyfree-lazy-user-flush" or "replica-lazy-flush" or "hide-user-data-from-log" => isValkey8 ? "yes" : "no",
+            "repl-backlog-size" => isValkey8 ? "10485760" : "1048576",
+            "repl-diskless-sync" => isRedis6 ? "no" : "yes",
+            "acl-pubsub-default" => isRedis6 ? "allchannels" : "resetchannels",
+            "propagation-error-behavior" => node.Server == ServerKind.Hexad && version >= new Version(0, 2) ? "resync" : "ignore",
+            _ => null,
+        };
+    }
+
+    private static string Addresses(IEnumerable<ObservedNode> some) => string.Join(", ", some.Select(static node => node.Address));
+}

@@ -1,0 +1,77 @@
+using System.Globalization;
+
+namespace Hexad.Control;
+
+/// <summary>What all commands say about the state and the lag of a standby, in the same words.</summary>
+public static class StandbyText
+{
+    /// <summary>The lag from which <c>doctor</c> reports it.</summary>
+    public const long LagToleranceMs = 10_000;
+
+    public static string Seconds(long ms) => string.Create(CultureInfo.InvariantCulture, $"{ms / 1000.0:0.000} s");
+
+    /// <summary>What a cluster is now.</summary>
+    public static string Role(this CommandText commands, string address, StandbyStatus status) => status.State switch
+    {
+        StandbyState.None => $"{address} accepts writes.",
+        StandbyState.Promoted => $"{address} accepts writes. It was a standby until {commands.Time(status.Stamp)}.",
+        StandbyState.Copying =>
+            $"{address} is a standby of {status.Source}, and has copied {status.CopiedSlots} of {Layout.SlotCount} slots.",
+        StandbyState.Following or StandbyState.Stopped => $"{address} is a standby of {status.Source}, and refuses writes.",
+        StandbyState.Sealing or StandbyState.Sealed => $"{address} refuses writes, because a switch has begun.",
+        _ => $"The shards of {address} differ, because a command was interrupted. {(status.IsWritable ? "Some" : "None")} accept writes.",
+    };
+
+    public static string Lag(StandbyStatus status) => status.LagMs is not { } lagMs ? "Lag: unknown"
+        : $"Lag: {Seconds(lagMs)}, {(status.LagBytes is { } bytes ? $"{bytes}" : "an unknown number of")} bytes";
+
+    public static string Loss(this CommandText commands, StandbyStatus status) =>
+        status.Stamp == 0 ? "It cannot be promoted before its first copy has caught up."
+        : $"A promotion would lose what the source has written after {commands.Time(status.Stamp)}.";
+
+    /// <summary>Why a cluster neither accepts writes nor keeps up with a source; null if it does one of these.</summary>
+    public static Finding? Trouble(string address, StandbyStatus status, CommandText commands)
+    {
+        if (status.IsSealed || status.State == StandbyState.Mixed)
+        {
+            return new Finding(commands.Role(address, status), "It neither takes all writes nor follows a source.",
+                "run the interrupted command again: standby, switch or promote");
+        }
+
+        bool isInStep = status is { State: StandbyState.Following, LagMs: < LagToleranceMs, NeedsOperator: false };
+        if (!status.IsStandby || isInStep) return null;
+        (string why, string remedy) = Cause(address, status, commands);
+        // After its first sentence, the node's text has the same advice in other words.
+        string detail = status.NeedsNewCopy ? status.Detail.Split(". ")[0] : status.Detail;
+        return new Finding($"The standby {(status.NeedsOperator ? "has stopped" : "is behind")}: {why}"
+            + (detail.Length > 0 ? $" ({detail.TrimEnd('.')})." : "."), commands.Loss(status), remedy);
+    }
+
+    private static (string Why, string Remedy) Cause(string address, StandbyStatus status, CommandText commands)
+    {
+        string follow = commands.Tool($"standby {address} {commands.Word(status.Source)}");
+        string ifLost = status.Stamp == 0 ? "" : $". If the source is lost for good: {commands.Tool($"promote {address}")}";
+        string anew = "it may have the only copy of some writes, so make a backup of it first. Then delete its keys and copy again: "
+            + $"{follow} {commands.Option("replace")}";
+        return status.Cause switch
+        {
+            "copying" => ("its first copy has not ended", "wait"),
+            "source-unreachable" => ("it cannot read from its source",
+                "mend the network or the login. If the source has another address, name that: "
+                + commands.Tool($"standby {address} SOURCE-ADDRESS") + ifLost),
+            "source-stalled" => ("a shard of the source has stopped, or has an open transaction", "run doctor on the source"),
+            "other-shard" => ("one of its shards does not advance", "bring the nodes of that shard back"),
+            "paused" => ("it moves slots", "wait"),
+            "stopped" => ("a promotion was begun, and not finished", $"run promote again, or let it follow again: {follow}"),
+            "out-of-memory" => ("it has no memory left", "raise its maxmemory, or add a shard. It goes on by itself"),
+            "disk" => ("it cannot store what it receives", "free or enlarge its disks. It goes on by itself"),
+            "unsupported" => ("its source has a later release", "upgrade the standby. It goes on by itself"),
+            "changes-lost" => ("the source no longer has the changes that it needs", anew),
+            "new-era" => ("the source has begun a new stream, as after a takeover", anew),
+            "other-source" => ("another cluster answers at the address of its source", $"name the right address. If that is it, {anew}"),
+            "diverged" => ("a change does not fit its data", anew),
+            _ => ("it gets or applies changes more slowly than the source makes them",
+                "wait. If the lag keeps growing, give it more bandwidth or more shards"),
+        };
+    }
+}

@@ -1,0 +1,97 @@
+using System;
+using System.Collections.Generic;
+
+namespace Hexad.Control;
+
+/// <summary>The role of a cluster in a pair of regions.</summary>
+public enum StandbyState
+{
+    /// <summary>An ordinary cluster, which may be the source of a standby.</summary>
+    None,
+
+    /// <summary>A standby in its first copy.</summary>
+    Copying,
+    Following,
+
+    /// <summary>A standby that pulls nothing, as at the start of a promotion.</summary>
+    Stopped,
+
+    /// <summary>A former standby, which accepts writes.</summary>
+    Promoted,
+
+    /// <summary>A source that refuses new writes, and finishes its transactions.</summary>
+    Sealing,
+
+    /// <summary>A source whose last write is known.</summary>
+    Sealed,
+
+    /// <summary>Its shards differ, because a command has not reached all of them.</summary>
+    Mixed,
+}
+
+/// <summary>The reply to CLUSTER STANDBY STATUS.</summary>
+/// <param name="State">The state of all shards.</param>
+/// <param name="IsWritable">Whether any shard accepts writes.</param>
+public sealed record StandbyStatus(StandbyState State, bool IsWritable)
+{
+    /// <summary>The address that it follows, or has followed.</summary>
+    public string Source { get; init; } = "";
+
+    /// <summary>The name of that source's stream of changes.</summary>
+    public string SourceStream { get; init; } = "";
+
+    /// <summary>The time of the data at a promotion, past or possible; 0 if none is possible.</summary>
+    public long Stamp { get; init; }
+
+    public long CopiedSlots { get; init; }
+
+    public long CopiedBytes { get; init; }
+
+    /// <summary>Null while the source cannot be reached.</summary>
+    public long? LagMs { get; init; }
+
+    /// <summary>Null while the source cannot be reached or has stalled, and while the standby pulls nothing.</summary>
+    public long? LagBytes { get; init; }
+
+    /// <summary>The code of why the lag grows; <c>none</c> if it does not.</summary>
+    public string Cause { get; init; } = "none";
+
+    /// <summary>What the node adds to that code.</summary>
+    public string Detail { get; init; } = "";
+
+    public bool IsStandby => State is StandbyState.Copying or StandbyState.Following or StandbyState.Stopped;
+
+    public bool IsSealed => State is StandbyState.Sealing or StandbyState.Sealed;
+
+    /// <summary>Whether the source no longer has the changes that follow this standby's data.</summary>
+    public bool NeedsNewCopy => Cause is "changes-lost" or "new-era" or "other-source" or "diverged";
+
+    /// <summary>Whether waiting does not help.</summary>
+    public bool NeedsOperator => NeedsNewCopy || Cause is "out-of-memory" or "unsupported";
+
+    /// <summary>For <c>--json</c>.</summary>
+    public IReadOnlyList<(string Name, object? Value)> Facts =>
+    [
+        ("state", State.ToString().ToLowerInvariant()), ("writable", IsWritable), ("source", Source), ("stamp", Stamp), ("lag_ms", LagMs),
+        ("lag_bytes", LagBytes), ("cause", Cause), ("detail", Detail),
+    ];
+
+    /// <summary>Null for a state of a later release.</summary>
+    public static StandbyStatus? Of(Func<string, string?> fieldOf)
+    {
+        string Text(string name) => fieldOf(name) ?? "";
+        long? Known(string name) => Text(name) is [not '-', ..] text ? InfoFields.NumberIn(text) : null;
+        return !Enum.TryParse(Text("state"), ignoreCase: true, out StandbyState state) ? null : new(state, Known("writable") == 1)
+        {
+            Source = Text("source"),
+            SourceStream = Text("source-stream"),
+            Stamp = Known("stamp") ?? 0,
+            CopiedSlots = Known("copied-slots") ?? 0,
+            CopiedBytes = Known("copied-bytes") ?? 0,
+            LagMs = Known("lag-ms"),
+            LagBytes = Known("lag-bytes"),
+            Cause = Text("cause") is [_, ..] cause ? cause : "none",
+            Detail = Text("detail"),
+        };
+    }
+}

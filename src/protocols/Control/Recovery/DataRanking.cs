@@ -1,0 +1,56 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>
+/// Which member of a durable shard has the most data. Known positions compare exactly. An unknown one can be anywhere in the history, so
+/// it is compared by other evidence: whether the record had the member in sync, and then its number of keys.
+/// </summary>
+/// <param name="members">The members that respond; none is loading.</param>
+/// <param name="newest">The status with the newest record.</param>
+/// <param name="isCurrent">Whether the absent nodes cannot have a later record.</param>
+internal sealed class DataRanking(IReadOnlyList<ObservedNode> members, DurabilityStatus newest, bool isCurrent)
+{
+    /// <summary>The member to go on with.</summary>
+    public ObservedNode Best => field ??= Finalists().MaxBy(member => (WasInSync(member), member.Keys, member.Place == DataPlace.Unknown))!;
+
+    /// <summary>Whether another member may have more than <see cref="Best"/>.</summary>
+    public bool IsGuess => Finalists().Count > 1;
+
+    /// <summary>Whether a member has every write that was acknowledged under the newest record that is known.</summary>
+    public bool IsComplete(ObservedNode member) => member.Durability!.IsLifeInSync && member.Durability.Term == newest.Term;
+
+    /// <summary>What a member has, for people.</summary>
+    public string Describe(ObservedNode member)
+    {
+        string place = member.Place switch
+        {
+            DataPlace.Known => $"{member.Keys} keys, up to offset {member.Durability!.Data.Offset} of term {member.Durability.Data.Term}",
+            DataPlace.Unknown => $"{member.Keys} keys, and does not know how recent they are",
+            _ => "no data",
+        };
+        return $"{member.Address} has {place}" + Standing(member)
+            + (member.Storage.HasFailedReplay ? "; commands of its append-only file have failed" : "") + ".";
+    }
+
+    private string Standing(ObservedNode member) => !WasInSync(member) ? ""
+        : !isCurrent ? "; it was in sync once, and the absent nodes may have gone on without it"
+        : IsComplete(member) ? "; it is in sync" : "; it was in sync";
+
+    private bool WasInSync(ObservedNode member) => newest.InSync.Contains(member.Id);
+
+    private List<ObservedNode> Finalists()
+    {
+        List<ObservedNode> unknown = [.. members.Where(static member => member.Place == DataPlace.Unknown)];
+        ObservedNode? furthest = members.Where(static member => member.Place == DataPlace.Known)
+            .OrderBy(static member => (member.Durability!.Data.TakeoverTime, member.Durability.Data.Term))
+            .ThenBy(static member => member.Durability!.DataPrimary, StringComparer.Ordinal)
+            .ThenBy(member =>
+                (member.Durability!.Data.Offset, !member.Storage.HasFailedReplay, !member.Storage.CannotStore, WasInSync(member)))
+            .LastOrDefault();
+        if (furthest is null) return unknown.Count > 0 ? unknown : [members.MinBy(static member => member.Storage.CannotStore)!];
+        return isCurrent && IsComplete(furthest) ? [furthest] : [furthest, .. unknown];
+    }
+}

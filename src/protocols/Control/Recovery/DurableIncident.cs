@@ -1,0 +1,231 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>Finds what has happened to a durable shard of which members respond.</summary>
+internal sealed class DurableIncident
+{
+    private readonly ObservedCluster _cluster;
+    private readonly CommandText _commands;
+    private readonly IReadOnlyList<ObservedNode> _members;
+    private readonly ObservedNode _newest;
+    private readonly DurabilityStatus _status;
+    private readonly string[] _absent;
+
+    public DurableIncident(ObservedCluster cluster, CommandText commands, IReadOnlyList<ObservedNode> members)
+    {
+        (_cluster, _commands, _members) = (cluster, commands, members);
+        _newest = members.MaxBy(static member =>
+            (member.Durability!.Term, member.Durability.State == "primary", member.Durability.State == "stopped"))!;
+        _status = _newest.Durability!;
+        _absent = cluster.AbsentOfShard(
+            members.SelectMany(static member => member.Durability!.InSync.Append(member.Id).Append(member.Self.MasterId ?? member.Id)),
+            _newest.ShardSlots);
+    }
+
+    private string Shard => $"The shard of {_newest.Address} "
+        + (_newest.ShardSlots.Count == 0 ? "(no slots)" : $"(slots {Layout.Text(_newest.ShardSlots, brackets: false)})");
+
+    private bool DoesMajorityRespond => _status.Voters.Count(_cluster.Responds) * 2 > _status.Voters.Count;
+
+    // Otherwise an absent member and the absent voters may have decided a later record.
+    private bool IsRecordCurrent => DoesMajorityRespond || _absent.Length == 0;
+
+    // It has all data, and only its options keep it from being elected.
+    private ObservedNode? Barred =>
+        _members.FirstOrDefault(static member => member.Self.Has("nofailover") && member.Durability!.IsLifeInSync);
+
+    /// <summary>The order that makes a member the only in-sync member and voter.</summary>
+    public static Order Takeover(ObservedNode member) => new(member.Address, ["CLUSTER", "FAILOVER", "TAKEOVER"]);
+
+    /// <summary>Null if the shard serves with a majority. <paramref name="chosen"/>: the address of the operator's choice.</summary>
+    public Incident? Find(string? chosen)
+    {
+        if (_status.HasLostAllSlots) return Returned(chosen);
+        if (_status.State == "primary") return _status.Warnings.Contains("no-majority") ? LostVoters() : null;
+        if (Barred is not null && DoesMajorityRespond) return NoPrimary();
+        return _members.All(static member => member.Durability!.State == "stopped" && !member.IsLoading) ? Stopped(chosen) : NoPrimary();
+    }
+
+    // A takeover would delete the keys of slots that the shard has lost.
+    private Incident Returned(string? chosen)
+    {
+        var ranking = new DataRanking(_members, _status, IsRecordCurrent);
+        ObservedNode best = _members.FirstOrDefault(member => member.Address == chosen) ?? ranking.Best;
+        string other = _cluster.Nodes.FirstOrDefault(static node => node.Self.Slots.Count > 0)?.Address ?? _cluster.Any;
+        string file = $"kept-{best.Id[..8]}.rdb";
+        List<Order> orders = best.Keys == 0 ? [] :
+        [
+            new Order(best.Address, [file]) { Kind = OrderKind.Fetch },
+            new Order(other, [file, _status.TakenSlots]) { Kind = OrderKind.Restore },
+        ];
+        // One at a time, since they may be voters of other shards. After an interruption, the best one is still there.
+        foreach (ObservedNode member in _members.OrderBy(member => member == best))
+        {
+            orders.Add(new Order(member.Address, ["SHUTDOWN", "SAVE", "NOW"]) { Kind = OrderKind.Stop });
+            orders.Add(new Order(other, [member.Id]) { Kind = OrderKind.Remove });
+        }
+
+        // A member that has been removed from the cluster must not be started again.
+        string[] awaited = [.. _status.InSync.Intersect(_cluster.Absent)];
+        List<WayOut> first = awaited.Length == 0 || (ranking.IsComplete(best) && IsRecordCurrent) ? [] :
+        [
+            new WayOut($"Start {_cluster.Names(awaited)} first, and run this command again.",
+                "That may bring newer values, which cannot be copied once older ones are in the cluster."),
+        ];
+        WayOut removal = best.Keys == 0
+            ? new("Stop the members, and remove them.", $"{best.Address} has no keys to copy. A backup may have those of its slots:\n"
+                + SlotIncidents.Restore(_commands, other, "BACKUP", _status.TakenSlots))
+            : new($"Copy the missing keys from {best.Address} into the cluster. Then stop the members, and remove them.",
+                "Keys that the cluster has keep their values, also older ones from a backup; those that differ are named. Keys that were "
+                + "deleted since come back. The members keep their files.");
+        return new Incident(IncidentKind.ReturnedShard, string.Join('\n', [
+            $"The shard of {_newest.Address} is back, but its slots {_status.TakenSlots} have been given to others. It serves no keys.",
+            .. _members.Select(ranking.Describe)]), [.. first, removal with { Orders = orders }])
+        {
+            Refusal = WhoLoads(),
+            Afterwards =
+            [
+                .. best.Keys == 0 ? (string[])[] : [$"Keep {file} if keys with other values are named above: it may have the newer ones."],
+                $"Do not start {string.Join(", ", _members.Select(static member => member.Address))} from their directories again: they "
+                + "may serve their old slots. With empty directories, they can be added as new nodes.",
+            ],
+        };
+    }
+
+    private string? WhoLoads() => _members.FirstOrDefault(static member => member.IsLoading) is { } loading
+        ? $"{loading.Address} is loading its data, which may be the most recent." : null;
+
+    private Incident LostVoters()
+    {
+        string silent = _cluster.Names(_status.Voters.Where(voter => !_cluster.Responds(voter)));
+        string story = $"{Shard} serves, but most of its voters do not answer. It can neither elect a primary nor go on without a replica.";
+        if (DoesMajorityRespond)
+            return new Incident(IncidentKind.LostVoters, story, []) { Refusal = CutOff(_status.Voters.Where(id => id != _newest.Id)) };
+        string risk = _absent.Length == 0 ? "" : $", unless {_cluster.Names(_absent)} had replaced it while it was cut off";
+        return new Incident(IncidentKind.LostVoters, story,
+        [
+            new WayOut($"Start {silent}.", "Nothing is lost."),
+            new WayOut($"Let {_newest.Address} choose new voters.", $"It keeps all its data. Nothing is lost{risk}.")
+            {
+                Orders = [Takeover(_newest)],
+            },
+        ])
+        {
+            Refusal = _cluster.WhoHears(_absent),
+            MustBeStopped = [.. _absent.Select(_cluster.Name)],
+        };
+    }
+
+    private Incident NoPrimary()
+    {
+        string story = $"{Shard} has no primary that responds.";
+        string? refusal = WhoLoads() ?? (_members.FirstOrDefault(static member => member.Durability!.State == "primary") is { } replaced
+            ? $"{replaced.Address} has been replaced, but still acts as the primary. Let it reach the others, or stop it."
+            : _cluster.WhoHears(_absent));
+        if (refusal is not null || Barred is not { } barred)
+        {
+            return new Incident(IncidentKind.NoPrimary, story, [])
+            {
+                Refusal = refusal ?? "It is electing one. If that takes more than some seconds, the logs of its members name the reason.",
+            };
+        }
+
+        return new Incident(IncidentKind.NoPrimary,
+            $"{story} {barred.Address} is in sync, but has cluster-replica-no-failover yes or replica-priority 0.",
+        [
+            new WayOut($"Let {barred.Address} stand for election.", "Nothing is lost.")
+            {
+                Orders = [new Order(barred.Address, ["CLUSTER", "FAILOVER", "FORCE"])],
+            },
+        ]);
+    }
+
+    private Incident Stopped(string? chosen)
+    {
+        var ranking = new DataRanking(_members, _status, IsRecordCurrent);
+        ObservedNode heir = _members.FirstOrDefault(member => member.Address == chosen) ?? ranking.Best;
+        string[] awaited = [.. _members.SelectMany(static member => member.Durability!.WaitsFor).Distinct()];
+        string[] away = [.. awaited.Where(id => !_cluster.Responds(id))];
+        List<WayOut> ways = [];
+        if (away.Length > 0)
+        {
+            ways.Add(new WayOut($"Start {_cluster.Names(away)}.",
+                "Nothing is lost if an in-sync member has kept its data: the shard then goes on by itself."));
+        }
+
+        foreach (ObservedNode emptied in _members.Where(static member => member.Durability!.HasDataOnlyInLog))
+        {
+            ways.Add(new WayOut($"Restart {emptied.Address}, and run this command again.",
+                "Its append-only file has data that it has dropped from memory, which may be the most recent."));
+        }
+
+        ways.Add(new WayOut($"Go on with the data of {heir.Address}.", Effect(heir, ranking)) { Orders = [Takeover(heir)] });
+        string[] unheard = [.. awaited.Where(id => _cluster.Responds(id) && (DoesMajorityRespond || _members.Any(m => m.Id == id)))];
+        return new Incident(IncidentKind.StoppedShard, string.Join('\n', [$"{Shard} has stopped. {Cause(ranking)}",
+            .. _members.Select(ranking.Describe)]), ways)
+        {
+            Refusal = _cluster.WhoHears(_absent) ?? (unheard.Length > 0 ? CutOff(unheard) : null)
+                ?? (heir.Address == chosen ? null : WhyUseless(heir) ?? WhyIncomplete(heir)),
+            MustBeStopped = [.. _absent.Select(_cluster.Name)],
+            Warnings = [.. Warnings(heir, ranking)],
+            Afterwards = _absent.Length == 0 ? [] : [$"If {_cluster.Names(_absent)} can be started later, do so, and run this command "
+                + "again: it names the files with the writes that were lost."],
+        };
+    }
+
+    private string? WhyUseless(ObservedNode heir) => heir.Storage.Fault is not { } fault ? null
+        : $"{heir.Address} has the most data, but cannot store: {fault}. Free its disk first, which loses nothing. To go on with another "
+        + $"member, add {_commands.Option("from")} HOST:PORT.";
+
+    // After a takeover, such commands are only in a kept file.
+    private string? WhyIncomplete(ObservedNode heir) => !heir.Storage.HasFailedReplay ? null
+        : $"Commands of the append-only file of {heir.Address} have failed. Mend the cause that its log names, and restart it. "
+        + $"To go on without them, add {_commands.Option("from")} {heir.Address}.";
+
+    private string Cause(DataRanking ranking)
+    {
+        if (_members.Any(ranking.IsComplete) && _members.Where(ranking.IsComplete).All(static member => member.Storage.CannotStore))
+            return "No in-sync member that responds can store.";
+        if (_members.Any(ranking.IsComplete) || _status.WaitsFor.Any(id => !_status.InSync.Contains(id)))
+            return $"Too few of its voters answer: {_cluster.Names(_status.Voters)}.";
+        return _status.WaitsFor.Count > 0 ? $"Only {_cluster.Names(_status.WaitsFor)} may have all acknowledged writes."
+            : "Every in-sync member has restarted, and cannot prove that it has all acknowledged writes.";
+    }
+
+    private string Effect(ObservedNode heir, DataRanking ranking)
+    {
+        string loss = heir != ranking.Best ? $"Writes that it lacks are lost, and {ranking.Best.Address} seems to have more."
+            : !IsRecordCurrent
+                ? $"Writes that {_cluster.Names(_absent)} acknowledged without it are lost. Nobody who responds knows how many."
+            : ranking.IsComplete(heir) ? "No acknowledged write is lost."
+            : ranking.IsGuess ? "Writes that it lacks are lost."
+            : "No member that responds has more. Acknowledged writes that it lacks are lost.";
+        return $"This keeps its {heir.Keys} keys. {loss}\nThe other members copy its data, also those that return later. Each first "
+            + "saves what it gives up, as kept-*.rdb in its directory, and keeps its append-only file.";
+    }
+
+    private IEnumerable<string> Warnings(ObservedNode heir, DataRanking ranking)
+    {
+        if (ranking.IsGuess && heir == ranking.Best)
+        {
+            yield return $"The data of the members cannot be compared exactly. {heir.Address} is chosen by the in-sync set, and then by "
+                + $"the number of keys. To choose another, add {_commands.Option("from")} HOST:PORT.";
+        }
+
+        if (heir.Durability!.TakenSlots is { Length: > 0 } taken)
+            yield return $"{heir.Address} deletes its keys of slots {taken}, which others have got. Send it SAVE, and copy its dump first.";
+        if (heir.Storage.HasFailedReplay)
+        {
+            yield return $"{heir.Address} lacks the commands that have failed at its start; its log names them. It keeps the files that "
+                + "have them in appendonlydir/kept-*.";
+        }
+
+        foreach (ObservedNode older in _members.Where(member => member != heir && member.Keys > 0 && !member.Durability!.KeepsData))
+            yield return $"{older.Address} runs a release that does not save the data which it gives up. Copy its directory first.";
+    }
+
+    private string CutOff(IEnumerable<string> ids) => $"{_cluster.Names(ids.Where(_cluster.Responds))} respond to this command, but the "
+        + "shard does not hear them. Unless they have just started, check the bus ports and cluster-bus-secret. Nothing is lost then.";
+}

@@ -1,0 +1,120 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>What an order does, and what its arguments are.</summary>
+public enum OrderKind
+{
+    /// <summary>Sends the arguments as a command.</summary>
+    Send,
+
+    /// <summary>The same for SHUTDOWN, which has no reply.</summary>
+    Stop,
+
+    /// <summary>Saves a snapshot of the node on this machine: file.</summary>
+    Fetch,
+
+    /// <summary>Copies missing keys into the node's cluster: file, slots.</summary>
+    Restore,
+
+    /// <summary>Adds an empty node to the node's cluster: its address, the address of its primary.</summary>
+    Add,
+
+    /// <summary>Removes another node from the node's cluster: its id.</summary>
+    Remove,
+}
+
+/// <summary>A step for the node with this address.</summary>
+public sealed record Order(string Address, IReadOnlyList<string> Arguments)
+{
+    /// <summary>What it does.</summary>
+    public OrderKind Kind { get; init; }
+
+    /// <inheritdoc/>
+    public override string ToString() => Kind switch
+    {
+        OrderKind.Fetch => $"Save the data of {Address} as {Arguments[0]}",
+        OrderKind.Restore => $"Copy the missing keys of slots {Arguments[1]} from {Arguments[0]}",
+        OrderKind.Add => $"Add {Arguments[0]} as a replica of {Arguments[1]}",
+        OrderKind.Remove => $"Remove node {Arguments[0]} from the cluster",
+        _ => $"Send {string.Join(' ', Arguments)} to {Address}",
+    };
+}
+
+/// <summary>A way out of an incident.</summary>
+/// <param name="Action">What is done.</param>
+/// <param name="Effect">Which data that keeps and loses.</param>
+public sealed record WayOut(string Action, string Effect)
+{
+    /// <summary>The commands that take this way; none if it needs the operator's hands.</summary>
+    public IReadOnlyList<Order> Orders { get; init; } = [];
+}
+
+/// <summary>The bad states of a cluster.</summary>
+public enum IncidentKind
+{
+    /// <summary>Members of a durable shard respond, and none of them can be elected.</summary>
+    StoppedShard,
+
+    /// <summary>A shard has no primary that responds, and may still find one by itself.</summary>
+    NoPrimary,
+
+    /// <summary>A primary serves without a majority of its voters.</summary>
+    LostVoters,
+
+    /// <summary>Slots were moving between a shard that serves and one that is lost.</summary>
+    OpenMove,
+
+    /// <summary>No node that responds has these slots, or their keys.</summary>
+    LostShard,
+
+    /// <summary>Members of a shard are back after its slots have been given to others.</summary>
+    ReturnedShard,
+
+    /// <summary>A node cannot write to its disk.</summary>
+    CannotStore,
+
+    /// <summary>Commands of a node's append-only file have failed at its start.</summary>
+    FailedReplay,
+
+    /// <summary>A node does not respond, for example because its records are damaged. Its shard serves without it.</summary>
+    AbsentNode,
+
+    /// <summary>The operator has named an empty node that takes the place of an absent one.</summary>
+    Replacement,
+
+    /// <summary>A node replies BUSY.</summary>
+    LongScript,
+
+    /// <summary>A member has saved the data that it has given up.</summary>
+    KeptFile,
+
+    /// <summary>A transaction across shards waits for a shard that does not serve, and ends with the incident of that shard.</summary>
+    OpenTransaction,
+}
+
+/// <summary>Something that has happened to a cluster, with the ways out of it.</summary>
+/// <param name="Kind">The state.</param>
+/// <param name="Story">What has happened, in sentences.</param>
+/// <param name="Ways">The ways out, those that keep most first. At most one has orders.</param>
+public sealed record Incident(IncidentKind Kind, string Story, IReadOnlyList<WayOut> Ways)
+{
+    /// <summary>Why no orders are given now; null if they are, or if no way has any.</summary>
+    public string? Refusal { get; init; }
+
+    /// <summary>The nodes that do not respond and could be a second primary. The operator has to confirm that they do not run.</summary>
+    public IReadOnlyList<string> MustBeStopped { get; init; } = [];
+
+    /// <summary>What the operator has to know before the orders are sent.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>What is left to do afterwards.</summary>
+    public IReadOnlyList<string> Afterwards { get; init; } = [];
+
+    /// <summary>Whether it needs the operator. An absent node, a kept file and a transaction are only worth a note.</summary>
+    public bool IsFault => Kind is not (IncidentKind.AbsentNode or IncidentKind.KeptFile or IncidentKind.OpenTransaction);
+
+    /// <summary>The commands to send now.</summary>
+    public IReadOnlyList<Order> Orders => Refusal is null ? [.. Ways.SelectMany(static way => way.Orders)] : [];
+}
