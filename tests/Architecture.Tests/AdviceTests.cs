@@ -44,7 +44,7 @@ public sealed partial class AdviceTests
         ["node/Storage/AppendOnly/AofModule.cs"] = (1, "A_log_that_a_start_has_ignored_is_loaded"),
         ["node/Storage/Snapshots/OwnedFiles.cs"] = (1, NoAdvice),
         ["tools/ClusterTool/Admission.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),
-        ["protocols/Control/Health/Diagnosis.cs"] = (2, "Removing_the_nodes_that_the_tools_name"),
+        ["protocols/Control/Health/ResourceFindings.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["tools/ClusterTool/DurabilityCommand.cs"] = (1, "Removing_the_nodes_that_the_tools_name"),
         ["tools/ClusterTool/DurableShards.cs"] = (1, "Removing_the_nodes_that_the_tools_name"),
         ["tools/ClusterTool/KeyGroupsCommand.cs"] = (1, "Each_change_has_a_backup_of_its_own"),

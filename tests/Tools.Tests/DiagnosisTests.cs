@@ -141,6 +141,18 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
+    public void A_dead_machine_is_one_finding_and_its_return_leaves_a_failover_to_do()
+    {
+        string[] layout = ["m1:1 master 0-5460", "m2:2 master 5461-10922", "m1:6 master 10923-16383", "m2:4 1", "m3:5 2", "m3:3 6"];
+        Finding finding = Assert.Single(Find(Nodes(layout)[..4], []));
+        Assert.Equal((FindingCode.MachineAbsent, "m3"), (finding.Code, finding.Subject));
+        Assert.EndsWith("one copy now: m2:2, m1:6.", finding.Reason, StringComparison.Ordinal);
+        Assert.EndsWith("del-node m1:1 5\nhexad cli --cluster del-node m1:1 3", finding.Remedy, StringComparison.Ordinal);
+        Assert.Equal("hexad cli -h m3 -p 3 CLUSTER FAILOVER",
+            Find(Nodes(layout), []).Single(static found => found.Code == FindingCode.UnevenPrimaries).Remedy);
+    }
+
+    [Fact]
     public void A_node_that_does_not_respond_is_named()
     {
         List<ObservedNode> nodes = Nodes(Sound);
@@ -170,7 +182,7 @@ public sealed class DiagnosisTests
         string lost = nodes[1].Self.Id;
         NodeView[] shard = [.. nodes[0].Views.Where(view => view.Id == lost || view.MasterId == lost)];
         nodes.RemoveAll(node => node.Self.Id == lost || node.Self.MasterId == lost);
-        Finding finding = Find(nodes, [.. shard]).Single(static each => each.Problem.StartsWith("No node that", StringComparison.Ordinal));
+        Finding finding = Find(nodes, [.. shard]).Single(static each => each.Code == FindingCode.ShardLost);
         Assert.Matches(@"recover \S+$", finding.Remedy);
     }
 
@@ -180,8 +192,7 @@ public sealed class DiagnosisTests
         List<ObservedNode> nodes = [.. Nodes(Sound).Select(static node => With(node, "cluster_voters:"))];
         NodeView lost = nodes[0].Views[1];
         nodes.RemoveAt(1);
-        Finding finding = Find(nodes, [lost]).Single(static finding => finding.Problem == "The cluster has 5 nodes, of which 2 vote.");
-        Assert.StartsWith("Bring back the nodes", finding.Remedy, StringComparison.Ordinal);
+        Assert.Equal([FindingCode.ShardLost, FindingCode.NodeAbsent], Find(nodes, [lost]).Select(static found => found.Code));
     }
 
     [Fact]
@@ -201,7 +212,7 @@ public sealed class DiagnosisTests
     {
         List<ObservedNode> nodes = Nodes(Sound);
         NodeView lost = nodes[0].Views[1] with { Id = "x", Port = 9 };
-        Assert.Contains("nobody serves its slots", Find(nodes, [lost])[0].Reason, StringComparison.Ordinal);
+        Assert.Contains("nobody serves its slots", Find(nodes, [lost])[1].Reason, StringComparison.Ordinal);
         Assert.Equal("Its shard has a replica less.", Find(nodes, [lost with { Slots = new SlotSet() }])[0].Reason);
         Assert.Contains("may have taken its place", Find(nodes, [lost with { Slots = new SlotSet(), Host = "", Port = 0 }])[0].Reason,
             StringComparison.Ordinal);
@@ -214,10 +225,9 @@ public sealed class DiagnosisTests
         NodeView lost = nodes[0].Views[1];
         nodes.RemoveAt(1);
         List<Finding> findings = Find(nodes, [lost with { Host = "", Port = 0 }]);
-        Assert.Equal("Nobody knows the address of node 2.", findings[0].Problem);
-        Assert.Contains("-h m1 -p 1 CLUSTER MEET NEW-HOST NEW-PORT", findings[0].Remedy, StringComparison.Ordinal);
-        Finding open = findings.Single(static finding => finding.Problem == "No node that responds serves 5462 of 16384 slots.");
-        Assert.DoesNotContain("fix", open.Remedy, StringComparison.Ordinal);
+        Assert.Equal("Nobody knows the address of node 2.", findings[1].Problem);
+        Assert.Contains("-h m1 -p 1 CLUSTER MEET NEW-HOST NEW-PORT", findings[1].Remedy, StringComparison.Ordinal);
+        Assert.All(findings, static found => Assert.DoesNotContain("fix", found.Remedy, StringComparison.Ordinal));
     }
 
     /// <summary>The commands can be copied: they lead to the same cluster, in the form of the program that was started.</summary>
@@ -230,7 +240,7 @@ public sealed class DiagnosisTests
         CommandText commands = ClusterLog.CommandsFor(CommandLineForm.RedisTrib, credentials);
         Finding finding = Assert.Single(new Diagnosis(new ObservedCluster(nodes), commands).Findings());
         string options = """--tls --cacert 'a b.crt' --user 'o'\''neil' --pass PASSWORD""";
-        Assert.Equal($"redis-trib add-node NEW-NODE m1:1 --slave {options} --master-id 2", finding.Remedy);
+        Assert.Equal($"redis-trib add-node NEW-NODE m1:1 --slave --master-id 2 {options}", finding.Remedy);
     }
 
     [Fact]

@@ -55,6 +55,15 @@ public sealed class DoctorTests : IDisposable
     }
 
     [Fact]
+    public void The_slots_of_empty_databases_are_not_asked_for_keys()
+    {
+        (_a.Keys[5], _a.Replies["INFO"]) = (["key"], Bulk("db0:keys=1\r\n"));
+        _a.Databases.AddRange([[], []]);
+        Examine();
+        Assert.Single(_a.Server.Asked, "CLUSTER COUNTKEYSINSLOT 9000");
+    }
+
+    [Fact]
     public void A_node_that_does_not_list_its_users_is_named()
     {
         (_a.Replies["ACL LIST"], _b.Replies["ACL LIST"]) = (ArrayOf("user shop on"), "-NOPERM no\r\n");

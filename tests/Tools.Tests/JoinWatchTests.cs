@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using Hexad.ClusterTool;
 using Hexad.Control;
 using Xunit;
 

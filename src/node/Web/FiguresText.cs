@@ -14,12 +14,12 @@ internal sealed class FiguresText : InfoText
         "instantaneous_ops_per_sec", "used_cpu_sys", "used_cpu_user", "master_link_status", "master_sync_in_progress", "master_repl_offset",
         "slave_repl_offset", "redis_git_sha1", "redis_git_dirty", "main_thread_cpu_percent", "main_thread_busy_percent",
         "io_threads_active", "io_threads", "maxmemory_policy", "mem_not_counted_for_evict", "aof_enabled", "aof_last_write_status",
-        "rdb_last_bgsave_status", "aof_load_failed_commands",
+        "rdb_last_bgsave_status", "aof_load_failed_commands", "available_cpus", "master_host", "master_port",
         "txn_committed", "txn_reads", "txn_refused", "txn_unknown", "txn_locked_slots", "txn_lock_waiters", "txn_lock_waits", "txn_intents",
         "txn_decisions", "txn_oldest_record_ms", "txn_held_for_backup",
     ];
 
-    private static readonly string[] ShownPrefixes = ["durability_", "copying_script_", "changes_", "standby_"];
+    private static readonly string[] ShownPrefixes = ["durability_", "copying_script_", "changes_", "standby_", "tls_"];
 
     private readonly Dictionary<string, string> _lines = [];
     private readonly List<string> _databases = [];
@@ -29,7 +29,7 @@ internal sealed class FiguresText : InfoText
     public static string[] Sections { get; } =
     [
         "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "durability", "transactions", "changes", "standby",
-        "keyspace",
+        "keyspace", "tls",
     ];
 
     /// <summary>The names and values of the lines, "keys" and "expires" of all databases, and the "databases" with keys.</summary>
@@ -42,6 +42,15 @@ internal sealed class FiguresText : InfoText
             yield return ("expires", _expiringKeys.ToString(CultureInfo.InvariantCulture));
             yield return ("databases", string.Join(' ', _databases));
         }
+    }
+
+    /// <summary>Those of this node.</summary>
+    public static FiguresText Of(IInfoSections info, int ioThreads)
+    {
+        var figures = new FiguresText();
+        foreach (string section in Sections) info.Write(figures, section);
+        figures.Line("io_threads", ioThreads);
+        return figures;
     }
 
     /// <summary>Reads the text of INFO.</summary>

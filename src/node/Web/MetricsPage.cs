@@ -1,6 +1,7 @@
 using System.Globalization;
 using Hexad.Cluster;
 using Hexad.Clustering;
+using Hexad.Control;
 using Hexad.Searching;
 using Hexad.Serving;
 
@@ -25,6 +26,9 @@ internal sealed class MetricsPage(NodeState node, ServingModule serving, Cluster
         if (cluster is { IsStarted: true }) Cluster(text, cluster.Machine);
         foreach (IndexReport index in info.Indexes) Index(text, index);
         Instance(text);
+        // A scrape asks no other node: each has its own, and together they have the findings of the cluster.
+        foreach (Finding found in new OwnObservation(node, serving, cluster, web, peers: null).Findings(CommandText.Plain))
+            text.Add("hexad_finding", "1", found.Labels);
         return text.ToString();
     }
 

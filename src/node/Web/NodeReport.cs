@@ -40,11 +40,8 @@ public static class NodeReport
         NodeState node, ServingModule serving, ClusterModule? cluster, SlotMigrations? slotMigrations, WebModule web,
         bool withSlowCalls = true) => Write(json =>
     {
-        var figures = new FiguresText();
         IInfoSections info = web.Info();
-        foreach (string section in FiguresText.Sections) info.Write(figures, section);
-        figures.Line("io_threads", node.Options.IoThreads);
-        Write(json, figures);
+        Write(json, FiguresText.Of(info, node.Options.IoThreads));
         json.WriteNumber("at", node.Now.Wall.Value);
         json.WriteNumber("webPort", node.Options.MetricsPort);
         json.WriteNumber("clientCommandsPerSecond", node.Statistics.ClientCommandsPerSecond);

@@ -1,21 +1,24 @@
+using System.Linq;
 using System.Text.Json;
 using Hexad.Cluster;
 using Hexad.Clustering;
+using Hexad.Control;
 using Hexad.Migration;
+using Hexad.Options;
 using Hexad.Replicating;
 using Hexad.Serving;
 
 namespace Hexad.Web;
 
 /// <summary>
-/// /status.json, which the dashboard reads once a second: the cluster as this node sees it, with the report of each node.
+/// /status.json, which the dashboard reads once a second: the cluster as this node sees it, with its findings and each report.
 /// </summary>
 internal static class StatusPage
 {
     /// <summary>The text of the page.</summary>
     public static string Text(
         NodeState node, ServingModule serving, ReplicationModule replication, ClusterModule? cluster, SlotMigrations? slotMigrations,
-        WebModule web) => NodeReport.Write(json =>
+        WebModule web, string? login) => NodeReport.Write(json =>
     {
         json.WriteNumber("at", node.Now.Wall.Value);
         json.WriteBoolean("hasKeyBrowser", node.Options.DashboardKeyBrowser);
@@ -24,7 +27,49 @@ internal static class StatusPage
         else foreach (ClusterNode member in cluster.Machine.Nodes.All) Write(json, node, serving, cluster, slotMigrations, web, member);
         json.WriteEndArray();
         if (cluster is not null) json.WriteBoolean("isHealthy", cluster.Machine.IsHealthy);
+        var observation = new OwnObservation(node, serving, cluster, web, web.Peers);
+        Write(json, observation, CommandText.Plain with
+        {
+            Tls = observation.UsesTls ? TlsOptions(node.Options) : "",
+            User = login == "default" ? null : login,
+            HasPassword = login is not null,
+        });
     });
+
+    // They work in the directory of this node.
+    private static string TlsOptions(NodeOptions options)
+    {
+        static string Named(string name, string? path) => string.IsNullOrEmpty(path) ? "" : $" --{name} {CommandText.Plain.Word(path)}";
+        (string? certificate, string? key) = options.TlsClientCertFile is [_, ..] ? (options.TlsClientCertFile, options.TlsClientKeyFile)
+            : (options.TlsCertFile, options.TlsKeyFile);
+        return " --tls" + Named("cacert", options.TlsCaCertFile) + Named("cacertdir", options.TlsCaCertDirectory)
+            + (options.TlsAuthClients == TlsClientAuth.Yes ? Named("cert", certificate) + Named("key", key) : "");
+    }
+
+    private static void Write(Utf8JsonWriter json, OwnObservation observation, CommandText commands)
+    {
+        const string Mark = "\0";
+        json.WriteString("doctor", commands.Tool($"doctor {observation.Observed.Any}"));
+        json.WriteStartObject("standbyCauses");
+        foreach (string cause in observation.Observed.Nodes.Select(static node => node.Info["standby_cause"]).OfType<string>().Distinct())
+            json.WriteString(cause, StandbyText.Why(cause));
+        json.WriteEndObject();
+        json.WriteStartArray("findings");
+        foreach (Finding found in observation.Findings(commands with { Mark = Mark }))
+        {
+            json.WriteStartObject();
+            foreach ((string name, string value) in found.Labels) json.WriteString(name, value);
+            json.WriteString("problem", found.Problem);
+            json.WriteString("reason", found.Reason);
+            // Text and commands alternate.
+            json.WriteStartArray("remedy");
+            foreach (string part in found.Remedy.Split(Mark)) json.WriteStringValue(part);
+            json.WriteEndArray();
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
 
     // A server that is not in a cluster.
     private static void Write(

@@ -74,16 +74,18 @@ public sealed class WebPages(
             : new WebResponse("200 OK", "primary\n"),
         "/metrics" => _access.Refusal(request, link, WebAccess.Metrics, out _)
             ?? new WebResponse("200 OK", web.Metrics(), "text/plain; version=0.0.4; charset=utf-8"),
-        "/status.json" => _access.Refusal(request, link, WebAccess.Dashboard, out _) ?? Status(),
+        "/status.json" => _access.Refusal(request, link, WebAccess.Dashboard, out Viewer? viewer) ?? Status(viewer!),
         _ when AssetOf(request.Path) is { } name => _access.Refusal(request, link, WebAccess.Dashboard, out _) ?? Asset(name),
         _ => new WebResponse("404 Not Found",
             "There are /, /metrics, /health/live, /health/ready, /health/member and /health/primary.\n"),
     };
 
-    private WebResponse Status()
+    private WebResponse Status(Viewer viewer)
     {
         web.Peers.Watch();
-        return new WebResponse("200 OK", StatusPage.Text(node, serving, replication, cluster, slotMigrations, web), "application/json");
+        string? login = viewer.Password.Length > 0 ? viewer.User.Name : null;
+        string text = StatusPage.Text(node, serving, replication, cluster, slotMigrations, web, login);
+        return new WebResponse("200 OK", text, "application/json");
     }
 
     private static string? AssetOf(string path) =>

@@ -39,16 +39,18 @@ public sealed record CommandText(CommandLineForm Form)
 
     public bool HasPassword { get; init; }
 
+    /// <summary>Written before and after each command, so that a page can set it apart.</summary>
+    public string Mark { get; init; } = "";
+
     private string Login => Tls + (User is null ? "" : $" --user {Word(User)}") + (HasPassword ? " --pass PASSWORD" : "");
 
     /// <summary>An option of the cluster tool.</summary>
     public string Option(string name) => (Form == CommandLineForm.RedisCli ? "--cluster-" : "--") + name;
 
     /// <summary>A command of the cluster tool.</summary>
-    public string Tool(string command) => Form == CommandLineForm.RedisCli
-        ? $"{Program("cli")}{Login} --cluster {command}" : $"{Program("trib")} {command}{Login}";
+    public string Tool(string command) => Mark + (Form == CommandLineForm.RedisCli
+        ? $"{Program("cli")}{Login} --cluster {command}" : $"{Program("trib")} {command}{Login}") + Mark;
 
     /// <summary>A command for a single node.</summary>
-    public string Node(string host, int port, string command) =>
-        $"{Program("cli")}{Login} -h {host} -p {port} {command}";
+    public string Node(string host, int port, string command) => $"{Mark}{Program("cli")}{Login} -h {host} -p {port} {command}{Mark}";
 }

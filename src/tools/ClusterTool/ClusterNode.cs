@@ -389,6 +389,10 @@ public sealed class ClusterNode : IDisposable
         return true;
     }
 
+    /// <summary>The same for an action that asks about each slot. It is left out where a database is known to be empty.</summary>
+    public bool InDatabasesWithKeys(Func<bool> action) =>
+        InEachDatabase(_ => (_databases > 1 && TryRequest(out Reply size, out string _, "DBSIZE") && size.Integer == 0) || action());
+
     /// <summary>The number of keys in a slot; -1 after an error.</summary>
     public long CountKeys(int slot) => Count("CLUSTER", "COUNTKEYSINSLOT", slot.ToString());
 
@@ -402,7 +406,7 @@ public sealed class ClusterNode : IDisposable
         var found = new SlotSet();
         byte[][][] commands = Array.ConvertAll(slots, static slot =>
             (byte[][])["CLUSTER"u8.ToArray(), "COUNTKEYSINSLOT"u8.ToArray(), Encoding.ASCII.GetBytes(slot.ToString())]);
-        return InEachDatabase(_ =>
+        return InDatabasesWithKeys(() =>
         {
             if (CallAll(commands) is not { } counts) return false;
             for (int i = 0; i < slots.Length; i++)

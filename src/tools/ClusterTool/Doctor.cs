@@ -22,20 +22,21 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             nodes.Add(examined);
         }
 
-        var diagnosis = new Diagnosis(new ObservedCluster(nodes) { Absences = map.Absences }, log.Commands);
-        List<Finding> findings = [.. diagnosis.Findings(), .. GroupFindings(map)];
+        cluster = new ObservedCluster(nodes) { Absences = map.Absences };
         if (!GroupState.Show(map, log)) return 1;
-        findings.AddRange(new StandbyFindings(StandbyGuard.Witness(map), request, log).Show(compares: true));
+        List<Finding> ofStandby = new StandbyFindings(StandbyGuard.Witness(map), request, log).Show(compares: true);
+        List<Finding> all = [.. new Diagnosis(cluster, log.Commands) { OfStandby = ofStandby }.Findings(), .. GroupFindings(map)];
+        List<Finding> findings = all.FindAll(static found => found.Severity > Severity.Note);
         CopyingScripts.Show(map, log);
-        foreach ((string problem, string reason, string remedy) in findings)
+        foreach (Finding found in findings)
         {
-            log.Bad(problem);
-            log.Line($"   {reason}\n   To mend it: {remedy}");
-            log.Report.Results.Add([("problem", problem), ("reason", reason), ("remedy", remedy)]);
+            log.Bad(found.Problem);
+            log.Line($"   {found.Reason}\n   To mend it: {found.Remedy}");
+            log.Report.Results.Add([("problem", found.Problem), ("reason", found.Reason), ("remedy", found.Remedy), .. found.Labels]);
         }
 
-        if (ChangeFindings.WarningOf(nodes, log.Commands) is { } warning) log.Note(warning);
-        if (diagnosis.Outages.SingleZone is { } note) log.Note(note);
+        foreach (Finding note in all.Except(findings)) log.Warn(note.ToLine());
+        if (new OutageForecast(cluster, log.Commands).SingleZone is { } zone) log.Note(zone);
         if (findings.Count == 0) log.Good($"[OK] Nothing is wrong with the {map.Nodes.Count} nodes.");
         return findings.Count == 0 ? 0 : 1;
     }
@@ -45,7 +46,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         (ClusterNode Node, GroupState? State)[] all = [.. map.Nodes.Select(static node => (node, GroupState.Of(node)))];
         if (all.Any(static each => each.State is { IsChanging: true }))
         {
-            yield return new Finding("A change of the key groups has not ended.",
+            yield return Finding.Risk(FindingCode.GroupsChanging, "", "A change of the key groups has not ended.",
                 "The keys that it concerns get TRYAGAIN, and no slot moves.",
                 "It ends by itself when all nodes are up. Remove a node that is lost for good.");
             yield break;
@@ -54,7 +55,8 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         GroupState? newest = all.Select(static each => each.State).MaxBy(static state => state?.Version);
         foreach ((ClusterNode node, _) in all.Where(each => each.State?.Groups.Equals(newest!.Groups) == false))
         {
-            yield return new Finding($"Node {node.Address} has other key groups than the cluster.",
+            yield return Finding.Fault(FindingCode.GroupsDiffer, node.Address,
+                $"Node {node.Address} has other key groups than the cluster.",
                 "It refuses their keys, and neither replicates nor moves slots.", "Start it with its newest nodes.conf.");
         }
     }

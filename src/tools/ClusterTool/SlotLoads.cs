@@ -21,7 +21,7 @@ public static class SlotLoads
 
     /// <summary>Adds the loads of all slots of a node; false after an error, which is printed.</summary>
     public static bool TryRead(ClusterNode node, bool inBytes, long[] loads) =>
-        node.InEachDatabase(_ => TryAdd(node, inBytes, loads)) && (!inBytes || TryReadGroups(node, loads));
+        node.InDatabasesWithKeys(() => TryAdd(node, inBytes, loads)) && (!inBytes || TryReadGroups(node, loads));
 
     /// <summary>The memory of keys; 0 if the server does not report it. Null after an error, which is printed.</summary>
     public static long[]? SizesOf(ClusterNode source, byte[][] keys) => source

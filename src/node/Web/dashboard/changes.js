@@ -2,7 +2,7 @@
 import { cluster } from './cluster.js';
 import { byId, cells, facts, fill, panel, sentence } from './dom.js';
 import { bytes, counted, durationOfMs, timeOfStamp } from './format.js';
-import { backupNote, lacksBackup, logFigures, readersOf } from './log-findings.js';
+import { lacksBackup, logFigures, readersOf } from './log-findings.js';
 
 const kinds = new Map([['backup', 'continuous backup'], ['standby', 'standby'], ['plain', 'application']]);
 
@@ -27,7 +27,8 @@ export function showChanges() {
     ['Continuous backup', log.changes_backup_position ? `up to ${timeOfStamp(log.changes_backup_position)}` : 'none'],
     ['Stream', log.changes_stream],
   ]);
-  sentence(byId('backup-note'), backupNote(log));
+  const note = cluster.findings.find(found => found.code === 'no-backup');
+  sentence(byId('backup-note'), note ? [`${note.problem} ${note.reason} To start one: `, ...note.remedy] : []);
   byId('readers').hidden = readers.length === 0;
   fill(byId('reader-rows'), readers, reader => `${reader.name} ${readers.indexOf(reader)}`, (row, reader) => cells(row, [
     [reader.name, 'code'], reader.at_risk === '1' ? ['about to fall out of the history', 'warn'] : ['within the history', 'good'],

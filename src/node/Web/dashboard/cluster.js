@@ -1,4 +1,5 @@
 // The cluster as the other parts of the page see it, made from /status.json.
+import { findingsIn } from './findings.js';
 
 export const slotCount = 16384, slotsPerGroup = 64;
 
@@ -6,7 +7,7 @@ export const slotCount = 16384, slotsPerGroup = 64;
 const staleMs = 3500;
 const recentMs = 300_000;
 
-export const cluster = { nodes: [], shards: [], durable: [], moves: [], endedMoves: [], owners: [] };
+export const cluster = { nodes: [], shards: [], durable: [], moves: [], endedMoves: [], owners: [], findings: [] };
 
 export const isRecent = at => cluster.at - at < recentMs;
 
@@ -47,12 +48,15 @@ export function take(status) {
   }
   const { at, nodes, isHealthy, hasKeyBrowser } = status;
   Object.assign(cluster, { at, nodes, isHealthy, hasKeyBrowser, isCluster: isHealthy !== undefined, lostBecause: undefined });
+  cluster.doctor = status.doctor;
+  cluster.standbyCauses = new Map(Object.entries(status.standbyCauses ?? {}));
+  cluster.findings = findingsIn(status);
   arrange();
 }
 
 // The node of the page does not answer, so nothing is known about the others either.
 export function lose(reason) {
-  cluster.lostBecause = reason;
+  Object.assign(cluster, { lostBecause: reason, findings: [] });
   for (const node of cluster.nodes) {
     node.webPort = node.report?.webPort ?? node.webPort;
     Object.assign(node, { health: node.isMyself ? 'suspected' : 'unknown', fault: '', faultCode: '', cpu: null });
@@ -174,18 +178,3 @@ export function driftOf(node) {
     return node.hasFigures && digestOf(node) && digestOf(node) !== [...counts].sort((a, b) => b[1] - a[1])[0][0];
   }).join(' and ');
 }
-
-// Why a node cannot store writes; '' if it can. Only members of durable shards name the error.
-export const storageFaultOf = ({ figures }) => figures.durability_storage_error
-  ?? (figures.aof_last_write_status === 'err' ? 'the append-only file cannot be written'
-    : figures.rdb_last_bgsave_status === 'err' ? 'the last snapshot has failed' : '');
-
-// What is wrong with a node's disk or with the data that it has loaded; '' if nothing is.
-export function damageOf(node) {
-  if (storageFaultOf(node)) return `cannot store: ${storageFaultOf(node)}`;
-  return node.figures.durability_data_incomplete === '1' ? 'lacks commands of its append-only file' : '';
-}
-
-// Whether a shard would lose its data with its primary. A replica without figures is believed to follow while the cluster hears it.
-export const lacksReplica = ([primary, ...replicas]) => Boolean(primary.slots) && isAlive(primary)
-  && !replicas.some(node => isAlive(node) && (node.figures.master_link_status ?? 'up') === 'up');

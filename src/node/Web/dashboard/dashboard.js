@@ -6,7 +6,6 @@ import { showHotKeys, showSlowCommands } from './commands.js';
 import { byId } from './dom.js';
 import { showDurableShards } from './durable.js';
 import { showEvents } from './events.js';
-import { findings } from './findings.js';
 import { showHeader } from './header.js';
 import { updateHistory } from './history.js';
 import { showGroups } from './groups.js';
@@ -59,9 +58,8 @@ function showAll() {
   byId('browser').hidden = !cluster.hasKeyBrowser;
   byId('key-pane').hidden = view !== 'keys';
   byId('query-pane').hidden = view !== 'query';
-  const found = findings();
-  showHeader(found);
-  showTrouble(found);
+  showHeader();
+  showTrouble();
   for (const showPart of views[view]) showPart();
 }
 

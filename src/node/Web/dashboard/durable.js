@@ -1,7 +1,8 @@
 // The table of the durable shards.
-import { cluster, damageOf, withNames } from './cluster.js';
+import { cluster, withNames } from './cluster.js';
 import { byId, cells, fill, panel } from './dom.js';
 import { bytes, count, counted } from './format.js';
+import { damageOf } from './shard-findings.js';
 import { shardColor } from './slots.js';
 
 export function showDurableShards() {

@@ -35,12 +35,6 @@ export function timeOfStamp(stamp) {
   return at.toDateString() === new Date().toDateString() ? at.toLocaleTimeString() : at.toLocaleString();
 }
 
-// As the cluster tool writes and reads a time: 2030-01-02T03:04:05.678+01:00.
-export function isoTime(ms) {
-  const eastMinutes = -new Date(ms).getTimezoneOffset(), zone = new Date(Math.abs(eastMinutes) * 60_000).toISOString().slice(11, 16);
-  return new Date(ms + eastMinutes * 60_000).toJSON()?.replace('Z', `${eastMinutes < 0 ? '-' : '+'}${zone}`) ?? String(ms);
-}
-
 export function duration(us) {
   const units = [[86400e6, 'd'], [3600e6, 'h'], [60e6, 'min'], [1e6, 's'], [1e3, 'ms']];
   const [size, name] = units.find(([size]) => us >= size) ?? [1, 'µs'];

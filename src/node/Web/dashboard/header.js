@@ -6,9 +6,8 @@ import { lacksBackup, logFigures } from './log-findings.js';
 import { lagFact } from './standby.js';
 import { hasStopped, standbyShards } from './standby-findings.js';
 
-// `found` are the findings, the worst first.
-export function showHeader(found) {
-  show(byId('state'), ...state(found));
+export function showHeader() {
+  show(byId('state'), ...state(cluster.findings.filter(found => found.severity !== 'note')));
   document.body.classList.toggle('lost', cluster.lostBecause !== undefined);
   showTotals();
   showOtherDashboards();

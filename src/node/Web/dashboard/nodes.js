@@ -1,7 +1,8 @@
 // The table of the nodes.
-import { cluster, commandsOf, damageOf, driftOf, isAlive, lacksReplica, slotsIn } from './cluster.js';
+import { cluster, commandsOf, driftOf, isAlive, slotsIn } from './cluster.js';
 import { byId, cells, fill, make, show } from './dom.js';
 import { bytes, count } from './format.js';
+import { damageOf, lacksReplica } from './shard-findings.js';
 import { shardColor } from './slots.js';
 
 export function showNodes() {

@@ -1,9 +1,10 @@
 // A standby: its lag, and why that grows. The source of a standby knows only how far it has read.
+import { cluster } from './cluster.js';
 import { byId, cells, facts, fill, panel } from './dom.js';
 import { bytes, count, durationOfMs, timeOfStamp } from './format.js';
 import { logFigures } from './log-findings.js';
 import { shardColor } from './slots.js';
-import { hasStopped, isLate, lagAtSource, lagOf, promotableStamp, shardsIn, standbyShards, whyOf } from './standby-findings.js';
+import { hasStopped, isLate, lagAtSource, lagOf, promotableStamp, shardsIn, standbyShards } from './standby-findings.js';
 
 // The figure for the header, on either side; none without a standby.
 export function lagFact() {
@@ -28,7 +29,7 @@ export function showStandby() {
 
 function stateOf(node) {
   if (node.figures.standby_cause === 'none') return ['follows', isLate(node) ? 'warn' : 'good'];
-  return [whyOf(node), hasStopped(node) ? 'bad' : isLate(node) ? 'warn' : ''];
+  return [cluster.standbyCauses.get(node.figures.standby_cause) ?? '', hasStopped(node) ? 'bad' : isLate(node) ? 'warn' : ''];
 }
 
 function ofStandby(shards) {

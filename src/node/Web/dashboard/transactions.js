@@ -1,7 +1,6 @@
 // The table of transactions across shards. It appears with the first of them.
 import { cluster } from './cluster.js';
 import { byId, cells, fill, panel } from './dom.js';
-import { oldTransactionMs } from './findings.js';
 import { bytes, count, counted } from './format.js';
 import { shardColor } from './slots.js';
 
@@ -12,7 +11,8 @@ const scriptField = 'copying_script_', mostScripts = 32;
 
 const sum = ({ figures }, ...names) => names.reduce((total, name) => total + (Number(figures[`txn_${name}`]) || 0), 0);
 
-const isOld = node => sum(node, 'oldest_record_ms') >= oldTransactionMs;
+const isOld = node =>
+  cluster.findings.some(found => found.code === 'open-transaction' && found.subject.split(', ').includes(node.address));
 
 export function showTransactions() {
   const isUsed = node => sum(node, 'committed', 'reads', 'refused', 'unknown', 'lock_waits', 'intents', 'decisions') > 0;

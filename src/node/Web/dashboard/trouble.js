@@ -1,18 +1,18 @@
 // The list of what is wrong, above everything else. The first finding shows its advice, and the others when they are opened.
-import { tool } from './advice.js';
 import { cluster } from './cluster.js';
 import { byId, fill, fold, make, sentence, show } from './dom.js';
 import { counted } from './format.js';
 
 const maxShown = 8;
 
-// Figures in a problem change, while it stays the same one. Addresses do not.
-const keyOf = ({ problem }) => problem.replace(/ [\d.,]+(?=[% ])/g, ' ');
+const keyOf = ({ code, subject }) => `${code} ${subject}`;
 
-export function showTrouble(found) {
+export function showTrouble() {
+  // The section about the log of changes has that note.
+  const found = cluster.findings.filter(each => each.code !== 'no-backup');
   const shown = found.slice(0, maxShown);
   byId('trouble').hidden = found.length === 0;
-  byId('trouble').className = found[0]?.level === 'bad' ? 'is-bad' : 'is-warn';
+  byId('trouble').className = `is-${found[0]?.level ?? 'quiet'}`;
   fill(byId('findings'), shown, keyOf, (item, each) => {
     if (!item.firstChild) item.append(make('summary'), make('p', '', 'reason'), make('p', '', 'remedy'));
     const [summary, reason, remedy] = item.children;
@@ -28,5 +28,5 @@ export function showTrouble(found) {
   }, 'details');
   byId('doctor').hidden = !cluster.isCluster;
   show(byId('more-findings'), found.length > maxShown ? `And ${counted(found.length - maxShown, 'other problem')}.` : '');
-  show(byId('doctor-command'), tool('doctor').command, 'command');
+  show(byId('doctor-command'), cluster.doctor ?? '', 'command');
 }

@@ -9,7 +9,8 @@ public static class NodeFindings
     public static bool IsBusy(string? error) => error?.StartsWith("BUSY ", StringComparison.Ordinal) == true;
 
     /// <summary>A node has replied with that error.</summary>
-    public static Finding Busy(string address) => new($"Node {address} runs a long script.", "It replies BUSY until that has ended.",
+    public static Finding Busy(string address) => Finding.Fault(FindingCode.LongScript, address,
+        $"Node {address} runs a long script.", "It replies BUSY until that has ended.",
         "Wait, or send it SCRIPT KILL (for a function, FUNCTION KILL), which ends a script that has not written. The primary of a "
         + "durable shard gives way to a replica after cluster-durable-script-timeout.");
 
@@ -19,7 +20,8 @@ public static class NodeFindings
         string change = commands.User is { } user ? $"ACL SETUSER {commands.Word(user)} on '>PASSWORD' +@all"
             : $"CONFIG SET requirepass {(commands.HasPassword ? "PASSWORD" : "''")}";
         CommandText anonymous = commands with { User = null, HasPassword = false };
-        return new Finding($"Node {node.Host}:{node.Port} runs, but {(commands.HasPassword ? "refuses the" : "asks for a")} password.",
+        return Finding.Risk(FindingCode.LoginRefused, node.Address,
+            $"Node {node.Host}:{node.Port} runs, but {(commands.HasPassword ? "refuses the" : "asks for a")} password.",
             "It cannot be examined, and other nodes may not be able to log in either.",
             $"Give it the login of {model}. Add the one that it has now (--user, --pass), if any, to the first of these commands:\n"
             + $"{anonymous.Node(node.Host, node.Port, change)}\n{commands.Tool($"copy-config {model}")}");
@@ -33,7 +35,7 @@ public static class NodeFindings
         string reason = path.Contains("kept-committed-", StringComparison.Ordinal)
             ? "That has acknowledged writes which the cluster has lost: a member was elected with old files, such as a copy of its own."
             : "That may have acknowledged writes which the cluster lacks.";
-        return new Finding($"Node {address} has given up data, and keeps it in {path}.",
+        return Finding.Risk(FindingCode.KeptData, address, $"Node {address} has given up data, and keeps it in {path}.",
             reason + (hasScript ? " It also has a part of a script's writes." : ""),
             $"Copy its missing keys, on that machine: {restore}\n"
             + "Existing keys keep their values, and deleted ones come back. Then move the file out of that directory.");

@@ -39,10 +39,10 @@ public static class OptionComparison
                 .OrderByDescending(static group => group.Count())];
             if (values.Count == 1 || knowing.TrueForAll(node => node.Options[name] == DefaultOf(name, node))) continue;
             bool isSecret = IsSecret(name);
-            yield return new Finding(
+            yield return Finding.Risk(FindingCode.OptionDiffers, name,
                 isSecret ? $"The option {name} differs between nodes."
                     : $"The option {name} is {string.Join(", and ", values.Select(static group =>
-                        $"'{group.Key}' on {Addresses(group)}"))}.",
+                        $"'{group.Key}' on {Diagnosis.Addresses(group)}"))}.",
                 "After a failover, the shard behaves differently.",
                 Remedy(name, isSecret ? null : values[0].Key, [.. values.Skip(1).SelectMany(static group => group)], commands));
         }
@@ -53,13 +53,13 @@ public static class OptionComparison
     {
         if (FixedAtStart.Contains(name))
         {
-            return $"Set {name} to '{value}' in the configuration file or on the command line of {Addresses(others)}. "
+            return $"Set {name} to '{value}' in the configuration file or on the command line of {Diagnosis.Addresses(others)}. "
                 + "It takes effect with a restart.";
         }
 
         string word = value is null ? "VALUE" : $"'{value.Replace("'", @"'\''", StringComparison.Ordinal)}'";
         return commands.Node(others[0].Host, others[0].Port, $"CONFIG SET {name} {word}") + ", then CONFIG REWRITE"
-            + (others.Count > 1 ? $"; the same on {Addresses(others.Skip(1))}" : "");
+            + (others.Count > 1 ? $"; the same on {Diagnosis.Addresses(others.Skip(1))}" : "");
     }
 
     /// <summary>The default of an option for which servers or their versions have different ones; null for any other option.</summary>
@@ -79,6 +79,4 @@ public static class OptionComparison
             _ => null,
         };
     }
-
-    private static string Addresses(IEnumerable<ObservedNode> some) => string.Join(", ", some.Select(static node => node.Address));
 }

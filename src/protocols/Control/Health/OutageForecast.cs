@@ -31,6 +31,9 @@ public sealed class OutageForecast
             : [.. nodes.Select(static node => node.Self).Concat(missing).Where(Serves).Select(static view => view.Id)];
     }
 
+    /// <summary>Whether a remedy lists the moves. Their search can take too long for the thread of a node.</summary>
+    public bool ListsMoves { get; init; } = true;
+
     /// <summary>Says that all nodes name one zone; null if they do not. That may be on purpose, so it is no finding.</summary>
     public string? SingleZone => Domains(isZone: true) is [{ Name.Length: > 0 } zone]
         ? $"All nodes are in {zone}. Its loss would stop all shards." : null;
@@ -50,7 +53,8 @@ public sealed class OutageForecast
             [.. _nodes.Where(static node => node.Options.ContainsKey("availability-zone") && node.Location.Zone.Length == 0)];
         if (nameless.Length > 0 && _nodes.Any(static node => node.Location.Zone.Length > 0))
         {
-            yield return new Finding($"These nodes name no zone, unlike the others: {string.Join(", ", nameless.Select(Address))}.",
+            yield return Finding.Risk(FindingCode.NoZone, "",
+                $"These nodes name no zone, unlike the others: {string.Join(", ", nameless.Select(Address))}.",
                 "They count as a zone of their own when shards and voters are spread.",
                 $"{Command(nameless[0], "CONFIG SET availability-zone ZONE")}, then CONFIG REWRITE, on each of them");
         }
@@ -58,7 +62,7 @@ public sealed class OutageForecast
         List<Outage> outages = [.. Domains(isZone: true).Where(zone => HasZones && zone.Name.Length > 0).Concat(Domains(isZone: false))
             .Select(Forecast).Where(static outage => outage.Stopped.Any())];
         if (outages.Count == 0) yield break;
-        yield return new Finding(
+        yield return Finding.Risk(FindingCode.OutageRisk, "",
             string.Join(' ', outages.Select(outage => $"The loss of {outage.Domain} would stop {Name([.. outage.Stopped])}.")),
             string.Join(' ', outages.Select(Cause)), Remedy(outages));
     }
@@ -100,6 +104,7 @@ public sealed class OutageForecast
     private string Remedy(List<Outage> outages)
     {
         if (_missing.Count > 0) return "Bring back the nodes that do not respond.";
+        if (!ListsMoves) return $"See which nodes to move: {_commands.Tool($"doctor {_nodes[0].Address}")}";
         var moves = new PlacementMoves(_shards, HasZones);
         bool movesPrimaries = _primariesVote && _shards.Any(static shard => shard.Record is null);
         List<string> steps =

@@ -13,7 +13,8 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
         .Select(static node => (Node: node, Status: node.Durability!))
         .GroupBy(static member => member.Status.Shard)
         .Select(static shard => shard.MaxBy(static member =>
-            (member.Status.Term, member.Status.State == "primary", member.Status.State == "stopped")))];
+            (member.Status.Term, member.Status.State == "primary", member.Status.State == "stopped")))
+        .Where(shard => shard.Status.State == "stopped" || cluster.Find(shard.Node.Self.MasterId) is not { HasReported: false })];
 
     /// <summary>The number of durable shards.</summary>
     public int Count => _shards.Count;
@@ -40,40 +41,45 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
             // The first sentence is the cause. The advice that follows it lacks the address, or is that of an older release.
             string reason = WithAddresses(status.StopReason).Split(". ")[0].TrimEnd('.');
             string awaited = status.WaitsFor.Count == 0 ? "" : $"Start {Names(status.WaitsFor)}. If that is impossible: ";
-            yield return new Finding($"The shard of {node.Address} has stopped.", reason + ".", awaited + Recover);
+            yield return Finding.Fault(FindingCode.ShardStopped, node.Address,
+                $"The shard of {node.Address} has stopped.", reason + ".", awaited + Recover);
         }
     }
 
     /// <summary>Shards that do not serve, or do not keep the promise yet, and replicas that cannot take over.</summary>
     public IEnumerable<Finding> Faults()
     {
-        foreach (Finding stop in Stops().Concat(Damages())) yield return stop;
+        foreach (Finding stop in Damages(Recover).Concat(Stops())) yield return stop;
         foreach ((ObservedNode node, DurabilityStatus status) in _shards.Where(static shard => shard.Status.State != "stopped"))
         {
             if (status.State != "primary")
             {
-                yield return new Finding($"The shard of {node.Address} has no primary that responds.", "It serves no clients.",
+                yield return Finding.Fault(FindingCode.NoPrimary, node.Address,
+                    $"The shard of {node.Address} has no primary that responds.", "It serves no clients.",
                     "Wait some seconds for the election. If it stays so, look whether a majority of its voters reach each other: "
                     + $"{Names(status.Voters)}. Then: {Recover}");
             }
             else if (!status.IsOn)
             {
-                yield return new Finding($"The shard of {node.Address} is not durable yet.", "Its replicas have to catch up first.",
+                yield return Finding.Risk(FindingCode.NotYetDurable, node.Address,
+                    $"The shard of {node.Address} is not durable yet.", "Its replicas have to catch up first.",
                     SwitchOn);
             }
         }
 
-        foreach (ObservedNode node in Nodes.Where(node => node.Durability is null
-            && Nodes.Any(primary => primary.Self.Id == node.Self.MasterId && primary.Durability is { IsMember: true })))
+        foreach (ObservedNode node in cluster.Reported
+            .Where(node => node.Durability is null && cluster.Find(node.Self.MasterId) is { IsMember: true }))
         {
-            yield return new Finding($"Replica {node.Address} cannot be a member of a durable shard, and gets no data.",
+            yield return Finding.Risk(FindingCode.ForeignReplica, node.Address,
+                $"Replica {node.Address} cannot be a member of a durable shard, and gets no data.",
                 "It is another server, or a release of Hexad without durable shards.",
                 $"Upgrade it, or remove it: {commands.Tool($"del-node {cluster.Any} {node.Self.Id}")}");
         }
 
         foreach (ObservedNode node in Nodes.Where(static node => node.Durability is { IsOn: true, State: "syncing" }))
         {
-            yield return new Finding($"Replica {node.Address} is not in the in-sync set of its shard.", "It cannot take over.",
+            yield return Finding.Risk(FindingCode.NotInSync, node.Address,
+                $"Replica {node.Address} is not in the in-sync set of its shard.", "It cannot take over.",
                 "Wait if it has just started. Otherwise, its log names the reason.");
         }
     }
@@ -84,7 +90,7 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
         string any = cluster.Any;
         if (Warned("one-copy") is { Length: > 0 } single)
         {
-            yield return new Finding($"Only one node has the data of these shards: {single}.",
+            yield return Finding.Risk(FindingCode.OneCopy, single, $"Only one node has the data of these shards: {single}.",
                 "While that node is down, its shard stops. If it loses its data, acknowledged writes are lost.",
                 $"Start the other members, or add a replica: {commands.Tool($"add-node NEW-NODE {any} {commands.Option("slave")}")}");
         }
@@ -94,22 +100,23 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
 
         if (Warned("no-majority") is { Length: > 0 } alone)
         {
-            yield return new Finding($"Most voters of the shards of {alone} do not answer.",
+            yield return Finding.Risk(FindingCode.NoMajority, alone, $"Most voters of the shards of {alone} do not answer.",
                 "These shards serve, but stop as soon as they lose a member.",
                 $"Start the voters. If they are gone for good: {Recover}");
         }
 
         if (Warned("no-persistence") is { Length: > 0 } inMemory)
         {
-            yield return new Finding($"The shards of {inMemory} save nothing to disk.",
+            yield return Finding.Risk(FindingCode.NoPersistence, inMemory, $"The shards of {inMemory} save nothing to disk.",
                 "If all members of a shard end, its data is lost, and it stops until an operator accepts that.",
                 "Set appendonly yes and appendfsync always on all nodes.");
         }
 
-        string[] plain = [.. Nodes.Where(static node => node is { Self.IsSlave: false, IsMember: false })
+        string[] plain = [.. cluster.Reported.Where(static node => node is { Self.IsSlave: false, IsMember: false })
             .Select(static node => node.Address)];
         if (Count == 0 || plain.Length == 0) yield break;
-        yield return new Finding($"These masters are not durable, unlike the others: {string.Join(", ", plain)}.",
+        yield return Finding.Risk(FindingCode.NotDurable, string.Join(", ", plain),
+            $"These masters are not durable, unlike the others: {string.Join(", ", plain)}.",
             "They can lose acknowledged writes, and no slots move between them and durable shards.", SwitchOn);
     }
 
@@ -117,13 +124,13 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
     public IEnumerable<Finding> Losses() => cluster.Missing
         .Where(lost => lost.Slots.Count > 0 && !Nodes.Any(node => node.Durability is { IsMember: true } status
             && (node.Self.MasterId == lost.Id || status.InSync.Contains(lost.Id) || status.Slots?.Overlaps(lost.Slots.Bits) == true)))
-        .Select(lost => new Finding(
+        .Select(lost => Finding.Fault(FindingCode.ShardLost, lost.Address,
             Nodes.Any(node => node.Self.MasterId == lost.Id) ? $"No replica has replaced {lost.Name}."
                 : $"No member of the shard of {lost.Name} responds.",
             $"Nobody serves slots {Layout.Text(lost.Slots, brackets: false)}.", $"Start its nodes. If that is impossible: {Recover}"));
 
     /// <summary>Nodes whose disks fail, or whose data is not what it should be.</summary>
-    private IEnumerable<Finding> Damages()
+    internal IEnumerable<Finding> Damages(string remedyOfReplay)
     {
         foreach (ObservedNode node in Nodes)
         {
@@ -131,21 +138,23 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
             {
                 bool mayHandOver = !node.Self.IsSlave && Nodes.Any(other => other.Self.MasterId == node.Self.Id
                     && other is { Durability.State: "in-sync", Storage.CannotStore: false });
-                yield return new Finding($"Node {node.Address} cannot store: {fault}.",
+                yield return Finding.Fault(FindingCode.CannotStore, node.Address, $"Node {node.Address} cannot store: {fault}.",
                     node.Self.IsSlave ? "As a replica, it cannot take over." : "As a primary, it refuses writes.",
                     "Free space on its disk, or repair it." + (mayHandOver ? $" Or hand its shard over: {Recover}" : ""));
             }
 
             if (node.Storage is { HasFailedReplay: true })
             {
-                yield return new Finding($"Node {node.Address} lacks commands of its append-only file, which have failed at its start.",
-                    "Its data is incomplete. Its log names the commands.", Recover);
+                yield return Finding.Fault(FindingCode.FailedReplay, node.Address,
+                    $"Node {node.Address} lacks commands of its append-only file, which have failed at its start.",
+                    "Its data is incomplete. Its log names the commands.", remedyOfReplay);
             }
         }
 
         foreach ((ObservedNode node, DurabilityStatus status) in _shards.Where(static shard => shard.Status.HasLostAllSlots))
         {
-            yield return new Finding($"The shard of {node.Address} is back, but its slots {status.TakenSlots} have been given to others.",
+            yield return Finding.Fault(FindingCode.ShardReturned, node.Address,
+                $"The shard of {node.Address} is back, but its slots {status.TakenSlots} have been given to others.",
                 "It may have keys that the cluster lacks.", Recover);
         }
     }

@@ -34,7 +34,8 @@ public static class StandbyText
     {
         if (status.IsSealed || status.State == StandbyState.Mixed)
         {
-            return new Finding(commands.Role(address, status), "It neither takes all writes nor follows a source.",
+            return Finding.Fault(FindingCode.SwitchUnfinished, "",
+                commands.Role(address, status), "It neither takes all writes nor follows a source.",
                 "run the interrupted command again: standby, switch or promote");
         }
 
@@ -43,16 +44,22 @@ public static class StandbyText
         (string why, string remedy) = Cause(address, status, commands);
         // After its first sentence, the node's text has the same advice in other words.
         string detail = status.NeedsNewCopy ? status.Detail.Split(". ")[0] : status.Detail;
-        return new Finding($"The standby {(status.NeedsOperator ? "has stopped" : "is behind")}: {why}"
+        bool hasStopped = status.NeedsOperator || status.State == StandbyState.Stopped;
+        return new Finding(hasStopped ? Severity.Fault : Severity.Risk,
+            hasStopped ? FindingCode.StandbyStopped : FindingCode.StandbyBehind, "",
+            $"The standby {(status.NeedsOperator ? "has stopped" : "is behind")}: {why}"
             + (detail.Length > 0 ? $" ({detail.TrimEnd('.')})." : "."), commands.Loss(status), remedy);
     }
+
+    /// <summary>The words for a <c>standby_cause</c>.</summary>
+    public static string Why(string cause) => Cause("", new(StandbyState.Following, false) { Cause = cause }, CommandText.Plain).Why;
 
     private static (string Why, string Remedy) Cause(string address, StandbyStatus status, CommandText commands)
     {
         string follow = commands.Tool($"standby {address} {commands.Word(status.Source)}");
         string ifLost = status.Stamp == 0 ? "" : $". If the source is lost for good: {commands.Tool($"promote {address}")}";
         string anew = "it may have the only copy of some writes, so make a backup of it first. Then delete its keys and copy again: "
-            + $"{follow} {commands.Option("replace")}";
+            + commands.Tool($"standby {address} {commands.Word(status.Source)} {commands.Option("replace")}");
         return status.Cause switch
         {
             "copying" => ("its first copy has not ended", "wait"),

@@ -47,14 +47,24 @@ public sealed class ObservedCluster
 
     public IReadOnlyList<ObservedNode> Nodes { get; }
 
+    /// <summary>Those whose INFO is known.</summary>
+    public IEnumerable<ObservedNode> Reported => Nodes.Where(static node => node.HasReported);
+
     /// <summary>The ids of the nodes that somebody knows, and that do not respond.</summary>
     public IEnumerable<string> Absent => _absent.Select(static views => views.Key);
 
     /// <summary>Those of them that the first node knows, as it sees them.</summary>
     public IReadOnlyList<NodeView> Missing => field ??= [.. Nodes.Take(1).SelectMany(static n => n.Views).Where(v => !Responds(v.Id))];
 
+    /// <summary>The replicas that respond, by the id of their primary.</summary>
+    public ILookup<string?, ObservedNode> Replicas =>
+        field ??= Nodes.Where(static node => node.Self.IsSlave).ToLookup(static node => node.Self.MasterId);
+
     /// <summary>The nodes that vote instead of the primaries; or none. Only Hexad nodes have that list.</summary>
     public string[] Voters => Nodes.Select(static node => node.Voters).FirstOrDefault(static voters => voters.Length > 0, []);
+
+    /// <summary>The number of slots whose primaries respond.</summary>
+    public int CoveredSlots => Nodes.Where(static node => node.Serves).Sum(static node => node.Self.Slots.Count);
 
     /// <summary>The slots that a primary imports or migrates. Replicas have this from their primary, and may be late.</summary>
     public int[] OpenSlots => [.. Nodes.Where(static node => !node.Self.IsSlave)

@@ -51,6 +51,9 @@ public sealed record ObservedNode
     /// <summary>Why a question has got no answer; null if all have. The lack of a value proves nothing then.</summary>
     public string? MissingAnswer { get; init; }
 
+    /// <summary>False if the observer knows only its line of CLUSTER NODES, as a node does of its peers.</summary>
+    public bool HasReported { get; init; } = true;
+
     public Location Location { get; init; }
 
     /// <summary>Whether it has <c>cluster-single-shard yes</c>.</summary>

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 
 namespace Hexad.Control;
 
@@ -34,6 +35,13 @@ public enum StandbyState
 /// <param name="IsWritable">Whether any shard accepts writes.</param>
 public sealed record StandbyStatus(StandbyState State, bool IsWritable)
 {
+    // From the least to the worst.
+    private static readonly string[] Causes =
+    [
+        "other-shard", "catching-up", "source-stalled", "copying", "paused", "stopped", "source-unreachable", "disk", "out-of-memory",
+        "unsupported", "changes-lost", "new-era", "other-source", "diverged",
+    ];
+
     /// <summary>The address that it follows, or has followed.</summary>
     public string Source { get; init; } = "";
 
@@ -75,6 +83,26 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
         ("state", State.ToString().ToLowerInvariant()), ("writable", IsWritable), ("source", Source), ("stamp", Stamp), ("lag_ms", LagMs),
         ("lag_bytes", LagBytes), ("cause", Cause), ("detail", Detail),
     ];
+
+    /// <summary>The same from INFO of the primaries, for an observer that sends no command. Null if none of them has reported.</summary>
+    public static StandbyStatus? Of(ObservedCluster cluster)
+    {
+        StandbyStatus[] shards = [.. cluster.Reported.Where(static node => node.Serves).Select(static node => Of(name => name switch
+        {
+            "state" => node.Info["standby_state"] ?? "none",
+            "stamp" => node.Info["standby_promotable_stamp"],
+            "detail" => node.Info["standby_cause_detail"],
+            _ => node.Info["standby_" + name.Replace('-', '_')],
+        })).OfType<StandbyStatus>()];
+        return shards.MaxBy(static shard => Array.IndexOf(Causes, shard.Cause)) is not { } worst ? null : worst with
+        {
+            State = shards.Any(shard => (shard.IsStandby, shard.IsSealed) != (worst.IsStandby, worst.IsSealed)) ? StandbyState.Mixed
+                : shards.FirstOrDefault(static shard => shard.State is StandbyState.Copying or StandbyState.Stopped, worst).State,
+            IsWritable = shards.Any(static shard => !shard.IsStandby && !shard.IsSealed),
+            Stamp = shards.Min(static shard => shard.Stamp),
+            LagMs = shards.MaxBy(static shard => shard.LagMs ?? long.MaxValue)!.LagMs,
+        };
+    }
 
     /// <summary>Null for a state of a later release.</summary>
     public static StandbyStatus? Of(Func<string, string?> fieldOf)

@@ -14,13 +14,16 @@ internal sealed record SideComparison(string[] UserNames, string[] OptionNames, 
     public bool IsStandbyNewer => StandbyVersion > SourceVersion;
 
     /// <summary>It names no rules, since they have the hashes of passwords.</summary>
-    public Finding UsersFinding => new($"These users differ between the two sides, or exist on one only: {string.Join(", ", UserNames)}.",
+    public Finding UsersFinding => Finding.Risk(FindingCode.SidesDiffer, "users",
+        $"These users differ between the two sides, or exist on one only: {string.Join(", ", UserNames)}.",
         "Their clients may be refused after a switch or a promotion.", "compare ACL LIST of both sides, and give all nodes the same users");
 
-    public Finding OptionsFinding => new($"These options differ between the two sides: {string.Join(", ", OptionNames)}.",
+    public Finding OptionsFinding => Finding.Risk(FindingCode.SidesDiffer, "options",
+        $"These options differ between the two sides: {string.Join(", ", OptionNames)}.",
         "The cluster behaves differently after a switch or a promotion.", "compare CONFIG GET of both sides, and set the same values");
 
-    public Finding VersionsFinding => new($"The standby has Hexad {StandbyVersion}, and its source has {SourceVersion}.",
+    public Finding VersionsFinding => Finding.Risk(FindingCode.SidesDiffer, "versions",
+        $"The standby has Hexad {StandbyVersion}, and its source has {SourceVersion}.",
         "It stops at the first change that it does not know.", "upgrade the standby, and in future do that first");
 
     /// <summary>Null if a node does not show its users or options.</summary>

@@ -15,7 +15,7 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
         if (!node.TryRequest(out Reply reply, out string fault, "CLUSTER", "STANDBY", "STATUS")
             || StandbyStatus.Of(name => reply.Find(name)?.Text) is not { } status)
         {
-            return [new Finding($"This cluster refuses writes, and its lag is unknown: {fault}",
+            return [Finding.Fault(FindingCode.StandbyStopped, "", $"This cluster refuses writes, and its lag is unknown: {fault}",
                 "It neither follows nor can be promoted while a shard is missing.", "bring all its shards back")];
         }
 
@@ -28,9 +28,9 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
     private List<Finding> OfSource()
     {
         if (!node.TryRequest(out Reply info, out _, "INFO", "changes") || !LagCommand.HasStandby(info.Text)) return [];
-        log.Step($">>> This cluster has a standby. {StandbyText.Lag(LagCommand.SeenBySource(info.Text))}. "
+        log.Step($">>> This cluster has a standby. {StandbyText.Lag(SourceFindings.StatusOf(new InfoFields(info.Text)))}. "
             + "On the standby, doctor compares the two sides.");
-        return LagCommand.Trouble(info.Text, log.Commands) is { } trouble ? [trouble] : [];
+        return SourceFindings.Trouble(new InfoFields(info.Text), log.Commands) is { } trouble ? [trouble] : [];
     }
 
     private IEnumerable<Finding> Differences(string address)

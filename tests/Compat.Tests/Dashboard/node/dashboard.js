@@ -95,7 +95,7 @@ async function failover(page) {
   await page.locator('#event-rows').getByText(/Failover completed: took over \d+ slots from /).waitFor(patience);
   await page.getByText(`Node ${address} does not respond.`).waitFor(patience);
   assert.equal(await nodesWith(page, `${address}`), 1, id);
-  await page.getByText(/^Master \S+ has no replica/).waitFor(patience);
+  await page.locator('#findings', { hasText: 'These shards have one copy now' }).waitFor(patience);
   await picture(page, 'failover');
 }
 
@@ -163,7 +163,8 @@ async function durableShards(browser) {
   const nodes = [node(1, 'a', 'primary', '1'), node(2, 'b', 'primary', '9'),
     node(3, 'b', 'primary', '10', { copies: '1', warnings: 'one-copy' }),
     node(4, 'c', 'stopped', '2', { stop_reason: `${hostile} waits for ${idOf(1)}` })];
-  await page.route('**/status.json', route => route.fulfill({ json: { at: Date.now(), isHealthy: true, nodes } }));
+  const findings = [];
+  await page.route('**/status.json', route => route.fulfill({ json: { at: Date.now(), isHealthy: true, nodes, findings } }));
   await page.goto(`http://127.0.0.1:${metricsPort}/`);
   await page.getByText('Durable shards that have stopped: 1 of 3').waitFor(patience);
   const rows = await page.locator('#durable-rows tr').allTextContents();
@@ -178,11 +179,11 @@ async function durableShards(browser) {
   for (const text of ['no member answers: nobody serves slots 0-99', '10.0.0.5:6379 cannot store: the disk is full',
     '10.0.0.6:6379 lacks commands of its append-only file']) await page.locator('#durable-rows').getByText(text).waitFor(patience);
   assert.equal(await page.locator('#durable-rows tr').count(), 3);
-  await page.getByText('hexad cli --cluster recover HOST:PORT').first().waitFor(patience);
   assert.ok(await page.locator('#transactions').isHidden());
+  findings.push({ code: 'open-transaction', severity: 'fault', subject: '10.0.0.1:6379', problem: 'A transaction stays open.', reason: '',
+    remedy: ['See what it waits for: ', 'hexad cli --cluster check HOST:PORT'] });
   Object.assign(nodes[0].report.figures, { txn_intents: '1', txn_oldest_record_ms: '7000', txn_locked_slots: '2', txn_lock_waiters: '3' });
   await page.locator('#transaction-rows').getByText('one is open for 7 s; 2 locked slots, 3 waiting').waitFor(patience);
-  await page.getByText('A transaction stays open on 10.0.0.1:6379.').click();
   await page.getByText('hexad cli --cluster check HOST:PORT').waitFor(patience);
   nodes[0].report.figures[`copying_script_${'f'.repeat(40)}`] = 'calls=2,bytes=900000,max_bytes=500000,prefix=<b>queue:';
   await page.locator('#copy-rows').getByText('<b>queue:').waitFor(patience);

@@ -63,17 +63,20 @@ exports.searchStates = async (browser, { open, address }) => {
 
 exports.states = async (browser, { open, address, picture }) => {
   const page = await open(browser);
-  let nodes = healthyNodes();
+  let nodes = healthyNodes(), findings = [];
   await page.clock.install();
-  await page.route('**/status.json', route => route.fulfill({ json: { at: now, isHealthy: true, hasKeyBrowser: false, nodes } }));
+  await page.route('**/status.json', route =>
+    route.fulfill({ json: { at: now, isHealthy: true, hasKeyBrowser: false, nodes, findings } }));
   await page.route('**/history.json*', route => route.fulfill({ json: { history: hourOf(Number(route.request().url().at(-1))) } }));
   await page.goto(address);
   const totals = () => page.locator('#totals div').allTextContents();
   const problems = () => page.locator('#findings summary').allTextContents();
-  const reach = async (change, text, style) => {
+  const reach = async (change, text, style, ...severities) => {
     const changed = healthyNodes();
     change(changed);
     nodes = changed;
+    findings = severities.map((severity, n) =>
+      ({ code: 'any', severity, subject: String(n), problem: `Problem ${n}.`, reason: '', remedy: ['Run ', `command ${n}`, '.'] }));
     await page.clock.fastForward(1000);
     await page.locator(`#state.${style}`).getByText(text, { exact: true }).waitFor();
   };
@@ -82,18 +85,16 @@ exports.states = async (browser, { open, address, picture }) => {
   assert.deepEqual(await totals(), ['Keys20', 'Memory4.0 KB', 'Commands/s200', 'Connections4']);
   await charts(page);
   await reach(all => all.forEach((node, n) => { node.report.usersDigest = n === 2 ? 'b' : 'a'; }),
-    'The cluster is up, with 1 problem', 'warn');
-  assert.deepEqual(await problems(), ['These nodes have other users or options than most: 10.0.0.2:6379.']);
+    'The cluster is up, with 1 problem', 'warn', 'risk', 'note');
+  assert.deepEqual(await problems(), ['Problem 0.', 'Problem 1.']);
   const silent = { fault: 'Any sentence.', faultCode: 'silent' };
-  await reach(all => { all[1].fault = 'It refuses.'; all[3].ageMs = 4000; }, 'The cluster is up, with 3 problems', 'warn');
-  assert.deepEqual(await problems(),
-    ['Node 10.0.0.3:6379 does not respond.', 'Master 10.0.0.1:6379 has no replica.', 'This page gets no figures from 10.0.0.1:6379.']);
+  await reach(all => { all[1].fault = 'It refuses.'; all[3].ageMs = 4000; }, 'The cluster is up, with 2 problems', 'bad', 'fault', 'risk');
   assert.deepEqual(await totals(),
     ['Keys≥ 101 of 2 shards', 'Memory≥ 2.0 KB2 of 4 nodes', 'Commands/s≥ 1002 of 4 nodes', 'Connections≥ 22 of 4 nodes']);
   await reach(all => { all[1].health = 'failed'; Object.assign(all[3], silent); },
     'Shards of which no node answers: 1 of 2', 'bad');
   await reach(all => [all[1], all[3]].forEach(node => Object.assign(node, silent, { faultCode: 'refused' })),
-    'The cluster is up, with 1 problem', 'warn');
+    'The cluster is up, with 1 problem', 'warn', 'risk', 'note');
   await reach(all => [all[1], all[3]].forEach(node => Object.assign(node, silent, { isDurable: true })),
     'Shards of which no node answers: 1 of 2', 'bad');
   await page.locator('#durable-rows tr', { hasText: 'no member answers: nobody serves slots 8192-16383' }).waitFor();
@@ -106,16 +107,15 @@ exports.states = async (browser, { open, address, picture }) => {
     const busy = { used_cpu_sys: '1', used_cpu_user: '1', main_thread_cpu_percent: '95', main_thread_busy_percent: '99' };
     Object.assign(all[0].report.figures, busy);
     Object.assign(all[1].report.figures, busy);
-  }, 'The cluster is up, with 2 problems', 'warn');
+  }, 'The cluster is up, with 2 problems', 'warn', 'risk', 'risk');
   await page.locator('#node-rows tr', { hasText: 'saturated' }).nth(1).waitFor();
-  assert.match(await page.locator('#findings [open]').textContent(), /10.0.0.0:6379 is 99% busy.*raise io-threads/);
+  assert.equal(await page.locator('#findings [open] .command').textContent(), 'command 0');
   await reach(all => all.forEach((node, n) => {
     node.report.indexes = [{ name: '<b>i', on: 'JSON', documents: 700, bytes: 1024, percent: n === 0 ? 100 : 50, failures: n }];
   }), 'The cluster is up: 4 nodes', 'good');
   await page.locator('#index-rows tr').waitFor();
   assert.deepEqual(await page.locator('#index-rows td').allTextContents(), ['<b>i', 'JSON', '1,400', '2.0 KB', 'building, 75 %', '1']);
-  await reach(all => all.pop(), 'The cluster is up, with 1 problem', 'warn');
-  await page.getByText('Master 10.0.0.1:6379 has no replica.').waitFor();
+  await reach(all => all.pop(), 'The cluster is up, with 1 problem', 'warn', 'risk', 'note');
   assert.match(await page.locator('#node-rows tr').last().textContent(), /no replica$/);
   await reach(all => {
     const move = { slots: '0-99', from: '0', to: '1', state: 'Copying' };

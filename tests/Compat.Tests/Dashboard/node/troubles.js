@@ -42,14 +42,18 @@ const following = {
 
 exports.troubles = async (browser, { open, address, hostile, picture }) => {
   const page = await open(browser);
-  let nodes = soundNodes(hostile);
+  let nodes = soundNodes(hostile), findings = [];
+  const standbyCauses = { 'source-unreachable': 'it cannot read from its source' };
+  const remedy = ['Start its nodes. If that is impossible: ', `hexad cli --cluster recover ${nodes[0].address}`];
   await page.clock.install();
-  await page.route('**/status.json', route => route.fulfill({ json: { at: now, isHealthy: true, hasKeyBrowser: false, nodes } }));
+  await page.route('**/status.json', route =>
+    route.fulfill({ json: { at: now, isHealthy: true, hasKeyBrowser: false, nodes, findings, standbyCauses } }));
   await page.route('**/history.json*', route => route.fulfill({ json: { history: [] } }));
-  const reach = async change => {
+  const reach = async (change, problem, severity = 'fault') => {
     const changed = soundNodes(hostile);
     change(changed);
     nodes = changed;
+    findings = problem ? [{ code: 'any', severity, subject: problem, problem, reason: 'Nobody serves slots 5461-10922.', remedy }] : [];
     await page.clock.fastForward(1000);
   };
   const unfolded = () => page.locator('.panel[open]:visible').evaluateAll(all => all.map(panel => panel.id));
@@ -60,7 +64,8 @@ exports.troubles = async (browser, { open, address, hostile, picture }) => {
   assert.deepEqual([await unfolded(), await page.locator('#trouble').isVisible()], [[], false]);
   await page.locator('#groups summary').click();
 
-  await reach(all => [all[1], all[4]].forEach(node => { node.health = 'failed'; }));
+  await reach(all => [all[1], all[4]].forEach(node => { node.health = 'failed'; }),
+    `No member of the shard of ${nodes[1].address} responds.`);
   assert.match(await firstScreen(page, `No member of the shard of ${nodes[1].address} responds.`), /slots 5461-10922.*--cluster recover/);
   assert.deepEqual(await unfolded(), ['durable', 'groups', 'indexes']);
   await picture(page, 'dead-shard');
@@ -68,13 +73,13 @@ exports.troubles = async (browser, { open, address, hostile, picture }) => {
   await reach(all => { all[1].report = undefined; });
   await page.locator('#state', { hasText: 'Asking its nodes' }).waitFor();
 
-  await reach(all => set([all[2]], { durability_storage_error: `the disk is full ${hostile}` }));
-  assert.match(await firstScreen(page, `Node ${nodes[2].address} cannot store: the disk is full ${hostile}.`), /Free space on its disk/);
+  await reach(all => set([all[2]], { durability_storage_error: `the disk is full ${hostile}` }), `It cannot store: ${hostile}.`);
+  await firstScreen(page, `It cannot store: ${hostile}.`);
 
   await reach(all => set(all, {
     changes_readers_at_risk: '1', changes_slowest_lag_ms: '9000', changes_warnings: 'reader-at-risk,no-backup',
     changes_backup_position: undefined,
-  }));
+  }), `The slowest, ${hostile},${long}, is 9 s behind.`, 'risk');
   await digest('changes', '1 about to fall out, no continuous backup');
   assert.deepEqual(await unfolded(), ['changes', 'groups']);
   assert.match(await page.locator('#trouble.is-warn').textContent(), /The slowest, <img.*, is 9 s behind/);
@@ -99,9 +104,8 @@ exports.troubles = async (browser, { open, address, hostile, picture }) => {
   await reach(all => {
     set(all, { ...following, standby_cause: 'other-shard', standby_lag_ms: '90000' });
     set([all[1]], { standby_cause: 'changes-lost', standby_cause_detail: hostile, standby_needs_operator: '1' });
-  });
-  assert.match(await firstScreen(page, `The standby has stopped: the source no longer has the changes that it needs (${hostile}).`),
-    /A promotion would lose .* --cluster-replace$/);
+  }, `The standby has stopped: the source no longer has the changes that it needs (${hostile}).`);
+  await firstScreen(page, `that it needs (${hostile}).`);
   assert.deepEqual(await unfolded(), ['standby', 'groups']);
   await picture(page, 'stopped-standby');
 

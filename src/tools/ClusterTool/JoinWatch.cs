@@ -1,7 +1,8 @@
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Control;
 
-namespace Hexad.Control;
+namespace Hexad.ClusterTool;
 
 /// <summary>The reply of one node to CLUSTER NODES.</summary>
 /// <param name="Address">The address of the node, <c>host:port</c>.</param>

@@ -1,0 +1,56 @@
+using System.Text.Json;
+
+namespace Hexad.Control;
+
+/// <summary>How much a finding matters, from the least to the most.</summary>
+public enum Severity
+{
+    /// <summary>It may be on purpose, or needs nothing yet. <c>doctor</c> still exits with 0.</summary>
+    Note,
+
+    /// <summary>Clients or data may be affected later.</summary>
+    Risk,
+
+    /// <summary>They are affected now.</summary>
+    Fault,
+}
+
+/// <summary>The kinds of findings. Scripts and alerts match their names, so those never change.</summary>
+public enum FindingCode
+{
+    BackupIdle, BusBlocked, CannotStore, CertificateExpires, ClocksDiffer, CountedAsFailed, EmptyPrimary, FailedReplay, FewVoters,
+    ForeignReplica, GroupsChanging, GroupsDiffer, KeptData, Loading, LogNotStored, LogOff, LoginRefused, LongScript, MachineAbsent,
+    MemoryFull, MixedVersions, NoBackup, NoMajority, NoMasterauth, NoPersistence, NoPrimary, NoReplica, NoZone, NodeAbsent, NodesDown,
+    NotDurable, NotExamined, NotInSync, NotYetDurable, OneCopy, OpenSlots, OpenTransaction, OptionDiffers, OutageRisk, ReaderAtRisk,
+    ReplicaDisconnected, ShardLost, ShardReturned, ShardStopped, SidesDiffer, StampsAhead, StandbyBehind, StandbyStopped, StrayKeys,
+    SwitchUnfinished, ThreadSaturated, TooManyThreads, UncoveredSlots, UnevenKeys, UnevenMemory, UnevenPrimaries, UserDiffers,
+}
+
+/// <summary>Something that is wrong.</summary>
+/// <param name="Severity">How much it matters.</param>
+/// <param name="Code">Its kind.</param>
+/// <param name="Subject">The addresses of its nodes, or the name of a machine, user or option; empty for the whole cluster.</param>
+/// <param name="Problem">What is wrong.</param>
+/// <param name="Reason">Why it matters.</param>
+/// <param name="Remedy">The command or option that mends it.</param>
+public sealed record Finding(Severity Severity, FindingCode Code, string Subject, string Problem, string Reason, string Remedy)
+{
+    /// <summary>What programs get, in JSON and as labels of a metric: <c>code=node-absent</c>.</summary>
+    public (string Name, string Value)[] Labels =>
+    [
+        ("code", JsonNamingPolicy.KebabCaseLower.ConvertName($"{Code}")), ("severity", $"{Severity}".ToLowerInvariant()),
+        ("subject", Subject),
+    ];
+
+    public static Finding Fault(FindingCode code, string subject, string problem, string reason, string remedy) =>
+        new(Severity.Fault, code, subject, problem, reason, remedy);
+
+    public static Finding Risk(FindingCode code, string subject, string problem, string reason, string remedy) =>
+        new(Severity.Risk, code, subject, problem, reason, remedy);
+
+    public static Finding Note(FindingCode code, string subject, string problem, string reason, string remedy) =>
+        new(Severity.Note, code, subject, problem, reason, remedy);
+
+    /// <summary>What people get, in one line.</summary>
+    public string ToLine() => $"{Problem} {Reason} To mend it: {Remedy}";
+}

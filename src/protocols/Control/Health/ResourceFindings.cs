@@ -1,0 +1,109 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>What single nodes run out of or wait for: memory, CPU time, certificates, their data, and transactions.</summary>
+internal sealed class ResourceFindings(ObservedCluster cluster, CommandText commands)
+{
+    private const double NearlyFull = 0.9, Roomy = 0.75;
+    private const int SaturatedPercent = 90, StarvedPercent = 75;
+
+    // Certificates that are renewed automatically may last only a day, so only their last hour is a risk.
+    private const long CertificateNoteSeconds = 14 * TimeSpan.SecondsPerDay, CertificateRiskSeconds = TimeSpan.SecondsPerHour;
+
+    private static readonly (string Kind, string Option)[] CertificateFiles =
+        [("server", "tls-cert-file"), ("client", "tls-client-cert-file"), ("ca", "tls-ca-cert-file")];
+
+    public IEnumerable<Finding> Of(bool isCluster) => [.. Memory(isCluster), .. Threads(), .. Certificates(), .. Waits()];
+
+    // A replica that loads its first data is as busy as it can be, and is reported for that.
+    private IEnumerable<Finding> Threads()
+    {
+        foreach (ObservedNode node in cluster.Reported)
+        {
+            long threads = node.NumericOption("io-threads") ?? node.Info.Number("io_threads") ?? 1;
+            long? cpus = node.Info["io_threads_active"] == "1" ? node.Info.Number("available_cpus") : null;
+            long? busyPercent = node.Info.Number("main_thread_busy_percent"), cpuPercent = node.Info.Number("main_thread_cpu_percent");
+            if (cpus > 0 && threads > cpus)
+            {
+                yield return Finding.Risk(FindingCode.TooManyThreads, node.Address,
+                    $"{node.Address} has io-threads {threads}, but may use only {cpus} of the CPUs.",
+                    "The threads take turns, and calls wait for them.",
+                    $"Set io-threads to at most {cpus} in the configuration file, and restart the node.");
+            }
+
+            if (busyPercent is not >= SaturatedPercent || node.IsLinkUp == false || node.IsLoading) continue;
+            string remedy = cpuPercent < StarvedPercent
+                ? $"The thread gets only {cpuPercent}% of a CPU, so it waits for one or for the disk. Raise the CPU limit of "
+                    + "its container, or move other work off its machine."
+                : $"If the machine has idle CPUs, raise io-threads (now {threads}) in the configuration file, and restart the node.";
+            yield return Finding.Risk(FindingCode.ThreadSaturated, node.Address,
+                $"The thread that runs the commands of {node.Address} is {busyPercent}% busy.",
+                "Calls wait for each other, and the node cannot take more of them.",
+                $"If {commands.Node(node.Host, node.Port, "SLOWLOG GET")} shows long calls, change those. {remedy} "
+                + "Otherwise, add a shard.");
+        }
+    }
+
+    /// <summary>A node that has just refused a write is a little below its limit again, because that request is gone.</summary>
+    private IEnumerable<Finding> Memory(bool isCluster)
+    {
+        const string Raise = "CONFIG SET maxmemory BYTES";
+        static double Fill(ObservedNode node) => (double)(node.UsedBytes ?? 0) / (node.Info.Number("maxmemory") ?? 1);
+        ObservedNode[] limited = [.. cluster.Reported.Where(static node => node.Serves && node.Info.Number("maxmemory") > 0)];
+        double average = limited.Select(Fill).DefaultIfEmpty().Average();
+        string rebalance = commands.Tool($"rebalance {cluster.Any} {commands.Option("by")} memory");
+        foreach (ObservedNode master in limited.Where(static node => Fill(node) >= NearlyFull))
+        {
+            string policy = master.Info["maxmemory_policy"] ?? "noeviction";
+            string use = $"Master {master.Address} uses {Fill(master) * 100:F0}% of maxmemory";
+            if (policy == "noeviction" || (policy.StartsWith("volatile", StringComparison.Ordinal) && !master.Info.HasExpiringKeys))
+            {
+                yield return new Finding(Fill(master) >= 1 ? Severity.Fault : Severity.Risk, FindingCode.MemoryFull, master.Address,
+                    $"{use}, and can evict no keys ({policy}).", "At the limit, it refuses writes with the error OOM.",
+                    "Delete keys, add a shard, or raise the limit: "
+                    + (isCluster ? commands.Tool($"call {cluster.Any} {Raise}") : commands.Node(master.Host, master.Port, Raise))
+                    + ". For a cache, set maxmemory-policy to allkeys-lru."
+                    + (average < Roomy ? $" Or move slots to the shards that have room: {rebalance}" : ""));
+            }
+            else if (average < Roomy)
+            {
+                yield return Finding.Note(FindingCode.UnevenMemory, master.Address, $"{use}, and the average is {average * 100:F0}%.",
+                    "It evicts keys while other shards have room.", rebalance);
+            }
+        }
+    }
+
+    private IEnumerable<Finding> Certificates()
+    {
+        foreach ((string kind, string option) in CertificateFiles)
+        {
+            long? SecondsLeft(ObservedNode node) =>
+                node.Info[$"tls_{kind}_cert_serial"] is null or "none" ? null : node.Info.Number($"tls_{kind}_cert_expires_in_seconds");
+            ObservedNode[] nodes = [.. cluster.Reported.Where(node => SecondsLeft(node) < CertificateNoteSeconds).OrderBy(SecondsLeft)];
+            if (nodes.Min(SecondsLeft) is not { } seconds) continue;
+            (Severity severity, string state) = seconds <= 0 ? (Severity.Fault, "has expired")
+                : seconds < CertificateRiskSeconds ? (Severity.Risk, $"expires in {seconds / TimeSpan.SecondsPerMinute} min")
+                : (Severity.Note, $"expires in {seconds / TimeSpan.SecondsPerHour} h");
+            yield return new Finding(severity, FindingCode.CertificateExpires, option,
+                $"The certificate in {option} of {Diagnosis.Addresses(nodes)} {state}.", "After that, new TLS connections fail.",
+                "Renew that file, and send SIGHUP to these nodes. With tls-auto-reload-interval, they read it by themselves.");
+        }
+    }
+
+    private IEnumerable<Finding> Waits()
+    {
+        if (Where(static node => node.Info.Number("txn_oldest_record_ms") >= OpenRecord.OldMs) is [_, ..] locked)
+        {
+            yield return Finding.Fault(FindingCode.OpenTransaction, locked, $"A transaction stays open on {locked}.",
+                "Calls wait for the slots that it has locked.", $"See what it waits for: {commands.Tool($"check {cluster.Any}")}");
+        }
+
+        if (Where(static node => node.Info["loading"] == "1") is not [_, ..] loading) yield break;
+        yield return Finding.Risk(FindingCode.Loading, loading, $"Data is being loaded on {loading}.", "Clients get LOADING.", "Wait.");
+    }
+
+    private string Where(Func<ObservedNode, bool> holds) => Diagnosis.Addresses(cluster.Reported.Where(holds));
+}
