@@ -32,7 +32,7 @@ public sealed partial class ZoneTests
     {
         PlannedNode[] nodes =
             [.. Enumerable.Range(0, 12).Select(static i => new PlannedNode($"{i}", $"{i / 2}", i) { Zone = Zones[i / 4] })];
-        CreationPlan plan = CreationPlan.Make(nodes, replicas: 1, new SeededRandom(1));
+        CreationPlan plan = CreationPlan.Make(nodes, replicas: 1);
         List<PlannedNode> seats = [.. plan.Masters, .. nodes.Except(plan.Masters)];
         VirtualCluster cluster = Start(Durable with
         {

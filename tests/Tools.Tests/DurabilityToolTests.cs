@@ -214,7 +214,7 @@ public sealed class DurabilityToolTests : IDisposable
     public void A_new_cluster_is_laid_out_by_the_names_of_machines()
     {
         PlannedNode[] nodes = [.. Enumerable.Range(0, 6).Select(static i => new PlannedNode($"{i}", "nat", i) { Machine = $"m{i / 2}" })];
-        CreationPlan plan = CreationPlan.Make(nodes, replicas: 1, new SeededRandom(1));
+        CreationPlan plan = CreationPlan.Make(nodes, replicas: 1);
         Assert.Equal(["m0", "m1", "m2"], plan.Masters.Select(static node => node.Machine));
         Assert.DoesNotContain(nodes, static node => node.Machine == node.Master?.Machine);
     }

@@ -106,7 +106,7 @@ public sealed partial class OutageForecastTests
         {
             PlannedNode[] nodes = [.. zones.Select(static (zone, i) => new PlannedNode($"{i}", $"{zone}{i % 2}", i) { Zone = $"{zone}" })];
             random.Shuffle(nodes);
-            CreationPlan plan = CreationPlan.Make(nodes, replicas, new SeededRandom(1));
+            CreationPlan plan = CreationPlan.Make(nodes, replicas);
             Assert.All(nodes.GroupBy(static node => node.Master ?? node), static shard =>
             {
                 Assert.Equal(Math.Min(3, shard.Count()), shard.DistinctBy(static node => node.Zone).Count());

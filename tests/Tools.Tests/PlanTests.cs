@@ -24,7 +24,7 @@ public sealed class PlanTests
     {
         CreationPlan plan = Make(1, "1:1", "1:2", "2:1", "2:2", "3:1", "3:2");
         Assert.Equal(["1:1", "2:1", "3:1"], plan.Masters.Select(m => m.Id));
-        Assert.Equal(0, AntiAffinity.Score(plan.Nodes));
+        Assert.False(plan.SharesMachine);
     }
 
     [Theory]
@@ -67,9 +67,9 @@ public sealed class PlanTests
     public void A_replica_on_its_masters_machine_is_swapped_away_where_that_is_possible()
     {
         CreationPlan plan = Make(2, "1:1", "1:2", "1:3", "1:4", "2:1", "2:2", "2:3", "2:4", "3:1", "3:2", "3:3", "3:4");
-        Assert.Equal(0, AntiAffinity.Score(plan.Nodes));
+        Assert.False(plan.SharesMachine);
         CreationPlan alone = Make(1, "1:1", "1:2", "1:3", "1:4", "1:5", "1:6");
-        Assert.True(alone.WasOptimized && AntiAffinity.SharesWithMaster(alone.AffinityScore));
+        Assert.True(alone.WasOptimized && alone.SharesMachine);
     }
 
     [Fact]
@@ -146,8 +146,7 @@ public sealed class PlanTests
     }
 
     private static CreationPlan Make(int replicas, params string[] nodes) =>
-        CreationPlan.Make(nodes.Select(n => new PlannedNode(n, n.Split(':')[0], int.Parse(n.Split(':')[1]))).ToList(), replicas,
-            new SeededRandom(1));
+        CreationPlan.Make(nodes.Select(n => new PlannedNode(n, n.Split(':')[0], int.Parse(n.Split(':')[1]))).ToList(), replicas);
 
     private static List<string> Followers(CreationPlan plan) =>
         plan.Assignments.Select(a => $"{a.Replica.Id} of {a.Replica.Master!.Id}").ToList();

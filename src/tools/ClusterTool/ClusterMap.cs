@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
-using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
@@ -71,16 +70,6 @@ public sealed class ClusterMap : IDisposable
 
     /// <summary>The first node whose id starts with this text; null if there is none.</summary>
     public ClusterNode? FindAbbreviated(string start) => _nodes.Find(n => n.Id.StartsWith(start, StringComparison.OrdinalIgnoreCase));
-
-    /// <summary>
-    /// The primary for a new replica: of those with the fewest replicas, one whose shard has the fewest nodes in its zone, then on its
-    /// machine, and of these the one whose own nodes are closest together. Null if there is no candidate.
-    /// </summary>
-    public ClusterNode? PrimaryFor(ClusterNode replica, IEnumerable<ClusterNode> candidates) => candidates.MinBy(primary =>
-    {
-        Location[] shard = [.. _nodes.Where(node => (node.View.MasterId ?? node.Id) == primary.Id).Select(static node => node.Location)];
-        return (primary.ReplicaCount, replica.Location.Crowding(shard), -shard.Sum(member => member.Crowding(shard)));
-    });
 
     /// <summary>Observes all nodes; null after an error, which is printed.</summary>
     public ObservedCluster? Observe(ClusterLog log, params string[] options)

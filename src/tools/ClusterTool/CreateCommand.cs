@@ -154,7 +154,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
             Zone = node.Location.Zone,
             AssignedSlot = Layout.Ranges(node.Slots) is [var (first, _)] ? first : null,
         })];
-        return Planner is not null ? Planner(planned) : CreationPlan.Make(planned, Replicas, new SeededRandom(1));
+        return Planner is not null ? Planner(planned) : CreationPlan.Make(planned, Replicas);
     }
 
     /// <summary>What the loss of one zone, machine or node would do that people do not expect.</summary>
@@ -196,8 +196,8 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         if (plan.WasOptimized)
         {
             log.Step(">>> Trying to optimize slaves allocation for anti-affinity");
-            if (plan.AffinityScore == 0) log.Good("[OK] Perfect anti-affinity obtained!");
-            else if (AntiAffinity.SharesWithMaster(plan.AffinityScore))
+            if (!plan.SharesMachine) log.Good("[OK] Perfect anti-affinity obtained!");
+            else if (plan.Nodes.Any(static node => node.Machine == node.Master?.Machine))
                 log.Warn("[WARNING] Some slaves are in the same host as their master");
             else log.Warn("[WARNING] Some slaves of the same master are in the same host");
         }

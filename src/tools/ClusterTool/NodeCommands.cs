@@ -160,10 +160,11 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         if (leaving.Observe().LogsChanges)
             log.Warn($"[WARNING] {leaving.Address} may have the only copy of some changes. Readers that are behind would get an error.");
         var steps = new List<PlanStep>();
+        Placement? layout = null;
         foreach (ClusterNode orphan in map.Nodes.Where(node => node.IsReplica && node.View.MasterId == leaving.Id))
         {
-            if (map.PrimaryFor(orphan, map.Masters.Where(m => m != leaving)) is not { } master) return 1;
-            master.ReplicaCount++;
+            if (PrimaryFor(orphan, map, layout ??= LayoutOf(map.Nodes), leaving.Id) is not { } master) return 1;
+            layout = layout.After(new Move(MoveKind.Assign, CopyOf(orphan), master.Id));
             steps.Add(new PlanStep("replicate", $"Make {orphan.Address} a replica of {master.Address}", () =>
             {
                 log.Step($">>> {orphan.Address} as replica of {master.Address}");
@@ -362,11 +363,18 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             return master is not null;
         }
 
-        master = map.PrimaryFor(added, map.Masters.Where(m => m.Id != added.Id));
+        master = PrimaryFor(added, map, LayoutOf([.. map.Nodes, added]), added.Id);
         if (master is null) return false;
         log.Line($"Automatically selected master {master.Address}");
         return true;
     }
+
+    private static Copy CopyOf(ClusterNode node) => new(node.Id, node.Location, node.View.MasterId, node.Slots.Count);
+
+    private static Placement LayoutOf(IEnumerable<ClusterNode> nodes) => new([.. nodes.Select(CopyOf)]);
+
+    private static ClusterNode? PrimaryFor(ClusterNode replica, ClusterMap map, Placement layout, string exceptId) =>
+        map.Find(layout.ShardFor(CopyOf(replica), map.Masters.Select(static master => master.Id).Where(id => id != exceptId)) ?? "");
 
     private bool MayJoin(ClusterNode node, bool isMember)
     {

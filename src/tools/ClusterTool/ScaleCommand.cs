@@ -214,15 +214,11 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     private Verdict Shape(ScaleRound round, ScaleSteps steps, int shards)
     {
         Membership survey = round.Membership;
-        var plan = new ScalePlan([.. survey.Members.Select(node =>
-            new ScaleNode(node.Id, node.Location.Machine, node.Self.MasterId, node.Self.Slots.Count, survey.Listed.Contains(node))
-            {
-                Zone = node.Location.Zone,
-                Priority = node.Priority,
-            })], shards);
-        ScaleStep? step = plan.Next();
+        var plan = new ScalePlan([.. survey.Members.Select(node => Copy.Of(node) with { Stays = survey.Listed.Contains(node) })], shards,
+            _endpoints.Count / shards);
+        Move? step = plan.Next();
         // This does not wait for a rolling update, which may be waiting for this node.
-        if (step?.Action == ScaleAction.Assign) return new Verdict(steps.Of(step, plan));
+        if (step?.Kind == MoveKind.Assign) return new Verdict(steps.Of(step, plan));
         if (survey.Lack(request.When) is { } lack) return new Verdict(Wait: lack.Text) { IsIdle = true };
         if (survey.Lag() is { } lag) return new Verdict(Wait: lag);
         // Clients that are sent to a node by its name may still have its former address.
@@ -232,11 +228,11 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         // Slots move only between shards of the same mode.
         ObservedNode[] primaries =
             [.. survey.Members.Where(node => node.Self.Slots.Count > 0 || plan.Primaries.Any(kept => kept.Id == node.Id))];
-        if (step is null or { Action: ScaleAction.Balance }
+        if (step is null or { Kind: MoveKind.Balance }
             && (request.Durable || primaries.Any(static node => node.Self.Slots.Count > 0 && node.IsMember))
             && primaries.FirstOrDefault(static node => node.Durability is not { IsOn: true }) is { } plain)
             return new Verdict(steps.SwitchOn(round.To(plain.Id)));
-        if (step?.Action == ScaleAction.Balance && Crowding(round, steps.Moves(plan)) is { } crowding) return crowding;
+        if (step?.Kind == MoveKind.Balance && Crowding(round, steps.Moves(plan)) is { } crowding) return crowding;
         if (step is not null) return new Verdict(steps.Of(step, plan));
         Verdict done = Done($"The cluster has {_endpoints.Count} nodes in {Count(shards, "shard")}, and all are in sync.");
         return new Verdict(End: () => Complete(round) ? done.End!() : 1);

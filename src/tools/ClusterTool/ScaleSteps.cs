@@ -46,13 +46,13 @@ internal sealed class ScaleSteps(ScaleRound round, ClusterRequest request, Clust
         return map is not null && slots.All(new SlotFixer(map, log, For("fix")).CloseSlot);
     });
 
-    /// <summary>The moves that <see cref="ScaleAction.Balance"/> makes. <c>rebalance</c> takes the primaries in the same order.</summary>
+    /// <summary>The moves that <see cref="MoveKind.Balance"/> makes. <c>rebalance</c> takes the primaries in the same order.</summary>
     public RebalancePlan Moves(ScalePlan plan) => RebalancePlan.Make(
         [.. Source.Others.Prepend(Source.View).Where(static view => !view.IsSlave && !view.InHandshake)
             .Select(view => new SlotHolder(view.Id, view.Slots, plan.Primaries.Any(kept => kept.Id == view.Id) ? 1 : 0))],
         ThresholdPercent);
 
-    public PlanStep Of(ScaleStep step, ScalePlan plan)
+    public PlanStep Of(Move step, ScalePlan plan)
     {
         if (step.Node is null)
         {
@@ -61,13 +61,13 @@ internal sealed class ScaleSteps(ScaleRound round, ClusterRequest request, Clust
         }
 
         ClusterNode node = round.To(step.Node.Id);
-        PlanStep change = step.Action switch
+        PlanStep change = step.Kind switch
         {
-            ScaleAction.Remove => Remove(node.Id, node.Address),
-            ScaleAction.Detach => new("detach", $"Begin a shard with {node.Address}", () => node.Do("CLUSTER", "REPLICATE", "NO", "ONE")),
-            ScaleAction.Promote => new("failover", $"Make {node.Address} the primary of its shard", () => Promote(node)),
-            _ => new("replicate", $"Make {node.Address} a replica of {round.To(step.Primary!.Id).Address}",
-                () => node.Replicate(step.Primary.Id)),
+            MoveKind.Remove => Remove(node.Id, node.Address),
+            MoveKind.Detach => new("detach", $"Begin a shard with {node.Address}", () => node.Do("CLUSTER", "REPLICATE", "NO", "ONE")),
+            MoveKind.Promote => new("failover", $"Make {node.Address} the primary of its shard", () => Promote(node)),
+            _ => new("replicate", $"Make {node.Address} a replica of {round.To(step.PrimaryId!).Address}",
+                () => node.Replicate(step.PrimaryId!)),
         };
         return change with { Facts = [("node", node.Address), ("id", node.Id)] };
     }

@@ -105,13 +105,9 @@ public sealed class OutageForecast
     {
         if (_missing.Count > 0) return "Bring back the nodes that do not respond.";
         if (!ListsMoves) return $"See which nodes to move: {_commands.Tool($"doctor {_nodes[0].Address}")}";
-        var moves = new PlacementMoves(_shards, HasZones);
         bool movesPrimaries = _primariesVote && _shards.Any(static shard => shard.Record is null);
-        List<string> steps =
-        [
-            .. moves.Replicas().Select(move => Command(move.Replica, $"CLUSTER REPLICATE {move.Primary.Id}")),
-            .. (movesPrimaries ? moves.Failovers() : []).Select(replica => Command(replica, "CLUSTER FAILOVER")),
-        ];
+        List<string> steps = [.. Moves(movesPrimaries).Select(move => Command(_nodes.First(node => node.Id == move.Node!.Id),
+            move.Kind == MoveKind.Promote ? "CLUSTER FAILOVER" : $"CLUSTER REPLICATE {move.PrimaryId}"))];
         if (steps.Count > 0)
         {
             return $"Run these one by one, and wait after each until {_commands.Tool($"check {_nodes[0].Address}")} reports no error: "
@@ -133,6 +129,30 @@ public sealed class OutageForecast
         return $"Use three {domain.Kind}s or more, with about as many nodes each. Add a node of another {domain.Kind}, and run this "
             + $"command again: {_commands.Tool(add)}"
             + (domain.IsZone ? "" : ". Set cluster-machine on nodes whose addresses do not show their machines.");
+    }
+
+    /// <summary>Only the moves after which a loss stops fewer shards, since each move of a replica is a full copy.</summary>
+    private List<Move> Moves(bool movesPrimaries)
+    {
+        List<Move> moves = [];
+        var layout = new Placement([.. _shards.SelectMany(static shard => shard.Copies).Select(Copy.Of)]);
+        while (layout.Exchanges().FirstOrDefault(exchange => layout.After(exchange).Exposure < layout.Exposure) is { } safer)
+        {
+            moves.AddRange(safer);
+            layout = layout.After(safer);
+        }
+
+        int HasHalf(Func<Copy, string> domain) => layout.Primaries.CountBy(domain).Any(each => 2 * each.Value >= _shards.Length) ? 1 : 0;
+        int Risk() => HasHalf(static copy => copy.Location.Zone) + HasHalf(static copy => copy.Location.Machine);
+        (int leastRisk, int usefulCount) = (Risk(), moves.Count);
+        while (movesPrimaries && layout.Failover() is { } failover)
+        {
+            moves.Add(failover);
+            layout = layout.After(failover);
+            if (Risk() < leastRisk) (leastRisk, usefulCount) = (Risk(), moves.Count);
+        }
+
+        return moves[..usefulCount];
     }
 
     /// <summary>Whether there are nodes for as many voters, of which no domain of this kind has half.</summary>

@@ -62,14 +62,14 @@ public sealed class CreationPlan
     /// <summary>Whether replicas were swapped to distribute them better over the machines.</summary>
     public bool WasOptimized { get; private set; }
 
-    /// <summary>The score of the result; see <see cref="AntiAffinity"/>.</summary>
-    public int AffinityScore { get; private set; }
+    /// <summary>Whether two nodes of a shard are on one machine.</summary>
+    public bool SharesMachine => Nodes.CountBy(static node => (node.Machine, node.Master ?? node)).Any(static same => same.Value > 1);
 
     /// <summary>The number of primaries, for this number of nodes, and of replicas for each primary.</summary>
     public static int MasterCount(int nodes, int replicas) => nodes / (replicas + 1);
 
     /// <summary>Creates the plan. There must be enough nodes for one primary.</summary>
-    public static CreationPlan Make(IReadOnlyList<PlannedNode> nodes, int replicas, SeededRandom random)
+    public static CreationPlan Make(IReadOnlyList<PlannedNode> nodes, int replicas)
     {
         int masterCount = MasterCount(nodes.Count, replicas);
         Invariant.That(masterCount >= 1);
@@ -79,16 +79,12 @@ public sealed class CreationPlan
         var plan = new CreationPlan(nodes) { Masters = interleaved.GetRange(0, masterCount) };
         ShareSlots(plan.Masters);
         plan.AssignReplicas(interleaved.GetRange(masterCount, interleaved.Count - masterCount), replicas);
-        if (zones.Count > 1)
-        {
-            ZoneSpread.Optimize(nodes);
-            plan.Assignments = [.. plan.Assignments.Select(static pair => (pair.Replica, pair.Replica.Master!))];
-        }
-
-        plan.AffinityScore = AntiAffinity.Score(nodes);
-        plan.WasOptimized = plan.AffinityScore > 0;
-        // The random swaps of redis-cli know only machines.
-        if (plan.WasOptimized && zones.Count == 1) plan.AffinityScore = AntiAffinity.Optimize(nodes, random);
+        plan.WasOptimized = plan.SharesMachine;
+        plan.Optimize();
+        // As redis-cli, the output has the first assignments. That program knows no zones.
+        if (zones.Count == 1) return plan;
+        plan.Assignments = [.. plan.Assignments.Select(static pair => (pair.Replica, pair.Replica.Master!))];
+        plan.WasOptimized = plan.SharesMachine;
         return plan;
     }
 
@@ -125,6 +121,14 @@ public sealed class CreationPlan
             (masters[i].FirstSlot, masters[i].LastSlot) = (first, last);
             first = last + 1;
         }
+    }
+
+    private void Optimize()
+    {
+        var layout = new Placement([.. Nodes.Select(static node => new Copy(node.Id, node.Location, node.Master?.Id, SlotCount: 0))]);
+        while (layout.Exchanges().FirstOrDefault() is { } moves) layout = layout.After(moves);
+        foreach ((PlannedNode node, Copy copy) in Nodes.Zip(layout.Copies))
+            node.Master = Masters.FirstOrDefault(master => master.Id == copy.PrimaryId);
     }
 
     private void AssignReplicas(List<PlannedNode> free, int replicas)
