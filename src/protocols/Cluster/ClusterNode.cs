@@ -198,6 +198,9 @@ public sealed class ClusterNode
     internal MonotonicMs AnsweredPingSent { get; set; }
     internal PacketStamp LastStamp { get; set; }
 
+    /// <summary>Differs after each start of its process; 0 for other servers.</summary>
+    public uint Incarnation => LastStamp.Incarnation;
+
     /// <summary>Its port for clients, or for nodes, with or without TLS.</summary>
     public int ClusterPort(bool tls) => tls ? TlsPort : Port;
 

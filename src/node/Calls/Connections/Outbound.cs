@@ -27,6 +27,7 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
     private const int MaxGreetingBytes = 1024;
 
     private readonly Dictionary<int, IExchange> _open = [];
+    private readonly uint _peerIncarnation = peer.Incarnation;
     private string _greeting = "";
     private int _lastId;
     private bool _hasGoneAway;
@@ -54,6 +55,11 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
     public MonotonicMs EndedAt { get; private set; }
 
     public override bool IsInUse => _open.Count > 0 || (!IsReady && !IsClosed);
+
+    /// <summary>
+    /// Whether it is idle, and its peer has restarted. After a power failure it still looks open, and its next call would be lost.
+    /// </summary>
+    public bool IsStale => _peerIncarnation != Peer.Incarnation && IsReady && !IsInUse;
 
     public int Add(IExchange exchange)
     {

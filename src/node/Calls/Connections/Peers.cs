@@ -51,6 +51,12 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
         (obstacle, error) = (Obstacle.None, "");
         if (peer.IsMyself) return (_loop ??= OpenLoop(peer)).Out;
         Outbound? connection = _outbound.GetValueOrDefault(peer);
+        if (connection is { IsStale: true })
+        {
+            connection.Close("it has restarted");
+            connection = null;
+        }
+
         if (connection is { IsReady: true }) return connection;
         if (peer.RefusesCalls)
         {

@@ -1,0 +1,25 @@
+using Hexad.Serving.Seam;
+using Hexad.Simulator.Schedules;
+using Xunit;
+using static Hexad.Simulation.Tests.DurableScene;
+
+namespace Hexad.Simulation.Tests;
+
+/// <summary>A machine that loses power closes no connection, so an idle one looks open to its other end.</summary>
+public sealed class IdleCallConnectionTests
+{
+    [Theory]
+    [InlineData("SET a 1")]
+    [InlineData("CLIENT UNPAUSE")]
+    public void The_first_call_after_a_power_failure_reaches_the_restarted_node(string call)
+    {
+        using var scene = new DurableScene(new ClusterPlan { ReplicasEach = 0, HasPrimaryPort = true }, switchesOn: false);
+        var port = new Endpoint(scene[0].Machine.Address, scene[0].PrimaryPort);
+        Assert.Equal("OK", scene.Cluster.Operator.Ask(port, call.Split(' '))?.Text);
+        scene.World.RunFor(10 * Second);
+        scene[2].Machine.PowerFailure();
+        scene.Cluster.SwitchOnAll();
+        scene.World.RunFor(10 * Second);
+        Assert.Equal("OK", scene.Cluster.Operator.Ask(port, call.Split(' '))?.Text);
+    }
+}
