@@ -5,6 +5,7 @@ using Hexad.ChangeRules;
 using Hexad.Simulator.Load;
 using Hexad.Simulator.Scale;
 using Hexad.Simulator.Schedules;
+using Hexad.Traffic.Comparing;
 
 namespace Hexad.Simulator;
 
@@ -31,6 +32,7 @@ public sealed class Choices
                 case "--variant": Variant = Number<int>(Next(arguments, ref i)); break;
                 case "--faults": Faults = Numbers(Next(arguments, ref i)); break;
                 case "--load": Loads = LoadsNamed(Next(arguments, ref i)); break;
+                case "--under": Under = ConditionsNamed(Next(arguments, ref i)); break;
                 case "--durable": IsDurable = true; break;
                 case "--standby": HasStandby = true; break;
                 case "--without": DisabledRule = RuleNamed(Next(arguments, ref i)); break;
@@ -72,6 +74,9 @@ public sealed class Choices
     /// <summary>The side loads of every schedule; null to leave them to the scenario.</summary>
     public string[]? Loads { get; }
 
+    /// <summary>The conditions of every schedule; null to leave them to the scenario.</summary>
+    public Conditions? Under { get; }
+
     public int Variant { get; }
 
     public InjectedBug Bug { get; }
@@ -88,7 +93,7 @@ public sealed class Choices
     public bool HasStandby { get; }
 
     /// <summary>Whether the scenarios can reach all that is counted for one cluster, or for a durable one.</summary>
-    public bool DrawsEverything => ScenarioName is null && Loads is null && !HasStandby;
+    public bool DrawsEverything => ScenarioName is null && Loads is null && Under is null && !HasStandby;
 
     public bool Shrinks { get; } = true;
 
@@ -109,9 +114,11 @@ public sealed class Choices
         Scenario whole = ScenarioName is not null ? Scenarios.Find(ScenarioName)! with { Seed = seed }
             : HasStandby ? Regions.StandbyPlan.Draw(seed)
             : Bug != InjectedBug.None || (IsDurable && Loads is not null) ? Scenario.Draw(seed, IsDurable)
-            : IsDurable ? Scenario.Draw(seed, isDurable: true).WithDrawnLoads() : Scenario.Draw(seed);
+            : Scenario.Draw(seed, IsDurable || Scenario.IsDurable(seed)).WithDrawnLoads();
         if (Loads is not null) whole = whole.WithLoads(Loads);
         else if (ScenarioName is null && Bug >= InjectedBug.MessageBeforeCommit) whole = whole.WithLoads(Load.PortTransactions.Name);
+        if (Under is { } conditions) whole = whole.Under(conditions);
+        else if (ScenarioName is null && Bug == InjectedBug.None) whole = whole.WithDrawnConditions();
         return whole.With(Bug).Without(DisabledRule).Only(fault => Faults?.Contains(fault.Number) ?? true) with { Variant = Variant };
     }
 
@@ -121,11 +128,16 @@ public sealed class Choices
         (scenario.Faults.Count == 0 ? "none" : string.Join(',', scenario.Faults.Select(static fault => fault.Number))) +
         (Bug == InjectedBug.None ? "" : $" --bug {NameOf(Bug)}") + (IsDurable ? " --durable" : "") +
         (HasStandby ? " --standby" : "") + (DisabledRule == StandbyRule.None ? "" : $" --without {DisabledRule}") +
+        (Under is null ? "" : $" --under {$"{Under}".Replace(" ", "")}") +
         (Loads is null ? "" : $" --load {string.Join(',', Loads.DefaultIfEmpty("none"))}");
 
     private static string[] LoadsNamed(string text) => text == "none" ? [] : Array.ConvertAll(text.Split(','), static name =>
         SideLoads.All.ContainsKey(name) ? name
             : throw new FormatException($"there is no load \"{name}\"; there are: {string.Join(", ", SideLoads.All.Keys)}"));
+
+    private static Conditions ConditionsNamed(string text) =>
+        text.Split(',').Except(Enum.GetNames<Conditions>()).FirstOrDefault() is not { } name ? Enum.Parse<Conditions>(text)
+            : throw new FormatException($"there is no condition \"{name}\"; there are: {string.Join(", ", Enum.GetNames<Conditions>())}");
 
     private static InjectedBug BugNamed(string name)
     {

@@ -71,4 +71,7 @@ public enum FaultKind
 
     /// <summary>It has an episode of its own, since it checks the healthy shards.</summary>
     SickShard,
+
+    /// <summary>It has an episode of its own, since one server has no faults.</summary>
+    ComparedPort,
 }

@@ -46,6 +46,8 @@ public abstract class FaultSource(VirtualCluster cluster, SeededRandom random)
 
     protected Task<bool> Until(Func<bool> condition, long withinUs) => World.Timeline.Until(condition, withinUs);
 
+    protected Task<bool> UntilCalm() => World.Timeline.Until(IsCalm, Cluster.AuditBoundUs, VirtualCluster.LookEveryUs);
+
     protected void Tell(string line) => Cluster.Inspector.Story.Add(line);
 
     /// <summary>A living node at random; null when none fits.</summary>
@@ -65,4 +67,9 @@ public abstract class FaultSource(VirtualCluster cluster, SeededRandom random)
     protected string NameOf(Machine machine) =>
         !Cluster.Machines.Contains(machine) ? $"the clients at {machine.Address}"
             : $"the machine of {string.Join(" and ", Cluster.Seats.FindAll(seat => seat.Machine == machine))}";
+
+    // No node has run a long script, and no connection was stalled, for some seconds. And all have recovered from errors of disks.
+    private bool IsCalm() => Cluster.FlowsSince(World.NowUs - (4 * Second)) && Cluster.IsConverged() && Cluster.AllInSync()
+        && Cluster.AgreesOnVoters() && Cluster.Seats.TrueForAll(
+            seat => seat.IsRunning && seat.Process!.StalledAtUs < World.NowUs - Second && !seat.Occupant.HasDiskError);
 }

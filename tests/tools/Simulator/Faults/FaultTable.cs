@@ -99,6 +99,7 @@ public static class FaultTable
             FaultKind.DeletedData => await durable.DeleteData(),
             FaultKind.StoppedShard => await durable.StopShard(),
             FaultKind.SickShard => await new SickShard(cluster, random).Begin(),
+            FaultKind.ComparedPort => await new ComparedPort(cluster, random).Begin(),
             _ => await new TransactionFaults(cluster, random).Begin(fault.Kind),
         };
     }

@@ -17,7 +17,7 @@ namespace Hexad.Simulator.Faults;
 /// </summary>
 public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : FaultSource(cluster, random)
 {
-    private const int SlotsEach = 3, Repeaters = 4, Probes = 3;
+    private const int SlotsEach = 3, Repeaters = 4, Probes = 3, RunLength = 12;
     private const long LookUs = 10_000, SickUs = 4 * Second;
     private const string Coverage = "cluster-require-full-coverage";
 
@@ -25,6 +25,7 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
     private readonly List<Probe> _probes = [];
     private NodeSeat[] _healthy = [];
     private string[][] _tags = [];
+    private string[] _unrelated = [];
     private bool _isSick;
 
     private long BoundUs => (Second / 2) + (20L * Cluster.Plan.LatencyUs);
@@ -34,8 +35,7 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
         bool wasPaused = Cluster.Load.Workload.IsPaused;
         Cluster.Load.Workload.IsPaused = true;
         await SetCoverage("no");
-        bool isDone = await World.Timeline.Until(IsCalm, Cluster.AuditBoundUs, VirtualCluster.LookEveryUs)
-            && AnySeat(CanBeSpared) is { } primary && await Check(primary);
+        bool isDone = await UntilCalm() && AnySeat(CanBeSpared) is { } primary && await Check(primary);
         await SetCoverage(Cluster.Plan.FullCoverage ? "yes" : "no");
         Cluster.Load.Workload.IsPaused = wasPaused;
         return isDone ? Nothing : null;
@@ -46,9 +46,12 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
         List<NodeSeat> sick = ShardOf(primary);
         _healthy = [.. Cluster.Seats.Where(seat => seat != primary && IsPrimary(seat))];
         _tags = [TagsOf(primary), .. _healthy.Select(TagsOf)];
+        _unrelated = [.. _tags[1..].Select(static tags => UnrelatedKeyIn(SlotOf(tags[0])))];
         StartClients([.. Cluster.Seats.Except(sick)]);
+        AddClient(Cluster.ClientMachines[0], primary, RunOfWrites, 10 * SickUs);
         if (await Until(() => _probes.TrueForAll(static probe => probe.Successes >= 10), Cluster.HealBoundUs))
         {
+            if (OneIn(2)) await Until(() => _tags.Any(tags => tags.Any(tag => HasIntent(tag + "run"))), Second);
             List<Mend?> cures = OneIn(3) ? [RunEndlessScript(primary)] : sick.ConvertAll(new ProcessFaults(Cluster, Random).Pause);
             _probes.ForEach(static probe => (probe.WaitedUs, probe.HasMetIntent) = (0, false));
             _isSick = true;
@@ -73,12 +76,8 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
             bool isProbe = i >= Repeaters;
             NodeSeat entry = entries[Random.Below(entries.Length)];
             long patienceUs = isProbe || OneIn(2) ? 10 * SickUs : (Second / 5) + Random.Below(Second);
-            Cluster.Load.AddClient(Cluster.ClientMachines[i % Cluster.ClientMachines.Count], transport =>
-            {
-                _clients.Add(new RepeatingClient(transport, $"{entry.Machine.Address}:{entry.PrimaryPort}",
-                    isProbe ? HealthyCall : CallWithSickShard, 5_000 + Random.Below(20_000), patienceUs));
-                return _clients[^1];
-            });
+            Machine machine = Cluster.ClientMachines[i % Cluster.ClientMachines.Count];
+            AddClient(machine, entry, isProbe ? HealthyCall : CallWithSickShard, patienceUs);
             if (!isProbe) continue;
             var probe = new Probe(_clients[^1]);
             probe.Client.Ended = error => Ended(probe, error);
@@ -87,6 +86,18 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
 
         Cluster.Load.Hurry(SickUs + Second);
     }
+
+    private void AddClient(Machine machine, NodeSeat entry, Func<string[][]> next, long patienceUs) =>
+        Cluster.Load.AddClient(machine, transport =>
+        {
+            string address = $"{entry.Machine.Address}:{entry.PrimaryPort}";
+            _clients.Add(new RepeatingClient(transport, address, next, 5_000 + Random.Below(20_000), patienceUs));
+            return _clients[^1];
+        });
+
+    // A pipeline that becomes one transaction. No other client uses its keys, but all use its slots.
+    private string[][] RunOfWrites() =>
+        [.. Enumerable.Range(0, RunLength).Select(i => (string[])["SET", KeyOf(_tags[i % _tags.Length], "run"), "v"])];
 
     private string[][] CallWithSickShard()
     {
@@ -107,6 +118,7 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
             0 => [MultiSet(keys)],
             1 => [["MGET", .. keys]],
             2 => [["GET", keys[Random.Below(keys.Length)]]],
+            3 => [["EVAL", "return redis.call('SET', KEYS[1], 'v')", "1", _unrelated[Random.Below(_unrelated.Length)]]],
             _ => [["SET", keys[Random.Below(keys.Length)], "v"]],
         };
     }
@@ -114,10 +126,11 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
     private void Look(Probe probe)
     {
         if (probe.Client.Pending is not [var call]) return;
-        bool HasIntent(string key) => Array.Exists(_healthy, seat => TransactionFaults.HasIntent(seat, SlotOf(key), key));
         if (call.Any(argument => argument.StartsWith('{') && HasIntent(argument))) probe.HasMetIntent = true;
         else if ((probe.WaitedUs += LookUs) > BoundUs) Blame(probe, $"has waited for {probe.WaitedUs / 1000} ms");
     }
+
+    private bool HasIntent(string key) => Array.Exists(_healthy, seat => TransactionFaults.HasIntent(seat, SlotOf(key), key));
 
     private void Ended(Probe probe, string? error)
     {
@@ -143,11 +156,6 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
         foreach (NodeSeat seat in Cluster.Seats) await Cluster.Operator.AskAsync(seat.Address, "CONFIG", "SET", Coverage, value);
     }
 
-    // No node has run a long script, and no connection was stalled, for some seconds. And all have recovered from errors of disks.
-    private bool IsCalm() => Cluster.FlowsSince(World.NowUs - SickUs) && Cluster.IsConverged() && Cluster.AllInSync()
-        && Cluster.AgreesOnVoters() && Cluster.Seats.TrueForAll(
-            seat => seat.IsRunning && seat.Process!.StalledAtUs < World.NowUs - Second && !seat.Occupant.HasDiskError);
-
     /// <summary>Whether two other shards keep their majorities without this one.</summary>
     private bool CanBeSpared(NodeSeat primary)
     {
@@ -161,6 +169,10 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
         .Where(tag => primary.View!.Myself.Slots.Has(SlotOf(tag))).Take(SlotsEach)];
 
     private string KeyOf(string[] tags, string name) => tags[Random.Below(tags.Length)] + name;
+
+    // A script waits for locked keys that have its hash tag, since it may reach them.
+    private static string UnrelatedKeyIn(int slot) =>
+        Enumerable.Range(0, int.MaxValue).Select(static n => $"other{n}").First(key => SlotOf(key) == slot);
 
     private static int SlotOf(string key) => SlotIndex.Of(Encoding.ASCII.GetBytes(key)).Value;
 

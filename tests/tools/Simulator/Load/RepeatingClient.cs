@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using Hexad.Traffic;
 
 namespace Hexad.Simulator.Load;
@@ -31,7 +32,7 @@ internal sealed class RepeatingClient(ITransport transport, string address, Func
         _reader.Clear();
         (Pending, _error, WakeAtUs) = (next(), null, nowUs + patienceUs);
         _awaited = Pending.Length;
-        foreach (string[] command in Pending) transport.Send(address, Requests.Encode(command));
+        transport.Send(address, [.. Pending.SelectMany(Requests.Encode)]);
     }
 
     public void Received(string address, ReadOnlySpan<byte> bytes, long nowUs, object? mark = null)

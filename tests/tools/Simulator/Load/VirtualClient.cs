@@ -53,6 +53,7 @@ internal sealed class VirtualClient : IStation, IScheduled, ITransport
             socket.Dial(new Endpoint(address[..colon], int.Parse(address[(colon + 1)..])), (int)(_load.Workload.Options.TimeoutUs / 2000));
         }
 
+        if (!_load.Renames.IsEmpty) bytes = Renamed(bytes);
         connection.Unsent = connection.Unsent.IsEmpty ? bytes : (byte[])[.. connection.Unsent.Span, .. bytes];
         Transmit(connection);
     }
@@ -89,6 +90,13 @@ internal sealed class VirtualClient : IStation, IScheduled, ITransport
     {
         Lose((Connection)socket.Tag!);
         Schedule();
+    }
+
+    private byte[] Renamed(byte[] bytes)
+    {
+        var renamed = new List<byte>();
+        foreach (string[] request in Requests.Decode(bytes)) renamed.AddRange(Requests.Encode(_load.Renames.Apply(request)));
+        return [.. renamed];
     }
 
     private void Lose(Connection connection)

@@ -3,16 +3,19 @@ using System.Collections.Generic;
 using System.Threading.Tasks;
 using Hexad.Simulator.Virtual;
 using Hexad.Traffic;
+using Hexad.Traffic.Comparing;
 
 namespace Hexad.Simulator.Load;
 
 /// <summary>The clients of a cluster. Requests are what a run pays for, so they are dense only while something happens.</summary>
-public sealed class VirtualLoad(World world, Workload workload)
+public sealed class VirtualLoad(World world, Workload workload, Renames renames)
 {
     private readonly List<VirtualClient> _clients = [];
     private long _hurryUntilUs;
 
     public Workload Workload { get; } = workload;
+
+    public Renames Renames => renames;
 
     /// <summary>The addresses at which clients look for a slot.</summary>
     public List<string> Seeds { get; } = [];

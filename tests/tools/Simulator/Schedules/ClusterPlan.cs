@@ -3,6 +3,7 @@ using Hexad.Core;
 using Hexad.Histories;
 using Hexad.Options;
 using Hexad.Traffic;
+using Hexad.Traffic.Comparing;
 
 namespace Hexad.Simulator.Schedules;
 
@@ -104,6 +105,12 @@ public sealed record ClusterPlan
     /// <summary>Whether primary-port is open also without the load of transactions.</summary>
     public bool HasPrimaryPort { get; init; }
 
+    /// <summary>Those under which primary-port is compared with one server.</summary>
+    public Conditions Conditions { get; init; }
+
+    /// <summary>They hold for the whole schedule, and all loads use the new names.</summary>
+    public Renames Renames { get; init; } = Renames.None;
+
     /// <summary>Whether the operator keeps the log of changes on.</summary>
     public bool LogsChanges { get; init; }
 
@@ -145,7 +152,7 @@ public sealed record ClusterPlan
             (InterruptsAtEachChance, "calls are interrupted at each chance"),
             (SideLoads.Length > 0, $"with {string.Join(" and ", SideLoads)}"),
             (DisksReorder, "disks reorder"), (LoadsSlowly, "slow loading"), (Bug != InjectedBug.None, $"bug {Bug}"),
-            (DisabledRules != 0, $"without {DisabledRules}"),
+            (DisabledRules != 0, $"without {DisabledRules}"), (!Renames.IsEmpty, $"renamed {Renames}"),
         }.Where(static each => each.Holds).Select(static each => $", {each.Text}"));
 
     /// <summary>Draws a plan. Each feature is drawn by itself, so every seed can have any of them.</summary>

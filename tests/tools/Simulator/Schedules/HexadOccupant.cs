@@ -67,6 +67,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
             options.Save = rules;
         }
 
+        options.RenamedCommands.AddRange(plan.Renames.Lines);
         _node = new Node(options, process, chance);
         if (plan.InterruptsAtEachChance) _node.Migrations.PartSizes = new PartSizes(WholeBytes: 64, PartBytes: 200);
         _node.Standby!.DisabledRules = plan.DisabledRules;

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Core;
 using Hexad.Simulator.Faults;
+using Hexad.Traffic.Comparing;
 
 namespace Hexad.Simulator.Schedules;
 
@@ -21,6 +22,13 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
 {
     private const int Episodes = 5, DurableEpisodes = 3;
 
+    // It is the same in all scenarios, so that --faults can select the comparisons of many.
+    private const int ComparisonNumber = 1_000;
+
+    // Only a VirtualClient knows the new names, and nobody else sends these.
+    private const string Renamable =
+        "APPEND BLMOVE BLPOP COPY DECRBY EXEC HSETEX INCRBY LMOVE LPOP MULTI PEXPIREAT RPUSH SADD SMOVE SUNIONSTORE XADD ZINCRBY";
+
     /// <summary>Other variants have the same faults and victims, but other delays and requests.</summary>
     public int Variant { get; init; }
 
@@ -29,9 +37,11 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
 
     /// <summary>
     /// Draws a scenario. It uses a random third of the kinds of faults, so that these meet each other more often than in a mix of all.
-    /// One cluster in three is durable.
     /// </summary>
-    public static Scenario Draw(ulong seed) => Draw(seed, isDurable: seed % 3 == 0).WithDrawnLoads();
+    public static Scenario Draw(ulong seed) => Draw(seed, IsDurable(seed)).WithDrawnLoads().WithDrawnConditions();
+
+    /// <summary>One cluster in three is durable.</summary>
+    public static bool IsDurable(ulong seed) => seed % 3 == 0;
 
     /// <summary>Draws a scenario for a cluster that is durable, or not.</summary>
     public static Scenario Draw(ulong seed, bool isDurable)
@@ -84,7 +94,7 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
         if (Cluster.Primaries > 1 && names.Contains(Load.ChangeLoad.Name) && usual is [var first, ..])
             usual = [.. usual, new PlannedFault(usual[^1].Number + 1, first.Episode, FaultKind.MigratedSlots)];
         IEnumerable<PlannedFault> added = Cluster.Primaries == 1 || !names.Contains(Load.PortTransactions.Name) ? []
-            : usual.Where(static fault => fault.Kind != FaultKind.SickShard).Select(static fault => fault.Episode).Distinct()
+            : usual.Where(static fault => fault.Kind < FaultKind.SickShard).Select(static fault => fault.Episode).Distinct()
                 .Select(episode => new PlannedFault(usual[^1].Number + 1 + episode, episode, aimed[random.Below(aimed.Length)]));
         ClusterPlan plan = !names.Contains(Load.ChangeLoad.Name) ? Cluster
             : Cluster with { HasPrimaryPort = true, LogsChanges = true, Log = Cluster.Log ?? Options.AppendFsync.EverySecond };
@@ -94,6 +104,31 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     /// <summary>The same with the side loads of its seed. They give no cluster an append-only file.</summary>
     public Scenario WithDrawnLoads() =>
         WithLoads([.. Load.SideLoads.Draw(Seed).Where(name => name != Load.ChangeLoad.Name || Cluster.Log is not null)]);
+
+    /// <summary>
+    /// The same with renamed commands, if they are among the conditions. One cluster of several shards also gets a last episode, in which
+    /// primary-port is compared with one server. Durable shards refuse moves key by key.
+    /// </summary>
+    public Scenario Under(Conditions conditions)
+    {
+        if (Cluster.IsDurable) conditions &= ~Conditions.KeyMoves;
+        Renames renames = conditions.HasFlag(Conditions.Renames) ? Renames.Draw(new SeededRandom(Seed ^ 0x4E4), Renamable) : Renames.None;
+        Scenario renamed = Only(static fault => fault.Kind != FaultKind.ComparedPort) with
+        {
+            Cluster = Cluster with { Conditions = conditions, Renames = renames },
+            Standby = Standby is null ? null : Standby with { Cluster = Standby.Cluster with { Renames = renames } },
+        };
+        if (conditions == Conditions.None || Cluster.Primaries == 1 || Standby is not null) return renamed;
+        var last = new PlannedFault(ComparisonNumber, Episode: int.MaxValue, FaultKind.ComparedPort);
+        return renamed with { Cluster = renamed.Cluster with { HasPrimaryPort = true }, Faults = [.. renamed.Faults, last] };
+    }
+
+    /// <summary>One seed in three has conditions, and then each with even odds.</summary>
+    public Scenario WithDrawnConditions()
+    {
+        var random = new SeededRandom(Seed ^ 0xC0D);
+        return random.Below(3) == 0 ? Under((Conditions)random.Below((int)Conditions.All + 1)) : this;
+    }
 
     /// <summary>The same with only some of its faults.</summary>
     public Scenario Only(Func<PlannedFault, bool> isKept) => this with { Faults = [.. Faults.Where(isKept)] };

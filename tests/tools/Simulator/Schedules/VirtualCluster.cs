@@ -76,7 +76,7 @@ public sealed class VirtualCluster
             HasFilters = plan.HasFilters,
             HasDocuments = plan.HasDocuments,
             LargeBytes = plan.LargeBytes,
-        }));
+        }), plan.Renames);
         if (plan.IsDurable) Durable = new DurableOperator(this);
     }
 

@@ -63,6 +63,13 @@ public enum Counter
     ReadsAnswered,
     UnknownOutcomes,
     CallsBesideSickShards,
+    ComparedRenames,
+    ComparedPauses,
+    ComparedDisconnects,
+    ComparedRevocations,
+    ComparedSkew,
+    ComparedTightMemory,
+    ComparedKeyMoves,
 
     /// <summary>From here on, only durable clusters count.</summary>
     DurableClusters,

@@ -99,6 +99,9 @@ public sealed class World
     /// <summary>The number of faults that wait for an endless script. While there is none, it takes no further time.</summary>
     public int EndlessScripts { get; set; }
 
+    /// <summary>Whether no script takes long, however often it reads the clock.</summary>
+    public bool HasOnlyShortScripts { get; set; }
+
     /// <summary>Who looks on, or null.</summary>
     public IWatcher? Watcher { get; set; }
 
