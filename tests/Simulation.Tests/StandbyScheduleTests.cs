@@ -4,6 +4,7 @@ using Hexad.Simulator.Regions;
 using Hexad.Simulator.Schedules;
 using Hexad.Simulator.Virtual;
 using Xunit;
+using static Hexad.Simulator.Faults.FaultKind;
 
 namespace Hexad.Simulation.Tests;
 
@@ -57,6 +58,18 @@ public sealed class StandbyScheduleTests
     [InlineData(StandbyRule.SkipStored)]
     [InlineData(StandbyRule.ApplyBeforeMove)]
     [InlineData(StandbyRule.AwaitLastStamp)]
-    public void A_rule_that_is_switched_off_is_found(StandbyRule rule) => Assert.Contains(
-        Enumerable.Range(1, 40), seed => !new Schedule(StandbyPlan.Draw((ulong)seed).Without(rule)).Run().IsClean);
+    public void A_rule_that_is_switched_off_is_found(StandbyRule rule)
+    {
+        Scenario scenario = rule switch
+        {
+            StandbyRule.ApplyLeast => StandbyPlan.Of(2, 2, [Stage.Disaster], IsolatePrimary),
+            StandbyRule.AwaitLastStamp => StandbyPlan.Of(1, 1, [Stage.Switch, Stage.Switch, Stage.Disaster]),
+            _ => StandbyPlan.Of(2, 2, [Stage.Following, Stage.Disaster], MigratedSlots, MigratedSlots),
+        };
+        Scenario? found = Enumerable.Range(1, 40).Select(seed => scenario with { Seed = (ulong)seed })
+            .FirstOrDefault(each => !new Schedule(each.Without(rule)).Run().IsClean);
+        Assert.NotNull(found);
+        ScheduleResult withRule = new Schedule(found).Run();
+        Assert.True(withRule.IsClean, $"{withRule}");
+    }
 }
