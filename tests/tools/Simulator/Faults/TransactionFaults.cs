@@ -91,16 +91,28 @@ public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom rando
         Tell($"{_seat} pauses writes for {us / 1000} ms");
         var node = (Node)_seat.Occupant.Node;
         node.Serving.Pause.ByCommand.Begin(Serving.PauseScope.Writes, node.State.Now.Monotonic + us / 1000);
+        // Just after the pause, it would refuse the part if that were new, as for a backup.
+        node.CrossShard!.Shard.Data.BackupHolds[-1] = node.State.Now.Monotonic + (us / 1000 + 100);
         await Delay(us);
         return Nothing;
     }
 
-    /// <summary>A successor asks the coordinator about its intent while the "yes" of its predecessor is on its way.</summary>
+    /// <summary>A successor asks the coordinator about its intent while the "yes" of another shard is on its way.</summary>
     private async Task<Mend?> HandOverBeforeYes()
     {
-        if (!await Catch(static part => part.Stage == Stage.Prepared) || AnySeat(seat => PrimaryOf(seat) == _seat) is not { } replica)
+        NodeSeat? OtherPrepared(OpenPart part) => Cluster.Seats.Find(seat => seat.IsRunning && IsPrimary(seat) && PartsOf(seat).Any(
+            other => other != part && other.Stage == Stage.Prepared && other.Id.Transaction == part.Id.Transaction));
+
+        // The usual timeout of a step is shorter than a handover. This one is that of a large transaction.
+        const int ExtraMs = 500;
+        List<CrossShardModule> modules =
+            [.. Cluster.Seats.Where(static seat => seat.IsRunning).Select(static seat => ((Node)seat.Occupant.Node).CrossShard!)];
+        modules.ForEach(static module => module.MinStepTimeoutMs += ExtraMs);
+        bool isCaught = await Catch(part => part.Stage == Stage.Prepared && OtherPrepared(part) is not null);
+        modules.ForEach(static module => module.MinStepTimeoutMs -= ExtraMs);
+        if (!isCaught || OtherPrepared(_part) is not { } primary || AnySeat(seat => PrimaryOf(seat) == primary) is not { } replica)
             return null;
-        StallAll(_seat, Second / 4 + Random.Below(Second * 3 / 4));
+        StallAll(_seat, Second / 4 + Random.Below(Second / 4));
         return new OperatorFaults(Cluster, Random).ManualFailover(replica);
     }
 

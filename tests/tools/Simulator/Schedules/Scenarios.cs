@@ -51,7 +51,7 @@ public static class Scenarios
         [InjectedBug.MessageBeforeCommit] = Repeat(Tries, Transacting, LossInTransaction),
         [InjectedBug.ForeignSlotServed] = Repeat(Tries, Transacting, MoveInTransaction),
         [InjectedBug.IntentDropped] = Repeat(Tries, Transacting, DelayInTransaction, KillPrimary),
-        [InjectedBug.CheckAfterYes] = Repeat(Tries, Transacting with { Log = AppendFsync.Always }, FullDisk),
+        [InjectedBug.CheckAfterYes] = Repeat(Tries, Transacting, PauseInTransaction),
         [InjectedBug.LockedSlotMoved] = Repeat(Tries, Transacting, MoveInTransaction),
         [InjectedBug.DecidedAfterNo] = Repeat(Tries, Transacting, LateYes),
         [InjectedBug.DecisionForgotten] = Repeat(Tries, Transacting, PauseInTransaction),
