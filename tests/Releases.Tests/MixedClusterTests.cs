@@ -151,6 +151,22 @@ public sealed class MixedClusterTests
         Assert.Matches("the key groups 'rq=rq:'.* runs Hexad 0\\.", refused.Output);
     }
 
+    [Fact]
+    public void The_tool_of_a_release_reads_a_key_group_with_several_prefixes()
+    {
+        const string Group = "shop=cart:,order:";
+        string tool = ProgramOf("0.5.0");
+        using var cluster = new ProcessCluster();
+        int port = FreePorts.Take(3);
+        for (int i = 0; i < 3; i++) cluster.Add([SourceTree.Hexad, "server"], "127.0.0.1", port + i, NodeTimeoutMs);
+        cluster.Start();
+        cluster.Create([tool, "cli"], 3, replicas: 0);
+        cluster.AwaitHealth();
+
+        Assert.Equal(0, Shell.Run(tool, ["cli", "--cluster", "key-groups", cluster.Nodes[0].Address, "add", Group, "--cluster-yes"]).Code);
+        Assert.Equal(Group, cluster.Nodes[0].Field("cluster_key_groups", "INFO", "cluster"));
+    }
+
     private static string ProgramOf(string version)
     {
         string? program = EarlierReleases.Program(version);

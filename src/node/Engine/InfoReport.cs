@@ -62,7 +62,7 @@ public sealed class InfoReport(Node node) : IInfoSections
     {
         uint wanted = call.Count == 1 ? DefaultSections : 0;
         for (int i = 1; i < call.Count; i++) wanted |= SectionsNamed(call[i]);
-        (_reply ??= new InfoBytes()).Clear();
+        (_reply ??= new InfoBytes()).Begin((int)uint.PopCount(wanted));
         (_reader, _reply.Reader, _facts) = (reader, reader.User, null);
         Write(_reply, wanted);
         _reader = null;

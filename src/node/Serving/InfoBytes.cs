@@ -14,12 +14,13 @@ public sealed class InfoBytes : InfoText
     private readonly Dictionary<string, string> _humanNames = new(StringComparer.Ordinal);
     private byte[] _bytes = [];
     private int _length;
+    private int _sectionCount;
 
     /// <summary>All lines so far.</summary>
     public ReadOnlySpan<byte> Written => _bytes.AsSpan(0, _length);
 
-    /// <summary>Removes all lines.</summary>
-    public void Clear() => _length = 0;
+    /// <summary>Removes all lines, for a reply with this number of sections.</summary>
+    public void Begin(int sectionCount) => (_length, _sectionCount) = (0, sectionCount);
 
     /// <inheritdoc/>
     public override void Section(string title)
@@ -36,6 +37,13 @@ public sealed class InfoBytes : InfoText
     {
         Name(name);
         EndLine(SafeValue(value));
+    }
+
+    /// <inheritdoc/>
+    public override void LineWithEarlierForm(string name, string value, string earlierForm)
+    {
+        Name(name);
+        EndLine(_sectionCount == 1 ? earlierForm : SafeValue(value));
     }
 
     /// <inheritdoc/>

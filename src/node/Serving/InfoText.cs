@@ -41,6 +41,9 @@ public class InfoText
         value.Clear();
     }
 
+    /// <summary>A line whose value has another form in a reply with only its section, which tools of earlier releases read.</summary>
+    public virtual void LineWithEarlierForm(string name, string value, string earlierForm) => Line(name, value);
+
     /// <summary>A line with a whole number.</summary>
     public virtual void Line(string name, long value) => Line(name, value.ToString(CultureInfo.InvariantCulture));
 

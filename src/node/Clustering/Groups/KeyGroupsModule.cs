@@ -73,8 +73,10 @@ public sealed class KeyGroupsModule : IModule
     {
         GroupStatus own = Membership.Active;
         if (own == GroupStatus.Initial && !IsChanging) return;
-        // The tools of 0.5.0 read only the usual text.
-        text.Line("cluster_key_groups", InfoText.IsParseable($"{own.InUse}") ? $"{own.InUse}" : KeyGroupsField.WithoutCommas(own.InUse));
+        // The tools of 0.5.0 read only the usual text, from INFO cluster. Its commas can break a client's parser of plain INFO.
+        string usual = own.InUse.ToString();
+        string parseable = InfoText.IsParseable(usual) ? usual : KeyGroupsField.WithoutCommas(own.InUse);
+        text.LineWithEarlierForm("cluster_key_groups", parseable, usual);
         text.Line("cluster_key_groups_version", own.Version);
         text.Line("cluster_key_groups_changing", IsChanging);
         if (IsChanging) text.Line("cluster_key_groups_stage", own.Stage.ToString().ToLowerInvariant());
