@@ -49,6 +49,9 @@ public sealed class UserTable
     /// <summary>Whether new selectors allow all channels (acl-pubsub-default).</summary>
     public bool AllChannelsByDefault => _node.Options.AclPubSubDefault == PubSubDefault.AllChannels;
 
+    /// <summary>Whether a user may have this name.</summary>
+    public static bool IsName(string name) => !UserRules.HasSpaces(name);
+
     /// <summary>The user of this name, or null.</summary>
     public User? Find(string name) => _users.GetValueOrDefault(name);
 
@@ -64,7 +67,10 @@ public sealed class UserTable
     }
 
     /// <summary>The rights that a user would have after these rules, also if it does not exist yet; null if there is an error.</summary>
-    public UserRights? Plan(string name, IEnumerable<string> rules, out string error)
+    public UserRights? Plan(string name, IEnumerable<string> rules, out string error) => PlanFrom(Find(name), rules, out error);
+
+    /// <summary>The same for a user that need not be in this table, or null for a new one.</summary>
+    public UserRights? PlanFrom(User? user, IEnumerable<string> rules, out string error)
     {
         error = "";
         if (UserRules.Join(rules, out string unclosed) is not { } joined)
@@ -73,7 +79,6 @@ public sealed class UserTable
             return null;
         }
 
-        User? user = Find(name);
         UserRights rights = user is null
             ? new UserRights(_node.Commands, AllChannelsByDefault)
             : new UserRights(user.Rights, AllChannelsByDefault);

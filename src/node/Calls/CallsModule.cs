@@ -130,8 +130,8 @@ public sealed class CallsModule : IModule
     /// <summary>The node is about to exit: it returns the calls that have not run, and asks their nodes to disconnect.</summary>
     public void HandBack() => Peers.HandBack();
 
-    /// <summary>The user with this name, or null.</summary>
-    public SessionUser? FindUser(string name) => _users.Find(name);
+    /// <summary>A view of the users in which changes can be tried.</summary>
+    public PlannedUsers PlanUsers() => new(_users);
 
     /// <summary>
     /// Holds the reply to the running call of a forwarded session until <see cref="DeliveredMessages"/> has reached a number. Returns what

@@ -120,6 +120,19 @@ public sealed class Plan
         }
     }
 
+    /// <summary>The same plan with a change to the calls of all phases.</summary>
+    public Plan WithEach(Func<TransactionCall, TransactionCall> change) => new([.. Calls.Select(change)])
+    {
+        Next = Next is null ? null : replies => Next!(replies).WithEach(change),
+        ForOlderNodes = ForOlderNodes is null ? null : () => ForOlderNodes!().WithEach(change),
+        Locks = Locks,
+        LaterCalls = LaterCalls,
+        ReplyBytes = ReplyBytes,
+        IsPipelined = IsPipelined,
+        Error = Error,
+        MakeReply = MakeReply,
+    };
+
     /// <summary>The client's reply, in pieces, if the calls of the last phase have these replies.</summary>
     public ReadOnlyMemory<byte>[] ReplyOf(ReadOnlyMemory<byte>[] replies) =>
         MakeReply is null ? replies : Array.ConvertAll(MakeReply(ArraysOf(replies)), static piece => new ReadOnlyMemory<byte>(piece));

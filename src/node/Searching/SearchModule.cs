@@ -39,6 +39,7 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         if (_calls is not null) (Cluster, Shards) = (new ClusterCatalog(this, _calls), new ShardQueries(this, _calls));
         Stored = new StoredIndexes(node, Definitions, Cluster, Indexes);
         serving.Services.FirstDatabaseEmptied += Flush;
+        serving.Transactions.NamesRemoteCursor = Cursors.IsElsewhere;
     }
 
     public SearchFigures Figures { get; }

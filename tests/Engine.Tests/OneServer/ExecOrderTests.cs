@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Scripting;
 using Xunit;
@@ -5,9 +6,10 @@ using Xunit;
 namespace Hexad.Engine.Tests.OneServer;
 
 /// <summary>Calls without keys in MULTI have the effect that their position gives them, or nothing runs.</summary>
-public sealed class ExecOrderTests
+public sealed partial class ExecOrderTests
 {
     private const string Setup = "FLUSHALL; SCRIPT FLUSH; CONFIG SET slowlog-max-len 9; MSET a 1 c 1; "
+        + "ACL DELUSER new; ACL SETUSER lua reset on >x ~* +@read +@transaction +@scripting; "
         + "ACL SETUSER reader reset on nopass ~* +@read +@transaction; ACL SETUSER u reset on nopass ~* &* +@all; AUTH u x";
 
     private static readonly string Id = ScriptId.Of("return(7)"u8).ToString();
@@ -31,9 +33,70 @@ public sealed class ExecOrderTests
             "GET a; ACL SETUSER u >more; GET c", "CLIENT SETNAME n; GET a; CLIENT GETNAME", "FT._LIST; DEL a",
             "TS.MGET FILTER x=y; PING", "DEL a; TS.MGET FILTER x=y",
         ];
-        NetHost alone = _cluster.Net.Add(7100, static options => options.ClusterEnabled = false);
-        _cluster.Net.Run(100);
-        Assert.All(transactions, calls => Assert.Equal(Exec(alone.Connect(), calls), Exec(_cluster.Port(node), calls)));
+        AssertAsStandalone(node, transactions);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void Each_call_has_the_protocol_of_its_position(int node) => AssertAsStandalone(node,
+    [
+        "SET a 2; HELLO 3; SET c 2", "GET d; HELLO 3; GET d; HELLO 2; GET d", "MGET a d; HELLO 3; MGET c d",
+        "ZADD y 1 m; HELLO 3; ZUNION 2 y z WITHSCORES; HELLO 2; ZUNION 2 y z WITHSCORES", "SUNION y z; HELLO 3; SUNION y z",
+        "EVAL return 1 a; HELLO 3; EVAL return 1 c", "EVAL return 2 a c; HELLO 3; EVAL return 2 a c",
+        "HELLO 3 SETNAME n AUTH lua x; GET d", "HELLO 3 AUTH lua wrong; GET d; DEL a", "HELLO 3 SETNAME; GET d",
+    ]);
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void Each_call_has_the_rights_of_its_position(int node) => AssertAsStandalone(node,
+    [
+        "AUTH reader x; DEL a", "HELLO 2 AUTH reader x; FLUSHALL", "AUTH lua wrong; DEL a", "AUTH lua x; AUTH u x; DEL a",
+        "AUTH lua x; EVAL return(redis.call('GET','a')) 1 a", "AUTH lua x; EVAL redis.call('DEL','a') 1 a",
+        "SET a 2; AUTH lua x; EVAL redis.call('DEL','a') 1 a", "MSET a 2 c 2; AUTH lua x; EVAL redis.call('DEL','a') 2 a c",
+        "PUBLISH x y; AUTH lua x; EVAL return(1) 1 a", "GET a; AUTH lua x; EVAL return(redis.acl_check_cmd('PING')) 0",
+        "EVAL return(1) 1 a; AUTH default x; EVAL return(1) 1 c", "ACL DELUSER lua; AUTH lua x; DEL a",
+        "GET c; ACL SETUSER u -del; DEL a; GET a", "GET c; ACL SETUSER u resetpass; EVAL return(1) 1 a",
+        "ACL SETUSER new on >x ~* +eval; AUTH new x; DEL c; EVAL redis.call('DEL','a') 1 a",
+    ]);
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void A_call_overtakes_one_that_does_not_concern_it(int node) => AssertAsStandalone(node,
+    [
+        "DEL a; CLIENT NO-TOUCH ON; GET c", "GET a; CLIENT NO-TOUCH ON; DEL c", "CLIENT TRACKING ON OPTIN; GET a",
+        "CLIENT IMPORT-SOURCE OFF; GET a", "GET a; CONFIG SET hash-max-listpack-entries 7; SET c 2",
+        "GET a; CONFIG SET set-max-intset-entries 512; SADD d 1", "FT._LIST; FUNCTION FLUSH", "FT.CURSOR GC i; DEL a",
+        "UNSUBSCRIBE; PUBSUB CHANNELS", "SUBSCRIBE x; PUBSUB NUMSUB y; PUBSUB NUMPAT; UNSUBSCRIBE x",
+    ]);
+
+    [Fact]
+    public void On_a_replica_an_index_changes_between_calls_with_keys() =>
+        AssertAsStandalone(3, ["FT.CREATE i SCHEMA t TAG; GET a; FT.ALIASADD j i; FT.DROPINDEX i; DEL c"]);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_cursor_is_read_before_calls_with_keys_only_on_its_node(bool isOnPort)
+    {
+        _cluster.Talk("FT.CREATE i SCHEMA t TAG; HSET b t x; HSET c t x");
+        string id = _cluster.Talk(_cluster.Port(0), "FT.AGGREGATE i * LOAD 1 t WITHCURSOR COUNT 1").Split(':')[^1];
+        Assert.Contains("-EXECABORT", ReadAndDelete(1, "c"));
+        Assert.EndsWith("x :0 :1", ReadAndDelete(0, "b"));
+
+        string ReadAndDelete(int node, string key) =>
+            _cluster.Talk(isOnPort ? _cluster.Port(node) : _cluster[node].Connect(), $"MULTI; FT.CURSOR READ i {id}; DEL {key}; EXEC");
+    }
+
+    [Fact]
+    public void A_refused_transaction_keeps_the_user_and_logs_a_wrong_password()
+    {
+        NetClient client = _cluster.Port();
+        Assert.Contains("-EXECABORT", Exec(client, "AUTH lua wrong; EVAL return 1 a; AUTH lua x; EVAL return 1 a"));
+        Assert.Matches(@"^\$1 u .* auth .* lua ", _cluster.Talk(client, "ACL WHOAMI; ACL LOG"));
+        Assert.EndsWith("*-1 $1 u", _cluster.Talk(client, "WATCH a; DEL a; MULTI; AUTH lua x; EVAL return 1 a; EXEC; ACL WHOAMI"));
     }
 
     [Theory]
@@ -44,9 +107,10 @@ public sealed class ExecOrderTests
         string[] transactions =
         [
             "TS.MRANGE - + FILTER x=y; DEL a", "FT.SEARCH i *; FLUSHALL", "DEL a; FT.SEARCH i *; EVAL return(1) 0",
-            "DEL a; FT.DROPINDEX i DD; HSET d t x", "AUTH reader x; DEL a", "HELLO 2 AUTH reader x; FLUSHALL",
-            "AUTH reader x; EVAL redis.call('DEL','a') 1 a", "GET c; ACL SETUSER u -del; DEL a", "DEL a; HELLO 3; GET d",
-            "DEL a; CLIENT TRACKING ON; GET c", "DEL a; CLIENT NO-TOUCH ON; GET c", "DEL a; CLIENT SETNAME n; CLIENT LIST",
+            "DEL a; FT.DROPINDEX i DD; HSET d t x", "EVAL return 1 c; DEL a; AUTH lua x; EVAL return 1 a",
+            "GET c; ACL SETUSER u -del; EVAL redis.call('DEL','a') 1 a", "DEL a; CLIENT TRACKING ON OPTIN; CLIENT CACHING YES; GET c",
+            "DEL a; CLIENT TRACKING ON; GET c", "DEL a; GET c; CLIENT NO-TOUCH ON; GET c", "DEL a; CLIENT SETINFO lib-name n; CLIENT LIST",
+            "DEL a; CONFIG SET hash-max-listpack-entries 0; HSET d t x", "DEL a; PSUBSCRIBE x; PUBSUB NUMPAT",
             "GET c; CONFIG SET notify-keyspace-events KA; DEL a", "DEL a; SUBSCRIBE x; PUBSUB NUMSUB x",
         ];
         Assert.All(transactions, calls =>
@@ -63,6 +127,20 @@ public sealed class ExecOrderTests
         _cluster.Net.Run(3000);
         Assert.Matches(" :[2-4]$", _cluster.Talk("MULTI; CLIENT NO-TOUCH ON; GET c; EXEC; OBJECT IDLETIME c"));
         Assert.EndsWith("*-1 $-1", _cluster.Talk("WATCH a; DEL a; MULTI; HELLO 3; GET c; EXEC; GET a"));
+        Assert.Contains(" name=n ", Exec(_cluster.Port(), "CLIENT SETNAME n; CLIENT LIST"));
+    }
+
+    // The reply to HELLO has the id of the client.
+    [GeneratedRegex(@" id :\d+")]
+    private static partial Regex ClientId();
+
+    private void AssertAsStandalone(int node, string[] transactions)
+    {
+        NetHost alone = _cluster.Net.Add(7100, static options => options.ClusterEnabled = false);
+        _cluster.Net.Run(100);
+        Assert.All(transactions, calls => Assert.Equal(
+            ClientId().Replace(Exec(alone.Connect(), calls), "") + _cluster.Talk(alone.Connect(), "MGET a c"),
+            ClientId().Replace(Exec(_cluster.Port(node), calls), "") + _cluster.Talk("MGET a c")));
     }
 
     private string Exec(NetClient client, string calls)

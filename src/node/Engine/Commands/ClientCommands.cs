@@ -15,7 +15,7 @@ namespace Hexad.Engine;
     Traits = Traits.KeepsCachingChoice)]
 internal static class ClientCommands
 {
-    private const int MaxNameBytes = 1024;
+    private const int MaxNameBytes = SessionText.MaxNameBytes;
 
     [Command("CLIENT|ID", arity: 2, Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "5.0.0",
         Summary = "Returns the ID of this connection.", Complexity = "O(1)")]

@@ -244,11 +244,11 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
 
     /// <summary>
     /// Begins a plan as a transaction. The owners check the user's rights to the client's own calls, but trust the steps of a plan that
-    /// reads first. For these, <paramref name="denial"/> is asked again after each wait.
+    /// reads first, and calls that are marked so. For these, <paramref name="denial"/> is asked again after each wait.
     /// </summary>
-    public void Submit(Plan plan, IReadOnlyList<KeyName> watched, Func<string?> denial, Action<Outcome> done)
+    public void Submit(Plan plan, IReadOnlyList<KeyName> watched, Func<string?> denial, Action<Outcome> done, bool trustsCalls = false)
     {
-        Func<string?> veto = plan.Next is null ? VetoIfGone : () => VetoIfGone() ?? denial();
+        Func<string?> veto = plan.Next is null && !trustsCalls ? VetoIfGone : () => VetoIfGone() ?? denial();
         if (plan.Calls.Count == 0 && watched.Count == 0) done(new Outcome(OutcomeKind.Done, plan.ReplyOf([])));
         else AfterOwnWrites(() => _port.CrossShard.Submit(Session, plan, watched, veto, Ended));
 

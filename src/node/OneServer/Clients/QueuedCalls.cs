@@ -14,8 +14,8 @@ using Hexad.Wire;
 // EXEC on the port. The calls with keys are one transaction. The others cannot be a part of it, and run around it: see ExecStage.
 // CLIENT PAUSE is the last of the calls for other nodes.
 //
-// A call still has the effect that its position gives it. CallSettings and QueuedScripts apply earlier calls in advance, and ExecOrder
-// finds the remaining cases, in which nothing runs.
+// A call still has the effect that its position gives it. CallSettings, QueuedUsers and QueuedScripts apply earlier calls in advance,
+// and ExecOrder finds the remaining cases, in which nothing runs.
 
 namespace Hexad.OneServer;
 
@@ -36,6 +36,13 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     // The calls of PUBLISH and SPUBLISH before the last script, which may publish too.
     private readonly List<(int Index, ClientCall Request)> _messages = [];
     private CallSettings _ofKeys = CallSettings.Of(pipeline.Session);
+
+    private readonly QueuedUsers _users = new(port.Calls, pipeline.Session.User!);
+    private readonly SessionUser[] _userOfCall = new SessionUser[pipeline.Session.Transaction!.Calls.Count];
+
+    // A transaction has one of each. Null until a call depends on it.
+    private SessionUser? _userOfScripts;
+    private SessionFlags? _noTouch;
 
     // The last calls that change options, users or scripts, and that run a script with keys; or -1.
     private int _lastChange, _lastScript;
@@ -95,29 +102,32 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         _lastChange = _calls.FindLastIndex(static each => each.Row.Has(ChangesNodes));
         _lastScript = _calls.FindLastIndex(each => (each.Row.Flags & Flags.RunsScript) != 0 && HasKeys(each.Row, each.Call));
         int listed = _watched.Count == 0 ? GroupedCalls.SlotOfListing(_session.Transaction!, _slots) : -1;
-        (var order, CallSettings settings) = (new ExecOrder(serving, port.Calls, port.Roles, _session), _original);
+        (var order, CallSettings settings) = (new ExecOrder(serving, port.Roles, _session), _original);
         QueuedScripts? scripts = _lastChange >= 0 ? new QueuedScripts(port.Scripts, port.Roles) : null;
         CommandRow? usesAllKeys = null;
         for (int i = 0; i < _calls.Count; i++)
         {
             (CommandRow row, SavedCall call) = _calls[i];
             ExecStage stage = listed >= 0 && row.Has(Traits.ListsKeys) ? ExecStage.Keys : StageOf(i);
-            if (order.Add(row, call.Words, stage, settings.Database) is { } earlier) return PortErrors.OutOfOrder(earlier, row);
+            if (order.Add(row, call, stage) is { } earlier) return PortErrors.OutOfOrder(earlier, row);
+            _userOfCall[i] = _users.Current;
+            ExecRole role = port.Roles.Of(row);
             if (stage == ExecStage.Local)
             {
-                _session.Transaction!.Database = settings.Database;
-                if (serving.AccessControl.Allows(_session, row, call.Words))
-                    settings = settings.After(row, port.Roles.Of(row), call.Words, serving.State.Databases.SelectableCount);
+                if (Allows(_users.Current, i, settings.Database) && _users.Add(row, role, call.Words, stage))
+                    settings = settings.After(row, role, call.Words, serving.State.Databases.SelectableCount);
             }
             else if (Denial(i, settings.Database) is { } denial) _replies[i] = [RawReply.Error(denial)];
             else if (stage != ExecStage.Keys)
             {
-                (row.Has(Traits.SwitchesPause) ? _pauses : _elsewhere).Enqueue((i, settings));
+                CallSettings own = (row.Flags & Flags.RunsScript) != 0 ? settings with { User = _users.OfScript } : settings;
+                (row.Has(Traits.SwitchesPause) ? _pauses : _elsewhere).Enqueue((i, own));
+                _users.Add(row, role, call.Words, stage);
                 if (stage == ExecStage.AfterKeys && port.RouteById[row.Id] == Route.Broadcast && (row.Flags & DataFlags.Uses) != 0)
                     usesAllKeys = row;
             }
             else if (usesAllKeys is not null) return PortErrors.AllKeysInTransaction(usesAllKeys);
-            else if (_keyed.Count > 0 && !settings.FitsWith(_ofKeys)) return PortErrors.MixedSettings;
+            else if (MergeSettings(row, call, settings) is { } conflict) return conflict;
             else if (scripts?.TryProvide(row, call.Words) == false) _replies[i] = [RawReply.Error(Scripts.NoScript)];
             else AddToTransaction(i, settings, listed);
             if (_replies[i] is null) scripts?.Add(row, call.Words);
@@ -143,10 +153,29 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     private bool HasKeys(CommandRow row, SavedCall call) =>
         CommandRouting.LeadsToKeys(port.RouteById[row.Id]) && CommandRouting.SlotOf(row, call.Words, _slots) != CommandRouting.NoSlot;
 
+    // Returns an error if no settings suit both this call and the earlier ones with keys.
+    private string? MergeSettings(CommandRow row, SavedCall call, CallSettings settings)
+    {
+        SessionFlags noTouch = settings.Flags & SessionFlags.NoTouch;
+        if (port.Roles.Of(row) != ExecRole.IgnoresNoTouch && (_noTouch ??= noTouch) != noTouch) return PortErrors.MixedTouching;
+        if ((row.Flags & Flags.RunsScript) != 0 || SortPatterns.NameKeys(row, call.Words, _slots))
+        {
+            _userOfScripts ??= _users.OfScript;
+            if (_users.ChangesAfterKeys || _userOfScripts.Name != _users.OfScript.Name) return PortErrors.MixedRights;
+        }
+
+        _ofKeys = _original with
+        {
+            Resp3 = _ofKeys.Resp3 || settings.Resp3,
+            Flags = (settings.Flags & ~SessionFlags.NoTouch) | (_noTouch ?? noTouch),
+            User = _userOfScripts ?? _original.User,
+        };
+        return null;
+    }
+
     private void AddToTransaction(int index, CallSettings settings, int listedSlot)
     {
         ClientCall request = CopyOf(index, settings);
-        _ofKeys = settings with { Database = _original.Database };
         if (request.Row.Has(Traits.NamesChannel)) _messages.Add((index, request));
         else if (request.Row.Has(Traits.ListsKeys)) _keyed.Add((index, request, Plan.Of(request.Whole with { Slot = listedSlot })));
         else if (request.RunsOnCopies) _keyed.Add((index, request, Plan.Of(request.Whole)));
@@ -159,10 +188,44 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     // The rights of the user may have changed since the call was queued.
     private string? Denial(int index, int database)
     {
-        if ((_session.Flags & SessionFlags.Restricted) == 0) return null;
-        _session.Transaction!.Database = database;
-        return serving.Transactions.NoPermission(_session, _calls[index].Row, _calls[index].Call.Words);
+        if (Allows(_userOfCall[index], index, database)) return null;
+        (SessionUser? present, _session.User) = (_session.User, _userOfCall[index]);
+        string? denial = serving.Transactions.NoPermission(_session, _calls[index].Row, _calls[index].Call.Words);
+        _session.User = present;
+        return denial;
     }
+
+    private bool Allows(SessionUser user, int index, int database)
+    {
+        if (user.IsUnrestricted) return true;
+        (SessionUser? present, _session.User, _session.Transaction!.Database) = (_session.User, user, database);
+        bool isAllowed = serving.AccessControl.Allows(_session, _calls[index].Row, _calls[index].Call.Words);
+        _session.User = present;
+        return isAllowed;
+    }
+
+    // Whether only its own user may make a call, and not the one as which the transaction runs.
+    private bool NeedsTrust(int index, ClientCall request) =>
+        _userOfCall[index] != _ofKeys.User && !Allows(_ofKeys.User, index, request.Database);
+
+    // Marks the calls whose protocol or rights differ from those of the transaction. False if there are none.
+    private bool MarkExceptions()
+    {
+        bool hasAny = false;
+        foreach (ref (int Index, ClientCall Request, Plan Plan) call in CollectionsMarshal.AsSpan(_keyed))
+        {
+            bool isResp2 = call.Request.IsResp3 != _ofKeys.Resp3;
+            bool isTrusted = call.Request.Row.NamesAllKeys && NeedsTrust(call.Index, call.Request);
+            if (isResp2) call.Plan = call.Plan.WithEach(static each => each with { IsResp2 = true });
+            if (isTrusted) call.Plan = call.Plan.WithEach(static each => each with { IsTrusted = true });
+            hasAny |= isResp2 || isTrusted;
+        }
+
+        return hasAny;
+    }
+
+    private void Submit(Plan plan, Action<Outcome> done) =>
+        pipeline.Submit(plan, _watched, FirstDenial, done, trustsCalls: plan.Calls.Any(static call => call.IsTrusted));
 
     private string? FirstDenial() =>
         _keyed.Select(call => Denial(call.Index, call.Request.Database)).FirstOrDefault(static denial => denial is not null);
@@ -246,12 +309,14 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         if (NeedsCopies())
         {
             TakeMessages(static message => message.Whole.Slot < 0 ? Plan.Of(message.Whole) : null);
-            pipeline.Submit(OnCopies(), _watched, FirstDenial, Transacted);
+            Submit(OnCopies(), Transacted);
             return;
         }
 
+        // Another user may lack the right to a forwarded MULTI.
+        bool hasExceptions = MarkExceptions() || _ofKeys.User != _original.User;
         Plan plan = Together();
-        bool isOneCall = plan is { Next: null, Calls: [{ Slot: >= 0 }, ..] } && _watched.Count == 0
+        bool isOneCall = !hasExceptions && plan is { Next: null, Calls: [{ Slot: >= 0 }, ..] } && _watched.Count == 0
             && plan.Calls.All(call => call.Slot == plan.Calls[0].Slot && call.Database == _original.Database);
         if (isOneCall)
         {
@@ -260,7 +325,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             Forward(TakeProlonging(slot) || _messages.Count > 0 ? Together() : plan);
         }
         else if (_lastScript >= 0) SubmitWithScripts(plan);
-        else pipeline.Submit(plan, _watched, FirstDenial, Transacted);
+        else Submit(plan, Transacted);
     }
 
     private Plan Together() =>
@@ -272,7 +337,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
         int[] slots = [.. _keyed.Where(static call => call.Request.IsScript).Select(static call => call.Request.Whole.Slot).Distinct()];
         if (slots.Length == 1 && _messages.Count == 0)
         {
-            pipeline.Submit(plan, _watched, FirstDenial, outcome => port.Messages.WhenDeliveredBy(slots[0], () => Transacted(outcome)));
+            Submit(plan, outcome => port.Messages.WhenDeliveredBy(slots[0], () => Transacted(outcome)));
             return;
         }
 
@@ -283,7 +348,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             TakeMessages(message => Plan.Of([], _ => [RunNow(message)]));
         }
 
-        pipeline.Submit(Together(), _watched, FirstDenial, Transacted);
+        Submit(Together(), Transacted);
     }
 
     private byte[][] PublishReturned(byte[][] replies)
@@ -412,6 +477,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
 
     private void Discard()
     {
+        _users.LogFailedLogins(serving, _session);
         serving.Monitors.FeedExec(_session);
         serving.Transactions.Discard(_session);
         watches?.Forget();

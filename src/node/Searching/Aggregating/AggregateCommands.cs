@@ -29,7 +29,7 @@ public static class AggregateCommands
 
     [Command("FT.CURSOR|READ", arity: -4, Reads, Group.Module, since: "8.0.0", syntax: "index cursor:integer [COUNT count:integer]",
         Summary = "Returns the next rows of a cursor.", Complexity = "O(N) for N rows.", Categories = Acl.Search,
-        Traits = Traits.Coordinates)]
+        Traits = Traits.Coordinates | Traits.NeedsNoWait)]
     public static void ReadCursor(ref CommandContext call, Session session, SearchModule search)
     {
         long rows = 0;
@@ -38,13 +38,13 @@ public static class AggregateCommands
     }
 
     [Command("FT.CURSOR|DEL", arity: 4, Reads, Group.Module, since: "8.0.0", syntax: "index cursor:integer",
-        Summary = "Deletes a cursor.", Complexity = "O(1)", Categories = Acl.Search, Traits = Traits.Coordinates)]
+        Summary = "Deletes a cursor.", Complexity = "O(1)", Categories = Acl.Search, Traits = Traits.Coordinates | Traits.NeedsNoWait)]
     public static void DeleteCursor(ref CommandContext call, Session session, SearchModule search) =>
         Use(ref call, session, search, Cursors.Delete);
 
     [Command("FT.CURSOR|GC", arity: -3, Reads, Group.Module, since: "8.0.0", syntax: "index [cursor:integer]",
         Summary = "Deletes the expired cursors of this node.", Complexity = "O(N) for N cursors.", Categories = Acl.Search,
-        Traits = Traits.Coordinates)]
+        Traits = Traits.Coordinates | Traits.NeedsNoWait)]
     public static void SweepCursors(ref CommandContext call, Session session, SearchModule search) =>
         call.Reply.Integer(search.Cursors.Sweep());
 

@@ -8,6 +8,7 @@ using System.Runtime.InteropServices;
 using Hexad.Access;
 using Hexad.Calls;
 using Hexad.Cluster;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Search.Aggregation;
 using Hexad.Serving;
@@ -139,6 +140,12 @@ internal sealed class Cursors
             else caller.End(reply => reply.Raw(answer.Body));
         }
     }
+
+    /// <summary>Whether a queued call names a cursor that another node has opened.</summary>
+    public bool IsElsewhere(CommandRow row, SavedCall call) =>
+        (row == _node.Commands.FindFull("ft.cursor|read"u8) || row == _node.Commands.FindFull("ft.cursor|del"u8))
+        && NumberText.TryInt64(call.Words[3], out long id) && !_open.ContainsKey((int)id)
+        && (_calls?.Nodes ?? []).Any(node => !node.IsMyself && TagOf(node) == (byte)id);
 
     public void Tick()
     {

@@ -10,6 +10,9 @@ namespace Hexad.Serving;
 /// <summary>Writes sessions as text.</summary>
 public static class SessionText
 {
+    /// <summary>The longest name of a client or its library.</summary>
+    public const int MaxNameBytes = 1024;
+
     // Memory of a connected client besides its buffers: measured with thousands of idle ones.
     internal const int ObjectBytes = 1800;
 

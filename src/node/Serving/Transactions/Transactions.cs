@@ -40,6 +40,9 @@ public sealed class Transactions
     /// <summary>The transaction of which a call is running, or null.</summary>
     public Transaction? Running { get; private set; }
 
+    /// <summary>Whether a queued call names a cursor of another node, which EXEC cannot reach.</summary>
+    public Func<CommandRow, SavedCall, bool>? NamesRemoteCursor { get; set; }
+
     /// <summary>The row of EXEC.</summary>
     internal CommandRow Exec => _exec;
 
@@ -117,7 +120,8 @@ public sealed class Transactions
         if (_serving.Watches.AnyDiffers(session)) session.Flags |= SessionFlags.DirtyWatch;
         if ((session.Flags & SessionFlags.DirtyExec) != 0) reply.Error("EXECABORT Transaction discarded because of previous errors."u8);
         else if ((session.Flags & SessionFlags.DirtyWatch) != 0) reply.NullArray();
-        else if (_node.Options.IsSharded && session.IsClient && WaitsInExec.RefusalOf(transaction) is { } refusal) reply.Error(refusal);
+        else if (_node.Options.IsSharded && session.IsClient && WaitsInExec.RefusalOf(this, transaction) is { } refusal)
+            reply.Error(refusal);
         else
         {
             _serving.Watches.Forget(session);

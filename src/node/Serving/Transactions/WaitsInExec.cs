@@ -20,6 +20,10 @@ public static class WaitsInExec
     /// <summary>Whether a command fails in a sharded cluster if it may not wait.</summary>
     public static bool MustWait(CommandRow row) => row.Has(Traits.Coordinates) && !row.Has(Traits.NeedsNoWait);
 
+    /// <summary>The same for a queued call.</summary>
+    public static bool MustWait(Transactions transactions, CommandRow row, SavedCall call) =>
+        MustWait(row) || (row.Has(Traits.Coordinates) && transactions.NamesRemoteCursor?.Invoke(row, call) == true);
+
     /// <summary>Whether no call before this one may wait.</summary>
     public static bool MustBeAtomic(CommandRow row) =>
         !row.Has(Traits.Coordinates) && (row.Flags & (DataFlags.Uses | Flags.RunsScript)) != 0;
@@ -33,11 +37,13 @@ public static class WaitsInExec
     }
 
     /// <summary>The error for a transaction with a call that must wait and may not; otherwise null.</summary>
-    internal static string? RefusalOf(Transaction transaction)
+    internal static string? RefusalOf(Transactions transactions, Transaction transaction)
     {
         if ((transaction.Any & Flags.Module) == 0) return null;
-        int first = transaction.Calls.FindIndex(static each => MustWait(each.Row));
-        return first < 0 || transaction.Calls.FindIndex(first, static each => MustBeAtomic(each.Row)) < 0 ? null
+        int first = 0;
+        while (first < transaction.Calls.Count && !MustWait(transactions, transaction.Calls[first].Row, transaction.Calls[first].Call))
+            first++;
+        return transaction.Calls.FindIndex(first, static each => MustBeAtomic(each.Row)) < 0 ? null
             : $"EXECABORT Transaction discarded because of: {transaction.Calls[first].Row.FullName.ToUpperInvariant()} needs all shards, "
                 + "so it cannot run before calls with keys. Send it outside MULTI";
     }
