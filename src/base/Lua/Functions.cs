@@ -28,6 +28,9 @@ public sealed class Closure
         return bytes;
     }
 
+    /// <summary>Whether it uses local variables of the code around it, which outlast its calls.</summary>
+    public bool CapturesVariables => Captured.Length > 0;
+
     /// <summary>The table with its global variables.</summary>
     public Table Environment { get; set; }
 

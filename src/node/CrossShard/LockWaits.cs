@@ -9,9 +9,10 @@
 // to do with that lock. Such a call then waits without a claim, and is checked again at each tick. So are CLUSTER SETSLOT and
 // CLIENT PAUSE, which wait for transactions to end.
 //
-// A call that can reach keys which it does not name waits for its whole slot. If a lock there is stuck, it waits only for the keys that are
-// related to it (RelatedLocks). A script that can start again even begins before these are free, and stops at the key that it meets, or
-// before its first effect.
+// A call that can reach keys which it does not name waits for its whole slot. If a lock there is stuck, a command waits only for the keys
+// that are related to it (RelatedLocks), and a script that is known to use only its declared keys waits for these. Any other script could
+// run half, so it has no effect until the slot is free. If it can start again, it begins, and stops at the key that it meets or before its
+// first effect.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -101,7 +102,7 @@ internal sealed class LockWaits : ITransactionLocks
     public ScriptRestart? RestartBeforeEffect(Session caller, CommandRow row, in Arguments call)
     {
         _used.Clear();
-        Gather(caller, caller.Db.Index, row, call);
+        Gather(caller.Db.Index, row, call);
         return IsReplica || LockAgainstUsed() is null ? null : new LockRestart(caller, _node.Now.Monotonic, met: null);
     }
 
@@ -165,7 +166,7 @@ internal sealed class LockWaits : ITransactionLocks
         _used.Clear();
         if (_serving.Transactions.IsExec(row) && session.Transaction is { } transaction) Gather(session, transaction);
         else if (ScriptRestart.Of(session) is { } restart) Gather(session, row, call, restart);
-        else Gather(session, session.Db.Index, row, call, (row.Flags & Flags.RunsScript) != 0 && ScriptRestart.IsPossibleFor(session));
+        else Gather(session.Db.Index, row, call, ScriptRestart.IsPossibleFor(session));
         if (_serving.Eviction.WaitsForLocks && _serving.Refusals.Concerns(RefusalCause.Memory, effective))
             _used.Add(Resource.Everything, isExclusive: true);
         return LockAgainstUsed();
@@ -187,13 +188,13 @@ internal sealed class LockWaits : ITransactionLocks
         {
             if (row.Has(Traits.SelectsDatabase) && NumberText.TryInt64(call.Words[1], out long index) && _node.Databases.Has(index))
                 database = (int)index;
-            Gather(session, database, row, call.Words);
+            Gather(database, row, call.Words);
         }
     }
 
     private void Gather(Session session, CommandRow row, in Arguments call, ScriptRestart latest)
     {
-        Gather(session, session.Db.Index, row, call);
+        Gather(session.Db.Index, row, call);
         if (latest.RunCount >= MaxStoppedRuns) _used.Add(Resource.Everything, isExclusive: true);
         for (ScriptRestart? restart = latest; restart is not null; restart = restart.Earlier)
         {
@@ -202,7 +203,7 @@ internal sealed class LockWaits : ITransactionLocks
         }
     }
 
-    private void Gather(Session session, int database, CommandRow row, in Arguments call, bool mayRestart = false)
+    private void Gather(int database, CommandRow row, in Arguments call, bool mayRestart = false)
     {
         bool isExclusive = KeyLock.IsExclusiveFor(row) || row.Has(Traits.EmptiesSlots);
         if (!isExclusive && (row.Flags & DataFlags.Shows) == 0) return;
@@ -222,17 +223,19 @@ internal sealed class LockWaits : ITransactionLocks
 
         if (_used.Count != before) return;
         int ofGroup = GroupedCalls.SlotOfPattern(row, call, _node.KeySlots);
-        if (ofGroup >= 0 ? NeedsSlot(ofGroup, database, row, call, mayRestart) : NeedsEverything(session, row, mayRestart))
+        if (ofGroup >= 0 ? NeedsSlot(ofGroup, database, row, call, mayRestart) : NeedsEverything(row, call, mayRestart))
             _used.Add(ofGroup >= 0 ? Resource.OfSlot(ofGroup) : Resource.Everything, isExclusive);
     }
 
     private bool NeedsSlot(int slot, int database, CommandRow row, in Arguments call, bool mayRestart) =>
-        !_parts.HasStuckLock(Resource.OfSlot(slot), _node.Now.Monotonic) || (!mayRestart && _related.Exist(slot, database, row, call));
+        !_parts.HasStuckLock(Resource.OfSlot(slot), _node.Now.Monotonic)
+        || ((row.Flags & Flags.RunsScript) != 0 ? MayRunHalf(row, call, mayRestart) : _related.Exist(slot, database, row, call));
 
-    // On primary-port, a script that declares no key can use none.
-    private bool NeedsEverything(Session session, CommandRow row, bool mayRestart) => (row.Flags & Flags.RunsScript) == 0
-        || !(mayRestart || session.Port is not null || session.IsForwarded)
-        || !_parts.HasStuckLock(Resource.Everything, _node.Now.Monotonic);
+    private bool NeedsEverything(CommandRow row, in Arguments call, bool mayRestart) => (row.Flags & Flags.RunsScript) == 0
+        || !_parts.HasStuckLock(Resource.Everything, _node.Now.Monotonic) || MayRunHalf(row, call, mayRestart);
+
+    private bool MayRunHalf(CommandRow row, in Arguments call, bool mayRestart) =>
+        (!mayRestart || _serving.ScriptFlags.KeepsState(row, call)) && !_serving.ScriptFlags.UsesOnlyDeclaredKeys(row, call);
 
     private bool CallsFunction(OpenPart part) => part.Stage is Stage.Preparing or Stage.Prepared
         && PartWork.Of(part.Part!.Work)!.Calls.Any(call => _node.Commands.Find(call.Arguments)?.Has(Traits.NamesFunction) == true);

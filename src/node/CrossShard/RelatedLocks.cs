@@ -1,4 +1,4 @@
-// Keys share a slot on purpose if they have one hash tag or one key group, and otherwise by chance. A script or a pattern that computes the
+// Keys share a slot on purpose if they have one hash tag or one key group, and otherwise by chance. A pattern that computes the
 // name of a key can rely only on the former. So a locked key is related to a call if its hashed part is that of one of the call's
 // arguments, or if it is linked with one of the call's keys, as time series are by their rules.
 //
@@ -14,7 +14,7 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.CrossShard;
 
-/// <summary>The locks that a call may meet at keys which it does not name.</summary>
+/// <summary>The locks that a command other than a script may meet at keys which it does not name.</summary>
 internal sealed class RelatedLocks(NodeState node, ServingModule serving, OpenParts parts)
 {
     // For each part that was looked at: the hashed parts of its locked keys, and the slots of its other locks.

@@ -24,6 +24,9 @@ public sealed class Script(ScriptId id, ScriptFlags flags, byte[] source, Closur
 
     /// <summary>Its place in the list of those that may be evicted; null for a script that SCRIPT LOAD has loaded.</summary>
     public LinkedListNode<Script>? Evictable { get; set; }
+
+    /// <summary>What <see cref="DeclaredKeys"/> has found; null until that is needed.</summary>
+    internal bool? UsesOnlyDeclaredKeys { get; set; }
 }
 
 /// <summary>

@@ -87,6 +87,20 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         return ScriptHeader.ReadFlags(source, out ScriptFlags flags, out _) is null ? ScriptFlagNames.ForCall(row.Flags, flags) : row.Flags;
     }
 
+    /// <inheritdoc/>
+    public bool UsesOnlyDeclaredKeys(CommandRow row, in Arguments call)
+    {
+        if (row.Has(Traits.NamesFunction)) return false;
+        bool bySha = row.Has(Traits.NamesScript);
+        Script? script = !bySha ? Cache.Find(call[1]) : ScriptId.TryParse(call[1], out ScriptId id) ? Cache.Find(id) : null;
+        if (script is null) return !bySha && DeclaredKeys.SufficeFor(call[1], _serving.Dispatcher.Names);
+        return script.UsesOnlyDeclaredKeys ??= DeclaredKeys.SufficeFor(script.Source, _serving.Dispatcher.Names);
+    }
+
+    /// <inheritdoc/>
+    public bool KeepsState(CommandRow row, in Arguments call) => row.Has(Traits.NamesFunction)
+        && Functions.Libraries.FindFunction(Encoding.Latin1.GetString(call[1])) is { Body.CapturesVariables: true };
+
     /// <summary>EVAL and its variants. <paramref name="isReadOnly"/>: the command may not write.</summary>
     public void Evaluate(in CommandContext call, Session session, bool bySha, bool isReadOnly)
     {
@@ -278,7 +292,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     }
 
     private void Run(
-        in CommandContext call, Session session, Sandbox sandbox, Value function, ReadOnlySpan<Value> values,
+        in CommandContext call, Session session, Sandbox sandbox, Closure function, ReadOnlySpan<Value> values,
             (Table Keys, Table Others) arguments, in ScriptRun.Request request, IScriptCopies? copies)
     {
         Session inner = _session ??= _serving.Sessions.AddInternal();
@@ -294,7 +308,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         }
 
         Inherit(inner, session, session.Db);
-        bool mayRestart = ScriptRestart.IsPossibleFor(session);
+        bool mayRestart = ScriptRestart.IsPossibleFor(session) && !function.CapturesVariables;
         var run = new ScriptRun(_node, _serving, _permissions, this, sandbox, session, inner, request)
         {
             Arguments = arguments,

@@ -72,6 +72,81 @@ public sealed class ScriptAtLockTests
         Assert.Equal(reply, _scene.Cluster.Hear(client));
     }
 
+    [Theory]
+    [InlineData("redis.call('del', '{c}')")]
+    [InlineData("redis.call('del', KEYS[1], '{c}')")]
+    [InlineData("redis.call('del', KEYS[1], unpack({'{c}'}))")]
+    [InlineData("redis.call(unpack({'del', '{c}'}))")]
+    [InlineData("redis.call('rename', '{c}', KEYS[1])")]
+    [InlineData("redis.call('zunionstore', KEYS[1], 1, '{c}')")]
+    [InlineData("redis.call('flushall')")]
+    [InlineData("KEYS[1] = '{c}' redis.call('del', KEYS[1])")]
+    [InlineData("table.insert(KEYS, '{c}') redis.call('del', KEYS[2])")]
+    [InlineData("local KEYS = {'{c}'} redis.call('del', KEYS[1])")]
+    [InlineData("local key = KEYS[1] for i = 1, 2 do redis.call('del', key) key = '{c}' end")]
+    [InlineData("local key = KEYS[1] pcall(function() key = '{c}' end) redis.call('del', key)")]
+    [InlineData("local call = redis.call call('del', '{c}')")]
+    [InlineData("local name = 'call' redis[name]('del', '{c}')")]
+    [InlineData("if {server.call('del', '{c}')} then end")]
+    [InlineData("_G.redis.call('del', '{c}')")]
+    [InlineData("loadstring([[redis.call('del', '{c}')]])()")]
+    public void A_script_that_may_reach_any_key_of_its_slot_runs_whole(string rest)
+    {
+        string sha = Load($"redis.call('incr', KEYS[1]) {rest} return 7");
+        Hang("ZADD {c} 1 member");
+        NetClient client = _scene[1].Connect().Post($"EVALSHA {sha} 1 n9394");
+        _scene.Net.Run(100);
+        Assert.Equal(":0\r\n", _scene.Ask(1, "DBSIZE"));
+        AssertWaitUntilCommit(client);
+        Assert.Equal(":7", _scene.Cluster.Hear(client));
+    }
+
+    [Fact]
+    public void A_transaction_whose_script_may_reach_any_key_of_its_slot_runs_whole()
+    {
+        Hang("INCR {c}");
+        NetClient[] clients = Clients();
+        foreach (NetClient client in clients) Talk(client, "MULTI; INCR n9394; EVAL return(redis.call('incr','{'..'c}')) 1 n9394");
+        AssertWaitUntilCommit([.. clients.Select(static client => client.Post("EXEC"))]);
+        Assert.Equal(["*2 :1 :2", "*2 :2 :3", "*2 :3 :4"], clients.Select(client => _scene.Cluster.Hear(client)).Order());
+    }
+
+    [Theory]
+    [InlineData("return redis.call('INCR', KEYS[1])")]
+    [InlineData("#!lua\nlocal key = KEYS[1] redis.call('set', key, ARGV[1]) return redis.call('expire', key, tonumber(ARGV[1]))")]
+    [InlineData("for i = 1, #KEYS do redis.pcall('rpush', KEYS[i], unpack(ARGV)) end return redis.call('del', KEYS[1])")]
+    public void A_script_that_uses_only_declared_keys_passes_a_stuck_lock(string source)
+    {
+        string sha = Load(source);
+        Hang(() => _scene.Cluster.Port().Post("MSET b 1 c 1"));
+        foreach (NetClient client in Clients())
+        {
+            Assert.Equal(":1", Talk(client, $"EVALSHA {sha} 1 n9394 100"));
+            Talk(client, "DEL n9394");
+        }
+    }
+
+    [Theory]
+    [InlineData("1 n9394", "redis.call('get', '{c}')")]
+    [InlineData("1 {c}other", "redis.call('incr', keys[1])")]
+    [InlineData("0", "redis.call('get', '{c}')")]
+    public void A_function_that_uses_variables_of_its_library_waits_and_runs_once(string keys, string call)
+    {
+        LoadCounter(call);
+        Hang("INCR {c}");
+        NetClient client = _scene[1].Connect().Post($"FCALL count {keys}");
+        AssertWaitUntilCommit(client);
+        Assert.Equal(":1", _scene.Cluster.Hear(client));
+    }
+
+    [Fact]
+    public void A_function_that_uses_variables_of_its_library_does_not_start_again_for_another_slot()
+    {
+        LoadCounter("redis.call('get', '{c}')");
+        Hang("INCR {c}");
+        Begins("-TRYAGAIN Script attempted", _scene[1].Connect().Call("FCALL", "count", "1", "{g}"));
+    }
+
     [Fact]
     public void A_script_within_multi_waits_before_the_transaction_begins()
     {
@@ -83,15 +158,15 @@ public sealed class ScriptAtLockTests
     }
 
     [Theory]
-    [InlineData("rq:job", true)]
-    [InlineData("n2069", false)]
-    public void The_script_of_a_group_waits_only_for_keys_of_the_group(string locked, bool waits)
+    [InlineData("rq:job", ":1")]
+    [InlineData("n2069", ":0")]
+    public void The_script_of_a_group_waits_for_its_slot(string locked, string reply)
     {
         _scene.Cluster.Change($"ADD {GroupScene.Rq}");
         Hang(() => _scene.Cluster.Port().Post($"MSET b 1 {locked} 1"));
         NetClient client = _scene.Cluster.Port(2).Post("EVAL redis.call('incr',KEYS[1])return(#redis.call('keys','rq:j*')) 1 rq:id");
-        if (waits) AssertWaitUntilCommit(client);
-        Assert.Equal(waits ? ":1" : ":0", _scene.Cluster.Hear(client));
+        AssertWaitUntilCommit(client);
+        Assert.Equal(reply, _scene.Cluster.Hear(client));
     }
 
     [Fact]
@@ -140,6 +215,12 @@ public sealed class ScriptAtLockTests
     private NetClient[] Clients() => [_scene[1].Connect(), _scene.Cluster.Port(1), _scene.Cluster.Port(2)];
 
     private string Talk(NetClient client, string calls) => _scene.Cluster.Talk(client, calls);
+
+    private string Load(string source) => _scene[1].Connect().Call("SCRIPT", "LOAD", source).Split("\r\n")[1];
+
+    private void LoadCounter(string call) => _scene[1].Connect().Call("FUNCTION", "LOAD", "#!lua name=library\nlocal state = {runs = 0} "
+        + "redis.register_function{function_name = 'count', flags = {'allow-cross-slot-keys'}, "
+        + $"callback = function(keys) state.runs = state.runs + 1 {call} return state.runs end}}");
 
     private void Hang(string call) => Hang(() => _scene.Begin("INCR {b}", call));
 
