@@ -39,6 +39,23 @@ public sealed class PortBufferTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_client_with_one_long_write_is_read_in_a_pause_so_that_its_end_is_noticed(bool usesPort)
+    {
+        ShardedCluster cluster = PortScene.Start();
+        NetClient client = usesPort ? cluster.Port() : cluster[0].Connect();
+        cluster.Talk("CLIENT PAUSE 10000 WRITE");
+        client.Send(PortScene.Encode($"RPUSH b {new string('v', Megabyte)}"));
+        cluster.Net.Run(200);
+        Assert.True(client.Session.WaitsWithoutEffect);
+        Assert.True(client.IsRead);
+        Assert.False(client.IsBeingAnswered);
+        client.Send(PortScene.Encode($"RPUSH b {new string('v', Megabyte / 2)}"));
+        Assert.False(client.IsRead);
+    }
+
+    [Theory]
     [InlineData("SET a @; GET a")]
     [InlineData("SET a @; GET a; GET a; GET a")]
     public void A_client_that_sends_everything_before_it_reads_finishes(string calls)

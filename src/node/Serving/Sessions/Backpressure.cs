@@ -19,7 +19,9 @@ public static class Backpressure
     public static void Apply(Session session)
     {
         if (session.Link is not { } link) return;
-        bool stops = session.PendingBytes >= Math.Max(MaxWaitingBytes, link.Output.Length) && WaitsForNode(session);
+        // A request that waits for a pause does not count, whatever its length: it must not run if its client leaves.
+        int waitingBytes = session.PendingBytes - (session.HeldBytes > 0 && !session.IsAnswering ? session.HeldBytes : 0);
+        bool stops = waitingBytes >= Math.Max(MaxWaitingBytes, link.Output.Length) && WaitsForNode(session);
         if (stops == link.IsStoppedFor(ReadingStop.WaitingRequests)) return;
         link.SetReading(session.Serving.State.Host, ReadingStop.WaitingRequests, reading: !stops);
         if (stops) session.Serving.Sessions.ReportInputStopped(session);

@@ -45,9 +45,6 @@ public sealed class Session : ILinkOwner
     private long _shareEndsNs;
     private long _shareEndsBytes;
     private bool _consuming;
-
-    // Whether its next request waits for a pause or a migration, and has not begun.
-    private bool _isHeldBack;
     private long _countedOutput;
     private bool _isNewPipeline;
     private long _countedSends;
@@ -195,8 +192,11 @@ public sealed class Session : ILinkOwner
     /// <summary>Its share of <see cref="TransitMemory"/>.</summary>
     internal long TransitBytes { get; set; }
 
+    /// <summary>The length of its next request if that waits for a pause or a migration, and has not begun; otherwise 0.</summary>
+    internal int HeldBytes { get; private set; }
+
     /// <summary>Whether it waits with a request that has had no effect: for a key, a lock, a pause or a migration.</summary>
-    public bool WaitsWithoutEffect => (Flags & SessionFlags.Blocked) != 0 && (_isHeldBack || WaitsFor is KeyWaits) && Stopped is null;
+    public bool WaitsWithoutEffect => (Flags & SessionFlags.Blocked) != 0 && (HeldBytes > 0 || WaitsFor is KeyWaits) && Stopped is null;
 
     /// <summary>Number of bytes that it has sent.</summary>
     internal long BytesIn { get; private set; }
@@ -258,7 +258,7 @@ public sealed class Session : ILinkOwner
     /// has given up when it ends its input. Waits for locks, and on <see cref="Port"/> for one node's pause, count as work.
     /// </summary>
     public bool IsAnswering => !IsClosing && (_consuming || (Flags & SessionFlags.Yielded) != 0 || Port is { IsAnswering: true }
-        || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && (!_isHeldBack || HidesPause) : Stopped is not null)
+        || ((Flags & SessionFlags.Blocked) != 0 ? WaitsFor is null && (HeldBytes == 0 || HidesPause) : Stopped is not null)
         || IsDelayedByLock);
 
     private bool HidesPause => Port is not null && _serving.Pause.OfCluster.Scope == PauseScope.None;
@@ -387,10 +387,10 @@ public sealed class Session : ILinkOwner
         if (IsClosing) return;
         var requests = new CommandEncoder();
         requests.Add(call);
+        HeldBytes = requests.Length;
         requests.AddEncoded(_input.Waiting);
         _input.Clear();
         _parser.Reset();
-        _isHeldBack = true;
         Keep(requests.Bytes);
     }
 
@@ -439,7 +439,7 @@ public sealed class Session : ILinkOwner
         if (IsClosing) return false;
         Flags &= ~SessionFlags.Blocked;
         WaitsFor = null;
-        _isHeldBack = false;
+        HeldBytes = 0;
         _serving.Sessions.Queue(this);
         return true;
     }
@@ -569,7 +569,7 @@ public sealed class Session : ILinkOwner
         {
             if (!_serving.Dispatcher.Execute(this, _parser.Request(i, bytes), _parser.EndOf(i) - end, batch, i))
             {
-                _isHeldBack = (Flags & SessionFlags.Yielded) == 0;
+                HeldBytes = (Flags & SessionFlags.Yielded) == 0 ? _parser.EndOf(i) - end : 0;
                 RequestCount -= count - i;
                 _parser.Reset();
                 return end;
