@@ -21,17 +21,38 @@ public sealed class PortBufferTests
     [InlineData("SET b @@@; RPUSH a x; BLPOP a 0", PortOrder.Strict)]
     public void A_stream_of_requests_is_read_at_the_pace_of_the_cluster(string calls, PortOrder order)
     {
-        ShardedCluster cluster = PortScene.Start(change: options => options.PrimaryPortOrder = order);
+        ShardedCluster cluster = PortScene.Start(change: options => (options.PrimaryPortOrder, options.MaxMemoryBytes) = (order, 8 << 20));
         NetClient client = cluster.Port();
         Assert.InRange(Stream(cluster, client, calls, times: 300), 1, Megabyte / 2);
         Assert.DoesNotContain('-', cluster.Hear(client, 300 * calls.Split("; ").Length));
         Assert.True(client.IsRead && !client.IsClosed);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Bursts_are_read_whole_from_a_budget_that_clients_share_and_give_back(bool usesPort)
+    {
+        ShardedCluster cluster = PortScene.Start();
+        NetClient[] clients = [.. Enumerable.Range(0, 3).Select(_ => usesPort ? cluster.Port() : cluster[0].Connect())];
+        byte[] request = PortScene.Encode($"SET b {Value}");
+        cluster.Talk("CLIENT PAUSE 10000 WRITE");
+        Assert.True(IsReadAfterBurst(clients[0]));
+        Assert.False(IsReadAfterBurst(clients[1]));
+        foreach (NetClient client in clients[..2]) cluster.Ask(cluster[0], $"CLIENT KILL ID {client.Session.Id}");
+        Assert.True(IsReadAfterBurst(clients[2]));
+
+        bool IsReadAfterBurst(NetClient client)
+        {
+            for (int sent = 0; sent < 3 * Megabyte && client.IsRead; sent += request.Length) client.Send(request);
+            return client.IsRead;
+        }
+    }
+
     [Fact]
     public void A_pause_stops_the_input_of_the_ordinary_port_too()
     {
-        ShardedCluster cluster = PortScene.Start();
+        ShardedCluster cluster = PortScene.Start(change: static options => options.MaxMemoryBytes = 8 * Megabyte);
         NetClient client = cluster[0].Connect();
         cluster.Ask(cluster[0], "CLIENT PAUSE 100 WRITE");
         Assert.InRange(Stream(cluster, client, "SET b @", times: 600), 1, Megabyte / 2);
@@ -43,7 +64,7 @@ public sealed class PortBufferTests
     [InlineData(true)]
     public void A_client_with_one_long_write_is_read_in_a_pause_so_that_its_end_is_noticed(bool usesPort)
     {
-        ShardedCluster cluster = PortScene.Start();
+        ShardedCluster cluster = PortScene.Start(change: static options => options.MaxMemoryBytes = 8 * Megabyte);
         NetClient client = usesPort ? cluster.Port() : cluster[0].Connect();
         cluster.Talk("CLIENT PAUSE 10000 WRITE");
         client.Send(PortScene.Encode($"RPUSH b {new string('v', Megabyte)}"));
@@ -60,7 +81,7 @@ public sealed class PortBufferTests
     [InlineData("SET a @; GET a; GET a; GET a")]
     public void A_client_that_sends_everything_before_it_reads_finishes(string calls)
     {
-        ShardedCluster cluster = PortScene.Start();
+        ShardedCluster cluster = PortScene.Start(change: static options => options.MaxMemoryBytes = 8 * Megabyte);
         NetClient client = cluster.Port();
         Stream(cluster, client, calls, times: 1000);
         int count = calls.Split("; ").Length;
@@ -72,7 +93,7 @@ public sealed class PortBufferTests
     [InlineData("BLPOP a c 0")]
     public void A_client_that_waits_for_others_is_read_so_that_its_end_is_noticed(string call)
     {
-        ShardedCluster cluster = PortScene.Start();
+        ShardedCluster cluster = PortScene.Start(change: static options => options.MaxMemoryBytes = 8 * Megabyte);
         Assert.InRange(Stream(cluster, cluster.Port().Post(call), "SET b @", times: 600), Megabyte, 2 * Megabyte);
     }
 

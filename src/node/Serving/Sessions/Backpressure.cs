@@ -12,7 +12,7 @@ namespace Hexad.Serving;
 /// <summary>Decides whether a client whose requests wait is read.</summary>
 public static class Backpressure
 {
-    /// <summary>The length of waiting requests at which reading stops. One read of the host can exceed it.</summary>
+    /// <summary>The length of waiting requests beyond which a client uses the <see cref="ReadAheadBudget"/>.</summary>
     internal const int MaxWaitingBytes = 256 * 1024;
 
     /// <summary>Stops or resumes reading, as the session's buffers require now.</summary>
@@ -21,7 +21,10 @@ public static class Backpressure
         if (session.Link is not { } link) return;
         // A request that waits for a pause does not count, whatever its length: it must not run if its client leaves.
         int waitingBytes = session.PendingBytes - (session.HeldBytes > 0 && !session.IsAnswering ? session.HeldBytes : 0);
-        bool stops = waitingBytes >= Math.Max(MaxWaitingBytes, link.Output.Length) && WaitsForNode(session);
+        int excessBytes = WaitsForNode(session) ? (int)Math.Max(0, waitingBytes - Math.Max(MaxWaitingBytes, link.Output.Length)) : 0;
+        ReadAheadBudget budget = session.Serving.Sessions.ReadAhead;
+        budget.Set(session, excessBytes);
+        bool stops = excessBytes > 0 && budget.IsSpent(session.Serving.State.Options.MaxMemoryBytes);
         if (stops == link.IsStoppedFor(ReadingStop.WaitingRequests)) return;
         link.SetReading(session.Serving.State.Host, ReadingStop.WaitingRequests, reading: !stops);
         if (stops) session.Serving.Sessions.ReportInputStopped(session);

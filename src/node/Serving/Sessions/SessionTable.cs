@@ -193,6 +193,8 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     /// <summary>Raised when <see cref="Backpressure"/> has stopped reading from a client.</summary>
     public event Action<Session>? InputStopped;
 
+    internal ReadAheadBudget ReadAhead { get; } = new();
+
     internal void ReportInputStopped(Session session) => InputStopped?.Invoke(session);
 
     internal void OutputDrained(Session session)
@@ -350,6 +352,7 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
         serving.ClientMemory.Changed(session);
         if (session.IsForwarded) ForwardedCount--;
         if (_byId.Remove(session.Id)) Sweep.Remove(session);
+        ReadAhead.Set(session, 0);
         Ended?.Invoke(session);
         if (session.Link is not null) session.Link.Owner = Gone.Instance;
     }
