@@ -397,7 +397,8 @@ public sealed class ClusterNode : IDisposable
     public long CountKeys(int slot) => Count("CLUSTER", "COUNTKEYSINSLOT", slot.ToString());
 
     /// <summary>The slots of which this node has keys, although another one serves them; null after an error.</summary>
-    public SlotSet? SlotsWithOldKeys() => SlotsWithKeys(
+    /// <remarks>Counting comes first, since it sends READONLY if the node's durable shard has stopped.</remarks>
+    public SlotSet? SlotsWithOldKeys() => CountKeys() < 0 ? null : SlotsWithKeys(
         [.. Enumerable.Range(0, Layout.SlotCount).Where(slot => !Slots.Has(slot) && !View.Importing.Any(open => open.Slot == slot))]);
 
     /// <summary>Those of these slots of which this node has keys; null after an error.</summary>

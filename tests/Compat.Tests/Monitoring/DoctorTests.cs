@@ -31,5 +31,24 @@ public sealed class DoctorTests
         Assert.StartsWith("The option maxmemory-samples ", finding, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_stopped_durable_shard_that_has_keys_gets_findings()
+    {
+        int port = FreePorts.Take(6);
+        using var cluster = new ProcessCluster();
+        for (int i = 0; i < 6; i++) cluster.Add([SourceTree.Hexad, "server", "--appendonly", "yes"], "127.0.0.1", port + i, 3_000);
+        cluster.Start();
+        Outcome created = Tool(["create", .. cluster.Nodes.Select(static node => node.Address),
+            "--cluster-replicas", "1", "--cluster-durable", "--cluster-yes"]);
+        Assert.True(created.Code == 0, created.ToString());
+        ServerProcess survivor = cluster.Nodes[0];
+        Patience.Until(() => survivor.Ask("SET", "b", "1") == "OK", "the shard has a key");
+
+        foreach (ServerProcess node in cluster.Nodes.Skip(1)) node.Kill();
+        Patience.Until(() => survivor.Ask("DBSIZE").Contains("CLUSTERDOWN", StringComparison.Ordinal), "the shard stops");
+        Outcome report = Tool("doctor", survivor.Address);
+        Assert.True(report.Code == 1 && report.Output.Contains("To mend it", StringComparison.Ordinal), report.ToString());
+    }
+
     private static Outcome Tool(params string[] arguments) => Shell.Run(SourceTree.Hexad, ["cli", "--cluster", .. arguments]);
 }
