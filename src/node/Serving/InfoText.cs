@@ -1,4 +1,5 @@
 using System;
+using System.Buffers;
 using System.Globalization;
 using System.Linq;
 using System.Runtime.CompilerServices;
@@ -12,6 +13,9 @@ public class InfoText
 {
     private const int NumberChars = 48;
     private const char LastControl = '\u001f';
+    private static readonly SearchValues<char> Controls =
+        SearchValues.Create([.. Enumerable.Range(0, LastControl + 1).Select(static code => (char)code)]);
+
     private readonly StringBuilder _text = new();
 
     /// <summary>Whether the lines become metrics, in which a figure that does not exist is left out.</summary>
@@ -82,7 +86,7 @@ public class InfoText
     /// <summary>Whether a value has no control character, and either is no list of pairs or has "=" in each part.</summary>
     public static bool IsParseable(ReadOnlySpan<char> value)
     {
-        if (value.ContainsAnyInRange('\0', LastControl)) return false;
+        if (value.ContainsAny(Controls)) return false;
         if (!value.Contains('=')) return true;
         foreach (Range part in value.Split(','))
             if (!value[part].Contains('=')) return false;
@@ -91,7 +95,7 @@ public class InfoText
 
     /// <summary>As Redis: a character that would end the name or the line becomes "_".</summary>
     protected static string SafeName(string name) =>
-        name.Contains(':', StringComparison.Ordinal) || name.AsSpan().ContainsAnyInRange('\0', LastControl)
+        name.Contains(':', StringComparison.Ordinal) || name.AsSpan().ContainsAny(Controls)
             ? string.Concat(name.Select(static each => each is ':' or <= LastControl ? '_' : each)) : name;
 
     /// <summary>Writes control characters as %XX, and in a list of pairs also the commas that separate none.</summary>
