@@ -19,6 +19,9 @@ internal static class PortErrors
     public const string MixedTouching = "EXECABORT Transaction discarded because of: on a sharded cluster, CLIENT NO-TOUCH "
         + "cannot run between commands that touch keys. Send it outside MULTI";
 
+    public const string LoginInDoubt = "EXECABORT Transaction discarded because of: on a sharded cluster, a login cannot depend on "
+        + "a CONFIG SET of requirepass. Send AUTH outside MULTI";
+
     public const string MixedRights = "EXECABORT Transaction discarded because of: on a sharded cluster, the rights of scripts "
         + "cannot change between commands with keys. Send AUTH and ACL SETUSER outside MULTI";
 

@@ -112,6 +112,8 @@ public sealed partial class ExecOrderTests
             "DEL a; CLIENT TRACKING ON; GET c", "DEL a; GET c; CLIENT NO-TOUCH ON; GET c", "DEL a; CLIENT SETINFO lib-name n; CLIENT LIST",
             "DEL a; CONFIG SET hash-max-listpack-entries 0; HSET d t x", "DEL a; PSUBSCRIBE x; PUBSUB NUMPAT",
             "GET c; CONFIG SET notify-keyspace-events KA; DEL a", "DEL a; SUBSCRIBE x; PUBSUB NUMSUB x",
+            "CONFIG SET requirepass z nosuch 1; AUTH z; DEL a", "DEL c; ACL SETUSER u db=0; EVAL return 1 a",
+            "CONFIG SET requirepass z; AUTH default z; DEL a",
         ];
         Assert.All(transactions, calls =>
         {

@@ -110,6 +110,7 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
             (CommandRow row, SavedCall call) = _calls[i];
             ExecStage stage = listed >= 0 && row.Has(Traits.ListsKeys) ? ExecStage.Keys : StageOf(i);
             if (order.Add(row, call, stage) is { } earlier) return PortErrors.OutOfOrder(earlier, row);
+            if (_users.HasLoginInDoubt) return PortErrors.LoginInDoubt;
             _userOfCall[i] = _users.Current;
             ExecRole role = port.Roles.Of(row);
             if (stage == ExecStage.Local)

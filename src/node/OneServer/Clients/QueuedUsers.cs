@@ -15,11 +15,12 @@ internal sealed class QueuedUsers(CallsModule calls, SessionUser original)
     private const string Default = "default";
 
     // The beginnings of the rules of ACL SETUSER that take a right away.
-    private static readonly string[] RevokingRules = ["-", "reset", "nocommands", "clearselectors"];
+    private static readonly string[] RevokingRules = ["-", "reset", "nocommands", "clearselectors", "db="];
 
     private readonly SessionUser _original = original;
     private HashSet<string>? _changedAfterKeys;
     private List<string>? _failedLogins;
+    private bool _isPasswordInDoubt;
 
     public SessionUser Current { get; private set; } = original;
 
@@ -31,6 +32,9 @@ internal sealed class QueuedUsers(CallsModule calls, SessionUser original)
     /// <summary>Whether the shards learn the rights of <see cref="OfScript"/> only after the calls with keys.</summary>
     public bool ChangesAfterKeys => _changedAfterKeys?.Contains(OfScript.Name) == true;
 
+    /// <summary>Whether a login depends on a CONFIG SET of <c>requirepass</c>, which can fail.</summary>
+    public bool HasLoginInDoubt { get; private set; }
+
     private PlannedUsers Planned => field ??= calls.PlanUsers();
 
     /// <summary>Takes the next call that the user may make. False for an AUTH or a HELLO that will fail.</summary>
@@ -38,16 +42,13 @@ internal sealed class QueuedUsers(CallsModule calls, SessionUser original)
     {
         if (role == ExecRole.Hello) return TryHello(call);
         if (role == ExecRole.Auth && call.Count == 3) return TryLogIn(Encoding.Latin1.GetString(call[1]), call[2]);
-        if (role == ExecRole.Auth) return call.Count == 2 && Planned.HasDefaultPassword && TryLogIn(Default, call[1]);
+        if (role == ExecRole.Auth)
+            return call.Count == 2 && (Planned.HasDefaultPassword || _isPasswordInDoubt) && TryLogIn(Default, call[1]);
         if (role == ExecRole.SetsUser) Set(Encoding.Latin1.GetString(call[2]), ExecOrder.TextsOf(call, 3), stage);
         if (role == ExecRole.DeletesUsers && ExecOrder.TextsOf(call, 2) is var names && !names.Contains(Default))
             names.ForEach(Planned.Delete);
         for (int i = 3; row.Has(Traits.SetsOptions) && i < call.Count; i += 2)
-        {
-            if (Ascii.EqualsIgnoreCase(call[i - 1], "requirepass"u8))
-                Set(Default, ["resetpass", call[i].IsEmpty ? "nopass" : ">" + Encoding.Latin1.GetString(call[i])], stage);
-        }
-
+            _isPasswordInDoubt |= Ascii.EqualsIgnoreCase(call[i - 1], "requirepass"u8);
         return true;
     }
 
@@ -86,6 +87,7 @@ internal sealed class QueuedUsers(CallsModule calls, SessionUser original)
 
     private bool TryLogIn(string name, ReadOnlySpan<byte> password)
     {
+        HasLoginInDoubt |= _isPasswordInDoubt && name == Default;
         SessionUser? user = Planned.Authenticate(name, password);
         if (user is null) (_failedLogins ??= []).Add(name);
         else Current = user;
