@@ -47,7 +47,7 @@ public sealed class ReplyTests
         "SHUTDOWN x", "SHUTDOWN ABORT", "WAIT 0 0|x", "READONLY", "RESET",
     ];
 
-    [Theory, Trait("stage", "smoke")]
+    [Theory]
     [InlineData(1)]
     [InlineData(2)]
     public void Replies_are_those_of_a_real_server(ulong seed)
