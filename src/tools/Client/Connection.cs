@@ -65,17 +65,15 @@ public sealed class Connection : IDisposable
 {
     private const int PartBytes = 64 * 1024;
     private const int MaxArrivingDepth = 8;
-    private readonly Socket _socket;
-    private readonly TlsTransport? _tls;
+    private readonly ITransport _transport;
     private readonly ReplyReader _reader = new();
     private byte[] _output = new byte[4096];
     private int _outputLength;
     private volatile bool _aborted;
 
-    private Connection(Socket socket, TlsTransport? tls, Endpoint endpoint)
+    private Connection(ITransport transport, Endpoint endpoint)
     {
-        _socket = socket;
-        _tls = tls;
+        _transport = transport;
         Endpoint = endpoint;
     }
 
@@ -89,16 +87,16 @@ public sealed class Connection : IDisposable
     public bool IsAborted => _aborted;
 
     /// <summary>The descriptor of the socket, to wait for it together with others.</summary>
-    internal int Descriptor => (int)_socket.SafeHandle.DangerousGetHandle();
+    internal int Descriptor => (int)((SocketTransport)_transport).Socket.SafeHandle.DangerousGetHandle();
 
     /// <summary>The local address of a TCP connection; else null.</summary>
-    public IPEndPoint? Local => _socket.LocalEndPoint as IPEndPoint;
+    public IPEndPoint? Local => (_transport as SocketTransport)?.Socket.LocalEndPoint as IPEndPoint;
 
     /// <summary>The timeout for each reply, in milliseconds. 0 means none.</summary>
     public int ReplyTimeoutMs
     {
-        get => _socket.ReceiveTimeout;
-        set => _socket.ReceiveTimeout = _socket.SendTimeout = value;
+        get => _transport.TimeoutMs;
+        set => _transport.TimeoutMs = value;
     }
 
     /// <summary>Connects to a server.</summary>
@@ -106,6 +104,7 @@ public sealed class Connection : IDisposable
     public static Connection Open(Endpoint endpoint, ConnectOptions? options = null)
     {
         options ??= new ConnectOptions();
+        if (Ambient.Host is { } host) return new Connection(host.Connect(endpoint, options), endpoint);
         EndPoint[] addresses;
         try
         {
@@ -125,7 +124,7 @@ public sealed class Connection : IDisposable
             try
             {
                 Socket socket = OpenSocket(address, options);
-                return new Connection(socket, options.Tls is null ? null : Secure(socket, options.Tls), endpoint);
+                return new Connection(new SocketTransport(socket, options.Tls is null ? null : Secure(socket, options.Tls)), endpoint);
             }
             catch (SocketException e)
             {
@@ -188,8 +187,7 @@ public sealed class Connection : IDisposable
     {
         try
         {
-            if (_tls is not null) _tls.Send(rest);
-            else while (!rest.IsEmpty) rest = rest[_socket.Send(rest)..];
+            _transport.Send(rest);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -293,7 +291,7 @@ public sealed class Connection : IDisposable
         if (_aborted) return true;
         try
         {
-            return _tls?.WaitReadable(timeoutMs) ?? _socket.Poll(timeoutMs < 0 ? -1 : timeoutMs * 1000, SelectMode.SelectRead);
+            return _transport.WaitReadable(timeoutMs);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -309,7 +307,7 @@ public sealed class Connection : IDisposable
         try
         {
             Span<byte> target = _reader.Free(16 * 1024).Span;
-            count = _tls?.Receive(target) ?? _socket.Receive(target);
+            count = _transport.Receive(target);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -335,20 +333,11 @@ public sealed class Connection : IDisposable
     {
         try
         {
-            _socket.Blocking = false;
-            if (_tls is not null) return _tls.SendSome(bytes);
-            int sent = _socket.Send(bytes, SocketFlags.None, out SocketError error);
-            if (error == SocketError.WouldBlock) return 0;
-            if (error != SocketError.Success) throw new SocketException((int)error);
-            return sent;
+            return _transport.SendSome(bytes);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
             throw Broken(e);
-        }
-        finally
-        {
-            if (!_aborted) _socket.Blocking = true;
         }
     }
 
@@ -374,7 +363,7 @@ public sealed class Connection : IDisposable
         _aborted = true;
         try
         {
-            _socket.Shutdown(SocketShutdown.Both);
+            _transport.Shutdown();
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -383,11 +372,7 @@ public sealed class Connection : IDisposable
     }
 
     /// <summary>Closes the connection.</summary>
-    public void Dispose()
-    {
-        _tls?.Dispose();
-        _socket.Dispose();
-    }
+    public void Dispose() => _transport.Dispose();
 
     private static TlsTransport Secure(Socket socket, ClientTls options)
     {

@@ -1,8 +1,6 @@
 using System;
-using System.Diagnostics;
 using System.IO;
 using System.Text;
-using System.Threading;
 
 namespace Hexad.Client;
 
@@ -159,10 +157,10 @@ public sealed class ReplicationStream(Connection connection, ToolConsole console
     {
         (length, mark) = (0, []);
         string header = AskForSnapshot();
-        long start = Stopwatch.GetTimestamp();
-        while (header.StartsWith("-NOMASTERLINK", StringComparison.Ordinal) && Stopwatch.GetElapsedTime(start) < Patience)
+        long start = Ambient.Timestamp;
+        while (header.StartsWith("-NOMASTERLINK", StringComparison.Ordinal) && Ambient.Elapsed(start) < Patience)
         {
-            Thread.Sleep(AskAgainMs);
+            Ambient.Sleep(AskAgainMs);
             header = AskForSnapshot();
         }
 

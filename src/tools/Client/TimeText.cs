@@ -31,7 +31,7 @@ public static partial class TimeText
     }
 
     /// <summary>A point in time, or null. One without a zone is local.</summary>
-    public static long? UnixMsOf(string text) => UnixMsOf(text, DateTimeOffset.UtcNow, TimeZoneInfo.Local);
+    public static long? UnixMsOf(string text) => UnixMsOf(text, Ambient.Time.GetUtcNow(), TimeZoneInfo.Local);
 
     /// <summary>The same at a time and in a zone.</summary>
     public static long? UnixMsOf(string text, DateTimeOffset now, TimeZoneInfo zone)

@@ -70,7 +70,7 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
 
         bool Begin()
         {
-            long era = Math.Max(logging.Max(static it => EraOf(it.State)) + 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            long era = Math.Max(logging.Max(static it => EraOf(it.State)) + 1, Ambient.UnixMs);
             if (!logging.All(it => it.Node.Do("CLUSTER", "CHANGES", "ON", $"{era}", InfoText.Field(it.State, "changes_max_age_ms")!,
                 InfoText.Field(it.State, "changes_max_bytes")!))) return false;
             log.Note($"*** The stream of changes is __changes__:{era} now. Its readers get an error, and have to start anew.");
@@ -109,7 +109,7 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
         string? present = logging.Select(node => states[node]).MaxBy(EraOf);
         // A shard without the log may have lost it with its data, and readers must learn of that.
         long era = present is null ? 0 : EraOf(present);
-        if (map.Nodes.Where(IsShard).Except(logging).Any()) era = Math.Max(era + 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        if (map.Nodes.Where(IsShard).Except(logging).Any()) era = Math.Max(era + 1, Ambient.UnixMs);
         long ageMs = TimeText.DurationMsOf(request.MaxAge ?? "")
             ?? (present is null ? DefaultAgeMs : InfoText.Number(present, "changes_max_age_ms"));
         long bytes = BytesOf(request.MaxSize ?? "") ?? (present is null ? DefaultBytes : InfoText.Number(present, "changes_max_bytes"));

@@ -1,7 +1,5 @@
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
-using System.Threading;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Wire.Bus;
@@ -114,11 +112,11 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
     private bool CheckAgreement()
     {
         // After a change, the nodes need time to agree. Only "check" reports the current state.
-        long start = Stopwatch.GetTimestamp();
+        long start = Ambient.Timestamp;
         bool agrees = DoNodesAgree();
-        while (!agrees && request.Command != "check" && Stopwatch.GetElapsedTime(start).TotalMilliseconds < AgreementMs)
+        while (!agrees && request.Command != "check" && Ambient.Elapsed(start).TotalMilliseconds < AgreementMs)
         {
-            Thread.Sleep(LookEveryMs);
+            Ambient.Sleep(LookEveryMs);
             agrees = DoNodesAgree() && map.Nodes.All(static node => node.LoadView());
         }
 

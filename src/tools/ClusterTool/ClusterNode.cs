@@ -1,11 +1,9 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using System.Threading;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Core;
@@ -200,7 +198,7 @@ public sealed class ClusterNode : IDisposable
     /// </summary>
     public bool TryRequest(out Reply reply, out string fault, params string[] command)
     {
-        long start = Stopwatch.GetTimestamp();
+        long start = Ambient.Timestamp;
         while (true)
         {
             try
@@ -218,13 +216,13 @@ public sealed class ClusterNode : IDisposable
             fault = reply.IsError ? reply.Text : "";
             RefusesLogin |= reply.IsError && reply.StartsWith("NOAUTH "u8);
             bool loading = reply.IsError && reply.StartsWith("LOADING "u8);
-            if (!loading || Stopwatch.GetElapsedTime(start).TotalMilliseconds > LoadingPatienceMs)
+            if (!loading || Ambient.Elapsed(start).TotalMilliseconds > LoadingPatienceMs)
             {
                 if (loading || (reply.IsError && reply.StartsWith("BUSY "u8))) MissingAnswer = fault;
                 return !reply.IsError;
             }
 
-            Thread.Sleep(LoadingPauseMs);
+            Ambient.Sleep(LoadingPauseMs);
         }
     }
 
@@ -491,7 +489,7 @@ public sealed class ClusterNode : IDisposable
         {
             if (TryRequest(out _, out fault, "CLUSTER", "REPLICATE", masterId)) return true;
             if (ForeignText.ErrorOf(fault) != KnownError.UnknownNode) break;
-            Thread.Sleep(ReplicatePauseMs);
+            Ambient.Sleep(ReplicatePauseMs);
         }
 
         _log.Bad($"Node {Address} replied with error:\n{fault}");

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Threading;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Core;
@@ -292,7 +291,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         {
             if (_nodes.TrueForAll(static node => node.TryRequest(out Reply info, out _, "CLUSTER", "INFO")
                 && InfoText.Field(info.Text, "cluster_voters") is not null)) return;
-            Thread.Sleep(VoterPauseMs);
+            Ambient.Sleep(VoterPauseMs);
         }
 
         log.Warn("[WARNING] The replicas do not vote yet. Until CLUSTER INFO shows cluster_voters on all nodes, a lost master is not "

@@ -70,9 +70,9 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
             return null;
         }
 
-        long beforeMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        long beforeMs = Ambient.UnixMs;
         if (!node.Ask(out Reply time, "TIME")) return null;
-        long middleMs = (beforeMs + DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) / 2;
+        long middleMs = (beforeMs + Ambient.UnixMs) / 2;
         long clockMs = CNumber.Integer(time.Elements[0].Text) * 1000 + CNumber.Integer(time.Elements[1].Text) / 1000 - middleMs;
         // While a write cannot be stored, calls that count keys get UNCOMMITTED.
         SlotSet? old = observed.Keys == 0 || node.IsReplica || observed.Storage.CannotStore ? new SlotSet() : node.SlotsWithOldKeys();

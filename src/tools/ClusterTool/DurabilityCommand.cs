@@ -1,8 +1,6 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
-using System.Threading;
 using Hexad.Client;
 using Hexad.Control;
 
@@ -68,16 +66,16 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
     {
         log.Step($">>> Switching durability {(isOn ? "on" : "off")} for the shard of {primary.Address}");
         primary.SetTimeout(ReplyTimeoutMs);
-        long start = Stopwatch.GetTimestamp();
+        long start = Ambient.Timestamp;
         while (!primary.TryRequest(out Reply reply, out string fault, "CLUSTER", "DURABILITY", isOn ? "ON" : "OFF"))
         {
-            if (!reply.IsError || Stopwatch.GetElapsedTime(start).TotalMilliseconds >= PatienceMs)
+            if (!reply.IsError || Ambient.Elapsed(start).TotalMilliseconds >= PatienceMs)
             {
                 log.Bad($"[ERR] Node {primary.Address}: {fault}\nShards that have been switched stay so. To go on, run the command again.");
                 return false;
             }
 
-            Thread.Sleep(RetryPauseMs);
+            Ambient.Sleep(RetryPauseMs);
         }
 
         return true;

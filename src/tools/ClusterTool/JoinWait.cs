@@ -1,7 +1,5 @@
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
-using System.Threading;
 using Hexad.Client;
 using Hexad.Control;
 
@@ -23,28 +21,28 @@ public sealed class JoinWait(IReadOnlyList<ClusterNode> nodes, ClusterLog log)
     {
         log.Part("Waiting for the cluster to join\n");
         var watch = new JoinWatch();
-        long start = Stopwatch.GetTimestamp();
+        long start = Ambient.Timestamp;
         long lastProgress = start;
         int dots = 0;
         while (true)
         {
             watch.Look(nodes.Select(n => new NodeReport(n.Address, n.RequestViews())).ToList());
             if (watch.IsComplete) break;
-            if (watch.MadeProgress) lastProgress = Stopwatch.GetTimestamp();
-            if (Stopwatch.GetElapsedTime(lastProgress).TotalMilliseconds > PatienceMs)
+            if (watch.MadeProgress) lastProgress = Ambient.Timestamp;
+            if (Ambient.Elapsed(lastProgress).TotalMilliseconds > PatienceMs)
             {
                 log.Line("");
                 Explain(watch);
                 return false;
             }
 
-            if (Stopwatch.GetElapsedTime(start).TotalMilliseconds > (dots + 1) * DotEveryMs)
+            if (Ambient.Elapsed(start).TotalMilliseconds > (dots + 1) * DotEveryMs)
             {
                 log.Part(".");
                 dots++;
             }
 
-            Thread.Sleep(LookEveryMs);
+            Ambient.Sleep(LookEveryMs);
         }
 
         log.Line("");

@@ -1,8 +1,6 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
-using System.Threading;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Core;
@@ -321,10 +319,10 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             $"Node {node.Address} was removed from this cluster less than {BanSeconds} seconds ago. After CLUSTER FORGET, which "
             + "del-node sends,\n"
             + $"the other nodes ignore a node for {BanSeconds} seconds. Waiting until they accept it again");
-        long start = Stopwatch.GetTimestamp();
+        long start = Ambient.Timestamp;
         while (IsBanned(map, node))
         {
-            if (Stopwatch.GetElapsedTime(start).TotalSeconds > 2 * BanSeconds)
+            if (Ambient.Elapsed(start).TotalSeconds > 2 * BanSeconds)
             {
                 log.Bad($"\n[ERR] The cluster still ignores node {node.Address}. Give it a new ID, then run this command again:\n"
                     + $"  {log.Commands.Node(node.Endpoint.Host, node.Endpoint.Port, "CLUSTER RESET HARD")}");
@@ -332,7 +330,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             }
 
             log.Part(".");
-            Thread.Sleep(BanPauseMs);
+            Ambient.Sleep(BanPauseMs);
         }
 
         log.Line("");

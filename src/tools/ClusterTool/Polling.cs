@@ -1,6 +1,5 @@
 using System;
-using System.Diagnostics;
-using System.Threading;
+using Hexad.Client;
 
 namespace Hexad.ClusterTool;
 
@@ -12,11 +11,11 @@ public static class Polling
     /// <summary>Looks again and again; false after the timeout.</summary>
     public static bool Until(Func<bool> isDone, int timeoutMs)
     {
-        long start = Stopwatch.GetTimestamp();
+        long start = Ambient.Timestamp;
         while (!isDone())
         {
-            if (Stopwatch.GetElapsedTime(start).TotalMilliseconds > timeoutMs) return false;
-            Thread.Sleep(LookEveryMs);
+            if (Ambient.Elapsed(start).TotalMilliseconds > timeoutMs) return false;
+            Ambient.Sleep(LookEveryMs);
         }
 
         return true;

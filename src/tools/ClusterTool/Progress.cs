@@ -1,5 +1,5 @@
 using System;
-using System.Diagnostics;
+using Hexad.Client;
 
 namespace Hexad.ClusterTool;
 
@@ -10,8 +10,8 @@ public sealed class Progress(ClusterLog log, string unit, long total)
 {
     private const int TerminalEveryMs = 200;
     private const int LineEveryMs = 10_000;
-    private readonly long _start = Stopwatch.GetTimestamp();
-    private long _shown = Stopwatch.GetTimestamp();
+    private readonly long _start = Ambient.Timestamp;
+    private long _shown = Ambient.Timestamp;
     private long _finished;
     private long _done;
 
@@ -19,9 +19,9 @@ public sealed class Progress(ClusterLog log, string unit, long total)
     public void Advance(long count)
     {
         _done = Math.Min(total, _done + count);
-        if (Stopwatch.GetElapsedTime(_shown).TotalMilliseconds < (log.Console.OutputIsTerminal ? TerminalEveryMs : LineEveryMs)) return;
-        _shown = Stopwatch.GetTimestamp();
-        log.Status(Text(_done, total, unit, Stopwatch.GetElapsedTime(_start)));
+        if (Ambient.Elapsed(_shown).TotalMilliseconds < (log.Console.OutputIsTerminal ? TerminalEveryMs : LineEveryMs)) return;
+        _shown = Ambient.Timestamp;
+        log.Status(Text(_done, total, unit, Ambient.Elapsed(_start)));
     }
 
     /// <summary>Counts a whole step, of which parts have been counted before. Their sum may differ from its estimated size.</summary>

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Threading;
 using Hexad.Client;
 using Hexad.Control;
 
@@ -68,7 +67,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             else if (waited.TotalSeconds >= request.PatienceSeconds)
                 return Fail($"No progress for {request.PatienceSeconds} s: {wait}\nTo go on, run the command again.");
             int pauseMs = (int)Math.Clamp(waited.TotalMilliseconds / 4, ShortestPauseMs, LongestPauseMs);
-            Thread.Sleep(verdict.Step is null ? pauseMs : LongestPauseMs);
+            Ambient.Sleep(verdict.Step is null ? pauseMs : LongestPauseMs);
         }
     }
 

@@ -1,6 +1,6 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
+using Hexad.Client;
 using Hexad.Control;
 
 namespace Hexad.ClusterTool;
@@ -15,11 +15,11 @@ internal sealed class ScaleProgress
 
     private readonly HashSet<string> _reasons = [];
     private readonly Dictionary<(string Id, string Field), long> _highest = [];
-    private long _timestamp = Stopwatch.GetTimestamp();
+    private long _timestamp = Ambient.Timestamp;
 
-    public TimeSpan Waited => Stopwatch.GetElapsedTime(_timestamp);
+    public TimeSpan Waited => Ambient.Elapsed(_timestamp);
 
-    public void Restart() => _timestamp = Stopwatch.GetTimestamp();
+    public void Restart() => _timestamp = Ambient.Timestamp;
 
     public bool IsNew(string reason) => _reasons.Add(reason);
 

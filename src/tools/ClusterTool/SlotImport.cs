@@ -1,8 +1,6 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
-using System.Threading;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Core;
@@ -93,7 +91,7 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
         string state, reason = "", code = "";
         do
         {
-            Thread.Sleep(LookEveryMs);
+            Ambient.Sleep(LookEveryMs);
             if (!target.TryRequest(out Reply status, out string lost, "CLUSTER", "MIGRATION", "STATUS", "ID", task.Text))
             {
                 _explained = lost;
@@ -109,7 +107,7 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
         if (state != "completed")
         {
             // Until the source has noticed it, it refuses everything else that is done with these slots.
-            while (IsRunning(source, "ID", task.Text)) Thread.Sleep(LookEveryMs);
+            while (IsRunning(source, "ID", task.Text)) Ambient.Sleep(LookEveryMs);
             // A target says this of itself: it has no memory left, for example, or no replica and no room on its disk.
             bool isUnfit = code == MigrationFault.TargetUnfit || (code == MigrationFault.ReplicasBehind && !request.AllowMissingReplicas);
             IsForbidden = isUnfit || state == "canceled";
@@ -165,7 +163,7 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
         {
             if (!hasWaited) log.Note("*** Waiting for slots that are on their way to another node");
             hasWaited = true;
-            Thread.Sleep(LookEveryMs);
+            Ambient.Sleep(LookEveryMs);
         }
 
         return hasWaited;
@@ -185,9 +183,9 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
     /// </summary>
     private void AwaitAgreement(ClusterNode source, ClusterNode target, int[] slots)
     {
-        long start = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(start).TotalMilliseconds < AgreementMs && !(map.Nodes.All(Agrees) && HasDropped()))
-            Thread.Sleep(LookEveryMs);
+        long start = Ambient.Timestamp;
+        while (Ambient.Elapsed(start).TotalMilliseconds < AgreementMs && !(map.Nodes.All(Agrees) && HasDropped()))
+            Ambient.Sleep(LookEveryMs);
 
         bool Agrees(ClusterNode node) => node.RequestViews() is { } views && views.Any(v => v.Id == target.Id && v.Slots.Has(slots[0]));
         bool HasDropped() => source.Slots.Count == 0 || source.SlotsWithKeys(slots) is not { Count: > 0 };

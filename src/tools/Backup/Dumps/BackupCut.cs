@@ -78,15 +78,15 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
     public bool Await(ClusterNode master, Action<long> advance)
     {
         Download download = _downloads[master];
-        while (!download.Saving!.Wait(ProgressEveryMs)) advance(download.TakeProgress());
+        while (!Ambient.Wait(download.Saving!, ProgressEveryMs)) advance(download.TakeProgress());
         log.Console.WriteError(download.Messages());
-        return download.Saving.Result == 0;
+        return download.Saving!.Result == 0;
     }
 
     /// <summary>Waits until no file is written any more.</summary>
     public void AwaitAll()
     {
-        foreach (Download download in _downloads.Values) download.Saving?.Wait();
+        foreach (Download download in _downloads.Values) download.AwaitEnd();
     }
 
     public void Dispose()
@@ -129,8 +129,12 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
 
         public Task<int>? Saving { get; private set; }
 
-        public void Start(string file) =>
-            Saving = Task.Factory.StartNew(() => Stream.SaveDump(file), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        public void Start(string file) => Saving = Ambient.Start(() => Stream.SaveDump(file));
+
+        public void AwaitEnd()
+        {
+            if (Saving is not null) Ambient.ResultOf(Saving);
+        }
 
         public long TakeProgress() => Interlocked.Exchange(ref _progress, 0);
 
@@ -142,7 +146,7 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
 
         public void Dispose()
         {
-            Saving?.Wait();
+            AwaitEnd();
             _source.Dispose();
             _messages.Dispose();
         }

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using System.Threading;
@@ -18,14 +17,13 @@ internal sealed class DumpServer : IDisposable
     private const int LookEveryMs = 50;
     private const int LogEndBytes = 2000;
 
-    private readonly ScratchFolder _scratch;
+    private readonly IScratchFolder _scratch;
     private readonly string _folder;
-    private readonly Process _process;
 
-    private DumpServer(ScratchFolder scratch, string file, string? changes, int databases)
+    private DumpServer(IScratchFolder scratch, string file, string? changes, int databases)
     {
         (_scratch, _folder) = (scratch, scratch.Root);
-        _process = scratch.StartServer(["--port", "0", "--unixsocket", Socket, "--save", "", "--logfile", LogFile,
+        scratch.StartServer(["--port", "0", "--unixsocket", Socket, "--save", "", "--logfile", LogFile,
             "--databases", databases.ToString(), "--dir", _folder, .. changes is null ? Provide(file) : Provide(file, changes)]);
     }
 
@@ -52,10 +50,10 @@ internal sealed class DumpServer : IDisposable
         }
 
         DumpServer server;
-        ScratchFolder? scratch = null;
+        IScratchFolder? scratch = null;
         try
         {
-            server = new DumpServer(scratch = new ScratchFolder(), file, changes, databases);
+            server = new DumpServer(scratch = ScratchFolder.Create(), file, changes, databases);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -66,7 +64,7 @@ internal sealed class DumpServer : IDisposable
 
         while (!server.IsLoaded())
         {
-            if (!server._process.WaitForExit(LookEveryMs)) continue;
+            if (!scratch.WaitForExit(LookEveryMs)) continue;
             string text = File.Exists(server.LogFile) ? File.ReadAllText(server.LogFile) : "";
             log.Bad($"[ERR] {file} cannot be loaded:\n{text[Math.Max(0, text.Length - LogEndBytes)..]}");
             server.Dispose();

@@ -10,7 +10,7 @@ namespace Hexad.Backup;
 /// A temporary directory, and a server that works in it, which go with this process even if that is killed. A second process of this
 /// program owns them, and waits for the end of its standard input. The container image has no shell for that.
 /// </summary>
-public sealed class ScratchFolder : IDisposable
+public sealed class ScratchFolder : IScratchFolder
 {
     /// <summary>The first argument of that process.</summary>
     public const string Verb = "scratch-folder";
@@ -39,6 +39,9 @@ public sealed class ScratchFolder : IDisposable
     /// <summary>Its path.</summary>
     public string Root { get; }
 
+    /// <summary>Creates the directory, or lets the simulator do that.</summary>
+    public static IScratchFolder Create() => Ambient.Host?.CreateScratchFolder() ?? new ScratchFolder();
+
     /// <summary>The program of the owner: prints the path, and reads the id of the server. An empty line takes that back.</summary>
     public static int Own()
     {
@@ -65,7 +68,7 @@ public sealed class ScratchFolder : IDisposable
     }
 
     /// <summary>Starts the server, whose output is dropped.</summary>
-    public Process StartServer(string[] options)
+    public void StartServer(string[] options)
     {
         (string program, string[] leading) = Invocation.Server;
         _server = Process.Start(new ProcessStartInfo(program, [.. leading, .. options])
@@ -77,8 +80,9 @@ public sealed class ScratchFolder : IDisposable
         _owner.StandardInput.WriteLine(_server.Id);
         _server.BeginOutputReadLine();
         _server.BeginErrorReadLine();
-        return _server;
     }
+
+    public bool WaitForExit(int timeoutMs) => _server!.WaitForExit(timeoutMs);
 
     public void Dispose()
     {

@@ -37,7 +37,7 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
     private long _commitAt, _learnAt, _snapshotAt, _snapshotRetryMs = RetryMs, _snapshotBytes, _announcedStamp;
     private bool _hasRead;
 
-    private static long Now => Environment.TickCount64;
+    private static long Now => Ambient.NowMs;
 
     /// <summary>Runs until SIGTERM or SIGINT; returns the exit code.</summary>
     public int Run()
@@ -77,16 +77,16 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
 
     private int RunUntilSignal()
     {
-        using CancellationTokenSource stop = new(), deadline = new();
+        using CancellationTokenSource stop = new(), deadline = new(Timeout.InfiniteTimeSpan, Ambient.Time);
         using CancellationTokenRegistration abort = deadline.Token.Register(_source.Abort);
-        using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
-        using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        using IDisposable interrupt = Ambient.OnSignal(PosixSignal.SIGINT, Stop);
+        using IDisposable terminate = Ambient.OnSignal(PosixSignal.SIGTERM, Stop);
         while (!stop.IsCancellationRequested)
         {
             if (TryStep() is not { } pauseMs) return 1;
             if (_standstill.WarningAt(Now, _writer?.Span?.Last) is { } warning)
                 log.Note($"*** {warning}{string.Concat(_troubles.Values.Select(static trouble => $"\n{trouble}"))}");
-            stop.Token.WaitHandle.WaitOne(pauseMs);
+            Ambient.SleepUnlessCanceled(pauseMs, stop.Token);
         }
 
         try
@@ -105,9 +105,8 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
         else log.Warn("*** Stopped. The backup covers no time yet, so nothing can be restored from it.");
         return 0;
 
-        void Stop(PosixSignalContext context)
+        void Stop()
         {
-            context.Cancel = true;
             deadline.CancelAfter(StopMs);
             stop.Cancel();
         }
@@ -219,7 +218,7 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
     private void Commit(HistoryWriter writer)
     {
         _commitAt = Now + CommitEveryMs;
-        if (writer.Keep(_ageMs!.Value, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()))
+        if (writer.Keep(_ageMs!.Value, Ambient.UnixMs))
             log.Line($"Dropped the history before {TimeText.Of(writer.Index.Spans[0].First + 1)}.");
         if (_troubles.Count > 0) log.Line("The backup goes on.");
         _troubles.Clear();
@@ -246,8 +245,7 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
     {
         writer.BeginSnapshot();
         (Endpoint node, long era) = (_source.Node, writer.Span!.Era);
-        _snapshot = Task.Factory.StartNew(() => StampedSnapshot.Take(request, log.Commands, node, folder.Draft, era),
-            default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        _snapshot = Ambient.Start(() => StampedSnapshot.Take(request, log.Commands, node, folder.Draft, era));
     }
 
     private void TakeOverSnapshot(HistoryWriter writer)
@@ -260,7 +258,7 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
         }
 
         (_snapshotRetryMs, _snapshotBytes) = (RetryMs, BytesOf(writer.Span!.Snapshots[^1]));
-        using var deadline = new CancellationTokenSource(CommitEveryMs);
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMilliseconds(CommitEveryMs), Ambient.Time);
         CatchUp(deadline.Token);
     }
 

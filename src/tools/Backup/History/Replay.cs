@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Hexad.Client;
 using Hexad.Control;
 
 namespace Hexad.Backup;
@@ -14,7 +15,7 @@ internal sealed class Replay(long through) : IDisposable
 {
     private const int BufferBytes = 1 << 16;
 
-    private readonly ScratchFolder _folder = new();
+    private readonly IScratchFolder _folder = ScratchFolder.Create();
 
     /// <summary>The last stamp whose changes it has.</summary>
     public long Stamp => through;

@@ -69,12 +69,11 @@ internal sealed class ClusterPoll
             // Each dead machine costs a timeout, so all are asked at once.
             Task<Answer>[] asked = [.. heardOf.Where(static view => view.Host.Length > 0 && view.Port > 0)
                 .Select(static view => new Endpoint(view.Host, view.Port)).Distinct().Where(e => !poll._answers.ContainsKey(AddressOf(e)))
-                .Select(endpoint => Task.Factory.StartNew(
-                    () => Ask(endpoint, credentials), default, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
+                .Select(endpoint => Ambient.Start(() => Ask(endpoint, credentials)))];
             // A node that has just joined may be named only by one that has replied after it.
             Answer[] named = [.. strangers.Where(stranger => known.Contains(stranger.Self!.Id))];
             strangers.RemoveAll(named.Contains);
-            answers = [.. named, .. asked.Select(static task => task.Result)];
+            answers = [.. named, .. asked.Select(Ambient.ResultOf)];
         }
 
         (poll.Fault, poll.IsFirstRunning) = (start.Fault, start.IsRunning);

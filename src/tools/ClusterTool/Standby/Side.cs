@@ -1,6 +1,4 @@
 using System;
-using System.Diagnostics;
-using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.Control;
@@ -60,10 +58,10 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
     /// <summary>Sends a command until it has a final reply, or the patience is over.</summary>
     public bool Ask(out Reply reply, params string[] command)
     {
-        long start = Stopwatch.GetTimestamp();
+        long start = Ambient.Timestamp;
         while (!Try(out reply, out string fault, command))
         {
-            TimeSpan waited = Stopwatch.GetElapsedTime(start);
+            TimeSpan waited = Ambient.Elapsed(start);
             bool isDown = reply.IsError && reply.StartsWith("CLUSTERDOWN"u8);
             if (!IsTransient(reply) || waited.TotalSeconds >= request.PatienceSeconds)
             {
@@ -75,7 +73,7 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
             }
 
             if (isDown || waited.TotalMilliseconds >= SilentMs) AnnounceWait();
-            Thread.Sleep((int)Math.Clamp(waited.TotalMilliseconds / 10, RetryMs, LongestRetryMs));
+            Ambient.Sleep((int)Math.Clamp(waited.TotalMilliseconds / 10, RetryMs, LongestRetryMs));
         }
 
         return true;
@@ -97,11 +95,9 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
     // The node itself waits long for a missing shard. Another thread takes the reply, so that this one can say so meanwhile.
     private (bool IsDone, Reply Reply, string Fault) Request(ClusterNode node, string[] command)
     {
-        Task<(bool, Reply, string)> call = Task.Factory.StartNew(
-            () => (node.TryRequest(out Reply reply, out string fault, command), reply, fault),
-            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        if (Task.WaitAny([call], SilentMs) < 0) AnnounceWait();
-        return call.GetAwaiter().GetResult();
+        Task<(bool, Reply, string)> call = Ambient.Start(() => (node.TryRequest(out Reply reply, out string fault, command), reply, fault));
+        if (!Ambient.Wait(call, SilentMs)) AnnounceWait();
+        return Ambient.ResultOf(call);
     }
 
     private bool Try(out Reply reply, out string fault, string[] command)

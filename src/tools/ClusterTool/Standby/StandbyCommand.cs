@@ -1,8 +1,6 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
-using System.Threading;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Core;
@@ -150,15 +148,15 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     private bool AwaitCopy(Side side)
     {
         var progress = new Progress(log, "slots", Layout.SlotCount);
-        (long slots, long bytes, long leastLagMs, long since) = (0, 0, long.MaxValue, Stopwatch.GetTimestamp());
-        for (; side.Status() is { } status; Thread.Sleep(LookEveryMs))
+        (long slots, long bytes, long leastLagMs, long since) = (0, 0, long.MaxValue, Ambient.Timestamp);
+        for (; side.Status() is { } status; Ambient.Sleep(LookEveryMs))
         {
             // A copy that begins anew, after a failover, counts slots and bytes again.
-            if (status.CopiedSlots != slots || status.CopiedBytes != bytes || status.LagMs < leastLagMs) since = Stopwatch.GetTimestamp();
+            if (status.CopiedSlots != slots || status.CopiedBytes != bytes || status.LagMs < leastLagMs) since = Ambient.Timestamp;
             progress.Advance(status.CopiedSlots - slots);
             (slots, bytes, leastLagMs) = (status.CopiedSlots, status.CopiedBytes, Math.Min(leastLagMs, status.LagMs ?? leastLagMs));
             if (status is { State: StandbyState.Following, Stamp: > 0, LagMs: not null, NeedsOperator: false }) return true;
-            if (!status.NeedsOperator && Stopwatch.GetElapsedTime(since).TotalSeconds < request.PatienceSeconds) continue;
+            if (!status.NeedsOperator && Ambient.Elapsed(since).TotalSeconds < request.PatienceSeconds) continue;
             log.Bad($"[ERR] {log.Commands.Role($"{side}", status)} {StandbyText.Trouble($"{side}", status, log.Commands)?.ToLine()}\n"
                 + "To go on waiting, run this command again.");
             break;

@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Diagnostics;
 using Hexad.Client;
 using Hexad.Control;
 
@@ -103,13 +102,13 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         [
             new("seal", $"Let {from} finish its transactions, and refuse writes", () =>
             {
-                sealedAt = Stopwatch.GetTimestamp();
+                sealedAt = Ambient.Timestamp;
                 return Advance(from, "SEAL");
             }) { Facts = [("node", $"{from}")] },
             new("promote", $"Let {to} apply all changes, and accept writes", () =>
             {
                 if (!Advance(to, "PROMOTE", "ATLEAST", $"{_stamp}")) return false;
-                long pauseMs = (long)Stopwatch.GetElapsedTime(sealedAt).TotalMilliseconds;
+                long pauseMs = (long)Ambient.Elapsed(sealedAt).TotalMilliseconds;
                 if (stage == SwitchStage.Begin) log.Line($"Writes have paused for {StandbyText.Seconds(pauseMs)}.");
                 return true;
             }) { Facts = [("node", $"{to}")] },

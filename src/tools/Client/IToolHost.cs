@@ -1,0 +1,44 @@
+using System;
+using System.Runtime.InteropServices;
+using System.Threading.Tasks;
+
+namespace Hexad.Client;
+
+/// <summary>What the simulator gives a tool in place of the operating system, through <see cref="Ambient"/>. Files stay real.</summary>
+public interface IToolHost
+{
+    /// <summary>The clocks and timers.</summary>
+    TimeProvider Time { get; }
+
+    /// <summary>Lets time pass until a condition holds; false after the timeout, of which -1 means none.</summary>
+    bool Wait(Func<bool>? condition, int timeoutMs);
+
+    /// <summary>Runs a function on a new thread.</summary>
+    Task<T> Start<T>(Func<T> work);
+
+    /// <summary>Lets a signal call a handler, until the result is disposed.</summary>
+    IDisposable OnSignal(PosixSignal signal, Action handler);
+
+    /// <summary>Random bytes.</summary>
+    byte[] RandomBytes(int count);
+
+    /// <summary>Connects to a server.</summary>
+    /// <exception cref="ConnectionException">That failed.</exception>
+    ITransport Connect(Endpoint endpoint, ConnectOptions options);
+
+    /// <summary>Creates a temporary directory that goes with the tool.</summary>
+    IScratchFolder CreateScratchFolder();
+}
+
+/// <summary>A temporary directory, and a server that works in it. Both go when this is disposed, or when the tool is killed.</summary>
+public interface IScratchFolder : IDisposable
+{
+    /// <summary>Its path.</summary>
+    string Root { get; }
+
+    /// <summary>Starts the server, whose output is dropped.</summary>
+    void StartServer(string[] options);
+
+    /// <summary>Waits for the end of the server; false after the timeout.</summary>
+    bool WaitForExit(int timeoutMs);
+}
