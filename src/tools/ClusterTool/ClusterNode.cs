@@ -181,6 +181,15 @@ public sealed class ClusterNode : IDisposable
         }
     }
 
+    /// <summary>The same with a new view. A node that does not answer keeps its last one.</summary>
+    public ObservedNode ObserveAgain()
+    {
+        if (RequestViews() is not { } views || views.FirstOrDefault(static view => view.IsMyself) is not { } self)
+            return new ObservedNode(Address, View, Others, "") { HasReported = false, MissingAnswer = "no reply to CLUSTER NODES" };
+        (View, Others) = (self, [.. views.Where(static view => !view.IsMyself)]);
+        return Observe();
+    }
+
     /// <summary>Asks for INFO durability; false after an error, which is printed.</summary>
     public bool TryAskDurability(out DurabilityStatus? status)
     {
@@ -424,7 +433,7 @@ public sealed class ClusterNode : IDisposable
             : -1;
     }
 
-    private void Complain(Reply reply, string fault)
+    internal void Complain(Reply reply, string fault)
     {
         if (reply.IsError) _log.Bad($"Node {Address} replied with error:\n{fault}");
         else ReportLoss(fault);

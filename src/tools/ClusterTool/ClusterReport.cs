@@ -3,6 +3,7 @@ using System.IO;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -10,7 +11,7 @@ namespace Hexad.ClusterTool;
 public sealed class ClusterReport
 {
     /// <summary>The steps of the plan.</summary>
-    public List<PlanStep> Steps { get; } = [];
+    public List<Step> Steps { get; } = [];
 
     /// <summary>The number of finished steps.</summary>
     public int DoneSteps { get; set; }
@@ -35,7 +36,7 @@ public sealed class ClusterReport
             json.WriteBoolean("ok", exitCode == 0);
             json.WriteBoolean("dry_run", isDryRun);
             json.WriteStartArray("plan");
-            foreach (PlanStep step in Steps) Object(json, [("action", step.Action), ("text", step.Text), .. step.Facts]);
+            foreach (Step step in Steps) Object(json, [("action", step.Action), ("text", step.Text), .. step.Facts]);
             json.WriteEndArray();
             json.WriteNumber("done_steps", DoneSteps);
             json.WriteStartArray("result");

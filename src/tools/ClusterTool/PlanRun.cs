@@ -1,5 +1,8 @@
+using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Runtime.InteropServices;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
@@ -14,10 +17,17 @@ public sealed class PlanRun(ClusterRequest request, ClusterLog log)
 
     private Progress? _progress;
 
+    /// <summary>The nodes that orders observe. A command for another node gets a connection of its own.</summary>
+    public IReadOnlyList<ClusterNode> Nodes { get; init; } = [];
+
+    /// <summary>Carries out the kinds of orders that <see cref="StepRunner"/> leaves to the command.</summary>
+    public Func<Order, bool>? Perform { get; init; }
+
     /// <summary>Carries out a plan; returns the exit code.</summary>
     public int Run(Plan plan)
     {
         log.Report.Steps.AddRange(plan.Steps);
+        foreach (string warning in plan.Steps.SelectMany(static step => step.Warnings)) log.Warn(warning);
         if (!plan.IsShown && (request.DryRun || log.Console.OutputIsTerminal)) Show(plan);
         if (request.DryRun)
         {
@@ -41,9 +51,10 @@ public sealed class PlanRun(ClusterRequest request, ClusterLog log)
     /// <summary>
     /// Carries out a step that is found while others are carried out, as in <c>fix</c>. With <c>--dry-run</c>, only shows it.
     /// </summary>
-    public bool Do(PlanStep step)
+    public bool Do(Step step)
     {
         log.Report.Steps.Add(step);
+        foreach (string warning in step.Warnings) log.Warn(warning);
         if (!request.DryRun) return Run(step);
         log.Line($"Would be done: {step.Text}");
         return true;
@@ -52,9 +63,9 @@ public sealed class PlanRun(ClusterRequest request, ClusterLog log)
     /// <summary>Reports that a part of the current step is done.</summary>
     public void Advance(long size = 1) => _progress?.Advance(size);
 
-    private bool Run(PlanStep step)
+    private bool Run(Step step)
     {
-        if (!step.Run()) return false;
+        if (!(step is PlanStep own ? own.Run() : step.Orders.All(new StepRunner(request, log, Nodes, Perform).Run))) return false;
         _progress?.Finish(step.Size);
         log.Report.DoneSteps++;
         return true;

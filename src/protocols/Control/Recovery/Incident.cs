@@ -3,45 +3,6 @@ using System.Linq;
 
 namespace Hexad.Control;
 
-/// <summary>What an order does, and what its arguments are.</summary>
-public enum OrderKind
-{
-    /// <summary>Sends the arguments as a command.</summary>
-    Send,
-
-    /// <summary>The same for SHUTDOWN, which has no reply.</summary>
-    Stop,
-
-    /// <summary>Saves a snapshot of the node on this machine: file.</summary>
-    Fetch,
-
-    /// <summary>Copies missing keys into the node's cluster: file, slots.</summary>
-    Restore,
-
-    /// <summary>Adds an empty node to the node's cluster: its address, the address of its primary.</summary>
-    Add,
-
-    /// <summary>Removes another node from the node's cluster: its id.</summary>
-    Remove,
-}
-
-/// <summary>A step for the node with this address.</summary>
-public sealed record Order(string Address, IReadOnlyList<string> Arguments)
-{
-    /// <summary>What it does.</summary>
-    public OrderKind Kind { get; init; }
-
-    /// <inheritdoc/>
-    public override string ToString() => Kind switch
-    {
-        OrderKind.Fetch => $"Save the data of {Address} as {Arguments[0]}",
-        OrderKind.Restore => $"Copy the missing keys of slots {Arguments[1]} from {Arguments[0]}",
-        OrderKind.Add => $"Add {Arguments[0]} as a replica of {Arguments[1]}",
-        OrderKind.Remove => $"Remove node {Arguments[0]} from the cluster",
-        _ => $"Send {string.Join(' ', Arguments)} to {Address}",
-    };
-}
-
 /// <summary>A way out of an incident.</summary>
 /// <param name="Action">What is done.</param>
 /// <param name="Effect">Which data that keeps and loses.</param>

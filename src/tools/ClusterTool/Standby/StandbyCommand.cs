@@ -50,17 +50,17 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         if (side.Open() is not { } status) return 1;
         if (!side.Order(out Reply described, "DESCRIBE", source.Host, $"{source.Port}")) return Stop("The standby cannot read its source.");
         if (Prepare(map, side, status, described, source) is not { } plan) return 1;
-        List<PlanStep> steps =
+        List<Step> steps =
         [
             .. plan.Steps,
-            new("follow", $"Let {side} refuse writes, and follow {source}",
+            new PlanStep("follow", $"Let {side} refuse writes, and follow {source}",
                 () => side.Order(out _, "FOLLOW", source.Host, $"{source.Port}"))
             {
                 Facts = [("node", $"{side}"), ("source", $"{source}")],
             },
-            new("copy", "Wait until it has all keys, and can be promoted", () => AwaitCopy(side)),
+            new PlanStep("copy", "Wait until it has all keys, and can be promoted", () => AwaitCopy(side)),
         ];
-        foreach (PlanStep step in steps) log.Line(step.Text);
+        foreach (Step step in steps) log.Line(step.Text);
         int exitCode = new PlanRun(request, log).Run(plan with { Steps = steps, IsShown = true });
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (side.Status() is not { } now) return 1;

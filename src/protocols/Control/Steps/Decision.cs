@@ -1,0 +1,37 @@
+using System.Collections.Generic;
+
+namespace Hexad.Control;
+
+/// <summary>What follows from a goal and an observation, with a text for people.</summary>
+public abstract record Decision(string Text);
+
+/// <summary>A change of a cluster, whose orders run one after the other. Programs match its action, such as <c>move-slots</c>.</summary>
+public record Step(string Action, string Text, params IReadOnlyList<Order> Orders) : Decision(Text)
+{
+    /// <summary>The nodes, slots and files that it affects, for programs.</summary>
+    public IReadOnlyList<(string Name, object? Value)> Facts { get; init; } = [];
+
+    /// <summary>Its share of the work, in the unit of its plan.</summary>
+    public long Size { get; init; }
+
+    /// <summary>What the operator has to know before it begins.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}
+
+public enum WaitReason
+{
+    SilentNode, MissingAnswer, Joining, Disagreement, NotInSync, Failover, Voters, LostData, Readers, Update, OtherRun, FailedStep,
+}
+
+/// <summary>Nothing can be done until the cluster has changed.</summary>
+public sealed record Wait(WaitReason Reason, string Text) : Decision(Text)
+{
+    /// <summary>Rises while the awaited state comes closer. Each new maximum restarts the timeout of an order.</summary>
+    public long Progress { get; init; }
+}
+
+/// <summary>The goal holds.</summary>
+public sealed record Done(string Text) : Decision(Text);
+
+/// <summary>The goal cannot be reached without the operator.</summary>
+public sealed record Refused(string Text) : Decision(Text);
