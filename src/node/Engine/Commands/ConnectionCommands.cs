@@ -187,7 +187,8 @@ internal static class ConnectionCommands
 
         if (name is not null) session.Name = name;
         session.Resp3 = version == 3;
-        Describe(serving.Dispatcher.ReplyTo(session), session, node);
+        call.Reply.TurnTo(call.Reply.Target, session.Resp3);
+        Describe(call.Reply, session, node);
         if (credentials > 0) users.CloseIfOverhearing(session);
     }
 

@@ -58,6 +58,8 @@ internal sealed class BroadcastRouting
 
     public RemoteSubscribers Subscribers => _admin.Subscribers;
 
+    public KeyTracking Tracking => _tracking;
+
     public ExecRoles Roles => field ??= new ExecRoles(_serving.State.Commands);
 
     public MonotonicMs NextWake => _feeds.NextWake < _admin.NextWake ? _feeds.NextWake : _admin.NextWake;
@@ -135,8 +137,8 @@ internal sealed class BroadcastRouting
         if (!hadChosen) session.Flags &= ~SessionFlags.ChoseCaching;
     }
 
-    // Of a script, only the keys that it declares are known here.
-    private void WillRun(Session session, CommandRow row, in Arguments call)
+    /// <summary>Tracks the keys of a call that will run elsewhere. Of a script, only those that it declares are known here.</summary>
+    public void WillRun(Session session, CommandRow row, in Arguments call)
     {
         if ((row.Flags & (Flags.ReadOnly | Flags.RunsScript)) != 0 && IsAllowed(session, row, call)) _tracking.WillRead(session, row, call);
     }

@@ -37,6 +37,9 @@ internal sealed class ClientCall(CommandRow row, in Arguments call, int database
 
     public bool IsResp3 => isResp3;
 
+    /// <summary>In MULTI: the user of its position, as which its script runs on copies.</summary>
+    public SessionUser? User { get; set; }
+
     public bool IsScript => (row.Flags & Flags.RunsScript) != 0;
 
     /// <summary>Whether it is a script with keys in several slots.</summary>
