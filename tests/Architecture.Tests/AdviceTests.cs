@@ -46,7 +46,7 @@ public sealed partial class AdviceTests
         ["tools/ClusterTool/Admission.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),
         ["protocols/Control/Health/ResourceFindings.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["tools/ClusterTool/DurabilityCommand.cs"] = (1, "Removing_the_nodes_that_the_tools_name"),
-        ["tools/ClusterTool/DurableShards.cs"] = (1, "Removing_the_nodes_that_the_tools_name"),
+        ["protocols/Control/Steps/Removal.cs"] = (1, "Removing_the_nodes_that_the_tools_name"),
         ["tools/ClusterTool/KeyGroupsCommand.cs"] = (1, "Each_change_has_a_backup_of_its_own"),
         ["tools/ClusterTool/NodeCommands.cs"] = (1, NoAdvice),
         ["protocols/Control/Recovery/DurableIncident.cs"] = (2, "The_keys_of_a_lost_shard_come_back"),
@@ -56,8 +56,7 @@ public sealed partial class AdviceTests
         // The fourth is no advice, but a question before an overwrite that the operator has asked for.
         ["tools/Backup/Restore/RestoreCommand.cs"] = (4, "The_missing_keys_of_a_lost_shard_come_back"),
         ["tools/Backup/Restore/RestoredDefinitions.cs"] = (2, "A_restore_prints_the_commands_that_take_an_alias"),
-        ["tools/ClusterTool/ScaleCommand.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
-        ["tools/ClusterTool/ScaleSteps.cs"] = (1, NoAdvice),
+        ["protocols/Control/Steps/Reconciler.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["protocols/Control/Health/ShardHealth.cs"] = (1, "A_replica_of_another_server_is_removed"),
         ["tools/ClusterTool/SlotImport.cs"] = (2, "After_CLUSTER_FORGET_the_slots_move"),
         ["tools/ClusterTool/SlotMover.cs"] = (2, "With_replace_fix_and_reshard_keep_the_values"),
@@ -89,7 +88,8 @@ public sealed partial class AdviceTests
     private static bool IsAdvice(string line) =>
         !NoMessage().IsMatch(line) && Text().Match(line).Value is var text && Sentence().IsMatch(text) && Advice().IsMatch(text);
 
-    [GeneratedRegex("""^\s*(//|\[Command)|Summary =|syntax:|History =|"    |log\.Step\(|new (PlanStep)?\("[a-z]+", """)]
+    [GeneratedRegex(
+        """^\s*(//|\[Command)|Summary =|syntax:|History =|"    |log\.Step\(|Order\.Say\(|(new (Plan)?(Step)?\(|On\(\w+, )"[a-z]+", """)]
     private static partial Regex NoMessage();
 
     [GeneratedRegex("\".*\"")]

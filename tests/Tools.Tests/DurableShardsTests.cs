@@ -61,7 +61,7 @@ public sealed class DurableShardsTests : IDisposable
         int looks = 0;
         _c.OnCommand = command =>
         {
-            if (command != Status || _c.Changes.Count == 0) return;
+            if (command != "INFO all" || _c.Changes.Count == 0) return;
             if (++looks >= 3) Report(_c, openMoves: 0, _c, _b, _a);
             else if (isSilent) _c.Replies[Status] = "-BUSY Redis is busy running a script\r\n";
         };

@@ -71,6 +71,13 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
         Colored("\x1b[31;1m", text);
     }
 
+    /// <summary>Prints the error that ends a command; returns its exit code.</summary>
+    public int Fail(string text)
+    {
+        Bad($"[ERR] {text}");
+        return 1;
+    }
+
     /// <summary>Prints an error about the arguments or a connection, to standard error.</summary>
     public void Refuse(string text)
     {

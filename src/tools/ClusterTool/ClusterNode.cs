@@ -21,8 +21,6 @@ public sealed class ClusterNode : IDisposable
     private const int LoadingPatienceMs = 10_000;
     private const int LoadingPauseMs = 50;
     private const int BatchSize = 500;
-    private const int ReplicateTries = 50;
-    private const int ReplicatePauseMs = 200;
     private readonly Credentials _credentials;
     private ClusterLog _log;
     private Connection? _connection, _lostConnection;
@@ -359,9 +357,6 @@ public sealed class ClusterNode : IDisposable
         return null;
     }
 
-    /// <summary>Its <c>cluster-databases</c>; null if the server does not have or show the option.</summary>
-    public int? ClusterDatabases => !IsSingleShard && Option("cluster-databases") is { } count ? CNumber.Int32(count) : null;
-
     /// <summary>
     /// Its zone, and its <c>cluster-machine</c> or else its address as the other nodes see it: the user may have typed a host name, or the
     /// address of a proxy.
@@ -375,7 +370,7 @@ public sealed class ClusterNode : IDisposable
     private string KnownHost => field ??=
         View.Host.Length > 0 || Endpoint.SocketPath is not null ? View.Host : ResolveHost() ?? Endpoint.Host;
 
-    private string? Option(string name) =>
+    internal string? Option(string name) =>
         TryRequest(out Reply reply, out _, "CONFIG", "GET", name) && reply.Elements is [_, var value] ? value.Text : null;
 
     /// <summary>Runs an action while a database is selected; returns what it returns, or false after an error.</summary>
@@ -483,35 +478,12 @@ public sealed class ClusterNode : IDisposable
     }
 
     /// <summary>Adds this node to the cluster of another node.</summary>
-    public bool Meet(ClusterNode other, string otherHost)
+    public bool Meet(ClusterNode other)
     {
+        if (other.ResolveHost() is not { } otherHost) return false;
         string[] command = ["CLUSTER", "MEET", otherHost, other.Endpoint.Port.ToString()];
         if (other.View.BusPort != other.Endpoint.Port + Layout.BusPortOffset) command = [.. command, other.View.BusPort.ToString()];
         return Do(command);
-    }
-
-    /// <summary>Makes this node a replica. Retries while it does not know its primary yet.</summary>
-    public bool Replicate(string masterId)
-    {
-        string fault = "";
-        for (int tries = 0; tries < ReplicateTries; tries++)
-        {
-            if (TryRequest(out _, out fault, "CLUSTER", "REPLICATE", masterId)) return true;
-            if (ForeignText.ErrorOf(fault) != KnownError.UnknownNode) break;
-            Ambient.Sleep(ReplicatePauseMs);
-        }
-
-        _log.Bad($"Node {Address} replied with error:\n{fault}");
-        return false;
-    }
-
-    /// <summary>Makes this node forget another one; true if it does not know it.</summary>
-    public bool Forget(string id)
-    {
-        if (TryRequest(out _, out string fault, "CLUSTER", "FORGET", id) || ForeignText.ErrorOf(fault) == KnownError.UnknownNode)
-            return true;
-        _log.Bad($"Node {Address} replied with error:\n{fault}");
-        return false;
     }
 
     public void Dispose() => _connection?.Dispose();

@@ -14,10 +14,10 @@ namespace Hexad.ClusterTool;
 public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
 {
     private const int FewestMasters = 3;
-    private const int VoterTries = 100;
-    private const int VoterPauseMs = 200;
+    private const int VotersMs = 20_000;
     private const int ConnectReplicasMs = 30_000;
     private readonly List<ClusterNode> _nodes = [];
+    private readonly List<ObservedNode> _observed = [];
 
     /// <summary>Creates the plan; null: <see cref="CreationPlan.Make"/>.</summary>
     public Func<IReadOnlyList<PlannedNode>, CreationPlan>? Planner { get; init; }
@@ -45,7 +45,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
 
             if (!_nodes.All(IsFree) || Plan() is not { } plan) return 1;
             Show(plan);
-            return new PlanRun(request, log).Run(new Plan(Steps(plan))
+            return new PlanRun(request, log) { Nodes = _nodes }.Run(new Plan([.. Steps(plan)])
             {
                 Question = "Can I set the above configuration? (type 'yes' to accept): ",
                 IsShown = true,
@@ -70,6 +70,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
 
             if (ClusterNode.Load(endpoint, log, request.Credentials) is not { } node) return false;
             _nodes.Add(node);
+            _observed.Add(node.Observe(NodeFit.Options));
             if (addresses.Add(node.Id)) continue;
             log.Bad($"[ERR] Node {node.Address} is specified twice.");
             return false;
@@ -80,9 +81,9 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
 
     private bool FitTogether()
     {
-        string? refusal = SingleShard.Difference(_nodes) ?? DatabaseCounts.Difference(_nodes);
+        string? refusal = NodeFit.OfNewCluster(_observed);
         if (refusal is null && _nodes[0].IsSingleShard && CreationPlan.MasterCount(_nodes.Count, Replicas) != 1)
-            refusal = $"{SingleShard.StaysOne} Leave out {log.Option("replicas")}: all other nodes become its replicas.";
+            refusal = $"{NodeFit.OneShard} Leave out {log.Option("replicas")}: all other nodes become its replicas.";
         if (refusal is null && _nodes[0].IsSingleShard && _nodes.Count < FewestMasters)
             refusal = $"A single shard needs {FewestMasters} nodes or more, so that a majority outlives each one.";
         if (refusal is not null) log.Bad($"[ERR] {refusal}");
@@ -131,7 +132,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
             return null;
         }
 
-        if (request.Durable && DurabilityCommand.Obstacle(_nodes) is { } obstacle)
+        if (request.Durable && DurabilityCommand.Obstacle(_observed) is { } obstacle)
         {
             log.Bad($"[ERR] {obstacle}");
             return null;
@@ -204,62 +205,20 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         foreach (PlannedNode node in plan.Nodes) log.Line(NodePrinter.Text(node, log.Form));
     }
 
-    private List<PlanStep> Steps(CreationPlan plan)
+    private IEnumerable<Step> Steps(CreationPlan plan)
     {
-        var steps = new List<PlanStep>();
+        Order[] grouping = [.. _nodes.Select(node => new Order(node.Address, ["CLUSTER", "KEY-GROUPS", "ADD", $"{Groups}"]))];
         if (!Groups.IsEmpty)
-        {
-            steps.Add(new PlanStep("key-groups", $"Set the key groups '{Groups}'",
-                () => _nodes.TrueForAll(node => node.Do("CLUSTER", "KEY-GROUPS", "ADD", $"{Groups}")))
-            {
-                Facts = [("groups", $"{Groups}")],
-            });
-        }
-
-        for (int i = 0; i < _nodes.Count; i++)
-        {
-            (ClusterNode node, PlannedNode planned) = (_nodes[i], plan.Nodes[i]);
-            if (planned.Master is not null) continue;
-            string slots = $"{planned.FirstSlot}-{planned.LastSlot}";
-            steps.Add(new PlanStep("assign-slots", $"Assign slots {slots} to {node.Address}", () => GiveSlots(node, planned))
-            {
-                Facts = [("node", node.Address), ("id", node.Id), ("slots", slots)],
-            });
-        }
-
-        steps.Add(new PlanStep("join", $"Join {_nodes.Count} nodes", Join));
-        for (int i = 0; i < _nodes.Count; i++)
-        {
-            ClusterNode node = _nodes[i];
-            if (plan.Nodes[i].Master is not { } master) continue;
-            steps.Add(new PlanStep("replicate", $"Make {node.Address} a replica of {master.Host}:{master.Port}",
-                () => node.Replicate(master.Id))
-            {
-                Facts = [("node", node.Address), ("id", node.Id), ("primary", master.Id)],
-            });
-        }
-
-        if (request.Durable)
-            steps.AddRange(_nodes.Where((_, i) => plan.Nodes[i].Master is null).Select(n => Durability.Step(n, isOn: true)));
-        steps.Add(new PlanStep("check", "Check the cluster", () => Check(plan)));
-        return steps;
-    }
-
-    private bool Join()
-    {
-        log.Step(">>> Nodes configuration updated");
-        log.Step(">>> Assign a different config epoch to each node");
-
-        // A node that already has a config epoch returns an error, which does no harm.
-        for (int i = 0; i < _nodes.Count; i++) _nodes[i].TryRequest(out _, out _, "CLUSTER", "SET-CONFIG-EPOCH", (i + 1).ToString());
-        log.Step(">>> Sending CLUSTER MEET messages to join the cluster");
-        if (_nodes[0].ResolveHost() is not { } firstHost) return false;
-        for (int i = 1; i < _nodes.Count; i++)
-        {
-            if (!_nodes[i].Meet(_nodes[0], firstHost)) return false;
-        }
-
-        return new JoinWait(_nodes, log).Run();
+            yield return new("key-groups", $"Set the key groups '{Groups}'", grouping) { Facts = [("groups", $"{Groups}")] };
+        var cluster = new ObservedCluster(_observed);
+        PlannedNode[] primaries = [.. plan.Nodes.Where(static node => node.Master is null)];
+        foreach (PlannedNode node in primaries) yield return NodeSteps.AssignSlots(cluster.Find(node.Id)!, node.FirstSlot, node.LastSlot);
+        yield return Joining.OfNewCluster(_observed);
+        foreach (PlannedNode node in plan.Nodes.Except(primaries))
+            yield return NodeSteps.Replicate(cluster.Find(node.Id)!, cluster.Find(node.Master!.Id)!);
+        foreach (PlannedNode node in request.Durable ? primaries : [])
+            yield return NodeSteps.Durability(cluster.Find(node.Id)!, "on", ConnectReplicasMs);
+        yield return new PlanStep("check", "Check the cluster", () => Check(plan));
     }
 
     private bool Check(CreationPlan plan)
@@ -287,28 +246,8 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
     private void AwaitVoters()
     {
         log.Step(">>> Waiting until the replicas vote, so that they can replace a master");
-        for (int tries = 0; tries < VoterTries; tries++)
-        {
-            if (_nodes.TrueForAll(static node => node.TryRequest(out Reply info, out _, "CLUSTER", "INFO")
-                && InfoText.Field(info.Text, "cluster_voters") is not null)) return;
-            Ambient.Sleep(VoterPauseMs);
-        }
-
+        if (Polling.Until(() => _nodes.TrueForAll(static node => node.ObserveAgain().Voters.Length > 0), VotersMs)) return;
         log.Warn("[WARNING] The replicas do not vote yet. Until CLUSTER INFO shows cluster_voters on all nodes, a lost master is not "
             + "replaced.");
-    }
-
-    private static bool GiveSlots(ClusterNode node, PlannedNode planned)
-    {
-        var add = new List<string> { "CLUSTER", "ADDSLOTS" };
-        var drop = new List<string> { "CLUSTER", "DELSLOTS" };
-        for (int slot = 0; slot < Layout.SlotCount; slot++)
-        {
-            bool wanted = slot >= planned.FirstSlot && slot <= planned.LastSlot;
-            if (wanted == node.Slots.Has(slot)) continue;
-            (wanted ? add : drop).Add(slot.ToString());
-        }
-
-        return (drop.Count == 2 || node.Do([.. drop])) && (add.Count == 2 || node.Do([.. add]));
     }
 }

@@ -13,20 +13,15 @@ namespace Hexad.ClusterTool;
 public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
 {
     private const int FewestNodes = 3;
-    private const int RetryPauseMs = 100;
     private const int ReplicasLeaveMs = 5_000;
-
-    // A primary replies when its replicas have caught up, or after five times its cluster-durable-timeout.
-    private const int ReplyTimeoutMs = 300_000;
 
     /// <summary>How long a primary is asked again while it refuses: the replicas of a new cluster have yet to connect.</summary>
     public int PatienceMs { get; init; }
 
     /// <summary>Why these nodes cannot have durable shards, or null.</summary>
-    public static string? Obstacle(IReadOnlyList<ClusterNode> nodes)
+    public static string? Obstacle(IReadOnlyList<ObservedNode> nodes)
     {
-        string[] unable = [.. nodes.Where(static node => node.TryAskDurability(out DurabilityStatus? status) && status is null)
-            .Select(static node => node.Address)];
+        string[] unable = [.. nodes.Where(static node => node is { Durability: null, MissingAnswer: null }).Select(static n => n.Address)];
         if (unable.Length > 0)
             return $"These nodes are other servers, or releases of Hexad without durable shards: {string.Join(", ", unable)}.";
         return nodes.Count >= FewestNodes ? null
@@ -45,7 +40,7 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         bool isOn = mode.Equals("on", StringComparison.OrdinalIgnoreCase);
         if (map is null || (!isOn && !StandbyGuard.IsWritable(map, log)) || Steps(map, isOn) is not { } steps) return 1;
-        int exitCode = new PlanRun(request, log).Run(new Plan(steps));
+        int exitCode = new PlanRun(request, log) { Nodes = map.Nodes }.Run(new Plan(steps));
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (!isOn) AwaitReplicas(map);
         else if (map.Observe(log) is { } cluster) log.ShowShards(cluster);
@@ -53,32 +48,6 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
         log.Good(isOn ? "[OK] Durability is on: no acknowledged write is lost while one in-sync member of its shard keeps its data."
             : "[OK] Durability is off: a failover can lose acknowledged writes.");
         return 0;
-    }
-
-    /// <summary>The step of a plan that switches the shard of one primary.</summary>
-    public PlanStep Step(ClusterNode primary, bool isOn) =>
-        new("durability", $"Switch durability {(isOn ? "on" : "off")} for the shard of {primary.Address}", () => Switch(primary, isOn))
-        {
-            Facts = [("node", primary.Address), ("id", primary.Id), ("mode", isOn ? "on" : "off")],
-        };
-
-    private bool Switch(ClusterNode primary, bool isOn)
-    {
-        log.Step($">>> Switching durability {(isOn ? "on" : "off")} for the shard of {primary.Address}");
-        primary.SetTimeout(ReplyTimeoutMs);
-        long start = Ambient.Timestamp;
-        while (!primary.TryRequest(out Reply reply, out string fault, "CLUSTER", "DURABILITY", isOn ? "ON" : "OFF"))
-        {
-            if (!reply.IsError || Ambient.Elapsed(start).TotalMilliseconds >= PatienceMs)
-            {
-                log.Bad($"[ERR] Node {primary.Address}: {fault}\nShards that have been switched stay so. To go on, run the command again.");
-                return false;
-            }
-
-            Ambient.Sleep(RetryPauseMs);
-        }
-
-        return true;
     }
 
     /// <summary>Replicas leave a durable shard a moment after their primary. Until then, the next command would still find it.</summary>
@@ -89,21 +58,22 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
         log.Warn($"[WARNING] These replicas have not heard of it yet: {string.Join(", ", members.Select(static node => node.Address))}.");
     }
 
-    private List<PlanStep>? Steps(ClusterMap map, bool isOn)
+    private List<Step>? Steps(ClusterMap map, bool isOn)
     {
+        if (map.Observe(log) is not { } cluster) return null;
         string[] silent = [.. map.Missing.Where(view => isOn || !view.IsSlave).Select(static view => $"{view.Host}:{view.Port}")];
         string? obstacle = silent.Length > 0 ? $"These nodes do not respond: {string.Join(", ", silent)}. Start them, or remove them."
-            : isOn ? Obstacle(map.Nodes) : null;
+            : isOn ? Obstacle(cluster.Nodes) : null;
         if (obstacle is not null)
         {
             log.Bad($"[ERR] {obstacle} Nothing was changed.");
             return null;
         }
 
-        var steps = new List<PlanStep>();
-        foreach (ClusterNode primary in map.Masters)
+        var steps = new List<Step>();
+        foreach (ObservedNode primary in cluster.Nodes.Where(static node => !node.Self.IsSlave))
         {
-            if (!primary.TryAskDurability(out DurabilityStatus? status)) return null;
+            DurabilityStatus? status = primary.Durability;
             if (isOn ? status is { IsOn: true } : status is null or { IsMember: false }) continue;
             if (status is { IsMember: true, State: not "primary" })
             {
@@ -112,7 +82,7 @@ public sealed class DurabilityCommand(ClusterRequest request, ClusterLog log)
                 return null;
             }
 
-            steps.Add(Step(primary, isOn));
+            steps.Add(NodeSteps.Durability(primary, isOn ? "on" : "off", PatienceMs));
         }
 
         return steps;

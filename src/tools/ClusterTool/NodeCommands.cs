@@ -12,7 +12,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
 {
     private const int MinTimeoutMs = 100;
     private const int BanSeconds = 60;
-    private const int BanPauseMs = 1000;
+    private const int BanPauseMs = 1000, NewVotersMs = 20_000;
     private readonly PlanRun _run = new(request, log);
 
     /// <summary>add-node new:port existing:port — adds a node as an empty primary or as a replica; returns the exit code.</summary>
@@ -41,17 +41,14 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
-        string? misfit = SingleShard.Difference([map.Nodes[0], node]);
-        if (misfit is null && DatabaseCounts.Lack(node, map.Masters) is { } lack) misfit = $"{lack} Nothing was changed.";
+        ObservedCluster cluster = Observe(map);
+        ObservedNode joining = node.Observe(NodeFit.Options);
+        string? misfit = NodeFit.OfSingleShard([cluster.Nodes[0], joining]);
+        if (misfit is null && NodeFit.OfNewMember(joining, cluster.Nodes) is { } lack) misfit = $"{lack} Nothing was changed.";
         misfit ??= GroupMisfit(map.Nodes[0], node);
         if (misfit is null && node.IsSingleShard && !request.Slave)
-            misfit = $"{SingleShard.StaysOne} To add the node as a replica, use {log.Option("slave")}.";
-        if (misfit is not null)
-        {
-            log.Bad($"[ERR] {misfit}");
-            return 1;
-        }
-
+            misfit = $"{NodeFit.OneShard} To add the node as a replica, use {log.Option("slave")}.";
+        if (misfit is not null) return log.Fail(misfit);
         bool isMember = map.Find(node.Id) is not null;
         if (isMember && IsAddedReplica(map, node))
         {
@@ -59,17 +56,23 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             return 0;
         }
 
-        if (!MayJoin(node, isMember) || !TryChooseMaster(map, node, out ClusterNode? master)) return 1;
-        bool isDurable = master is null ? map.Masters.Any(DurableShards.Has) : DurableShards.Has(master);
-        if (isDurable && node.TryAskDurability(out DurabilityStatus? own) && own is null)
+        if (!MayJoin(node, isMember) || !TryChooseMaster(map, cluster, joining, out ObservedNode? master)) return 1;
+        bool isDurable = master?.IsMember ?? cluster.Nodes.Any(static member => !member.Self.IsSlave && member.IsMember);
+        if (isDurable && joining is { Durability: null, MissingAnswer: null })
         {
-            log.Bad("[ERR] Durable shards give their data only to Hexad nodes that have durable shards. "
+            return log.Fail("Durable shards give their data only to Hexad nodes that have durable shards. "
                 + $"{node.Address} is another server, or an older release. Nothing was changed.");
-            return 1;
         }
 
         CopyConfigCommand.WarnOfDifference(node, map.Nodes[0], log);
-        int exitCode = _run.Run(new Plan(AddingSteps(map, node, isMember, master)));
+        Step join = Joining.Of(joining, cluster.Nodes[0]);
+        var functions = new PlanStep("copy-functions", $"Copy the functions from {cluster.Any} to {node.Address}",
+            () => CopyFunctions(map.Nodes[0], node));
+        List<Step> steps = master is null ? [functions, join]
+            : [join, NodeSteps.Replicate(joining, master, $">>> Configure node as replica of {master.Address}.")];
+        if (master is null && isDurable) steps.Add(NodeSteps.Durability(joining, "on", NewVotersMs));
+        var run = new PlanRun(request, log) { Nodes = [.. map.Nodes, node], Perform = _ => isMember || AwaitReadmission(map, node) };
+        int exitCode = run.Run(new Plan(steps));
         if (exitCode == 0 && !request.DryRun) log.Good("[OK] New node added correctly.");
         return exitCode;
     }
@@ -86,50 +89,6 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
     private bool IsAddedReplica(ClusterMap map, ClusterNode node) => request.Slave && node.IsReplica
         && (request.MasterId is not { } id || map.Find(id)?.Id == node.View.MasterId);
 
-    private List<PlanStep> AddingSteps(ClusterMap map, ClusterNode node, bool isMember, ClusterNode? master)
-    {
-        ClusterNode first = map.Nodes[0];
-        var steps = new List<PlanStep>();
-        if (master is null)
-        {
-            steps.Add(new PlanStep("copy-functions", $"Copy the functions from {first.Address} to {node.Address}",
-                () => CopyFunctions(first, node)));
-        }
-
-        steps.Add(new PlanStep("join", $"Join {node.Address} to the cluster", () => Join(map, node, isMember))
-        {
-            Facts = [("node", node.Address), ("id", node.Id)],
-        });
-        if (master is null && map.Masters.Any(DurableShards.Has))
-        {
-            steps.Add(new PlanStep("durability", $"Switch durability on for {node.Address}",
-                () => new DurableShards(map, log).SwitchOn(node)) { Facts = [("node", node.Address), ("id", node.Id)] });
-        }
-
-        if (master is not null)
-        {
-            steps.Add(new PlanStep("replicate", $"Make {node.Address} a replica of {master.Address}", () =>
-            {
-                log.Step($">>> Configure node as replica of {master.Address}.");
-                return node.Replicate(master.Id);
-            })
-            {
-                Facts = [("node", node.Address), ("id", node.Id), ("primary", master.Id)],
-            });
-        }
-
-        return steps;
-    }
-
-    private bool Join(ClusterMap map, ClusterNode node, bool isMember)
-    {
-        if (!isMember && !AwaitReadmission(map, node)) return false;
-        ClusterNode first = map.Nodes[0];
-        log.Step($">>> Send CLUSTER MEET to node {node.Address} to make it join the cluster.");
-        return first.ResolveHost() is { } host && node.Meet(first, host)
-            && new JoinWait(isMember ? map.Nodes : [.. map.Nodes, node], log).Run();
-    }
-
     /// <summary>del-node host:port id — removes a node without slots; returns the exit code.</summary>
     public int Remove(Endpoint endpoint, string id)
     {
@@ -137,108 +96,30 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null) return 1;
         var state = new StateFile(request, log, id);
-        if (map.Find(id) is not { } leaving) return Forget(map, id, state);
-
-        if (leaving is { IsSingleShard: true, Slots.Count: > 0 })
+        ObservedCluster cluster = Observe(map);
+        var removal = new Removal(cluster, log.Commands);
+        ObservedNode? leaving = cluster.Find(map.Find(id)?.Id);
+        NodeView? view = leaving?.Self
+            ?? map.Nodes.SelectMany(static node => node.Others).FirstOrDefault(other => other.Id == id || other.Address == id);
+        if (view is null)
         {
-            log.Bad($"[ERR] Node {leaving.Address} is the master of this single shard. Run CLUSTER FAILOVER on a replica, and try again.");
-            return 1;
-        }
-
-        if (leaving.Slots.Count > 0)
-        {
-            log.Bad($"[ERR] Node {leaving.Address} is not empty! Reshard data away and try again.");
-            log.Line($"To move all its slots: {log.Commands.Tool($"rebalance {endpoint} {log.Option("weight")} {leaving.Id}=0")}");
-            return 1;
-        }
-
-        if (!new DurableShards(map, log).MayRemove(leaving)) return 1;
-        if (map.Find(leaving.View.MasterId ?? "") is { ReplicaCount: 1, Slots.Count: > 0 } alone)
-            log.Warn($"[WARNING] This is the last replica of {alone.Address}. If that master is lost, nobody takes its place.");
-        if (leaving.Observe().LogsChanges)
-            log.Warn($"[WARNING] {leaving.Address} may have the only copy of some changes. Readers that are behind would get an error.");
-        var steps = new List<PlanStep>();
-        Placement? layout = null;
-        foreach (ClusterNode orphan in map.Nodes.Where(node => node.IsReplica && node.View.MasterId == leaving.Id))
-        {
-            if (PrimaryFor(orphan, map, layout ??= LayoutOf(map.Nodes), leaving.Id) is not { } master) return 1;
-            layout = layout.After(new Move(MoveKind.Assign, CopyOf(orphan), master.Id));
-            steps.Add(new PlanStep("replicate", $"Make {orphan.Address} a replica of {master.Address}", () =>
-            {
-                log.Step($">>> {orphan.Address} as replica of {master.Address}");
-                return orphan.Do("CLUSTER", "REPLICATE", master.Id);
-            })
-            {
-                Facts = [("node", orphan.Address), ("id", orphan.Id), ("primary", master.Id)],
-            });
-        }
-
-        steps.Add(new PlanStep("forget", $"Remove {leaving.Address} from the cluster", () => Expel(map, leaving, state))
-        {
-            Facts = [("node", leaving.Address), ("id", leaving.Id)],
-        });
-        return RunRemoval(new Plan(steps), leaving.Address);
-    }
-
-    private int RunRemoval(Plan plan, string name)
-    {
-        int exitCode = _run.Run(plan);
-        if (exitCode == 0 && !request.DryRun) log.Good($"[OK] Node {name} has been removed from the cluster.");
-        return exitCode;
-    }
-
-    /// <summary>
-    /// The leaving node first, as long as the others lead to it: the first one that forgets it makes all of them forget it.
-    /// </summary>
-    private bool Expel(ClusterMap map, ClusterNode leaving, StateFile state)
-    {
-        if (!SmallCluster.AwaitSpareVote(map, leaving, log)) return false;
-        state.Write([leaving.Id]);
-        log.Step(">>> Sending CLUSTER RESET SOFT to the deleted node.");
-        if (!leaving.Do("CLUSTER", "RESET", "SOFT")) return false;
-        log.Step(">>> Sending CLUSTER FORGET messages to the cluster...");
-        if (!map.Nodes.All(node => node == leaving || node.Forget(leaving.Id))) return false;
-        if (!new DurableShards(map, log).AwaitVoters(leaving.Id)) return false;
-        state.Delete();
-        return true;
-    }
-
-    /// <summary>Removes a node that is gone: the others forget it.</summary>
-    private int Forget(ClusterMap map, string id, StateFile state)
-    {
-        NodeView? gone = map.Nodes.SelectMany(static node => node.Others)
-            .FirstOrDefault(other => other.Id == id || $"{other.Host}:{other.Port}" == id);
-        if (gone is null && state.Exists)
-        {
-            if (!state.Read().All(new DurableShards(map, log).AwaitVoters)) return 1;
+            if (!state.Exists) return log.Fail($"No such node ID {id}");
+            if (!state.Read().SelectMany(removal.AwaitNewVoters).All(new StepRunner(request, log, map.Nodes, perform: null).Run)) return 1;
             log.Good("[OK] An earlier run of this command was interrupted, but had removed the node.");
             state.Delete();
             return 0;
         }
 
-        if (gone is null)
-        {
-            log.Bad($"[ERR] No such node ID {id}");
-            return 1;
-        }
-
-        if (gone.Slots.Count > 0)
-        {
-            log.Bad($"[ERR] Node {id} cannot be reached, and still owns {gone.Slots.Count} slots. Start it again.\n"
-                + $"If it is lost for good, give its slots to another node first: {log.Commands.Tool($"recover {map.Nodes[0].Address}")}");
-            return 1;
-        }
-
-        return RunRemoval(new Plan([new PlanStep("forget", $"Remove {id}, which cannot be reached, from the cluster", () =>
-        {
-            log.Step(">>> The node cannot be reached. Sending CLUSTER FORGET messages to the cluster...");
-            return map.Nodes.Aggregate(true, (isForgotten, node) => node.Forget(gone.Id) && isForgotten)
-                && new DurableShards(map, log).AwaitVoters(gone.Id);
-        })
-        {
-            Facts = [("id", gone.Id)],
-        }]), id);
+        Decision decision = leaving is null ? removal.OfAbsent(view, id) : removal.Of(leaving);
+        if (decision is not Step step) return log.Fail(decision.Text);
+        if (!request.DryRun) state.Write([view.Id]);
+        Step[] steps = leaving is null ? [step] : [.. removal.MoveReplicas(leaving), step];
+        int exitCode = new PlanRun(request, log) { Nodes = map.Nodes }.Run(new Plan(steps));
+        if (exitCode == 0 && !request.DryRun) state.Delete();
+        return exitCode;
     }
+
+    private static ObservedCluster Observe(ClusterMap map) => new(map.Nodes.Select(static node => node.Observe(NodeFit.Options)));
 
     /// <summary>set-timeout host:port milliseconds — sets cluster-node-timeout on all nodes; returns the exit code.</summary>
     public int SetTimeout(Endpoint endpoint, string milliseconds)
@@ -344,7 +225,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         member.RequestViews() is { } views && !views.Any(v => v.Id == node.Id)
             && member.TryRequest(out _, out _, "CLUSTER", "FORGET", node.Id));
 
-    private bool TryChooseMaster(ClusterMap map, ClusterNode added, out ClusterNode? master)
+    private bool TryChooseMaster(ClusterMap map, ObservedCluster cluster, ObservedNode added, out ObservedNode? master)
     {
         master = null;
         if (!request.Slave) return true;
@@ -357,22 +238,16 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             else if (found is null || found.Id == added.Id)
                 log.Bad($"[ERR] No such master ID {id}");
             else
-                master = found;
+                master = cluster.Find(found.Id);
             return master is not null;
         }
 
-        master = PrimaryFor(added, map, LayoutOf([.. map.Nodes, added]), added.Id);
+        master = cluster.Find(new Placement([.. cluster.Nodes.Append(added).Select(Copy.Of)])
+            .ShardFor(Copy.Of(added), map.Masters.Select(static node => node.Id).Where(other => other != added.Id)));
         if (master is null) return false;
         log.Line($"Automatically selected master {master.Address}");
         return true;
     }
-
-    private static Copy CopyOf(ClusterNode node) => new(node.Id, node.Location, node.View.MasterId, node.Slots.Count);
-
-    private static Placement LayoutOf(IEnumerable<ClusterNode> nodes) => new([.. nodes.Select(CopyOf)]);
-
-    private static ClusterNode? PrimaryFor(ClusterNode replica, ClusterMap map, Placement layout, string exceptId) =>
-        map.Find(layout.ShardFor(CopyOf(replica), map.Masters.Select(static master => master.Id).Where(id => id != exceptId)) ?? "");
 
     private bool MayJoin(ClusterNode node, bool isMember)
     {

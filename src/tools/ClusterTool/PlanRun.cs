@@ -68,6 +68,7 @@ public sealed class PlanRun(ClusterRequest request, ClusterLog log)
         if (!(step is PlanStep own ? own.Run() : step.Orders.All(new StepRunner(request, log, Nodes, Perform).Run))) return false;
         _progress?.Finish(step.Size);
         log.Report.DoneSteps++;
+        if (step.Outcome is { } outcome) log.Good(outcome);
         return true;
     }
 

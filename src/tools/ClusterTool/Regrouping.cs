@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.ClusterTool;
@@ -24,8 +25,8 @@ internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups ta
     {
         if (!new ClusterCheck(map, log, request).CanTakeKeys(quiet: true))
             return Refuse("A restore needs a cluster without these errors.");
-        var memory = new ShardMemory(map.Nodes, request.AllowEviction);
-        if (!map.Masters.All(master => master.InEachDatabase(_ => Survey(master))) || !memory.TryRead()) return false;
+        if (!map.Masters.All(master => master.InEachDatabase(_ => Survey(master))) || map.Observe(log) is not { } cluster) return false;
+        var memory = new ShardRoom(cluster, request.AllowEviction);
         if (_splitRules.Count > 0)
         {
             return Refuse($"The keys of {_splitRules.Count} compaction rules would be in two slots, which ends such a rule: "

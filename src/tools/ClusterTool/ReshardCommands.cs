@@ -115,7 +115,7 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
         ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is not null && map.Nodes.Any(static node => node.IsSingleShard))
         {
-            log.Bad($"[ERR] {SingleShard.StaysOne} To move slots, make it an ordinary cluster first: see docs/operations/single-shard.md.");
+            log.Bad($"[ERR] {NodeFit.OneShard} To move slots, make it an ordinary cluster first: see docs/operations/single-shard.md.");
             map.Dispose();
             return null;
         }
@@ -141,29 +141,30 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
         foreach (ClusterNode alone in lessSafe.Select(static move => move.Target).Distinct())
             log.Warn($"[WARNING] {alone.Address} gets slots, and has no replica. If it is lost, nobody takes its place.");
         foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
-        var run = new PlanRun(request, log);
         var mover = new SlotMover(map, log, request);
-        var steps = new List<PlanStep>();
-        foreach (IGrouping<(ClusterNode Source, ClusterNode Target), SlotMove> route in moves.GroupBy(m => (m.Source, m.Target)))
-        {
-            (ClusterNode source, ClusterNode target) = route.Key;
-            int[] slots = [.. route.Select(static move => move.Slot)];
-            string text = $"Move {slots.Length} slots from {source.Address} to {target.Address}";
-            steps.Add(new PlanStep("move-slots", text, () =>
-            {
-                if (!request.Simulate) record.Save(moves);
-                return Move(import, mover, run, source, target, slots);
-            })
-            {
-                Facts = [("from", source.Id), ("to", target.Id), ("slots", Layout.Text(Layout.SetOf(slots), brackets: false))],
-                Size = slots.Length,
-            });
-        }
-
+        PlanRun? run = null;
+        run = new PlanRun(request, log) { Perform = Import };
+        Step[] steps = [.. moves.GroupBy(static move => (move.Source, move.Target), static move => move.Slot)
+            .Select(static route => StepOf(route.Key.Source, route.Key.Target, [.. route]))];
         int exitCode = run.Run(new Plan(steps) { Question = question, IsShown = question is not null, Unit = "slots" });
         if (exitCode == 0 && !request.DryRun && !request.Simulate) record.Delete();
         return exitCode;
+
+        bool Import(Order order)
+        {
+            if (!request.Simulate) record.Save(moves);
+            int[] slots = [.. order.Arguments.Skip(1).Select(static slot => CNumber.Int32(slot))];
+            return Move(import, mover, run!, map.Find(order.Arguments[0])!, map.Find(order.Address)!, slots);
+        }
     }
+
+    private static Step StepOf(ClusterNode source, ClusterNode target, int[] slots) =>
+        new("move-slots", $"Move {slots.Length} slots from {source.Address} to {target.Address}",
+            new Order(target.Address, [source.Id, .. slots.Select(static slot => $"{slot}")]) { Kind = OrderKind.Import })
+        {
+            Facts = [("from", source.Id), ("to", target.Id), ("slots", Layout.Text(Layout.SetOf(slots), brackets: false))],
+            Size = slots.Length,
+        };
 
     /// <summary>
     /// Moves slots in parts, each in one step if the nodes can do that. As redis-cli, <c>reshard</c> prints a line for each slot, and

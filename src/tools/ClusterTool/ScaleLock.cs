@@ -1,33 +1,55 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
 /// <summary>
 /// Keeps two runs of <c>scale</c> and <c>shrink</c> from undoing each other's steps. The lock is a named connection to the first node, so
-/// it ends with the run that holds it.
+/// it ends with the run that holds it. Of several runs, the latest one decides the shape (<see cref="ScaleOrder"/>).
 /// </summary>
-internal sealed class ScaleLock(Endpoint first, Credentials credentials) : IDisposable
+internal sealed class ScaleLock(IReadOnlyList<Endpoint> listed, ClusterRequest request) : IDisposable
 {
     private const string Name = "hexad-scale";
 
     private ClusterNode? _holder;
+    private ScaleOrder? _order;
+    private string _fault = "";
 
-    /// <summary>Takes or keeps the lock; false if another run has it. While the node is down, no run takes steps.</summary>
-    public bool TryHold()
+    /// <summary>Null unless it is unknown who has the lock. A run may then find that nothing is to do, but takes no step.</summary>
+    public Wait? Doubt => _fault.Length == 0 || request.DryRun ? null
+        : new Wait(WaitReason.OtherRun, $"{listed[0]} does not show in CLIENT LIST whether another run is changing the cluster: {_fault}");
+
+    /// <summary>Takes or keeps the lock, if it can.</summary>
+    public void Acquire()
     {
-        if (_holder?.TryRequest(out _, out _, "PING") == true) return true;
+        if (_holder?.TryRequest(out _, out _, "PING") == true) return;
         Dispose();
-        _holder = ClusterNode.Connect(first, ClusterLog.Quiet(), credentials);
-        if (_holder is null || !_holder.Do("CLIENT", "SETNAME", Name) || !_holder.Ask(out Reply clients, "CLIENT", "LIST"))
+        (_holder, _fault) = (ClusterNode.Connect(listed[0], ClusterLog.Quiet(), request.Credentials), "no connection");
+        if (_holder is null || !_holder.TryRequest(out _, out _fault, "CLIENT", "SETNAME", Name)
+            || !_holder.TryRequest(out Reply clients, out _fault, "CLIENT", "LIST")
+            || clients.Text.Split('\n').Count(static line => line.Contains($" name={Name} ", StringComparison.Ordinal)) > 1) Dispose();
+    }
+
+    /// <summary>Leaves the order of this run on the nodes, or gives way to another run; null if this one may go on.</summary>
+    public Decision? Precedence(ScaleRound round)
+    {
+        List<ObservedNode> nodes = round.Membership.Listed;
+        ScaleOrder? latest = ScaleOrder.Latest(nodes);
+        if (request.Follow && latest is not null && (latest.NodeCount, latest.Replicas) != (listed.Count, request.Replicas))
+            return new Wait(WaitReason.OtherRun, $"the latest run of scale or shrink has asked for {latest.Shape}");
+        if (!request.Follow && nodes.Count > 0)
         {
-            Dispose();
-            return true;
+            ScaleOrder order = _order ??= new ScaleOrder((latest?.Number ?? 0) + 1, listed.Count, request.Replicas);
+            if (latest?.IsLaterThan(order) == true) return new Refused($"A later run of scale or shrink has asked for {latest.Shape}.");
+            if (!request.DryRun && nodes.Find(node => !order.Leave(round.To(node.Id))) is { } deaf)
+                return new Wait(WaitReason.OtherRun, $"{deaf.Address} has not stored the order of this run");
         }
 
-        if (clients.Text.Split('\n').Count(static line => line.Contains($" name={Name} ", StringComparison.Ordinal)) > 1) Dispose();
-        return _holder is not null;
+        bool isTaken = _holder is null && _fault.Length == 0;
+        return isTaken ? new Wait(WaitReason.OtherRun, "another run of scale or shrink is changing the cluster") : null;
     }
 
     /// <summary>Releases the lock.</summary>

@@ -45,7 +45,7 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
 
     /// <summary>Whether a target writes a snapshot of all its keys before each move: then fewer and larger moves are faster.</summary>
     public bool SavesEachTime(ClusterNode target) => target.ReplicaCount == 0
-        || (IsHexad(target) && Option(target, "appendonly") == "no" && Option(target, "save") is { Length: > 0 });
+        || (IsHexad(target) && target.Option("appendonly") == "no" && target.Option("save") is { Length: > 0 });
 
     /// <summary>Moves slots. False if these nodes cannot do it, or not now: then the source still has them.</summary>
     public bool Run(ClusterNode source, ClusterNode target, int[] slots)
@@ -129,9 +129,6 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
     }
 
     private bool IsHexad(ClusterNode node) => _isHexad.TryGetValue(node, out bool isHexad) ? isHexad : _isHexad[node] = node.IsHexad();
-
-    private static string? Option(ClusterNode node, string name) =>
-        node.TryRequest(out Reply reply, out _, "CONFIG", "GET", name) && reply.Elements is [_, var value] ? value.Text : null;
 
     // Version 0.1 and Redis do not know the word, and do not refuse a migration for a replica that has failed.
     private static bool KnowsForce(ClusterNode node) => node.TryRequest(out Reply info, out _, "INFO", "server")

@@ -17,6 +17,7 @@ internal sealed class StepRunner(ClusterRequest request, ClusterLog log, IReadOn
         {
             OrderKind.Say or OrderKind.Await => true,
             OrderKind.Send or OrderKind.Stop => Send(order),
+            OrderKind.Meet => Find(order.Address)!.Meet(Find(order.Arguments[0])!),
             _ => perform!(order),
         };
         return isAccepted && (order.Awaits is null || Await(order));
@@ -49,7 +50,23 @@ internal sealed class StepRunner(ClusterRequest request, ClusterLog log, IReadOn
         }
 
         log.Bad($"[ERR] {wait!.Text}");
+        foreach (NodeView node in wait.BlockedNodes) log.Bad($"   From this machine, {node.Host}:{node.BusPort} {Probe(node)}.");
         return false;
+    }
+
+    private static string Probe(NodeView node)
+    {
+        try
+        {
+            Connection.Open(new Endpoint(node.Host, node.BusPort), new ConnectOptions { ConnectTimeoutMs = 1000 }).Dispose();
+            return "can be reached. So the nodes may have different values of cluster-bus-secret: all need the same one.\n"
+                + "   Otherwise, the connection between them is blocked";
+        }
+        catch (ConnectionException e)
+        {
+            return e.Fault == ConnectionFault.TimedOut ? "does not respond: a firewall drops the packets, or the address is wrong"
+                : $"refuses the connection ({e.Message}): no node listens there, or a firewall rejects it";
+        }
     }
 
     private ObservedCluster Observe(Order order) => new(nodes.Where(node => order.Kind != OrderKind.Send || node.Address == order.Address)

@@ -74,6 +74,9 @@ public sealed record ObservedNode
     /// <summary>The slots of which it has keys, although another primary serves them.</summary>
     public SlotSet? OldKeys { get; init; }
 
+    /// <summary>The memory of each slot, estimated from samples.</summary>
+    public IReadOnlyList<long>? SlotBytes { get; init; }
+
     /// <summary>Its intents and decisions that should have ended.</summary>
     public IReadOnlyList<OpenRecord>? OldRecords { get; init; }
 

@@ -44,6 +44,17 @@ public sealed class Membership
         }
     }
 
+    /// <summary>The number of listed nodes.</summary>
+    public int Size => _addresses.Count;
+
+    /// <summary>The number of those that are known not to run.</summary>
+    public int StoppedCount { get; init; }
+
+    /// <summary>Why a listed node has not been observed; null if all have.</summary>
+    public string? Silence { get; init; }
+
+    public ObservedCluster Cluster => field ??= new ObservedCluster(Members);
+
     /// <summary>The listed nodes that respond.</summary>
     public List<ObservedNode> Listed { get; }
 
@@ -72,7 +83,7 @@ public sealed class Membership
     /// <summary>Whether no cluster has been created of these nodes, or only in part.</summary>
     public bool IsUnformed => Listed.TrueForAll(static node => !node.Self.IsSlave && Coverage(node) < Layout.SlotCount);
 
-    private bool HasDurableShard => Members.Exists(static member => member.Serves && member.IsMember);
+    public bool HasDurableShard => Members.Exists(static member => member.Serves && member.IsMember);
 
     /// <summary>Whether the members of its single shard may restart as a sharded cluster, and not all of them have.</summary>
     public static bool IsConverting(ObservedNode node) => node.Info["cluster_converting"] == "1";

@@ -1,5 +1,7 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Core;
 
 namespace Hexad.Control;
 
@@ -9,6 +11,8 @@ namespace Hexad.Control;
 /// </summary>
 public sealed class RecoveryPlan
 {
+    public const int LeastReplyMs = 10_000;
+
     private RecoveryPlan(IReadOnlyList<Incident> incidents) => Incidents = incidents;
 
     /// <summary>What has happened, the worst first.</summary>
@@ -29,8 +33,33 @@ public sealed class RecoveryPlan
 
     private Dictionary<string, string> Names { get; init; } = [];
 
-    /// <summary>Whether any node knows the one with this id.</summary>
-    public bool Knows(string id) => Names.ContainsKey(id);
+    /// <summary>The addresses of the nodes whose cluster_state is fail.</summary>
+    public IReadOnlyList<string> Down { get; private init; } = [];
+
+    /// <summary>Whether an incident has to wait, as for an election.</summary>
+    public bool IsUnsettled => Incidents.Any(static incident => incident.Refusal is not null);
+
+    private int RefusalCount => Incidents.Count(static incident => incident is { Refusal: not null, Kind: not IncidentKind.LostShard });
+
+    /// <summary>A step for each order.</summary>
+    public Step[] Steps(int timeoutMs) => [.. Orders.Select(order => new Step("send", $"{order}", order with
+    {
+        Announcement = $">>> {order}",
+        // A node takes the slots of another only when it suspects that one itself, which can take the node timeout.
+        IsTransient = static error => ForeignText.ErrorOf(error) == KnownError.SlotBusy,
+        Advice = "",
+        TimeoutMs = timeoutMs,
+        ReplyTimeoutMs = Math.Max(LeastReplyMs, timeoutMs),
+    }) { Facts = [("node", order.Address), ("command", string.Join(' ', order.Arguments))] })];
+
+    /// <summary>The first order of this plan that has been sent before; null if all are new.</summary>
+    public Order? Repeated(IReadOnlyList<Order> sent) => Orders.FirstOrDefault(order => sent.Any(other => $"{other}" == $"{order}"));
+
+    /// <summary>Whether the orders that were sent, last those of <paramref name="taken"/>, are complete.</summary>
+    public bool ShowsEffectOf(RecoveryPlan taken, IReadOnlyList<Order> sent) =>
+        Repeated(sent) is null && !sent.Any(order => order.Kind == OrderKind.Remove && Names.ContainsKey(order.Arguments[0]))
+        && (taken.RefusalCount > 0 ? RefusalCount <= taken.RefusalCount
+            : !IsUnsettled && (Down.Count + WithStaleRoutes.Count == 0 || Incidents.Any(static incident => incident.IsFault)));
 
     /// <summary>
     /// Whether this plan has orders, and the operator's confirmation of another plan holds for them. They must be the same, except that an
@@ -89,6 +118,7 @@ public sealed class RecoveryPlan
         return new RecoveryPlan(found)
         {
             Notes = [.. cluster.Nameless()],
+            Down = [.. observed.Where(static node => node.IsDown).Select(static node => node.Address)],
             Names = cluster.AllNames(),
             WithStaleRoutes = [.. cluster.Nodes.Where(cluster.HasStaleRoutes).Select(static node => node.Address)],
         };

@@ -16,11 +16,14 @@ public record Step(string Action, string Text, params IReadOnlyList<Order> Order
 
     /// <summary>What the operator has to know before it begins.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>What the operator reads when it is complete.</summary>
+    public string? Outcome { get; init; }
 }
 
 public enum WaitReason
 {
-    SilentNode, MissingAnswer, Joining, Disagreement, NotInSync, Failover, Voters, LostData, Readers, Update, OtherRun, FailedStep,
+    SilentNode, MissingAnswer, Joining, Disagreement, NotInSync, Failover, Voters, LostData, Update, OtherRun, FailedStep,
 }
 
 /// <summary>Nothing can be done until the cluster has changed.</summary>
@@ -28,7 +31,13 @@ public sealed record Wait(WaitReason Reason, string Text) : Decision(Text)
 {
     /// <summary>Rises while the awaited state comes closer. Each new maximum restarts the timeout of an order.</summary>
     public long Progress { get; init; }
+
+    /// <summary>The nodes whose bus ports others cannot reach.</summary>
+    public IReadOnlyList<NodeView> BlockedNodes { get; init; } = [];
 }
+
+/// <summary>The next observation has to include <see cref="ObservedNode.SlotBytes"/>, which is too costly for each one.</summary>
+public sealed record NeedsSlotBytes() : Decision("Measure the memory of the slots");
 
 /// <summary>The goal holds.</summary>
 public sealed record Done(string Text) : Decision(Text);

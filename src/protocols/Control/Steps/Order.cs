@@ -18,6 +18,24 @@ public enum OrderKind
     /// <summary>Only waits, and announces that if it has to.</summary>
     Await,
 
+    /// <summary>Sends CLUSTER MEET with the IP address of a member: its address.</summary>
+    Meet,
+
+    /// <summary>Waits until no member ignores the node any more, as they do for a minute after its removal.</summary>
+    Readmit,
+
+    /// <summary>Creates a cluster of the listed nodes.</summary>
+    Create,
+
+    /// <summary>Moves slots to the node: the id of their source, their numbers.</summary>
+    Import,
+
+    /// <summary>Moves all slots to some primaries, in equal shares: their ids.</summary>
+    Balance,
+
+    /// <summary>Ends interrupted moves of single slots, as <c>fix</c> does: their numbers.</summary>
+    Close,
+
     /// <summary>Saves a snapshot of the node on this machine: file.</summary>
     Fetch,
 

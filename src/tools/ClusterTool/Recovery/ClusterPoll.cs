@@ -23,9 +23,6 @@ internal sealed class ClusterPoll
     /// <summary>The nodes that respond, the first node first.</summary>
     public List<ObservedNode> Nodes { get; } = [];
 
-    /// <summary>The addresses of the nodes whose cluster_state is fail.</summary>
-    public List<string> Down => [.. Nodes.Where(static node => node.IsDown).Select(static node => node.Address)];
-
     /// <summary>The addresses of the nodes that run a long script.</summary>
     public IEnumerable<string> Busy =>
         _answers.Where(static answer => NodeFindings.IsBusy(answer.Value.Fault)).Select(static answer => answer.Key);

@@ -4,23 +4,20 @@ using System.Diagnostics;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
-using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
 /// <summary>Restores the keys that a dump has in the slots of a request; false after an error, which is printed.</summary>
 public delegate bool SlotRestore(ClusterRequest request, ClusterLog log, Endpoint cluster, string dump);
 
-/// <summary>Carries out the orders of <c>recover</c>. Each method returns false after an error, which is printed.</summary>
+/// <summary>The orders that only <c>recover</c> has. Each method returns false after an error, which is printed.</summary>
 internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patienceMs, SlotRestore restore)
 {
-    private const int LeastTimeoutMs = 10_000, JoinMs = 10_000;
+    private const int JoinMs = 10_000;
 
     public bool Run(Order order, Endpoint endpoint) => order.Kind switch
     {
-        OrderKind.Send => OnNode(endpoint, node => Send(node, order)),
-        OrderKind.Stop => OnNode(endpoint, node => Stop(node, order)),
-        OrderKind.Fetch => OnNode(endpoint, node => Fetch(node, order.Arguments[0])),
+        OrderKind.Fetch => Fetch(endpoint, order.Arguments[0]),
         OrderKind.Restore => restore(For("restore") with { OnlyMissing = true, OnlySlots = order.Arguments[1] }, log, endpoint,
             order.Arguments[0]),
         OrderKind.Add => Endpoint.TryParse(order.Arguments[0], out Endpoint added) && Add(added, endpoint, order.Arguments[1]),
@@ -61,39 +58,11 @@ internal sealed class OrderRun(ClusterRequest request, ClusterLog log, int patie
     /// <summary>The node at this address first, then the others of its cluster.</summary>
     private IEnumerable<ObservedNode> Ask(Endpoint endpoint) => ClusterPoll.Take(endpoint, request.Credentials).Nodes;
 
-    private bool OnNode(Endpoint endpoint, Func<ClusterNode, bool> action)
+    private bool Fetch(Endpoint endpoint, string file)
     {
         using ClusterNode? node = ClusterNode.Connect(endpoint, log, request.Credentials);
-        node?.SetTimeout(Math.Max(LeastTimeoutMs, patienceMs));
-        return node is not null && action(node);
-    }
-
-    private bool Send(ClusterNode node, Order order)
-    {
-        string fault = "";
-        // A node takes the slots of another only when it suspects that one itself, which can take the node timeout.
-        Polling.Until(() => node.TryRequest(out _, out fault, [.. order.Arguments])
-            || ForeignText.ErrorOf(fault) != KnownError.SlotBusy, patienceMs);
-        if (fault.Length > 0) log.Bad($"[ERR] Node {order.Address}: {fault}");
-        return fault.Length == 0;
-    }
-
-    private bool Stop(ClusterNode node, Order order)
-    {
-        try
-        {
-            log.Bad($"[ERR] Node {order.Address}: {node.Connection.Call([.. order.Arguments]).Text}");
-            return false;
-        }
-        catch (ConnectionException)
-        {
-            // SHUTDOWN has no reply. If this was a timeout, the node still runs with its keys, and refuses to be removed.
-            return true;
-        }
-    }
-
-    private bool Fetch(ClusterNode node, string file)
-    {
+        if (node is null) return false;
+        node.SetTimeout(Math.Max(RecoveryPlan.LeastReplyMs, patienceMs));
         // Members that have just been started elect a primary, and send no snapshot meanwhile.
         var stream = new ReplicationStream(node.Connection, log.Console) { Patience = TimeSpan.FromMilliseconds(patienceMs) };
         if (stream.SaveDump(file) == 0) return true;

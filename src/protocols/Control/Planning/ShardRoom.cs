@@ -1,0 +1,33 @@
+using System;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>Estimates whether a shard has room for more keys. Each method describes a node that would be full, or returns null.</summary>
+public sealed class ShardRoom(ObservedCluster cluster, bool allowsEviction)
+{
+    // The rest is for the error of the estimate, and for writes in the meantime.
+    private const int FullestPercent = 95;
+    private const double Megabyte = 1 << 20;
+
+    public string? Lack(string primaryId, double addedBytes)
+    {
+        // Each member of the shard may become its primary.
+        ObservedNode? smallest = cluster.Nodes.Where(node => (node.Self.MasterId ?? node.Id) == primaryId && Limit(node) > 0
+            && (!allowsEviction || node.Info["maxmemory_policy"] == "noeviction")).MinBy(Limit);
+        double needed = (cluster.Find(primaryId)!.UsedBytes ?? 0) + addedBytes;
+        return smallest is null || needed <= Limit(smallest) / 100.0 * FullestPercent ? null
+            : $"{smallest.Address} would need about {needed / Megabyte:F1} MB, which is more than {FullestPercent}% of its "
+                + $"maxmemory of {Limit(smallest) / Megabyte:F1} MB (maxmemory-policy {smallest.Info["maxmemory_policy"]})";
+    }
+
+    /// <summary>A source whose <see cref="ObservedNode.SlotBytes"/> are unknown counts with all its keys.</summary>
+    public string? Lack(RebalancePlan plan) => plan.Moves.GroupBy(static move => move.TargetId)
+        .Select(moves => Lack(moves.Key, moves.Sum(move => Bytes(move, cluster.Find(move.SourceId)!)))).OfType<string>().FirstOrDefault();
+
+    // The samples only give the share of the slots: the source knows its total exactly.
+    private static double Bytes(BalancingMove move, ObservedNode source) => (source.Info.Number("used_memory_dataset") ?? 0)
+        * (source.SlotBytes is { } bytes ? (double)move.Slots.Sum(slot => bytes[slot]) / Math.Max(1, bytes.Sum()) : 1);
+
+    private static long Limit(ObservedNode node) => node.Info.Number("maxmemory") ?? 0;
+}

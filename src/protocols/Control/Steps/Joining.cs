@@ -1,0 +1,76 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>How nodes become members of a cluster.</summary>
+public static class Joining
+{
+    private const int TimeoutMs = 10_000;
+
+    /// <summary>The nodes of a new cluster. One that already has a config epoch refuses another, which does no harm.</summary>
+    public static Step OfNewCluster(IReadOnlyList<ObservedNode> nodes) => new("join", $"Join {nodes.Count} nodes",
+    [
+        Order.Say(">>> Nodes configuration updated"), Order.Say(">>> Assign a different config epoch to each node"),
+        .. nodes.Select(static (node, i) =>
+            new Order(node.Address, ["CLUSTER", "SET-CONFIG-EPOCH", $"{i + 1}"]) { IsHarmless = _ => true }),
+        Order.Say(">>> Sending CLUSTER MEET messages to join the cluster"), .. MeetAndAwait(nodes.Skip(1), nodes[0]),
+    ]);
+
+    /// <summary>A node that keeps its id.</summary>
+    public static Step Of(ObservedNode node, ObservedNode member) => NodeSteps.On(node, "join", $"Join {node.Address} to the cluster",
+    [
+        new Order(node.Address, []) { Kind = OrderKind.Readmit },
+        Order.Say($">>> Send CLUSTER MEET to node {node.Address} to make it join the cluster."), .. MeetAndAwait([node], member),
+    ]);
+
+    /// <summary>The cluster ignores the id of a node that it has removed, and may hold records about it.</summary>
+    public static Step WithNewIds(ObservedNode[] nodes, ObservedNode member) => new("join",
+        $"Join {Diagnosis.Addresses(nodes)} to the cluster",
+    [
+        .. nodes.SelectMany(node => (Order[])[new(node.Address, ["CLUSTER", "RESET", "HARD"]), Meet(node, member)]),
+        Order.Await(null, now => now.Nodes.Where(node => nodes.Any(joining => joining.Address == node.Address))
+            .All(node => now.Find(member.Id)?.ViewOf(node.Id) is not null) ? null : new Wait(WaitReason.Joining,
+                $"The new nodes do not reach {member.Address} on the cluster bus, or have another secret."), TimeoutMs),
+    ]);
+
+    /// <summary>Null when all nodes are connected to each other, and agree on the slots. The others have met the first one.</summary>
+    public static Wait? Missing(ObservedCluster cluster)
+    {
+        (ObservedNode From, ObservedNode To)[] open = [.. cluster.Nodes.SelectMany(_ => cluster.Nodes, static (from, to) => (from, to))
+            .Where(static link => link.from.Id != link.to.Id && !Reaches(link.from, link.to))];
+        if (open.Length == 0 && cluster.Nodes.DistinctBy(static node => Layout.Signature(node.Views)).Count() == 1) return null;
+        // A link is blocked only if its node has had a reason to try it.
+        IGrouping<NodeView, string>[] blocked = [.. open.Where(link => link.From.HasReported
+                && (link.From.ViewOf(link.To.Id) is not null || link.To.Address == cluster.Any || Reaches(link.To, link.From)))
+            .GroupBy(static link => link.To.Self.Host is [] ? link.To.Self with { Host = link.To.Host } : link.To.Self,
+                static link => link.From.Address)];
+        string text = blocked.Length > 0 ? $"{blocked.Length} node(s) cannot be reached by other nodes on the cluster bus:\n"
+                + string.Concat(blocked.Select(static route => Describe(route.Key, route)))
+                + $"   By default, the bus port is the client port plus {Layout.BusPortOffset}. Every node must be able to reach\n"
+                + "   the bus port of every other node.\n   Then run this command again with the same nodes."
+            : "The nodes have not joined each other, although none of them reports an unreachable cluster bus port.\n"
+                + string.Concat(open.CountBy(static link => link.From.Address)
+                    .Select(static node => $" - {node.Key} does not know {node.Value} of the other nodes yet\n")
+                    .DefaultIfEmpty(" - All nodes know each other, but they do not agree on the slots yet\n"))
+                + "   Check the log files of the nodes, then run this command again.";
+        return new Wait(WaitReason.Joining, text)
+        {
+            Progress = cluster.Nodes.SelectMany(static node => node.Views).Sum(static view => (long)view.Slots.Count) - open.Length,
+            BlockedNodes = [.. blocked.Select(static route => route.Key)],
+        };
+    }
+
+    private static Order[] MeetAndAwait(IEnumerable<ObservedNode> nodes, ObservedNode member) =>
+    [
+        .. nodes.Select(node => Meet(node, member)), Order.Say("Waiting for the cluster to join\n"), Order.Await(null, Missing, TimeoutMs),
+    ];
+
+    private static Order Meet(ObservedNode node, ObservedNode member) => new(node.Address, [member.Address]) { Kind = OrderKind.Meet };
+
+    private static bool Reaches(ObservedNode from, ObservedNode to) => from.HasReported && from.ViewOf(to.Id) is { Connected: true };
+
+    private static string Describe(NodeView target, IEnumerable<string> sources) =>
+        $" - Bus port {target.BusPort} of node {target.Address} cannot be reached from:\n     {string.Join("\n     ", sources)}\n"
+        + $"   Open TCP port {target.BusPort} on {target.Host} for connections from the machines above, in both directions.\n";
+}

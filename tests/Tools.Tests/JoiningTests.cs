@@ -1,0 +1,43 @@
+using System;
+using Hexad.Control;
+using Xunit;
+
+namespace Hexad.Tools.Tests;
+
+public sealed class JoiningTests
+{
+    private const string A = "a 10.0.0.1:7000@17000 ", B = "b 10.0.0.2:7000@17000 ", Master = "master - 0 0 1 connected ";
+    private const string Self = "myself," + Master;
+
+    [Fact]
+    public void Each_link_and_each_known_owner_is_progress_until_all_reach_all_and_agree()
+    {
+        Wait alone = Missing("", "")!, oneWay = Missing("", A + Master)!, linked = Missing(B + Master, A + Master)!;
+        Wait halfKnown = Missing(B + Master + "6-9", A + Master)!;
+        Assert.True(alone.Progress < oneWay.Progress && oneWay.Progress < linked.Progress && linked.Progress < halfKnown.Progress);
+        Assert.Empty(halfKnown.BlockedNodes);
+        Assert.Contains("do not agree on the slots", halfKnown.Text, StringComparison.Ordinal);
+        Assert.Null(Missing(B + Master + "6-9", A + Master + "0-5"));
+    }
+
+    [Theory]
+    [InlineData("x 10.0.0.1:7000@17000 handshake - 0 0 0 disconnected", "10.0.0.1", "10.0.0.2")]
+    [InlineData("", "10.0.0.1", "10.0.0.2")]
+    [InlineData(A + Master, "10.0.0.2", "10.0.0.1")]
+    public void A_blocked_port_is_named_also_after_its_handshake_has_ended(string knownToSecond, string target, string source)
+    {
+        Wait wait = Missing("", knownToSecond)!;
+        Assert.Equal(target, Assert.Single(wait.BlockedNodes).Host);
+        Assert.Contains($"port 17000 of node {target}:7000 cannot be reached from:\n     {source}:", wait.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_node_that_does_not_answer_keeps_the_others_waiting() =>
+        Assert.NotNull(Missing(B + Master + "6-9", A + Master + "0-5", secondAnswers: false));
+
+    private static Wait? Missing(string knownToFirst, string knownToSecond, bool secondAnswers = true) => Joining.Missing(new(
+    [
+        ObservedNode.Of("10.0.0.1:7000", "", $"{A}{Self}0-5\n{knownToFirst}")!,
+        ObservedNode.Of("10.0.0.2:7000", "", $"{B}{Self}6-9\n{knownToSecond}")! with { HasReported = secondAnswers },
+    ]));
+}
