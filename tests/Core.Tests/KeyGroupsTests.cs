@@ -83,10 +83,12 @@ public sealed class KeyGroupsTests
     [Theory]
     [InlineData("rq:queue:a", "rq:job:1", "rq=rq:")]
     [InlineData("app_queues:default", "app_queues:default:reserved", "app=app_queues:")]
-    [InlineData("one", "other", null)]
+    [InlineData("one", "other", "one=one,other")]
+    [InlineData("", "q:1", "q=q:,")]
+    [InlineData("q:1", "1700", null)]
     [InlineData("a:{x}", "a:{y}", null)]
     public void The_group_that_is_suggested_joins_both_keys(string one, string other, string? group) =>
-        Assert.Equal(group, KeyGroups.None.Suggest(Bytes(one), Bytes(other))?.ToString());
+        Assert.Equal(group, KeyGroups.None.Suggest([Bytes(one), Bytes(other)])?.ToString());
 
     private static string Many(int count, Func<int, string> each, char between) =>
         string.Join(between, Enumerable.Range(0, count).Select(each));

@@ -55,6 +55,15 @@ public sealed class DoctorTests : IDisposable
     }
 
     [Fact]
+    public void A_script_that_copies_much_gets_the_group_that_its_node_advises_until_the_groups_change()
+    {
+        _a.Replies["INFO transactions"] = Bulk(
+            "copying_script_a:calls=1,bytes=200000,max_bytes=200000,prefix=\r\ncopying_advice_a:q q:|j:\r\n"
+            + "copying_script_b:calls=1,bytes=900000,max_bytes=900000,prefix=b:\r\ncopying_advice_b:outdated\r\n");
+        Assert.EndsWith("add q=q:,j:", Assert.Single(Lines(Examine(), "copies large values")), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_slots_of_empty_databases_are_not_asked_for_keys()
     {
         (_a.Keys[5], _a.Replies["INFO"]) = (["key"], Bulk("db0:keys=1\r\n"));

@@ -89,23 +89,6 @@ public sealed class KeyGroups : IEquatable<KeyGroups>
             && TryParse($"{string.Join(';', All.Where(group => added.Find(group.Name) is null))};{added}", out groups, out error);
     }
 
-    /// <summary>A further group that would give two keys one slot: a known one, or their common prefix up to its last separator.</summary>
-    public KeyGroup? Suggest(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
-    {
-        KeyGroup? group = Known.GroupOf(one);
-        if (group is null || group != Known.GroupOf(other))
-        {
-            ReadOnlySpan<byte> common = one[..Math.Min(one.CommonPrefixLength(other), MaxPrefixBytes)];
-            common = common[..(common.LastIndexOfAny(":_-./"u8) + 1)];
-            string name = new([.. Encoding.Latin1.GetString(common).TrimStart(':', '_', '-', '.', '/')
-                .TakeWhile(char.IsAsciiLetterOrDigit).Take(MaxNameLength)]);
-            if (Read($"{name}={KeyGroup.Escape(common)}", out group) is not null) return null;
-        }
-
-        return Find(group!.Name) is null && TryAdd(group.ToString(), out KeyGroups? all, out _) && all.SlotOf(one) == all.SlotOf(other)
-            ? group : null;
-    }
-
     public KeyGroup? Find(string name) => All.FirstOrDefault(group => group.Name == name);
 
     /// <summary>These groups without one. <see cref="KnownWord"/> means the known ones that have not been replaced.</summary>

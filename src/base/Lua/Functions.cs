@@ -1,3 +1,5 @@
+using System;
+using System.Collections.Generic;
 using Hexad.Lua.Compiler;
 
 namespace Hexad.Lua;
@@ -28,8 +30,27 @@ public sealed class Closure
         return bytes;
     }
 
-    /// <summary>Whether it uses local variables of the code around it, which outlast its calls.</summary>
-    public bool CapturesVariables => Captured.Length > 0;
+    /// <summary>Whether a call may change what the next one sees. False if it captures only constants and such functions.</summary>
+    public bool MayKeepState()
+    {
+        if (Captured.Length == 0) return false;
+        HashSet<Closure> seen = [this];
+        for (var open = new Stack<Closure>(seen); open.TryPop(out Closure? function);)
+        {
+            if (function.Captured.Length > 0 && SetsCaptured(function.Prototype)) return true;
+            foreach (Cell cell in function.Captured)
+            {
+                if (cell.Value is { IsTruthy: true, IsNumber: false, IsString: false, IsFunction: false, Kind: not ValueKind.Boolean })
+                    return true;
+                if (cell.Value.AsClosure is { } inner && seen.Add(inner)) open.Push(inner);
+            }
+        }
+
+        return false;
+    }
+
+    private static bool SetsCaptured(Prototype prototype) => Array.Exists(prototype.Functions, SetsCaptured)
+        || Array.Exists(prototype.Code, static instruction => instruction.Operation == Operation.SetCaptured);
 
     /// <summary>The table with its global variables.</summary>
     public Table Environment { get; set; }

@@ -5,6 +5,9 @@ namespace Hexad.Calls;
 /// <summary>The errors that clients get for calls without a result.</summary>
 public static class CallErrors
 {
+    public const string OlderOwner =
+        "CROSSSLOT A script can use keys that it has not declared only when their shard has version 0.6.0. Nothing has run";
+
     /// <summary>No client sees it.</summary>
     public const string ClientGone = "ERR The client has gone";
 

@@ -94,6 +94,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         // What is loaded from a file has been counted when it was written.
         bool loads = (node.Conditions & (uint)NodeConditions.Loading) != 0;
         if (loads || (session.Flags & SessionFlags.Internal) != 0) return -1;
+        if (ScriptPlacement.Of(session, row).Slot is { } placed) return placed;
         var keys = new CallKeys(row, call);
         return keys.MoveNext() ? keys.SlotBy(node.KeySlots) : -1;
     }
@@ -138,6 +139,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     {
         // A script that may write belongs to the primary, like a write.
         var found = new FoundKeys((row.Flags & Flags.RunsScript) != 0 ? serving.ScriptFlags.FlagsOf(row, call) : row.Flags);
+        if (ScriptPlacement.Of(session, row).Slot is { } placed) return LookAtSlot(session, found with { Slot = placed, HasKeys = true });
         if (Gather(row, call, ref found) is { } error) return error;
         if (found.Slot < 0) return ShowsOldData(session, found.Does) ? NoPrimary : null;
         if (view.Slots.IsWithheld(found.Slot)) return Undecided;
@@ -148,6 +150,11 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         if (refusal is null && _calls is not null) _calls[found.Slot]++;
         return refusal;
     }
+
+    // For a script that starts again in a slot, whatever keys it has declared.
+    private string? LookAtSlot(Session session, in FoundKeys found) => view.Slots.Owner(found.Slot) is null ? NotServed
+        : view.Slots.IsWithheld(found.Slot) ? Undecided
+        : Unhealthy(found) ?? (IsMoving(found) ? SlotIsSplit(found.Slot) : Elsewhere(session, found));
 
     /// <summary>Adds the keys of a call to what was found; an error when they cannot be served together, or by anybody.</summary>
     private string? Gather(CommandRow row, Arguments call, ref FoundKeys found)

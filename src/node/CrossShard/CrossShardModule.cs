@@ -159,7 +159,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         text.Line("txn_decisions", decisions);
         text.Line("txn_oldest_record_ms", oldestMs);
         text.Line("txn_held_for_backup", Shard.Data.IsHeldForBackup);
-        _node.Statistics.CopyingScripts.AddInfo(text);
+        _node.Statistics.CopyingScripts.AddInfo(text, _node.KeySlots.Groups);
     }
 
     internal OpenTransaction Begin(Submission submission, IReadOnlyList<KeyName> watched) =>

@@ -12,7 +12,7 @@
 // A call that can reach keys which it does not name waits for its whole slot. If a lock there is stuck, a command waits only for the keys
 // that are related to it (RelatedLocks), and a script that is known to use only its declared keys waits for these. Any other script could
 // run half, so it has no effect until the slot is free. If it can start again, it begins, and stops at the key that it meets or before its
-// first effect.
+// first effect. In the second case, a script of primary-port goes on with copies, which lock only its own keys.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -102,7 +102,7 @@ internal sealed class LockWaits : ITransactionLocks
     public ScriptRestart? RestartBeforeEffect(Session caller, CommandRow row, in Arguments call)
     {
         _used.Clear();
-        Gather(caller.Db.Index, row, call);
+        GatherRequest(caller, row, call, mayRestart: false);
         return IsReplica || LockAgainstUsed() is null ? null : new LockRestart(caller, _node.Now.Monotonic, met: null);
     }
 
@@ -166,7 +166,7 @@ internal sealed class LockWaits : ITransactionLocks
         _used.Clear();
         if (_serving.Transactions.IsExec(row) && session.Transaction is { } transaction) Gather(session, transaction);
         else if (ScriptRestart.Of(session) is { } restart) Gather(session, row, call, restart);
-        else Gather(session.Db.Index, row, call, ScriptRestart.IsPossibleFor(session));
+        else GatherRequest(session, row, call, ScriptRestart.IsPossibleFor(session));
         if (_serving.Eviction.WaitsForLocks && _serving.Refusals.Concerns(RefusalCause.Memory, effective))
             _used.Add(Resource.Everything, isExclusive: true);
         return LockAgainstUsed();
@@ -194,13 +194,25 @@ internal sealed class LockWaits : ITransactionLocks
 
     private void Gather(Session session, CommandRow row, in Arguments call, ScriptRestart latest)
     {
-        Gather(session.Db.Index, row, call);
+        GatherRequest(session, row, call, mayRestart: false);
         if (latest.RunCount >= MaxStoppedRuns) _used.Add(Resource.Everything, isExclusive: true);
         for (ScriptRestart? restart = latest; restart is not null; restart = restart.Earlier)
         {
             if (restart is not LockRestart { Met: { } met }) continue;
             for (int i = 0; i < met.Count; i++) _used.Add(met[i].Resource, met[i].IsExclusive);
         }
+    }
+
+    // A script of primary-port without a slot uses no key here: it starts again at the first one.
+    private void GatherRequest(Session session, CommandRow row, in Arguments call, bool mayRestart)
+    {
+        var placement = ScriptPlacement.Of(session, row);
+        if (placement.Slot is { } slot)
+        {
+            if (!mayRestart || !_parts.HasStuckLock(Resource.OfSlot(slot), _node.Now.Monotonic)
+                || _serving.ScriptFlags.KeepsState(row, call)) _used.Add(Resource.OfSlot(slot), isExclusive: true);
+        }
+        else if (!placement.MayRedirect || new CallKeys(row, call).MoveNext()) Gather(session.Db.Index, row, call, mayRestart);
     }
 
     private void Gather(int database, CommandRow row, in Arguments call, bool mayRestart = false)

@@ -44,9 +44,9 @@ public sealed class OpenTransaction : IClientNode
     private readonly CallsModule _calls;
     private readonly CrossShardModule _module;
     private readonly Caller _caller;
-    private readonly Plan _first;
     private readonly Action<Outcome> _done;
     private readonly MonotonicMs _deadline;
+    private Plan _first;
     private State _state = State.Pausing;
     private PartFormat _newestFormat = PartFormat.KeyLocks;
     private ReadMode _reads;
@@ -139,6 +139,12 @@ public sealed class OpenTransaction : IClientNode
             _phase = next(Plan.ArraysOf(replies));
             if ((_phase.Error ?? Excess(_phase)) is { } error) End(OutcomeKind.Refused, error);
             if (_state == State.Ended) return;
+            if (_phase.Releases)
+            {
+                ContinueWith(_phase.Successor);
+                return;
+            }
+
             _parts.Assign(_phase.Calls);
             _attempt!.StepTimeoutMs = StepTimeoutMs();
         }
@@ -163,6 +169,19 @@ public sealed class OpenTransaction : IClientNode
             case Verdict.Refused: End(OutcomeKind.Refused, outcome.Reason); break;
             case Verdict.Unknown: EndUnknown(outcome.Reason); break;
             default: Failed(outcome); break;
+        }
+    }
+
+    private void ContinueWith(Plan? successor)
+    {
+        if (successor is null) End(OutcomeKind.Done, null);
+        else if (Excess(successor) is { } excess) End(OutcomeKind.Refused, excess);
+        else if (_node.Now.Monotonic >= _deadline) EndTimedOut("it has not found all its keys");
+        else
+        {
+            _attempt!.Cancel();
+            _first = successor;
+            BeginAttempt();
         }
     }
 

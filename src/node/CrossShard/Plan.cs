@@ -57,6 +57,11 @@ public sealed class Plan
     /// <summary>The error with which the transaction ends at once, or null.</summary>
     internal string? Error { get; private init; }
 
+    /// <summary>Whether the transaction gives up its locks, and ends or begins anew with <see cref="Successor"/>.</summary>
+    internal bool Releases { get; private init; }
+
+    internal Plan? Successor { get; private init; }
+
     // Makes the client's reply of those of the calls. Null if it is these.
     private Func<byte[][], byte[][]>? MakeReply { get; init; }
 
@@ -85,6 +90,9 @@ public sealed class Plan
 
     /// <summary>After a read: nothing runs. Unlike an answer, it holds also if the locks have been lost meanwhile.</summary>
     public static Plan Refusal(string error) => new([]) { Error = error };
+
+    /// <summary>After a read: another plan begins, with its own locks. Without one, the transaction is done, and has no reply.</summary>
+    public static Plan Release(Plan? successor) => new([]) { Releases = true, Successor = successor };
 
     /// <summary>Several plans as one: first all their reads, then all their calls. <paramref name="replied"/> gets each reply.</summary>
     public static Plan Together(Plan[] plans, Action<int, byte[][]> replied)
@@ -130,6 +138,8 @@ public sealed class Plan
         ReplyBytes = ReplyBytes,
         IsPipelined = IsPipelined,
         Error = Error,
+        Releases = Releases,
+        Successor = Successor?.WithEach(change),
         MakeReply = MakeReply,
     };
 

@@ -28,16 +28,24 @@ public class ScriptRun(
     public readonly record struct Request(string Name, ScriptFlags Flags, bool IsFunction, bool IsReadOnly);
 
     private const long MaxCommandBytes = 1L << 30;
-    private const string BeyondSlot = "CROSSSLOT On primary-port, a script may use only keys in the slot of those that it declares. Pass a "
-        + "key in KEYS, and give the others its hash tag";
+    private const int MaxHeldBytes = 1 << 20;
+    private const string BeyondSlot = "CROSSSLOT On primary-port, a script may use only keys of one slot after a write or a message, in "
+        + "MULTI, or while a node has an older release. Pass all its keys in KEYS, or give them one hash tag";
 
     private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
     private readonly bool _isShortOfMemory = (node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && serving.Eviction.HasFailed;
     private int _slot = -1;
-    private bool _isUnshardable;
+    private bool _hasUsedSlot;
 
-    // On a single shard: the declared keys, if a sharded cluster would run the script on copies of them.
-    private HashSet<string>? _copied;
+    // On a single shard, until a call has been counted.
+    private ShardingForecast? _forecast;
+
+    // What its first call with keys has named, unless it runs in the slot of its declared keys.
+    private byte[][]? _firstKeys;
+
+    // The calls of PUBLISH of a script that has no slot yet. They run at its end, so that it can still start again.
+    private List<(CommandRow Row, SavedCall Call)>? _heldMessages;
+    private long _heldBytes;
 
     /// <summary>The SHA-1 of the script, or the name of the function.</summary>
     public string Name => request.Name;
@@ -68,6 +76,11 @@ public class ScriptRun(
     /// <summary>Whether it can still start again: its caller can wait, and it has neither written nor published.</summary>
     internal bool MayRestart { get; set; }
 
+    /// <summary>Whether it may change variables of its library, so that it does not start again only to wait for a lock.</summary>
+    internal bool KeepsState { get; init; }
+
+    internal ScriptPlacement Placement { get; init; }
+
     /// <inheritdoc cref="ITransactionLocks.RestartBeforeEffect"/>
     internal ScriptRestart? RestartBeforeEffect { get; init; }
 
@@ -83,12 +96,22 @@ public class ScriptRun(
     /// <summary>On a single shard: counts a call that a sharded cluster would refuse before it begins.</summary>
     public void CountIfUnshardable(in Arguments call)
     {
-        const int FirstKey = 3;
-        _isUnshardable = (request.Flags & ScriptFlags.NoCluster) != 0;
-        if (_isUnshardable) node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name);
-        if (_isUnshardable || _slot >= 0 || Arguments.Keys.Length == 0) return;
-        _copied = [];
-        for (int i = 0; i < Arguments.Keys.Length; i++) _copied.Add(Encoding.Latin1.GetString(call[FirstKey + i]));
+        if ((request.Flags & ScriptFlags.NoCluster) != 0) CountUnshardable("");
+        else _forecast = new ShardingForecast(node.KeySlots, call, Arguments.Keys.Length, _slot, isAlone: MayRestart);
+    }
+
+    /// <summary>Publishes the messages that it has held back, or drops them if it starts again.</summary>
+    internal void ReleaseMessages()
+    {
+        if (_heldMessages is not { } held) return;
+        _heldMessages = null;
+        foreach ((CommandRow row, SavedCall call) in held)
+        {
+            if (Restart is null) Dispatch(row, call.Words);
+            call.Dispose();
+        }
+
+        Data.Output.Clear();
     }
 
     /// <summary><c>redis.call</c> and <c>redis.pcall</c>.</summary>
@@ -137,6 +160,11 @@ public class ScriptRun(
             return Encoding.Latin1.GetBytes($"-{refusal}\r\n");
         }
 
+        if (!HasEffect(row!)) return Dispatch(row!, arguments);
+        if (TryHoldMessage(row!, arguments))
+            return Encoding.Latin1.GetBytes($":{serving.Messages.CountOnAllNodes(arguments[1], isSharded: false)}\r\n");
+        MayRestart = false;
+        ReleaseMessages();
         return Dispatch(row!, arguments);
     }
 
@@ -226,8 +254,17 @@ public class ScriptRun(
             return "ERR Write commands are not allowed from read-only scripts.";
         if (Admit(row, call) is { } refusal) return refusal;
         HasWritten |= (row.Flags & Flags.Write) != 0;
-        MayRestart &= !HasEffect(row);
         return null;
+    }
+
+    private bool TryHoldMessage(CommandRow row, in Arguments call)
+    {
+        const int OverheadBytes = 64;
+        if (_slot >= 0 || !MayRestart || !Placement.MayRedirect || !row.Has(Traits.NamesChannel)) return false;
+        long bytes = (long)OverheadBytes + call[1].Length + call[2].Length;
+        if ((_heldBytes += bytes) > MaxHeldBytes) return false;
+        (_heldMessages ??= []).Add((row, new SavedCall(call, (int)bytes)));
+        return true;
     }
 
     /// <summary>The checks that depend on the node and its data. Returns the error, or null if the command runs next.</summary>
@@ -270,9 +307,13 @@ public class ScriptRun(
     {
         if (serving.Locks is not { } locks || serving.Part.Session is not null) return null;
         if ((locks.RestartAt(caller, session, row, call) ?? (HasEffect(row) ? RestartBeforeEffect : null)) is not { } restart) return null;
-        if (MayRestart) StartAgain(restart);
+        if (MayRestart && restart == RestartBeforeEffect && Placement.AvoidsLocks) Redirect(RedirectKind.AroundLock, _slot, row, call);
+        if (MayRestart && !KeepsState) StartAgain(restart);
         return "TRYAGAIN Script attempted to access a key that it has not declared, and that a transaction has locked" + Aftermath;
     }
+
+    private void Redirect(RedirectKind kind, int slot, CommandRow row, in Arguments call) =>
+        StartAgain(new RedirectedRestart(caller, node.Now.Monotonic, new ScriptRedirect(kind, slot, ScriptSlots.KeysOf(row, call))));
 
     // It does not return: the interrupt raises an error that pcall cannot catch.
     private void StartAgain(ScriptRestart restart)
@@ -285,10 +326,14 @@ public class ScriptRun(
     // Keys that the caller has not declared may be elsewhere, or in another slot than the others.
     private string? ByNode(CommandRow row, in Arguments call)
     {
-        if ((caller.Port is not null || caller.IsForwarded) && LeavesSlot(row, call))
-            return (row.Keys.Length > 0 ? BeyondSlot : OnAllKeys(row)) + Aftermath + Advice(row, call);
-        if (node.Options.ClusterSingleShard && !_isUnshardable && (_isUnshardable = LeavesCopies(row, call) ?? LeavesSlot(row, call)))
-            node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name + Advice(row, call));
+        if ((caller.Port is not null || caller.IsForwarded) && BySlot(row, call) is { } beyond) return beyond;
+        if (_forecast?.Allows(row, call) == false) CountUnshardable(Advice(row, call));
+        if (!_hasUsedSlot && ScriptSlots.UsesKeys(row))
+        {
+            _hasUsedSlot = true;
+            if (Placement.Slot is not null || _forecast is not null) _firstKeys = FirstKeysOf(row, call);
+        }
+
         bool isShortOfMemory = _isShortOfMemory && !HasWritten && (request.Flags & ScriptFlags.AllowOom) == 0;
         if (serving.Dispatcher.RefusalInScript(session, row, call, isShortOfMemory, out int slot) is { } refusal) return refusal;
         if (slot >= 0) serving.SlotUse.Use(slot);
@@ -298,33 +343,49 @@ public class ScriptRun(
     }
 
     // Also if this node has the other slot: the script must not work only until the next reshard.
-    private bool LeavesSlot(CommandRow row, in Arguments call)
+    private string? BySlot(CommandRow row, in Arguments call)
     {
-        if (GroupedCalls.SlotOfPattern(row, call, node.KeySlots) is >= 0 and var ofGroup) return ofGroup != _slot;
-        if (row.Keys.Length == 0) return (row.Flags & DataFlags.Uses) != 0 && (row.Categories & Acl.Keyspace) != 0;
-        for (var keys = new CallKeys(row, call); keys.MoveNext();)
-            if (keys.SlotBy(node.KeySlots) != _slot) return true;
-        return false;
+        if (!ScriptSlots.Leaves(_slot, row, call, node.KeySlots)) return null;
+        if (MayRestart && Placement.MayRedirect)
+        {
+            if (!_hasUsedSlot && ScriptSlots.CommonSlot(null, row, call, node.KeySlots) is >= 0 and int slot)
+                Redirect(RedirectKind.ToSlot, slot, row, call);
+            else if (row.Keys.Length > 0) Redirect(RedirectKind.ToCopies, 0, row, call);
+        }
+
+        return (row.Keys.Length > 0 ? BeyondSlot : OnAllKeys(row)) + Aftermath + Advice(row, call);
     }
 
-    // Null if the script would run in place.
-    private bool? LeavesCopies(CommandRow row, in Arguments call)
+    private void CountUnshardable(string advice)
     {
-        if (_copied is null) return null;
-        if (row.UsesAllKeys) return true;
-        for (var keys = new CallKeys(row, call); keys.MoveNext();)
-            if ((keys.Flags & KeyFlags.NotKey) == 0 && !_copied.Contains(Encoding.Latin1.GetString(call[keys.Position]))) return true;
-        return false;
+        _forecast = null;
+        node.Statistics.CountUnshardable(IsFunction ? "the function" : "the script", Name + advice);
     }
+
+    // A pattern that stays within a slot is also the name of a key there.
+    private static byte[][] FirstKeysOf(CommandRow row, in Arguments call) =>
+        row.Keys.Length > 0 ? ScriptSlots.KeysOf(row, call) : [GroupedCalls.PatternOf(row, call).ToArray()];
 
     private static string OnAllKeys(CommandRow row) =>
         $"CROSSSLOT On primary-port, a script cannot use {row.FullName.ToUpperInvariant()}, which works on all keys. Call it by itself"
-        + (row.Has(Traits.ListsKeys) ? ", or with a pattern within the key group of the script" : "");
+        + (row.Has(Traits.ListsKeys | Traits.ScansKeys) ? ", or with a pattern within the key group or hash tag of its keys" : "");
 
     private string Aftermath => HasWritten ? ". What the script has written before stays" : ". The script has written nothing";
 
-    private string Advice(CommandRow row, in Arguments call) => Arguments.Keys[1].AsString is { } declared
-        ? GroupedCalls.Advice(declared.Span, GroupedCalls.FirstBeyond(row, call, _slot, node.KeySlots), node.KeySlots) : "";
+    // A script that cannot start again reaches a group only if its declared keys are there.
+    private string Advice(CommandRow row, in Arguments call)
+    {
+        bool findsGroup = Placement.MayRedirect || (_forecast is not null && ScriptRestart.IsPossibleFor(caller));
+        List<byte[]> keys = [.. _firstKeys ?? []];
+        if (!findsGroup || (_firstKeys is null && (_hasUsedSlot || !MayRestart)))
+        {
+            if (Arguments.Keys.Length == 0) return "";
+            for (int i = 1; i <= Arguments.Keys.Length; i++)
+                if (Arguments.Keys[i].AsString is { } declared) keys.Add(declared.Span.ToArray());
+        }
+
+        return GroupedCalls.Advice(keys, row, call, node.KeySlots);
+    }
 
     private bool Holds(NodeConditions condition) => (node.Conditions & (uint)condition) != 0;
 }

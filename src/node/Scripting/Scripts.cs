@@ -99,7 +99,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
 
     /// <inheritdoc/>
     public bool KeepsState(CommandRow row, in Arguments call) => row.Has(Traits.NamesFunction)
-        && Functions.Libraries.FindFunction(Encoding.Latin1.GetString(call[1])) is { Body.CapturesVariables: true };
+        && Functions.Libraries.FindFunction(Encoding.Latin1.GetString(call[1]))?.Body.MayKeepState() == true;
 
     /// <summary>EVAL and its variants. <paramref name="isReadOnly"/>: the command may not write.</summary>
     public void Evaluate(in CommandContext call, Session session, bool bySha, bool isReadOnly)
@@ -237,6 +237,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         long errors = _serving.Dispatcher.Errors;
         bool isDone = run.Sandbox.State.TryCall(function, values, out results, out error);
         if (isDone) ReturnedCount++;
+        run.ReleaseMessages();
         // Those that the script has caught, and those that other clients have got meanwhile.
         _serving.Dispatcher.ForgetErrorsSince(errors);
         Running = null;
@@ -308,19 +309,23 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         }
 
         Inherit(inner, session, session.Db);
-        bool mayRestart = ScriptRestart.IsPossibleFor(session) && !function.CapturesVariables;
+        bool mayRestart = ScriptRestart.IsPossibleFor(session), keepsState = _serving.Locks is not null && function.MayKeepState();
+        var placement = ScriptPlacement.Of(session, call.Row);
         var run = new ScriptRun(_node, _serving, _permissions, this, sandbox, session, inner, request)
         {
             Arguments = arguments,
-            Slot = SlotOf(call.Arguments, arguments.Keys.Length),
+            Slot = placement.Slot ?? SlotOf(call.Arguments, arguments.Keys.Length),
+            Placement = placement,
+            KeepsState = keepsState,
             MayRestart = mayRestart,
-            RestartBeforeEffect = mayRestart ? _serving.Locks?.RestartBeforeEffect(session, call.Row, call.Arguments) : null,
+            RestartBeforeEffect = mayRestart && !keepsState ? _serving.Locks?.RestartBeforeEffect(session, call.Row, call.Arguments) : null,
         };
         if (_node.Options.ClusterSingleShard) run.CountIfUnshardable(call.Arguments);
         TryRun(run, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
         call.Propagation.Nothing();
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(session);
-        if (run.Restart is { } restart) call.Yield(restart);
+        if (run.Restart is RedirectedRestart elsewhere && session.Link?.Carrier is { } carrier) carrier.Redirected(elsewhere.Redirect);
+        else if (run.Restart is { } restart) call.Yield(restart);
         else Reply(reply, run, results, error);
         sandbox.State.ForgetResults();
     }

@@ -19,7 +19,11 @@ internal static class ConversionCheck
     {
         if (cluster.WhyNoCalls() is { } advice) yield return $"The nodes could not pass the commands of clients to each other. {advice}";
         if (node.Statistics.UnshardableCalls > 0)
-            yield return $"{node.Statistics.UnshardableCalls} calls on this node would fail, such as {node.Statistics.LastUnshardableCall}";
+        {
+            yield return $"{node.Statistics.UnshardableCalls} calls on this node would fail, such as {node.Statistics.LastUnshardableCall}"
+                + " (after a remedy, CONFIG RESETSTAT counts anew)";
+        }
+
         foreach (ClusterNode member in cluster.Machine.Nodes.All)
         {
             ShardUses uses = member.Services?.Uses ?? ShardUses.None;

@@ -127,6 +127,31 @@ public sealed class ScriptAtLockTests
     }
 
     [Theory]
+    [InlineData("EVAL return(redis.call('incr',KEYS[1]..'')) 1 n9394", "n9394")]
+    [InlineData("EVAL return(redis.call('incr',ARGV[1])) 0 n9394", "n9394")]
+    [InlineData("EVAL redis.call('incr','{c}1')return(redis.call('incr','{c}2')) 0", "{c}2")]
+    [InlineData("FCALL plain 1 n9394", "n9394")]
+    [InlineData("FCALL helped 1 n9394", "n9394")]
+    public void On_the_port_a_script_that_writes_other_keys_passes_a_stuck_lock(string call, string key)
+    {
+        _scene.Cluster.Call(_scene.Cluster.Port(), "FUNCTION", "LOAD", "#!lua name=library\nlocal name = 'incr' "
+            + "local function add(key) return redis.call(name, key) end "
+            + "redis.register_function('plain', function(keys) return redis.call('incr', keys[1]) end) "
+            + "redis.register_function('helped', function(keys) return add(keys[1]) end)");
+        Hang("INCR {c}");
+        foreach (NetClient client in Clients()[1..]) Assert.Equal(":1 :2 $1 2", Talk(client, $"{call}; {call}; GETDEL {key}"));
+    }
+
+    [Fact]
+    public void On_the_port_a_script_that_needs_the_stuck_key_after_a_write_runs_whole()
+    {
+        Hang("INCR {c}");
+        NetClient client = _scene.Cluster.Port(2).Post("EVAL redis.call('incr',KEYS[1])return(redis.call('incr','{c}')) 1 n9394");
+        AssertWaitUntilCommit(client);
+        Assert.Equal(":2 $1 1", _scene.Cluster.Hear(client.Post("GET n9394"), 2));
+    }
+
+    [Theory]
     [InlineData("1 n9394", "redis.call('get', '{c}')")]
     [InlineData("1 {c}other", "redis.call('incr', keys[1])")]
     [InlineData("0", "redis.call('get', '{c}')")]

@@ -38,7 +38,7 @@ public sealed class GroupedKeyTests
         Assert.StartsWith("-CROSSSLOT", error, StringComparison.Ordinal);
         Assert.Contains("What the script has written before stays", error, StringComparison.Ordinal);
         Assert.Contains("key-groups HOST:PORT add rq=rq:", error, StringComparison.Ordinal);
-        Assert.Contains("has written nothing", cluster.Talk("EVAL redis.call('get','x') 1 a"), StringComparison.Ordinal);
+        Assert.Contains("has written nothing", cluster.Talk("EVAL redis.call('dbsize') 1 a"), StringComparison.Ordinal);
         cluster.Change($"ADD {Rq}");
         Assert.Equal(":1 :1", cluster.Talk($"RPUSH rq:queue 1; {Empty}"));
     }
@@ -56,7 +56,7 @@ public sealed class GroupedKeyTests
         }
 
         Assert.Equal("+OK +QUEUED +QUEUED *2 :1 *1 $8 rq:job:1", cluster.Talk($"MULTI; DEL a; {Keys} 1 rq:x rq:job:*; EXEC"));
-        foreach (string call in (string[])[$"{Keys} 1 rq:x rq:*", $"{Keys} 1 a rq:job:*", $"{Scan} 1 rq:x *", $"{Keys} 0 rq:job:*"])
+        foreach (string call in (string[])[$"{Keys} 1 rq:x rq:*", $"{Scan} 1 rq:x *"])
             Assert.StartsWith("-CROSSSLOT", cluster.Talk(call), StringComparison.Ordinal);
         cluster.BeginMove(Slot, cluster[ShardOf(Slot)], cluster[(ShardOf(Slot) + 1) % 3]);
         Assert.StartsWith("-TRYAGAIN", cluster.Talk($"{Keys} 1 rq:other rq:job:*"), StringComparison.Ordinal);

@@ -2,7 +2,6 @@ using System;
 using System.Linq;
 using System.Text;
 using Hexad.Engine.Tests.Cluster;
-using Hexad.Engine.Tests.Groups;
 using Hexad.Options;
 using Hexad.Scripting;
 using Hexad.Serving;
@@ -31,9 +30,9 @@ public sealed class ScriptsOnCopiesTests
     }
 
     [Theory]
-    [InlineData("redis.pcall('GET','job:9')", "only those that it declares, and not 'job:9'.*add job=job:$")]
-    [InlineData("pcall(redis.call,'GET','x\\r\\n')", "not 'x%0D%0A'.*hash tag$")]
-    [InlineData("coroutine.resume(coroutine.create(function()redis.call('GET','{job:1}x')end))", "only those that it declares")]
+    [InlineData("for\ti=3,30\tdo\tredis.pcall('GET','job:'..i)end\t", "still lacks 'job:19'")]
+    [InlineData("for\ti=1,30\tdo\tpcall(redis.call,'GET','x\\r\\n'..i)end\t", "lacks 'x%0D%0A17'")]
+    [InlineData("coroutine.resume(coroutine.create(function()redis.call('DBSIZE')end))", "cannot use DBSIZE")]
     [InlineData("redis.pcall('KEYS','*')", "cannot use KEYS.*Call it by itself$")]
     [InlineData("redis.pcall('FLUSHALL')", "cannot use FLUSHALL")]
     [InlineData("redis.pcall('SLOWLOG','RESET')", "cannot use SLOWLOG RESET.*Call it by itself$")]
@@ -59,26 +58,17 @@ public sealed class ScriptsOnCopiesTests
     [Theory]
     [InlineData("GET c")]
     [InlineData("EVAL_RO return(1) 1 c")]
-    public void A_write_to_a_key_that_only_a_reader_in_the_transaction_declares_is_not_to_be_tried_again(string reader)
+    public void A_write_to_a_key_that_only_a_reader_in_the_transaction_declares_gets_its_lock(string reader)
     {
         ShardedCluster cluster = PortScene.Start();
-        string error = cluster.Talk($"MULTI; {reader}; EVAL {Write}redis.call('SET','c',1) 2 a b; EXEC");
-        Assert.Matches("-EXECABORT .*CROSSSLOT .*only those that it declares, and not 'c'", error);
-        Assert.Equal(":0", cluster.Talk("DBSIZE"));
+        cluster.Talk($"MULTI; {reader}; EVAL {Write}redis.call('SET','c',1) 2 a b; EXEC");
+        Assert.Equal("*2 $1 1 $1 1", cluster.Talk("MGET a c"));
     }
 
-    [Fact]
-    public void The_group_that_an_error_names_lets_the_script_run_in_place()
-    {
-        const string Call = "EVAL return(redis.call('INCR','job:mail:9')) 3 job:mail:wait job:id job:mail:active";
-        ShardedCluster cluster = PortScene.Start();
-        Assert.EndsWith("add job=job:", cluster.Talk(Call), StringComparison.Ordinal);
-        cluster.Change("ADD job=job:");
-        Assert.Equal(":1", cluster.Talk(Call));
-    }
-
-    [Fact]
-    public void A_script_that_loses_its_locks_runs_again_and_is_heard_and_counted_once()
+    [Theory]
+    [InlineData("a c")]
+    [InlineData("a d")]
+    public void A_script_that_loses_its_locks_runs_again_and_is_heard_and_counted_once(string keys)
     {
         ShardedCluster cluster = PortScene.Start();
         NetClient subscriber = cluster.Port(1);
@@ -86,12 +76,12 @@ public sealed class ScriptsOnCopiesTests
         cluster.Net.Run(1000);
         (cluster[0].InterruptsAtEachChance, cluster[0].PumpMs) = (true, 80);
         string script = "redis.log(3,'written')redis.call('INCR',KEYS[1])redis.call('INCR',KEYS[2])return(redis.call('PUBLISH','news',1))";
-        Assert.Equal(":1", cluster.Talk($"EVAL {script} 2 a c"));
+        Assert.Equal(":1", cluster.Talk($"EVAL {script} 2 {keys}"));
         cluster[0].InterruptsAtEachChance = false;
         cluster.Net.Run(100);
         Statistics counts = cluster[0].Node.State.Statistics;
         Assert.NotEqual(0, counts.Transactions.Retries);
-        Assert.Equal("*2 $1 1 $1 1", cluster.Talk("MGET a c"));
+        Assert.Equal("*2 $1 1 $1 1", cluster.Talk($"MGET {keys}"));
         Assert.Equal("*3 $7 message $4 news $1 1 *2 $4 pong $0", cluster.Hear(subscriber.Post("PING"), 2));
         Assert.Single(cluster[0].Lines, static line => line.EndsWith("written", StringComparison.Ordinal));
         Assert.Matches("(?s)(?=.*cmdstat_eval:calls=1,)(?=.*cmdstat_incr:calls=2,)", cluster.Ask(cluster[0], "INFO commandstats"));

@@ -73,15 +73,20 @@ public sealed class ConversionTests
     public void Exactly_the_calls_that_are_counted_fail_afterwards()
     {
         const string Get = "EVAL redis.call('get',ARGV[1])redis.call('get',ARGV[1])";
+        const string Set = "EVAL for\t_,k\tin\tipairs(ARGV)do\tredis.call('set',k,1)end";
+        string many = string.Join(' ', Enumerable.Range(0, 16));
         string[] failing =
         [
-            $"{Get} 2 a b c", $"{Get} 1 a b", $"{Get} 0 a", "EVAL redis.call('keys','*') 1 a", "SORT l BY w* GET v*", "SORT_RO l GET v*",
+            $"{Set} 1 a a b", $"{Set} 0 {{a}} b", $"{Set} 2 a b {{c}} a", $"{Set} 0 {many} q",
+            "EVAL redis.call('keys','*') 1 a", "SORT l BY w* GET v*", "SORT_RO l GET v*",
             "MULTI; GET a; DBSIZE; GET b; EXEC",
             "WATCH a; MULTI; DBSIZE; GET b; EXEC", "SCRIPT DEBUG NO",
             "MIGRATE 127.0.0.1 7009  0 100 KEYS none other", "EVAL #!lua\tflags=no-cluster\nreturn(1) 0",
         ];
         string[] working =
         [
+            $"{Get} 2 a b c", $"{Get} 1 a b", $"{Get} 0 a", $"{Set} 0 {many}", $"{Set} 1 a {{c}}1 {{c}}2",
+            "EVAL redis.call('keys','{c}*') 0",
             "SWAPDB 4 5", $"{Get} 2 a b a", "EVAL return(1) 2 a b", "MULTI; SET a 1; RENAME a b; EXEC",
             $"{Get} 1 a {{a}}b", "SORT l BY nosort GET # STORE m", "SORT l BY {l}*", "MSET a 1 b 2", "MULTI; RENAME a b; SET a 1; EXEC",
             "MULTI; SET a 1; RENAME a {a}b; EXEC", "MULTI; GET a; DBSIZE; EXEC",
@@ -109,7 +114,7 @@ public sealed class ConversionTests
         scene.Net.Run(3000);
         Assert.StartsWith("*4\r\n", scene.Ask(scene[0], "CLUSTER SINGLE-SHARD CHECK"), StringComparison.Ordinal);
         string refusal = scene.Ask(scene[0], Convert);
-        Assert.All(["such as the command sort", "7002 for the primary", "7003 would fail", "on the ordinary port", "add FORCE"],
+        Assert.All(["such as the command sort", "7002 for the primary", "7003 would fail", "on the ordinary port", "RESETSTAT", "add FORCE"],
             part => Assert.Contains(part, refusal, StringComparison.Ordinal));
         Assert.Equal(Ok, scene.Ask(scene[0], Convert + " FORCE"));
     }

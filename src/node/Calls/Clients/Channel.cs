@@ -1,7 +1,9 @@
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
+using System.Text;
 using Hexad.Cluster;
+using Hexad.Serving;
 
 namespace Hexad.Calls;
 
@@ -45,6 +47,9 @@ internal sealed class Channel : IExchange
 
         _flags = (_sent.Count == 0 ? FrameFlags.Resumes : 0) | (isAsking ? FrameFlags.Asking : 0);
         if (call.Script is not null) _flags |= FrameFlags.OffersScript;
+        if ((call.Traits & CallTraits.FollowsRedirect) != 0) _flags |= FrameFlags.Redirect;
+        if ((call.Traits & CallTraits.AvoidsLocks) != 0) _flags |= FrameFlags.AvoidsLocks;
+        if ((call.Traits & CallTraits.IgnoresDeclaredKeys) != 0) _flags |= FrameFlags.IgnoresDeclaredKeys;
         call.Enter(CallStage.Sent);
         (call.Channel, call.SentBytes) = (this, 0);
         _sent.Enqueue(call);
@@ -91,6 +96,11 @@ internal sealed class Channel : IExchange
             case FrameKind.Reply when _sent.Count > 0:
                 _takenBytes += payload.Length;
                 _client.Replied(frame.IsLast ? EndOldest() : _sent.Peek(), payload, frame.IsLast);
+                break;
+            case FrameKind.Refused when frame.Has(FrameFlags.Redirect):
+                if (_sent.Count == 0 || (_sent.Peek().Traits & CallTraits.FollowsRedirect) == 0) return false;
+                if (ScriptRedirect.Decode(Encoding.Latin1.GetString(payload)) is not { } redirect) return false;
+                _client.Redirected(EndOldest(), redirect);
                 break;
             case FrameKind.Refused or FrameKind.Skipped or FrameKind.Lost or FrameKind.Killed or FrameKind.Error when _sent.Count > 0:
                 _client.EndedWithoutReply(EndOldest(), frame, payload);

@@ -111,10 +111,11 @@ public sealed class ClientCalls : ScheduledTask
     /// Runs encoded commands as one call, whose reply is all their replies. If one of them is refused, all are sent again: only the last
     /// may change data, as in MULTI … EXEC.
     /// </summary>
-    public void Send(int slot, ReadOnlySpan<byte> commands, CallTraits traits, object? tag = null)
+    public void Send(int slot, ReadOnlySpan<byte> commands, CallTraits traits, object? tag = null, ScriptSource? script = null)
     {
         ForwardedCall call = _calls.RentCall();
         call.Request.AddEncoded(commands);
+        if (script is not null) call.Script = script;
         Add(call, slot, traits, tag);
     }
 
@@ -125,6 +126,28 @@ public sealed class ClientCalls : ScheduledTask
         call.Request.AddEncoded(commands);
         call.Target = node;
         Add(call, -1, traits, tag);
+    }
+
+    /// <summary>Sends the call that has been redirected to the owner of a slot.</summary>
+    public void ResendRedirected(int slot, CallTraits traits, object? tag)
+    {
+        if (_state == State.Closed) return;
+        Invariant.That(_oldest is { Stage: CallStage.Redirected, Redirect: null });
+        _oldest!.Enter(CallStage.Unsent);
+        (_oldest.Slot, _oldest.Traits, _oldest.Tag) = (slot, traits, tag);
+        _calls.Scheduler.Soon(this);
+    }
+
+    /// <summary>The receiver has the outcome of the call that has been redirected: later calls go on.</summary>
+    public void EndRedirected()
+    {
+        if (_state == State.Closed) return;
+        ForwardedCall call = _oldest!;
+        Invariant.That(call is { Stage: CallStage.Redirected, Redirect: null });
+        RemoveOldest(call);
+        _failingSince = null;
+        _calls.Return(call);
+        _calls.Scheduler.Soon(this);
     }
 
     /// <summary>CLIENT UNBLOCK for the oldest call, now or as soon as it blocks.</summary>
@@ -197,6 +220,12 @@ public sealed class ClientCalls : ScheduledTask
 
         if (call == _oldest && call.Reply is not { Length: > 0 }) DeliverReply(call, part);
         else KeepReply(call, part);
+    }
+
+    internal void Redirected(ForwardedCall call, ScriptRedirect redirect)
+    {
+        EndAttempt(call, CallStage.Redirected);
+        call.Redirect = redirect;
     }
 
     internal void Blocked() => _receiver.Blocked();
@@ -272,7 +301,7 @@ public sealed class ClientCalls : ScheduledTask
         while (_unsent is { Fault: CallFault.None or CallFault.Error } call && _partlySent is null)
         {
             if (call.Stage == CallStage.Unsent) TrySend(call);
-            if (call.Stage == CallStage.Unsent || call.Fault.IsTimeout()) return;
+            if (call.Stage is CallStage.Unsent or CallStage.Redirected || call.Fault.IsTimeout()) return;
             _unsent = call.Next;
         }
     }
@@ -309,6 +338,12 @@ public sealed class ClientCalls : ScheduledTask
 
         if (ChannelFor(call) is not { } channel) return;
         if (channel.Count < _sentCount && (isOrdered || _orderedCount > 0)) return;
+        if ((call.Traits & CallTraits.IgnoresDeclaredKeys) != 0 && !channel.Node.HasVersion06Features)
+        {
+            Fail(call, CallFault.Error, CallErrors.OlderOwner);
+            return;
+        }
+
         if (isAsking) (_maxSentCount, call.Importer) = (1, null);
         _mapVersion = _calls.Map.Version;
         _sentCount++;
@@ -352,7 +387,7 @@ public sealed class ClientCalls : ScheduledTask
     {
         Invariant.That(call.Stage == CallStage.Sent && _sentCount > 0);
         call.Enter(stage);
-        if (stage == CallStage.Unsent && _state == State.Sending) Enter(State.Rewinding);
+        if (stage != CallStage.Ended && _state == State.Sending) Enter(State.Rewinding);
         _sentCount--;
         if ((call.Traits & CallTraits.Unordered) == 0) _orderedCount--;
         if (_partlySent == call) _partlySent = null;
@@ -360,7 +395,8 @@ public sealed class ClientCalls : ScheduledTask
 
     private void Refused(ForwardedCall call, string error)
     {
-        if (call.Target is null && _node.KeySlots.HasHadGroups) call.Slot = RequestSlot.Of(call.Request.Bytes, _node) ?? call.Slot;
+        if (call.Target is null && _node.KeySlots.HasHadGroups && (call.Traits & CallTraits.IgnoresDeclaredKeys) == 0)
+            call.Slot = RequestSlot.Of(call.Request.Bytes, _node) ?? call.Slot;
         if (call.Target is null) RetryLater(call, error);
         else Fail(call, CallFault.Refused, error);
     }
@@ -413,6 +449,10 @@ public sealed class ClientCalls : ScheduledTask
             _receiver.Failed(call.Tag, call.Fault, call.Error!);
             _calls.Return(call);
         }
+
+        if (_oldest is not { Redirect: { } redirect } script) return;
+        script.Redirect = null;
+        _receiver.Redirected(script.Tag, script.OriginalRequest ?? script.Request.Bytes, redirect);
     }
 
     private void DeliverReply(ForwardedCall call, ReadOnlySpan<byte> part)

@@ -1,6 +1,7 @@
 using System;
 using Hexad.Cluster;
 using Hexad.Core;
+using Hexad.Serving;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Calls;
@@ -19,6 +20,15 @@ public enum CallTraits
 
     /// <summary>The node makes it on its own behalf, so it runs without the client's user.</summary>
     NeedsNoRights = 4,
+
+    /// <summary>It is a script that may end with <see cref="ICallReceiver.Redirected"/>.</summary>
+    FollowsRedirect = 8,
+
+    /// <summary>That may also happen because a lock in its slot is stuck.</summary>
+    AvoidsLocks = 16,
+
+    /// <summary>It is a script that runs in the slot to which it is sent. That needs 0.6.0 at the owner.</summary>
+    IgnoresDeclaredKeys = 32,
 }
 
 /// <summary>The first two arguments of the EVAL that replaces an EVALSHA at a node without the script.</summary>
@@ -33,6 +43,13 @@ public interface ICallReceiver
     /// <summary>A call has no reply, or no more of it. After <see cref="CallFault.Unknown"/> the client has to be closed.</summary>
     void Failed(object? tag, CallFault fault, string error);
 
+    /// <summary>
+    /// The oldest call is a script that has to start again. Later calls wait for <see cref="ClientCalls.ResendRedirected"/> or
+    /// <see cref="ClientCalls.EndRedirected"/>.
+    /// </summary>
+    void Redirected(object? tag, ReadOnlySpan<byte> request, ScriptRedirect redirect) =>
+        Invariant.Unreachable("only a call that follows redirects gets one");
+
     /// <summary>A call waits at its node, for a key or for replicas.</summary>
     void Blocked();
 
@@ -45,6 +62,9 @@ internal enum CallStage : byte
 {
     Unsent,
     Sent,
+
+    /// <summary>The receiver decides what becomes of it.</summary>
+    Redirected,
     Ended,
 }
 
@@ -68,6 +88,12 @@ internal sealed class ForwardedCall
 
     /// <summary>The script that its request names and does not contain, if this node has it.</summary>
     public ScriptSource? Script;
+
+    /// <summary>The request before that script was put into it, or null.</summary>
+    public byte[]? OriginalRequest;
+
+    /// <summary>The redirect that the receiver has yet to get.</summary>
+    public ScriptRedirect? Redirect;
 
     /// <summary>Where ASK has sent it, for its next attempt.</summary>
     public ClusterNode? Importer;
@@ -111,7 +137,7 @@ internal sealed class ForwardedCall
         Request.Add(script.Command);
         Request.Add(script.Source);
         Request.AddEncoded(reader.Rest);
-        Script = null;
+        (Script, OriginalRequest) = (null, before);
         return Request.Length - before.Length;
     }
 
@@ -123,6 +149,7 @@ internal sealed class ForwardedCall
         DropReply();
         (Next, Tag, Target, Importer, Channel, Error, Script) = (null, null, null, null, null, null, null);
         (Stage, Fault, IsPartlyDelivered, WasLost, Unblocks) = (CallStage.Unsent, CallFault.None, false, false, null);
+        (OriginalRequest, Redirect) = (null, null);
         return isSmall;
     }
 

@@ -44,7 +44,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     private CallState _call;
     private Outcome _current;
     private int _slot;
-    private bool _offersScript;
+    private FrameFlags _requestFlags;
 
     // Whether the next request runs. After a refusal none does, until the caller has learned of it.
     private RequestGate _gate;
@@ -111,6 +111,9 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     /// <summary>Whether each call that has begun has its outcome on the connection.</summary>
     public bool IsSettled => _call == CallState.Idle && _outcomes.Count == 0;
 
+    ScriptPlacement ILinkCarrier.Placement => new((_requestFlags & FrameFlags.Redirect) != 0, (_requestFlags & FrameFlags.AvoidsLocks) != 0,
+        (_requestFlags & FrameFlags.IgnoresDeclaredKeys) != 0 && _slot is >= 0 and < SlotIndex.Count ? _slot : null);
+
     private bool MayRunRequests => _state is SessionState.Open or SessionState.Draining;
 
     private bool HasWholeRequest => _call is CallState.Running or CallState.Blocked;
@@ -168,6 +171,11 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
         if (IsOutcomeOpen) _current = new Outcome(FrameKind.Refused, _current.Flags | FrameFlags.LockTimeout, error);
     }
 
+    void ILinkCarrier.Redirected(ScriptRedirect redirect)
+    {
+        if (IsOutcomeOpen) _current = new Outcome(FrameKind.Refused, FrameFlags.Redirect, redirect.Encode());
+    }
+
     void ILinkCarrier.Refused(string error)
     {
         if (!IsOutcomeOpen) return;
@@ -175,7 +183,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
         if (kind == RefusalKind.Ask && _slot >= 0 && _calls.Map.MigratingTo(_slot) is { } importer)
             _current = new Outcome(FrameKind.Refused, _current.Flags | FrameFlags.Asking, importer.Id.ToString());
         else if (kind is RefusalKind.NotOwner or RefusalKind.ReadOnly or RefusalKind.Ask) _current.Kind = FrameKind.Refused;
-        else if (kind == RefusalKind.Temporary || (kind == RefusalKind.NoScript && _offersScript))
+        else if (kind == RefusalKind.Temporary || (kind == RefusalKind.NoScript && (_requestFlags & FrameFlags.OffersScript) != 0))
             _current = new Outcome(FrameKind.Refused, _current.Flags, error);
     }
 
@@ -275,7 +283,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     {
         _node.Statistics.CallsReceived++;
         _slot = frame.Slot;
-        _offersScript = frame.Has(FrameFlags.OffersScript);
+        _requestFlags = frame.Flags;
         bool isAsking = frame.Has(FrameFlags.Asking);
         if (frame.Has(FrameFlags.Resumes)) _gate = RequestGate.Admitting;
         if (_gate == RequestGate.Skipping) _current = new Outcome(FrameKind.Skipped);

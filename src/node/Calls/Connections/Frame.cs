@@ -100,6 +100,17 @@ internal enum FrameFlags : byte
 
     /// <summary>A request, which has no other use for this bit: the caller sends its script if it is refused with NOSCRIPT.</summary>
     OffersScript = LockTimeout,
+
+    /// <summary>
+    /// A request: see <see cref="CallTraits.FollowsRedirect"/>. A refusal: its payload is the redirect. Nodes before 0.6.0 ignore it.
+    /// </summary>
+    Redirect = AllowsMoving,
+
+    /// <summary>A request: see <see cref="CallTraits.AvoidsLocks"/>.</summary>
+    AvoidsLocks = WithError,
+
+    /// <summary>A request: see <see cref="CallTraits.IgnoresDeclaredKeys"/>.</summary>
+    IgnoresDeclaredKeys = AllowsPart,
 }
 
 /// <summary>The header of a frame.</summary>

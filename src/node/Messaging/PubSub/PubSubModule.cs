@@ -244,6 +244,10 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
         session.Flags &= ~SessionFlags.PubSub;
     }
 
+    /// <inheritdoc/>
+    public long CountOnAllNodes(ReadOnlySpan<byte> channel, bool isSharded) =>
+        CountReceivers(channel, isSharded) + (RemoteSubscribers?.CountReceivers(channel, isSharded) ?? 0);
+
     /// <summary>
     /// Publishes a message to the subscribers of this node and of other nodes; returns the number of receivers on this node, or null if too
     /// many messages wait for writes before them.

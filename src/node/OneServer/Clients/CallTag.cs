@@ -14,6 +14,9 @@ internal sealed record CallTag(CallEnded? Ended, bool Writes = false, bool Wants
     private static readonly CallTag Read = new(Ended: null), Write = new(null, Writes: true);
     private static readonly CallTag Silent = new(null, Writes: true, WantsReply: false);
 
+    /// <summary>The script that the call starts again, or null.</summary>
+    public ScriptCall? Script { get; init; }
+
     /// <summary>The tag of a client's own request. One without a reply counts as a write.</summary>
     public static CallTag Of(bool wantsReply, bool writes) => !wantsReply ? Silent : writes ? Write : Read;
 }

@@ -73,7 +73,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     /// <summary>Ends a transaction before its next step if the client has gone.</summary>
     public Func<string?> VetoIfGone => field ??= () => Session.IsClosing ? CallErrors.ClientGone : null;
 
-    private bool WantsReply => (Session.Flags & (SessionFlags.ReplyOff | SessionFlags.ReplySkip)) == 0;
+    public bool WantsReply => (Session.Flags & (SessionFlags.ReplyOff | SessionFlags.ReplySkip)) == 0;
 
     /// <summary>Whether a call with this slot runs at once on this node, as on the ordinary port.</summary>
     public bool RunsHere(int slot) => IsIdle && !_runs.ExpectsRun && _port.Calls.Serves(slot);
@@ -91,7 +91,9 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         ClusterNode? owner = _port.Calls.OwnerOf(slot);
         if (_runs.TryCollect(row, call, slot, owner)) return PortVerdict.Taken;
         if (_runs.HasCalls || Calls.IsFull) return Hold();
-        Calls.Send(slot, call, TraitsOf(row.MayWrite), CallTag.Of(WantsReply, row.MayWrite), _port.Scripts.Use(Session, row, call));
+        CallTraits traits = TraitsOf(row.MayWrite);
+        if ((row.Flags & Flags.RunsScript) != 0) traits |= CallTraits.FollowsRedirect | CallTraits.AvoidsLocks;
+        Calls.Send(slot, call, traits, CallTag.Of(WantsReply, row.MayWrite), _port.Scripts.Use(Session, row, call));
         return PortVerdict.Taken;
     }
 
@@ -239,6 +241,16 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         if (outcome is { Kind: OutcomeKind.TimedOut, WrittenSlots.Length: > 0 }) WriteTimedOut();
     }
 
+    /// <summary>Replies to a forwarded script that has been redirected to copies.</summary>
+    public void EndRedirected(CallTag tag, Outcome outcome)
+    {
+        Calls.EndRedirected();
+        if (outcome.Kind == OutcomeKind.Unknown) Abandon(outcome.Error!, tag.WantsReply);
+        else if (tag.WantsReply) Write(outcome.Kind == OutcomeKind.Done ? outcome.Reply : [RawReply.Error(outcome.Error!)]);
+        if (outcome.Kind == OutcomeKind.TimedOut && tag.Writes) WriteTimedOut();
+        CallHasEnded();
+    }
+
     /// <summary>Begins the plan of one call.</summary>
     public void Submit(ClientCall request, Plan plan, Action<Outcome> done) => Submit(plan, [], () => DenialOf(request), done);
 
@@ -349,9 +361,24 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         CallHasEnded();
     }
 
+    void ICallReceiver.Redirected(object? tag, ReadOnlySpan<byte> request, ScriptRedirect redirect)
+    {
+        var call = (CallTag)tag!;
+        (call.Script ?? ScriptCall.OfForwarded(_port, this, Decode(request), call)).Redirected(redirect);
+    }
+
     void ICallReceiver.Blocked() => NoteBlocked();
 
     void ICallReceiver.StateLost(ClusterNode node) => Lost?.Invoke(node);
+
+    // The settings of the session change only when no call is open.
+    private ClientCall Decode(ReadOnlySpan<byte> request)
+    {
+        var parser = new RequestParser();
+        parser.Parse(request, new RequestLimits { MaxBulkLength = int.MaxValue });
+        Arguments call = parser.Request(0, request);
+        return new ClientCall(_serving.State.Names.Find(call)!, call, Session.Db.Index, Session.Resp3, Session.Db.KeySlots);
+    }
 
     private string? DenialOf(ClientCall request)
     {
@@ -360,7 +387,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         return denial == Denial.None ? null : "NOPERM " + Denials.TextOf(denial, Session.User!, request.Row);
     }
 
-    private CallTraits TraitsOf(bool writes) =>
+    public CallTraits TraitsOf(bool writes) =>
         (writes ? CallTraits.Writes : CallTraits.None) | (IsRelaxed ? CallTraits.Unordered : CallTraits.None);
 
     // The session waits in all states but Open.

@@ -61,6 +61,9 @@ internal sealed class PortClient : IPortClient
 
     private bool IsInMulti => (_session.Flags & SessionFlags.Multi) != 0;
 
+    // Set if the present request is a script that has begun on this node, and starts again.
+    private ScriptRedirect? Redirect => (ScriptRestart.Of(_session) as RedirectedRestart)?.Redirect;
+
     public PortVerdict Take(CommandRow row, in Arguments call, KeyHash key)
     {
         Route route = _routes[row.Id];
@@ -107,6 +110,7 @@ internal sealed class PortClient : IPortClient
         Route.Transaction => Handling.Transaction,
         Route.WrittenShards => Handling.WrittenShards,
         Route.Broadcast => _serving.LongScripts.IsServing ? Handling.Here : Handling.Broadcast,
+        Route.Script when Redirect is not null => Handling.Plan,
         // A command with keys that names none is a script, or wrong. A replica would refuse it as a write.
         _ when route == Route.AnyPrimary || slot == CommandRouting.NoSlot => _port.IsServingPrimary ? Handling.Here : Handling.AnyPrimary,
         _ when MayBlock(row, call) => Handling.Blocking,
@@ -207,8 +211,11 @@ internal sealed class PortClient : IPortClient
         _serving.Dispatcher.ReplyTo(_session).Simple("QUEUED"u8);
     }
 
-    private void RunPlan(ClientCall request) =>
-        Pipeline.RunAlone(request, request.IsScript ? _port.Copies.PlanOf(_session, request) : _port.PlanOf(request));
+    private void RunPlan(ClientCall request)
+    {
+        if (request.IsScript) ScriptCall.Begin(_port, Pipeline, request, Redirect);
+        else Pipeline.RunAlone(request, _port.PlanOf(request));
+    }
 
     // A call that follows its slot to another node begins anew there, and "$" would then skip the entries that have come meanwhile.
     private void RunBlocking(CommandRow row, in Arguments call, int slot)

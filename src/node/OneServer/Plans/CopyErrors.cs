@@ -1,6 +1,7 @@
 using System;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Serving;
 
 namespace Hexad.OneServer;
 
@@ -12,13 +13,16 @@ internal static class CopyErrors
 
     public const string RestrictsPropagation = $"CROSSSLOT {Subject} cannot use redis.set_repl. Nothing has run";
 
+    public const string KeysKeepChanging =
+        "CROSSSLOT A script has used other undeclared keys each time that it has started again. Nothing has run. Pass its keys in KEYS";
+
     private const int MaxShownBytes = 64;
     private const string Subject = "A script or transaction that runs on copies of keys in several slots";
     private const string Hint = ". Nothing has run. Give the keys the same hash tag, as in {user1}:a and {user1}:b";
 
-    public static string Undeclared(ReadOnlySpan<byte> key) =>
-        $"CROSSSLOT A script with keys in several slots may use only those that it declares, and not '{Shown(key)}'. "
-        + "Nothing has run. Pass that key in KEYS, or give all keys the same hash tag";
+    public static string TooManyRuns(ReadOnlySpan<byte> key) =>
+        $"CROSSSLOT A script can start again {ScriptRedirect.MaxRuns} times for keys that it has not declared, and this one still lacks "
+        + $"'{Shown(key)}'. Nothing has run. Pass its keys in KEYS, or give them the same hash tag";
 
     public static string Unavailable(CommandRow row) => row.Keys.Length > 0
         ? Unavailable(PortErrors.NameOf(row))

@@ -4,6 +4,7 @@
 //                 ▲                                      │
 //                 └── it has reached another database ───┘   locks hold in all databases
 //
+// A run that lacks a key gives up all locks. The plan then begins again with that key, or leaves the script to the slot of its keys.
 // A transaction that is tried again begins with new copies, so a run has no effect before the commit.
 //
 // Each copy has the time at which its shard runs the transaction. That is the same for all, unless their clocks are far apart. Then the
@@ -17,17 +18,37 @@ using Hexad.CrossShard;
 using Hexad.Keyspace;
 using Hexad.Serving;
 using Hexad.Storage;
+using Hexad.Wire.Resp;
 
 namespace Hexad.OneServer;
 
 /// <summary>The time of a transaction, and that of each of its slots if some shards may have kept their own.</summary>
 internal readonly record struct CopyTimes(UnixMs Latest, Dictionary<int, long>? BySlot);
 
+/// <summary>Why calls run on copies.</summary>
+internal enum CopyPurpose
+{
+    /// <summary>They are a MULTI, and stay on copies.</summary>
+    Transaction,
+
+    /// <summary>A script has declared keys in several slots. It may still start again in one slot.</summary>
+    DeclaredKeys,
+
+    /// <summary>A script has been redirected to copies, and stays there.</summary>
+    AnyKeys,
+
+    /// <summary>The same for a script that could wait for its slot instead, and so copies only small values.</summary>
+    AroundLock,
+}
+
 /// <summary>The plan of calls that run on copies.</summary>
 internal sealed class CopyPlan
 {
     // Larger values are read in a step of their own, whose timeout follows from their size.
     private const long MaxFirstReadBytes = 512 << 10;
+
+    // While other clients change the data from which a script computes its keys, most runs find keys that the next one does not use.
+    private const int MaxAdditions = 16 * ScriptRedirect.MaxRuns;
 
     private readonly ScriptsOnCopies _module;
     private readonly ScratchKeyspace _scratch;
@@ -36,15 +57,11 @@ internal sealed class CopyPlan
     public CopyPlan(ScriptsOnCopies module, Session client, ClientCall[] calls, Func<byte[][], byte[][]> reply)
     {
         (_module, _scratch, Client, Calls, _reply) = (module, module.Scratch, client, calls, reply);
+        Keys = new CopiedKeys(Slots);
         foreach (ClientCall call in calls)
         {
             bool scriptWrites = call.IsScript && module.MayWrite(call);
-            foreach (CallKey key in call.Keys)
-            {
-                string name = key.Identity.Name;
-                bool writes = call.IsScript ? scriptWrites : call.MayWrite(key);
-                Declared[name] = (key, writes || Declared.GetValueOrDefault(name).IsWritable);
-            }
+            foreach (CallKey key in call.Keys) Keys.Declare(key, call.IsScript ? scriptWrites : call.MayWrite(key));
         }
     }
 
@@ -52,41 +69,39 @@ internal sealed class CopyPlan
 
     public ClientCall[] Calls { get; }
 
-    /// <summary>The keys that are locked, by their names. Those that are writable have an exclusive lock.</summary>
-    public Dictionary<string, (CallKey Key, bool IsWritable)> Declared { get; } = [];
+    public CopiedKeys Keys { get; }
 
-    private long MaxBytes => _scratch.Options.ClusterTransactionMaxBytes;
+    public CopyPurpose Purpose { get; init; }
+
+    /// <summary>If the transaction has ended without running its script: the slot in which that starts again.</summary>
+    public int? NextSlot { get; private set; }
+
+    /// <summary>Whether an operator or a shutdown has ended its last run.</summary>
+    public bool WasKilled { get; private set; }
+
+    private KeySlots Slots => Client.Db.KeySlots;
+
+    private long MaxBytes =>
+        Math.Min(_scratch.Options.ClusterTransactionMaxBytes, Purpose == CopyPurpose.AroundLock ? MaxFirstReadBytes : long.MaxValue);
 
     /// <summary>The first phase. Only an attempt finds out about an older node that is a replica, or has not been heard yet.</summary>
     public Plan Begin(bool hasOlderNodes)
     {
-        CallKey[] keys = [.. Calls.SelectMany(static call => call.Keys).DistinctBy(static key => key.Identity)];
-        KeyLock[] locks = [.. Declared.Values.Select(each => _module.LockOf(each.Key, each.IsWritable))];
+        CallKey[] keys = Keys.ToRead();
+        KeyLock[] locks = [.. Keys.Locked.Values.Select(each => _module.LockOf(each.Key, each.IsWritable))];
         return Plan.Read(locks, ReadsOf(keys, hasOlderNodes), seen => Measured(new Progress(hasOlderNodes), keys, seen),
             forOlderNodes: hasOlderNodes ? null : () => Begin(hasOlderNodes: true));
     }
 
-    /// <summary>The declared key that has least in common with another. An empty key is skipped: it means "none".</summary>
-    public ReadOnlySpan<byte> FarthestFrom(ReadOnlySpan<byte> key)
-    {
-        ReadOnlySpan<byte> farthest = key;
-        int least = key.Length;
-        foreach ((CallKey declared, _) in Declared.Values)
-        {
-            int common = key.CommonPrefixLength(declared.Name);
-            if (declared.Name.Length == 0 || common >= least) continue;
-            farthest = declared.Name;
-            least = common;
-        }
+    /// <summary>The group with which its calls would copy nothing, or null.</summary>
+    public KeyGroup? SuggestGroup() =>
+        Slots.Groups.Suggest(Keys.ForGroup(isRedirected: Purpose != CopyPurpose.Transaction && Keys.AdditionCount > 0));
 
-        return farthest;
-    }
+    /// <summary>A sentence that names the group in which a script could make this call; empty if there is none.</summary>
+    public string AdviceFor(CommandRow row, in Arguments call) =>
+        GroupedCalls.Advice(Keys.ForGroup(isRedirected: Purpose != CopyPurpose.Transaction), row, call, Slots);
 
-    /// <summary>A sentence that names the group which would keep a key and all declared ones in one slot; empty if there is none.</summary>
-    public string AdviceFor(ReadOnlySpan<byte> key) => GroupedCalls.Advice(key, FarthestFrom(key), Client.Db.KeySlots);
-
-    /// <summary>The longest declared key.</summary>
-    public byte[] LongestKey() => Declared.Values.MaxBy(static each => each.Key.Name.Length).Key.Name;
+    private static bool IsNumber(byte[] name) => !name.AsSpan().ContainsAnyExceptInRange((byte)'0', (byte)'9');
 
     private TransactionCall[] ReadsOf(CallKey[] keys, bool hasOlderNodes)
     {
@@ -110,7 +125,8 @@ internal sealed class CopyPlan
             if (copy.Bytes > 0) (copy.Payload.IsEmpty ? large : progress.Copies).Add(copy);
         }
 
-        if (progress.Bytes > MaxBytes) return Plan.Refusal(CopyErrors.TooLarge(progress.Bytes, MaxBytes) + AdviceFor(LongestKey()));
+        if (large.Count > 0 && !progress.HasOlderNodes && PredictSlot(progress, large) is { } slot) return LeaveTo(slot);
+        if (progress.Bytes > MaxBytes) return TooLarge(progress.Bytes);
         if (isFirst && progress.Time - earliest > Plan.MaxClockSkewMs)
         {
             var anew = new Progress(progress.HasOlderNodes) { TimeBySlot = [] };
@@ -120,6 +136,40 @@ internal sealed class CopyPlan
         return large.Count == 0 ? Run(progress) : Plan.ReadMore(
             [.. large.SelectMany(static copy => new[] { copy.Key.Call("DUMP"), copy.Key.Call("PEXPIRETIME") })],
             values => Fetched(progress, large, values), replyBytes: large.Sum(static copy => copy.Bytes));
+    }
+
+    // A script with a queue and plain numbers in KEYS would copy the backlog in each call, only to start again in the queue's slot. It goes
+    // there at once if it has done so before, or if it cannot run on copies.
+    private int? PredictSlot(Progress progress, List<KeyCopy> large)
+    {
+        CallKey first = large[0].Key;
+        if (Purpose != CopyPurpose.DeclaredKeys || Keys.AdditionCount > 0 || !ScriptSlots.HasGroupOrTag(first.Name, Slots)) return null;
+        if (large.Concat(progress.Copies).Any(copy => copy.Key.Slot != first.Slot)) return null;
+        bool areNumbers = Calls[0].Keys.TrueForAll(key => key.Slot == first.Slot || IsNumber(key.Name));
+        return areNumbers && (progress.Bytes > MaxBytes || _module.HasLeftCopies(Calls[0])) ? first.Slot : null;
+    }
+
+    private Plan LeaveTo(int slot)
+    {
+        NextSlot = slot;
+        _module.NoteLeftCopies(Calls[0]);
+        return Plan.Release(successor: null);
+    }
+
+    private Plan TooLarge(long bytes)
+    {
+        KeyGroup? group = Purpose == CopyPurpose.DeclaredKeys && Keys.AdditionCount == 0
+            ? SuggestGroup() ?? Slots.Groups.Suggest(Array.FindAll(Keys.ForGroup(isRedirected: false), static key => !IsNumber(key)))
+            : SuggestGroup();
+        return Plan.Refusal(CopyErrors.TooLarge(bytes, MaxBytes) + GroupedCalls.Advice(group));
+    }
+
+    private Plan BeginAgainWith(MissingKeys missing)
+    {
+        string? excess = Keys.UsedAdditionCount >= ScriptRedirect.MaxRuns ? CopyErrors.TooManyRuns(missing.First)
+            : Keys.AdditionCount >= MaxAdditions ? CopyErrors.KeysKeepChanging : null;
+        Keys.Add(missing.Names, missing.Database, _module.MayWrite(missing.Script));
+        return excess is null ? Plan.Release(Begin(hasOlderNodes: false)) : Plan.Refusal(excess + GroupedCalls.Advice(SuggestGroup()));
     }
 
     private Plan Fetched(Progress progress, List<KeyCopy> large, byte[][] values)
@@ -160,11 +210,15 @@ internal sealed class CopyPlan
 
     private Plan RunOnLoaded(Progress progress)
     {
+        Keys.BeginRun();
         CopyRun run = _module.Run(this, progress.Known, new CopyTimes(TimeOf(progress), progress.TimeBySlot), progress.CpuNs);
+        WasKilled = run.WasKilled;
+        if (run.NextSlot is { } slot) return LeaveTo(slot);
+        if (run.Missing is { } missing) return BeginAgainWith(missing);
         if (run.MissingDatabase is { } database)
         {
             progress.CpuNs = run.CpuNs;
-            CallKey[] more = [.. Declared.Values.Select(each => each.Key with { Database = database })
+            CallKey[] more = [.. Keys.Locked.Values.Select(each => each.Key with { Database = database })
                 .Where(key => !progress.Known.Contains(key.Identity))];
             return Plan.ReadMore(ReadsOf(more, progress.HasOlderNodes), seen => Measured(progress, more, seen));
         }
@@ -175,7 +229,7 @@ internal sealed class CopyPlan
         {
             // A new time series can bring others. A read can remove expired fields, which is left to the owner.
             if (!progress.Known.Contains((index, name))) return Plan.Refusal(CopyErrors.Unavailable("a time series with rules"));
-            if (Declared[name] is (var key, true))
+            if (Keys.Locked[name] is { Key: var key, IsWritable: true })
                 stores.Add(_module.StoreOf(key with { Database = index }, changes, run.NeedsMemory, progress.HasOlderNodes));
         }
 

@@ -2,6 +2,7 @@
 //
 //   running ─┬─▶ done                its replies, messages and log lines wait for the commit
 //            ├─▶ a database is missing   the plan copies the keys there, and begins another run
+//            ├─▶ a key is missing    the plan begins again with it, or the script starts again in one slot
 //            └─▶ refused             it is dropped
 using System;
 using System.Collections.Generic;
@@ -16,6 +17,9 @@ using Hexad.Wire.Resp;
 
 namespace Hexad.OneServer;
 
+/// <summary>The keys of a script's call, of which at least <paramref name="First"/> is not locked as the call needs it.</summary>
+internal sealed record MissingKeys(ClientCall Script, int Database, byte[][] Names, byte[] First);
+
 /// <summary>Runs commands on the copies, refuses those that need more, and keeps what must happen only once.</summary>
 internal sealed class CopyRun(
     ServingModule serving, PubSubModule pubSub, ScratchKeyspace scratch, CopyPlan plan, HashSet<(int Database, string Name)> known,
@@ -29,12 +33,21 @@ internal sealed class CopyRun(
     private readonly long _baseBytes = scratch.EmptyBytes;
     private long _keptBytes, _beganNs, _cpuBeganNs;
     private ClientCall? _running;
+    private int? _commonSlot = plan.Purpose == CopyPurpose.DeclaredKeys ? null : ScriptSlots.None;
 
     /// <inheritdoc/>
     public string? Refusal { get; private set; }
 
     /// <summary>A database in which a declared key is needed, and has not been copied.</summary>
     public int? MissingDatabase { get; private set; }
+
+    public MissingKeys? Missing { get; private set; }
+
+    /// <summary>The slot of all keys that its script has used, if that has made a call which the copies cannot serve.</summary>
+    public int? NextSlot { get; private set; }
+
+    /// <inheritdoc cref="CopyPlan.WasKilled"/>
+    public bool WasKilled { get; private set; }
 
     /// <summary>The reply to each call of the plan.</summary>
     public byte[][] Replies { get; } = new byte[plan.Calls.Length][];
@@ -104,7 +117,11 @@ internal sealed class CopyRun(
 
     void IScriptCopies.RestrictPropagation() => Refuse(CopyErrors.RestrictsPropagation);
 
-    void IScriptCopies.Killed(string reason) => Refuse(CopyErrors.Killed(reason));
+    void IScriptCopies.Killed(string reason)
+    {
+        WasKilled = Refusal is null;
+        Refuse(CopyErrors.Killed(reason));
+    }
 
     // Commands that work on other data than their keys, or on the node. A run may be repeated, and these cannot be undone.
     private static bool IsUnavailable(CommandRow row) =>
@@ -120,10 +137,12 @@ internal sealed class CopyRun(
 
     private ReadOnlySpan<byte> Run(Session session, int database, bool isResp3, CommandRow row, in Arguments call)
     {
+        _commonSlot = ScriptSlots.CommonSlot(_commonSlot, row, call, serving.State.KeySlots);
         if (row.Has(Traits.NamesChannel)) return Publish(call[1], call[2], isSharded: row.Keys.Length > 0);
-        if (IsUnavailable(row)) Refuse(CopyErrors.Unavailable(row));
+        if (IsUnavailable(row)) Refuse(CopyErrors.Unavailable(row) + (row.UsesAllKeys ? plan.AdviceFor(row, call) : ""));
         else if (SortPatterns.NameKeys(row, call, serving.State.KeySlots)) Refuse(CopyErrors.Unavailable("SORT with patterns"));
         else CheckKeys(row, call, database);
+        if (Refusal is not null && MissingDatabase is null && _commonSlot >= 0 && ScriptSlots.UsesKeys(row)) NextSlot = _commonSlot;
         if (Refusal is not null) return default;
         (long changes, long signals) = (scratch.Changes, scratch.Signals);
         (long earliest, long latest) = TimesOf(row, call);
@@ -149,7 +168,7 @@ internal sealed class CopyRun(
         if (times.BySlot is not { } bySlot) return (earliest, earliest);
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
         {
-            long time = bySlot[plan.Declared[Encoding.Latin1.GetString(call[keys.Position])].Key.Slot];
+            long time = bySlot[plan.Keys.Locked[Encoding.Latin1.GetString(call[keys.Position])].Key.Slot];
             (earliest, latest) = (Math.Min(earliest, time), Math.Max(latest, time));
         }
 
@@ -177,20 +196,13 @@ internal sealed class CopyRun(
         {
             string name = Encoding.Latin1.GetString(call[keys.Position]);
             scratch.Subject = (database, name);
-            if (!plan.Declared.TryGetValue(name, out (CallKey Key, bool IsWritable) declared)
-                || (!declared.IsWritable && ClientCall.MayWrite(row, keys.Flags)))
-                Refuse(WhyNotLocked(call[keys.Position]));
+            LockedKey? locked = plan.Keys.Locked.GetValueOrDefault(name);
+            locked?.IsUsed = true;
+            if (locked is null || (!locked.IsWritable && ClientCall.MayWrite(row, keys.Flags)))
+                Miss(new MissingKeys(_running!, database, ScriptSlots.KeysOf(row, call), call[keys.Position].ToArray()));
             else if (!known.Contains((database, name))) Miss(database);
             else if (otherDatabase >= 0 && !known.Contains((otherDatabase, name))) Miss(otherDatabase);
         }
-    }
-
-    // In MULTI, the key may be locked only for another call, which reads it. To try again would not help then.
-    private string WhyNotLocked(ReadOnlySpan<byte> key)
-    {
-        foreach (CallKey own in _running!.Keys)
-            if (key.SequenceEqual(own.Name)) return CopyErrors.Replaced;
-        return CopyErrors.Undeclared(key) + plan.AdviceFor(key);
     }
 
     // MOVE key index, or COPY source destination [DB index]. A wrong index is an error of the command.
@@ -213,7 +225,7 @@ internal sealed class CopyRun(
     {
         Messages.Add((channel.ToArray(), message.ToArray(), isSharded));
         Keep((long)channel.Length + message.Length);
-        long receivers = pubSub.CountReceivers(channel, isSharded) + (pubSub.RemoteSubscribers?.CountReceivers(channel, isSharded) ?? 0);
+        long receivers = pubSub.CountOnAllNodes(channel, isSharded);
         serving.Dispatcher.Clock.Skip();
         return RawReply.Integer(receivers);
     }
@@ -222,6 +234,14 @@ internal sealed class CopyRun(
     {
         _keptBytes += bytes > 0 ? bytes + ItemOverheadBytes : 0;
         if (_keptBytes + scratch.UsedBytes - _baseBytes > MaxBytes) Refuse(CopyErrors.TooMuchMemory(MaxBytes));
+    }
+
+    private void Miss(MissingKeys missing)
+    {
+        bool isDeclared = missing.Script.Keys.Exists(key => key.Name.AsSpan().SequenceEqual(missing.First));
+        if (isDeclared) _commonSlot = ScriptSlots.None;
+        else Missing = missing;
+        Refuse(isDeclared ? CopyErrors.Replaced : "further keys have to be copied");
     }
 
     private void Miss(int database)

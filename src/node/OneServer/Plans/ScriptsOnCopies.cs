@@ -21,6 +21,7 @@ internal sealed class ScriptsOnCopies
     private readonly PubSubModule _pubSub;
     private readonly PersistenceModule _persistence;
     private readonly CommandRow _source;
+    private readonly HashSet<ScriptId> _leftCopies = [];
     private CopyRun? _running;
 
     public ScriptsOnCopies(OneServerModule port, ServingModule serving, Scripts scripts, PubSubModule pubSub, PersistenceModule persistence)
@@ -34,8 +35,15 @@ internal sealed class ScriptsOnCopies
 
     public UnixMs Now => _node.Now.Wall;
 
-    /// <summary>The plan of one script.</summary>
-    public Plan PlanOf(Session client, ClientCall script) => PlanOf(client, [script], static replies => replies);
+    /// <summary>Whether a script has recently begun on copies, and started again in one slot.</summary>
+    public bool HasLeftCopies(ClientCall script) => _leftCopies.Contains(ScriptId.Of(script.Whole.Arguments[1]));
+
+    public void NoteLeftCopies(ClientCall script)
+    {
+        const int MaxScripts = 1024;
+        if (_leftCopies.Count == MaxScripts) _leftCopies.Clear();
+        _leftCopies.Add(ScriptId.Of(script.Whole.Arguments[1]));
+    }
 
     /// <summary>The plan of calls with keys. <paramref name="reply"/> makes the client's reply of theirs.</summary>
     public Plan PlanOf(Session client, ClientCall[] calls, Func<byte[][], byte[][]> reply) =>
@@ -81,10 +89,11 @@ internal sealed class ScriptsOnCopies
         statistics.CommandsProcessed += run.InnerCalls.Count + plan.Calls.Length;
         for (int i = 0; i < plan.Calls.Length; i++) Count(plan.Client, plan.Calls[i], run.Replies[i], run.DurationsNs[i]);
         if ((run.ScriptName ?? (plan.Calls.Length > 1 ? "MULTI" : null)) is not { } name) return;
-        byte[] key = plan.LongestKey();
-        ReadOnlySpan<byte> prefix = key.AsSpan(0, key.AsSpan().CommonPrefixLength(plan.FarthestFrom(key)));
-        if (statistics.CopyingScripts.Add(name, copiedBytes, prefix, _node.Now.Monotonic) is { } line)
+        if (plan.Purpose == CopyPurpose.AroundLock) return;
+        if (statistics.CopyingScripts.Add(name, copiedBytes, plan.Keys.CommonPrefix(), _node.Now.Monotonic) is { } line)
             _node.Host.Log(LogLevel.Notice, line);
+        if (CopyingScripts.IsLarge(copiedBytes, _node.Options.ClusterTransactionMaxBytes))
+            statistics.CopyingScripts.Advise(name, plan.SuggestGroup(), _node.KeySlots.Groups);
     }
 
     private void Count(Session client, ClientCall call, byte[] reply, long durationNs)

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
@@ -20,14 +21,18 @@ public static class GroupedCalls
         return null;
     }
 
-    /// <summary>For KEYS or SCAN with a pattern that stays within a group: the slot of that group. Otherwise -1.</summary>
-    public static int SlotOfPattern(CommandRow row, in Arguments call, KeySlots slots)
+    /// <summary>For KEYS or SCAN with a pattern that stays within a group or a hash tag: the slot of its keys. Otherwise -1.</summary>
+    public static int SlotOfPattern(CommandRow row, in Arguments call, KeySlots slots) =>
+        PatternOf(row, call) is { IsEmpty: false } pattern && slots.TryOfPattern(pattern, out SlotIndex slot) ? slot.Value : -1;
+
+    /// <summary>The pattern of KEYS or SCAN; empty for another call.</summary>
+    public static ReadOnlySpan<byte> PatternOf(CommandRow row, Arguments call)
     {
-        if (!slots.HasGroups || !row.Has(Traits.ListsKeys | Traits.ScansKeys) || row.Keys.Length > 0) return -1;
+        if (!row.Has(Traits.ListsKeys | Traits.ScansKeys) || row.Keys.Length > 0) return default;
         int at = row.Has(Traits.ListsKeys) ? 1 : 0;
         for (int i = 2; i + 1 < call.Count; i += 2)
             if (Ascii.EqualsIgnoreCase(call[i], "MATCH"u8)) at = i + 1;
-        return at > 0 && slots.Groups.GroupOfPattern(call[at]) is { } group ? group.Slot.Value : -1;
+        return at > 0 ? call[at] : default;
     }
 
     /// <summary>For a transaction with KEYS within a group, and otherwise only calls on keys of that slot: the slot. Or -1.</summary>
@@ -35,23 +40,21 @@ public static class GroupedCalls
     {
         int first = slots.HasGroups ? transaction.Calls.FindIndex(static call => call.Row.Has(Traits.ListsKeys)) : -1;
         if (first < 0) return -1;
-        int slot = SlotOfPattern(transaction.Calls[first].Row, transaction.Calls[first].Call.Words, slots);
+        int slot = slots.Groups.GroupOfPattern(transaction.Calls[first].Call.Words[1])?.Slot.Value ?? -1;
         foreach ((CommandRow row, SavedCall call) in transaction.Calls)
             if (!StaysIn(slot, row, call.Words, slots)) return -1;
         return slot;
     }
 
-    /// <summary>The first key of a call that is not in a slot, or its pattern; empty if it has neither.</summary>
-    public static ReadOnlySpan<byte> FirstBeyond(CommandRow row, Arguments call, int slot, KeySlots slots)
-    {
-        for (var keys = new CallKeys(row, call); keys.MoveNext();)
-            if (keys.SlotBy(slots) != slot) return call[keys.Position];
-        return row.Has(Traits.ListsKeys) ? call[1] : default;
-    }
+    /// <summary>A sentence that names the group which would have some keys and those of a call; empty if there is none.</summary>
+    public static string Advice(IEnumerable<byte[]> keys, CommandRow row, in Arguments call, KeySlots slots) =>
+        PatternOf(row, call) is { IsEmpty: false } pattern ? Advice(slots.Groups.Suggest([.. keys], pattern.ToArray()))
+        : row.Keys.Length == 0 || (row.Keys[0].Flags & KeyFlags.NotKey) != 0 ? ""
+        : Advice(slots.Groups.Suggest([.. keys, .. ScriptSlots.KeysOf(row, call)]));
 
-    /// <summary>A sentence that names the group which would keep two keys together; empty if there is none.</summary>
-    public static string Advice(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other, KeySlots slots) =>
-        slots.Groups.Suggest(one, other) is { } group
+    /// <summary>The same for a group that has been found, or null.</summary>
+    public static string Advice(KeyGroup? group) =>
+        group is not null
             ? $". The key group {group} would keep all such keys in one slot, and so on one shard: "
                 + $"hexad cli --cluster key-groups HOST:PORT add {group}"
             : "";

@@ -14,6 +14,9 @@ public interface IMessages
     /// <summary>Publishes a message to the subscribers of this node.</summary>
     void Notify(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message);
 
+    /// <summary>What PUBLISH would reply on <c>primary-port</c>.</summary>
+    long CountOnAllNodes(ReadOnlySpan<byte> channel, bool isSharded);
+
     /// <summary>A command has its reply: the messages that it has caused for its own client follow.</summary>
     void CommandEnded(Session session);
 }

@@ -45,8 +45,15 @@ public sealed class CopyingScripts
             + (bytes < LargeBytes ? "" : " A key group or a hash tag would save these copies.");
     }
 
-    /// <summary>Lines of INFO transactions.</summary>
-    public void AddInfo(InfoText text)
+    /// <summary>Whether a call copies enough for a warning, given the limit at which it would be refused.</summary>
+    public static bool IsLarge(long bytes, long limitBytes) => bytes >= Math.Min(LargeBytes, limitBytes / 8);
+
+    /// <summary>The call that has just been added is large. With the present groups, this one would save its copies, or none.</summary>
+    public void Advise(string name, KeyGroup? group, KeyGroups present) =>
+        _scripts[name[..Math.Min(name.Length, MaxTextLength)]].Advice = (group, present);
+
+    /// <summary>Lines of INFO transactions. Advice is outdated when the groups have changed, until the next large call.</summary>
+    public void AddInfo(InfoText text, KeyGroups present)
     {
         text.Line("txn_calls_on_copies", _calls);
         text.Line("txn_copied_bytes", _bytes);
@@ -54,12 +61,19 @@ public sealed class CopyingScripts
         {
             string prefix = text.Reader?.MayReadKey(entry.Prefix) == false ? "" : KeyGroup.Escape(entry.Prefix);
             text.Line($"copying_script_{name}", $"calls={entry.Calls},bytes={entry.Bytes},max_bytes={entry.MaxBytes},prefix={prefix}");
+            if (entry.Advice is not var (group, groups)) continue;
+            bool isShown = group is not null && group.Prefixes.All(each => text.Reader?.MayReadKey(each) != false);
+            // Clients split a line at its commas and equals signs.
+            string advice = isShown ? $"{group!.Name} {group.PrefixText.Replace(',', '|')}" : "none";
+            text.Line($"copying_advice_{name}", groups.Equals(present) ? advice : "outdated");
         }
     }
 
     private sealed class Entry
     {
         public required byte[] Prefix { get; set; }
+
+        public (KeyGroup? Group, KeyGroups Groups)? Advice { get; set; }
 
         public long Calls { get; set; }
 

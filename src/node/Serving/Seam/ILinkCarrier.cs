@@ -12,6 +12,12 @@ public interface ILinkCarrier
     /// <summary>If the session runs one command that a client has sent for several nodes: the id of that client.</summary>
     long? CallerId => null;
 
+    /// <summary>What the client's node has decided about the script of the present call.</summary>
+    ScriptPlacement Placement => default;
+
+    /// <summary>That script has had no effect, and has no reply.</summary>
+    void Redirected(ScriptRedirect redirect) { }
+
     /// <summary>More of the output may be sent.</summary>
     void Released();
 

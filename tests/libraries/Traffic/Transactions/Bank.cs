@@ -20,6 +20,9 @@ internal sealed class Bank(Func<string, string> newKey, SeededRandom random)
     private const string TransferScript = "local held = redis.call('MGET', KEYS[1], KEYS[2]) return redis.call('MSET', "
         + "KEYS[1], string.format('%d', (held[1] or 0) - ARGV[1]), KEYS[2], string.format('%d', (held[2] or 0) + ARGV[1]))";
 
+    // It finds its keys one by one, and so starts again for each.
+    private const string ComputesKeys = "local KEYS = {ARGV[2]:match('(.*) (.*)')} redis.call('EXISTS', KEYS[1]) ";
+
     private readonly string[] _accounts = [.. Enumerable.Repeat("account", AccountCount).Select(newKey)];
     private readonly string[] _purses = [.. Enumerable.Repeat("purse", PurseCount).Select(newKey)];
     private readonly string _mint = newKey("mint");
@@ -52,7 +55,10 @@ internal sealed class Bank(Func<string, string> newKey, SeededRandom random)
     public Attempt ScriptedTransfer()
     {
         (string from, string to) = TwoOf(_accounts);
-        string[] eval = ["EVAL", TransferScript, "2", from, to, $"{Amount()}"];
+        long amount = Amount();
+        string[] eval = amount % 2 == 0
+            ? ["EVAL", ComputesKeys + TransferScript, "0", $"{amount}", $"{from} {to}"]
+            : ["EVAL", TransferScript, "2", from, to, $"{amount}"];
         return new Attempt(new Transaction(), [eval], static replies => replies[0].Expect("OK"));
     }
 

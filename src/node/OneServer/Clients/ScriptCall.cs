@@ -1,0 +1,111 @@
+// A client's script that runs on copies, or has to start again (see ScriptRedirect). It keeps its place in the pipeline:
+//
+//   Alone ─▶ Forwarded ◀─▶ Redirected, and from each to its end
+using Hexad.Calls;
+using Hexad.Commands;
+using Hexad.Core;
+using Hexad.CrossShard;
+using Hexad.Serving;
+
+namespace Hexad.OneServer;
+
+/// <summary>Takes a script from one run to the next.</summary>
+internal sealed class ScriptCall
+{
+    private readonly OneServerModule _port;
+    private readonly Pipeline _pipeline;
+    private readonly ClientCall _request;
+    private readonly CallTag _tag;
+    private State _state;
+    private int _runCount;
+
+    private ScriptCall(OneServerModule port, Pipeline pipeline, ClientCall request, CallTag tag, State state) =>
+        (_port, _pipeline, _request, _tag, _state) = (port, pipeline, request, tag with { Script = this }, state);
+
+    private enum State
+    {
+        /// <summary>The session waits for it.</summary>
+        Alone,
+        Forwarded,
+
+        /// <summary>It is the oldest of the client's forwarded calls, and the others wait for it.</summary>
+        Redirected,
+    }
+
+    /// <summary>Begins a script with keys in several slots, or one that this node has redirected.</summary>
+    public static void Begin(OneServerModule port, Pipeline pipeline, ClientCall request, ScriptRedirect? redirect)
+    {
+        var call = new ScriptCall(port, pipeline, request, CallTag.Of(pipeline.WantsReply, request.Row.MayWrite), State.Alone);
+        pipeline.BeginAlone();
+        if (redirect is null) call.RunOnCopies(CopyPurpose.DeclaredKeys, redirect: null);
+        else call.Follow(redirect);
+    }
+
+    /// <summary>Takes over a script whose first run was forwarded like any call.</summary>
+    public static ScriptCall OfForwarded(OneServerModule port, Pipeline pipeline, ClientCall request, CallTag tag) =>
+        new(port, pipeline, request, tag, State.Forwarded);
+
+    /// <summary>The owner of its slot has ended its run.</summary>
+    public void Redirected(ScriptRedirect redirect)
+    {
+        Invariant.That(_state == State.Forwarded);
+        _state = State.Redirected;
+        Follow(redirect);
+    }
+
+    // A script that chooses its first key at random could go from slot to slot for ever.
+    private void Follow(ScriptRedirect redirect)
+    {
+        bool hasKeys = _request.Keys.Count + redirect.Keys.Length > 0;
+        if (redirect.Kind == RedirectKind.AroundLock)
+        {
+            bool hasSource = !_request.Row.Has(Traits.NamesScript) || Source() is not null;
+            if (hasKeys && hasSource) RunOnCopies(CopyPurpose.AroundLock, redirect);
+            else RunInSlot(redirect.Slot, CallTraits.None);
+        }
+        else if (redirect.Kind == RedirectKind.ToSlot && _runCount < ScriptRedirect.MaxRuns)
+            RunInSlot(redirect.Slot, CallTraits.AvoidsLocks);
+        else if (hasKeys) RunOnCopies(CopyPurpose.AnyKeys, redirect);
+        else End(new Outcome(OutcomeKind.Refused, [], CopyErrors.KeysKeepChanging));
+    }
+
+    private void RunOnCopies(CopyPurpose purpose, ScriptRedirect? redirect)
+    {
+        var plan = new CopyPlan(_port.Copies, _pipeline.Session, [_request], static replies => replies) { Purpose = purpose };
+        if (redirect is not null) plan.Keys.Add(redirect.Keys, _request.Database, _port.Copies.MayWrite(_request));
+        _pipeline.Submit(_request, plan.Begin(hasOlderNodes: false), outcome =>
+        {
+            if (_pipeline.Session.IsClosing) End(outcome);
+            else if (plan.NextSlot is { } slot) RunInSlot(slot, CallTraits.AvoidsLocks);
+            else if (purpose == CopyPurpose.AroundLock && outcome.Kind == OutcomeKind.Refused && !plan.WasKilled)
+                RunInSlot(redirect!.Slot, CallTraits.None);
+            else End(outcome);
+        });
+    }
+
+    private void RunInSlot(int slot, CallTraits traits)
+    {
+        Invariant.That(_state != State.Forwarded);
+        bool wasAlone = _state == State.Alone;
+        (_state, _runCount) = (State.Forwarded, _runCount + 1);
+        traits |= _pipeline.TraitsOf(_request.Row.MayWrite) | CallTraits.FollowsRedirect;
+        if (slot != _request.Whole.Slot) traits |= CallTraits.IgnoresDeclaredKeys;
+        if (wasAlone)
+        {
+            _pipeline.Calls.Send(slot, _port.Encode(_request.Whole), traits, _tag, Source());
+            _pipeline.End();
+        }
+        else _pipeline.Calls.ResendRedirected(slot, traits, _tag);
+    }
+
+    private ScriptSource? Source() => _port.Scripts.Use(_pipeline.Session, _request.Row, _request.Whole.Arguments);
+
+    // Scripts that are queued behind it must not overtake its messages.
+    private void End(Outcome outcome)
+    {
+        Invariant.That(_state != State.Forwarded);
+        if (_state == State.Alone) _pipeline.End(outcome);
+        else if (_pipeline.PublishedTo <= _port.Calls.DeliveredMessages) _pipeline.EndRedirected(_tag, outcome);
+        else _port.Messages.WhenDelivered(() => _pipeline.EndRedirected(_tag, outcome));
+    }
+}

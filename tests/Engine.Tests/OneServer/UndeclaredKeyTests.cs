@@ -1,0 +1,198 @@
+using System;
+using System.Linq;
+using System.Text.RegularExpressions;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Groups;
+using Hexad.Options;
+using Xunit;
+
+namespace Hexad.Engine.Tests.OneServer;
+
+/// <summary>Scripts that start again for keys which they have not declared. A tab stands for a space.</summary>
+public sealed class UndeclaredKeyTests
+{
+    private const string Each = "for\t_,k\tin\tipairs(ARGV)do\t";
+    private const string Source = $"local\tn=0\t{Each}n=n+redis.call('INCR',k)end\treturn(n)", Count = "EVAL " + Source;
+    private const string Keys = "EVAL return(#redis.call('KEYS',ARGV[1]))";
+
+    [Theory]
+    [InlineData("0", "a b c d e f g h", true)]
+    [InlineData("1 a", "b a", true)]
+    [InlineData("2 a b", "a b c", true)]
+    [InlineData("2 {a}1 b", "{a}1 b {a}2", true)]
+    [InlineData("0", "{a}1 {a}2", false)]
+    [InlineData("1 c", "rq:1 rq:2", false)]
+    [InlineData("2 rq:1 1700", "rq:1 rq:2", false)]
+    public void A_script_runs_once_with_the_keys_that_it_uses(string declared, string used, bool copies)
+    {
+        ShardedCluster cluster = GroupScene.Start(replicas: 1, isDurable: true);
+        int count = used.Split(' ').Length;
+        for (int node = 0; node < 6; node++)
+            Assert.Equal($":{(node + 1) * count} :1", cluster.Talk(cluster.Port(node), $"{Count} {declared} {used}; WAIT 1 0"));
+        Assert.Equal($":{count}", cluster.Talk("DBSIZE"));
+        Assert.Contains($"txn_calls_on_copies:{(copies ? 1 : 0)}", cluster.Ask(cluster[1], "INFO transactions"), StringComparison.Ordinal);
+        cluster.Until(() => cluster.Net.Hosts.All(static host => host.Node.CrossShard!.IsIdle));
+    }
+
+    [Theory]
+    [InlineData("1 a d", "d")]
+    [InlineData("1 a {d}1", "{d}1")]
+    [InlineData("1 a c", "c")]
+    [InlineData("0 {c}1", "{c}1")]
+    public void A_pipeline_keeps_its_order(string arguments, string key)
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1);
+        string calls = string.Join("; ", Enumerable.Range(0, 30).Select(i => i % 3 == 0 ? $"INCR {key}" : $"{Count} {arguments}"));
+        string replies = string.Join(' ', Enumerable.Range(1, 30).Select(static i => $":{i}"));
+        for (int node = 0; node < 4; node++)
+        {
+            NetClient client = cluster.Port(node);
+            Assert.Equal(replies, cluster.Talk(client, calls));
+            Assert.Equal("$2 31", cluster.Hear(client.Post($"CLIENT REPLY SKIP; {Count} {arguments}; GETDEL {key}")));
+        }
+    }
+
+    [Theory]
+    [InlineData("a b")]
+    [InlineData("{a}1 {a}2")]
+    [InlineData("")]
+    public void A_script_without_keys_may_publish_first_and_is_heard_once(string keys)
+    {
+        ShardedCluster cluster = PortScene.Start();
+        NetClient subscriber = cluster.Port(1);
+        cluster.Talk(subscriber, "SUBSCRIBE news");
+        cluster.Net.Run(1000);
+        string script = $"EVAL local\tn=redis.call('PUBLISH','news',1){Each}redis.pcall('INCR',k)end\treturn(n) 0 {keys}".TrimEnd();
+        Assert.Equal($":1 :{(keys.Length == 0 ? 0 : 2)}", cluster.Talk($"{script}; DBSIZE"));
+        cluster.Net.Run(100);
+        Assert.Equal("*3 $7 message $4 news $1 1 *2 $4 pong $0", cluster.Hear(subscriber.Post("PING"), 2));
+    }
+
+    [Fact]
+    public void A_script_lists_the_keys_of_a_group_or_tag_wherever_it_begins()
+    {
+        ShardedCluster cluster = GroupScene.Start();
+        cluster.Talk("MSET rq:job:1 1 rq:job:2 1 {a}:1 1 {a}:2 1 a 1");
+        foreach (string declared in (string[])["0", "1 {a}:1", "1 c", "2 b c"])
+            Assert.Equal(":2 :2", cluster.Talk($"{Keys} {declared} rq:job:*; {Keys} {declared} {{a}}*"));
+    }
+
+    [Fact]
+    public void A_script_leaves_its_slot_only_until_it_has_written()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        Assert.Equal(":2", cluster.Talk($"EVAL {Each}redis.call('GET',k)end\t{Source} 0 {{a}}1 {{b}}1"));
+        Assert.Matches(@"^-CROSSSLOT .*written before stays.* \*2 \$1 2 \$1 1$",
+            cluster.Talk($"{Count} 0 {{a}}1 {{b}}1; MGET {{a}}1 {{b}}1"));
+        Assert.Matches(@"\*2 :1 -CROSSSLOT .*written nothing.* \$1 1$", cluster.Talk($"MULTI; INCR a; {Count} 1 a b; EXEC; GET a"));
+        Assert.EndsWith("*3 :2 $-1 :2", cluster.Talk($"MULTI; INCR a; GET c; {Count} 2 a b c d; EXEC"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Past_a_limit_nothing_has_run()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        Assert.Matches("^-CROSSSLOT .* 16 times .*'job:16'. Nothing has run", cluster.Talk($"{Count} 0 {Jobs(17)}"));
+        foreach (string key in (string[])["math.random(1e9)", "'{'..math.random(1e9)..'}'"])
+            Assert.Matches("^-CROSSSLOT .*other undeclared keys each time", cluster.Talk($"EVAL redis.call('INCR',{key}) 0"));
+        Assert.Equal(":0 :16", cluster.Talk($"DBSIZE; {Count} 0 {Jobs(16)}"));
+        Assert.Equal(":2", cluster.Talk($"{Count} 1 a {new string('%', 40_000)} "));
+    }
+
+    [Fact]
+    public void Clients_that_compute_keys_from_one_counter_all_succeed()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        NetClient[] clients = [.. Enumerable.Range(0, 20).Select(i =>
+            cluster.Port(i % 3).Post("EVAL return(redis.call('INCR','job:'..redis.call('INCR','id'))) 0"))];
+        Assert.All(clients, client => Assert.Equal(":1", cluster.Hear(client)));
+        Assert.Equal("$2 20 :21", cluster.Talk("GET id; DBSIZE"));
+    }
+
+    [Fact]
+    public void Each_key_needs_its_right_and_a_renamed_evalsha_needs_none_to_eval()
+    {
+        ShardedCluster cluster = PortScene.Start(change: static o => o.RenamedCommands.Add(("evalsha", "run")));
+        string run = "RUN " + cluster[0].Connect().Call("SCRIPT", "LOAD", Source).Split("\r\n")[1];
+        foreach (NetHost host in cluster.Net.Hosts)
+            cluster.Talk(host.Connect(), "ACL SETUSER u on >p ~a ~b ~{c}1 +@all -eval; CONFIG SET masterauth x");
+        NetClient client = cluster.Port();
+        Assert.Equal("+OK :1 :1", cluster.Talk(client, $"AUTH u p; {run} 1 a b; {run} 0 {{c}}1"));
+        foreach (string keys in (string[])["c", "b c", "{c}1 {c}2"])
+            Assert.StartsWith("-ERR ACL failure in script", cluster.Talk(client, $"{run} 0 {keys}"), StringComparison.Ordinal);
+        Assert.Equal("*4 $1 2 $1 2 $-1 $-1", cluster.Talk("MGET b {c}1 c {c}2"));
+    }
+
+    [Fact]
+    public void A_function_finds_its_keys_in_any_database_and_with_the_relaxed_order()
+    {
+        ShardedCluster cluster = PortScene.Start(change: static o => (o.PrimaryPortOrder, o.ClusterDatabases) = (PortOrder.Relaxed, 4));
+        cluster.Call(cluster.Port(), "FUNCTION", "LOAD",
+            $"#!lua name=l\nlocal at = {{2}} redis.register_function('f', function(_, ARGV) redis.call('SELECT', at[1]) {Source} end)");
+        Assert.Equal(":2 :1 :1 +OK :3", cluster.Talk("FCALL f 1 a b c; INCR c; FCALL f 0 {a}1; SELECT 2; DBSIZE"));
+    }
+
+    [Fact]
+    public void A_script_waits_for_the_move_of_the_slot_that_it_has_found()
+    {
+        ShardedCluster cluster = PortScene.Start(change: static o => o.ClusterCallTimeoutMs = 300);
+        cluster.BeginMove(ShardedCluster.SlotOf("a"), cluster[2], cluster[1]);
+        Assert.Matches("^-TRYAGAIN Hash slot .* is moving key by key", cluster.Talk($"{Count} 0 {{a}}1"));
+    }
+
+    [Fact]
+    public void A_shard_of_version_0_5_serves_copies_and_gets_no_script_for_another_slot()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        NetScene.AnnounceVersion05(cluster.Net, cluster[2]);
+        Assert.Matches("^:2 -CROSSSLOT .*0.6.0. Nothing has run :2$", cluster.Talk($"{Count} 0 a b; {Count} 0 {{a}}1; DBSIZE"));
+    }
+
+    [Fact]
+    public void A_queue_beside_a_number_is_not_copied_again_and_has_no_limit()
+    {
+        const string Receive = "EVAL redis.call('APPEND',KEYS[1],'x')return(redis.call('INCR','rq:n')) 2 rq:q 1700";
+        ShardedCluster cluster = GroupScene.Start(change: static o => o.ClusterTransactionMaxBytes = 1 << 20);
+        Assert.Equal(":500001 :1 :2 :3", cluster.Talk($"SETRANGE rq:q 500000 x; {Receive}; {Receive}; {Receive}"));
+        Assert.Contains("cmdstat_dump:calls=1,",
+            cluster.Ask(cluster.OwnerOf(GroupScene.Slot), "INFO commandstats"), StringComparison.Ordinal);
+        Assert.Equal(":2000001 :4", cluster.Talk(cluster.Port(1), $"SETRANGE rq:q 2000000 x; {Receive}"));
+    }
+
+    [Theory]
+    [InlineData($"{Keys} 1 RATE:* RATE:*", "RATE=RATE")]
+    [InlineData($"{Keys} 0 rq:*", "rq=rq")]
+    [InlineData($"{Keys} 2 CONFIG 17 zc:k:*", "zc=zc:")]
+    [InlineData("EVAL return(#redis.call('SCAN',0,'MATCH','wp:*')) 0", "wp=wp")]
+    [InlineData($"{Count} 1 job:17:a job:17:a job:17:b", "job=job:")]
+    [InlineData($"{Count} 1 q:1 q:1 conj:1", "q=q:,conj:")]
+    [InlineData($"{Count} 0 rq:1 lock1", "rq=rq:,lock")]
+    [InlineData($"{Count} 0 j1 j2 j3 j4 j5 j6 j7 j8 j9 j10 j11 j12 j13 j14 j15 j16 j17 j18", "j=j")]
+    [InlineData($"{Keys} 0 *", "")]
+    [InlineData($"{Count} 0 {{a}}1 {{b}}1", "")]
+    public void A_script_works_with_the_group_that_its_error_advises(string call, string group)
+    {
+        ShardedCluster cluster = GroupScene.Start();
+        string error = cluster.Talk(call);
+        Assert.StartsWith("-CROSSSLOT", error, StringComparison.Ordinal);
+        Assert.Equal(group, Regex.Match(error, @"HOST:PORT add (\S+)").Groups[1].Value);
+        if (group.Length == 0) return;
+        cluster.Talk("FLUSHALL");
+        cluster.Change($"ADD {group}");
+        Assert.StartsWith(":", cluster.Talk(call), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_script_that_copies_much_has_advice_until_that_is_followed()
+    {
+        const string Enqueue = "SETRANGE queue:1 200000 x; EVAL return(1) 2 queue:1 job:7";
+        ShardedCluster cluster = PortScene.Start(change: static o => o.ClusterTransactionMaxBytes = 1 << 20);
+        cluster.Talk($"{Enqueue}; FLUSHALL");
+        Assert.Matches("copying_advice_[0-9a-f]+:queue queue:[|]job:\r", cluster.Ask(cluster[0], "INFO transactions"));
+        cluster.Change("ADD queue=queue:,job:");
+        cluster.Talk(Enqueue);
+        Assert.Matches("(?s)txn_calls_on_copies:1\r.*copying_advice_[0-9a-f]+:outdated", cluster.Ask(cluster[0], "INFO transactions"));
+    }
+
+    private static string Jobs(int count) => string.Join(' ', Enumerable.Range(0, count).Select(static i => $"job:{i}"));
+}
