@@ -121,6 +121,7 @@ public sealed class OpenTransaction : IClientNode
     void IClientNode.HasRead(byte[][] results)
     {
         Invariant.That(_state == State.Attempting);
+        _lockedAt ??= _node.Now.Monotonic;
         if (Veto?.Invoke() is { } veto)
         {
             End(OutcomeKind.Refused, veto);

@@ -67,10 +67,10 @@ public sealed class ComparedPort(VirtualCluster cluster, SeededRandom random) : 
 
         await Delay(Second);
         var comparison = new PortComparison(this, Random.Next(), conditions);
-        // One server has no time limit for scripts.
-        World.HasOnlyShortScripts = true;
+        // One server has no time limit for scripts. These stay below that of copies, but outlast their first locks.
+        World.ScriptLimitUs = 350_000;
         if (await comparison.Play(Repeats) is { } difference) Cluster.Verdict.Violated(difference, nameof(ComparedPort));
-        World.HasOnlyShortScripts = false;
+        World.ScriptLimitUs = null;
         foreach ((Conditions condition, Counter counter) in Counted)
             if (comparison.Reached.HasFlag(condition)) World.Counters.Count(counter);
         foreach ((Machine machine, int ms) in Cluster.Machines.Zip(skewMs)) Cluster.StepWallClock(machine, -1000L * ms);

@@ -442,7 +442,8 @@ public sealed class Process : IHost, IStation, IScheduled
     /// <summary>The interpreter reads the clock every few thousand instructions, so a script that loops takes long.</summary>
     public long Ticks()
     {
-        object? script = _isPumping || _world.HasOnlyShortScripts ? null : _occupant?.RunningScript;
+        long spentUs = (_ticksNs - _batchTicksNs) / 1000 + (_batchAtUs - _world.OuterScriptAtUs ?? 0);
+        object? script = _isPumping || spentUs > _world.ScriptLimitUs ? null : _occupant?.RunningScript;
 
         // The outer script cannot go on before this one ends, so a series of them could hold it up for ever.
         if (script is null || _world.NowUs - _world.OuterScriptAtUs > OuterScriptLimitUs) return _ticksNs += ReadingNs;

@@ -99,8 +99,8 @@ public sealed class World
     /// <summary>The number of faults that wait for an endless script. While there is none, it takes no further time.</summary>
     public int EndlessScripts { get; set; }
 
-    /// <summary>Whether no script takes long, however often it reads the clock.</summary>
-    public bool HasOnlyShortScripts { get; set; }
+    /// <summary>After this time a script takes no more, nor do those that run meanwhile; null for no limit.</summary>
+    public long? ScriptLimitUs { get; set; }
 
     /// <summary>Who looks on, or null.</summary>
     public IWatcher? Watcher { get; set; }
