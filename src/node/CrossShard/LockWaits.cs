@@ -28,7 +28,7 @@ namespace Hexad.CrossShard;
 
 internal sealed class LockWaits : ITransactionLocks
 {
-    // After so many runs, a script waits for all keys of the node, so that its next run meets no lock.
+    // After this number of runs, a script waits for all keys of the node, so that its next run meets no lock.
     private const int MaxStoppedRuns = 4;
 
     private readonly NodeState _node;

@@ -404,7 +404,7 @@ internal sealed class ForwardedSession : ScheduledTask, ILinkCarrier
     /// <summary>What the caller learns of a call. <paramref name="End"/> is the position in the output after its reply.</summary>
     private record struct Outcome(FrameKind Kind, FrameFlags Flags = FrameFlags.None, string? Text = null, long End = 0)
     {
-        /// <summary>Its reply waits until so many messages of this node are delivered.</summary>
+        /// <summary>Its reply waits until this number of messages of this node are delivered.</summary>
         public long Messages { get; set; }
     }
 }
