@@ -1,6 +1,7 @@
 using System;
 using System.Net;
 using Hexad.Core;
+using Hexad.Host.Native;
 using Hexad.Host.Sockets;
 using Hexad.Serving.Seam;
 using SocketAddress = Hexad.Host.Sockets.SocketAddress;
@@ -15,11 +16,35 @@ namespace Hexad.Host.Loop;
 /// <param name="post">Adds an input to the next iteration, from any thread.</param>
 internal sealed class Connector(Links links, Action<Action<INode, StepTime>> post)
 {
+    /// <summary>The least time for TLS at an address that has accepted the connection within its share of the timeout.</summary>
+    internal const int HandshakeMs = 5_000;
+
+    private const int AttemptMs = 1_500;
+
+    /// <summary>Begins to connect to the first address that the system does not refuse at once. A negative socket is its error.</summary>
+    internal static (int Socket, SocketAddress[] Others) Dial(SocketLayer sockets, Link link, SocketAddress[] targets)
+    {
+        (int socket, int tried) = (-(int)SystemError.AddressNotAvailable, 0);
+        for (; socket < 0 && tried < targets.Length; tried++)
+        {
+            SocketAddress source = default;
+            if (!link.Local.IsNone && SocketAddress.TryResolve(link.Local.Address, link.Local.Port, out SocketAddress wanted)
+                && wanted.Ip!.AddressFamily == targets[tried].Ip!.AddressFamily) source = wanted;
+            socket = sockets.Connect(targets[tried], source);
+        }
+
+        return (socket, targets[tried..]);
+    }
+
+    /// <summary>The time for one address, which leaves some for the others; 0 is no limit.</summary>
+    internal static int TimeoutOf(Link link, int otherCount) => otherCount == 0 ? link.ConnectTimeoutMs
+        : link.ConnectTimeoutMs == 0 ? AttemptMs : Math.Clamp(link.ConnectTimeoutMs / 2, 1, AttemptMs);
+
     internal void Connect(Link link, long nowMs)
     {
         if (IPAddress.TryParse(link.Remote.Address, out IPAddress? ip))
         {
-            links.Connect(link, SocketAddress.Tcp(ip, link.Remote.Port), nowMs);
+            links.Connect(link, [SocketAddress.Tcp(ip, link.Remote.Port)], nowMs);
             return;
         }
 
@@ -30,10 +55,11 @@ internal sealed class Connector(Links links, Action<Action<INode, StepTime>> pos
 
     private async void LookUp(Link link, LinkState waiting)
     {
-        SocketAddress found = await SocketAddress.LookUp(link.Remote.Address, link.Remote.Port).ConfigureAwait(false);
+        SocketAddress[] found = await SocketAddress.LookUp(link.Remote.Address, link.Remote.Port).ConfigureAwait(false);
+        int first = link.FirstAddress % Math.Max(1, found.Length);
         post((_, now) =>
         {
-            if (!waiting.Forgotten) links.Connect(link, found, now.Monotonic.Value);
+            if (!waiting.Forgotten) links.Connect(link, [.. found[first..], .. found[..first]], now.Monotonic.Value);
         });
     }
 }

@@ -25,6 +25,9 @@ internal sealed class LinkState
 
     internal LinkPhase Phase { get; set; }
 
+    /// <summary>The addresses to try if this one does not accept the connection.</summary>
+    internal Sockets.SocketAddress[] Untried { get; init; } = [];
+
     /// <summary>The seconds of keepalive that have been set on a listener.</summary>
     internal int? OwnKeepAlive { get; set; }
 

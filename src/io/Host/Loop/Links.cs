@@ -95,18 +95,10 @@ internal sealed class Links : IDisposable
     /// <summary>Adds an input for a later step.</summary>
     internal void Queue(in Report report) => _reports.Enqueue(report);
 
-    /// <summary>Opens a connection. Without an address, it fails.</summary>
-    internal void Connect(Link link, SocketAddress target, long nowMs)
+    /// <summary>Opens a connection to the first address that accepts it. Without an address, it fails.</summary>
+    internal void Connect(Link link, SocketAddress[] targets, long nowMs)
     {
-        int socket = -(int)SystemError.AddressNotAvailable;
-        if (!target.IsNone)
-        {
-            SocketAddress source = default;
-            if (!link.Local.IsNone && SocketAddress.TryResolve(link.Local.Address, link.Local.Port, out SocketAddress wanted)
-                && wanted.Ip!.AddressFamily == target.Ip!.AddressFamily) source = wanted;
-            socket = _sockets.Connect(target, source);
-        }
-
+        (int socket, SocketAddress[] rest) = Connector.Dial(_sockets, link, targets);
         if (socket < 0)
         {
             var failed = new LinkState { Socket = -1, Link = link, Phase = LinkPhase.Dead };
@@ -115,11 +107,21 @@ internal sealed class Links : IDisposable
             return;
         }
 
-        var state = new LinkState { Socket = socket, Link = link, OpenedAtWait = Waits, Phase = LinkPhase.Connecting };
+        var state = new LinkState { Socket = socket, Link = link, OpenedAtWait = Waits, Phase = LinkPhase.Connecting, Untried = rest };
         link.HostState = state;
         link.Descriptor = socket;
         Place(state);
-        if (link.ConnectTimeoutMs > 0) SetDeadline(state, nowMs + link.ConnectTimeoutMs);
+        if (Connector.TimeoutOf(link, rest.Length) is > 0 and var timeoutMs) SetDeadline(state, nowMs + timeoutMs);
+    }
+
+    // The node learns nothing of this, and its output stays queued.
+    private bool TryNextAddress(LinkState state, long nowMs)
+    {
+        if (state is not { Phase: LinkPhase.Connecting, Untried.Length: > 0 }) return false;
+        (_bySocket[state.Socket], state.Phase, state.Link!.Descriptor, _open) = (null, LinkPhase.Dead, -1, _open - 1);
+        _sockets.Close(state.Socket);
+        Connect(state.Link, state.Untried, nowMs);
+        return true;
     }
 
     internal void QueueFlush(Link link)
@@ -283,7 +285,7 @@ internal sealed class Links : IDisposable
             {
                 case LinkPhase.Connecting or LinkPhase.Handshake when over:
                 case LinkPhase.Open when over && state.HasInputEnded:
-                    Fail(state, LinkFault.TimedOut);
+                    if (!TryNextAddress(state, nowMs)) Fail(state, LinkFault.TimedOut);
                     break;
                 case LinkPhase.Ending when over:
                     Drop(state);
@@ -333,7 +335,7 @@ internal sealed class Links : IDisposable
     {
         Link link = state.Link!;
         int result = _sockets.Finish(state.Socket);
-        if (result == SocketLayer.InProgress) return;
+        if (result == SocketLayer.InProgress || (result < 0 && TryNextAddress(state, now.Monotonic.Value))) return;
         if (result < 0)
         {
             Unplace(state);
@@ -346,6 +348,7 @@ internal sealed class Links : IDisposable
         link.Local = LinkAddresses.EndpointOf(_sockets.Local(state.Socket));
         if (link.UsesTls)
         {
+            if (state.Untried.Length > 0) SetDeadline(state, now.Monotonic.Value + Math.Max(link.ConnectTimeoutMs, Connector.HandshakeMs));
             state.Phase = LinkPhase.Handshake;
             Tls.Begin(state, now);
             return;

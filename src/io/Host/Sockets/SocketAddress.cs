@@ -1,5 +1,6 @@
 using System;
 using System.Buffers.Binary;
+using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Tasks;
@@ -54,17 +55,18 @@ public readonly record struct SocketAddress
     }
 
     /// <summary>
-    /// The address of a host, which the resolver may have to be asked for: that can take seconds. None if there is none.
+    /// The addresses of a host, IPv4 before IPv6. The resolver may have to be asked, which can take seconds.
     /// </summary>
-    public static async Task<SocketAddress> LookUp(string host, int port)
+    public static async Task<SocketAddress[]> LookUp(string host, int port)
     {
         try
         {
-            return First(await Dns.GetHostAddressesAsync(host).ConfigureAwait(false)) is { } ip ? Tcp(ip, port) : default;
+            IPAddress[] found = await Dns.GetHostAddressesAsync(host).ConfigureAwait(false);
+            return [.. found.Distinct().OrderBy(static ip => ip.AddressFamily != AddressFamily.InterNetwork).Select(ip => Tcp(ip, port))];
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
-            return default;
+            return [];
         }
     }
 

@@ -79,6 +79,9 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>The timeout for opening an outgoing connection; 0: that of the system.</summary>
     public int ConnectTimeoutMs { get; init; }
 
+    /// <summary>All addresses of a name are tried in turn. This is the index of the first, modulo their number.</summary>
+    public int FirstAddress { get; init; }
+
     /// <summary>Whether the connection is encrypted. The host does that: the node writes and receives plain text.</summary>
     public bool UsesTls { get; init; }
 
