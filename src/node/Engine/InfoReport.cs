@@ -88,7 +88,7 @@ public sealed class InfoReport(Node node) : IInfoSections
             case "persistence": text.Section("Persistence"); node.Storage.Persistence.AddInfo(text); break;
             case "threads": Threads(text); break;
             case "stats": Stats(text); break;
-            case "replication": text.Section("Replication"); node.Replication.AddInfo(text); break;
+            case "replication": text.Section("Replication"); node.Replication.AddInfo(text, _reader); break;
             case "cpu": Cpu(text, Facts); break;
             case "hotkeys": text.Section("Hotkeys"); node.Serving.Observer.HotKeys.AddInfo(text); break;
             case "modules":

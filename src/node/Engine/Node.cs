@@ -73,7 +73,10 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             Durable = new DurableModule(State, Serving, Replication, Cluster);
             SlotMigrations = new SlotMigrations(State, Serving, Storage, Replication, Cluster, Migrations);
             Changes = new ChangesModule(State, Serving, Storage, Replication, Cluster, Calls, CrossShard, SlotMigrations);
-            Standby = new StandbyModule(State, Serving, Functions, Storage, Cluster, Calls, SlotMigrations, Changes);
+            Standby = new StandbyModule(State, Serving, Functions, Storage, Cluster, Calls, SlotMigrations, Changes)
+            {
+                Users = () => Users.All,
+            };
             if (options.ClusterSingleShard)
                 SingleShard = new SingleShardModule(State, Serving, Users, Permissions, Cluster) { TryRewriteLog = TryRewriteLog };
             else OneServer = new OneServerModule(Serving, Scripts, Storage, Cluster, Calls, CrossShard, PubSub, Tracking);
@@ -322,6 +325,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             module.Tick();
             // The next module may begin a snapshot or change the role: keys that have expired must be in the stream by then.
             Serving.Dispatcher.PropagatePending();
+            // A long step has let inputs in, and the data has yet to follow what they have changed.
+            if (Serving.LongScripts.HasEffects || Serving.Atomic.IsAbandoned) return;
         }
     }
 

@@ -36,6 +36,8 @@ internal sealed class OverdueScripts
         AtomicRun run = _serving.Atomic;
         int timeoutMs = _node.Options.ClusterDurableScriptTimeoutMs;
         if (timeoutMs == 0 || run.DurationMs < timeoutMs || run.StopReason is not null || _durable.Machine is not { } shard) return;
+        // A successor would have to apply the same writes of the source.
+        if (_node.IsStandby && _serving.LongScripts.Running!.Caller == _serving.Part.Session && run.HasWritten) return;
         shard.GiveWay("a script has run for longer than cluster-durable-script-timeout");
         if (!shard.HasGivenWay) return;
         if (run.TryKill(Killed))

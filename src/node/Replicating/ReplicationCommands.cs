@@ -159,7 +159,7 @@ public static class ReplicationCommands
             return;
         }
 
-        if (node.DisownsPrimaryRole)
+        if (node.DisownsPrimaryRole || session.SeesStandby)
         {
             UnknownPrimary.WriteRole(call.Reply);
             return;

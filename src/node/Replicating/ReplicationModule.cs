@@ -391,11 +391,12 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     public void SnapshotOver() => Primary.MayBegin = true;
 
     /// <summary>The lines of INFO replication.</summary>
-    public void AddInfo(InfoText text)
+    public void AddInfo(InfoText text, Session? reader)
     {
-        text.Line("role", IsReplica || _node.DisownsPrimaryRole ? "slave" : "master");
+        bool disownsRole = _node.DisownsPrimaryRole || reader?.SeesStandby == true;
+        text.Line("role", IsReplica || disownsRole ? "slave" : "master");
         if (IsReplica) Replica.AddInfo(text);
-        else if (_node.DisownsPrimaryRole) UnknownPrimary.AddInfo(text, Offset);
+        else if (disownsRole) UnknownPrimary.AddInfo(text, Offset);
         Primary.AddInfo(text);
         text.Line("master_failover_state", Failover.StateName);
         text.Id("master_replid", History.Id.Value);

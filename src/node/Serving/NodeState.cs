@@ -92,6 +92,12 @@ public sealed class NodeState
     /// <inheritdoc cref="NodeConditions.Standby"/>
     public bool IsStandby => (Conditions & (uint)NodeConditions.Standby) != 0;
 
+    /// <summary>The same of the other shards, while that of this node has no slots.</summary>
+    public bool OtherShardsRefuseWrites { get; set; }
+
+    /// <summary>The one answer to probes for the side that accepts writes: on <c>primary-port</c>, the sentinel port and HTTP.</summary>
+    public bool ClusterRefusesWrites => IsStandby || OtherShardsRefuseWrites;
+
     /// <summary>Whether a script has kept a write from the replicas (<c>redis.set_repl</c>).</summary>
     public bool HasLocalWrites { get; set; }
 

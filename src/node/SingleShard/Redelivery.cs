@@ -151,14 +151,7 @@ public sealed class Redelivery : IRedelivery
     public void PutBackDue()
     {
         if (!MayWrite) return;
-        if (_isAllDue)
-        {
-            Element[] all = [.. _taken.Values.OrderByDescending(static element => element.Order)];
-            _taken.Clear();
-            _isAllDue = false;
-            PutBack(all, id: null);
-        }
-
+        if (_isAllDue) PutBackAll();
         if (_undelivered.Count == 0) return;
         // All connections of a lost relay go first, or one that waits would take the element again.
         HashSet<RelayedClient?> due =
@@ -172,6 +165,21 @@ public sealed class Redelivery : IRedelivery
         for (int i = 0; i < _undelivered.Count; i++)
             if (_taken.Remove(_undelivered[i], out Element? element)) PutBack([element], _undelivered[i]);
         _undelivered.Clear();
+    }
+
+    /// <inheritdoc/>
+    public bool TryPutBackAll()
+    {
+        if (_isServing && _taken.Count > 0) PutBackAll();
+        return _taken.Count == 0;
+    }
+
+    private void PutBackAll()
+    {
+        Element[] all = [.. _taken.Values.OrderByDescending(static element => element.Order)];
+        _taken.Clear();
+        _isAllDue = false;
+        PutBack(all, id: null);
     }
 
     private bool IsInDoubt(long id, Element element, RelayedClient client)

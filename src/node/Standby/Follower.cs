@@ -17,6 +17,7 @@ internal sealed class Follower(
 {
     private const int RetryMs = 5_000, UsualLagMs = 1_000, CountLifetimeMs = 2_000, LeadsPerTimeout = 20;
 
+    private readonly SourceWatch _watch = new(node, serving, store);
     private SourceLink? _link;
     private (StandbyShard? Rules, StandbySource? Source) _linkedFor;
     private (Pull Pull, PulledPage Page)? _arrived;
@@ -27,7 +28,7 @@ internal sealed class Follower(
     private MonotonicMs? _uncommittedSince;
     private SlicedJob? _job;
 
-    public MonotonicMs NextWake => _link?.NextWake ?? new MonotonicMs(long.MaxValue);
+    public MonotonicMs NextWake => _link?.NextWake is { } next && next < _watch.NextWake ? next : _watch.NextWake;
 
     public bool IsLinkUp => _link is { IsConnected: true, Problem: null };
 
@@ -50,32 +51,49 @@ internal sealed class Follower(
         }
     }
 
-    private bool IsShortOfMemory => serving.Eviction.IsOverLimit;
+    private bool IsShortOfMemory => _watch.Room == Room.Lacking;
+
+    // The limits of the source's log are no reason for a new link.
+    private StandbySource? Followed => store.State is { Role: StandbyRole.Copying or StandbyRole.Following, Source: { } source }
+        ? source with { MaxAgeMs = 0, MaxBytes = 0 }
+        : null;
+
+    // While a shard lacks memory, all stop at one stamp. Their windows then become empty, so that slots can move to a new shard.
+    private long Ceiling => _watch.Room != Room.Enough || survey.HasFullShard ? survey.GreatestStored : long.MaxValue;
 
     // No client waits for these writes. A replica that fell behind by the timeout would leave the in-sync set, after which nothing would
     // wait for it, and it would soon need a full copy.
     private bool IsTooFarAhead =>
         _uncommittedSince is { } since && node.Now.Monotonic - since > node.Options.ClusterDurableTimeoutMs / LeadsPerTimeout;
 
-    public void Tick() => _link?.Tick();
+    public void Tick()
+    {
+        _link?.Tick();
+        _watch.Tick();
+    }
+
+    /// <summary>Forgets all that has come from the source and is not stored.</summary>
+    public void Restart()
+    {
+        Unlink();
+        _watch.End();
+        (_heard, _refusal) = (null, null);
+    }
 
     /// <summary>Does what is possible now. <paramref name="rules"/> is null unless this node is the primary of a standby's shard.</summary>
     public void Advance(StandbyShard? rules)
     {
-        StandbySource? source = rules is not null && store.State.Role != StandbyRole.Stopped ? store.State.Source : null;
-        if (_linkedFor != (rules, source))
-        {
-            Unlink();
-            (_linkedFor, _heard, _refusal) = ((rules, source), null, null);
-        }
-
+        StandbySource? source = rules is null ? null : Followed;
+        if (_linkedFor != (rules, source)) Restart();
+        _linkedFor = (rules, source);
         if (rules is null || !store.MayWrite) return;
         rules.EndCopy(store.Owned);
+        if (source is not null) _watch.Advance(rules, source);
         if (IsTooFarAhead) return;
         if (_arrived is var (pull, page)) Store(rules, pull, page);
         if (rules.HasDue || copy.HasPieces) serving.Background.SlotMoves.Wake(_job ??= Apply);
         bool mayAsk = _link is not { IsBusy: true } && !copy.HasPieces && !_isCopyUncommitted && !(node.Now.Monotonic < _refusal?.Until);
-        if (source is not null && mayAsk && !IsShortOfMemory) Ask(rules, source);
+        if (source is not null && mayAsk) Ask(rules, source);
     }
 
     private void Ask(StandbyShard rules, StandbySource source)
@@ -84,9 +102,9 @@ internal sealed class Follower(
         if (!missing.IsEmpty)
         {
             // Until then, a shard could still spread the definitions of search that it had before.
-            if (survey.AreAllStandby) LinkTo(source).Copy(missing, copy.Add);
+            if (survey.AreAllStandby && _watch.Room == Room.Enough) LinkTo(source).Copy(missing, copy.Add);
         }
-        else if (rules.NextPull(served, node.Options.StandbyWindowBytes) is { } pull)
+        else if (rules.NextPull(served, node.Options.StandbyWindowBytes) is { } pull && pull.Stored < Ceiling)
         {
             LinkTo(source).Pull(pull.Slots, pull.After, page =>
                 (_arrived, _heard, _logged) = ((pull, page), (page.SourceStamp, page.BytesBehind, node.Now.Monotonic), null));
@@ -126,7 +144,10 @@ internal sealed class Follower(
         }
 
         _refusal = null;
-        rules.Receive(pull, changes, page.End, store.Served);
+        long ceiling = Ceiling;
+        if (page.End.Stamp <= ceiling) rules.Receive(pull, changes, page.End, store.Served);
+        else if (pull.Stored < ceiling)
+            rules.Receive(pull, changes.Where(change => change.Stamp <= ceiling), ChangePosition.EndOf(ceiling), store.Served);
         if (changes.Length > 0) WatchCommit();
     }
 
@@ -142,10 +163,10 @@ internal sealed class Follower(
     {
         if (store.Rules is not { } rules || rules != _linkedFor.Rules || !store.MayWrite || IsTooFarAhead) return JobState.Done;
         // The pieces may be those of a source that an order has just replaced.
-        if (copy.HasPieces && store.State.Source != _linkedFor.Source) return JobState.Done;
+        if (copy.HasPieces && Followed != _linkedFor.Source) return JobState.Done;
         if (copy.HasPieces || store.State.WindowBytes > node.Options.StandbyWindowBytes / 8) serving.Background.SlotMoves.Hurry();
         (SliceBudget left, string? copyFault, bool hadPieces) = (budget, null, copy.HasPieces);
-        store.InUnit(() =>
+        writes.InLongUnit(() =>
         {
             while (rules.HasDue && !left.IsSpent) ApplyStamp(rules, ref left);
             while (copy.HasPieces && !left.IsSpent && copyFault is null) copyFault = copy.Continue(rules, ref left);
@@ -187,9 +208,9 @@ internal sealed class Follower(
         store.State.Fault is { } fault ? (Cause.Diverged, $"{fault}. To copy again, send CLUSTER STANDBY RESET and make it a standby anew")
         : store.State.Role == StandbyRole.Stopped ? (Cause.Stopped, "It has been stopped for a promotion")
         : _refusal is { } refusal ? (Cause.Unsupported, refusal.Text)
-        : IsShortOfMemory ? (Cause.OutOfMemory, "A standby evicts nothing. Raise maxmemory, or move slots to another shard")
+        : IsShortOfMemory ? (Cause.OutOfMemory, "The source has more data than fits. Raise maxmemory, or move slots to another shard")
         : store.HasDiskFailed ? (Cause.Disk, "This node cannot write to its disk")
-        : _link?.Problem is { } problem ? (CauseOf(problem.Fault), problem.Text)
+        : (_link?.Problem ?? (_watch.Room == Room.Unknown ? _watch.Problem : null)) is { } problem ? (CauseOf(problem.Fault), problem.Text)
         : store.IsPaused ? (Cause.Paused, "Writes are paused")
         : null;
 
@@ -210,7 +231,7 @@ internal sealed class Follower(
         if (lagMs is >= 0 and <= UsualLagMs) return (Cause.None, "");
         if (survey.Error is { } error) return (Cause.OtherShard, error);
         bool waitsForOthers = store.Rules is { HasDue: false } rules && rules.Limit < stored - UsualLagMs / 2;
-        if (waitsForOthers) return (Cause.OtherShard, "Another shard of the standby is further behind");
+        if (waitsForOthers || survey.HasFullShard) return (Cause.OtherShard, "Another shard of the standby is further behind");
         return _heard is null or { BytesBehind: > 0 } || store.State.WindowBytes > 0 || lagMs < 0 ? (Cause.CatchingUp, "")
             : (Cause.SourceStalled, "");
     }

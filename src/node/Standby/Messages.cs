@@ -19,6 +19,21 @@ internal enum OrderKind
 
     /// <summary>Reset and Follow in one step, with no write between them.</summary>
     Replace,
+
+    /// <summary>Seal that needs no log, and passes over a standby. Version 0.5.0 lacks the kinds from here on.</summary>
+    SealToDiscard,
+
+    /// <summary>Replace, also for a sealed shard with keys.</summary>
+    Discard,
+
+    /// <summary>Stop and Open without a cut.</summary>
+    ForceOpen,
+
+    /// <summary>Seal at the request of a promoted standby.</summary>
+    Yield,
+
+    /// <summary>A promoted shard begins to ask its former source for that; without a source, it gives up.</summary>
+    SetFence,
 }
 
 /// <summary>Why the lag of a standby grows. A later one explains more than an earlier one.</summary>
@@ -52,16 +67,21 @@ internal sealed record Order(OrderKind Kind, StandbySource? Source = null, long 
     /// <summary>The digest of the sender's functions, if it wants those of slot 0 when they differ.</summary>
     public long? Functions { get; init; }
 
+    /// <summary>For <see cref="OrderKind.ForceOpen"/>, the stamp up to which stored changes are applied.</summary>
+    public long Through { get; init; }
+
     public static Order? Decode(byte[] body)
     {
         var fields = new FieldReader(body);
-        var order = new Order((OrderKind)fields.UpTo((int)OrderKind.Replace), StandbySource.Read(ref fields), fields.Number())
+        var order = new Order((OrderKind)fields.UpTo((int)OrderKind.SetFence), StandbySource.Read(ref fields), fields.Number())
         {
             OnlyChecks = fields.Flag(),
             Functions = fields.Flag() ? fields.Number() : null,
+            Through = fields.HasMore ? fields.Number() : 0,
         };
-        fields.Require(order.Stamp is >= 0 and < StampClock.Limit);
-        fields.Require(order.Source is not null || order.Kind is not (OrderKind.Follow or OrderKind.FollowAfter or OrderKind.Replace));
+        fields.Require(order is { Stamp: >= 0 and < StampClock.Limit, Through: >= 0 and < StampClock.Limit });
+        fields.Require(order.Source is not null || order.Kind is OrderKind.Report or OrderKind.Stop or OrderKind.Open or OrderKind.Seal
+            or OrderKind.Unseal or OrderKind.Reset or OrderKind.SetFence);
         return fields.IsComplete ? order : null;
     }
 
@@ -70,6 +90,7 @@ internal sealed record Order(OrderKind Kind, StandbySource? Source = null, long 
         FieldWriter fields = StandbySource.Write(new FieldWriter().Number((int)Kind), Source).Number(Stamp).Flag(OnlyChecks);
         if (Functions is { } digest) fields.Flag(true).Number(digest);
         else fields.Flag(false);
+        if (Through > 0) fields.Number(Through);
         return new RpcRequest(Topic, fields.ToArray()) { IsRepeatable = true };
     }
 }

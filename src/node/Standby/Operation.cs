@@ -1,15 +1,19 @@
 // One call of CLUSTER STANDBY, at any node. It sends orders to the owners of all slots, round after round:
 //
 //   FOLLOW    describes the source ─▶ all check ─▶ all follow
+//     FORCE   describes the source ─▶ all check ─▶ until all are sealed ─▶ each deletes its data and follows, in one unit
 //   PROMOTE   until all have the stamp ─▶ all stop ─▶ until all have applied the least stamp ─▶ all open
-//   SEAL      all check ─▶ all refuse writes ─▶ until all have named their last stamp
+//     FORCE   the same if there is a cut. Otherwise until each has applied what another has applied, and has opened
+//   SEAL      all check ─▶ all nodes send their clients away ─▶ all refuse writes ─▶ until all have named their last stamp
 //
 // It has no state of its own that matters: the call can be repeated at another node, from whatever the shards have committed.
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Calls;
 using Hexad.ChangeLog;
 using Hexad.ChangeRules;
+using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Serving;
@@ -20,16 +24,20 @@ namespace Hexad.Standby;
 
 internal sealed class Operation(NodeState node, ServingModule serving, CallsModule calls, Session session, StandbyRule disabled)
 {
-    private const int PollMs = 10;
+    private const int PollMs = 10, DismissMs = 200;
+    private const string Sealing = "Writes are refused, and transactions have yet to end";
 
     private readonly MonotonicMs _deadline = node.Now.Monotonic + calls.TimeoutMs;
     private (MonotonicMs At, Action Step)? _next;
     private SourceLink? _link;
     private Report[] _reports = [];
+    private IReadOnlyList<RpcResponse> _responses = [];
 
     public bool HasEnded { get; private set; }
 
     public MonotonicMs NextWake => new(Math.Min(_next?.At.Value ?? long.MaxValue, _link?.NextWake.Value ?? long.MaxValue));
+
+    private ClusterNode? OlderNode => calls.Nodes.FirstOrDefault(static it => it.HasVersion05Features && !it.HasVersion06Features);
 
     public void Tick()
     {
@@ -55,11 +63,14 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
 
         Send(new Order(OrderKind.Report), view =>
         {
-            var source = new StandbySource(address.Address, address.Port, it.Identity, it.Era, it.MaxAgeMs, it.MaxBytes)
+            // Version 0.5.0 begins a new copy only under a new number.
+            long? reader = kind == OrderKind.Replace && OlderNode is not null ? null : view.Source?.Reader;
+            var order = new Order(kind, new StandbySource(address.Address, address.Port, it.Identity, it.Era, it.MaxAgeMs, it.MaxBytes)
             {
-                Reader = (kind == OrderKind.Replace ? null : view.Source?.Reader) ?? 1 + node.SeededRandom.Below(uint.MaxValue),
-            };
-            CheckAndSend(new Order(kind, source, stamp), _ => End(static reply => reply.Ok()));
+                Reader = reader ?? 1 + node.SeededRandom.Below(uint.MaxValue),
+            }, stamp);
+            if (kind == OrderKind.Discard) Check(order, checkedView => Dismiss(checkedView, () => SealAndDiscard(order)));
+            else CheckAndSend(order, _ => Ok());
         });
     });
 
@@ -77,17 +88,51 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         else if (view.UnfinishedSwitch is { } after)
             CheckAndSend(new Order(OrderKind.FollowAfter, view.Source, after), _ => Promote(lastStamp));
         else if (view.Reports.Any(static it => !it.Role.IsStandby() && it.Role != StandbyRole.Promoted)) Fail(Orders.NoStandby);
-        else if (view.Promotable == 0) Fail(Orders.Incomplete);
+        else if (!view.HasCut) Fail(Orders.Incomplete);
         else if (WhyNoSwitch(view, lastStamp) is { } error) Fail(error);
         else if (view.MayStopFor(lastStamp)) StopAndOpen(lastStamp);
         else Again(() => Promote(lastStamp), $"The standby has the stamp {view.Promotable}, and waits for {lastStamp}");
     });
 
-    public void Seal() => CheckAndSend(new Order(OrderKind.Seal), AwaitLastStamp);
+    /// <summary>Makes all shards accept writes, from any state.</summary>
+    public void ForcePromotion() => Look(view =>
+    {
+        bool hasDiverged = Array.Exists(_reports, static it => it.Progress.Cause == Cause.Diverged);
+        if (view.Role == StandbyRole.Promoted || view.UnfinishedSwitch is not null || (view.HasCut && !hasDiverged)) Promote(0);
+        else if (view.Source is not { } source) CheckAndSend(new Order(OrderKind.Unseal), _ => End(static reply => reply.Integer(0)));
+        else ForceOpen(new Order(OrderKind.ForceOpen, source, view.Span.Oldest) { Through = view.Span.Newest });
+    });
 
-    public void Unseal() => CheckAndSend(new Order(OrderKind.Unseal), _ => End(static reply => reply.Ok()));
+    /// <summary>This promoted cluster, whose address is given, seals its former source when it can. Null ends the attempts.</summary>
+    public void SetFence(Endpoint? address) => Send(new Order(OrderKind.Report), view =>
+    {
+        if (address is not { } own) CheckAndSend(new Order(OrderKind.SetFence), _ => Ok());
+        else if (view is not { Role: StandbyRole.Promoted, Source: { } source }) Fail(Orders.NotPromoted);
+        else
+        {
+            long era = StandbyShard.EraAbove(view.PromotedAt, source.Era);
+            CheckAndSend(new Order(OrderKind.SetFence, source with { Host = own.Address, Port = own.Port, Era = era }), _ => Ok());
+        }
+    });
 
-    public void Reset() => Send(new Order(OrderKind.Reset), _ => End(static reply => reply.Ok()));
+    public void YieldTo(StandbySource successor) => CheckAndSend(new Order(OrderKind.Yield, successor), _ => Ok());
+
+    public void Seal(StandbySource? successor)
+    {
+        var order = new Order(OrderKind.Seal, successor);
+        Check(order, view => Dismiss(view, () => AwaitLastStamp(order)));
+    }
+
+    public void Unseal() => CheckAndSend(new Order(OrderKind.Unseal), _ => Ok());
+
+    public void Reset() => Send(new Order(OrderKind.Reset), _ => Ok());
+
+    /// <summary>With an address, each node also tries whether it could follow that.</summary>
+    public void Nodes(Endpoint address) => AskEach(NodeChecks.Request(address), answers => End(reply =>
+    {
+        reply.Array(answers.Length);
+        foreach ((ClusterNode peer, RpcResponse? response) in answers) reply.Bulk(NodeChecks.TextOf(peer, response));
+    }));
 
     public void Status() => Look(view =>
     {
@@ -103,8 +148,19 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
             ("copied-slots", _reports.Sum(static it => (long)it.CopiedSlots)), ("copied-bytes", all.Sum(static it => it.CopiedBytes)),
             ("lag-ms", isKnown ? all.Max(static it => it.LagMs) : -1),
             ("lag-bytes", isKnown && all.All(static it => it.LagBytes >= 0) ? all.Sum(static it => it.LagBytes) : -1),
-            ("cause", worst.CauseName), ("detail", worst.Detail)));
+            ("cause", worst.CauseName), ("detail", worst.Detail), ("id", view.Source?.Reader ?? 0),
+            ("successor", StandbyModule.AddressOf(view.Successor)), ("successor-id", view.Successor?.Reader ?? 0),
+            ("superseded", view.Successor?.Era > 0 ? 1L : 0L), ("newest-stamp", view.Span.Newest), ("behind", SlotsBehind(view))));
     });
+
+    // As "0-99,200-299@stamp" for each shard that keeps a promotion from being a cut. The stamp is 0 where the copy is missing.
+    private string SlotsBehind(StandbyView view) =>
+        view.HasCut || view.UnfinishedSwitch is not null || !view.Reports.Any(static it => it.Role.IsStandby()) ? "" : string.Join(' ',
+            from shard in view.Reports.Zip(_responses)
+            let stamp = StandbyView.StampOf(shard.First, view.Source)
+            where stamp == 0 || stamp < view.Span.Newest
+            let ranges = SlotRanges.Of(slot => shard.Second.Slots!.Has(slot) ? 1 : 0).Ranges
+            select $"{string.Join(',', ranges.Select(static range => $"{range.First}-{range.Last}"))}@{stamp}");
 
     private static void Write(ReplyWriter reply, params ReadOnlySpan<(string Name, object Value)> fields)
     {
@@ -121,6 +177,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     {
         bool haveSameFunctions = view.PromotedAt > 0 || _reports.All(report => report.Digest == _reports[0].Digest);
         if (WhyNoSwitch(view, lastStamp) is { } error) Fail(error);
+        else if (view.LeastOf(view.Source) < view.PromotedAt) Fail(Orders.Incomplete);
         else if (view.MayOpen && haveSameFunctions)
             Send(new Order(OrderKind.Open, Stamp: view.Promotable), _ => End(reply => reply.Integer(view.Promotable)));
         else Again(() => StopAndOpen(lastStamp), "The standby has stopped, and is applying what it has");
@@ -132,10 +189,47 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
             ? $"DIVERGED The data of the standby differs from that of its source: {report.Progress.Detail}"
             : null;
 
-    private void AwaitLastStamp(StandbyView view)
+    private void ForceOpen(Order order) => CheckAndSend(order, view =>
+    {
+        if (view.Role == StandbyRole.Promoted) End(reply => reply.Integer(view.PromotedAt));
+        else Again(() => ForceOpen(order), "The standby has stopped, and is applying what it has");
+    });
+
+    private void AwaitLastStamp(Order seal) => Send(seal, view =>
     {
         if (view.LastStamp is { } stamp) End(reply => reply.Integer(stamp));
-        else Again(() => Send(new Order(OrderKind.Seal), AwaitLastStamp), "Writes are refused, and transactions have yet to end");
+        else Again(() => AwaitLastStamp(seal), Sealing);
+    });
+
+    private void SealAndDiscard(Order discard) => Send(discard with { Kind = OrderKind.SealToDiscard }, view =>
+    {
+        if (view.Reports.Any(static it => it.Role == StandbyRole.Sealing)) Again(() => SealAndDiscard(discard), Sealing);
+        else Send(discard, _ => Ok());
+    });
+
+    // The node of a client must know of the seal before any shard refuses a write. One that misses this learns it from its stream.
+    private void Dismiss(StandbyView view, Action then)
+    {
+        if (!view.Reports.Any(static it => it.Role.AcceptsWrites())) then();
+        else AskEach(new RpcRequest(FormerClients.Topic, []) { TimeoutMs = DismissMs }, _ => then());
+    }
+
+    // A node that is missing or too old is not asked, and has no response.
+    private void AskEach(RpcRequest request, Action<(ClusterNode Node, RpcResponse? Response)[]> then)
+    {
+        (ClusterNode Node, RpcResponse? Response)[] answers =
+            [.. calls.Nodes.Where(static it => !it.InHandshake).Select(static it => (it, (RpcResponse?)null))];
+        int[] asked = [.. Enumerable.Range(0, answers.Length)
+            .Where(i => answers[i].Node is { IsMyself: true } or { IsMissing: false, HasVersion06Features: true })];
+        int left = asked.Length;
+        foreach (int i in asked)
+        {
+            calls.RequestFromNode(answers[i].Node, request, response =>
+            {
+                answers[i].Response = response;
+                if (--left == 0) then(answers);
+            });
+        }
     }
 
     private string? WhyUnlike(SourceDescription it) =>
@@ -167,7 +261,16 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         else Send(new Order(OrderKind.Report), second => then(second.After(first)));
     });
 
-    private void CheckAndSend(Order order, Action<StandbyView> then) => Send(order with { OnlyChecks = true }, _ => Send(order, then));
+    private void CheckAndSend(Order order, Action<StandbyView> then) => Check(order, _ => Send(order, then));
+
+    // A replica of version 0.5.0 can store what the other new orders write, so only a fence needs all nodes.
+    private void Check(Order order, Action<StandbyView> then)
+    {
+        ClusterNode? older = order.Kind == OrderKind.SetFence ? OlderNode
+            : calls.Nodes.FirstOrDefault(static it => it is { ServesSlots: true, HasVersion05Features: true, HasVersion06Features: false });
+        if (order.Kind <= OrderKind.Replace || older is null) Send(order with { OnlyChecks = true }, then);
+        else Fail($"OLDERNODE This needs Hexad 0.6.0, so upgrade {older.Address}:{older.Port} first");
+    }
 
     // A caller that has left gives no further order: it may have sent another since.
     private void Send(Order order, Action<StandbyView> then)
@@ -176,6 +279,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         if (HasEnded) return;
         calls.RequestFromAllSlots(order.ToRequest(), responses =>
         {
+            _responses = responses.Parts;
             if (responses.Error is { } error) Fail(error);
             else if (Report.AllOf(responses) is not { } reports) Fail(Report.Malformed);
             else then(new StandbyView([.. (_reports = reports).Select(static report => report.Shard)], disabled));
@@ -187,6 +291,8 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         if (node.Now.Monotonic >= _deadline) Fail($"TRYAGAIN {state}");
         else _next = (node.Now.Monotonic + PollMs, step);
     }
+
+    private void Ok() => End(static reply => reply.Ok());
 
     private void Fail(string error) => End(reply => reply.Error(error));
 

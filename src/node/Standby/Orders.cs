@@ -14,6 +14,7 @@ internal sealed class Orders(
     FunctionCopy functions, Follower follower)
 {
     public const string NoStandby = "NOTSTANDBY This cluster is no standby";
+    public const string NotPromoted = "NOTSTANDBY This cluster is no promoted standby";
     public const string Incomplete =
         "INCOMPLETE The standby has yet to finish its first copy and to catch up with it, or a shard has lost changes and needs them again";
 
@@ -41,17 +42,30 @@ internal sealed class Orders(
     /// <summary>The log begins first: a successor that has only its mark is still stopped, and opens again.</summary>
     public void Open(StandbyShard rules, long stamp)
     {
-        StandbySource source = State.Source!;
-        long era = StandbyShard.EraAbove(stamp, source.Era);
-        if (changes.BeginAbove(stamp, new LogSettings(era, source.MaxAgeMs, source.MaxBytes, Identity: source.Identity)) is { } reason)
-            node.Host.Log(LogLevel.Warning, $"This shard is promoted without a log of changes: {reason}");
+        BeginLog(State.Source!, stamp, StandbyShard.EraAbove(stamp, State.Source!.Era));
         rules.Open(stamp);
         node.Host.Log(LogLevel.Warning, $"This shard has been promoted, with the data that its source had at the stamp {stamp}.");
     }
 
+    private void ForceOpen(StandbyShard rules, Order order)
+    {
+        rules.StopAt(order.Through);
+        if (rules.HasDue) return;
+        follower.Restart();
+        BeginLog(order.Source!, order.Stamp, rules.EraOfForce(order.Stamp, order.Source!.Era));
+        rules.ForceOpen(order.Source, order.Stamp);
+        node.Host.Log(LogLevel.Warning, "This shard has been promoted by force. The cluster may lack keys and parts of transactions.");
+    }
+
+    private void BeginLog(StandbySource source, long stamp, long era)
+    {
+        if (changes.BeginAbove(stamp, new LogSettings(era, source.MaxAgeMs, source.MaxBytes, Identity: source.Identity)) is { } reason)
+            node.Host.Log(LogLevel.Warning, $"This shard is promoted without a log of changes: {reason}");
+    }
+
     private string? WhyNot(Order order, StandbyShard rules) => order.Kind switch
     {
-        OrderKind.Follow or OrderKind.FollowAfter or OrderKind.Replace => WhyNoFollow(order, rules),
+        OrderKind.Follow or OrderKind.FollowAfter or OrderKind.Replace or OrderKind.Discard => WhyNoFollow(order, rules),
         OrderKind.Stop => State.Role == StandbyRole.Copying ? Incomplete
             : State.Role.IsStandby() || State.Role == StandbyRole.Promoted ? null : NoStandby,
         OrderKind.Open => State.Role == StandbyRole.Promoted && State.Stamp == order.Stamp
@@ -59,6 +73,12 @@ internal sealed class Orders(
             : "TRYAGAIN A shard has changed its state during the promotion",
         OrderKind.Seal or OrderKind.Unseal when State.Role.IsStandby() => "ERR This cluster is a standby",
         OrderKind.Seal when changes.Settings.Era == 0 => "ERR The log of changes is off, so this cluster has no standby",
+        OrderKind.Seal when State.Successor is { } named && order.Source?.IsSameStandby(named) == false =>
+            $"MISMATCH This cluster is sealed for {StandbyModule.AddressOf(named)}, which may accept writes already",
+        OrderKind.Yield when store.Owned.Has(0) && (State.Role.IsStandby() ? State.Source!.Identity : changes.Settings.Identity)
+            != order.Source!.Identity => "MISMATCH This is another cluster than the former source, or its log of changes is off",
+        OrderKind.Yield when !rules.YieldsTo(order.Source!) => "MISMATCH This is the promoted cluster itself, or one promoted after it",
+        OrderKind.SetFence when order.Source is not null && !State.Role.AcceptsWrites() => NotPromoted,
         _ => null,
     };
 
@@ -67,7 +87,7 @@ internal sealed class Orders(
         StandbySource source = order.Source!;
         if (State.Role.IsStandby())
         {
-            return order.Kind == OrderKind.Replace || source.HasLogOf(State.Source) ? null
+            return order.Kind is OrderKind.Replace or OrderKind.Discard || source.HasLogOf(State.Source) ? null
                 : "MISMATCH This cluster is the standby of another source, or of an earlier era of it. Promote it, or delete its data with "
                     + "CLUSTER STANDBY RESET";
         }
@@ -75,6 +95,8 @@ internal sealed class Orders(
         if ((changes.Settings.Identity, changes.Settings.Era) == (source.Identity, source.Era))
             return "MISMATCH That is this cluster itself";
         if (changes.WhyNoLog() is { } reason) return $"ERR This cluster cannot be a standby: {reason}";
+        if (order.Kind == OrderKind.Discard)
+            return order.OnlyChecks || State.Role == StandbyRole.Sealed ? null : "TRYAGAIN A shard has been unsealed meanwhile";
         if (order.Kind != OrderKind.FollowAfter)
         {
             return node.Databases.KeyCount == 0 && serving.OpenTransactions!.Needs.IsEmpty ? null
@@ -94,13 +116,13 @@ internal sealed class Orders(
             case OrderKind.Follow or OrderKind.FollowAfter when State.Role.IsStandby():
                 rules.Follow(order.Source!);
                 break;
-            // A new copy has a new number as a reader, so this order is a repeated one.
-            case OrderKind.Replace when State.Role.IsStandby() && State.Source == order.Source:
+            case OrderKind.Replace or OrderKind.Discard when State.Role == StandbyRole.Copying && State.Source == order.Source:
                 break;
-            case OrderKind.Follow or OrderKind.Replace:
+            case OrderKind.Follow or OrderKind.Replace or OrderKind.Discard:
+                follower.Restart();
                 store.InUnit(() =>
                 {
-                    if (State.Role.IsStandby()) Reset(rules);
+                    if (!State.Role.AcceptsWrites()) Reset(rules);
                     // The marks of indexes that were dropped here would supersede the definitions of the source.
                     storage.Indexes.Reset();
                     rules.Follow(order.Source!);
@@ -115,8 +137,14 @@ internal sealed class Orders(
             case OrderKind.Open when State.Role.IsStandby():
                 Open(rules, order.Stamp);
                 break;
-            case OrderKind.Seal:
-                rules.Seal();
+            case OrderKind.ForceOpen when State.Role != StandbyRole.Promoted:
+                ForceOpen(rules, order);
+                break;
+            case OrderKind.SetFence when State.Role == StandbyRole.Promoted:
+                rules.SetFence(order.Source);
+                break;
+            case OrderKind.Seal or OrderKind.SealToDiscard or OrderKind.Yield when !State.Role.IsStandby():
+                rules.Seal(order.Source);
                 break;
             case OrderKind.Unseal when !State.Role.AcceptsWrites():
                 rules.Leave();

@@ -23,6 +23,9 @@ internal sealed class ShardStore(NodeState node, ServingModule serving, ClusterM
         (null, 0, SlotRanges.Empty, SlotRanges.Empty);
     private (SlotRanges Slots, MonotonicMs Until) _held = (SlotRanges.Empty, default);
 
+    /// <summary>The shard of this running node begins to hand its role over.</summary>
+    public event Action? Sealing;
+
     public StandbyState State { get; private set; } = new();
 
     public StandbyRule Disabled { get; set; }
@@ -103,7 +106,11 @@ internal sealed class ShardStore(NodeState node, ServingModule serving, ClusterM
     private void Apply(StandbyRecord record)
     {
         State.Apply(record);
-        if (record is Transition) ShowRole();
+        if (record is not Transition { Role: var role }) return;
+        ShowRole();
+        if (role == StandbyRole.Sealing && !node.IsLoading) Sealing?.Invoke();
+        // The other side finishes the jobs that workers have taken here.
+        if (role == StandbyRole.Sealed || role.IsStandby()) serving.Redelivery?.DatabaseChanged(null);
     }
 
     private void ShowRole()

@@ -20,7 +20,7 @@ namespace Hexad.Standby;
 /// Runs the commands of the source, within <see cref="ShardStore.InUnit"/>. As for a replica's primary, no key has expired for them. They
 /// are propagated as any write is, so replicas, files, indexes and slot moves need to know nothing of the source.
 /// </summary>
-internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMigrations migrations, ShardStore store)
+internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMigrations migrations, ShardStore store) : ILongCall
 {
     private const int KeysPerDelete = 128;
     private const Traits Flushes = Traits.EmptiesDatabase | Traits.EmptiesAllDatabases;
@@ -30,6 +30,22 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
     private readonly RequestParser _parser = new();
     private readonly CommandEncoder _own = new();
     private readonly List<SlotIndex> _flushed = [];
+
+    string ILongCall.Name => "(the writes of the standby's source)";
+
+    bool ILongCall.IsFunction => false;
+
+    Session ILongCall.Caller => store.Session;
+
+    string? ILongCall.StopReason => serving.Atomic.StopReason;
+
+    /// <summary>A unit that can take as long as a script has taken at the source. Like that, it serves the bus and the probes.</summary>
+    public void InLongUnit(Action action) => store.InUnit(() =>
+    {
+        serving.LongScripts.Begin(this);
+        action();
+        serving.LongScripts.End();
+    });
 
     /// <summary>Why this node could not apply a change, or null. It is checked before it is stored, since nothing can be undone.</summary>
     public string? WhyUnfit(StoredChange change)
@@ -55,6 +71,7 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
             if (error is null && node.Options.IsSharded && row.Has(Flushes)) Flush(change, row);
             else error ??= Run(row, call, change.Database, change.Slot);
             fault ??= error;
+            if (serving.LongScripts.IsDue && serving.LongScripts.Interrupted() is not null) break;
         }
 
         EndFlush();

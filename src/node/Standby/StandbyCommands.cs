@@ -16,15 +16,27 @@ public static class StandbyCommands
 
     [Command("CLUSTER|STANDBY", arity: -3, Flags.Admin | Flags.Stale | Flags.NoScript | Flags.NoMulti, Group.Cluster, since: "8.4.0",
         syntax: "action:(STATUS | DESCRIBE describe:{host port:integer} | "
-            + "FOLLOW follow:{host port:integer [start:(AFTER stamp:integer | REPLACE)]} | STOP | "
-            + "promote:{promote-token:PROMOTE [ATLEAST stamp:integer]} | SEAL | UNSEAL | RESET)",
+            + "FOLLOW follow:{host port:integer [start:(AFTER stamp:integer | REPLACE | FORCE)]} | STOP | "
+            + "promote:{promote-token:PROMOTE [how:(ATLEAST stamp:integer | FORCE)]} | "
+            + "seal:{seal-token:SEAL [FOR successor:{host port:integer id:integer}]} | UNSEAL | RESET | "
+            + "FENCE fence:{host port:integer} | NOFENCE | nodes:{nodes-token:NODES [source:{host port:integer}]})",
         Summary = "Makes the whole cluster follow another one, promotes it, or ends its writes for a planned switch.",
         Complexity = "O(N) where N is the number of shards.", Tips = "nondeterministic_output", Traits = Traits.ActsOnCluster)]
     public static void Operate(ref CommandContext call, Session session, ClusterModule? cluster, StandbyModule? standby)
     {
-        if (!ClusterCommands.IsReady(ref call, cluster, out _) || StepOf(ref call) is not { } step) return;
-        if (!call.MayBlock) call.Reply.Error("ERR CLUSTER STANDBY cannot be run by a call that must not wait"u8);
-        else if (!standby!.TryBegin(session, step)) call.Reply.Error("TRYAGAIN This node has too many open calls of CLUSTER STANDBY"u8);
+        if (ClusterCommands.IsReady(ref call, cluster, out _) && StepOf(ref call) is { } step) Begin(ref call, session, standby!, step);
+    }
+
+    // It has a permission of its own, so that the user of the link can end the writes of a source, and cannot delete its data.
+    [Command("CLUSTER|FENCE", arity: 7, Flags.Admin | Flags.Stale | Flags.NoScript | Flags.NoMulti, Group.Cluster, since: "8.4.0",
+        syntax: "host port:integer id:integer identity:integer era:integer", Doc = DocFlags.SysCmd,
+        Summary = "Ends the writes of the whole cluster, because its standby has been promoted.",
+        Complexity = "O(N) where N is the number of shards.", Traits = Traits.ActsOnCluster)]
+    public static void Fence(ref CommandContext call, Session session, ClusterModule? cluster, StandbyModule? standby)
+    {
+        if (ClusterCommands.IsReady(ref call, cluster, out _) && SuccessorAt(ref call, 2) is { } successor
+            && call.TryLong(5, out long identity) && TryStamp(ref call, 6, out long era))
+            Begin(ref call, session, standby!, operation => operation.YieldTo(successor with { Identity = identity, Era = era }));
     }
 
     [Command("CLUSTER|SYNCSTANDBY", arity: 3, Flags.Write | Flags.Admin | Flags.Stale | Flags.Loading | Flags.NoScript, Group.Cluster,
@@ -43,22 +55,38 @@ public static class StandbyCommands
         }
     }
 
+    private static void Begin(ref CommandContext call, Session session, StandbyModule standby, Action<Operation> step)
+    {
+        if (!call.MayBlock) call.Reply.Error("ERR CLUSTER STANDBY cannot be run by a call that must not wait"u8);
+        else if (!standby.TryBegin(session, step)) call.Reply.Error("TRYAGAIN This node has too many open calls of CLUSTER STANDBY"u8);
+    }
+
     // Null after an error has been replied.
     private static Action<Operation>? StepOf(ref CommandContext call)
     {
         long stamp = 0;
         if (call.Count == 5 && call.IsKeyword(2, "DESCRIBE"u8))
-            return TryAddress(ref call, out Endpoint address) ? operation => operation.Describe(address) : null;
+            return TryAddress(ref call, 3, out Endpoint address) ? operation => operation.Describe(address) : null;
+        if (call.Count == 5 && call.IsKeyword(2, "NODES"u8))
+            return TryAddress(ref call, 3, out Endpoint address) ? operation => operation.Nodes(address) : null;
+        if (call.Count == 5 && call.IsKeyword(2, "FENCE"u8))
+            return TryAddress(ref call, 3, out Endpoint address) ? operation => operation.SetFence(address) : null;
+        if (call.Count == 7 && call.IsKeyword(2, "SEAL"u8) && call.IsKeyword(3, "FOR"u8))
+            return SuccessorAt(ref call, 4) is { } successor ? operation => operation.Seal(successor) : null;
+        if (call.Count == 4 && call.IsKeyword(2, "PROMOTE"u8) && call.IsKeyword(3, "FORCE"u8))
+            return static operation => operation.ForcePromotion();
         OrderKind? follow = !call.IsKeyword(2, "FOLLOW"u8) ? null : call.Count switch
         {
             5 => OrderKind.Follow,
             6 when call.IsKeyword(5, "REPLACE"u8) => OrderKind.Replace,
+            6 when call.IsKeyword(5, "FORCE"u8) => OrderKind.Discard,
             7 when call.IsKeyword(5, "AFTER"u8) => OrderKind.FollowAfter,
             _ => null,
         };
         if (follow is { } kind)
         {
-            bool isValid = TryAddress(ref call, out Endpoint source) && (kind != OrderKind.FollowAfter || TryStamp(ref call, 6, out stamp));
+            bool isValid = TryAddress(ref call, 3, out Endpoint source)
+                && (kind != OrderKind.FollowAfter || TryStamp(ref call, 6, out stamp));
             return isValid ? operation => operation.Follow(kind, source, stamp) : null;
         }
 
@@ -67,7 +95,9 @@ public static class StandbyCommands
         Action<Operation>? plain = call.Count != 3 ? null
             : call.IsKeyword(2, "STATUS"u8) ? static operation => operation.Status()
             : call.IsKeyword(2, "STOP"u8) ? static operation => operation.Stop()
-            : call.IsKeyword(2, "SEAL"u8) ? static operation => operation.Seal()
+            : call.IsKeyword(2, "SEAL"u8) ? static operation => operation.Seal(successor: null)
+            : call.IsKeyword(2, "NOFENCE"u8) ? static operation => operation.SetFence(address: null)
+            : call.IsKeyword(2, "NODES"u8) ? static operation => operation.Nodes(Endpoint.None)
             : call.IsKeyword(2, "UNSEAL"u8) ? static operation => operation.Unseal()
             : call.IsKeyword(2, "RESET"u8) ? static operation => operation.Reset()
             : null;
@@ -75,14 +105,19 @@ public static class StandbyCommands
         return plain;
     }
 
-    private static bool TryAddress(ref CommandContext call, out Endpoint address)
+    private static StandbySource? SuccessorAt(ref CommandContext call, int index) =>
+        TryAddress(ref call, index, out Endpoint address) && call.TryLong(index + 2, out long id)
+            ? new StandbySource(address.Address, address.Port, Identity: 0, Era: 0, MaxAgeMs: 0, MaxBytes: 0) { Reader = id }
+            : null;
+
+    private static bool TryAddress(ref CommandContext call, int index, out Endpoint address)
     {
         address = Endpoint.None;
-        if (call[3].Length is 0 or > MaxHostLength || call[3].ContainsAnyExceptInRange((byte)'!', (byte)'~'))
+        if (call[index].Length is 0 or > MaxHostLength || call[index].ContainsAnyExceptInRange((byte)'!', (byte)'~'))
             call.Reply.Error("ERR The host must be a name or an IP address"u8);
-        else if (!NumberText.TryInt64(call[4], out long port) || port is < 1 or > ushort.MaxValue)
+        else if (!NumberText.TryInt64(call[index + 1], out long port) || port is < 1 or > ushort.MaxValue)
             call.Reply.Error("ERR The port must be between 1 and 65535"u8);
-        else address = new Endpoint(Encoding.ASCII.GetString(call[3]), (int)port);
+        else address = new Endpoint(Encoding.ASCII.GetString(call[index]), (int)port);
         return !address.IsNone;
     }
 

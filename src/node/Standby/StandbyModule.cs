@@ -3,6 +3,8 @@
 //   any node      CLUSTER STANDBY ─▶ Operation ─▶ Orders at the owners of all slots
 //   a primary     Follower: source ─▶ FirstCopy, or the window ─▶ SourceWrites ─▶ the stream ─▶ its replicas
 //                 Survey: how far have all shards stored?
+//                 SourceWatch: does the source's data fit?      Fence: seals the former source after a promotion
+//   each node     NodeChecks before a switch, and FormerClients after it
 //   each member   ShardStore: the records
 //
 // While the shard accepts writes and no call is open, the module never wakes.
@@ -42,6 +44,9 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
     private readonly Follower _follower;
     private readonly Orders _orders;
     private readonly SlotHandover _handover;
+    private readonly NodeChecks _checks;
+    private readonly FormerClients _clients;
+    private readonly Fence _fence;
     private readonly List<Operation> _operations = [];
     private MonotonicMs _upkeepAt;
     private bool _isActive;
@@ -59,7 +64,18 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         _follower = new Follower(node, serving, calls, _store, writes, _copy, _survey);
         _orders = new Orders(node, serving, storage, changes, _store, writes, libraries, _follower);
         _handover = new SlotHandover(storage, changes, _store, writes, _survey);
+        _checks = new NodeChecks(node, serving, functions, () => Users!());
+        _clients = new FormerClients(node, serving);
+        _fence = new Fence(node, serving, _store);
+        _store.Sealing += _clients.Begin;
         calls.Handle(Order.Topic, _orders.Serve);
+        calls.Handle(NodeChecks.Topic, _checks.Serve);
+        calls.Handle(FormerClients.Topic, rpc =>
+        {
+            _clients.Begin();
+            _clients.Tick();
+            rpc.RespondAtOnce([]);
+        });
         Func<SlotSet, string, string?> continueLog = migrations.ContinueHistory;
         migrations.ContinueHistory = (slots, text) => _handover.Take(slots, text, continueLog);
         serving.Standby = this;
@@ -69,6 +85,24 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
 
     /// <summary>What this node's data says.</summary>
     public StandbyState State => _store.State;
+
+    /// <summary>The users of this node, which a switch compares.</summary>
+    public required Func<IEnumerable<SessionUser>> Users { get; init; }
+
+    /// <summary>The role of this node's shard.</summary>
+    public Transition Role => State.LastTransition;
+
+    /// <summary>The role of the other shards while this one has no slots, and therefore no role; otherwise null.</summary>
+    public Transition? RoleOfCluster
+    {
+        get;
+        set
+        {
+            if (field?.Role.AcceptsWrites() == true && value?.Role.AcceptsWrites() == false && value.Role != StandbyRole.Copying)
+                _clients.Begin();
+            (field, _node.OtherShardsRefuseWrites) = (value, value?.Role.AcceptsWrites() == false);
+        }
+    }
 
     /// <summary>The number of slots that this node has copied from a source since it started.</summary>
     public long TotalCopiedSlots => _copy.Copied.Slots;
@@ -83,6 +117,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         {
             long next = !_isActive && !_node.IsStandby ? long.MaxValue
                 : Math.Min(_upkeepAt.Value, Math.Min(_follower.NextWake.Value, _survey.NextWake.Value));
+            next = Math.Min(Math.Min(next, _checks.NextWake.Value), Math.Min(_clients.NextWake.Value, _fence.NextWake.Value));
             foreach (Operation operation in _operations) next = Math.Min(next, operation.NextWake.Value);
             return new MonotonicMs(next);
         }
@@ -111,6 +146,9 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
             if (_operations[i].HasEnded) _operations.RemoveAt(i);
         }
 
+        _checks.Tick();
+        _clients.Tick();
+        _fence.Tick();
         if (!_isActive && !_node.IsStandby) return;
         _follower.Tick();
         if (_node.Now.Monotonic >= _upkeepAt) Upkeep();
@@ -127,6 +165,22 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         _isActive = _node.IsStandby;
     }
 
+    /// <summary>This primary has got slots without a handover, and takes the role of the other shards. False if it cannot now.</summary>
+    public bool TryInherit(Transition ofOthers)
+    {
+        if (_store.Rules is not { } rules || !_store.MayWrite) return false;
+        bool keepsRole = ofOthers.Role.IsStandby() ? State.Role.IsStandby() && ofOthers.Source!.HasLogOf(State.Source)
+            : ofOthers.Role.IsSealed() ? State.Role.IsSealed() : State.Role.AcceptsWrites();
+        if (keepsRole) return true;
+        _store.InUnit(() =>
+        {
+            rules.Leave();
+            if (ofOthers.Role.IsStandby()) rules.Follow(ofOthers.Source!);
+            else if (ofOthers.Role.IsSealed()) rules.Seal(ofOthers.Source);
+        });
+        return true;
+    }
+
     /// <summary>The section of INFO.</summary>
     public void AddSection(InfoText text)
     {
@@ -134,11 +188,17 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         text.Line("standby_state", NameOf(State.Role));
         text.Line("standby_total_copied_slots", TotalCopiedSlots);
         if (State.Role == StandbyRole.Sealed) text.Line("standby_last_stamp", State.Stamp);
+        if (State.Successor is { } successor)
+        {
+            text.Line("standby_successor", AddressOf(successor));
+            text.Line("standby_superseded", successor.Era > 0);
+        }
+
         if (State.Source is not { } source) return;
         text.Line("standby_source", AddressOf(source));
         text.Line("standby_source_identity", source.Identity);
         text.Line("standby_source_stream", ChangesModule.StreamOf(source.Era));
-        if (State.Role == StandbyRole.Promoted) text.Line("standby_promoted_stamp", State.Stamp);
+        if (State.Role == StandbyRole.Promoted) AddPromotion(text);
         else AddProgress(text);
     }
 
@@ -189,6 +249,9 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         {
             bool isMovingKeys = (_node.Conditions & (uint)NodeConditions.MovingKeys) != 0;
             bool hasTransactions = _serving.OpenTransactions!.WhyStays(_store.Owned.ToSet()) is not null;
+            // As in a failover, the workers have lost their connections. A successor that is open already gets no more writes.
+            bool isPlanned = State.Successor is not { Era: > 0 };
+            if (isPlanned && !hasTransactions && _serving.Redelivery?.TryPutBackAll() == false) return;
             _serving.Dispatcher.PropagatePending();
             rules.EndSeal(hasTransactions || isMovingKeys, _changes.Written);
         }
@@ -219,6 +282,13 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         if (_cluster.Shards!.HasOpenMoves || _migrations.Tasks.Any(static task => !task.IsOver)) return;
         if (_store.Owned.IsEmpty) rules.Leave();
         else rules.Keep(_store.Owned);
+    }
+
+    private void AddPromotion(InfoText text)
+    {
+        text.Line("standby_promoted_stamp", State.Stamp);
+        text.Line("standby_fence_pending", Role.Fence is not null);
+        if (Role.Fence is not null) text.Line("standby_fence_detail", _fence.Problem.ReplaceLineEndings(" "));
     }
 
     private void AddProgress(InfoText text)

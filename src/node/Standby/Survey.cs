@@ -28,6 +28,12 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
 
     public long Promotable { get; private set; }
 
+    /// <summary>Whether a shard has stopped for lack of memory.</summary>
+    public bool HasFullShard { get; private set; }
+
+    /// <summary>Then the stamp of the shard that is furthest ahead, and otherwise 0. Version 0.5.0 goes on, and is left out.</summary>
+    public long GreatestStored { get; private set; }
+
     public bool AreAllStandby => View?.Reports.All(report => report.Role.IsStandby() && report.Source!.HasLogOf(_source)) == true;
 
     public MonotonicMs NextWake => _rules is null || _pending is not null ? new MonotonicMs(long.MaxValue) : _endedAt + PauseMs;
@@ -43,6 +49,7 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
         {
             Cancel();
             (_rules, _source, View, Promotable, Error, _endedAt) = (rules, store.State.Source, null, 0, null, default);
+            (HasFullShard, GreatestStored) = (false, 0);
         }
 
         if (rules is null) return;
@@ -68,6 +75,9 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
         var view = new StandbyView([.. reports.Select(static report => report.Shard)], store.Disabled);
         (Promotable, View, _shardCount) = (view.After(View).Promotable, view, reports.Length);
         rules.Learn(View);
+        HasFullShard = Array.Exists(reports, static report => report.Progress.Cause == Cause.OutOfMemory);
+        GreatestStored = !HasFullShard ? 0
+            : reports.Select((report, i) => responses.Parts[i].Node is { HasVersion06Features: true } ? report.Shard.Stored : 0).Max();
         bool isOfOther = !store.Owned.Has(0) && responses.Parts[0].Node is { IsMyself: false };
         if (reports[0] is { Functions: { } sources, Shard.Stored: > 0 } && isOfOther && store.MayWrite) functions.Replace(sources);
     }

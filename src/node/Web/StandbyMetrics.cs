@@ -10,7 +10,7 @@ internal static class StandbyMetrics
     {
         if (field is "state" or "cause") page.Add($"hexad_standby_{field}", "1", (field, value));
         else if (field is "link") page.Add("hexad_standby_link_up", value == "up" ? "1" : "0");
-        else if (field is "cause_detail" || field.Split('_') is ["source", ..] || value == "-1") return;
+        else if (field.Split('_') is ["source" or "successor", ..] or [_, "detail"] || value == "-1") return;
         else if (field.Split('_') is [var kind, "stamp"]) page.Add($"hexad_standby_{kind}_timestamp_seconds", Seconds(value));
         else if (field.Split('_') is [.., "ms"]) page.Add($"hexad_standby_{field[..^"ms".Length]}seconds", Seconds(value));
         else page.Add($"hexad_standby_{field}", value);

@@ -69,7 +69,7 @@ public sealed class WebPages(
         "/health/member" => (WhyNotReady() ?? (IsMember ? null : "not in a cluster")) is { } lack
             ? new WebResponse("503 Service Unavailable", lack + "\n")
             : new WebResponse("200 OK", "member\n"),
-        "/health/primary" => (WhyNotReady() ?? (IsPrimary ? null : "not the primary")) is { } why
+        "/health/primary" => (WhyNotReady() ?? (!IsPrimary ? "not the primary" : node.ClusterRefusesWrites ? "standby" : null)) is { } why
             ? new WebResponse("503 Service Unavailable", why + "\n")
             : new WebResponse("200 OK", "primary\n"),
         "/metrics" => _access.Refusal(request, link, WebAccess.Metrics, out _)

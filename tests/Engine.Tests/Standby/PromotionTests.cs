@@ -19,7 +19,8 @@ public sealed class PromotionTests
         scene.Write();
         scene.CatchUp();
         string[] before = source.Data();
-        standby.Ask(standby[1], "CONFIG SET maxmemory 1");
+        standby[1].Node.State.Options.StandbyPasswordFile = "missing";
+        source.Run("CLIENT KILL TYPE normal");
         scene.Net.Run(500);
         source.Run("MSET a lost b lost");
         standby.Until(() => standby[0].Node.Standby!.State.WindowBytes > 0);

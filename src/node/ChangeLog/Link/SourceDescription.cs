@@ -33,6 +33,9 @@ public sealed record SourceDescription(
     /// <summary>Whether it follows another cluster, and therefore has no log. This line may be absent.</summary>
     public bool IsStandby { get; init; }
 
+    /// <summary>The share of <c>maxmemory</c> of the slots that were named; 0 without a limit. This line may be absent.</summary>
+    public long MaxMemoryBytes { get; init; }
+
     /// <summary>That of the link.</summary>
     internal long Version { get; init; } = LinkProtocol.Version;
 
@@ -50,6 +53,7 @@ public sealed record SourceDescription(
         {
             Version = Number("version"),
             IsStandby = lines.GetValueOrDefault("standby") == "1",
+            MaxMemoryBytes = lines.ContainsKey("maxmemory") ? Number("maxmemory") : 0,
         };
         return isValid && description.Databases > 0 ? description : null;
 
@@ -64,5 +68,5 @@ public sealed record SourceDescription(
     internal byte[] Encode() => Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture,
         $"version:{Version}\r\nidentity:{Identity}\r\nera:{Era}\r\nsharded:{(IsSharded ? 1 : 0)}\r\nkey_groups:{KeyGroups}\r\n" +
         $"databases:{Databases}\r\nstamp:{Stamp}\r\nmax_age_ms:{MaxAgeMs}\r\nmax_bytes:{MaxBytes}\r\n" +
-        $"keys:{KeyCount}\r\nbytes:{Bytes}\r\nstandby:{(IsStandby ? 1 : 0)}\r\n"));
+        $"keys:{KeyCount}\r\nbytes:{Bytes}\r\nstandby:{(IsStandby ? 1 : 0)}\r\nmaxmemory:{MaxMemoryBytes}\r\n"));
 }

@@ -208,7 +208,7 @@ internal static class ConnectionCommands
         reply.Bulk(session.SeesCluster ? "cluster"u8 : "standalone"u8);
         reply.Bulk("role"u8);
         bool isReplica = (node.Conditions & (uint)NodeConditions.Replica) != 0 || node.DisownsPrimaryRole;
-        reply.Bulk(isReplica && session.Port is null ? "replica"u8 : "master"u8);
+        reply.Bulk((isReplica && session.Port is null) || session.SeesStandby ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);
         ModuleList.Write(reply);
         if (zone.Length == 0) return;

@@ -28,13 +28,14 @@ internal sealed class ClusterInfo(BroadcastRunner runner)
             runner.AskEach(runner.Members.Where(node => sections.Length > 0
                 && node is { ServesSlots: true, IsMyself: false, IsFailed: false }), request with { TimeoutMs = PatienceMs }, others =>
                 {
-                    string text = Merge(lines, [.. others.Append(own).Where(static response =>
+                    string text = Merge(lines, broadcast.Client!.SeesStandby, [.. others.Append(own).Where(static response =>
                         response is { Error: null, Node.ServesSlots: true } && !BroadcastCommand.IsError(response.Body))]);
                     broadcast.DoneWithText(text);
                 });
         });
 
-    public static void Role(BroadcastCommand broadcast) => broadcast.Done(BroadcastCommand.Ascii("*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n"));
+    public static void Role(BroadcastCommand broadcast) =>
+        broadcast.Done(BroadcastCommand.Ascii(broadcast.Client!.SeesStandby ? UnknownPrimary.RoleReply : "*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n"));
 
     private static string[] LinesOf(RpcResponse response) =>
         Encoding.Latin1.GetString(new RespReader(response.Body).Text()).Split("\r\n", StringSplitOptions.RemoveEmptyEntries);
@@ -52,7 +53,7 @@ internal sealed class ClusterInfo(BroadcastRunner runner)
     private static IEnumerable<string> SectionsOf(string[] lines) =>
         lines.Where(static line => line[0] == '#').Select(static line => line[2..]);
 
-    private static string Merge(string[] lines, RpcResponse[] primaries)
+    private static string Merge(string[] lines, bool isStandby, RpcResponse[] primaries)
     {
         (string Section, string Name, string Value)[] theirs = [.. primaries.Select(LinesOf).SelectMany(FieldsOf)];
         ILookup<string, string> all = theirs.ToLookup(static field => field.Name, static field => field.Value);
@@ -68,7 +69,8 @@ internal sealed class ClusterInfo(BroadcastRunner runner)
                 : theirs.Where(field => field.Section == section).DistinctBy(static field => field.Name)
                     .OrderBy(static field => Number(field.Name.Split('_')[0][2..]));
             foreach ((_, string name, string value) in fields.Where(field => !IsAboutReplicas(section, field.Name)))
-                text.Line(name, OfStandalone(name) ?? Merged(InfoMerges.Of(section, name), name, value, all));
+                text.Line(name, OfStandalone(name, isStandby) ?? Merged(InfoMerges.Of(section, name), name, value, all));
+            if (section == "Replication" && isStandby) UnknownPrimary.AddInfo(text, offset: default);
         }
 
         return text.ToString();
@@ -78,11 +80,11 @@ internal sealed class ClusterInfo(BroadcastRunner runner)
     private static bool IsAboutReplicas(string section, string name) => section == "Replication" && name.Split('_') is not
         (["role"] or ["connected", _] or ["repl" or "second", ..] or ["master", "failover" or "repl" or "replid" or "replid2", ..]);
 
-    private static string? OfStandalone(string name) => name switch
+    private static string? OfStandalone(string name, bool isStandby) => name switch
     {
         "redis_mode" or "server_mode" => "standalone",
         "cluster_enabled" or "connected_slaves" => "0",
-        "role" => "master",
+        "role" => isStandby ? "slave" : "master",
         _ => null,
     };
 

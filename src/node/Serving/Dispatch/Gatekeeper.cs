@@ -88,6 +88,14 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         return error;
     }
 
+    /// <summary>Reports a call to <see cref="Refusals.BeforeWrite"/>, and returns whether that has closed the session.</summary>
+    public bool SendsAway(Session session, CommandRow row, in Arguments call)
+    {
+        Flags does = Effective(session, row, call);
+        if ((does & MovesData) != 0 && (does & Flags.ReadOnly) == 0) serving.Refusals.BeforeWrite!(session);
+        return session.IsClosing;
+    }
+
     /// <summary>Whether ASKING ends with this request. It applies to all calls of a script or a transaction.</summary>
     public bool EndsAsking(Session session, CommandRow row) =>
         serving.Transactions.IsExec(row) || ((session.Flags & SessionFlags.Multi) == 0 && IsRouted(row));

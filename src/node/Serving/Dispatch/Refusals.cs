@@ -78,6 +78,9 @@ public sealed class Refusals(NodeState node)
     /// <summary>Is notified of a client that has been refused because this node is not the primary.</summary>
     public Action<Session>? RefusedForRole { get; set; }
 
+    /// <summary>Is notified of each call that may write, and may close its session. Set only after a switch to a standby.</summary>
+    public Action<Session>? BeforeWrite { get; set; }
+
     // As Redis: of several causes, clients and scripts are given different ones.
     private static ReadOnlySpan<RefusalCause> ForCalls =>
     [

@@ -15,6 +15,9 @@ public interface IRedelivery
     /// <summary>Reads a REPLCONF TAKEN or SETTLED of this node's primary.</summary>
     void Follow(in CommandContext call);
 
+    /// <summary>Puts back all elements, as the last writes before a standby takes over. False if that has to wait.</summary>
+    bool TryPutBackAll();
+
     /// <summary>The keys of a database, or of all if it is null, have been removed or replaced.</summary>
     void DatabaseChanged(Database? db);
 }

@@ -83,6 +83,9 @@ public sealed class Session : ILinkOwner
     /// <summary>Whether it runs the calls that another node, or this one, forwards for a client.</summary>
     public bool IsForwarded => Link?.Carrier is not null;
 
+    /// <summary>Whether it is shown a replica, since the cluster refuses writes. The ordinary port shows the role in the shard.</summary>
+    public bool SeesStandby => _serving.State.ClusterRefusesWrites && Link?.Listener is { LeadsToPrimary: true };
+
     /// <summary>See <see cref="ILinkCarrier.CallerId"/>.</summary>
     public long? CallerId => Link?.Carrier?.CallerId;
 

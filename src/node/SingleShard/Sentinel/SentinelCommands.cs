@@ -175,7 +175,7 @@ internal sealed class SentinelCommands(
             "sentinel_total_tilt:0", "sentinel_running_scripts:0", "sentinel_scripts_queue_length:0", "sentinel_simulate_failure_flags:0"];
         if (view.Primary is ClusterNode primary)
         {
-            sentinel.Add($"master0:name={view.Name},status={(primary.IsFailed ? "odown" : view.IsDown(primary) ? "sdown" : "ok")},"
+            sentinel.Add($"master0:name={view.Name},status={(primary.IsFailed ? "odown" : view.IsShownDown(primary) ? "sdown" : "ok")},"
                 + $"address={view.AddressOf(primary, link)},slaves={view.Replicas.Count()},sentinels={view.Sentinels.Count() + 1}");
         }
 

@@ -24,6 +24,7 @@ public sealed class SentinelPort
     private readonly HashSet<ClusterNode> _sentinels = [];
     private (int Begun, int Aborted) _requests;
     private ClusterNode? _primary;
+    private bool _hasRefusedWrites;
     private long _lookedAtMs = -1;
 
     internal SentinelPort(NodeState node, ServingModule serving, SentinelAccess access, ShardView view, RequestedFailover failover)
@@ -64,7 +65,10 @@ public sealed class SentinelPort
         if (_requests.Aborted != _failover.Aborted) Publish("-failover-abort-slave-timeout", old, old);
         _requests = (_failover.Begun, _failover.Aborted);
         if (old != primary) Switch(old, primary);
-        _primary = primary;
+        // Clients that listen to the sentinels of both sides learn of a promotion in this way.
+        bool isNewToClients = !_node.ClusterRefusesWrites && _hasRefusedWrites && old == primary;
+        if (isNewToClients) PublishSwitch(primary, primary);
+        (_primary, _hasRefusedWrites) = (primary, _node.ClusterRefusesWrites);
         foreach (ClusterNode member in _view.Members) LookAt(member, primary);
         if (_known.Count == _view.Members.Count()) return;
         foreach (ClusterNode gone in _known.Keys.Except(_view.Members).ToList())
@@ -82,16 +86,19 @@ public sealed class SentinelPort
         Publish("+new-epoch", _ => $"{primary.ConfigEpoch}");
         Publish("+promoted-slave", primary, old);
         Publish("+failover-end", old, old);
-        Publish("+switch-master", link => $"{_view.Name} {Place(old, link)} {Place(primary, link)}");
+        if (!_node.ClusterRefusesWrites) PublishSwitch(old, primary);
         foreach (ClusterNode member in _view.Members.Where(member => member != primary)) Publish("+slave", member, primary);
         if (_view.IsDown(old)) Publish("+sdown", old, primary);
     }
+
+    private void PublishSwitch(ClusterNode old, ClusterNode primary) =>
+        Publish("+switch-master", link => $"{_view.Name} {Place(old, link)} {Place(primary, link)}");
 
     private void LookAt(ClusterNode member, ClusterNode primary)
     {
         if (member is { IsMyself: false, Services.SentinelPort: > 0 } && _sentinels.Add(member))
             PublishOfSentinel("+sentinel", member, primary);
-        Health now = member.IsFailed ? Health.Failed : _view.IsDown(member) ? Health.Suspected : Health.Up;
+        Health now = member.IsFailed ? Health.Failed : _view.IsShownDown(member) ? Health.Suspected : Health.Up;
         bool isKnown = _known.TryGetValue(member, out Health before);
         if (isKnown && before == now) return;
         _known[member] = now;

@@ -88,7 +88,7 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
             return;
         }
 
-        bool isDown = view.Primary is { } primary && view.IsDown(primary)
+        bool isDown = view.Primary is { } primary && view.IsShownDown(primary)
             && view.AddressOf(primary, client.Link) is var at && at.Address == rest[0] && at.Port == port;
         client.Reply.Array(3);
         client.Reply.Integer(isDown ? 1 : 0);
@@ -119,7 +119,8 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
     }
 
     // A node that has lost the primary and the majority cannot know the successor: without an answer, the client asks the next sentinel.
-    private bool MayBeOutdated(ClusterNode primary) => view.IsDown(primary) && (primary.IsMyself || view.Usable < view.Quorum);
+    private bool MayBeOutdated(ClusterNode primary) =>
+        node.ClusterRefusesWrites || (view.IsDown(primary) && (primary.IsMyself || view.Usable < view.Quorum));
 
     private void Address(SentinelClient client, ClusterNode? primary)
     {

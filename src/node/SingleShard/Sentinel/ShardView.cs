@@ -48,6 +48,9 @@ internal sealed class ShardView(NodeState node, ClusterModule cluster)
     public bool IsDown(ClusterNode member) =>
         member.IsMyself ? member == Primary && !cluster.IsServingPrimary : member.IsSuspected || member.IsFailed;
 
+    /// <summary>The same for clients, who must not use the primary of a standby either. They then ask the next sentinel.</summary>
+    public bool IsShownDown(ClusterNode member) => IsDown(member) || (member == Primary && node.ClusterRefusesWrites);
+
     /// <summary>Whether a replica gets its primary's stream.</summary>
     public bool IsLinked(ClusterNode replica) => replica.IsMyself ? cluster.IsInTouchWithPrimary : replica.IsInTouch;
 
@@ -97,7 +100,7 @@ internal sealed class ShardView(NodeState node, ClusterModule cluster)
 
     private List<(string Field, object Value)> Describe(string name, ClusterNode member, Endpoint at, string role)
     {
-        string down = !IsDown(member) ? "" : role == "master" && member.IsFailed ? "s_down,o_down," : "s_down,";
+        string down = !IsShownDown(member) ? "" : role == "master" && member.IsFailed ? "s_down,o_down," : "s_down,";
         string flags = down + role + (member.IsMyself || member.Link is { Up: true } ? "" : ",disconnected");
         long waitingMs = member.PingSent.Value == 0 ? 0 : node.Now.Monotonic - member.PingSent;
         return

@@ -50,6 +50,10 @@ public sealed record StandbySource(string Host, int Port, long Identity, long Er
         : fields.Flag(true).Utf8Text(source.Host).Number(source.Port).Number(source.Identity).Number(source.Era).Number(source.MaxAgeMs)
             .Number(source.MaxBytes).Number(source.Reader);
 
+    /// <summary>Whether two seals name the same standby. One of version 0.5.0 is known only by its address.</summary>
+    public bool IsSameStandby(StandbySource other) =>
+        Reader != 0 && other.Reader != 0 ? Reader == other.Reader : (Host, Port) == (other.Host, other.Port);
+
     /// <summary>Whether stamps of both count in the same history, at whatever address.</summary>
     public bool HasLogOf(StandbySource? other) => (Identity, Era) == (other?.Identity, other?.Era);
 }
@@ -121,7 +125,8 @@ public abstract record StandbyRecord
         switch (this)
         {
             case Transition it:
-                return StandbySource.Write(fields.Number((int)Kind.Transition).Number((int)it.Role), it.Source).Number(it.Stamp);
+                StandbySource.Write(fields.Number((int)Kind.Transition).Number((int)it.Role), it.Source).Number(it.Stamp);
+                return it.Fence is null ? fields : StandbySource.Write(fields, it.Fence);
             case Placed it:
                 return fields.Number((int)Kind.Placed).Text($"{it.Slots}").Number(it.Reached);
             case Received it:
@@ -141,7 +146,10 @@ public abstract record StandbyRecord
     private static Transition ReadTransition(ref FieldReader fields)
     {
         var role = (StandbyRole)fields.UpTo((int)StandbyRole.Sealed);
-        var record = new Transition(role, StandbySource.Read(ref fields), ReadStamp(ref fields));
+        var record = new Transition(role, StandbySource.Read(ref fields), ReadStamp(ref fields))
+        {
+            Fence = fields.HasMore ? StandbySource.Read(ref fields) : null,
+        };
         fields.Require(record.Source is not null || !(record.Role.IsStandby() || record.Role == StandbyRole.Promoted));
         return record;
     }
@@ -173,8 +181,15 @@ public abstract record StandbyRecord
     }
 }
 
-/// <summary>The role or the source's address changes. The stamp is that of a promotion, or the last of a sealed shard.</summary>
-public sealed record Transition(StandbyRole Role, StandbySource? Source = null, long Stamp = 0) : StandbyRecord;
+/// <summary>The role or the source's address changes.</summary>
+/// <param name="Role">The role from now on.</param>
+/// <param name="Source">The cluster that the shard follows or has followed. In a seal, it is the one that it will follow.</param>
+/// <param name="Stamp">That of a promotion, or the last of a sealed shard.</param>
+public sealed record Transition(StandbyRole Role, StandbySource? Source = null, long Stamp = 0) : StandbyRecord
+{
+    /// <summary>This cluster as the successor of its source, which it has yet to seal. Version 0.5.0 cannot read it.</summary>
+    public StandbySource? Fence { get; init; }
+}
 
 /// <summary>The keys of slots have come, with all changes up to their stamps and none above <paramref name="Reached"/>.</summary>
 public sealed record Placed(SlotRanges Slots, long Reached) : StandbyRecord;
@@ -195,6 +210,8 @@ public sealed record Diverged(string Reason) : StandbyRecord;
 public static class StandbyRoles
 {
     public static bool IsStandby(this StandbyRole role) => role is StandbyRole.Copying or StandbyRole.Following or StandbyRole.Stopped;
+
+    public static bool IsSealed(this StandbyRole role) => role is StandbyRole.Sealing or StandbyRole.Sealed;
 
     public static bool AcceptsWrites(this StandbyRole role) => role is StandbyRole.None or StandbyRole.Promoted;
 }

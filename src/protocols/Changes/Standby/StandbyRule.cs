@@ -58,4 +58,7 @@ public enum StandbyRule
 
     /// <summary>A former source follows without a copy only if it has no write above the stamp of the promotion.</summary>
     NoLaterWrites = 1 << 13,
+
+    /// <summary>A promotion that is no cut begins another era, so that the former source cannot follow without a copy.</summary>
+    EraOfForce = 1 << 14,
 }

@@ -42,7 +42,8 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
     public ShardReport Report(SlotRanges slots)
     {
         long stored = state.StoredOf(slots);
-        return new ShardReport(state.Role, state.Source, state.Stamp, stored, Math.Min(stored, state.FirstStamp - 1), state.Reached);
+        Transition last = state.LastTransition;
+        return new ShardReport(last.Role, last.Source, last.Stamp, stored, Math.Min(stored, state.FirstStamp - 1), state.Reached);
     }
 
     /// <summary>Takes the reports of all shards.</summary>
@@ -160,17 +161,46 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
         Become(new Transition(StandbyRole.Promoted, state.Source, stamp));
     }
 
-    public void Seal()
+    /// <summary>Pulls no more, and applies what it has up to a stamp, although another shard lacks a part of that.</summary>
+    public void StopAt(long stamp)
+    {
+        if (state.Role is StandbyRole.Following or StandbyRole.Stopped) Stop();
+        if (state.Role.IsStandby()) Limit = Math.Max(Limit, stamp);
+    }
+
+    /// <summary>The era that <see cref="ForceOpen"/> begins.</summary>
+    public long EraOfForce(long stamp, long eraOfSource) => EraAbove(stamp, eraOfSource) + (Obeys(StandbyRule.EraOfForce) ? 1 : 0);
+
+    /// <summary>Accepts writes with the data that it has, in whatever role.</summary>
+    public void ForceOpen(StandbySource source, long stamp)
+    {
+        Invariant.That(!HasDue);
+        Become(new Transition(StandbyRole.Promoted, source, stamp));
+    }
+
+    /// <summary>Notes that the former source is to be sealed for this cluster; null ends that.</summary>
+    public void SetFence(StandbySource? successor)
+    {
+        Invariant.That(state.Role == StandbyRole.Promoted);
+        Become(state.LastTransition with { Fence = successor });
+    }
+
+    /// <summary>Whether a promoted cluster may seal this one. Only a later promotion may, so no two seal each other.</summary>
+    public bool YieldsTo(StandbySource successor) =>
+        state.Role != StandbyRole.Promoted || EraAbove(state.Stamp, state.Source!.Era) < successor.Era;
+
+    public void Seal(StandbySource? successor = null)
     {
         Invariant.That(!state.Role.IsStandby());
-        if (state.Role.AcceptsWrites()) Become(new Transition(StandbyRole.Sealing));
+        if (state.Role.AcceptsWrites()) Become(new Transition(StandbyRole.Sealing, successor));
+        else if (successor is not null) Become(state.LastTransition with { Source = successor });
     }
 
     /// <summary>Names the last stamp of a shard that is being sealed, when nothing can write any more.</summary>
     public void EndSeal(bool hasTransactions, long written)
     {
         if (state.Role == StandbyRole.Sealing && (!hasTransactions || !Obeys(StandbyRule.FinishTransactions)))
-            Become(new Transition(StandbyRole.Sealed, Stamp: written));
+            Become(new Transition(StandbyRole.Sealed, state.Successor, written));
     }
 
     /// <summary>The shard has nothing to do with another cluster any more.</summary>
@@ -180,7 +210,7 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
 
     private void Become(Transition next, params StandbyRecord[] then)
     {
-        if (next == new Transition(state.Role, state.Source, state.Stamp) && then.Length == 0) return;
+        if (next == state.LastTransition && then.Length == 0) return;
         _pull = null;
         if (!next.Role.IsStandby()) Limit = 0;
         append([next, .. then]);

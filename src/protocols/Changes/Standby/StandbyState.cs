@@ -20,7 +20,12 @@ public sealed class StandbyState
     public StandbyRole Role => _last.Role;
 
     /// <summary>The cluster that it follows, or followed until its promotion.</summary>
-    public StandbySource? Source => _last.Source;
+    public StandbySource? Source => Role.IsSealed() ? null : _last.Source;
+
+    /// <summary>The cluster for which it is sealed, if the seal names one. That has an era if it accepts writes already.</summary>
+    public StandbySource? Successor => Role.IsSealed() ? _last.Source : null;
+
+    public Transition LastTransition => _last;
 
     /// <summary>The stamp of the promotion, or the last one of a sealed shard.</summary>
     public long Stamp => _last.Stamp;

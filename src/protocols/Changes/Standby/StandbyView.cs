@@ -6,7 +6,7 @@ namespace Hexad.ChangeRules;
 
 /// <summary>What a primary says about some of its slots.</summary>
 /// <param name="Role">That of its shard.</param>
-/// <param name="Source">See <see cref="StandbyState.Source"/>.</param>
+/// <param name="Source">See <see cref="Transition.Source"/>.</param>
 /// <param name="Stamp">See <see cref="StandbyState.Stamp"/>.</param>
 /// <param name="Stored">The least stamp of the slots; 0 if one has not been copied.</param>
 /// <param name="Applied">The keys have all changes up to this stamp.</param>
@@ -51,11 +51,28 @@ public sealed class StandbyView(IReadOnlyList<ShardReport> reports, StandbyRule 
     public bool MayOpen => Promotable is > 0 and var stamp && reports.All(it => it.Role == StandbyRole.Promoted
         || ((it.Role == StandbyRole.Stopped || !Obeys(StandbyRule.StopFirst)) && (it.Applied >= stamp || !Obeys(StandbyRule.ApplyRest))));
 
+    /// <summary>The cluster for which a shard is sealed, or null.</summary>
+    public StandbySource? Successor => reports.FirstOrDefault(static it => it.Role.IsSealed() && it.Source is not null)?.Source;
+
+    /// <summary>Whether a promotion can give all slots the data of one stamp.</summary>
+    public bool HasCut => Promotable > 0 && (PromotedAt == 0 || PromotedAt == Promotable);
+
+    /// <summary>
+    /// The stamps of a promotion without a cut. Each slot that has been copied gets all changes up to the oldest, and those up to the
+    /// newest that its shard has.
+    /// </summary>
+    public (long Oldest, long Newest) Span =>
+        (reports.Select(it => StampOf(it, Source)).Where(static stamp => stamp > 0).DefaultIfEmpty(Source?.Era ?? 0).Min(),
+            Math.Max(PromotedAt, reports.Max(static it => it.Reached)));
+
     private ShardReport? Promoted => reports.FirstOrDefault(static it => it.Role == StandbyRole.Promoted);
 
     /// <summary>The least stamp that all slots have stored of a source.</summary>
-    public long LeastOf(StandbySource? source) =>
-        reports.Min(it => it.Source?.HasLogOf(source) != true ? 0 : it.Role == StandbyRole.Promoted ? it.Stamp : it.Stored);
+    public long LeastOf(StandbySource? source) => reports.Min(it => StampOf(it, source));
+
+    /// <summary>The stamp up to which the slots of a report have all changes of a source; 0 if one lacks its copy.</summary>
+    public static long StampOf(ShardReport report, StandbySource? source) =>
+        report.Source?.HasLogOf(source) != true ? 0 : report.Role == StandbyRole.Promoted ? report.Stamp : report.Stored;
 
     /// <summary>
     /// A shard that answers late may have applied stamps that another has stored since its own answer, which looks like a copy that the

@@ -1,6 +1,6 @@
 // One connection of a standby to its source. Any fault closes it: behind a load balancer, the next one may reach a better node.
 //
-//   reading the password ─▶ connecting ─▶ AUTH ─▶ DESCRIBE ─▶ idle ⇄ asking
+//   reading the password ─▶ connecting ─▶ AUTH ─▶ DESCRIBE ─▶ idle ⇄ asking or fencing
 using System;
 using System.Text;
 using Hexad.Core;
@@ -56,6 +56,13 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
         SendRequest(request, maxReplyBytes);
     }
 
+    public void Fence(string[] command)
+    {
+        Invariant.That(Stage == ConnectionStage.Idle);
+        Stage = ConnectionStage.Fencing;
+        SendCommand(command, maxReplyBytes: 0);
+    }
+
     public void Tick()
     {
         if (node.Now.Monotonic >= NextWake) Fail(SourceProblem.Silent(Address, SilentMs));
@@ -97,10 +104,11 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
         {
             case (ConnectionStage.LoggingIn, LinkReplyKind.Status): Greet(); break;
             case (ConnectionStage.LoggingIn, LinkReplyKind.Error): Fail(SourceProblem.OfLogin(Address, reply!.Text)); break;
+            case (ConnectionStage.Fencing, LinkReplyKind.Error): Fail(SourceProblem.OfFence(Address, reply!.Text)); break;
             case (_, LinkReplyKind.Error): Fail(SourceProblem.OfError(Address, reply!.Text)); break;
             case (_, LinkReplyKind.Status) when reply!.Text == LinkProtocol.Wait: SendRequest([LinkProtocol.Wait], _maxReplyBytes); break;
             case (ConnectionStage.Greeting, LinkReplyKind.Bulk): TakeGreeting(reply!.Body.Span); break;
-            case (ConnectionStage.Asking, LinkReplyKind.Bulk):
+            case (ConnectionStage.Asking, LinkReplyKind.Bulk) or (ConnectionStage.Fencing, LinkReplyKind.Status):
                 Stage = ConnectionStage.Idle;
                 owner.Replied(reply!.Body);
                 break;
@@ -134,6 +142,7 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
         node.Host.Connect(_link = new Link(LinkKind.AsClient, node.Segments)
         {
             Remote = Address,
+            FirstAddress = owner.FailureCount,
             Local = node.Source,
             UsesTls = node.Options.StandbyTls,
             ChecksHostName = true,
@@ -158,14 +167,14 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
         }
     }
 
-    private void SendRequest(string[] request, int maxReplyBytes)
+    private void SendRequest(string[] request, int maxReplyBytes) =>
+        SendCommand(["XCHANGES", "LINK", $"{LinkProtocol.Version}", .. request], maxReplyBytes);
+
+    private void SendCommand(string[] words, int maxReplyBytes)
     {
         var command = new CommandEncoder();
-        command.Begin(3 + request.Length);
-        command.Add("XCHANGES"u8);
-        command.Add("LINK"u8);
-        command.Add(LinkProtocol.Version);
-        foreach (string word in request) command.Add(Encoding.Latin1.GetBytes(word));
+        command.Begin(words.Length);
+        foreach (string word in words) command.Add(Encoding.Latin1.GetBytes(word));
         Send(command, maxReplyBytes);
     }
 
@@ -191,5 +200,6 @@ internal enum ConnectionStage
     Greeting,
     Idle,
     Asking,
+    Fencing,
     Closed,
 }

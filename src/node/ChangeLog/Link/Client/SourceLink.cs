@@ -57,11 +57,21 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
     /// <summary>When <see cref="Tick"/> has something to do.</summary>
     public MonotonicMs NextWake => !MaySend ? _connection?.NextWake ?? ChangesModule.Never : _sendAt > _retryAt ? _sendAt : _retryAt;
 
+    /// <summary>The number of attempts that have failed. After each, the next address of a name comes first.</summary>
+    internal int FailureCount { get; private set; }
+
     private bool MaySend =>
         _request is not null && _request != _decoding && _connection?.Stage is null or ConnectionStage.Idle or ConnectionStage.Closed;
 
     /// <summary>Asks what the source is, whatever the pin says, and what it has in some slots.</summary>
     public void Describe(SlotRanges slots, Action<SourceDescription> done) => Begin(new DescribeRequest(slots, done), default);
+
+    /// <summary>The same, of the pinned source only.</summary>
+    public void DescribePinned(SlotRanges slots, Action<SourceDescription> done) =>
+        Begin(new DescribeRequest(slots, done) { Pin = Pin }, default);
+
+    /// <summary>Asks a former source to refuse writes.</summary>
+    public void Fence(StandbySource successor, Action done) => Begin(new FenceRequest(successor, done), default);
 
     /// <summary>Asks for the next changes. When it has caught up, it waits a little first.</summary>
     public void Pull(SlotRanges slots, ChangePosition after, Action<PulledPage> done)
@@ -124,7 +134,8 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
         else
         {
             _sentAt = node.Now.Monotonic;
-            _connection.Ask(_request.Words, _request.MaxReplyBytes);
+            if (_request is FenceRequest) _connection.Fence(_request.Words);
+            else _connection.Ask(_request.Words, _request.MaxReplyBytes);
         }
     }
 
@@ -140,6 +151,7 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
         if (_request is null) return;
         if (problem.Fault != SourceFault.Unreachable && _request != _decoding) _request.Restart();
         (Problem, _retryAt, _retryMs) = (problem, node.Now.Monotonic + _retryMs, Math.Min(2 * _retryMs, LastRetryMs));
+        FailureCount++;
         troubled(problem);
     }
 
@@ -164,7 +176,7 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
     // The reply that is under way would be taken for that of the next request.
     private void DropRequest()
     {
-        if (_connection?.Stage == ConnectionStage.Asking) _connection.Close();
+        if (_connection?.Stage is ConnectionStage.Asking or ConnectionStage.Fencing) _connection.Close();
         _request = null;
     }
 

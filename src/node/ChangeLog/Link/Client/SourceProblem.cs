@@ -86,6 +86,10 @@ public sealed record SourceProblem(SourceFault Fault, string Text)
         _ => new SourceProblem(SourceFault.Unavailable, $"{source} cannot serve the standby now. Check the source: {Quoted(error)}"),
     };
 
+    internal static SourceProblem OfFence(Endpoint source, string error) => error.StartsWith("NOPERM ", StringComparison.Ordinal)
+        ? new SourceProblem(SourceFault.Login, $"The user may not seal {source}. Give it +cluster|fence on all nodes")
+        : new SourceProblem(SourceFault.Unavailable, $"{source} refuses CLUSTER FENCE, which Hexad has from 0.6.0 on: {Quoted(error)}");
+
     private static SourceProblem OfEra(Endpoint source, long era) => era == 0
         ? new SourceProblem(SourceFault.NoLog, $"{source} has no log of changes. Switch it on with hexad cli --cluster changes")
         : new SourceProblem(SourceFault.OtherEra, $"The stream of {source} is {StreamCall.NameOf(era)} now, after a takeover, a restore " +

@@ -56,6 +56,22 @@ internal sealed class DescribeRequest(SlotRanges slots, Action<SourceDescription
     public override void Deliver() => done(_result!);
 }
 
+/// <summary>CLUSTER FENCE, which is a command of its own, and whose reply is OK.</summary>
+internal sealed class FenceRequest(StandbySource successor, Action done) : SourceRequest
+{
+    public override string[] Words =>
+    [
+        "CLUSTER", "FENCE", successor.Host, Invariant($"{successor.Port}"), Invariant($"{successor.Reader}"),
+        Invariant($"{successor.Identity}"), Invariant($"{successor.Era}"),
+    ];
+
+    public override int MaxReplyBytes => 0;
+
+    public override ReplyOutcome Decode(ReadOnlySpan<byte> reply, SourceDescription source) => ReplyOutcome.Complete;
+
+    public override void Deliver() => done();
+}
+
 /// <summary>A page, and then the parts of its large change. Those that have come outlast a connection.</summary>
 internal sealed class PullRequest(SlotRanges slots, ChangePosition after, string name, Action<PulledPage> done) : SourceRequest
 {

@@ -28,17 +28,21 @@ internal static class Descriptions
             return;
         }
 
-        (long keys, long bytes) = (0, 0);
+        (long keys, long bytes, int slots) = (0, 0, 0);
         for (int slot = counted.Next(0, present: true); slot < SlotIndex.Count; slot = counted.Next(slot + 1, present: true))
         {
             var index = new SlotIndex((ushort)slot);
-            if (served.Has(slot)) (keys, bytes) = (keys + node.Databases.CountInSlot(index), bytes + node.Databases.BytesInSlot(index));
+            if (!served.Has(slot)) continue;
+            (keys, bytes, slots) = (keys + node.Databases.CountInSlot(index), bytes + node.Databases.BytesInSlot(index), slots + 1);
         }
 
+        if (slots > 0 && !node.Options.IsSharded) bytes = Math.Max(0, node.Databases.UsedBytes - node.StartupBytes);
+        // A shard without any of the slots has a byte, since 0 is no limit.
+        long share = slots == 0 ? 1 : (long)Math.Min((double)node.Options.MaxMemoryBytes * slots / served.Count, ChangesModule.MaxStamp);
         var description = new SourceDescription(
             settings.Identity, settings.Era, node.Options.IsSharded, node.KeySlots.Groups, node.Databases.VisibleCount,
             clock.Read(node.Now), settings.MaxAgeMs, settings.MaxBytes, keys, bytes);
-        rpc.Respond((description with { IsStandby = node.IsStandby }).Encode());
+        rpc.Respond((description with { IsStandby = node.IsStandby, MaxMemoryBytes = share }).Encode());
     }
 
     /// <summary>Null if a part is malformed. The first one is that of slot 0.</summary>
@@ -53,6 +57,8 @@ internal static class Descriptions
             Stamp = parts.Max(static part => part.Stamp),
             KeyCount = parts.Sum(static part => part.KeyCount),
             Bytes = parts.Sum(static part => part.Bytes),
+            MaxMemoryBytes = Array.Exists(parts, static part => part.MaxMemoryBytes == 0) ? 0
+                : (long)Math.Min(parts.Sum(static part => (double)part.MaxMemoryBytes), ChangesModule.MaxStamp),
         };
     }
 }
