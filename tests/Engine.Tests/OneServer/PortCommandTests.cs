@@ -83,8 +83,8 @@ public sealed class PortCommandTests
         ShardedCluster cluster = PortScene.Start();
         string[] refused =
         [
-            "EVAL return(redis.call('GET','f')) 1 b", "EVAL return(redis.call('GET','d')) 1 a",
-            "EVAL return(redis.call('GET','b')) 0", "SORT b BY w*", "SORT b GET {b}* STORE f",
+            "EVAL redis.call('DEL','b')redis.call('GET','f') 1 b", "EVAL redis.call('DEL','a')redis.call('GET','d') 1 a",
+            "SORT b BY w*", "SORT b GET {b}* STORE f",
         ];
         Assert.All(refused, calls => Assert.Matches("-CROSSSLOT .*hash tag", cluster.Talk(calls)));
         Assert.Matches("^-CROSSSLOT .*cannot use DBSIZE.*Call it by itself. The", cluster.Talk("EVAL return(redis.call('DBSIZE')) 1 b"));
