@@ -97,6 +97,19 @@ public sealed class ScalePlanTests
         Assert.Null(new ScalePlan(layout.Copies, 1, 2).Next());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_spare_beside_the_copies_of_a_shard_first_frees_the_copy_of_another_shard(bool hasReplica)
+    {
+        var layout = new Placement([Node("a", "1", null, 8192), Node("b", "2", null, 8192), Node("c", "3", "b", 0), Node("s", "1", null, 0),
+            .. hasReplica ? (Copy[])[Node("d", "1", "a", 0)] : []]);
+        List<string> moves = [];
+        for (; moves.Count < 9 && new ScalePlan(layout.Copies, 2, 2).Next() is { } move; layout = layout.After(move))
+            moves.Add($"{move.Kind} {move.Node!.Id} {move.PrimaryId}".Trim());
+        Assert.Equal("Assign s b, Reassign c a" + (hasReplica ? ", Detach d" : ""), string.Join(", ", moves));
+    }
+
     /// <summary>Shards, machines and zones have any sizes. Some nodes leave, and some are spare.</summary>
     [Fact]
     public void From_ten_thousand_layouts_the_plan_ends_and_brute_force_finds_no_safer_one()

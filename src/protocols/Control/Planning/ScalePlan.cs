@@ -43,7 +43,7 @@ public sealed class ScalePlan
     {
         if (_nodes.Any(node => node.SlotCount > 0 && !IsKept(node))) return new Move(MoveKind.Balance);
         return Remove(_nodes.Where(node => !IsKept(node))) ?? AddShard() ?? FillShard() ?? ReplacePrimary() ?? Remove(_nodes)
-            ?? DropSurplus() ?? UseSpare() ?? Exchange() ?? EvenOut() ?? _staying.Failover();
+            ?? PassSurplus() ?? DropSurplus() ?? UseSpare() ?? PrepareExchange() ?? Exchange() ?? EvenOut() ?? _staying.Failover();
     }
 
     private Move? Remove(IEnumerable<Copy> nodes) =>
@@ -55,10 +55,27 @@ public sealed class ScalePlan
         from primary in Primaries.Where(primary => SizeOf(primary) < _shardSize)
         from spare in Spares()
         orderby primary.SlotCount == 0, _staying.Change(primary.Id, null, spare) + Loss(spare)
-        select Replicate(spare, primary.Id)).FirstOrDefault();
+        select Detour(spare, primary) ?? Replicate(spare, primary.Id)).FirstOrDefault();
+
+    /// <summary>A spare beside the copies of a shard joins another shard instead, which then has a better copy to give.</summary>
+    private Move? Detour(Copy spare, Copy primary) => IsKept(spare) || primary.SlotCount == 0 ? null : (
+        from replica in _staying.Copies
+        where HasData(replica) && SizeOf(replica) == _shardSize && _staying.Change(replica.Shard, replica, spare) <= 0
+            && _staying.Change(primary.Id, null, replica) < _staying.Change(primary.Id, null, spare)
+        select Replicate(spare, replica.Shard)).FirstOrDefault();
 
     private Move? ReplacePrimary() => Primaries.FirstOrDefault(static primary => !primary.Stays) is { } leaving
         ? new Move(MoveKind.Promote, _staying.MembersOf(leaving.Id).MinBy(static replica => replica.Priority)) : null;
+
+    /// <summary>Gives a surplus copy to another shard, if that lowers the cost more than dropping one does.</summary>
+    private Move? PassSurplus() => (
+        from surplus in Spares().Where(IsKept).GroupBy(static spare => spare.Shard)
+        let leastLoss = surplus.Min(Loss)
+        from spare in surplus
+        from replica in _nodes
+        where replica.PrimaryId is not null && IsKept(replica) && SizeOf(replica) == _shardSize
+            && _staying.Change(replica.Shard, replica, spare) + Loss(spare) < leastLoss
+        select Replicate(spare, replica.Shard)).FirstOrDefault();
 
     private Move? DropSurplus() =>
         Spares().Where(static spare => spare.PrimaryId is not null).MinBy(Loss) is { } surplus ? new Move(MoveKind.Detach, surplus) : null;
@@ -69,6 +86,16 @@ public sealed class ScalePlan
         from replica in _nodes
         where replica.PrimaryId is not null && _staying.Change(replica.Shard, replica, spare) < 0
         select Replicate(spare, replica.Shard)).FirstOrDefault();
+
+    /// <summary>Lets a spare take one half of an exchange, and <see cref="PassSurplus"/> the other. So no shard misses a copy.</summary>
+    private Move? PrepareExchange() => (
+        from spare in Spares()
+        from halves in _staying.Exchanges()
+        from half in halves
+        from other in halves
+        where half != other
+            && _staying.Change(half.Node!.Shard, half.Node, spare) + _staying.Change(half.PrimaryId!, other.Node, half.Node) < 0
+        select Replicate(spare, half.Node!.Shard)).FirstOrDefault();
 
     /// <summary>
     /// The first half of an exchange, if possible by a node without data. <see cref="FillShard"/> then finds the second, or a better one.
