@@ -1,9 +1,12 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using Hexad.Access;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
+using Hexad.Serving;
 
 namespace Hexad.Web;
 
@@ -15,7 +18,9 @@ internal sealed class ConfigDigests(NodeOptions options, UserTable users)
 {
     private const int DigestBytes = 4;
 
-    public string OfUsers => Of(users.All.Select(WithoutPasswords));
+    private readonly ConditionalWeakTable<UserRights, string> _ofRights = [];
+
+    public string OfUsers => Of(users.All.Select(user => $"{user.Name} {_ofRights.GetValue(user.Rights, WithoutPasswords)}"));
 
     public string OfOptions
     {
@@ -33,10 +38,11 @@ internal sealed class ConfigDigests(NodeOptions options, UserTable users)
         }
     }
 
-    private static string WithoutPasswords(User user)
+    private static string WithoutPasswords(UserRights rights)
     {
-        IEnumerable<string> rules = user.Rights.ToString().Split(' ').Where(static rule => rule is not (['#', ..] or "nopass"));
-        return $"{user.Name} {AclLines.Sorted(string.Join(' ', rules))}";
+        IEnumerable<string> rules = rights.ToString().Split(' ').Where(static rule => rule is not (['#', ..] or "nopass"));
+        return Of([AclLines.Sorted(string.Join(' ', rules), name => !CommandReplies.TryCategory(name, out Commands.Acl category) ? []
+            : [.. rights.Selectors[0].Known.All.Where(row => (row.Categories & category) != 0).Select(static row => row.FullName)])]);
     }
 
     private static string Of(IEnumerable<string> lines) =>

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using Hexad.Clustering;
 using Hexad.Serving;
 
 namespace Hexad.Web;
@@ -17,6 +18,7 @@ internal sealed class FiguresText : InfoText
         "rdb_last_bgsave_status", "aof_load_failed_commands", "available_cpus", "master_host", "master_port",
         "txn_committed", "txn_reads", "txn_refused", "txn_unknown", "txn_locked_slots", "txn_lock_waiters", "txn_lock_waits", "txn_intents",
         "txn_decisions", "txn_oldest_record_ms", "txn_held_for_backup",
+        "cluster_enabled", "cluster_key_groups", "cluster_key_groups_version", "cluster_key_groups_changing",
     ];
 
     private static readonly string[] ShownPrefixes = ["durability_", "copying_script_", "changes_", "standby_", "tls_"];
@@ -29,7 +31,7 @@ internal sealed class FiguresText : InfoText
     public static string[] Sections { get; } =
     [
         "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "durability", "transactions", "changes", "standby",
-        "keyspace", "tls",
+        "keyspace", "tls", "cluster",
     ];
 
     /// <summary>The names and values of the lines, "keys" and "expires" of all databases, and the "databases" with keys.</summary>
@@ -45,11 +47,13 @@ internal sealed class FiguresText : InfoText
     }
 
     /// <summary>Those of this node.</summary>
-    public static FiguresText Of(IInfoSections info, int ioThreads)
+    public static FiguresText Of(IInfoSections info, NodeState node, ClusterModule? cluster)
     {
         var figures = new FiguresText();
         foreach (string section in Sections) info.Write(figures, section);
-        figures.Line("io_threads", ioThreads);
+        figures.Line("io_threads", node.Options.IoThreads);
+        foreach ((string name, string value) in cluster is { IsStarted: true } ? MemberFigures.Of(node, cluster.Machine) : [])
+            figures._lines[name] = value;
         return figures;
     }
 

@@ -41,7 +41,7 @@ public static class NodeReport
         bool withSlowCalls = true) => Write(json =>
     {
         IInfoSections info = web.Info();
-        Write(json, FiguresText.Of(info, node.Options.IoThreads));
+        Write(json, FiguresText.Of(info, node, cluster));
         json.WriteNumber("at", node.Now.Wall.Value);
         json.WriteNumber("webPort", node.Options.MetricsPort);
         json.WriteNumber("clientCommandsPerSecond", node.Statistics.ClientCommandsPerSecond);

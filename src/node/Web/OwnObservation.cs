@@ -22,12 +22,12 @@ internal sealed class OwnObservation
 
     public OwnObservation(NodeState node, ServingModule serving, ClusterModule? cluster, WebModule web, PeerReports? peers)
     {
-        string info = InfoOf(FiguresText.Of(web.Info(), node.Options.IoThreads).All.ToDictionary());
+        string info = InfoOf(FiguresText.Of(web.Info(), node, cluster).All.ToDictionary());
         if (peers is not null) info += $"users_digest:{web.Digests.OfUsers}\noptions_digest:{web.Digests.OfOptions}\n";
         _isCluster = cluster is { IsStarted: true };
         UsesTls = node.Options.Port == 0 || (_isCluster && node.Options.TlsCluster);
         int port = UsesTls ? node.Options.TlsPort : node.Options.Port;
-        Observed = new ObservedCluster(_isCluster ? Members(cluster!.Machine, info, peers, node.Now.Monotonic) : [Server(port, info)])
+        Observed = new ObservedCluster(_isCluster ? Members(cluster!.Machine, info, peers, node.Now) : [Server(port, info)])
         {
             Absences = _absences,
         };
@@ -63,6 +63,7 @@ internal sealed class OwnObservation
                 figures[figure.Name] = figure.Value.GetString() ?? "";
             foreach (string kind in (string[])["users", "options"])
                 if (document.RootElement.TryGetProperty($"{kind}Digest", out JsonElement digest)) figures[$"{kind}_digest"] = $"{digest}";
+            if (document.RootElement.TryGetProperty("at", out JsonElement at)) figures["reported_at"] = $"{at}";
             return InfoOf(figures);
         }
         catch (Exception fault) when (fault is JsonException or InvalidOperationException or KeyNotFoundException)
@@ -71,13 +72,15 @@ internal sealed class OwnObservation
         }
     }
 
-    private List<ObservedNode> Members(ClusterMachine machine, string ownInfo, PeerReports? peers, MonotonicMs now)
+    private List<ObservedNode> Members(ClusterMachine machine, string ownInfo, PeerReports? peers, StepTime now)
     {
         ClusterNode[] members = [.. machine.Nodes.All.Where(static member => !member.IsMyself && !member.InHandshake)];
         NodeView[] views = Array.ConvertAll(members, ViewOf);
         NodeView self = ViewOf(machine.Myself);
         string address = self.Host.Length > 0 ? self.Address : $"localhost:{self.Port}";
-        List<ObservedNode> nodes = [new(address, self, views, ownInfo + machine.DescribeHealth()) { Location = machine.Myself.Location }];
+        NodeView[] all = [self, .. views];
+        ObservedNode own = MemberFigures.Observe(address, self, all, ownInfo + machine.DescribeHealth(), isOwn: true);
+        List<ObservedNode> nodes = [own with { Location = machine.Myself.Location, ClockMs = 0 }];
         foreach ((ClusterNode member, NodeView view) in members.Zip(views))
         {
             IPeerReport? report = peers?.Of(member);
@@ -85,12 +88,14 @@ internal sealed class OwnObservation
             string? json = fault == PeerFault.None ? report?.Json : null;
             if (fault.IsBusy) _absences[view.Address] = Absence.LongScript;
             // The cluster suspects a node only after the node timeout. Its reports end sooner.
-            bool isSilent = fault.Code == "silent" || (json is not null && now - report!.ReceivedAt > StaleMs);
+            bool isSilent = fault.Code == "silent" || (json is not null && now.Monotonic - report!.ReceivedAt > StaleMs);
             if (isSilent || fault.IsBusy || view.IsGone || member.IsSuspected) continue;
             string? info = json is null ? null : InfoIn(json);
             if (json is not null && info is null) fault = ReceivedReport.Unreadable;
-            nodes.Add(new ObservedNode(view.Address, view, [], info ?? "")
+            ObservedNode peer = MemberFigures.Observe(view.Address, view, all, info ?? "", isOwn: false);
+            nodes.Add(peer with
             {
+                ClockMs = peer.Info.Number("reported_at") is { } at ? at + (now.Monotonic - report!.ReceivedAt) - now.Wall.Value : null,
                 Location = member.Location,
                 HasReported = info is not null,
                 MissingAnswer = fault == PeerFault.None ? null : fault.Text,

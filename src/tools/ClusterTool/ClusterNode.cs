@@ -22,6 +22,7 @@ public sealed class ClusterNode : IDisposable
     private const int LoadingPauseMs = 50;
     private const int BatchSize = 500;
     private readonly Credentials _credentials;
+    private readonly Dictionary<string, string[]> _categories = [];
     private ClusterLog _log;
     private Connection? _connection, _lostConnection;
     private int _databases;
@@ -344,6 +345,11 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Whether the node has a command. True if COMMAND fails: the command itself will show it.</summary>
     public bool Knows(string command) =>
         !TryRequest(out Reply reply, out _, "COMMAND", "INFO", command) || reply.Elements is not [{ IsNull: true }];
+
+    /// <summary>A line of ACL LIST in a form that is equal for rules which mean the same on this node.</summary>
+    public string MeaningOf(string user) => AclLines.Sorted(user, category => _categories.GetValueOrDefault(category)
+        ?? (_categories[category] = TryRequest(out Reply list, out _, "ACL", "CAT", category)
+            ? [.. list.Elements.Select(static command => command.Text)] : []));
 
     /// <summary>The number of databases in cluster mode: one if the server does not have or show the option; null after an error.</summary>
     public int? Databases()

@@ -38,9 +38,9 @@ internal sealed record ConfigDifference(
 
         // A new requirepass replaces all passwords of the default user.
         bool resetsDefault = byLiveness[true].Any(static option => option.Key == "requirepass");
-        HashSet<string> present = [.. users.Select(AclLines.Sorted)];
+        HashSet<string> present = [.. users.Select(node.MeaningOf)];
         return new ConfigDifference([.. byLiveness[true]], [.. byLiveness[false].Select(static option => option.Key)],
-            [.. wantedUsers.Where(line => !present.Contains(AclLines.Sorted(line)) || (resetsDefault && NameIn(line) == "default"))],
+            [.. wantedUsers.Where(line => !present.Contains(node.MeaningOf(line)) || (resetsDefault && NameIn(line) == "default"))],
             [.. users.Select(NameIn).Except(wantedUsers.Select(NameIn))]);
     }
 

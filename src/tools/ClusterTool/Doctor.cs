@@ -25,7 +25,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         cluster = new ObservedCluster(nodes) { Absences = map.Absences };
         if (!GroupState.Show(map, log)) return 1;
         List<Finding> ofStandby = new StandbyFindings(StandbyGuard.Witness(map), request, log).Show(compares: true);
-        List<Finding> all = [.. new Diagnosis(cluster, log.Commands) { OfStandby = ofStandby }.Findings(), .. GroupFindings(map)];
+        List<Finding> all = new Diagnosis(cluster, log.Commands) { OfStandby = ofStandby }.Findings();
         List<Finding> findings = all.FindAll(static found => found.Severity > Severity.Note);
         CopyingScripts.Show(map, log);
         foreach (Finding found in findings)
@@ -39,26 +39,6 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         if (new OutageForecast(cluster, log.Commands).SingleZone is { } zone) log.Note(zone);
         if (findings.Count == 0) log.Good($"[OK] Nothing is wrong with the {map.Nodes.Count} nodes.");
         return findings.Count == 0 ? 0 : 1;
-    }
-
-    private IEnumerable<Finding> GroupFindings(ClusterMap map)
-    {
-        (ClusterNode Node, GroupState? State)[] all = [.. map.Nodes.Select(static node => (node, GroupState.Of(node)))];
-        if (all.Any(static each => each.State is { IsChanging: true }))
-        {
-            yield return Finding.Risk(FindingCode.GroupsChanging, "", "A change of the key groups has not ended.",
-                "The keys that it concerns get TRYAGAIN, and no slot moves.",
-                "It ends by itself when all nodes are up. Remove a node that is lost for good.");
-            yield break;
-        }
-
-        GroupState? newest = all.Select(static each => each.State).MaxBy(static state => state?.Version);
-        foreach ((ClusterNode node, _) in all.Where(each => each.State?.Groups.Equals(newest!.Groups) == false))
-        {
-            yield return Finding.Fault(FindingCode.GroupsDiffer, node.Address,
-                $"Node {node.Address} has other key groups than the cluster.",
-                "It refuses their keys, and neither replicates nor moves slots.", "Start it with its newest nodes.conf.");
-        }
     }
 
     /// <summary>Adds what only this command asks for; null after an error, which is printed.</summary>
@@ -83,7 +63,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
     private Dictionary<string, string>? UsersOf(ClusterNode node)
     {
         if (node.TryRequest(out Reply list, out string fault, "ACL", "LIST"))
-            return list.Elements.Select(static line => line.Text).ToDictionary(static line => line.Split(' ')[1]);
+            return list.Elements.Select(static line => line.Text).ToDictionary(static line => line.Split(' ')[1], node.MeaningOf);
         log.Warn($"*** The ACL users of {node.Address} are not compared: {fault}");
         return null;
     }

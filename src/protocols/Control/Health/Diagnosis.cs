@@ -24,6 +24,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
     /// <summary>The worst first, and among equals the cause before its effects.</summary>
     public List<Finding> Findings()
     {
+        if (NodeFindings.Removed(cluster, commands) is { } removed) return [removed];
         var absences = new AbsenceFindings(cluster, commands);
         // While a node runs a long script or lets nobody in, most other findings would only follow from its silence.
         if (cluster.Absences.Values.Any(static why => why is Absence.LongScript or Absence.LoginRefused)) return Sorted(absences.Of([]));

@@ -16,7 +16,7 @@ internal sealed class DifferenceFindings(ObservedCluster cluster, CommandText co
     public IEnumerable<Finding> All() =>
     [
         .. Clocks(), .. Logins(), .. Users(), .. OptionComparison.Findings(Nodes, commands), .. Digests(FindingCode.UserDiffers, "users"),
-        .. Digests(FindingCode.OptionDiffers, "options"), .. Versions(),
+        .. Digests(FindingCode.OptionDiffers, "options"), .. Versions(), .. Groups(),
     ];
 
     private IEnumerable<Finding> Clocks()
@@ -71,6 +71,27 @@ internal sealed class DifferenceFindings(ObservedCluster cluster, CommandText co
         yield return Finding.Risk(code, odd, $"These nodes have other {kind} than most: {odd}.",
             "What a client may do depends on the node, and changes with a failover.",
             $"List the differences: {commands.Tool($"doctor {cluster.Any}")}");
+    }
+
+    private IEnumerable<Finding> Groups()
+    {
+        if (Nodes.Any(static node => node.Info["cluster_key_groups_changing"] == "1"))
+        {
+            yield return Finding.Risk(FindingCode.GroupsChanging, "", "A change of the key groups has not ended.",
+                "The keys that it concerns get TRYAGAIN, and no slot moves.",
+                "It ends by itself when all nodes are up. Remove a node that is lost for good.");
+            yield break;
+        }
+
+        static KeyGroups Of(ObservedNode node) => KeyGroupsField.Read(node.Info["cluster_key_groups"]);
+        ObservedNode newest = Nodes.MaxBy(static node => node.Info.Number("cluster_key_groups_version"))!;
+        // The reports of older nodes lack this section of INFO.
+        foreach (ObservedNode node in Nodes.Where(node => node.Info["cluster_enabled"] is not null && !Of(node).Equals(Of(newest))))
+        {
+            yield return Finding.Fault(FindingCode.GroupsDiffer, node.Address,
+                $"Node {node.Address} has other key groups than the cluster.",
+                "It refuses their keys, and neither replicates nor moves slots.", "Start it with its newest nodes.conf.");
+        }
     }
 
     private IEnumerable<Finding> Versions()

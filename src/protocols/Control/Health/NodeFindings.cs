@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 
 namespace Hexad.Control;
 
@@ -25,6 +26,20 @@ public static class NodeFindings
             "It cannot be examined, and other nodes may not be able to log in either.",
             $"Give it the login of {model}. Add the one that it has now (--user, --pass), if any, to the first of these commands:\n"
             + $"{anonymous.Node(node.Host, node.Port, change)}\n{commands.Tool($"copy-config {model}")}");
+    }
+
+    /// <summary>Null unless the first node knows a cluster that does not know it. Its view of that cluster proves nothing.</summary>
+    public static Finding? Removed(ObservedCluster cluster, CommandText commands)
+    {
+        // Only nodes that have been asked for CLUSTER INFO have also shown all nodes that they know.
+        ObservedNode[] owners =
+            [.. cluster.Nodes.Skip(1).Where(static node => node.Serves && node.Info["cluster_known_nodes"] is not null)];
+        if (owners.Sum(static node => node.Self.Slots.Count) < Layout.SlotCount) return null;
+        return owners.Any(owner => Membership.Knows(owner, cluster.Nodes[0])) ? null : Finding.Fault(FindingCode.NodeRemoved, cluster.Any,
+            $"Node {cluster.Any} is not a member of the cluster of {owners[0].Address}.",
+            "It was removed while it was down, or has not finished joining. Its clients may read old data.",
+            "Stop it. To use it again, start it with an empty directory, and run: "
+            + commands.Tool($"add-node {cluster.Any} {owners[0].Address} {commands.Option("slave")}"));
     }
 
     /// <summary>A member has saved the data that it has given up.</summary>
