@@ -23,6 +23,14 @@ public sealed class User(string name, UserRights rights) : SessionUser
 
     public override bool AllowsAllKeys => Rights.AllowsAllKeys;
 
+    /// <inheritdoc/>
+    public override string Reference => IsSnapshot ? field ??= $"{name} {Rights.Permissions}" : name;
+
+    private bool IsSnapshot { get; init; }
+
+    /// <inheritdoc/>
+    public override SessionUser Snapshot() => IsSnapshot ? this : new User(name, Rights) { IsSnapshot = true };
+
     public override bool KnowsKey(ReadOnlySpan<byte> key) => Rights.KnowsKey(key);
 
     /// <inheritdoc/>
@@ -115,14 +123,15 @@ public sealed class UserRights
         }
     }
 
+    /// <summary>The rules of its selectors.</summary>
+    public string Permissions => string.Join(' ', _selectors.Select(static (selector, i) => i == 0 ? $"{selector}" : $"({selector})"));
+
     /// <summary>All rules, as ACL SETUSER accepts them.</summary>
     public override string ToString()
     {
         var text = new StringBuilder().AppendJoin(' ', Flags);
         foreach (byte[] digest in Passwords) text.Append(" #").Append(Convert.ToHexStringLower(digest));
-        text.Append(' ').Append(_selectors[0]);
-        for (int i = 1; i < _selectors.Count; i++) text.Append(" (").Append(_selectors[i]).Append(')');
-        return text.ToString();
+        return text.Append(' ').Append(Permissions).ToString();
     }
 
     /// <summary>

@@ -69,8 +69,11 @@ public sealed class UserTable
     /// <summary>The rights that a user would have after these rules, also if it does not exist yet; null if there is an error.</summary>
     public UserRights? Plan(string name, IEnumerable<string> rules, out string error) => PlanFrom(Find(name), rules, out error);
 
-    /// <summary>The same for a user that need not be in this table, or null for a new one.</summary>
-    public UserRights? PlanFrom(User? user, IEnumerable<string> rules, out string error)
+    /// <summary>The user of a <see cref="SessionUser.Reference"/>, or null.</summary>
+    public User? Resolve(string reference) => reference.Split(' ') is not [string name, .. { Length: > 0 } rules] ? Find(reference)
+        : PlanFrom(null, rules, out _) is { } rights ? new User(name, rights) : null;
+
+    private UserRights? PlanFrom(User? user, IEnumerable<string> rules, out string error)
     {
         error = "";
         if (UserRules.Join(rules, out string unclosed) is not { } joined)
@@ -123,6 +126,14 @@ public sealed class UserTable
         bool monitors = (session.Flags & SessionFlags.Monitor) != 0 && !rights.AllowsCommand(_node.Commands["monitor"u8]);
         if (monitors || PubSubModule.AnySubscription(session, (channel, isPattern) => !rights.AllowsChannel(channel, isPattern)))
             _serving.Sessions.Close(session, CloseMode.AfterFlush);
+    }
+
+    /// <summary>For a session that has had other users: closes it if its own is gone, or may not receive what it would.</summary>
+    public void CloseIfRevoked(Session session)
+    {
+        if (session.IsClosing || session.User!.IsUnrestricted) return;
+        if (Find(session.User.Name) == session.User) CloseIfOverhearing(session);
+        else _serving.Sessions.Close(session, CloseMode.AfterFlush);
     }
 
     /// <summary>Deletes a user, and closes its connections.</summary>

@@ -130,9 +130,6 @@ public sealed class CallsModule : IModule
     /// <summary>The node is about to exit: it returns the calls that have not run, and asks their nodes to disconnect.</summary>
     public void HandBack() => Peers.HandBack();
 
-    /// <summary>A view of the users in which changes can be tried.</summary>
-    public PlannedUsers PlanUsers() => new(_users);
-
     /// <summary>
     /// Holds the reply to the running call of a forwarded session until <see cref="DeliveredMessages"/> has reached a number. Returns what
     /// to call then; null for any other session.

@@ -26,12 +26,14 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         if (work.Watched.Length > 0 && HasChanged(work)) return new Response(Verdict.Changed, []);
         if (work.Calls.Length == 0) return null;
         Session session = runner.SessionFor(work.Caller);
-        if (session.User is null && work.Caller.User is { } name) return Response.Refused($"NOPERM A shard does not know the user {name}");
         Flags does = Flags.None;
         var rows = new CommandRow[work.Calls.Length];
         for (int i = 0; i < rows.Length; i++)
         {
             ref readonly TransactionCall call = ref work.Calls[i];
+            runner.Prepare(session, work, i);
+            if (session.User is null && work.Caller.UserOf(call) is { } name)
+                return Response.Refused($"NOPERM A shard does not know the user {name}");
             if (runner.WhyUnfit(call, out CommandRow row) is { } unfit) return Response.Refused(unfit);
             if (CheckKeys(part, call, rows[i] = row, time) is { } refusal) return refusal;
             if ((NoPermission(session, row, call) ?? serving.Refusals.OlderMembers.RefusalOf(row, call.Arguments)) is { } error)

@@ -61,6 +61,15 @@ internal sealed class PartRunner
         return _session;
     }
 
+    /// <summary>Gives that session the settings of a call, if they differ from those of the call before it.</summary>
+    public void Prepare(Session session, PartWork work, int index)
+    {
+        ref readonly TransactionCall call = ref work.Calls[index];
+        if (call.InvertsNoTouch != (index > 0 && work.Calls[index - 1].InvertsNoTouch)) session.Flags ^= SessionFlags.NoTouch;
+        if (call.User != (index > 0 ? work.Calls[index - 1].User : null))
+            session.User = (call.User ?? work.Caller.User) is { } user ? _users.Resolve(user) : null;
+    }
+
     /// <summary>The sessions of a client on this node.</summary>
     public (Session? Own, Session? Forwarded) SessionsOf(NodeId origin, long clientId) =>
         (origin == _calls.Myself.Id ? _serving.Sessions.Find(clientId) : null, _calls.SessionOf(origin, clientId));
@@ -140,6 +149,7 @@ internal sealed class PartRunner
             ref readonly TransactionCall call = ref work.Calls[i];
             if (i % keys.Length == 0) Prefetch(work, i, keys);
             if (work.Scripts.Length > 0) LoadScript(call, work, ref sources);
+            Prepare(session, work, i);
             CommandRow row = work.Rows?[i]!;
             if (((row is null ? WhyUnfit(call, out row) : null) ?? WhySkipped(session, work.Caller, row, call, mayLackSlots)) is { } error)
             {
@@ -198,7 +208,7 @@ internal sealed class PartRunner
         _serving.Atomic.StopReason is not null ? "ERR Command not executed: an earlier script of this transaction was killed"
         : mayLackSlots && LostSlotOf(row, call.Arguments) is { } slot
             ? $"ERR Hash slot {slot} has been given to another shard in the middle of the transaction"
-        : (row.Flags & Flags.RunsScript) != 0 && session.User is null && caller.User is { } name
+        : (row.Flags & Flags.RunsScript) != 0 && session.User is null && caller.UserOf(call) is { } name
             ? $"NOPERM The user {name} of the script does not exist any more"
         : null;
 

@@ -1,7 +1,7 @@
 // The calls of a part, as requests and intents hold them. A part with nothing to do has no bytes.
 //
 //   node, client, user?, RESP3, no-touch, room │ watched: (database, key)…
-//   calls: (slot, database, trusted, form of the reply, arguments…)… │ scripts… │ further clients…, if there are any
+//   calls: (slot, database, trusted, options, user?, arguments…)… │ scripts… │ further clients…, if there are any
 //
 // The slot of a call with keys of several slots is 16384. Only PartFormat.KeyLocks has such calls, and further clients.
 using System;
@@ -20,13 +20,16 @@ internal readonly record struct Caller(NodeId Origin, long ClientId, string? Use
 {
     /// <summary>For a combined transaction that writes: its other clients, whose WAIT has to cover it too.</summary>
     public long[]? FurtherClientIds { get; init; }
+
+    /// <summary>The name of the user of one of its calls.</summary>
+    public string? UserOf(in TransactionCall call) => call.User?.Split(' ', 2)[0] ?? User;
 }
 
 /// <summary>The work of a part, decoded. The arguments of its calls stay in its bytes.</summary>
 internal sealed class PartWork : Work
 {
-    // The bits in the form of a reply.
-    private const int InResp2 = 1, WithMessages = 2;
+    // The bits in the options of a call.
+    private const int InResp2 = 1, WithMessages = 2, InvertsNoTouch = 4, HasUser = 8;
 
     private static readonly PartWork Nothing = new(default);
 
@@ -65,9 +68,14 @@ internal sealed class PartWork : Work
         return fields.Number(callCount);
     }
 
-    public static void WriteCall(FieldWriter fields, in TransactionCall call, int slot, int argumentCount) => fields
-        .Number(slot < 0 ? SlotIndex.Count : slot).Number(call.Database).Flag(call.IsTrusted)
-        .Number((call.IsResp2 ? InResp2 : 0) | (call.ReturnsMessages ? WithMessages : 0)).Number(argumentCount);
+    public static void WriteCall(FieldWriter fields, in TransactionCall call, int slot, int argumentCount)
+    {
+        int options = (call.IsResp2 ? InResp2 : 0) | (call.ReturnsMessages ? WithMessages : 0) | (call.InvertsNoTouch ? InvertsNoTouch : 0)
+            | (call.User is null ? 0 : HasUser);
+        fields.Number(slot < 0 ? SlotIndex.Count : slot).Number(call.Database).Flag(call.IsTrusted).Number(options);
+        if (call.User is { } user) fields.Text(user);
+        fields.Number(argumentCount);
+    }
 
     public static Work End(FieldWriter fields, Caller caller)
     {
@@ -119,7 +127,8 @@ internal sealed class PartWork : Work
         for (int i = 0; i < calls.Length; i++)
         {
             (int slot, int database) = (fields.Below(SlotIndex.Count + 1), fields.Below(int.MaxValue));
-            (bool isTrusted, int form, int count) = (fields.Flag(), fields.UpTo(InResp2 | WithMessages), fields.Count());
+            (bool isTrusted, int options) = (fields.Flag(), fields.UpTo(InResp2 | WithMessages | InvertsNoTouch | HasUser));
+            (string? user, int count) = ((options & HasUser) != 0 ? fields.Text() : null, fields.Count());
             fields.Require(count > 0);
             if (count > room.Length) room = new ArgumentRange[Math.Max(count, Math.Min((long)count * (calls.Length - i), MaxSharedRanges))];
             foreach (ref ArgumentRange range in room.Span[..count])
@@ -131,8 +140,10 @@ internal sealed class PartWork : Work
             calls[i] = new TransactionCall(slot == SlotIndex.Count ? TransactionCall.SeveralSlots : slot, database, bytes, room[..count])
             {
                 IsTrusted = isTrusted,
-                IsResp2 = (form & InResp2) != 0,
-                ReturnsMessages = (form & WithMessages) != 0,
+                IsResp2 = (options & InResp2) != 0,
+                ReturnsMessages = (options & WithMessages) != 0,
+                InvertsNoTouch = (options & InvertsNoTouch) != 0,
+                User = user,
             };
             room = room[count..];
         }

@@ -46,7 +46,8 @@ public sealed class Plan
         {
             long bytes = 0;
             for (int i = 0; i < Calls.Count; i++)
-                if (Calls[i] is var call) bytes += call.Bytes.Length + (long)call.Ranges.Length * ArgumentOverheadBytes;
+                if (Calls[i] is var call)
+                    bytes += call.Bytes.Length + (call.User?.Length ?? 0) + (long)call.Ranges.Length * ArgumentOverheadBytes;
             return bytes;
         }
     }

@@ -24,6 +24,12 @@ public readonly record struct TransactionCall(int Slot, int Database, ReadOnlyMe
     /// <summary>Whether the messages of its script follow its reply, instead of being published. It needs 0.6.0 on all nodes.</summary>
     public bool ReturnsMessages { get; init; }
 
+    /// <summary>Whether CLIENT NO-TOUCH is the opposite of that of its transaction. It needs 0.6.0 on all nodes.</summary>
+    public bool InvertsNoTouch { get; init; }
+
+    /// <summary>The <see cref="Serving.SessionUser.Reference"/> of another user than its transaction's. It needs 0.6.0 too.</summary>
+    public string? User { get; init; }
+
     public Arguments Arguments => new(Bytes.Span, Ranges.Span);
 
     /// <summary>Copies a client's call. The spelling of its name stays, since some errors show it, unless the command is renamed.</summary>

@@ -16,14 +16,7 @@ internal static class PortErrors
         "ERR Nothing was changed, since the nodes could no longer call each other. " + CallAccess.Advice
         + ". CONFIG SET can set requirepass and masterauth together";
 
-    public const string MixedTouching = "EXECABORT Transaction discarded because of: on a sharded cluster, CLIENT NO-TOUCH "
-        + "cannot run between commands that touch keys. Send it outside MULTI";
-
-    public const string LoginInDoubt = "EXECABORT Transaction discarded because of: on a sharded cluster, a login cannot depend on "
-        + "a CONFIG SET of requirepass. Send AUTH outside MULTI";
-
-    public const string MixedRights = "EXECABORT Transaction discarded because of: on a sharded cluster, the rights of scripts "
-        + "cannot change between commands with keys. Send AUTH and ACL SETUSER outside MULTI";
+    public const string WatchedKeyChanged = "ERR Command not executed: a watched key has changed";
 
     // Client libraries compare it.
     public const string ClusterHidden = "ERR This instance has cluster support disabled";

@@ -73,6 +73,100 @@ public sealed partial class ExecOrderTests
     ]);
 
     [Fact]
+    public void Logins_and_changes_of_users_run_in_their_order() => AssertAsStandalone(0,
+    [
+        "EVAL redis.call('DEL','c') 1 c; AUTH lua x; EVAL redis.call('DEL','a') 1 a",
+        "EVAL redis.call('DEL','c') 2 a c; AUTH lua x; EVAL redis.call('DEL','a') 2 a c",
+        "EVAL redis.call('DEL','c') 1 c; ACL SETUSER u -del; EVAL redis.call('DEL','a') 1 a",
+        "ACL SETUSER u -del (+del ~c); EVAL redis.call('DEL','c') 1 c; ACL SETUSER u clearselectors; GET a",
+        "ACL SETUSER u -incr; SET c 2; ACL SETUSER u +incr; EVAL redis.call('INCR','a') 1 a",
+        "AUTH lua x; EVAL redis.call('DEL','a') 1 a; AUTH u x; ACL SETUSER lua +del; DEL c",
+        "ACL SETUSER lua +acl; AUTH lua x; GET a; ACL SETUSER lua resetpass >y; PUBLISH x y",
+        "PUBLISH x y; SET a 2; ACL SETUSER u -publish", "ACL SETUSER u -@all; AUTH default x; SET a 2; DBSIZE",
+        "ACL SETUSER u -multi; SET a 2", "DEL c; AUTH default x; ACL DELUSER u; SET a 2", "RENAME a c; AUTH reader x; GET c",
+        "CONFIG SET requirepass z masterauth z nosuch 1; AUTH z; DEL a", "ACL WHOAMI; AUTH default x; ACL WHOAMI; DEL a; ACL WHOAMI",
+        "SUBSCRIBE x; UNSUBSCRIBE; AUTH reader x; GET a", "PUBLISH x y; AUTH lua x; GET c; EVAL redis.call('DEL','a') 1 a",
+        "DEL c; CONFIG SET requirepass z masterauth z; AUTH z; DEL a; ACL SETUSER default nopass",
+    ]);
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void Calls_for_the_node_see_no_later_call(int node) => AssertAsStandalone(node,
+    [
+        $"GET c; SCRIPT EXISTS {Id}; EVAL return(7) 1 a; SCRIPT EXISTS {Id}", $"EVAL return(7) 2 a c; SCRIPT EXISTS {Id}; EVAL return 1 a",
+        "FT.CREATE i SCHEMA t TAG; FT._LIST; FLUSHALL; FT._LIST", "CLIENT GETNAME; CLIENT SETNAME n; GET a",
+        "GET a; CONFIG SET hash-max-listpack-entries 0; HSET d t x; OBJECT ENCODING d",
+        $"GET c; EVAL return(7) 0; SCRIPT EXISTS {Id}; EVAL return 1 a",
+    ]);
+
+    [Theory]
+    [InlineData("CLIENT TRACKING ON")]
+    [InlineData("CLIENT TRACKING ON OPTIN; CLIENT CACHING YES")]
+    public void Tracking_begins_at_its_position(string calls)
+    {
+        NetClient client = _cluster.Port();
+        Exec(client, $"HELLO 3; GET a; {calls}; GET c");
+        _cluster.Talk("MSET a 2 c 2");
+        _cluster.Net.Run(100);
+        Assert.Equal(">2 $10 invalidate *1 $1 c +PONG", _cluster.Talk(client, "PING"));
+    }
+
+    [Fact]
+    public void Beside_an_older_node_a_transaction_may_still_change_its_user()
+    {
+        NetScene.AnnounceVersion05(_cluster.Net, _cluster[2]);
+        AssertAsStandalone(0,
+        [
+            "EVAL redis.call('DEL','c') 1 c; AUTH lua x; EVAL return(1) 1 a", "DEL c; AUTH lua x; EVAL redis.call('DEL','a') 1 a",
+            "EVAL redis.call('DEL','c') 1 c; ACL SETUSER u -del; GET a", "DEL c; ACL SETUSER u -del; DEL a; GET a",
+        ]);
+    }
+
+    [Fact]
+    public void Only_the_calls_before_NO_TOUCH_touch_their_keys()
+    {
+        _cluster.Talk("MSET a 1 c 1");
+        _cluster.Net.Run(4000);
+        Assert.Matches(" :[01] :[3-5]$",
+            _cluster.Talk("MULTI; GET a; CLIENT NO-TOUCH ON; GET c; EXEC; OBJECT IDLETIME a; OBJECT IDLETIME c"));
+    }
+
+    [Fact]
+    public void After_WATCH_a_user_changes_only_if_no_key_has()
+    {
+        const string Calls = "MULTI; ACL SETUSER new on >x ~* +get; AUTH new x; DEL a; GET a; EXEC";
+        Assert.EndsWith("*-1 :0", _cluster.Talk($"WATCH a; SET a 1; {Calls}; ACL DELUSER new"));
+        Assert.Matches(@"\*4 \+OK \+OK -NOPERM .* \$1 1$", _cluster.Talk(_cluster.Port(), $"WATCH a; {Calls}"));
+    }
+
+    [Fact]
+    public void WAIT_counts_replicas_after_a_write_to_a_watched_key() =>
+        Assert.Matches(@"\+OK :[01]$", _cluster.Talk("WATCH a; MULTI; SET a 1; WAIT 0 0; EXEC"));
+
+    [Fact]
+    public void A_client_is_closed_if_its_user_is_deleted_while_its_transaction_waits()
+    {
+        NetClient client = _cluster.Port();
+        _cluster.Talk(client, Setup + "; ACL SETUSER lua +set");
+        _cluster.Talk(_cluster[2].Connect(), "CLIENT PAUSE 500 WRITE");
+        client.Post("MULTI; AUTH lua x; EVAL return 1 a; SET c 2; AUTH u x; EXEC");
+        _cluster.Net.Run(50);
+        _cluster.Talk("ACL DELUSER u");
+        _cluster.Net.Run(1000);
+        Assert.True(client.IsClosed);
+        Assert.Equal("$1 1", _cluster.Talk("GET c"));
+    }
+
+    [Fact]
+    public void A_login_closes_a_client_that_has_subscribed_to_a_forbidden_channel()
+    {
+        NetClient client = _cluster.Port();
+        Exec(client, "SUBSCRIBE x; AUTH reader x; GET a");
+        Assert.True(client.IsClosed);
+    }
+
+    [Fact]
     public void On_a_replica_an_index_changes_between_calls_with_keys() =>
         AssertAsStandalone(3, ["FT.CREATE i SCHEMA t TAG; GET a; FT.ALIASADD j i; FT.DROPINDEX i; DEL c"]);
 
@@ -94,7 +188,7 @@ public sealed partial class ExecOrderTests
     public void A_refused_transaction_keeps_the_user_and_logs_a_wrong_password()
     {
         NetClient client = _cluster.Port();
-        Assert.Contains("-EXECABORT", Exec(client, "AUTH lua wrong; EVAL return 1 a; AUTH lua x; EVAL return 1 a"));
+        Assert.Contains("-EXECABORT", Exec(client, "AUTH lua wrong; RESTORE-ASKING c 0 x; AUTH lua x; EVAL return 1 a"));
         Assert.Matches(@"^\$1 u .* auth .* lua ", _cluster.Talk(client, "ACL WHOAMI; ACL LOG"));
         Assert.EndsWith("*-1 $1 u", _cluster.Talk(client, "WATCH a; DEL a; MULTI; AUTH lua x; EVAL return 1 a; EXEC; ACL WHOAMI"));
     }
@@ -107,13 +201,7 @@ public sealed partial class ExecOrderTests
         string[] transactions =
         [
             "TS.MRANGE - + FILTER x=y; DEL a", "FT.SEARCH i *; FLUSHALL", "DEL a; FT.SEARCH i *; EVAL return(1) 0",
-            "DEL a; FT.DROPINDEX i DD; HSET d t x", "EVAL return 1 c; DEL a; AUTH lua x; EVAL return 1 a",
-            "GET c; ACL SETUSER u -del; EVAL redis.call('DEL','a') 1 a", "DEL a; CLIENT TRACKING ON OPTIN; CLIENT CACHING YES; GET c",
-            "DEL a; CLIENT TRACKING ON; GET c", "DEL a; GET c; CLIENT NO-TOUCH ON; GET c", "DEL a; CLIENT SETINFO lib-name n; CLIENT LIST",
-            "DEL a; CONFIG SET hash-max-listpack-entries 0; HSET d t x", "DEL a; PSUBSCRIBE x; PUBSUB NUMPAT",
-            "GET c; CONFIG SET notify-keyspace-events KA; DEL a", "DEL a; SUBSCRIBE x; PUBSUB NUMSUB x",
-            "CONFIG SET requirepass z nosuch 1; AUTH z; DEL a", "DEL c; ACL SETUSER u db=0; EVAL return 1 a",
-            "CONFIG SET requirepass z; AUTH default z; DEL a",
+            "DEL a; FT.DROPINDEX i DD; HSET d t x", "DEL a; SUBSCRIBE x; PUBSUB NUMSUB x",
         ];
         Assert.All(transactions, calls =>
         {
@@ -130,6 +218,7 @@ public sealed partial class ExecOrderTests
         Assert.Matches(" :[2-4]$", _cluster.Talk("MULTI; CLIENT NO-TOUCH ON; GET c; EXEC; OBJECT IDLETIME c"));
         Assert.EndsWith("*-1 $-1", _cluster.Talk("WATCH a; DEL a; MULTI; HELLO 3; GET c; EXEC; GET a"));
         Assert.Contains(" name=n ", Exec(_cluster.Port(), "CLIENT SETNAME n; CLIENT LIST"));
+        Assert.Contains(" lib-name=n ", Exec(_cluster.Port(), "DEL a; CLIENT SETINFO lib-name n; CLIENT LIST"));
     }
 
     // The reply to HELLO has the id of the client.

@@ -39,6 +39,12 @@ public sealed class CallAccess(NodeState node, UserTable users)
     /// <summary>Whether a node that is configured like this one admits it without a user.</summary>
     public bool NeedsNoLogin => !BusGreeting.NeedsNoSecret(node.Options) || IsOpen(users.Default.Rights);
 
+    /// <summary>False for a snapshot, and for a user that has been deleted.</summary>
+    public bool Exists(SessionUser user) => users.Find(user.Name) == user;
+
+    /// <inheritdoc cref="UserTable.CloseIfRevoked"/>
+    public void CloseIfRevoked(Session session) => users.CloseIfRevoked(session);
+
     /// <summary>Whether nodes that are configured like this one are known to refuse each other's calls.</summary>
     internal bool RefusesItself => node.Options.TlsAuthClientsUser == TlsUserField.Off && !AdmitsItselfNow;
 

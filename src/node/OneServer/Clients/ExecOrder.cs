@@ -1,37 +1,42 @@
-// EXEC on the port runs its calls in stages, so a call can overtake an earlier one. Mostly that changes nothing:
+// The calls with keys are one transaction, which runs at the position of the last of them. It can still be refused, so a call between them
+// that cannot be undone waits for its outcome, unless the later ones depend on it:
 //
-//   CLIENT TRACKING ON, DEL a     DEL runs first, and is not tracked anyway
-//   CLIENT TRACKING ON, GET a     GET would not be tracked, so the transaction is refused
+//   SET a 1, AUTH u p, GET b                  AUTH runs in order, and is undone if the transaction is refused
+//   SET a 1, CONFIG SET timeout 9, GET b      CONFIG SET runs after both
+//   SET a 1, ACL SETUSER me -get, GET b       ACL SETUSER runs in order, and SET keeps the rights of its position
 using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Commands;
-using Hexad.Options;
 using Hexad.Serving;
-using Hexad.Wire.Resp;
 
 namespace Hexad.OneServer;
 
 /// <summary>When a call of EXEC runs. Within a stage, calls keep their order.</summary>
 internal enum ExecStage
 {
-    /// <summary>Calls for other nodes that precede the first call with keys, if no key is watched.</summary>
-    BeforeKeys,
+    /// <summary>On the client's node, while the reply is written (PUBLISH).</summary>
+    WithReply,
 
-    /// <summary>The calls with keys, as one transaction.</summary>
+    /// <summary>When EXEC reaches it.</summary>
+    InOrder,
+
+    /// <summary>In the transaction.</summary>
     Keys,
 
-    /// <summary>The remaining calls for other nodes.</summary>
+    /// <summary>Right after the transaction.</summary>
     AfterKeys,
 
-    /// <summary>Calls for the client's node, such as SELECT and PUBLISH, while the reply is written.</summary>
-    Local,
+    /// <summary>As the last of the calls for other nodes.</summary>
+    Pause,
 }
 
-/// <summary>Finds a call that would overtake one on which it depends.</summary>
-internal sealed class ExecOrder(ServingModule serving, ExecRoles roles, Session session)
+/// <summary>Gives each queued call its stage, by its command and its position. What a call will reply plays no part.</summary>
+internal sealed class ExecOrder
 {
+    private const Traits ChangesSettings = Traits.SetsOptions | Traits.ChangesNode;
+
     // The beginnings of the options that decide what a write stores or announces, and the commands that they concern.
     private static readonly (string Beginning, Group[] Groups)[] OptionsOfWrites =
     [
@@ -40,124 +45,171 @@ internal sealed class ExecOrder(ServingModule serving, ExecRoles roles, Session 
         ("hll-", [Group.HyperLogLog]), ("ts-", [Group.Module]), ("bf-", [Group.Module]), ("cf-", [Group.Module]),
     ];
 
-    // The first call of each stage on which such later calls depend.
-    private readonly Dictionary<(ExecStage Stage, CallKinds Dependents), CommandRow> _earlier = [];
-    private HashSet<OptionId>? _changedOptions;
-    private HashSet<Group>? _reconfiguredGroups;
-    private HashSet<string>? _changedChannels;
-    private CommandRow? _localQuery;
-    private bool _tracksReads = session.Tracking is { Remembers: true }, _beginsOptIn;
+    private readonly OneServerModule _port;
+    private readonly Session _session;
+    private readonly List<(CommandRow Row, SavedCall Call)> _calls;
+    private readonly ExecStage[] _stages;
 
-    [Flags]
-    private enum CallKinds
+    // Positions, or -1.
+    private readonly int _lastScript = -1, _lastRead = -1, _lastChange = -1, _lastFlush = -1, _lastCacheRead = -1, _lastNeeded = -1;
+
+    public ExecOrder(OneServerModule port, Session session, bool isWatching)
     {
-        None = 0,
-        HasKeys = 1,
-        HasNoKeys = 2,
-        ReadsKeys = 4,
-        WritesReconfigured = 8,
-        ChangesIndexes = 16,
-        ListsClients = 32,
-        ShowsChannels = 64,
-        ShowsChangedChannels = 128,
-        CountsPatterns = 256,
+        (_port, _session, _calls) = (port, session, session.Transaction!.Calls);
+        _stages = new ExecStage[_calls.Count];
+        ListedSlot = isWatching ? -1 : GroupedCalls.SlotOfListing(session.Transaction, port.Calls.KeySlots);
+        for (int i = 0; i < _calls.Count; i++)
+        {
+            (CommandRow row, SavedCall call) = _calls[i];
+            if (row.Has(ChangesSettings | Traits.ChangesScriptCache | Traits.ChangesLibraries)) _lastChange = i;
+            if (row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases | Traits.SwapsDatabases)) _lastFlush = i;
+            if (KeysEnd > 0 && Prolongs(row, call)) KeysEnd = i + 1;
+            if (!HasKeys(row, call)) continue;
+            (_stages[i], KeysEnd) = (ExecStage.Keys, i + 1);
+            if ((row.Flags & Flags.RunsScript) != 0) _lastScript = i;
+            if ((row.Flags & (Flags.ReadOnly | Flags.RunsScript)) != 0) _lastRead = i;
+        }
+
+        for (int i = 0; i < _lastRead; i++)
+            BeginsTracking |= _calls[i].Row.Has(Traits.SwitchesTracking) && HasArgument(i, "on") && !HasArgument(i, "bcast");
+        if (_lastChange >= 0) _lastNeeded = Math.Max(LastNeededUser(), LastNeededOption());
+        int keysBegin = isWatching ? 0 : Array.IndexOf(_stages, ExecStage.Keys);
+        for (int i = _calls.Count - 1; i >= 0; i--)
+        {
+            if (_stages[i] != ExecStage.Keys) _stages[i] = StageOf(i, isAmongKeys: i >= keysBegin && i < KeysEnd);
+            if (RoleOf(i) == ExecRole.ShowsScripts && i < _lastScript) _lastCacheRead = Math.Max(_lastCacheRead, i);
+            if (End == 0 && _stages[i] != ExecStage.WithReply) End = i + 1;
+        }
     }
 
-    private bool IsSubscribed => (session.Flags & SessionFlags.PubSub) != 0;
+    /// <summary>The slot of the key group that KEYS and SCAN list within the transaction, or -1.</summary>
+    public int ListedSlot { get; }
 
-    public static List<string> TextsOf(in Arguments call, int first)
-    {
-        List<string> texts = [];
-        for (int i = first; i < call.Count; i++) texts.Add(Encoding.Latin1.GetString(call[i]));
-        return texts;
-    }
+    /// <summary>The position before which the transaction runs.</summary>
+    public int KeysEnd { get; }
 
-    /// <summary>Takes the next call. Returns the earlier command that it must not overtake, or null.</summary>
-    public CommandRow? Add(CommandRow row, SavedCall call, ExecStage stage)
+    /// <summary>The position from which all calls run with the reply.</summary>
+    public int End { get; }
+
+    /// <summary>Whether CLIENT TRACKING ON precedes a read.</summary>
+    public bool BeginsTracking { get; }
+
+    /// <summary>Whether the transaction depends on a call that cannot be undone.</summary>
+    public bool HasNeededChange => _lastNeeded >= 0 || BeginsTracking;
+
+    public ExecStage this[int index] => _stages[index];
+
+    /// <summary>Whether a call is there to make its transaction last.</summary>
+    public static bool Prolongs(CommandRow row, SavedCall call) =>
+        row.ProlongsTransactionWith is { } first && call.Words.Count > 1 && Ascii.EqualsIgnoreCase(call.Words[1], first);
+
+    /// <summary>The error if a call would overtake one on which its result depends; otherwise null.</summary>
+    public string? Refusal(Transactions transactions)
     {
-        foreach (((ExecStage earlierStage, CallKinds dependents), CommandRow earlier) in _earlier)
-            if (earlierStage > stage && (dependents & KindsOf(row, call.Words)) != 0) return earlier;
-        if (stage == ExecStage.Local && _localQuery is not null && WaitsInExec.MustBeAtomic(row)) return _localQuery;
-        if (stage == ExecStage.Keys) return null;
-        bool mustWait = WaitsInExec.MustWait(serving.Transactions, row, call);
-        if (stage == ExecStage.Local && mustWait) _localQuery ??= row;
-        CallKinds kinds = mustWait && !MayRunLate(row, call.Words, stage) ? CallKinds.HasKeys | CallKinds.HasNoKeys
-            : DependentsOf(row, call.Words, stage);
-        if (kinds != CallKinds.None) _earlier.TryAdd((stage, kinds), row);
+        CommandRow? usesAllKeys = null, waits = null, query = null, losesDocuments = null;
+        HashSet<string>? subscribed = null;
+        for (int i = 0; i < _calls.Count; i++)
+        {
+            ((CommandRow row, SavedCall call), ExecStage stage, ExecRole role) = (_calls[i], _stages[i], RoleOf(i));
+            if (stage == ExecStage.Keys && usesAllKeys is not null) return PortErrors.AllKeysInTransaction(usesAllKeys);
+            CommandRow? overtaken = stage == ExecStage.WithReply ? (WaitsInExec.MustBeAtomic(row) ? waits : null)
+                : query ?? (stage == ExecStage.Keys && MayUseDocument(row) ? losesDocuments : null);
+            if (overtaken is not null) return PortErrors.OutOfOrder(overtaken, row);
+            if (role == ExecRole.CountsSubscribers && subscribed?.Overlaps(TextsOf(i, 2)) == true)
+                return PortErrors.OutOfOrder(_calls.Find(each => _port.Roles.Of(each.Row) == ExecRole.Subscribes).Row, row);
+            if (role == ExecRole.Subscribes && (_session.Flags & SessionFlags.PubSub) == 0) (subscribed ??= []).UnionWith(TextsOf(i, 1));
+            if (role == ExecRole.Unsubscribes) subscribed = null;
+            if (stage == ExecStage.AfterKeys && _port.RouteById[row.Id] == Route.Broadcast && (row.Flags & DataFlags.Uses) != 0)
+                usesAllKeys = row;
+            if (!WaitsInExec.MustWait(transactions, row, call)) continue;
+            if (stage == ExecStage.AfterKeys && DeletesOrSkipsDocuments(i)) losesDocuments = row;
+            if (stage == ExecStage.WithReply) waits = row;
+            if (stage == ExecStage.WithReply ? !WaitsInExec.MayRunLate(row, call.Words) : !row.MayWrite) query = row;
+        }
+
         return null;
     }
 
-    private static bool HasArgument(in Arguments call, int first, string word) =>
-        TextsOf(call, first).Contains(word, StringComparer.OrdinalIgnoreCase);
-
-    // A replica sends a change of an index to a primary, where it may always wait.
-    private bool MayRunLate(CommandRow row, in Arguments call, ExecStage stage) => roles.Of(row) switch
-    {
-        _ when stage == ExecStage.Local => WaitsInExec.MayRunLate(row, call),
-        ExecRole.DropsIndex => !HasArgument(call, 2, "dd"),
-        ExecRole.DeletesDocuments => HasArgument(call, 2, "keepdocs"),
-        _ => !HasArgument(call, 2, "skipinitialscan"),
-    };
-
-    private CallKinds KindsOf(CommandRow row, in Arguments call) => roles.Of(row) switch
-    {
-        _ when row.Keys.Length > 0 => ((row.Flags & (Flags.ReadOnly | Flags.RunsScript)) != 0 ? CallKinds.ReadsKeys : CallKinds.None)
-            | (WritesReconfigured(row) ? CallKinds.WritesReconfigured : CallKinds.None),
-        ExecRole.ListsClients => CallKinds.ListsClients,
-        ExecRole.CountsPatterns => CallKinds.CountsPatterns,
-        ExecRole.CountsSubscribers when _changedChannels?.Overlaps(TextsOf(call, 2)) != true => CallKinds.ShowsChannels,
-        ExecRole.CountsSubscribers or ExecRole.ListsChannels => CallKinds.ShowsChannels | CallKinds.ShowsChangedChannels,
-        _ => row.MayWrite && !row.Has(Traits.ChangesLibraries) ? CallKinds.ChangesIndexes : CallKinds.None,
-    } | (row.Keys.Length > 0 ? CallKinds.HasKeys : CallKinds.HasNoKeys);
+    private static bool MayUseDocument(CommandRow row) => row.Group is Group.Hash or Group.Module or Group.Generic or Group.Scripting;
 
     // Scripts, and commands such as RESTORE, store values of any type.
-    private bool WritesReconfigured(CommandRow row) => row.MayWrite && _reconfiguredGroups is { } groups
+    private static bool Stores(CommandRow row, Group[] groups) => row is { MayWrite: true, Keys.Length: > 0 }
         && (groups.Contains(row.Group) || row.Group == Group.Scripting || (row.Group == Group.Generic && (row.Flags & Flags.DenyOom) != 0));
 
-    private CallKinds DependentsOf(CommandRow row, in Arguments call, ExecStage stage) => roles.Of(row) switch
+    private ExecStage StageOf(int index, bool isAmongKeys)
     {
-        _ when row.Has(Traits.Coordinates) => CallKinds.ChangesIndexes,
-        _ when row.Has(Traits.SwitchesTracking) => AddTracking(call),
-        _ when row.Has(Traits.SetsOptions) => AddOptions(call, stage),
-        ExecRole.Unsubscribes or ExecRole.UnsubscribesFromPatterns when !IsSubscribed => CallKinds.None,
-        ExecRole.Subscribes or ExecRole.Unsubscribes => AddChannels(call),
-        ExecRole.SubscribesToPatterns or ExecRole.UnsubscribesFromPatterns => CallKinds.CountsPatterns,
-        ExecRole.DescribesClient => CallKinds.ListsClients,
-        ExecRole.Caching when _beginsOptIn => CallKinds.ReadsKeys,
-        ExecRole.ImportSource when (serving.State.Options.ImportMode || _changedOptions?.Contains(OptionId.ImportMode) == true)
-            && HasArgument(call, 2, (session.Flags & SessionFlags.ImportSource) == 0 ? "on" : "off") => CallKinds.HasKeys,
-        // While a call for all nodes runs in the new protocol, messages would arrive in it too.
-        ExecRole.Hello when IsSubscribed && call.Count > 1 && call[1] is [(byte)'2'] => CallKinds.HasNoKeys,
-        _ => CallKinds.None,
-    };
-
-    private CallKinds AddTracking(in Arguments call)
-    {
-        bool isOn = Ascii.EqualsIgnoreCase(call[2], "on"u8);
-        _tracksReads &= isOn;
-        _beginsOptIn = isOn && HasArgument(call, 3, "optin");
-        return !isOn || _tracksReads || _beginsOptIn || HasArgument(call, 3, "bcast") ? CallKinds.None : CallKinds.ReadsKeys;
-    }
-
-    private CallKinds AddChannels(in Arguments call)
-    {
-        (_changedChannels ??= []).UnionWith(TextsOf(call, 1));
-        return call.Count == 1 ? CallKinds.ShowsChannels : CallKinds.ShowsChangedChannels;
-    }
-
-    private CallKinds AddOptions(in Arguments call, ExecStage stage)
-    {
-        List<string> texts = TextsOf(call, 2);
-        _changedOptions ??= [];
-        for (int i = 0; i + 1 < texts.Count; i += 2)
+        CommandRow row = _calls[index].Row;
+        Route route = _port.RouteById[row.Id];
+        ExecStage apart = isAmongKeys ? ExecStage.AfterKeys : ExecStage.InOrder;
+        return RoleOf(index) switch
         {
-            if (NodeOptions.Find(texts[i]) is not { } option) continue;
-            if (serving.State.Options.GetText(option) != texts[i + 1]) _changedOptions.Add(option.Id);
-            if (stage != ExecStage.AfterKeys || !_changedOptions.Contains(option.Id)) continue;
-            foreach ((string beginning, Group[] groups) in OptionsOfWrites)
-                if (texts[i].StartsWith(beginning, StringComparison.OrdinalIgnoreCase)) (_reconfiguredGroups ??= []).UnionWith(groups);
+            ExecRole.Auth or ExecRole.Hello or ExecRole.Setting when index < End => ExecStage.InOrder,
+            ExecRole.Tracking or ExecRole.Caching when BeginsTracking && index < _lastRead => ExecStage.InOrder,
+            ExecRole.ShowsScripts when index < Math.Max(_lastChange, _lastScript) => apart,
+            ExecRole.ShowsNode when index < _lastChange => index < _lastNeeded ? ExecStage.InOrder : apart,
+            _ when row.Has(ChangesSettings) && index <= _lastNeeded => ExecStage.InOrder,
+            _ when row.Has(Traits.SwitchesPause) => ExecStage.Pause,
+            // A script may publish too.
+            _ when row.Has(Traits.NamesChannel) && index < _lastScript => ExecStage.Keys,
+            _ when route is Route.Broadcast or Route.WrittenShards => apart,
+            _ when (route == Route.AnyPrimary || CommandRouting.LeadsToKeys(route)) && !_port.IsServingPrimary => apart,
+            _ when route == Route.Script && index < Math.Max(_lastChange, _lastCacheRead) => apart,
+            _ when row.Has(Traits.Coordinates) && index < _lastFlush => apart,
+            _ => ExecStage.WithReply,
+        };
+    }
+
+    // The last change of a user that the calls with keys may have. An older node cannot give a script the rights before a change.
+    private int LastNeededUser()
+    {
+        HashSet<string> logins = [];
+        int last = -1;
+        for (int i = 0; i < KeysEnd; i++)
+            if (RoleOf(i) == ExecRole.Auth || (RoleOf(i) == ExecRole.Hello && HasArgument(i, "auth")))
+                logins.UnionWith(_calls[i].Call.Words.Count == 2 ? ["default"] : TextsOf(i, 1));
+        for (int i = 0; i < KeysEnd; i++)
+        {
+            if (_stages[i] == ExecStage.Keys && !_calls[i].Row.NamesAllKeys && KeyedCalls.HasOlderNodes(_port)) break;
+            bool isNeeded = RoleOf(i) switch
+            {
+                ExecRole.SetsUser => IsUsed(TextsOf(i, 2).First()),
+                ExecRole.DeletesUsers => TextsOf(i, 2).Any(IsUsed),
+                ExecRole.LoadsUsers => true,
+                _ => _calls[i].Row.Has(Traits.SetsOptions) && logins.Contains("default") && HasArgument(i, "requirepass"),
+            };
+            if (isNeeded) last = i;
         }
 
-        return CallKinds.WritesReconfigured;
+        return last;
+
+        bool IsUsed(string name) => name == _session.User!.Name || logins.Contains(name);
     }
+
+    // The last CONFIG SET that precedes all the writes which it concerns.
+    private int LastNeededOption() => OptionsOfWrites.Max(option =>
+    {
+        int index = _calls.FindIndex(0, KeysEnd, each => Stores(each.Row, option.Groups));
+        while (index >= 0 && !(_calls[index].Row.Has(Traits.SetsOptions)
+            && TextsOf(index, 2).Any(text => text.StartsWith(option.Beginning, StringComparison.OrdinalIgnoreCase))))
+            index--;
+        return index;
+    });
+
+    private bool DeletesOrSkipsDocuments(int index) => RoleOf(index) switch
+    {
+        ExecRole.DropsIndex => HasArgument(index, "dd"),
+        ExecRole.DeletesDocuments => !HasArgument(index, "keepdocs"),
+        _ => HasArgument(index, "skipinitialscan"),
+    };
+
+    private bool HasKeys(CommandRow row, SavedCall call) => CommandRouting.LeadsToKeys(_port.RouteById[row.Id])
+        ? CommandRouting.SlotOf(row, call.Words, _port.Calls.KeySlots) != CommandRouting.NoSlot
+        : ListedSlot >= 0 && row.Has(Traits.ListsKeys);
+
+    private ExecRole RoleOf(int index) => _port.Roles.Of(_calls[index].Row);
+
+    private bool HasArgument(int index, string word) => TextsOf(index, 2).Contains(word, StringComparer.OrdinalIgnoreCase);
+
+    private IEnumerable<string> TextsOf(int index, int first) =>
+        Enumerable.Range(0, _calls[index].Call.Words.Count).Skip(first).Select(i => Encoding.Latin1.GetString(_calls[index].Call.Words[i]));
 }

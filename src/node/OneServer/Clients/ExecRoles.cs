@@ -9,31 +9,24 @@ internal enum ExecRole : byte
     None,
     Auth,
     Hello,
-    NoTouch,
-    Durability,
-    ImportSource,
-    Caching,
-    NamesClient,
-    DescribesClient,
-    ListsClients,
     SetsUser,
+    DeletesUsers,
+    LoadsUsers,
     LoadsScript,
     FlushesScripts,
-    DeletesUsers,
+    ShowsScripts,
+    Caching,
+    Tracking,
     Subscribes,
     Unsubscribes,
-    SubscribesToPatterns,
-    UnsubscribesFromPatterns,
-    ListsChannels,
     CountsSubscribers,
-    CountsPatterns,
     DropsIndex,
     DeletesDocuments,
 
-    /// <summary>It has keys, and does the same after CLIENT NO-TOUCH.</summary>
-    IgnoresNoTouch,
+    /// <summary>It changes nothing but <see cref="CallSettings"/>.</summary>
+    Setting,
 
-    /// <summary>It only reads options, users, scripts or statistics of its node.</summary>
+    /// <summary>It only reads options, users or statistics of its node.</summary>
     ShowsNode,
 }
 
@@ -47,30 +40,21 @@ internal sealed class ExecRoles
         _byId = new ExecRole[commands.Count];
         Add(ExecRole.Auth, "auth");
         Add(ExecRole.Hello, "hello");
-        Add(ExecRole.NoTouch, "client|no-touch");
-        Add(ExecRole.Durability, "client|durability");
-        Add(ExecRole.ImportSource, "client|import-source");
-        Add(ExecRole.Caching, "client|caching");
-        Add(ExecRole.NamesClient, "client|setname");
-        Add(ExecRole.DescribesClient, "client|setinfo");
-        Add(ExecRole.ListsClients, "client|list");
         Add(ExecRole.SetsUser, "acl|setuser");
+        Add(ExecRole.DeletesUsers, "acl|deluser");
+        Add(ExecRole.LoadsUsers, "acl|load");
         Add(ExecRole.LoadsScript, "script|load");
         Add(ExecRole.FlushesScripts, "script|flush");
-        Add(ExecRole.DeletesUsers, "acl|deluser");
-        Add(ExecRole.Subscribes, "subscribe", "ssubscribe");
-        Add(ExecRole.Unsubscribes, "unsubscribe", "sunsubscribe");
-        Add(ExecRole.SubscribesToPatterns, "psubscribe");
-        Add(ExecRole.UnsubscribesFromPatterns, "punsubscribe");
-        Add(ExecRole.ListsChannels, "pubsub|channels", "pubsub|shardchannels");
-        Add(ExecRole.CountsSubscribers, "pubsub|numsub", "pubsub|shardnumsub");
-        Add(ExecRole.CountsPatterns, "pubsub|numpat");
+        Add(ExecRole.ShowsScripts, "script|exists", "script|show");
+        Add(ExecRole.Caching, "client|caching");
+        Add(ExecRole.Tracking, "client|tracking", "client|trackinginfo", "client|getredir");
+        Add(ExecRole.Subscribes, "subscribe");
+        Add(ExecRole.Unsubscribes, "unsubscribe");
+        Add(ExecRole.CountsSubscribers, "pubsub|numsub");
         Add(ExecRole.DropsIndex, "ft.dropindex");
         Add(ExecRole.DeletesDocuments, "ft.drop", "ft.del");
-        Add(ExecRole.IgnoresNoTouch, "del", "unlink", "exists", "type", "touch", "ttl", "pttl", "expiretime", "pexpiretime",
-            "object|encoding", "object|freq", "object|idletime", "object|refcount", "publish", "spublish");
-        Add(ExecRole.ShowsNode, "config|get", "acl|getuser", "acl|list", "acl|users", "acl|dryrun", "script|exists", "script|show",
-            "function|stats", "latency|histogram");
+        Add(ExecRole.Setting, "select", "client|no-touch", "client|durability", "client|import-source", "client|setname", "client|setinfo");
+        Add(ExecRole.ShowsNode, "config|get", "acl|getuser", "acl|list", "acl|users", "acl|dryrun", "function|stats", "latency|histogram");
 
         void Add(ExecRole role, params string[] names)
         {

@@ -131,7 +131,9 @@ internal sealed class CopyRun(
     private byte[] RunScript(Scripts scripts, ClientCall call)
     {
         CommandContext context = scratch.ContextOf(call.Row, call.Whole.Arguments, call.Database, call.IsResp3);
+        (SessionUser? present, plan.Client.User) = (plan.Client.User, call.User ?? plan.Client.User);
         scripts.RunOnCopies(context, plan.Client, this);
+        plan.Client.User = present;
         return TakeReply().ToArray();
     }
 

@@ -17,6 +17,12 @@ public abstract class SessionUser
     /// <summary>Whether a session has ever belonged to it.</summary>
     public bool WasUsed { get; set; }
 
+    /// <summary>What identifies it to another node: its name, and for a snapshot a space and its rules.</summary>
+    public abstract string Reference { get; }
+
+    /// <summary>A copy that keeps the present rights.</summary>
+    public abstract SessionUser Snapshot();
+
     /// <summary>Whether it may use this key in any way.</summary>
     public abstract bool KnowsKey(ReadOnlySpan<byte> key);
 

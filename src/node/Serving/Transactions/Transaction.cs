@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Hexad.Commands;
 
@@ -31,6 +32,9 @@ public sealed class Transaction
 
     /// <summary>If other nodes have run the rest of it: the pieces of the reply before each call, and after the last.</summary>
     public List<List<byte[]>>? OtherReplies { get; init; }
+
+    /// <summary>With <see cref="OtherReplies"/>: gets <see cref="Next"/> before each call, and after the last.</summary>
+    public Action<int>? Reached { get; init; }
 
     /// <summary>Whether one of its calls pauses the clients of all nodes. Its other calls do not wait for that.</summary>
     public bool PausesCluster { get; set; }

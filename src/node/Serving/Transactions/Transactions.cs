@@ -182,6 +182,7 @@ public sealed class Transactions
     {
         if (transaction.OtherReplies is null) return;
         foreach (byte[] piece in transaction.OtherReplies[transaction.Next]) _serving.Dispatcher.ReplyTo(session).Raw(piece);
+        transaction.Reached!(transaction.Next);
     }
 
     // All calls are checked before the first runs. If one write is refused, all are: the rest is a transaction, too.
