@@ -47,6 +47,9 @@ standby:
 # The Service RELEASE-server, at which the cluster looks like one server to any client.
 oneServer:
   enabled: true
+  # What a client gets if a write may or may not have run: error (UNCOMMITTED, the default) or close. Workers of RQ and Celery need close.
+  # Some clients then send the write again.
+  unknownOutcome: ""
   service:
     # NodePort or LoadBalancer for clients outside Kubernetes. Either needs auth.secret, or tls.secret with client certificates.
     type: ClusterIP

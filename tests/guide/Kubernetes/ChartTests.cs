@@ -89,6 +89,15 @@ public sealed partial class ChartTests
         Assert.Empty(Chart.Render("changes=null", "backup=null").OfType<V1Deployment>());
     }
 
+    [Fact]
+    public void The_choice_for_unknown_outcomes_reaches_only_new_pods()
+    {
+        List<object> objects = Chart.Render("oneServer.unknownOutcome=close");
+        V1Container node = objects.OfType<V1StatefulSet>().Single().Spec.Template.Spec.Containers[0];
+        Assert.Contains("--primary-port-unknown-outcome close", string.Join(' ', node.Args));
+        Assert.DoesNotContain("unknown-outcome", objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
+    }
+
     /// <summary>Without the value, as in an upgrade with --reuse-values, there is the Service all the same.</summary>
     [Theory]
     [InlineData("oneServer=null", 6379, 6380)]

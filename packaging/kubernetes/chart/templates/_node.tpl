@@ -200,6 +200,11 @@ args:
   - --primary-port
   - "6380"
   {{- end }}
+  {{- with dig "unknownOutcome" "" (default dict .Values.oneServer) }}
+  # Not in the file, since pods before version 0.6.0 refuse it.
+  - --primary-port-unknown-outcome
+  - {{ . }}
+  {{- end }}
   {{- if .Values.auth.secret }}
   - --requirepass
   - $(REDISCLI_AUTH)
