@@ -14,13 +14,12 @@ public sealed class InfoBytes : InfoText
     private readonly Dictionary<string, string> _humanNames = new(StringComparer.Ordinal);
     private byte[] _bytes = [];
     private int _length;
-    private int _sectionCount;
 
     /// <summary>All lines so far.</summary>
     public ReadOnlySpan<byte> Written => _bytes.AsSpan(0, _length);
 
     /// <summary>Removes all lines, for a reply with this number of sections.</summary>
-    public void Begin(int sectionCount) => (_length, _sectionCount) = (0, sectionCount);
+    public void Begin(int sectionCount) => (_length, HasOneSection) = (0, sectionCount == 1);
 
     /// <inheritdoc/>
     public override void Section(string title)
@@ -33,17 +32,13 @@ public sealed class InfoBytes : InfoText
     public override void Line(string name, string value) => Line(name, value.AsSpan());
 
     /// <inheritdoc/>
-    public override void Line(string name, ReadOnlySpan<char> value)
-    {
-        Name(name);
-        EndLine(SafeValue(value));
-    }
+    public override void Line(string name, ReadOnlySpan<char> value) => VerbatimLine(name, SafeValue(value));
 
     /// <inheritdoc/>
-    public override void LineWithEarlierForm(string name, string value, string earlierForm)
+    public override void VerbatimLine(string name, ReadOnlySpan<char> value)
     {
         Name(name);
-        EndLine(_sectionCount == 1 ? earlierForm : SafeValue(value));
+        EndLine(value);
     }
 
     /// <inheritdoc/>

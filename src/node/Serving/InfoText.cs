@@ -21,6 +21,9 @@ public class InfoText
     /// <summary>Whether the lines become metrics, in which a figure that does not exist is left out.</summary>
     public virtual bool IsForMetrics => false;
 
+    /// <summary>Whether it is the reply to INFO for a single section.</summary>
+    public bool HasOneSection { get; protected set; }
+
     /// <summary>The user who gets the text; null if it has no restrictions.</summary>
     public SessionUser? Reader { get; set; }
 
@@ -45,8 +48,8 @@ public class InfoText
         value.Clear();
     }
 
-    /// <summary>A line whose value has another form in a reply with only its section, which tools of earlier releases read.</summary>
-    public virtual void LineWithEarlierForm(string name, string value, string earlierForm) => Line(name, value);
+    /// <summary>A line whose commas are not escaped. Its value has no control character.</summary>
+    public virtual void VerbatimLine(string name, ReadOnlySpan<char> value) => Line(name, value);
 
     /// <summary>A line with a whole number.</summary>
     public virtual void Line(string name, long value) => Line(name, value.ToString(CultureInfo.InvariantCulture));

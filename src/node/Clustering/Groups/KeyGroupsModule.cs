@@ -75,8 +75,8 @@ public sealed class KeyGroupsModule : IModule
         if (own == GroupStatus.Initial && !IsChanging) return;
         // The tools of 0.5.0 read only the usual text, from INFO cluster. Its commas can break a client's parser of plain INFO.
         string usual = own.InUse.ToString();
-        string parseable = InfoText.IsParseable(usual) ? usual : KeyGroupsField.WithoutCommas(own.InUse);
-        text.LineWithEarlierForm("cluster_key_groups", parseable, usual);
+        if (text.HasOneSection || InfoText.IsParseable(usual)) text.VerbatimLine("cluster_key_groups", usual);
+        else text.Line("cluster_key_groups", KeyGroupsField.WithoutCommas(own.InUse));
         text.Line("cluster_key_groups_version", own.Version);
         text.Line("cluster_key_groups_changing", IsChanging);
         if (IsChanging) text.Line("cluster_key_groups_stage", own.Stage.ToString().ToLowerInvariant());
