@@ -34,14 +34,15 @@ public sealed class Eviction(NodeState node, ServingModule serving)
 
     /// <summary>
     /// What does not count against the limit: memory that waits for other nodes or the append-only file, and messages about evicted keys
-    /// until they have had time to leave. Every evicted key adds to it. Nor does the output of closed clients that an I/O thread still has.
+    /// until they have had time to leave. Every evicted key adds to it. Nor does the output of closed clients that an I/O thread still has,
+    /// or the input that has piled up in a pause.
     /// </summary>
     public long UncountedBytes
     {
         get
         {
             TransitMemory transit = serving.ClientMemory.Transit;
-            long bytes = node.Segments.AbandonedBytes + transit.BytesWithOutput;
+            long bytes = node.Segments.AbandonedBytes + transit.BytesWithOutput + serving.Sessions.ReadAhead.PausedBytes;
             if (IsInGrace) bytes = Math.Max(bytes, serving.ClientMemory.NormalBytes + transit.Bytes - _grace.ClientBytes);
             for (int i = 0; i < serving.MemoryUsers.Count; i++) bytes += serving.MemoryUsers[i].UncountedBytes;
             return bytes;

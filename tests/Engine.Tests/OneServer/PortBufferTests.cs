@@ -36,6 +36,7 @@ public sealed class PortBufferTests
         ShardedCluster cluster = PortScene.Start();
         NetClient[] clients = [.. Enumerable.Range(0, 3).Select(_ => usesPort ? cluster.Port() : cluster[0].Connect())];
         byte[] request = PortScene.Encode($"SET b {Value}");
+        cluster[0].Node.Serving.Services.MachineMeasured(64 * Megabyte);
         cluster.Talk("CLIENT PAUSE 10000 WRITE");
         Assert.True(IsReadAfterBurst(clients[0]));
         Assert.False(IsReadAfterBurst(clients[1]));
@@ -49,14 +50,23 @@ public sealed class PortBufferTests
         }
     }
 
-    [Fact]
-    public void A_pause_stops_the_input_of_the_ordinary_port_too()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_long_pipeline_is_read_in_a_pause_and_takes_no_room_from_keys(bool usesPort)
     {
         ShardedCluster cluster = PortScene.Start(change: static options => options.MaxMemoryBytes = 8 * Megabyte);
-        NetClient client = cluster[0].Connect();
-        cluster.Ask(cluster[0], "CLIENT PAUSE 100 WRITE");
-        Assert.InRange(Stream(cluster, client, "SET b @", times: 600), 1, Megabyte / 2);
-        Assert.Equal(600 * ShardedCluster.Ok.Length, cluster.Read(client, 600).Length);
+        (NetClient leaving, NetClient staying) = usesPort ? (cluster.Port(), cluster.Port()) : (cluster[0].Connect(), cluster[0].Connect());
+        int times = 9 * Megabyte / Value.Length;
+        cluster.Talk("CLIENT PAUSE 100000 WRITE");
+        Stream(cluster, leaving, "SET {b}left @", times);
+        Stream(cluster, staying, "SET b @", times);
+        leaving.Leave();
+        cluster.Talk("CLIENT UNPAUSE");
+        Assert.Equal(times * ShardedCluster.Ok.Length, cluster.Read(staying, times).Length);
+        Assert.Equal("*1 $1 b", cluster.Talk("KEYS *"));
+        staying.Leave();
+        Assert.InRange(cluster[0].Node.Serving.Eviction.UncountedBytes, 0, Megabyte);
     }
 
     [Theory]
@@ -66,6 +76,7 @@ public sealed class PortBufferTests
     {
         ShardedCluster cluster = PortScene.Start(change: static options => options.MaxMemoryBytes = 8 * Megabyte);
         NetClient client = usesPort ? cluster.Port() : cluster[0].Connect();
+        cluster[0].Node.Serving.Services.MachineMeasured(2 * Megabyte);
         cluster.Talk("CLIENT PAUSE 10000 WRITE");
         client.Send(PortScene.Encode($"RPUSH b {new string('v', Megabyte)}"));
         cluster.Net.Run(200);

@@ -20,11 +20,14 @@ public static class Backpressure
     {
         if (session.Link is not { } link) return;
         // A request that waits for a pause does not count, whatever its length: it must not run if its client leaves.
-        int waitingBytes = session.PendingBytes - (session.HeldBytes > 0 && !session.IsAnswering ? session.HeldBytes : 0);
+        bool isHeld = session.HeldBytes > 0 && !session.IsAnswering;
+        int waitingBytes = session.PendingBytes - (isHeld ? session.HeldBytes : 0);
         int excessBytes = WaitsForNode(session) ? (int)Math.Max(0, waitingBytes - Math.Max(MaxWaitingBytes, link.Output.Length)) : 0;
         ReadAheadBudget budget = session.Serving.Sessions.ReadAhead;
-        budget.Set(session, excessBytes);
-        bool stops = excessBytes > 0 && budget.IsSpent(session.Serving.State.Options.MaxMemoryBytes);
+        bool growsInPause = excessBytes > 0 && isHeld && !session.IsForwarded && session.Serving.Pause.Scope != PauseScope.None;
+        budget.Set(session, excessBytes, growsInPause);
+        bool stops = growsInPause ? budget.IsSpentInPause(session)
+            : excessBytes > 0 && budget.IsSpent(session.Serving.State.Options.MaxMemoryBytes);
         if (stops == link.IsStoppedFor(ReadingStop.WaitingRequests)) return;
         link.SetReading(session.Serving.State.Host, ReadingStop.WaitingRequests, reading: !stops);
         if (stops) session.Serving.Sessions.ReportInputStopped(session);
