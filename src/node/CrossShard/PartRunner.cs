@@ -30,6 +30,7 @@ internal sealed class PartRunner
     private readonly UserTable _users;
     private readonly Scripts _scripts;
     private readonly CallsModule _calls;
+    private readonly SlowParts _slowParts;
     private Session? _session;
     private bool _hasRecord;
     private long _beganNs, _interruptedAtMs, _longestGapMs, _secondGapMs;
@@ -37,6 +38,7 @@ internal sealed class PartRunner
     public PartRunner(NodeState node, ServingModule serving, UserTable users, Scripts scripts, CallsModule calls)
     {
         (_node, _serving, _users, _scripts, _calls) = (node, serving, users, scripts, calls);
+        _slowParts = new SlowParts(serving, calls);
         serving.LongScripts.Interrupting += StopOverdueScript;
     }
 
@@ -112,12 +114,14 @@ internal sealed class PartRunner
             _serving.Atomic.Writes();
         }
 
+        long firstSlowId = _serving.Observer.SlowLog.NextId;
         FieldWriter? result = RunCalls(session, work, mayLackSlots: part.Writes && part.Locks.HasSlot(IsLost));
         _serving.Part.End();
         (Running, RunningLocks, _hasRecord) = (null, null, false);
         // After a long script, the clock has the time of its end.
         if (_node.Now == then) _node.SetClock(present);
         if (session.IsClosing) InterruptedParts++;
+        if (_serving.Observer.SlowLog.NextId != firstSlowId) _slowParts.NameClient(work.Caller, firstSlowId);
         if (part.Writes) NotePosition(work.Caller);
         return result?.ToArray() ?? [];
     }

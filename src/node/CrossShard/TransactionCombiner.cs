@@ -114,7 +114,7 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
         foreach (Submission member in members) combined.AddRange(member.Plan.Calls);
         Caller caller = kind.Caller with
         {
-            ClientId = members[0].Caller.ClientId,
+            ClientId = kind.Writes ? members[0].Caller.ClientId : 0,
             FurtherClientIds = kind.Writes ? [.. members[1..].ConvertAll(static member => member.Caller.ClientId)] : null,
         };
         Plan plan = kind.IsPipelined ? Plan.OfPipeline(combined) : Plan.Of(combined);

@@ -39,6 +39,20 @@ public sealed class CommandLog(NodeState node, ServingModule serving)
     /// <summary>The call that is <paramref name="index"/> calls before the latest.</summary>
     public LoggedCall Latest(int index) => _ring[PositionOf(Count - 1 - index)];
 
+    /// <summary>The id that the next call will get.</summary>
+    public long NextId => _nextId;
+
+    /// <summary>Names the client of the calls in a range of ids, as far as they are still there and have none.</summary>
+    public void SetClient(long firstId, long endId, Endpoint peer, byte[] name)
+    {
+        long oldestId = _nextId - Count;
+        for (long id = Math.Max(firstId, oldestId); id < endId; id++)
+        {
+            ref LoggedCall call = ref _ring[PositionOf((int)(id - oldestId))];
+            if (call.Peer == default) call = call with { Peer = peer, Name = name };
+        }
+    }
+
     /// <summary>Forgets all calls; the numbers go on.</summary>
     public void Clear()
     {
