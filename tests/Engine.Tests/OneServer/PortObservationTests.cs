@@ -25,6 +25,28 @@ public sealed class PortObservationTests
     }
 
     [Fact]
+    public void INFO_shows_the_failed_save_of_a_replica_but_does_not_count_its_keys()
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1);
+        cluster.Talk("MSET a 1 b 1 c 1");
+        cluster[5].WriteFault = "Input/output error";
+        cluster.Ask(cluster[5], "BGSAVE");
+        cluster.Net.Run(1000);
+        Assert.Matches("rdb_last_bgsave_status:err.* db0:keys=3,", cluster.Talk("INFO"));
+    }
+
+    [Fact]
+    public void The_slow_log_names_the_client_of_a_transaction_across_shards()
+    {
+        NetClient client = _cluster.Port();
+        _cluster.Talk(client, "CLIENT SETNAME mine; CONFIG SET slowlog-log-slower-than 0; MSET a 1 b 1 c 1");
+        _cluster.Net.Run(100);
+        for (int node = 0; node < 3; node++)
+            Assert.Matches($@"MSET \$1 . \$1 1 \S+ {client.Session.PeerText} \$4 mine",
+                _cluster.Talk(_cluster[node].Connect(), "SLOWLOG GET 9"));
+    }
+
+    [Fact]
     public void Each_field_of_INFO_declares_how_it_is_merged()
     {
         _cluster.Talk("SET b 1");

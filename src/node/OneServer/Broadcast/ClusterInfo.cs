@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Text;
 using Hexad.Calls;
+using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Serving;
 
@@ -15,27 +16,34 @@ namespace Hexad.OneServer;
 /// </summary>
 internal sealed class ClusterInfo(BroadcastRunner runner)
 {
-    private const int PatienceMs = 1_000;
+    private const int PatienceMs = 1_000, ReplicaPatienceMs = 200;
 
     public void Info(BroadcastCommand broadcast) =>
         runner.Calls.RequestFromNode(runner.Calls.Myself, broadcast.For(BroadcastRunner.OnNode, isRepeatable: true), own =>
         {
             if (broadcast.FailsWith(own)) return;
             string[] lines = LinesOf(own);
-            byte[][] sections = [.. SectionsOf(lines).Where(InfoMerges.CoversShards).Select(BroadcastCommand.Ascii)];
-            RpcRequest request = (broadcast with { Words = [broadcast.Words[0], .. sections] })
-                .For(BroadcastRunner.OnBusyNode, isRepeatable: true);
-            runner.AskEach(runner.Members.Where(node => sections.Length > 0
-                && node is { ServesSlots: true, IsMyself: false, IsFailed: false }), request with { TimeoutMs = PatienceMs }, others =>
-                {
-                    string text = Merge(lines, broadcast.Client!.SeesStandby, [.. others.Append(own).Where(static response =>
-                        response is { Error: null, Node.ServesSlots: true } && !BroadcastCommand.IsError(response.Body))]);
-                    broadcast.DoneWithText(text);
-                });
+            string[] ofPrimary = [.. SectionsOf(lines).Where(InfoMerges.CoversShards)];
+            // A primary whose disk fails may hand over, and is a replica then.
+            string[] ofReplica = Array.FindAll(ofPrimary, static section => section == "Persistence");
+            ClusterNode[] asked = [.. runner.Members.Where(node => node is { IsMyself: false, IsFailed: false }
+                && (node.ServesSlots ? ofPrimary.Length > 0 : ofReplica.Length > 0 && !node.IsPrimary && !node.IsMissing))];
+            ClusterNode[] replicas = Array.FindAll(asked, static node => !node.ServesSlots);
+            BroadcastRunner.Gather(asked, Ask, others => broadcast.DoneWithText(Merge(lines, broadcast.Client!.SeesStandby, replicas,
+                [.. others.Append(own).Where(static response => response.Error is null && !BroadcastCommand.IsError(response.Body))])));
+
+            void Ask(ClusterNode node, Action<RpcResponse> answered)
+            {
+                (string[] sections, int timeoutMs) = node.ServesSlots ? (ofPrimary, PatienceMs) : (ofReplica, ReplicaPatienceMs);
+                RpcRequest request = (broadcast with { Words = [broadcast.Words[0], .. sections.Select(BroadcastCommand.Ascii)] })
+                    .For(BroadcastRunner.OnBusyNode, isRepeatable: true);
+                runner.Calls.RequestFromNode(node, request with { TimeoutMs = timeoutMs }, answered);
+            }
         });
 
     public static void Role(BroadcastCommand broadcast) =>
-        broadcast.Done(BroadcastCommand.Ascii(broadcast.Client!.SeesStandby ? UnknownPrimary.RoleReply : "*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n"));
+        broadcast.Done(BroadcastCommand.Ascii(broadcast.Client!.SeesStandby
+            ? UnknownPrimary.RoleReply : "*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n"));
 
     private static string[] LinesOf(RpcResponse response) =>
         Encoding.Latin1.GetString(new RespReader(response.Body).Text()).Split("\r\n", StringSplitOptions.RemoveEmptyEntries);
@@ -53,9 +61,12 @@ internal sealed class ClusterInfo(BroadcastRunner runner)
     private static IEnumerable<string> SectionsOf(string[] lines) =>
         lines.Where(static line => line[0] == '#').Select(static line => line[2..]);
 
-    private static string Merge(string[] lines, bool isStandby, RpcResponse[] primaries)
+    private static string Merge(string[] lines, bool isStandby, ClusterNode[] replicas, RpcResponse[] responses)
     {
-        (string Section, string Name, string Value)[] theirs = [.. primaries.Select(LinesOf).SelectMany(FieldsOf)];
+        RpcResponse[] primaries = Array.FindAll(responses, response => response.Node!.ServesSlots && !replicas.Contains(response.Node));
+        (string Section, string Name, string Value)[] theirs = [.. primaries.Select(LinesOf).SelectMany(FieldsOf),
+            .. responses.Except(primaries).Select(LinesOf).SelectMany(FieldsOf)
+                .Where(static field => InfoMerges.Of(field.Section, field.Name) == InfoMerge.Status)];
         ILookup<string, string> all = theirs.ToLookup(static field => field.Name, static field => field.Value);
         ILookup<string, (string Section, string Name, string Value)> own = FieldsOf(lines).ToLookup(static field => field.Section);
         int missing = SlotIndex.Count - primaries.Sum(static response => response.Node!.Slots.Count);
