@@ -20,7 +20,7 @@ public sealed class NodeState
     internal NodeState(NodeOptions options, IHost host, CommandSet commands, ulong seed, IKeyspaceEvents events)
     {
         (Options, Host, Commands) = (options, host, commands);
-        Names = new CommandNames(options, commands);
+        Names = new CommandNames(options, commands, host);
         SeededRandom = new SeededRandom(seed);
         RunId = SeededRandom.Id();
         var settings = new KeyspaceSettings(options.IsSharded ? options.ClusterDatabases : options.Databases, options.IsSharded);

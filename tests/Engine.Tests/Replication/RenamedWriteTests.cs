@@ -24,10 +24,10 @@ public sealed class RenamedWriteTests
     [InlineData("XADD=A JSON.ARRPOP=B PUBLISH=C", "HELLO 3; A s * f v; JSON.SET j $ [1,2]; B j FORMAT EXPAND $; C channel text")]
     [InlineData("FT.CREATE=MODIFY FT.DROPINDEX=B FUNCTION=C", "MODIFY i SCHEMA t TEXT; HSET h t x; B i DD; C FLUSH; SET a 1")]
     [InlineData("DEL= UNLINK= MULTI= EXEC= SELECT= PEXPIREAT=", "SET a 1 PX 1; SET b 1; EXPIRE b 99; HSETEX h EX 99 FIELDS 1 f v")]
-    [InlineData(Swapped, "LPUSH l a; lPUSH l b; RPUSH l c")]
-    [InlineData("SET= APPEND=SET", "SET a 1; SET a 2; SET b 1; GETSET b 2")]
+    [InlineData(Swapped, "LPUSH l a; lPUSH l b; RPUSH l c", true)]
+    [InlineData("SET= APPEND=SET", "SET a 1; SET a 2; SET b 1; GETSET b 2", true)]
     [InlineData("SELECT= INCR=SELECT", "SELECT 1")]
-    public void Replicas_and_files_get_the_writes_with_the_same_names_and_without(string renames, string calls)
+    public void Replicas_and_files_get_the_writes_with_the_same_names_and_without(string renames, string calls, bool reusesName = false)
     {
         NetHost[] nodes = [Logging(6379, renames), Logging(6380, renames), Logging(6381, "")];
         foreach (NetHost replica in nodes[1..]) _family.Follow(replica, nodes[0]);
@@ -40,8 +40,41 @@ public sealed class RenamedWriteTests
         {
             Assert.Equal(data, DataAfterStart(node));
             node.Change = static options => options.RenamedCommands.Clear();
-            Assert.Equal(data, DataAfterStart(node));
+            if (!reusesName) Assert.Equal(data, DataAfterStart(node));
         }
+    }
+
+    [Theory]
+    [InlineData(Swapped, "LPUSH l a")]
+    [InlineData("SET= APPEND=SET", "SET a 1")]
+    [InlineData("INCR=UP DECR=INCR", "UP a")]
+    public void A_file_has_the_configured_names_where_an_older_release_would_misread_others(string renames, string call)
+    {
+        NetHost[] nodes = [Logging(6379, renames), Logging(6380, renames)];
+        _family.Follow(nodes[1], nodes[0]);
+        _family.Net.Run(2000);
+        _family.Run(nodes[0], call);
+        _family.Net.Run(2000);
+        Assert.All(nodes, node => Assert.Contains(Encoding.Latin1.GetString(PortScene.Encode(call)),
+            string.Concat(node.Disk.Where(static file => file.Key.EndsWith(".incr.aof", StringComparison.Ordinal))
+                .Select(static file => Encoding.Latin1.GetString(file.Value))), StringComparison.OrdinalIgnoreCase));
+    }
+
+    [Theory]
+    [InlineData("", Swapped)]
+    [InlineData(Swapped, "")]
+    public void A_name_whose_meaning_may_have_changed_gets_a_warning(string before, string after)
+    {
+        NetHost node = Logging(6379, before);
+        _family.Run(node, "LPUSH l a b");
+        _family.Net.Run(2000);
+        string data = Data(node);
+        node.Kill();
+        Use(after);
+        Assert.NotEqual(data, DataAfterStart(node));
+        Assert.Single(node.Lines, static line => line.StartsWith("Warning The name LPUSH", StringComparison.Ordinal));
+
+        void Use(string renames) => node.Change = (static options => options.RenamedCommands.Clear()) + Renaming(renames);
     }
 
     [Theory]

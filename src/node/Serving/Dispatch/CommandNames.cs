@@ -9,6 +9,10 @@
 //
 // A reader without these renames ignores the case, and one that begins in the middle of a file needs no earlier note.
 //
+// After a downgrade, an older release would take such a name for the configured one. So commands that give or take an ambiguous name have
+// their configured names in the append-only file, an ambiguous one with only its last letter in lower case (DEl). A reader warns whenever
+// the meaning of a name depends on whether the writer had the same renames.
+//
 // Without renamed commands this costs one comparison. The lines of the configuration are applied in order: a name that has been removed is
 // free for another command. Subcommands keep their names.
 using System;
@@ -18,6 +22,7 @@ using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Serving;
@@ -30,12 +35,15 @@ public sealed class CommandNames
 
     // For each command whose original name is ambiguous: how this node spells it in logs.
     private readonly Dictionary<CommandRow, byte[]> _markedNames = [];
+    private readonly Dictionary<CommandRow, byte[]> _namesInFile = [];
+    private readonly HashSet<CommandRow> _respelled = [], _warned = [];
+    private readonly IHost _host;
     private Dictionary<string, CommandRow?>? _renamed;
     private char[] _nameChars = [];
 
-    internal CommandNames(NodeOptions options, CommandSet commands)
+    internal CommandNames(NodeOptions options, CommandSet commands, IHost host)
     {
-        _commands = commands;
+        (_commands, _host) = (commands, host);
         foreach ((string name, string newName) in options.RenamedCommands)
         {
             byte[] bytes = LosslessUtf8.GetBytes(name);
@@ -53,6 +61,18 @@ public sealed class CommandNames
             if (original is not null && !IsControl(original))
                 _markedNames[original] = [(byte)original.Name[0], .. original.OriginalName[1..]];
         }
+
+        foreach ((CommandRow row, byte[] name) in _newNames)
+        {
+            CommandRow? other = commands.Find(name);
+            if (IsControl(row) || IsControl(other)) continue;
+            if (other is not null) _namesInFile[row] = [.. name[..^1], (byte)other.Name[^1]];
+            else if (_markedNames.ContainsKey(row)) _namesInFile[row] = name;
+        }
+
+        if (!AnyRenamed) return;
+        foreach (CommandRow row in commands.All)
+            if (commands[row.OriginalName] is var top && (_newNames.ContainsKey(top) || _markedNames.ContainsKey(top))) _respelled.Add(row);
     }
 
     public bool AnyRenamed => _renamed is not null;
@@ -72,10 +92,17 @@ public sealed class CommandNames
 
     /// <summary>The same for a request of any session. What a node sends on its own behalf cannot be disabled.</summary>
     internal CommandRow? Find(Session session, in Arguments call) =>
-        (session.Flags & SessionFlags.Primary) != 0 ? FindLogged(call)
+        !AnyRenamed ? _commands.Find(call)
+        : (session.Flags & SessionFlags.Primary) != 0 ? FindLogged(call)
         : (session.Flags & SessionFlags.Internal) != 0 ? _commands.Find(call)
         : session is { IsForwarded: true, CallerId: null, User: null } ? Find(call) ?? _commands.Find(call)
         : Find(call);
+
+    /// <summary>Whether all requests of a session have configured names.</summary>
+    internal bool AreConfiguredFor(Session session) => !AnyRenamed || session is { IsClient: true, User: not null };
+
+    /// <summary>Whether a command may be logged under another name than its client has used.</summary>
+    internal bool IsRespelled(CommandRow row) => AnyRenamed && _respelled.Contains(row);
 
     /// <summary>The row of a call, given the command or container that its first argument names.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -102,9 +129,18 @@ public sealed class CommandNames
         return WithName(command, _markedNames.GetValueOrDefault(top) ?? (_commands.Find(name) == top ? name : top.OriginalName), buffer);
     }
 
-    /// <summary>The same for a command that has its original name.</summary>
-    internal ReadOnlySpan<byte> WithLoggedName(ReadOnlySpan<byte> command, CommandEncoder buffer) =>
-        _markedNames.Count == 0 ? command : WithLoggedName(command, _commands.Find(NameIn(command, out _))!, buffer);
+    /// <summary>The same for the append-only file.</summary>
+    public ReadOnlySpan<byte> WithNameInFile(ReadOnlySpan<byte> command, CommandRow row, CommandEncoder buffer) =>
+        _namesInFile.TryGetValue(_commands[row.OriginalName], out byte[]? name)
+            ? WithName(command, name, buffer) : WithLoggedName(command, row, buffer);
+
+    /// <summary>Either of these, for a command that has its original name.</summary>
+    internal ReadOnlySpan<byte> Respell(ReadOnlySpan<byte> command, bool isForFile, CommandEncoder buffer)
+    {
+        if (_markedNames.Count == 0) return command;
+        CommandRow row = _commands.Find(NameIn(command, out _))!;
+        return isForFile ? WithNameInFile(command, row, buffer) : WithLoggedName(command, row, buffer);
+    }
 
     /// <summary>A command that this node logs, for a replica that knows only configured names.</summary>
     public ReadOnlySpan<byte> WithConfiguredName(ReadOnlySpan<byte> command, CommandEncoder buffer)
@@ -147,10 +183,24 @@ public sealed class CommandNames
     private CommandRow? LoggedTop(in Arguments call)
     {
         CommandRow? original = _commands.Find(call[0]);
-        if (!AnyRenamed) return original;
         if (original is null) return Top(call[0]);
-        if (!_markedNames.TryGetValue(original, out byte[]? marked) || call[0].SequenceEqual(marked)) return original;
+        if (!AnyRenamed || !_markedNames.TryGetValue(original, out byte[]? marked))
+            return call[0] is [.., <= (byte)'Z', >= (byte)'a'] && call[0][..^1].SequenceEqual(original.OriginalName[..^1])
+                ? Assume(original, original) : original;
+        if (call[0].SequenceEqual(marked)) return original;
         bool fits = Find(call) is { } row && (row.MayWrite || (row.Flags & Flags.MayReplicate) != 0) && row.Accepts(call.Count);
-        return fits ? Top(call[0]) : original;
+        return fits ? Assume(original, Top(call[0])!) : original;
+    }
+
+    private CommandRow Assume(CommandRow named, CommandRow meant)
+    {
+        if (_warned.Add(named))
+        {
+            _host.Log(LogLevel.Warning, $"The name {named.Name.ToUpperInvariant()} in a file or replication stream is read as the command "
+                + $"{meant.Name.ToUpperInvariant()}. If it was written with other lines of rename-command, the data is wrong: "
+                + "start with those lines before clients write, and run BGREWRITEAOF before you change them.");
+        }
+
+        return meant;
     }
 }

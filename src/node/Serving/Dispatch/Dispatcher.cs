@@ -111,9 +111,8 @@ public sealed class Dispatcher
         ReplyWriter reply = ReplyTo(session);
         RunningBytes = size;
         KeyHash key = default;
-        bool known = Lookahead.Has(batch);
-        CommandRow? row = known ? CommandNames.Within(Lookahead.At(index, out key), call) : Names.Find(call);
-        if (Names.AnyRenamed && Names.Find(session, call) is var meant && meant != row) (row, key) = (meant, default);
+        bool known = Lookahead.Has(batch) && Names.AreConfiguredFor(session);
+        CommandRow? row = known ? CommandNames.Within(Lookahead.At(index, out key), call) : Names.Find(session, call);
         if (row is null || !row.Accepts(call.Count))
         {
             if (session.Port?.WaitsForEarlier() == true) return false;

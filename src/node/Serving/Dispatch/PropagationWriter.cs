@@ -68,7 +68,7 @@ internal sealed class PropagationWriter(ServingModule serving)
 
     private void Also(Propagation said, int database, CommandRow row, in Arguments call)
     {
-        if (!Names.AnyRenamed)
+        if (!Names.IsRespelled(row))
         {
             said.Also(database, call);
             return;
@@ -103,7 +103,7 @@ internal sealed class PropagationWriter(ServingModule serving)
         if (IsWanted(session))
         {
             // Most calls are propagated as they came: then nothing is encoded again.
-            if (itself && said.Count == 0 && !Names.AnyRenamed && call.TryGetEncoded(out ReadOnlySpan<byte> received))
+            if (itself && said.Count == 0 && !Names.IsRespelled(row) && call.TryGetEncoded(out ReadOnlySpan<byte> received))
                 Pass(session, received);
             else PassAll(session, row, call, itself, said);
             // Calls that need no replicas propagate, too: a message, or the removal of an expired key.
@@ -143,10 +143,11 @@ internal sealed class PropagationWriter(ServingModule serving)
 
     private void Items(IPropagationSink sink, Propagation said, bool isTransaction)
     {
+        bool isFile = ReferenceEquals(sink, serving.Commit.Log);
         if (isTransaction) sink.BeginTransaction();
         foreach (PropagatedCommand item in said.Items)
         {
-            sink.Append(item.Database, Names.WithLoggedName(said.Bytes.Slice(item.Start, item.Length), _respelled), item.Target);
+            sink.Append(item.Database, Names.Respell(said.Bytes.Slice(item.Start, item.Length), isFile, _respelled), item.Target);
             if (_respelled.Length > 0) _respelled.Clear();
         }
 
