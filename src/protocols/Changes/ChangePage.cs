@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Runtime.InteropServices;
 using Hexad.Core;
 using Hexad.Durability;
@@ -32,6 +33,9 @@ public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, Chang
 
     /// <summary>The page has all changes up to this position.</summary>
     public ChangePosition End { get; private set; } = request.End;
+
+    /// <summary>What <see cref="Finish"/> has returned.</summary>
+    public IReadOnlyList<PlacedChange<T>> Changes => _changes;
 
     /// <summary>The slots of which a flush is a change.</summary>
     public IEnumerable<int> FlushedSlots
@@ -72,7 +76,7 @@ public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, Chang
     public bool IsCompleteAt(long closed)
     {
         if (_changes.Count > request.MaxCount || _bytes > request.MaxBytes) Trim();
-        if (_counts.Count > _maxCounts && closed >= request.After.Stamp) DropCounts(closed);
+        if (_counts.Count > _maxCounts && closed >= request.After.Stamp && closed < End.Stamp) DropCounts(closed);
         return closed >= End.Stamp;
     }
 
@@ -87,6 +91,21 @@ public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, Chang
     {
         Trim();
         return _changes;
+    }
+
+    /// <summary>Of a finished page: how many changes of its last stamp follow it, up to a limit, and the position of the last.</summary>
+    public (int Count, ChangePosition End) RestOfStamp(int maxCount)
+    {
+        int count = 0;
+        long first = unchecked(End.Stamp * SlotIndex.Count);
+        foreach (long slot in _counts.Keys.Select(it => unchecked(it - first)).Where(it => it >= End.Slot && it < SlotIndex.Count).Order())
+        {
+            int all = _counts[unchecked(first + slot)];
+            count += slot == End.Slot ? Math.Max(0, all - End.Count) : all;
+            if (count > maxCount) return (maxCount, ChangePosition.Of(End.Stamp, (int)slot, all - (count - maxCount)));
+        }
+
+        return (count, ChangePosition.EndOf(End.Stamp));
     }
 
     // No write follows under a closed stamp, and a small table stays in the cache. Keys can wrap around, so their distance counts.

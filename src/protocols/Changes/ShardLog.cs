@@ -55,7 +55,7 @@ public sealed class ShardLog
     public long BeforeWrite(StepTime now)
     {
         if (!IsMarked(now) && Obeys(ChangeRule.MarkWrites)) Mark(now, written: _clock.Last);
-        return _last.Stamp;
+        return AssertOpen(_last.Stamp);
     }
 
     /// <summary>The stamp for the writes of a part. Its intent or its decision has 0 if the log was off there, or if it has none.</summary>
@@ -63,7 +63,7 @@ public sealed class ShardLog
     {
         long stamp = Obeys(ChangeRule.StampOfDecision) ? Math.Max(OpenStampOf(ofIntent), ofDecision) : _clock.Read(now);
         _clock.RaiseTo(stamp, now);
-        return stamp;
+        return AssertOpen(stamp);
     }
 
     /// <summary>
@@ -76,7 +76,7 @@ public sealed class ShardLog
         {
             LockSet locks = intent.Part.Locks;
             bool isLocked = Obeys(ChangeRule.OnlyLockedKeys) ? locks.Covers(key, writes: true) : locks.HasSlot(key.Slot);
-            if (isLocked && Obeys(ChangeRule.StampOfRemoval)) return OpenStampOf(intent.Stamp);
+            if (isLocked && Obeys(ChangeRule.StampOfRemoval)) return AssertOpen(OpenStampOf(intent.Stamp));
         }
 
         return 0;
@@ -196,6 +196,13 @@ public sealed class ShardLog
     public static void EndStamp(StampClock clock, LogMark last, StepTime now) => clock.RaiseTo(last.Written + 1, now);
 
     private bool Obeys(ChangeRule rule) => (_disabled & rule) == 0;
+
+    // The main promise of the log: no change gets a stamp that is closed, or that a mark in the stream is about to close.
+    private long AssertOpen(long stamp)
+    {
+        Invariant.That(stamp > _closes || _disabled != ChangeRule.None);
+        return stamp;
+    }
 
     // An intent from before the era must not write below it.
     private long OpenStampOf(long ofIntent) => Math.Max(ofIntent, State.Since + 1);

@@ -3,7 +3,10 @@ using Hexad.Core;
 
 namespace Hexad.ChangeRules;
 
-/// <summary>The stamp of a node: the greatest of its clock in milliseconds, its last stamp, and any that it has heard.</summary>
+/// <summary>
+/// A hybrid logical clock. The stamp of a node is the greatest of its time in milliseconds, its last stamp, and any that it has heard.
+/// Stamps never go back, so a step of the wall clock counts only when it has lasted, or when another node's stamp confirms it.
+/// </summary>
 public sealed class StampClock(ChangeRule disabled = ChangeRule.None)
 {
     /// <summary>Stamps stay below this, since some clients have only doubles.</summary>
@@ -12,14 +15,32 @@ public sealed class StampClock(ChangeRule disabled = ChangeRule.None)
     /// <summary>If each node raised its stamp this often, more than ten would drive each other ahead of the clock.</summary>
     public const int StandStillMs = 10;
 
-    private MonotonicMs _changedAt;
+    private const int MaxStepMs = 5_000, ProbationMs = 60_000;
+
+    private MonotonicMs _changedAt, _steadyAt;
+
+    // The wall clock minus the monotonic one, when the former was last trusted.
+    private long? _offsetMs;
 
     /// <summary>The stamp as it was last read or heard.</summary>
     public long Last { get; private set; }
 
+    /// <summary>The wall clock, without a step that does not count yet.</summary>
+    public UnixMs TimeAt(StepTime now) =>
+        now.Monotonic.Value + _offsetMs is { } steady && Math.Abs(now.Wall.Value - steady) > MaxStepMs ? new UnixMs(steady) : now.Wall;
+
+    /// <summary>Compares the two clocks. The node calls this at each tick.</summary>
+    public void Observe(StepTime now)
+    {
+        long stepMs = now.Wall.Value - TimeAt(now).Value;
+        bool isConfirmed = stepMs > 0 && now.Wall.Value - Last < Math.Min(MaxStepMs, stepMs / 2);
+        if (stepMs != 0 && !isConfirmed && now.Monotonic - _steadyAt < ProbationMs) return;
+        (_offsetMs, _steadyAt) = (now.Wall.Value - now.Monotonic.Value, now.Monotonic);
+    }
+
     public long Read(StepTime now)
     {
-        RaiseTo(now.Wall.Value, now);
+        RaiseTo(TimeAt(now).Value, now);
         return Last;
     }
 
@@ -32,7 +53,7 @@ public sealed class StampClock(ChangeRule disabled = ChangeRule.None)
     /// <summary>The stamp of a node that needs a later one to close it. It grows also while the clock is behind.</summary>
     public long Advance(StepTime now)
     {
-        if (Read(now) == now.Wall.Value || now.Monotonic - _changedAt < StandStillMs) return Last;
+        if (Read(now) == TimeAt(now).Value || now.Monotonic - _changedAt < StandStillMs) return Last;
         (Last, _changedAt) = (Last + 1, now.Monotonic);
         return Last;
     }
