@@ -43,9 +43,9 @@ public sealed class ChangeIntentTests() : ChangeScene(new ClusterPlan { Machines
     public void A_reader_that_begins_now_in_a_new_era_gets_no_part_of_an_earlier_transaction()
     {
         // With stamps that stand still, the reader begins where the era does.
-        Scene.Cluster.StepWallClock(Scene[1].Machine, 60 * Second);
+        Scene.Cluster.StepWallClock(Scene[1].Machine, 4 * Second);
         KeepIntent();
-        Scene.Cluster.StepWallClock(Scene[1].Machine, -60 * Second);
+        Scene.Cluster.StepWallClock(Scene[1].Machine, -4 * Second);
         Scene.Send(1, "CLUSTER", "CHANGES", "ON", "8", "3600000", "1000000");
         Scene.World.RunFor(Second / 2000);
         List<string> replies = Scene.Send(1, "XREAD", "STREAMS", $"__changes__:8:{SlotOf("c")}-{SlotOf("c")}", "$");

@@ -62,12 +62,14 @@ public static class ChangeCommands
         Complexity = "O(N+M) where N is the number of changes that are returned, and M that of the shards.")]
     public static void Read(ref CommandContext call, Session session, NodeState node, ChangesModule? changes)
     {
+        bool isRange = node.Names.Find(call.Arguments) == node.Commands["xrange"u8];
         bool isLink = call.IsKeyword(0, "XCHANGES"u8) && call.IsKeyword(1, "LINK"u8);
         if (changes is null || (!changes.IsOn && !isLink)) call.Reply.Error($"{NoStream}: {IsOff}");
         else if (!MayRead(session, node)) call.Reply.Error(NoPermission);
         else if (!call.MayBlock) call.Reply.Error("ERR The stream of changes cannot be read by a call that must not wait"u8);
         else if (isLink) changes.Links.Begin(ref call, session);
-        else if (StreamCall.Parse(call.Arguments, node.Options.IsSharded, out string error) is not { } wanted) call.Reply.Error(error);
+        else if (StreamCall.Parse(call.Arguments, isRange, node.Options.IsSharded, out string error) is not { } wanted)
+            call.Reply.Error(error);
         else if (!changes.Reads.TryBegin(session, wanted))
             call.Reply.Error($"TRYAGAIN This node has {ChangeReads.MaxCount} readers of the stream of changes already");
         else if (wanted is { IsRange: false, Beginning: Beginning.AfterPosition } && wanted.Era == changes.Settings.Era)

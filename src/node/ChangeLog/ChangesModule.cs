@@ -40,6 +40,7 @@ public sealed class ChangesModule : IModule, IChangeLog
     private readonly ClusterModule _cluster;
     private readonly CrossShardModule _crossShard;
     private readonly LogFiles _files;
+    private readonly PurgedDump _dump;
     private readonly ShardMarks _marks;
     private readonly PrimaryMarks _primary;
     private readonly Surveys _surveys;
@@ -56,8 +57,9 @@ public sealed class ChangesModule : IModule, IChangeLog
     {
         (_node, _serving, _storage, _cluster, _crossShard) = (node, serving, storage, cluster, crossShard);
         (_read, _range, _own) = (node.Commands["xread"u8], node.Commands["xrange"u8], node.Commands["xchanges"u8]);
-        _files = new LogFiles(node, storage);
-        storage.ChangeMarks = _marks = new ShardMarks(node, _files);
+        var clock = new StampClock();
+        (_files, _dump) = (new LogFiles(node, storage, clock), new PurgedDump(node, storage));
+        storage.ChangeMarks = _marks = new ShardMarks(node, _files, clock);
         _primary = new PrimaryMarks(node, serving, replication, cluster, crossShard, migrations, storage, _marks);
         _surveys = new Surveys(node, calls, _marks, _primary, _files);
         _overview = new Overview(node, calls, _marks, _files);
@@ -115,6 +117,7 @@ public sealed class ChangesModule : IModule, IChangeLog
     /// <inheritdoc/>
     public void Tick()
     {
+        _primary.Clock.Observe(_node.Now);
         Links.Tick();
         _exports.Tick();
         if (_upkeepAt == Never) return;
@@ -130,10 +133,12 @@ public sealed class ChangesModule : IModule, IChangeLog
 
         _surveys.Upkeep();
         _overview.Upkeep();
+        _scans.Sorted.Upkeep(IsOn);
         if (IsOn)
         {
             _primary.LookAtMoves();
             _files.Upkeep(Settings);
+            _dump.Upkeep(Settings.Purged);
             return;
         }
 
@@ -145,7 +150,7 @@ public sealed class ChangesModule : IModule, IChangeLog
     public void EndBatch()
     {
         _primary.EndBatch();
-        _files.FollowWriter();
+        _files.FollowWriter(Settings.MaxBytes);
         _surveys.AnswerDue();
     }
 
@@ -163,9 +168,10 @@ public sealed class ChangesModule : IModule, IChangeLog
         text.Line("changes_kept_files", _files.Kept.Count());
         text.Line("changes_kept_bytes", _files.Kept.Sum(static file => file.Bytes));
         text.Line("changes_open_reads", Reads.Count);
+        text.Line("changes_open_moves", _marks.State.Moves.Length);
     }
 
-    long IChangeLog.ReadStamp() => _primary.Log is null ? 0 : _primary.Clock.Read(_node.Now);
+    long IChangeLog.ReadStamp() => _primary.UpdateLog() is null ? 0 : _primary.Clock.Read(_node.Now);
 
     bool IChangeLog.TryHear(long stamp)
     {
@@ -180,20 +186,27 @@ public sealed class ChangesModule : IModule, IChangeLog
         (ReferenceEquals(row, _read) || ReferenceEquals(row, _range)) && StreamCall.NamesStream(row, call) ? _own : row;
 
     bool IChangeLog.IsCopied(in Arguments call) =>
-        LogNotes.IsChange(_node.Names.FindLogged(call)) || LogNotes.LabelOf(call, out _) != Label.None;
+        LogNotes.IsChange(_node.Names.FindLogged(call)) || LogNotes.LabelOf(call, out _) != Label.None
+        || LogNotes.IsLinkedKey(call, out _);
 
     void IChangeLog.LabelRemoval(int database, ReadOnlySpan<byte> key, bool isEviction)
     {
-        if (_primary.Log is not { } log) return;
+        if (_primary.UpdateLog() is not { } log) return;
         var resource = Resource.OfKey(_node.KeySlots.Of(key).Value, key);
         long stamp = _crossShard.RunningLocks?.Covers(resource, writes: true) == true ? _partStamp
             : log.StampOfRemoval(resource, _crossShard.Intents);
         LogNotes.Propagate(_serving.Services.Propagation, database, isEviction ? Label.Evicted : Label.Expired, stamp);
     }
 
+    void IChangeLog.LabelLinkedKey(int database, ReadOnlySpan<byte> key)
+    {
+        if (database < _node.Databases.VisibleCount && _primary.UpdateLog() is not null)
+            LogNotes.PropagateLinkedKey(_serving.Services.Propagation, database, key);
+    }
+
     void IChangeLog.LabelPart(long intentStamp, long decisionStamp)
     {
-        _partStamp = _primary.Log?.StampOfPart(intentStamp, decisionStamp, _node.Now) ?? 0;
+        _partStamp = _primary.UpdateLog()?.StampOfPart(intentStamp, decisionStamp, _node.Now) ?? 0;
         LogNotes.Propagate(_serving.Services.Propagation, database: 0, Label.Part, _partStamp);
     }
 

@@ -5,9 +5,11 @@
 //   PING part=STAMP        the same                the rest of the unit is a part of a transaction, with this stamp
 //   PING expired=STAMP     the same                the next command removes what has expired; with 0, under the stamp of the mark
 //   PING evicted=STAMP     the same                or what is evicted
+//   PING linked=KEY        the same                the next write in the slot of this key changes it without naming it
 //                          #CHANGES-NEXT:TOKEN     ends a file that the one with this token continues
 //                          #CHANGES-FILE:TOKEN     begins a file, and is followed by the last mark with the state
 using System;
+using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
 using Hexad.ChangeRules;
@@ -30,6 +32,8 @@ internal enum Label
 internal static class LogNotes
 {
     private const string MarkArgument = "changes=", MarkLine = "#CHANGES:", NextLine = "#CHANGES-NEXT:", FileLine = "#CHANGES-FILE:";
+
+    private static ReadOnlySpan<byte> Linked => "linked="u8;
 
     public static byte[] Unit(string mark) =>
         [.. TermMarker.Command, .. Encoding.ASCII.GetBytes($"{MarkArgument.Length + mark.Length}\r\n{MarkArgument}{mark}\r\n")];
@@ -59,6 +63,24 @@ internal static class LogNotes
         propagation.Also(database, 2, PropagationTarget.Always);
         propagation.Add("PING"u8);
         propagation.Add(argument[..(name.Length + digits)]);
+    }
+
+    public static void PropagateLinkedKey(Propagation propagation, int database, ReadOnlySpan<byte> key)
+    {
+        byte[] argument = ArrayPool<byte>.Shared.Rent(Linked.Length + key.Length);
+        Linked.CopyTo(argument);
+        key.CopyTo(argument.AsSpan(Linked.Length));
+        propagation.Also(database, 2);
+        propagation.Add("PING"u8);
+        propagation.Add(argument.AsSpan(0, Linked.Length + key.Length));
+        ArrayPool<byte>.Shared.Return(argument);
+    }
+
+    public static bool IsLinkedKey(in Arguments call, out ReadOnlySpan<byte> key)
+    {
+        bool isLinked = call.Count == 2 && call[0].SequenceEqual("PING"u8) && call[1].StartsWith(Linked);
+        key = isLinked ? call[1][Linked.Length..] : [];
+        return isLinked;
     }
 
     public static Label LabelOf(in Arguments call, out long stamp)

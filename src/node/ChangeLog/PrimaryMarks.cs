@@ -27,7 +27,7 @@ internal sealed class PrimaryMarks(
     private bool _hasGotFirstSlot;
 
     /// <summary>The stamp of this node, in any role.</summary>
-    public StampClock Clock { get; } = new();
+    public StampClock Clock => marks.Clock;
 
     /// <summary>Whether the last source of slot 0 had libraries of functions.</summary>
     public bool SourceHadLibraries { get; set; }
@@ -37,33 +37,38 @@ internal sealed class PrimaryMarks(
 
     public bool OwesMarks => _log is { OwesMarks: true } && MayAppend;
 
-    /// <summary>The rules of the present term, which know what the shard serves; null unless this node is its primary.</summary>
-    public ShardLog? Log
-    {
-        get
-        {
-            if (!IsPrimary || !node.IsDurableMember) return _log = null;
-            if (_log is null || _origin != Origin) (_log, _origin, _aligned) = (NewLog(), Origin, default);
-            if (marks.State.IsOn && cluster.Shards!.Leading is { } record && !IsAlignedWith(record)) Align(_log, record);
-            return _log;
-        }
-    }
-
     private bool IsPrimary => !replication.IsReplica && !node.IsLoading;
 
     private (Term, long) Origin => (replication.History.Marker.Term, marks.ForeignCount);
+
+    /// <summary>
+    /// Begins the log of a new term, and appends a mark if the shard's slots have changed. Null unless this node is its primary.
+    /// </summary>
+    public ShardLog? UpdateLog()
+    {
+        if (!IsPrimary || !node.IsDurableMember) return _log = null;
+        if (_log is null || _origin != Origin) (_log, _origin, _aligned) = (NewLog(), Origin, default);
+        if (marks.State.IsOn && cluster.Shards!.Leading is { } record && !IsAlignedWith(record)) Align(_log, record);
+        return _log;
+    }
+
+    /// <summary>Whether a log is that of the present term.</summary>
+    public bool IsCurrent(ShardLog log) => IsPrimary && node.IsDurableMember && log == _log && _origin == Origin;
+
+    /// <summary>Returns the present stamp. Only the clock of a node that stamps writes may raise the stamps of the others.</summary>
+    public long ReadStamp() => IsPrimary && !marks.State.Held.IsEmpty ? Clock.Read(node.Now) : Math.Max(Clock.Last, marks.Last.Stamp);
 
     /// <summary>Most writes have the stamp and the slots of the one before.</summary>
     public void BeforeWrite()
     {
         bool isMarked = _log?.IsMarked(node.Now) == true && _origin.ForeignCount == marks.ForeignCount;
-        if (!isMarked || _aligned.MapVersion != _slots.Version) Log?.BeforeWrite(node.Now);
+        if (!isMarked || _aligned.MapVersion != _slots.Version) UpdateLog()?.BeforeWrite(node.Now);
     }
 
     /// <summary>All writes of the iteration are in the stream.</summary>
     public void EndBatch()
     {
-        if (!MayAppend || !serving.Commit.Gate.IsOn || Log is not { } log) return;
+        if (!MayAppend || !serving.Commit.Gate.IsOn || UpdateLog() is not { } log) return;
         if (_hasGotFirstSlot) RestateLibraries();
         log.Commit(serving.Commit.Gate.Committed);
         log.FollowUp(node.Now);
@@ -94,26 +99,26 @@ internal sealed class PrimaryMarks(
         ShardRecord record = cluster.Shards!.Leading!;
         if (!marks.State.IsOn && settings.Identity == 0)
             settings = settings with { Identity = 1 + node.SeededRandom.Below(ChangesModule.MaxStamp) };
-        Log!.Configure(settings, LineageOf(record), record.Slots.WithGeneration(1), node.Now);
+        UpdateLog()!.Configure(settings, LineageOf(record), record.Slots.WithGeneration(1), node.Now);
     }
 
     public void BeginAbove(long stamp, LogSettings settings)
     {
         ShardRecord record = cluster.Shards!.Leading!;
-        Log!.BeginAbove(stamp, settings, LineageOf(record), record.Slots.WithGeneration(1), node.Now);
+        UpdateLog()!.BeginAbove(stamp, settings, LineageOf(record), record.Slots.WithGeneration(1), node.Now);
     }
 
-    public void SwitchOff() => (Log ?? NewLog()).SwitchOff(node.Now);
+    public void SwitchOff() => (UpdateLog() ?? NewLog()).SwitchOff(node.Now);
 
     public long Give(SlotSet slots)
     {
         serving.Dispatcher.PropagatePending();
-        long end = Log?.Give(RangesOf(slots), node.Now) ?? 0;
+        long end = UpdateLog()?.Give(RangesOf(slots), node.Now) ?? 0;
         _aligned = default;
         return end;
     }
 
-    public void Expect(SlotSet slots, long end) => Log!.Expect(RangesOf(slots), end, node.Now);
+    public void Expect(SlotSet slots, long end) => UpdateLog()!.Expect(RangesOf(slots), end, node.Now);
 
     private static SlotRanges RangesOf(SlotSet slots) => SlotRanges.Of(slot => slots.Has(slot) ? 1 : 0);
 

@@ -7,7 +7,7 @@ using Hexad.Storage;
 namespace Hexad.ChangeLog;
 
 /// <summary>The last mark of this node's data, from its own term, its primary's stream, a snapshot or its files.</summary>
-internal sealed class ShardMarks(NodeState node, LogFiles files) : IChangeMarks
+internal sealed class ShardMarks(NodeState node, LogFiles files, StampClock clock) : IChangeMarks
 {
     private string? _nextToken;
 
@@ -19,6 +19,8 @@ internal sealed class ShardMarks(NodeState node, LogFiles files) : IChangeMarks
 
     /// <summary>The last mark, with the state.</summary>
     public LogMark Last { get; private set; } = new(0, 0, 0, LogState.Off);
+
+    public StampClock Clock => clock;
 
     public LogState State => Last.State!;
 
@@ -69,6 +71,8 @@ internal sealed class ShardMarks(NodeState node, LogFiles files) : IChangeMarks
         if (files.BeginFile(continues)) files.Write(LogNotes.StartOfFile(continues ? _nextToken! : $"{node.SeededRandom.Id()}"));
         files.Write(LogNotes.Line($"{Last}"), Last);
     }
+
+    public void Appended(string path, long offset, ReadOnlySpan<byte> bytes) => files.Appended(path, offset, bytes);
 
     public void FileVanishes(AofFile file) => files.Forget(file.Name);
 

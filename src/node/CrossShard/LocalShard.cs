@@ -92,6 +92,12 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     }
 
     /// <inheritdoc/>
+    public bool IsHeldForBackup => Data.IsHeldForBackup;
+
+    /// <inheritdoc/>
+    public void HoldBack(SlotSet slots) => Data.HoldBack(slots);
+
+    /// <inheritdoc/>
     public string? WhyStays(SlotSet slots)
     {
         if (Parts.Naming(slots.Has) is not { } part) return null;

@@ -354,6 +354,13 @@ public sealed class SlotExport(
     {
         Invariant.That(_slot == SlotIndex.Count && _walk is null);
         Invariant.That(_kept.Length == 0);
+        if (serving.OpenTransactions is { IsHeldForBackup: true })
+        {
+            // The hold has a limit of its own, and must not make the move fail.
+            _readySince = node.Now.Monotonic;
+            return;
+        }
+
         string? reason = serving.OpenTransactions?.WhyStays(task.Slots) ?? keyMigrations.WhyStays(task.Slots);
         if ((reason ?? serving.Standby?.WhyStays(task.Slots)) is { } cause)
         {

@@ -77,6 +77,9 @@ public sealed class EngineServices(NodeState node, ServingModule serving, Databa
     }
 
     /// <inheritdoc/>
+    public override void LinkedKeyChanged(Database db, ReadOnlySpan<byte> key) => serving.ChangeLog?.LabelLinkedKey(db.Index, key);
+
+    /// <inheritdoc/>
     public override void KeyReady(Database db, ReadOnlySpan<byte> key)
     {
         if (serving.KeyWaits.Any) serving.KeyWaits.KeyChanged(db, key);

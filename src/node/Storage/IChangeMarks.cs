@@ -24,6 +24,9 @@ public interface IChangeMarks
     /// <summary>The writer has opened a file, which <paramref name="continues"/> the last one or not.</summary>
     void FileBegins(bool continues);
 
+    /// <summary>The system has taken these bytes of an increment.</summary>
+    void Appended(string path, long offset, ReadOnlySpan<byte> bytes);
+
     /// <summary>An increment that no manifest names is about to be deleted.</summary>
     void FileVanishes(AofFile file);
 

@@ -70,6 +70,10 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
 
         bool Begin()
         {
+            // An era can be read only as far as all shards have closed their stamps, which an idle one does only for a reader.
+            string stream = InfoText.Field(logging[0].State, "changes_stream")!;
+            if (!logging[0].Node.TryRequest(out _, out string fault, "XREAD", "STREAMS", stream, "$"))
+                log.Warn($"*** A backup that is behind may be unable to read the last changes of {stream}: {fault}");
             long era = Math.Max(logging.Max(static it => EraOf(it.State)) + 1, Ambient.UnixMs);
             if (!logging.All(it => it.Node.Do("CLUSTER", "CHANGES", "ON", $"{era}", InfoText.Field(it.State, "changes_max_age_ms")!,
                 InfoText.Field(it.State, "changes_max_bytes")!))) return false;

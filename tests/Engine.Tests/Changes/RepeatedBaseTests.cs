@@ -95,7 +95,7 @@ public sealed class RepeatedBaseTests
         _scene.Now();
         Replica.EndHanging();
         Assert.True(_scene.Net.RunUntil(() => (reply += reader.Read()).Length > 0, 20_000) >= 0);
-        Assert.StartsWith("-TRYAGAIN", reply, StringComparison.Ordinal);
+        Assert.StartsWith("-CHANGESLOST", reply, StringComparison.Ordinal);
         Assert.StartsWith("-CHANGESLOST", _scene.Ask(2, range), StringComparison.Ordinal);
     }
 

@@ -493,7 +493,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
                 Disk[file.Path] = Disk[file.Path][..(int)file.Offset];
                 break;
             case FileVerb.Append:
-                Disk[file.Path] = [.. Disk[file.Path], .. file.Bytes.Span];
+                Disk[file.Path] = [.. Disk.GetValueOrDefault(file.Path, []), .. file.Bytes.Span];
                 file.Size = Disk[file.Path].Length;
                 break;
             case FileVerb.Rename when !Disk.ContainsKey(file.Path):

@@ -41,7 +41,7 @@ public sealed class PromotionTests
         Assert.StartsWith("*3\r\n", source.Run($"XRANGE __changes__:7:arguments:ended {stamp + 1} +"), StringComparison.Ordinal);
         Assert.StartsWith("*1\r\n", source.Run("XRANGE __changes__:8:ended - +"), StringComparison.Ordinal);
         Assert.StartsWith("-CHANGESLOST", source.Run($"XRANGE __changes__:6:ended {stamp + 1} +"), StringComparison.Ordinal);
-        Assert.StartsWith("-ERR", source.Run("XREAD STREAMS __changes__:7:ended 0"), StringComparison.Ordinal);
+        Assert.StartsWith("*1\r\n", source.Run("XREAD STREAMS __changes__:7:ended 0"), StringComparison.Ordinal);
 
         // The old side has writes of its own, so it follows only when it has been emptied.
         NumberOf(source.Run("CLUSTER STANDBY SEAL"));

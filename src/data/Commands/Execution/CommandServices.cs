@@ -149,6 +149,11 @@ public abstract class CommandServices(Databases databases, NodeOptions options, 
     /// </summary>
     public abstract void KeyChanged(Database db, ReadOnlySpan<byte> key);
 
+    /// <summary>The running write has changed a key that it does not name. This must precede its own propagation.</summary>
+    public virtual void LinkedKeyChanged(Database db, ReadOnlySpan<byte> key)
+    {
+    }
+
     /// <summary>Reads of a key that the running write does not name can show that write: in a durable shard, they wait for it.</summary>
     public virtual void WriteShowsIn(ReadOnlySpan<byte> key)
     {

@@ -62,6 +62,7 @@ internal static class Compaction
         StoreOf(call.Db).Samples.Put(SeriesOf(entry), sample);
         edit.Commit(ref entry);
         call.Wrote(rule.Destination, EventClass.Module, "ts.add:dest");
+        call.Services.LinkedKeyChanged(call.Db, rule.Destination);
     }
 
     private static void Remove(in CommandContext call, ReadOnlySpan<byte> key, in CompactionRule rule, long from, long to)
@@ -70,6 +71,8 @@ internal static class Compaction
         CollectionEdit edit = call.Db.Edit(ref entry);
         long removed = StoreOf(call.Db).Samples.Remove(SeriesOf(entry), from, to);
         edit.Commit(ref entry);
-        if (removed > 0) call.Changed(rule.Destination);
+        if (removed == 0) return;
+        call.Changed(rule.Destination);
+        call.Services.LinkedKeyChanged(call.Db, rule.Destination);
     }
 }

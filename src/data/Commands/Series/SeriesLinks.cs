@@ -105,6 +105,7 @@ internal readonly struct SeriesLinks(CommandServices services, Database db)
     {
         services.KeyChanged(db, key);
         services.WriteShowsIn(key);
+        services.LinkedKeyChanged(db, key);
     }
 
     private void AddDestinations(List<byte[]> keys, ReadOnlySpan<byte> key, TimeSeries series, ReadOnlySpan<byte> except)

@@ -52,6 +52,7 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
             FileVerb.Lock => Lock(path, work),
             FileVerb.Unlock => Unlock(path),
             FileVerb.List => List(path, work),
+            FileVerb.Close => Close(path),
             _ => MakeFolder(path),
         };
         work.Fault = FaultOf(error, work.Verb);
@@ -290,6 +291,20 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
             if (file is not null) _open[path] = file;
             return file;
         }
+    }
+
+    private SystemError Close(string path)
+    {
+        OpenFile? file;
+        lock (_gate)
+        {
+            if (!_open.Remove(path, out file)) return SystemError.None;
+        }
+
+        SystemError error = file.GetLength(out long length);
+        if (error == SystemError.None) error = file.Truncate(length);
+        file.Dispose();
+        return error;
     }
 
     private void Forget(string path)

@@ -1,6 +1,7 @@
 using System;
 using System.Buffers.Text;
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Wire;
@@ -14,7 +15,7 @@ internal interface IScanTarget
     /// <summary>Whether the scan goes on.</summary>
     bool WantsMore { get; }
 
-    void TakeLine(ReadOnlySpan<byte> line);
+    void TakeLine(ReadOnlySpan<byte> line, long offset);
 
     /// <summary>A command, its bytes, and where they begin in the file.</summary>
     void TakeCommand(in Arguments call, ReadOnlySpan<byte> encoded, long offset);
@@ -23,16 +24,21 @@ internal interface IScanTarget
     void Reach(long offset);
 
     /// <summary>The scan is over, with the reason if the file cannot be read. A file may end within a command.</summary>
-    void End(string? fault);
+    void End(ScanFault? fault);
 }
 
-/// <summary>Passes a part of an increment to a target. It begins with a command or an annotation, and a worker reads the pieces.</summary>
-internal sealed class FileScan(NodeState node, string path, long offset, long end, IScanTarget target)
+/// <summary>Why a file cannot be read, and whether trying again is pointless.</summary>
+internal sealed record ScanFault(string Text, bool IsPermanent);
+
+/// <summary>
+/// Passes a part of an increment to a target. It begins with a command or an annotation, and a worker reads the pieces. No byte is parsed
+/// before its block has matched its checksum. The scan that builds the index computes the checksums instead.
+/// </summary>
+internal sealed class FileScan(NodeState node, LogFile file, string path, long offset, long end, IScanTarget target)
 {
     public const int MaxCommandBytes = (int)Propagation.HighestLimitBytes + (64 << 20);
 
-    // Short enough for one step of the node, and for the heap of small objects.
-    private const int PieceBytes = 64 << 10;
+    private const int PieceBytes = 2 * BlockSums.BlockBytes, UnreadableMs = 30_000;
 
     private const int CutOff = 0, Damaged = -1;
 
@@ -42,34 +48,65 @@ internal sealed class FileScan(NodeState node, string path, long offset, long en
     private long _offset = offset;
     private long _neededBytes;
 
-    public void Begin() => node.Host.Submit(new FileWork
+    public void Begin()
     {
-        Worker = Worker.Changes,
-        Verb = FileVerb.Read,
-        Path = path,
-        Offset = _offset + _begun.Length,
-        MaxBytes = (int)Math.Min(PieceBytes, end - _offset - _begun.Length),
-        WhenDone = work => Take((FileWork)work),
-    });
+        long next = _offset + _begun.Length;
+        // The last block may grow while it is being read.
+        Block[] blocks = file.Stage == IndexStage.Reading || file.Sums.At(next) is not { } first ? []
+            : file.Sums.At(first.End) is { } second ? [first, second] : [first];
+        node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Changes,
+            Verb = FileVerb.Read,
+            Path = path,
+            Offset = blocks.Length > 0 ? blocks[0].Offset : next,
+            MaxBytes = (int)(blocks.Length > 0 ? blocks[^1].End - blocks[0].Offset : Math.Min(PieceBytes, end - next)),
+            WhenDone = work => Take((FileWork)work, blocks),
+        });
+    }
 
-    private void Take(FileWork work)
+    private ScanFault? Check(FileWork work, Block[] blocks)
     {
-        bool isLast = work.Result.Length == 0 || work.Offset + work.Result.Length >= Math.Min(end, work.Size), isIntact = true;
+        if (work.Fault != FileFault.None)
+        {
+            file.Unreadable ??= (work.Offset, node.Now.Monotonic);
+            bool hasLasted = work.Fault != FileFault.NoDescriptor && node.Now.Monotonic - file.Unreadable.Value.Since >= UnreadableMs;
+            return new ScanFault($"{path}: {work.Error}", hasLasted || work.Fault == FileFault.NotFound);
+        }
+
+        if (file.Unreadable?.Offset == work.Offset) file.Unreadable = null;
+        foreach (Block block in blocks)
+        {
+            int start = (int)(block.Offset - work.Offset);
+            if (start + block.Length > work.Result.Length || Crc64.Of(work.Result.AsSpan(start, block.Length)) != block.Crc)
+                return new ScanFault($"{path} has a wrong checksum between bytes {block.Offset} and {block.End}", IsPermanent: true);
+        }
+
+        return null;
+    }
+
+    private void Take(FileWork work, Block[] blocks)
+    {
+        ScanFault? fault = Check(work, blocks);
+        ReadOnlySpan<byte> piece = fault is null ? work.Result.AsSpan((int)(_offset + _begun.Length - work.Offset)) : [];
+        if (file.Stage == IndexStage.Reading) file.Sums.Add(work.Offset, piece);
+        long length = blocks.Length > 0 ? file.Sums.End : work.Size;
+        bool isLast = piece.IsEmpty || work.Offset + work.Result.Length >= Math.Min(end, length), isIntact = true;
         if (_begun.Length == 0)
         {
-            isIntact = TakeAll(work.Result, out int used);
-            _begun.Append(work.Result.AsSpan(used));
+            isIntact = TakeAll(piece, out int used);
+            _begun.Append(piece[used..]);
         }
         else
         {
-            _begun.Append(work.Result);
+            _begun.Append(piece);
             int used = 0;
             if (isLast || _begun.Length >= _neededBytes) isIntact = TakeAll(_begun.Waiting, out used);
             _begun.Consume(used);
         }
 
         target.Reach(_offset);
-        string? fault = work.Fault != FileFault.None ? $"{path}: {work.Error}" : isIntact ? null : $"{path} is damaged at byte {_offset}";
+        if (!isIntact) fault ??= new ScanFault($"{path} is damaged at byte {_offset}", IsPermanent: true);
         if (fault is null && !isLast && target.WantsMore)
         {
             Begin();
@@ -96,7 +133,7 @@ internal sealed class FileScan(NodeState node, string path, long offset, long en
         if (bytes[0] == '#')
         {
             int length = bytes.IndexOf((byte)'\n') + 1;
-            if (length > 0) target.TakeLine(bytes[..length]);
+            if (length > 0) target.TakeLine(bytes[..length], _offset);
             return length;
         }
 

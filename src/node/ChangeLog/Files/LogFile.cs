@@ -1,4 +1,5 @@
 using System;
+using System.Buffers.Binary;
 using System.Collections.Generic;
 using Hexad.ChangeRules;
 using Hexad.Core;
@@ -29,7 +30,8 @@ internal sealed class LogFile(string name)
     /// <summary>A read passes over about this many bytes before its first change.</summary>
     private const int SeekBytes = 32 << 10;
 
-    private const int Format = 1;
+    // Release 0.5.0 writes the first, and scans a file whose index has another.
+    private const int FormatWithoutSums = 1, Format = 2;
 
     // No write before the first mark behind the offset has a stamp above Written. A read ends at a mark, so one has to follow.
     private readonly List<(long Offset, long Written)> _starts = [];
@@ -41,6 +43,22 @@ internal sealed class LogFile(string name)
 
     /// <summary>Annotations that the writer has got, each with the position behind it. Lines that are no marks come as they are.</summary>
     public Queue<(long End, LogMark? Mark, byte[] Line)> Unwritten { get; } = new();
+
+    /// <summary>Whether this process has appended to it while the log was on.</summary>
+    public bool IsWrittenHere { get; init; }
+
+    public BlockSums Sums { get; } = new();
+
+    /// <summary>Those that scans have passed, by their offsets.</summary>
+    public Dictionary<long, Section> Sections { get; } = [];
+
+    /// <summary>Whether it is gone or damaged. It then covers nothing.</summary>
+    public bool IsLost { get; set; }
+
+    /// <summary>A block that the system has refused to read ever since a time.</summary>
+    public (long Offset, MonotonicMs Since)? Unreadable { get; set; }
+
+    public bool HasHistory => States.Count > 0 && !IsLost;
 
     /// <summary>The marks that have a state.</summary>
     public List<LogMark> States { get; } = [];
@@ -64,8 +82,10 @@ internal sealed class LogFile(string name)
     /// <summary>Reads what <see cref="Encode"/> returns; null if it is damaged.</summary>
     public static LogFile? Decode(string name, ReadOnlySpan<byte> bytes)
     {
-        var fields = new FieldReader(bytes);
-        fields.Require(fields.Number() == Format);
+        bool hasSums = bytes.Length > sizeof(ulong)
+            && Crc64.Of(bytes[..^sizeof(ulong)]) == BinaryPrimitives.ReadUInt64LittleEndian(bytes[^sizeof(ulong)..]);
+        var fields = new FieldReader(hasSums ? bytes[..^sizeof(ulong)] : bytes);
+        if (fields.Number() != (hasSums ? Format : FormatWithoutSums)) return null;
         var file = new LogFile(name) { Bytes = fields.Number(), EndedAt = new UnixMs(fields.Number()), Stage = IndexStage.Complete };
         for (int count = fields.Count(); count > 0; count--)
         {
@@ -76,6 +96,7 @@ internal sealed class LogFile(string name)
         (file.Token, file.NextToken) = (fields.Text(), fields.Text());
         file._starts.Clear();
         for (int count = fields.Count(); count > 0; count--) file._starts.Add((fields.Number(), fields.Number()));
+        if (hasSums) file.Sums.Read(ref fields);
         return fields.IsComplete ? file : null;
     }
 
@@ -85,7 +106,10 @@ internal sealed class LogFile(string name)
         foreach (LogMark mark in States) fields.Text($"{mark}");
         fields.Text($"{Last with { State = null }}").Text(Token).Text(NextToken).Number(_starts.Count);
         foreach ((long offset, long written) in _starts) fields.Number(offset).Number(written);
-        return fields.ToArray();
+        Sums.Write(fields);
+        byte[] bytes = [.. fields.ToArray(), .. new byte[sizeof(ulong)]];
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(^sizeof(ulong)), Crc64.Of(bytes.AsSpan(..^sizeof(ulong))));
+        return bytes;
     }
 
     /// <summary>Takes the next annotation.</summary>

@@ -4,8 +4,8 @@
 //   appendonly.aof.8.incr.aof   type h   the same
 //   appendonly.aof.9.incr.aof   type i   its index is in memory, and follows the writer
 //
-// So a node without the log, and any other server, deletes them as it does all history. An index is only a shortcut: without one, or
-// with one of another length, the file is scanned.
+// So a node without the log, and any other server, deletes them as it does all history. An index also has the checksums. A file that
+// has none, or has grown since, is scanned. The writer begins another file at a sixteenth of the size, so history goes in small parts.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -20,13 +20,14 @@ using Hexad.Wire.Resp;
 namespace Hexad.ChangeLog;
 
 /// <summary>The files of this node that have changes: what they cover, and for how long they stay.</summary>
-internal sealed class LogFiles(NodeState node, StorageModule storage)
+internal sealed class LogFiles(NodeState node, StorageModule storage, StampClock clock)
 {
     private const string IncrementSuffix = ".incr.aof", IndexSuffix = ".index";
 
     // Readers that are up to date have a position of the last ten seconds.
     private const int LeastAgeMs = 30_000;
-    private const int RewriteEveryMs = 10_000;
+    private const int RewriteEveryMs = 10_000, ListEveryMs = 10_000;
+    private const int FilesPerLimit = 16, MinFileBytes = 256 << 10;
 
     // The oldest first.
     private readonly List<LogFile> _files = [];
@@ -36,7 +37,7 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
     private Coverage? _coverage;
     private LogFile? _written;
     private string _writtenPath = "";
-    private MonotonicMs _rewriteAt;
+    private MonotonicMs _rewriteAt, _listAt;
 
     /// <summary>Whether the node has loaded its data, so that files may be deleted.</summary>
     public bool IsUsable => storage.Persistence.IsReady && !node.IsLoading;
@@ -50,6 +51,8 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
 
     /// <summary>The last stamp that the present file names as closed; null without such a file.</summary>
     public long? Closed => Writer.IsOpen ? _written?.Last.Closed : null;
+
+    private UnixMs Now => clock.TimeAt(node.Now);
 
     private AofWriter Writer => storage.Aof.Writer;
 
@@ -88,10 +91,33 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
         _written!.Unwritten.Enqueue((Writer.End, mark, line));
     }
 
+    /// <summary>Adds the checksums of an append, which may be the last of the previous file.</summary>
+    public void Appended(string path, long offset, ReadOnlySpan<byte> bytes)
+    {
+        for (int i = _files.Count - 1; i >= 0; i--)
+        {
+            if (!path.EndsWith(_files[i].Name, StringComparison.Ordinal)) continue;
+            // A scan to the end of the file may come to these bytes itself.
+            if (!_files[i].IsWrittenHere) return;
+            if (offset < _files[i].Sums.End) Lose(_files[i], $"{path} has been cut");
+            else _files[i].Sums.Add(offset, bytes);
+            return;
+        }
+    }
+
+    /// <summary>A file is gone or damaged. Readers get its changes from another member, or an error.</summary>
+    public void Lose(LogFile file, string reason)
+    {
+        if (file.IsLost || !_files.Contains(file)) return;
+        node.Host.Log(LogLevel.Warning, $"The log of changes has lost a file: {reason}");
+        (file.IsLost, _coverage) = (true, null);
+    }
+
     /// <summary>Lets the indexes have what the writer has appended.</summary>
-    public void FollowWriter()
+    public void FollowWriter(long maxBytes)
     {
         if (Writer.HasFailed) return;
+        storage.Aof.RotateAt(Math.Max(MinFileBytes, maxBytes / FilesPerLimit));
         for (int i = _files.Count - 1; i >= 0 && (_files[i] == _written || _files[i].Stage != IndexStage.Complete); i--)
         {
             LogFile file = _files[i];
@@ -113,14 +139,14 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
     {
         if (!IsIndexed) return [];
         _coverage ??= NewCoverage();
-        if (_files is [.., var last] && last.States.Count > 0) _coverage.Add(last.Last with { State = null });
+        if (_files is [.., var last] && last.HasHistory) _coverage.Add(last.Last with { State = null });
         return _coverage.CoversOf(era, from);
     }
 
     /// <summary>The files of a run from the one in which a read of a stamp begins, and its offset there.</summary>
     public (Queue<LogFile> Files, long Offset) Seek(int run, long stamp)
     {
-        List<LogFile> files = _files.FindAll(file => file.States.Count > 0 && file.Runs.First <= run && run <= file.Runs.Last);
+        List<LogFile> files = _files.FindAll(file => file.HasHistory && file.Runs.First <= run && run <= file.Runs.Last);
         int first = files.FindLastIndex(file => file.StartFor(stamp) is not null);
         return (new Queue<LogFile>(files.Skip(first)), first < 0 ? 0 : files[first].StartFor(stamp)!.Value);
     }
@@ -130,13 +156,15 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
     {
         if (!Directory.IsTaken) return;
         if (!ReferenceEquals(_manifest, Directory.Manifest)) FollowManifest();
-        foreach (LogFile file in _files.Where(file => file is { Stage: IndexStage.Following, Unwritten.Count: 0 } && file != _written))
-            End(file);
+        // In their order, since FollowWriter looks at no file before a complete one.
+        foreach (LogFile file in _files.TakeWhile(file => file.Unwritten.Count == 0 && file != _written))
+            if (file.Stage == IndexStage.Following) End(file);
+        LookForDeleted();
         LogFile[] kept = [.. Kept];
         long bytes = kept.Sum(static file => file.Bytes);
         foreach (LogFile file in kept)
         {
-            long ageMs = node.Now.Wall.Value - file.EndedAt.Value;
+            long ageMs = Now.Value - file.EndedAt.Value;
             bool isDue = ageMs > settings.MaxAgeMs || bytes > settings.MaxBytes || HasPurged(file, settings);
             if (file.States.Count > 0 && (!isDue || ageMs is >= 0 and < LeastAgeMs)) break;
             bytes -= file.Bytes;
@@ -144,7 +172,8 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
         }
 
         if (!IsIndexed || node.Now.Monotonic < _rewriteAt || storage.Aof.IsRewriting) return;
-        if (!_files.Any(file => HasPurged(file, settings) && !_history.Contains(file.Name))) return;
+        // The next start would load these files.
+        if (!_files.Any(file => (file.IsLost || HasPurged(file, settings)) && !_history.Contains(file.Name))) return;
         _rewriteAt = node.Now.Monotonic + RewriteEveryMs;
         storage.Aof.Rewrite(atOnce: false);
     }
@@ -152,7 +181,7 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
     /// <summary>The last stamp that this node deletes soon: what three quarters of the limits would not keep after a rewrite.</summary>
     public long EndingStamp(LogSettings settings)
     {
-        long bytes = 0, now = node.Now.Wall.Value;
+        long bytes = 0, now = Now.Value;
         foreach (LogFile file in Enumerable.Reverse(_files))
         {
             bool isOld = file.Stage == IndexStage.Complete && now - file.EndedAt.Value > settings.MaxAgeMs / 4 * 3;
@@ -194,7 +223,7 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
         var coverage = new Coverage();
         LogFile? before = null;
         // A file that has just begun has yet to get its first mark.
-        foreach (LogFile file in _files.Where(static file => file.States.Count > 0))
+        foreach (LogFile file in _files.Where(static file => file.HasHistory))
         {
             if (file.Token.Length == 0 || file.Token != before?.NextToken) coverage.Break();
             coverage.Add(file.States[0]);
@@ -213,7 +242,9 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
         _writtenPath = Writer.Path;
         string name = _writtenPath[(_writtenPath.LastIndexOf('/') + 1)..];
         Forget(name);
-        _files.Add(_written = new LogFile(name) { Stage = IndexStage.Following });
+        // An earlier process may have ended this file, and been killed before the next one came into use.
+        DeleteIndex(name);
+        _files.Add(_written = new LogFile(name) { Stage = IndexStage.Following, IsWrittenHere = true });
         if (Writer.FileBytes > 0) Scan(_written, Writer.FileBytes);
     }
 
@@ -239,7 +270,10 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
         {
             int at = _files.IndexOf(file);
             if (at < 0) return;
-            if (LogFile.Decode(file.Name, index.Result) is { } known && known.Bytes == start.Size) (_files[at], _coverage) = (known, null);
+            // What a start or a repair cuts off belongs to files that are still loaded.
+            LogFile? known = LogFile.Decode(file.Name, index.Result);
+            bool isCut = start.Fault == FileFault.None && start.Size < known?.Sums.End && _history.Contains(file.Name);
+            if (known is not null && (known.Bytes == start.Size || isCut)) (_files[at], _coverage) = (known, null);
             else Scan(file, long.MaxValue);
         }));
     }
@@ -247,16 +281,17 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
     private void Scan(LogFile file, long end)
     {
         file.Stage = IndexStage.Reading;
-        new FileScan(node, PathOf(file), 0, end, new Indexer(this, file)).Begin();
+        new FileScan(node, file, PathOf(file), 0, end, new Indexer(this, file)).Begin();
     }
 
     private void End(LogFile file)
     {
-        (file.Stage, file.EndedAt) = (IndexStage.Ending, node.Now.Wall);
+        (file.Stage, file.EndedAt) = (IndexStage.Ending, Now);
         Read(PathOf(file), 1, start =>
         {
             if (!_files.Contains(file)) return;
             (file.Bytes, file.Stage) = (start.Size, IndexStage.Complete);
+            if (file.IsWrittenHere) node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.Close, Path = PathOf(file) });
             // Without the index, the next start scans the file.
             node.Host.Submit(new FileWork
             {
@@ -265,6 +300,25 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
                 Path = PathOf(file) + IndexSuffix,
                 Bytes = file.Encode(),
             });
+        });
+    }
+
+    // So INFO names no history that somebody has deleted, also without a reader.
+    private void LookForDeleted()
+    {
+        if (node.Now.Monotonic < _listAt) return;
+        _listAt = node.Now.Monotonic + ListEveryMs;
+        LogFile[] expected = [.. _files.Where(static file => file.HasHistory)];
+        node.Host.Submit(new FileWork
+        {
+            Worker = Worker.Changes,
+            Verb = FileVerb.List,
+            Path = Directory.Folder,
+            WhenDone = work =>
+            {
+                if (work is not FileWork { Fault: FileFault.None or FileFault.NotFound } listing) return;
+                foreach (LogFile file in expected.ExceptBy(listing.Names, static file => file.Name)) Lose(file, $"{PathOf(file)} is gone");
+            },
         });
     }
 
@@ -289,16 +343,12 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
         WhenDone = work => then((FileWork)work),
     });
 
-    // A read that comes to the fault gets an error, too.
-    private void Scanned(LogFile file, string? fault)
+    // An older file covers what precedes the fault. The present one would go on behind it.
+    private void Scanned(LogFile file, ScanFault? fault)
     {
         if (!_files.Contains(file)) return;
-        if (fault is not null)
-        {
-            node.Host.Log(LogLevel.Warning, $"The log of changes lacks a part of a file: {fault}");
-            if (file == _written) storage.Aof.Rewrite(atOnce: false);
-        }
-
+        if (fault is not null && file.IsWrittenHere) Lose(file, fault.Text);
+        else if (fault is not null) node.Host.Log(LogLevel.Warning, $"The log of changes lacks a part of a file: {fault.Text}");
         (file.Stage, _coverage) = (IndexStage.Following, null);
     }
 
@@ -306,7 +356,7 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
     {
         public bool WantsMore { get; private set; } = true;
 
-        public void TakeLine(ReadOnlySpan<byte> line) => file.Add(line);
+        public void TakeLine(ReadOnlySpan<byte> line, long offset) => file.Add(line);
 
         public void TakeCommand(in Arguments call, ReadOnlySpan<byte> encoded, long offset)
         {
@@ -318,6 +368,6 @@ internal sealed class LogFiles(NodeState node, StorageModule storage)
             WantsMore = files._files.Contains(file);
         }
 
-        public void End(string? fault) => files.Scanned(file, fault);
+        public void End(ScanFault? fault) => files.Scanned(file, fault);
     }
 }

@@ -54,22 +54,50 @@ internal sealed class ChangeRead(
 
     private const int ProgressMs = 10_000, RetryMs = 20;
 
-    // A pull that is level has the primaries close their stamps, unless they have just done so.
+    // A standby that has caught up has the primaries close their stamps, unless they have just done so.
     private const int FreshMs = 50, LevelMs = 1_000;
 
     private readonly List<PendingRpc> _rpcs = [];
     private readonly List<PlacedChange<ReadOnlyMemory<byte>>> _entries = [];
     private readonly List<(ClusterNode Node, Survey Survey)> _members = [];
-    private readonly HashSet<ClusterNode> _unable = [];
+    private readonly Dictionary<ClusterNode, Survey> _unable = [];
     private readonly MonotonicMs _blocksUntil = call.BlockMs is > 0 and { } ms ? node.Now.Monotonic + ms : ChangesModule.Never;
     private ChangePosition _position = call.After;
     private Beginning _beginning = call.Beginning;
     private Scope _scope;
-    private bool _isWatching, _isSurveyComplete, _owesProgress;
+    private Stage _stage;
+    private Answers _answers;
+    private bool _owesProgress;
     private long? _target, _namedEra;
     private long _newestEra, _bytes, _stamp, _bytesBehind, _chargedBytes;
     private MonotonicMs _advancedAt = node.Now.Monotonic;
     private string? _lastFault;
+
+    // What the read waits for.
+    private enum Stage
+    {
+        New,
+        Surveying,
+        AwaitingMemory,
+        Fetching,
+
+        /// <summary>The time for the next survey.</summary>
+        Pausing,
+
+        /// <summary>A write at any primary, or the end of BLOCK.</summary>
+        Watching,
+
+        Ended,
+    }
+
+    // Whether more may be covered than the last survey has found.
+    [Flags]
+    private enum Answers
+    {
+        Complete = 0,
+        SomeSilent = 1,
+        SomeUnready = 2,
+    }
 
     // Each stands for a survey that asks for more than the one before.
     private enum Scope
@@ -88,17 +116,24 @@ internal sealed class ChangeRead(
 
     private bool HasEnded => call.MayHaveEnded && call.Era < _newestEra;
 
+    // XRANGE returns all that is left of an era that has ended, and XREAD only its whole cuts.
+    private bool ReadsRemains => call is { MayHaveEnded: true, IsRange: true };
+
+    private string NewEraError =>
+        $"CHANGESLOST The stream of changes is {StreamCall.NameOf(_newestEra)} now, where no older position counts";
+
     private bool IsPull => call.Form == ChangeForm.Command;
 
     public void Begin()
     {
         _owesProgress = _beginning == Beginning.Now || IsPull;
-        Ask(_beginning == Beginning.Oldest || call.MayHaveEnded ? Scope.AllMembers : Scope.Primaries);
+        Ask(_beginning == Beginning.Oldest || ReadsRemains ? Scope.AllMembers : Scope.Primaries);
     }
 
     public void Wake()
     {
-        if (_isWatching) Reply();
+        Invariant.That(_stage is Stage.Pausing or Stage.Watching);
+        if (_stage == Stage.Watching) Reply();
         else Ask(_scope);
     }
 
@@ -113,7 +148,7 @@ internal sealed class ChangeRead(
 
     public void Close()
     {
-        EndStep();
+        if (_stage != Stage.Ended) Enter(Stage.Ended);
         ReleasePages();
     }
 
@@ -129,17 +164,25 @@ internal sealed class ChangeRead(
         calls.Memory.Charge(bytes, client);
     }
 
-    private void EndStep()
+    // Cancels what the last stage has waited for. The memory is kept for the stage that it was reserved for.
+    private void Enter(Stage next)
     {
+        Invariant.That(next switch
+        {
+            Stage.Surveying => _stage is not (Stage.AwaitingMemory or Stage.Ended),
+            Stage.Fetching => _stage == Stage.AwaitingMemory,
+            Stage.Ended => _stage != Stage.Ended,
+            _ => _stage is Stage.Surveying or Stage.Fetching,
+        });
         _rpcs.ForEach(static rpc => rpc.Cancel());
         _rpcs.Clear();
-        (WakeAt, _isWatching) = (ChangesModule.Never, false);
-        if (_entries.Count == 0) ReleasePages();
+        (WakeAt, _stage) = (ChangesModule.Never, next);
+        if (_entries.Count == 0 && next != Stage.Fetching) ReleasePages();
     }
 
     private RpcRequest SurveyOf(long wanted = 0, long writtenAbove = 0) => new(
         Surveys.Topic,
-        new SurveyRequest(call.Era, call.MayHaveEnded ? 0 : _position.NextStamp)
+        new SurveyRequest(call.Era, ReadsRemains ? 0 : _position.NextStamp)
         {
             NewestEra = _newestEra,
             Wanted = wanted,
@@ -148,7 +191,7 @@ internal sealed class ChangeRead(
 
     private void Ask(Scope scope)
     {
-        EndStep();
+        Enter(Stage.Surveying);
         _scope = scope;
         RpcRequest request = SurveyOf(wanted: scope == Scope.Primaries ? 0 : _target ?? 0) with
         {
@@ -158,10 +201,10 @@ internal sealed class ChangeRead(
         _rpcs.Add(calls.RequestFromSlots(call.Slots.ToSet(), request, responses =>
         {
             _members.Clear();
-            _isSurveyComplete = true;
+            _answers = Answers.Complete;
             if (responses.Error is { } error) Fail(error);
             else if (!responses.Parts.All(TryTake)) Fail(Malformed);
-            else if (!HasEra()) return;
+            else if (!TryAgreeOnEra()) return;
             else if (scope >= Scope.AllMembers) AskOthers();
             else Plan();
         }));
@@ -170,20 +213,24 @@ internal sealed class ChangeRead(
     private bool TryTake(RpcResponse response)
     {
         if (response.Error is not null || Survey.Decode(response.Body) is not { } survey) return false;
-        if (_unable.Contains(response.Node!)) survey = survey with { IsIndexed = false, Covers = [] };
+        // A member that has found a file damaged offers less from then on, and can serve that.
+        if (_unable.TryGetValue(response.Node!, out Survey? failed) && HasLostFiles(failed, survey)) _unable.Remove(response.Node!);
+        if (_unable.ContainsKey(response.Node!)) survey = survey with { IsIndexed = false, Covers = [] };
         _members.Add((response.Node!, survey));
-        _isSurveyComplete &= survey.IsIndexed;
+        if (!survey.IsIndexed) _answers |= Answers.SomeUnready;
         return true;
     }
 
+    private bool HasLostFiles(Survey before, Survey now) => before.Covers.Any(old => old.Through >= _position.NextStamp
+        && !now.Covers.Any(cover => cover.After <= old.After && cover.Through >= old.Through && cover.Slots.Overlaps(old.Slots)));
+
     // Only primaries have answered so far.
-    private bool HasEra()
+    private bool TryAgreeOnEra()
     {
         _newestEra = _members.Max(static member => member.Survey.Era);
         _namedEra = _members.Any(static member => member.Survey.Era == 0) ? 0 : _newestEra;
         if (_namedEra == 0) Fail("ERR The log of changes is off for a shard");
-        else if (_newestEra != call.Era && !HasEnded)
-            Fail($"CHANGESLOST The stream of changes is {StreamCall.NameOf(_newestEra)} now, where no older position counts");
+        else if (_newestEra != call.Era && !HasEnded) Fail(NewEraError);
         else if (_members.Any(member => member.Survey.Era < _newestEra)) Retry("a shard has yet to enter the era of this stream");
         else
         {
@@ -214,7 +261,7 @@ internal sealed class ChangeRead(
             _rpcs.Add(calls.RequestFromNode(other, SurveyOf() with { TimeoutMs = 2 * Surveys.PatienceMs }, response =>
             {
                 // A node that does not know the topic has no log.
-                if (!TryTake(response) && response.Fault != CallFault.Error) _isSurveyComplete = false;
+                if (!TryTake(response) && response.Fault != CallFault.Error) _answers |= Answers.SomeSilent;
                 if (--left == 0) Plan();
             }));
         }
@@ -225,6 +272,12 @@ internal sealed class ChangeRead(
         Offer[] offers = [.. _members.SelectMany(static (member, i) => member.Survey.Covers.Select(cover => new Offer(i, cover)))];
         if (_beginning == Beginning.Oldest && offers.Length > 0)
             (_position, _beginning) = (ReadPlan.Oldest(offers, call.Slots), Beginning.AfterPosition);
+        if (HasEnded && !ReadsRemains)
+        {
+            PlanLastCuts(offers);
+            return;
+        }
+
         if (Room == 0 || _position >= call.End || (_position.NextStamp > _target && _beginning != Beginning.Oldest))
         {
             CatchUp();
@@ -244,12 +297,21 @@ internal sealed class ChangeRead(
         else if (_scope < Scope.AllMembersAgain) Ask(_scope + 1);
         else if (plan.Availability == Availability.Open && _unable.Count == 0)
             Retry($"the changes after {_position} are not final in all shards yet");
-        else if (!_isSurveyComplete) Retry(_lastFault ?? $"no node that answers has the changes after {_position}");
+        else if (_answers != Answers.Complete) Retry(_lastFault ?? $"no node that answers has the changes after {_position}");
         else
         {
             Fail($"CHANGESLOST No node has the changes after {_position} any more. The oldest position is " +
                 $"{ReadPlan.Oldest(offers, call.Slots)}");
         }
+    }
+
+    // A node that is down is not waited for: an era often ends because nodes are lost.
+    private void PlanLastCuts(Offer[] offers)
+    {
+        if (ReadPlan.Of(offers, call.Slots, _position.NextStamp) is { Availability: Availability.Covered } plan) Fetch(plan);
+        else if (_scope < Scope.AllMembers) Ask(Scope.AllMembers);
+        else if (_answers.HasFlag(Answers.SomeUnready)) Retry(_lastFault ?? "a node is still reading its files");
+        else Fail(NewEraError);
     }
 
     // The era has ended at another stamp in each shard, so fewer and fewer slots are read.
@@ -263,7 +325,7 @@ internal sealed class ChangeRead(
         }
 
         var plan = ReadPlan.Of(offers, left, _position.NextStamp);
-        if (!_isSurveyComplete) Retry("a node that may have changes of this era does not answer");
+        if (_answers != Answers.Complete) Retry("a node that may have changes of this era does not answer");
         else if (!unknown.IsEmpty || plan.Availability != Availability.Covered)
             Fail($"CHANGESLOST No node has the changes after {_position} of this era any more");
         else if (left.IsEmpty) Reply();
@@ -272,7 +334,7 @@ internal sealed class ChangeRead(
 
     private void Retry(string reason)
     {
-        EndStep();
+        Enter(Stage.Pausing);
         if (node.Now.Monotonic - _advancedAt > calls.TimeoutMs) Fail($"TRYAGAIN The stream of changes cannot be read now: {reason}");
         else WakeAt = node.Now.Monotonic + RetryMs;
     }
@@ -280,7 +342,7 @@ internal sealed class ChangeRead(
     // The wait for memory does not count towards the timeout.
     private void Fetch(ReadPlan plan)
     {
-        EndStep();
+        Enter(Stage.AwaitingMemory);
         MonotonicMs since = node.Now.Monotonic;
         budget.Reserve(this, () =>
         {
@@ -292,6 +354,7 @@ internal sealed class ChangeRead(
     // The sources share the room, and the page ends where the first of theirs does.
     private void AskSources(ReadPlan plan)
     {
+        Enter(Stage.Fetching);
         var whole = new PageRequest(call.Slots, _position, ChangePosition.EndOf(plan.Through), Room, MaxBytes - _bytes);
         var merged = new ChangePage<ReadOnlyMemory<byte>>(whole, isSingleShard: false);
         merged.EndAt(call.End);
@@ -321,7 +384,7 @@ internal sealed class ChangeRead(
     // Another member may have the same changes.
     private void Avoid(ClusterNode member, string error)
     {
-        _unable.Add(member);
+        _unable[member] = _members.Find(it => it.Node == member).Survey;
         Retry(_lastFault = $"{member.Address}:{member.Port} does not serve its files ({error})");
     }
 
@@ -333,7 +396,8 @@ internal sealed class ChangeRead(
         long bytes = call.Beginning == Beginning.Now ? 0 : changes.Sum(static change => (long)change.Bytes);
         (_bytes, _bytesBehind) = (_bytes + bytes, Math.Max(0, offeredBytes - bytes));
         (_position, _advancedAt, _scope) = (page.End, node.Now.Monotonic, HasEnded ? _scope : Scope.Primaries);
-        if (IsPull || _bytes >= MaxBytes || (!call.IsRange && _entries.Count > 0)) Reply();
+        _owesProgress |= HasEnded && !call.IsRange;
+        if (IsPull || _bytes >= MaxBytes || (!call.IsRange && (_entries.Count > 0 || HasEnded))) Reply();
         else Plan();
     }
 
@@ -348,10 +412,10 @@ internal sealed class ChangeRead(
         // Any response is a reason to look again.
         long written = Math.Max(_target!.Value, 1);
         ClusterNode[] primaries = [.. calls.Nodes.Where(it => it.ServesSlots && _members.Exists(member => member.Node == it))];
-        EndStep();
+        Enter(primaries.Length > 0 ? Stage.Watching : Stage.Pausing);
         _unable.Clear();
-        (_target, _owesProgress, _scope, _isWatching) = (null, false, Scope.Primaries, primaries.Length > 0);
-        WakeAt = _isWatching ? _blocksUntil : node.Now.Monotonic + RetryMs;
+        (_target, _owesProgress, _scope) = (null, false, Scope.Primaries);
+        WakeAt = _stage == Stage.Watching ? _blocksUntil : node.Now.Monotonic + RetryMs;
         foreach (ClusterNode primary in primaries)
         {
             RpcRequest watch = SurveyOf(writtenAbove: written) with { TimeoutMs = 3 * Surveys.PatienceMs };
@@ -367,7 +431,7 @@ internal sealed class ChangeRead(
 
     private void End(string? error)
     {
-        EndStep();
+        Enter(Stage.Ended);
         ended(new ReadResult(_entries, _position, error)
         {
             IsFull = Room == 0 || _bytes >= MaxBytes,

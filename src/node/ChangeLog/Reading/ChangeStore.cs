@@ -1,6 +1,7 @@
 using System;
 using System.Buffers;
 using System.Collections.Generic;
+using System.Linq;
 
 namespace Hexad.ChangeLog;
 
@@ -15,6 +16,8 @@ internal sealed class ChangeStore
     private readonly List<byte[]> _blocks = [];
     private byte[] _last = [];
     private int _used;
+
+    public long Bytes => _blocks.Sum(static block => (long)block.Length);
 
     public ReadOnlyMemory<byte> this[StoredChange change] => new(_blocks[change.Block], change.Offset, change.Length);
 

@@ -24,7 +24,7 @@ internal sealed record StreamCall(string Name, long Era, SlotRanges Slots, Chang
     /// <summary>The most entries in a reply.</summary>
     public const int MaxCount = 10_000;
 
-    private const string Prefix = "__changes__:";
+    private const string Prefix = ChangeStreamName.Prefix;
     private const string Syntax = "ERR syntax error", BadId = "ERR Invalid stream ID specified as stream command argument";
     private const string BadNumber = "ERR value is not an integer or out of range";
 
@@ -32,7 +32,7 @@ internal sealed record StreamCall(string Name, long Era, SlotRanges Slots, Chang
 
     public bool IsRange { get; private init; }
 
-    /// <summary>Whether a range may be of an era that has ended. It then has what the files have left of it.</summary>
+    /// <summary>Whether the era may have ended. The reply then has what the files have left of it.</summary>
     public bool MayHaveEnded { get; private init; }
 
     public Beginning Beginning { get; private init; }
@@ -61,17 +61,14 @@ internal sealed record StreamCall(string Name, long Era, SlotRanges Slots, Chang
     }
 
     /// <summary>Null if the call is wrong.</summary>
-    public static StreamCall? Parse(in Arguments call, bool isSharded, out string error)
+    public static StreamCall? Parse(in Arguments call, bool isRange, bool isSharded, out string error)
     {
         string[] words = new string[Math.Min(call.Count, 9)];
         for (int i = 0; i < words.Length; i++) words[i] = Encoding.Latin1.GetString(call[i][..Math.Min(call[i].Length, 128)]);
-        bool isRange = Is(words[0], "XRANGE");
         error = "ERR The stream of changes is read alone";
         if (!isRange && (call.Count > 8 || !Is(words[^3], "STREAMS"))) return null;
         error = $"ERR The name of the stream of changes is {Prefix}ERA{(isSharded ? "[:FIRST-LAST]" : "")}[:arguments]";
         if (OfName(words[isRange ? 1 : ^2], isSharded) is not { } stream) return null;
-        error = "ERR An era that has ended is read with XRANGE";
-        if (stream.MayHaveEnded && !isRange) return null;
         StreamCall? parsed = isRange ? stream.From(words[2], words[3]) : stream.Behind(words[^1]);
         error = BadId;
         return parsed?.With(isRange ? words.AsSpan(4) : words.AsSpan(1..^3), out error);

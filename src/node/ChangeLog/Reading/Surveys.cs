@@ -62,7 +62,7 @@ internal sealed class Surveys
             return;
         }
 
-        if (_marks.State.IsOn && _primary.WhyNot() is null && _primary.Log is { } log)
+        if (_marks.State.IsOn && _primary.WhyNot() is null && _primary.UpdateLog() is { } log)
         {
             if (request.NewestEra > Era) _primary.Configure(_marks.State.Settings with { Era = request.NewestEra });
             log.Want(request.Wanted, _node.Now);
@@ -82,6 +82,6 @@ internal sealed class Surveys
 
     // What files cover is final, so it need not wait at the commit point.
     private void Answer(IncomingRpc rpc, SurveyRequest request) => rpc.RespondAtOnce(new Survey(
-        Era, _primary.Clock.Read(_node.Now), _marks.Last.Written, _files.IsIndexed || (!_marks.State.IsOn && _files.IsUsable),
+        Era, _primary.ReadStamp(), _marks.Last.Written, _files.IsIndexed || (!_marks.State.IsOn && _files.IsUsable),
         [.. _files.CoversOf(request.Era, request.From)]).Encode());
 }

@@ -132,7 +132,9 @@ public sealed class KeyWaits : IModule, ISessionWait, IDisposable
     }
 
     private string? RedirectionOf(Waiter waiter) => _serving.Router!.BlockedRedirection(
-        waiter.Session, waiter.Row, NameQueues.TextOf(NameQueues.NameOf(NameQueues.FirstOf(waiter.Places))));
+        waiter.Session, waiter.Row, NameQueues.TextOf(NameQueues.NameOf(NameQueues.FirstOf(waiter.Places))))
+        ?? (_serving.ChangeLog is null || ChangeStreamName.RefusalOf(_serving, waiter.Session.Db, waiter.Row, waiter.Call.Words) is null
+            ? null : "UNBLOCKED The log of changes has been switched on, so this is no longer the name of a key");
 
     // Each runs once: a call that blocks again has a later time.
     private void RunDue(MonotonicMs now)

@@ -29,6 +29,9 @@ public interface IChangeLog
     /// <summary>The next command that is propagated removes a key or fields, for which no client has asked.</summary>
     void LabelRemoval(int database, ReadOnlySpan<byte> key, bool isEviction);
 
+    /// <summary>The running command changes a key that it does not name.</summary>
+    void LabelLinkedKey(int database, ReadOnlySpan<byte> key);
+
     /// <summary>The rest of the running unit is the part of a transaction across shards.</summary>
     void LabelPart(long intentStamp, long decisionStamp);
 

@@ -26,6 +26,12 @@ public interface IOpenTransactions
     /// </summary>
     bool TryDrain(MonotonicMs since);
 
+    /// <summary>Whether a backup is beginning the snapshots of all shards, each slot in exactly one of them.</summary>
+    bool IsHeldForBackup { get; }
+
+    /// <summary>Keeps new locks from slots, as long as the caller repeats this every 100 ms.</summary>
+    void HoldBack(SlotSet slots);
+
     /// <summary>Why slots cannot move now, or null. They get no new locks as long as the caller asks again every 100 ms.</summary>
     string? WhyStays(SlotSet slots);
 

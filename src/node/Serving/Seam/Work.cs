@@ -115,6 +115,9 @@ public enum FileVerb
 
     /// <summary>Creates a directory. It is no error if it exists.</summary>
     MakeFolder,
+
+    /// <summary>Frees the descriptor and the reserved space of a file that gets no more appends.</summary>
+    Close,
 }
 
 /// <summary>The result of a file operation.</summary>

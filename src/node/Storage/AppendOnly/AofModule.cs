@@ -4,9 +4,8 @@
 //   running:   command ─▶ propagation ─▶ AofWriter ─▶ increment N
 //   rewrite:   snapshot ─▶ base N+1            at the same moment AofWriter switches to increment N+1
 //              manifest := base N+1, increment N+1
+//   rotation:  AofWriter switches to the next increment without a new base, so that the log of changes has small files
 using System;
-using System.Collections.Generic;
-using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
@@ -23,26 +22,20 @@ public sealed class AofModule : IModule
 {
     private const int RetryMs = 1000;
     private const int MaxRetryMs = 60_000, MaxRetryMsWithoutWrites = 5_000;
-    private const int UnnoticedMs = 200;
+    private const int UnnoticedMs = 200, MaxIncrementShare = 512;
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly Functions _functions;
     private readonly StorageModule _storage;
     private readonly AofFiles _files;
     private readonly PauseSwitch _pause;
+    private readonly NextIncrement _next;
     private AofLoad? _load;
     private SnapshotFile? _rewrite;
-    private object? _preparation;
     private MonotonicMs _retryAt = new(long.MaxValue);
-    private MonotonicMs _rewriteStartedAt;
-    private bool _isOn;
-    private bool _isScheduled;
-    private bool _isSwitchingOn;
+    private MonotonicMs _rewriteStartedAt, _rotateAt;
     private bool _hasForeignBase;
-    private bool _needsRdb;
     private bool _isFinished;
-    private bool _wasFirstBase;
-    private bool _lastRewriteFailed;
     private string _error = "";
     private string? _keepIn;
     private string _keptIn = "";
@@ -52,18 +45,15 @@ public sealed class AofModule : IModule
     private long _rewrites;
     private long _failedCommands;
     private bool _acceptsFailedCommands;
-    private bool _isBaseOfEmptiedMemory;
     private bool _isJsonSourceGuessed;
     private int _failures;
 
     public AofModule(NodeState node, ServingModule serving, Functions functions, StorageModule storage)
     {
-        _node = node;
-        _serving = serving;
-        _functions = functions;
-        _storage = storage;
+        (_node, _serving, _functions, _storage) = (node, serving, functions, storage);
         Writer = new AofWriter(node, serving, storage, Safer, Failed);
         _files = new AofFiles(node, storage, () => storage.DataHistory.LogAdvanced(), Writer.Fail);
+        _next = new NextIncrement(_files, Writer);
         _pause = new PauseSwitch(serving.Pause, "append_only_file");
         serving.Sinks.Add(Writer);
         serving.MemoryUsers.Add(Writer);
@@ -72,6 +62,9 @@ public sealed class AofModule : IModule
 
     /// <summary>Writes commands.</summary>
     public AofWriter Writer { get; }
+
+    /// <summary>The mode, and the stage of the rewrite.</summary>
+    public AofState State { get; } = new();
 
     /// <summary>Whether the files are being loaded.</summary>
     public bool IsLoading => _load is not null;
@@ -97,15 +90,15 @@ public sealed class AofModule : IModule
     public (long Done, long Failed) RewriteCounts => (_rewrites, _failures);
 
     /// <summary>Whether a rewrite is in progress, or begins as soon as its folder and its first file are there.</summary>
-    public bool IsRewriting => _rewrite is not null || _preparation is not null;
+    public bool IsRewriting => State.Stage != RewriteStage.Idle;
 
     /// <summary>
     /// Whether the first base of the current data is not on disk yet: a node that ends now would start with older data, or none.
     /// </summary>
-    public bool LacksBase => _isOn && !LeadsHere;
+    public bool LacksBase => State.IsOn && !LeadsHere;
 
     /// <summary>Whether that base is due to a start or a full copy, not to CONFIG SET, and no attempt to write it has failed.</summary>
-    public bool IsWritingOwnBase => LacksBase && !_isSwitchingOn && _failures == 0;
+    public bool IsWritingOwnBase => LacksBase && State.Mode == AofMode.On && _failures == 0;
 
     /// <summary>Whether the files on disk lead up to the end of what has been synced. Not so before the first base is complete.</summary>
     public bool IsComplete => LeadsHere && _files.IsSaved;
@@ -133,7 +126,7 @@ public sealed class AofModule : IModule
     {
         Writer.Tick();
         if (_node.Now.Monotonic >= _retryAt) Retry();
-        else if (!IsRewriting && (_isScheduled || HasGrown) && _retryAt.Value == long.MaxValue) TryRewrite();
+        else if (!IsRewriting && (State.IsScheduled || HasGrown) && _retryAt.Value == long.MaxValue) TryRewrite();
     }
 
     /// <summary>
@@ -166,14 +159,13 @@ public sealed class AofModule : IModule
     /// </summary>
     public void Begin()
     {
-        _isOn = true;
+        State.Start();
         OptionsChanged();
         AofManifest manifest = _files.Manifest;
         if (manifest.Files.Count == 0)
         {
             PauseWrites(Options.AppendFsync == AppendFsync.Always ? new MonotonicMs(long.MaxValue) : _node.Now.Monotonic + UnnoticedMs);
-            _isScheduled = true;
-            TryRewrite();
+            Rewrite(atOnce: true);
             return;
         }
 
@@ -181,8 +173,8 @@ public sealed class AofModule : IModule
         if (_files.HasUnsynced || _load!.HasUnsynced)
         {
             RefuseWrites("a sync has failed before this start, so the file is being rewritten");
-            (_load, _isScheduled) = (null, true);
-            TryRewrite();
+            _load = null;
+            Rewrite(atOnce: true);
             return;
         }
 
@@ -211,11 +203,10 @@ public sealed class AofModule : IModule
     /// <summary>Options have changed, or the node starts.</summary>
     public void OptionsChanged()
     {
-        if (_storage.Persistence.IsReady && Options.AppendOnly != _isOn)
+        if (_storage.Persistence.IsReady && Options.AppendOnly != State.IsOn)
         {
-            _isOn = Options.AppendOnly;
-            _isScheduled = _isSwitchingOn = _isOn;
-            if (!_isOn) Stop();
+            if (Options.AppendOnly) State.SwitchOn();
+            else Stop();
         }
 
         // With "always", only an append is followed by a sync: what was appended before has to be synced now.
@@ -234,11 +225,11 @@ public sealed class AofModule : IModule
     {
         _isJsonSourceGuessed = false;
         (_failedCommands, _acceptsFailedCommands, IsOnlyCopy) = (0, false, false);
-        if (!_isOn) return;
+        if (!State.IsOn) return;
         if (Options.AppendFsync == AppendFsync.Always) PauseWrites(new MonotonicMs(long.MaxValue));
         CancelRewrite("the data has been replaced");
         Writer.Close();
-        _isScheduled = true;
+        State.Schedule();
     }
 
     /// <summary>The files may have writes that the next base lacks, so the next rewrite keeps them in a subdirectory.</summary>
@@ -258,16 +249,30 @@ public sealed class AofModule : IModule
     /// </summary>
     public bool Rewrite(bool atOnce)
     {
-        _isScheduled = true;
-        if (_files.IsTaken) return atOnce && TryRewrite();
-        _preparation = new object();
+        State.Schedule();
+        if (_files.IsTaken || IsRewriting) return atOnce && TryRewrite();
+        long attempt = State.Enter(RewriteStage.TakingDirectory);
         Prepare(fault =>
         {
-            _preparation = null;
-            if (fault is not null) RewriteFailed(fault);
-            else TryRewrite();
+            if (attempt != State.Attempt) return;
+            if (fault is null) State.Repeat();
+            else RewriteFailed(fault);
+            if (fault is null) TryRewrite();
         });
         return atOnce && !HasToWait;
+    }
+
+    /// <summary>Continues with another increment if the present one has this length.</summary>
+    public void RotateAt(long bytes)
+    {
+        if (Writer.FileBytes < Math.Max(bytes, CurrentBytes / MaxIncrementShare) || _next.IsPreparing || !MayRotate) return;
+        _next.Prepare(needsSpace: true, (next, fault) =>
+        {
+            if (fault is null && MayRotate) SwitchTo(next);
+            if (fault is null) return;
+            _node.Host.Log(LogLevel.Warning, $"The append-only file continues in {Writer.Path}, since no other can be begun: {fault}");
+            _rotateAt = _node.Now.Monotonic + MaxRetryMs;
+        });
     }
 
     /// <summary>Puts everything on disk before the node ends.</summary>
@@ -308,14 +313,15 @@ public sealed class AofModule : IModule
     /// <summary>Lines of INFO persistence.</summary>
     public void AddInfo(InfoText text)
     {
-        text.Line("aof_enabled", _isOn);
+        text.Line("aof_enabled", State.IsOn);
         // A backup copies the directory when this is 0, so no file of the log may vanish after that. A first base replaces no log, and is
         // over when WAITAOF counts it.
-        text.Line("aof_rewrite_in_progress", IsRewriting || (_files.IsRemovingHistory && !_wasFirstBase) || (_isScheduled && !HasToWait));
-        text.Line("aof_rewrite_scheduled", _isScheduled && !IsRewriting && HasToWait);
+        bool isRemoving = _files.IsRemovingHistory && State.Outcome != RewriteOutcome.FirstBase;
+        text.Line("aof_rewrite_in_progress", IsRewriting || isRemoving || (State.IsScheduled && !HasToWait));
+        text.Line("aof_rewrite_scheduled", State.IsScheduled && !IsRewriting && HasToWait);
         text.Line("aof_last_rewrite_time_sec", _lastRewriteSeconds);
         text.Line("aof_current_rewrite_time_sec", IsRewriting ? (_node.Now.Monotonic - _rewriteStartedAt) / 1000 : -1);
-        text.Line("aof_last_bgrewrite_status", _lastRewriteFailed ? "err" : "ok");
+        text.Line("aof_last_bgrewrite_status", State.Outcome == RewriteOutcome.Failed ? "err" : "ok");
         text.Line("aof_rewrites", _rewrites);
         text.Line("aof_rewrites_consecutive_failures", _failures);
         text.Line("aof_last_write_status", _error.Length > 0 ? "err" : "ok");
@@ -325,7 +331,7 @@ public sealed class AofModule : IModule
         if (_keptIn.Length > 0) text.Line("aof_kept_directory", $"{Options.AppendDirName}/{_keptIn}");
         text.Line("module_fork_in_progress", 0);
         text.Line("module_fork_last_cow_size", 0);
-        if (!_isOn) return;
+        if (!State.IsOn) return;
         text.Line("aof_current_size", CurrentBytes);
         text.Line("aof_base_size", _bytesAfterRewrite);
         text.Line("aof_pending_rewrite", 0);
@@ -336,6 +342,12 @@ public sealed class AofModule : IModule
 
     // Whether the files that the manifest names lead up to this moment. After an error, they do again when there is a new base.
     private bool LeadsHere => Writer.IsOpen && Writer.Path == _files.LastIncrementPath;
+
+    private bool IsIntact => LeadsHere && !Writer.HasFailed;
+
+    // An operator switches automatic rewrites off in order to copy the directory, so no file may be added then.
+    private bool MayRotate => IsIntact && _files.IsSaved && !Writer.IsShortOfSpace && !_node.IsLoading && Options.AutoRewritePercent > 0
+        && _node.Now.Monotonic >= _rotateAt;
 
     private bool HasGrown =>
         Options.AutoRewritePercent > 0 && CurrentBytes > Options.AutoRewriteMinBytes
@@ -377,7 +389,7 @@ public sealed class AofModule : IModule
     {
         if (!_files.IsTaken || IsRewriting || HasToWait) return false;
         _retryAt = new MonotonicMs(long.MaxValue);
-        if (!_isOn)
+        if (!State.IsOn)
         {
             BeginRewrite(null);
             return true;
@@ -386,60 +398,44 @@ public sealed class AofModule : IModule
         // The increment of an attempt that has failed goes first: the new base has its writes, and may need its space.
         if (!LeadsHere) Writer.Close();
         _files.DeleteUnlisted();
-        // If it cannot be created, the present increment is continued.
-        object preparation = _preparation = new object();
-        AofFile next = _files.NextIncrement;
-        _files.Create(next, fault =>
+        State.Enter(RewriteStage.CreatingIncrement);
+        _next.Cancel();
+        // A member of a durable shard confirms nothing, not even for reads, until the next increment has a note. It must not give up
+        // the space that is reserved for the present one in exchange for none.
+        _next.Prepare(needsSpace: IsIntact && _node.IsDurableMember && Options.AppendFsync == AppendFsync.Always, (next, fault) =>
         {
-            // A member of a durable shard confirms nothing, not even for reads, until the next increment has a note. It must not give up
-            // the space that is reserved for the present one in exchange for none.
-            bool needsNote = _node.IsDurableMember && Options.AppendFsync == AppendFsync.Always;
-            if (fault is null && needsNote && LeadsHere && !Writer.HasFailed) _files.Reserve(next, Prepared);
-            else Prepared(fault);
-        });
-        return true;
-
-        void Prepared(string? fault) => Writer.AfterBackgroundSync(() =>
-        {
-            // Cancelled meanwhile: the node may use another directory by now.
-            if (_preparation != preparation) return;
-            _preparation = null;
             if (fault is not null) RewriteFailed(fault);
-            else if (HasToWait) _isScheduled = true;
+            else if (HasToWait) State.Repeat();
             else BeginRewrite(next);
         });
+        return true;
+    }
+
+    private void SwitchTo(AofFile next)
+    {
+        _otherBytes += Writer.FileBytes + Writer.BufferedBytes;
+        Writer.SwitchTo(_files.PathOf(next.Name));
+        _files.Save(_files.Manifest.WithIncrement(next));
     }
 
     private void BeginRewrite(AofFile? next)
     {
-        _isScheduled = false;
+        bool isRdb = Options.AppendRdbPreamble || State.Request == RewriteRequest.ScheduledAsRdb || _node.KeySlots.HasGroups;
+        State.Enter(RewriteStage.WritingBase);
         _rewriteStartedAt = _node.Now.Monotonic;
         // Without an open file, or after an error, the files on disk do not lead up to this moment. They stay until the base is complete.
-        if (next is null)
-        {
-            _otherBytes = 0;
-        }
-        else if (LeadsHere && !Writer.HasFailed)
-        {
-            long before = Writer.FileBytes;
-            Writer.SwitchTo(_files.PathOf(next.Name));
-            _files.Save(_files.Manifest.WithIncrement(next));
-            _otherBytes += before;
-        }
+        if (next is null) _otherBytes = 0;
+        else if (IsIntact) SwitchTo(next);
         else
         {
             _files.UseUnlisted(next);
             Writer.Open(_files.PathOf(next.Name), 0);
         }
 
-        bool isRdb = Options.AppendRdbPreamble || _needsRdb || _node.KeySlots.HasGroups;
-        _needsRdb = false;
-        AofFile fresh = _files.NextBase(isRdb);
-        _isBaseOfEmptiedMemory = IsOnlyCopy;
         if (IsOnlyCopy && _keepIn is null) KeepFiles();
-        string? keepIn = _keepIn;
-        _rewrite = new SnapshotFile(_node, _storage, _files.PathOf(fresh.Name), "base", Options.AppendIncrementalFsync,
-            fault => Rewritten(fault, fresh, next, keepIn));
+        var attempt = new Attempt(State.Attempt, _files.NextBase(isRdb), next, _keepIn, _otherBytes, IsOnlyCopy);
+        _rewrite = new SnapshotFile(_node, _storage, _files.PathOf(attempt.Base.Name), "base", Options.AppendIncrementalFsync,
+            fault => Rewritten(fault, attempt));
         _node.Host.Log(LogLevel.Notice, "Background append only file rewriting started");
         if (isRdb)
         {
@@ -450,53 +446,48 @@ public sealed class AofModule : IModule
         else _storage.Persistence.BeginCommands(_rewrite);
     }
 
-    private void Rewritten(string? fault, AofFile fresh, AofFile? increment, string? keepIn)
+    private void Rewritten(string? fault, Attempt attempt)
     {
-        if (_rewrite is not { } rewrite) return;
+        if (attempt.Number != State.Attempt) return;
+        (long bytes, _rewrite) = (_rewrite!.Length, null);
         _lastRewriteSeconds = (_node.Now.Monotonic - _rewriteStartedAt) / 1000;
         if (fault == BaseCommands.NeedsRdb)
         {
             _node.Host.Log(LogLevel.Notice, $"The base of the append only file is written as RDB instead of commands: {fault}");
-            (_rewrite, _needsRdb, _isScheduled) = (null, true, true);
-            return;
+            State.Repeat(asRdb: true);
         }
-
-        if (fault is not null) RewriteFailed(fault);
-        else if (keepIn is null) UseBase(rewrite, _files.Manifest.WithBase(fresh, increment));
-        else _files.PrepareKeeping(keepIn, fresh, increment, Prepared);
+        else if (fault is not null || attempt.KeepIn is null) Prepared(fault);
+        else _files.PrepareKeeping(attempt.KeepIn, attempt.Base, attempt.Increment, Prepared);
 
         void Prepared(string? error)
         {
-            if (_rewrite != rewrite) return;
-            if (error is not null)
-            {
-                RewriteFailed(error);
-                return;
-            }
-
-            (_keptIn, _keepIn) = (keepIn, _keepIn == keepIn ? null : _keepIn);
-            _node.Host.Log(LogLevel.Warning,
-                $"The previous append-only file may have writes that the data lacks. It is kept in {_files.PathOf(keepIn)}.");
-            UseBase(rewrite, _files.Manifest.WithBase(fresh, increment, keepIn));
+            if (attempt.Number != State.Attempt) return;
+            if (error is null) UseBase(attempt, bytes);
+            else RewriteFailed(error);
         }
     }
 
-    private void UseBase(SnapshotFile rewrite, AofManifest manifest)
+    private void UseBase(Attempt attempt, long bytes)
     {
-        _wasFirstBase = LacksBase;
-        _files.Save(manifest, isSaved =>
+        if (attempt.KeepIn is { } keepIn)
         {
-            // Cancelled meanwhile: the files do not have the present data.
-            if (_rewrite != rewrite) return;
-            _rewrite = null;
-            _lastRewriteFailed = !isSaved;
-            if (!isSaved) return;
-            _otherBytes = rewrite.Length;
-            _bytesAfterRewrite = CurrentBytes;
-            _failures = 0;
+            (_keptIn, _keepIn) = (keepIn, _keepIn == keepIn ? null : _keepIn);
+            _node.Host.Log(LogLevel.Warning,
+                $"The previous append-only file may have writes that the data lacks. It is kept in {_files.PathOf(keepIn)}.");
+        }
+
+        bool isFirstBase = LacksBase;
+        State.Enter(RewriteStage.SavingManifest);
+        _files.Save(_files.Manifest.WithBase(attempt.Base, attempt.Increment, attempt.KeepIn), isSaved =>
+        {
+            if (attempt.Number == State.Attempt && !isSaved) State.Fail();
+            // Failed, or cancelled meanwhile: the files do not have the present data.
+            if (attempt.Number != State.Attempt) return;
+            State.Complete(isFirstBase, hasIncrement: attempt.Increment is not null);
+            _otherBytes += bytes - attempt.ReplacedBytes;
+            (_bytesAfterRewrite, _failures, _hasForeignBase) = (CurrentBytes, 0, false);
             _rewrites++;
-            _hasForeignBase = _isSwitchingOn = false;
-            IsOnlyCopy &= !_isBaseOfEmptiedMemory;
+            IsOnlyCopy &= !attempt.IsOfEmptiedMemory;
             if (_acceptsFailedCommands) GoOnWithoutFailedCommands();
             _node.Host.Log(LogLevel.Notice, "Background AOF rewrite finished successfully");
             if (!Writer.HasFailed && !Writer.IsShortOfSpace) Recover();
@@ -512,12 +503,10 @@ public sealed class AofModule : IModule
 
     private void RewriteFailed(string fault)
     {
-        _rewrite = null;
-        _lastRewriteFailed = true;
+        State.Fail();
         _failures++;
         _node.Host.Log(LogLevel.Warning, $"Background AOF rewrite failed: {fault}");
-        _isScheduled = _isOn;
-        if (!_isOn) return;
+        if (!State.IsOn) return;
         if (LacksBase)
         {
             // No file would keep the writes, also not those that have waited for the base.
@@ -531,7 +520,8 @@ public sealed class AofModule : IModule
 
     private void CancelRewrite(string why)
     {
-        _preparation = null;
+        State.Cancel();
+        _next.Cancel();
         if (_rewrite is not { } cancelled) return;
         _node.Host.Log(LogLevel.Notice, $"Cancelling the AOF rewrite: {why}");
         // Not a failure, after which the next one would have to wait.
@@ -542,10 +532,10 @@ public sealed class AofModule : IModule
     private void Stop()
     {
         CancelRewrite("the append-only file is disabled");
+        State.SwitchOff();
         Writer.Close();
         _files.DeleteUnlisted();
         _files.Leave();
-        _isScheduled = false;
         _retryAt = new MonotonicMs(long.MaxValue);
         _pause.End();
         Recover();
@@ -583,7 +573,7 @@ public sealed class AofModule : IModule
     private void Retry()
     {
         _retryAt = new MonotonicMs(long.MaxValue);
-        if (Writer.CanRetry) Writer.Retry();
+        if (Writer.State == WriterState.DiskFull) Writer.Retry();
         else if (Writer.IsShortOfSpace && !Writer.HasFailed) Writer.Reserve();
         else if (!TryRewrite()) _retryAt = _node.Now.Monotonic + RetryMs;
     }
@@ -595,4 +585,7 @@ public sealed class AofModule : IModule
         _node.Set(NodeConditions.AofFailed, false);
         _node.Host.Log(LogLevel.Warning, "AOF write error looks solved, Redis can write again.");
     }
+
+    private sealed record Attempt(
+        long Number, AofFile Base, AofFile? Increment, string? KeepIn, long ReplacedBytes, bool IsOfEmptiedMemory);
 }

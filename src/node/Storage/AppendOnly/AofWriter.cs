@@ -19,6 +19,7 @@ using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Options;
+using Hexad.Persistence.Aof;
 using Hexad.Replication;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -41,13 +42,11 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private long _submitted;
     private int _selected = -1;
     private int _depth;
-    private bool _transactionBegun;
+    private OpenTransaction _transaction;
     private int _transactionStart;
-    private bool _hasLargeCommand;
     private long _syncedNotedAt;
     private long _stampedAtSeconds;
     private int _appends;
-    private bool _isRetrying;
     private bool _isSyncingInBackground;
     private (long End, ReplicationPlace Place) _lastSync;
     private MonotonicMs _syncDue;
@@ -59,10 +58,22 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private MonotonicMs _flushAt;
     private long _reservedTo;
     private int _largestAppend;
-    private bool _wasFull;
-    private bool _needsNewFile;
+    private FileFault _lastFault;
     private long _dropped;
     private MonotonicMs _submittedAt;
+
+    // What the buffer has of a transaction that has not ended.
+    private enum OpenTransaction
+    {
+        None,
+        ShortCommands,
+
+        /// <summary>One command is long enough to hide a hole: see <see cref="AofNotes"/>.</summary>
+        LongCommand,
+    }
+
+    /// <summary>Whether the file takes commands.</summary>
+    public WriterState State { get; private set; }
 
     /// <summary>The file that is written to; empty if there is none.</summary>
     public string Path { get; private set; } = "";
@@ -99,7 +110,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
 
     /// <summary>The commands on their way to <see cref="Safe"/>, and why writes are refused.</summary>
     public FileState Appends => new(
-        End, IsWaiting ? Safe : End, (node.Conditions & (uint)NodeConditions.AofFailed) != 0 ? serving.Refusals.LogError : "", _wasFull);
+        End, IsWaiting ? Safe : End, (node.Conditions & (uint)NodeConditions.AofFailed) != 0 ? serving.Refusals.LogError : "",
+        _lastFault == FileFault.NoSpace);
 
     /// <summary>The commands on their way to <see cref="Synced"/>, while a sync is under way.</summary>
     public FileState Syncs => new(Written, PendingSyncs > 0 ? Synced : Written);
@@ -123,13 +135,10 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     public long DelayedSyncs { get; private set; }
 
     /// <summary>Whether writing has failed: nothing more is written until <see cref="Retry"/> or <see cref="Open"/>.</summary>
-    public bool HasFailed { get; private set; }
-
-    /// <summary>Whether the disk was full, and the file still ends with a whole command: <see cref="Retry"/> can continue it.</summary>
-    public bool CanRetry { get; private set; }
+    public bool HasFailed => State != WriterState.Writing;
 
     /// <summary>Whether the file gets nothing more, so that only <see cref="Open"/> ends the failure.</summary>
-    public bool IsGivenUp => _needsNewFile;
+    public bool IsGivenUp => State == WriterState.GivenUp;
 
     /// <summary>Whether the disk has no room for more than the writes that are on their way: the next ones have to be refused.</summary>
     public bool IsShortOfSpace { get; private set; }
@@ -149,6 +158,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
 
     /// <inheritdoc/>
     public bool WantsOwn => IsOpen && !storage.Aof.IsLoading;
+
+    private bool IsInTransaction => _transaction != OpenTransaction.None;
 
     private bool IsWaiting => End > Safe && !HasFailed && (IsOpen || _appends + PendingSyncs > 0);
 
@@ -179,7 +190,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         _filling.Clear();
         Written = Synced = _submitted;
         (_dropped, _chain) = (0, new WriteChain());
-        HasFailed = CanRetry = _isRetrying = _needsNewFile = false;
+        State = State.After(WriterEvent.Opened);
         Continue(path, fileBytes);
         storage.ChangeMarks?.FileBegins(continues: false);
     }
@@ -214,19 +225,19 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         Flush();
         Path = "";
-        CanRetry = IsShortOfSpace = false;
+        (State, IsShortOfSpace) = (State.After(WriterEvent.Closed), false);
     }
 
     /// <summary>An iteration has ended.</summary>
     public void EndBatch()
     {
-        if (_filling.Length > MaxWaitingBytes || _needsNewFile) DropHopeless();
+        if (_filling.Length > MaxWaitingBytes || IsGivenUp) DropHopeless();
         if (!IsOpen || (_filling.Length == 0 && !(node.IsDurableMember && LacksNote)) || _appends > 0 || HasFailed || IsDelayed()) return;
         // Commands that wait for a sync anyway gather until it is done, and share the next one.
         if (PendingSyncs > 0 && node.Options.AppendFsync == AppendFsync.Always) return;
         // In the middle of a script of the primary, the replication offset is not that of the commands so far.
         if (_depth > 0 || serving.Dispatcher is { Depth: > 0, Outermost.IsClient: false }) return;
-        Invariant.That(Synced <= Written && Written <= _submitted && !_transactionBegun);
+        Invariant.That(Synced <= Written && Written <= _submitted && !IsInTransaction);
         long began = node.Host.CpuTicks();
         if (JsonPlan.HasRunCommands(node.Databases)) MarkAsOwn();
         NotePlace();
@@ -246,7 +257,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private void DropHopeless()
     {
         if (!IsOpen || _depth > 0) return;
-        if (!_needsNewFile)
+        if (!IsGivenUp)
         {
             bool isStuck = HasFailed || (_appends + PendingSyncs > 0 && node.Now.Monotonic - _submittedAt > StalledMs);
             if (!isStuck || (node.Conditions & (uint)NodeConditions.Replica) == 0) return;
@@ -256,7 +267,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
                 Worker = Worker.Log,
                 Verb = FileVerb.Append,
                 Path = Path,
-                Fault = HasFailed && _wasFull ? FileFault.NoSpace : FileFault.Other,
+                Fault = HasFailed ? _lastFault : FileFault.Other,
                 Error = HasFailed ? serving.Refusals.LogError : "the disk has stalled",
             });
         }
@@ -306,7 +317,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <summary>Appends an annotation from which on the file can be read: the next command names its database.</summary>
     public void NoteStart(ReadOnlySpan<byte> line)
     {
-        Invariant.That(!_transactionBegun);
+        Invariant.That(!IsInTransaction);
         Note(line);
         _selected = -1;
     }
@@ -314,9 +325,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <summary>Tries again to append what could not be written, for example because the disk was full.</summary>
     public void Retry()
     {
-        Invariant.That(HasFailed && CanRetry);
-        CanRetry = false;
-        (_isRetrying, _chain) = (true, new WriteChain());
+        (State, _chain) = (State.After(WriterEvent.Retried), new WriteChain());
         _submitted -= _appending.Length;
         Reserve(_appending.Length);
         Append(_appending.Memory);
@@ -355,11 +364,10 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     public void EndTransaction()
     {
         Invariant.That(_depth > 0);
-        if (--_depth > 0 || !_transactionBegun) return;
-        _transactionBegun = false;
+        if (--_depth > 0 || !IsInTransaction) return;
         _filling.AddEncoded("*1\r\n$4\r\nEXEC\r\n"u8);
-        if (_hasLargeCommand) AofNotes.NoteZeros(_filling, _transactionStart);
-        _hasLargeCommand = false;
+        if (_transaction == OpenTransaction.LongCommand) AofNotes.NoteZeros(_filling, _transactionStart);
+        _transaction = OpenTransaction.None;
     }
 
     /// <inheritdoc/>
@@ -370,7 +378,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         Prepare(database);
         _filling.AddEncoded(encoded);
         if (encoded.Length < AofNotes.SectorBytes) return;
-        if (_transactionBegun) _hasLargeCommand = true;
+        if (IsInTransaction) _transaction = OpenTransaction.LongCommand;
         else AofNotes.NoteZeros(_filling, _filling.Length - encoded.Length);
     }
 
@@ -398,11 +406,11 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
 
     private void Prepare(int database)
     {
-        if (node.Options.AppendTimestamps && !_transactionBegun) Stamp();
-        if (!ReferenceEquals(_notedGroups, node.KeySlots.Groups) && !_transactionBegun) NoteGroups();
-        if (_depth > 0 && !_transactionBegun)
+        if (node.Options.AppendTimestamps && !IsInTransaction) Stamp();
+        if (!ReferenceEquals(_notedGroups, node.KeySlots.Groups) && !IsInTransaction) NoteGroups();
+        if (_depth > 0 && !IsInTransaction)
         {
-            _transactionBegun = true;
+            _transaction = OpenTransaction.ShortCommands;
             _transactionStart = _filling.Length;
             _filling.AddEncoded("*1\r\n$5\r\nMULTI\r\n"u8);
         }
@@ -435,8 +443,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (!IsOpen || HasFailed) return;
         if (_filling.Length > 0)
         {
-            if (!_transactionBegun && JsonPlan.HasRunCommands(node.Databases)) MarkAsOwn();
-            if (!_transactionBegun) NoteSynced();
+            if (!IsInTransaction && JsonPlan.HasRunCommands(node.Databases)) MarkAsOwn();
+            if (!IsInTransaction) NoteSynced();
             Append(_filling.Bytes.ToArray());
         }
 
@@ -477,13 +485,15 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (work.Fault != FileFault.None)
         {
             // The host may have been unable to cut off the part that it had written.
-            CanRetry = work.Fault == FileFault.NoSpace && !_needsNewFile && _appends == 0 && isOfPresentFile
+            bool canRetry = work.Fault == FileFault.NoSpace && _appends == 0 && isOfPresentFile
                 && work.Bytes.Equals(_appending.Memory) && work.Size <= FileBytes;
-            Stop(work);
+            State = State.After(canRetry ? WriterEvent.FoundNoSpace : WriterEvent.Failed);
+            Report(work);
             return;
         }
 
-        if (_isRetrying) HasFailed = _isRetrying = false;
+        State = State.After(WriterEvent.Appended);
+        storage.ChangeMarks?.Appended(path, work.Size - work.Bytes.Length, work.Bytes.Span);
         if (_appends == 0 && !HasFailed) _appending.Clear();
         Written = end;
         _writtenPlace = place;
@@ -524,7 +534,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         // A new base can have replaced the file in the meantime.
         bool isDeleted = work.Path != Path && work.Fault == FileFault.NotFound;
-        if (work.Fault != FileFault.None && !isDeleted && !_needsNewFile) Fail(work);
+        if (work.Fault != FileFault.None && !isDeleted && !IsGivenUp) Fail(work);
         if (HasFailed) return;
         if (!isDeleted && end >= _lastSync.End) _lastSync = (end, place);
         // The kernel reports an error only once, perhaps to the sync that this one has overtaken.
@@ -536,21 +546,13 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// <summary>A sync or the manifest has failed. Repeating an append would not mend that, also if one has failed too.</summary>
     public void Fail(FileWork work)
     {
-        (_needsNewFile, CanRetry) = (true, false);
-        Stop(work);
-    }
-
-    private void Stop(FileWork work)
-    {
-        HasFailed = true;
-        _isRetrying = false;
-        _needsNewFile |= !CanRetry;
+        State = State.After(WriterEvent.Failed);
         Report(work);
     }
 
     private void Report(FileWork failed)
     {
-        _wasFull = failed.Fault == FileFault.NoSpace;
+        _lastFault = failed.Fault;
         whenFailed(failed);
     }
 }

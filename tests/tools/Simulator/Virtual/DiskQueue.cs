@@ -139,6 +139,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
             case FileVerb.List:
                 work.Names = Disk.List(path);
                 return Disk.HasFolder(path) || Fail(work, FileFault.NotFound);
+            case FileVerb.Close: return true;
             case FileVerb.MakeFolder:
                 Disk.MakeFolder(path);
                 return true;

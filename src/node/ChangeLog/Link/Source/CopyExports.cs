@@ -89,6 +89,7 @@ internal sealed class CopyExports
     /// <summary>Begins the copies of the first of some slots, and of as many as may follow. Null if that has to wait.</summary>
     public CopyBatch? TryBegin(CopyExport export, SlotRanges missing)
     {
+        _primary.UpdateLog();
         // Each batch ends a stamp. More often, that would drive the stamps ahead of the clocks.
         if (_node.Now.Monotonic < _batchAt || !IsOfThisTerm(export) || !_primary.MayAppend || !_calls.IsServing) return null;
         _serving.Dispatcher.PropagatePending();
@@ -108,12 +109,12 @@ internal sealed class CopyExports
         .Select(static slot => new SlotIndex((ushort)slot));
 
     // The next term may lack writes that the copy has.
-    private bool IsOfThisTerm(CopyExport export) => export.Log == _primary.Log && export.Log.State.Settings.Era == export.Era;
+    private bool IsOfThisTerm(CopyExport export) => _primary.IsCurrent(export.Log) && export.Log.State.Settings.Era == export.Era;
 
     private void Add(IncomingRpc rpc)
     {
         if (CopyRequest.Decode(rpc.Body) is not { } request) rpc.Fail(ChangeRead.Malformed);
-        else if (_primary.Log is not { State.Settings.Era: var era } log) rpc.Refuse();
+        else if (_primary.UpdateLog() is not { State.Settings.Era: var era } log) rpc.Refuse();
         else if (era == 0 || era > request.Era) rpc.Fail(LinkProtocol.EraError(era));
         else if (era < request.Era || !Has(log, rpc.Slot)) rpc.Refuse();
         else Continue(rpc, request, log);
@@ -156,7 +157,7 @@ internal sealed class CopyExports
             if (!log.MayCopy(slot.Value, _crossShard.Intents))
             {
                 // New transactions wait a moment, or a busy slot would never be without one.
-                if (last < 0) _serving.OpenTransactions?.WhyStays(SlotRanges.Between(slot.Value, slot.Value).ToSet());
+                if (last < 0) _serving.OpenTransactions?.HoldBack(SlotRanges.Between(slot.Value, slot.Value).ToSet());
                 break;
             }
 

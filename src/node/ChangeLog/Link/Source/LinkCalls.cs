@@ -65,7 +65,7 @@ internal sealed class LinkCalls
             words[i] = command[i + 2].Length <= MaxWordBytes ? Encoding.Latin1.GetString(command[i + 2]) : "?";
         words[1] = words[1].ToUpperInvariant();
         if (words[1] != LinkProtocol.Wait) Drop(session);
-        if (WhyNot(session, words) is { } error)
+        if (Start(session, words) is { } error)
         {
             command.Reply.Error(error);
             return;
@@ -92,8 +92,8 @@ internal sealed class LinkCalls
             ? number
             : null;
 
-    // Starts the request, or says why it does not.
-    private string? WhyNot(Session session, string[] words)
+    // Returns the error if the request cannot start.
+    private string? Start(Session session, string[] words)
     {
         if (NumberOf(words[0]) is not { } version) return Syntax;
         if (version < LinkProtocol.Version || (version > LinkProtocol.Version && words[1] != "DESCRIBE"))
