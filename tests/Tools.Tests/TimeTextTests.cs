@@ -1,6 +1,8 @@
 using System;
 using System.Globalization;
+using System.Linq;
 using Hexad.Client;
+using Hexad.Processes;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -31,7 +33,7 @@ public sealed class TimeTextTests
     [InlineData("03-01 22:00:00.000", "1h30m", "1.5h", "1 hour 30 minutes ago", "yesterday 11pm")]
     [InlineData("06-30 22:00:00.000", "2026-07-01")]
     public void A_time_is_understood_as_people_and_programs_write_it(string utc, params string[] texts) => Assert.All(texts, text =>
-        Assert.Equal(utc, DateTimeOffset.FromUnixTimeMilliseconds(TimeText.UnixMsOf(text, Now, Zone) ?? 0)
+        Assert.Equal(utc, DateTimeOffset.FromUnixTimeMilliseconds(TimeText.UnixMsOf(text, Now, static it => Zone.GetUtcOffset(it)) ?? 0)
             .ToString("MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture)));
 
     [Fact]
@@ -40,7 +42,36 @@ public sealed class TimeTextTests
         "", " ", "soon", "yesterday", "1403", "14.03", "20260301", "202603011403", "01/03/2026 14:03", "1.3.2026", "03-01 14:03", "March 1",
         "March 2026", "2026-03", "2026-02-30", "25:00", "2026-03-01 14:03 CST", "2026-03-01 14:03 +25", "2026-03-29 02:30",
         "2026-10-25 02:30", "1969-12-31", "0001-01-01", "0m", "15", "15ms", "3 months", "1M", "999999999w", "1772370180000000",
-    ], static text => Assert.Null(TimeText.UnixMsOf(text, Now, Zone)));
+    ], static text => Assert.Null(TimeText.UnixMsOf(text, Now, static it => Zone.GetUtcOffset(it))));
+
+    // Summer time that is negative or half an hour, a skipped day, and changes of the standard time.
+    [Theory]
+    [InlineData("Europe/Dublin", "2026-10-24")]
+    [InlineData("Europe/Dublin", "2026-03-28")]
+    [InlineData("Australia/Lord_Howe", "2026-04-03")]
+    [InlineData("Pacific/Apia", "2011-12-29")]
+    [InlineData("Asia/Almaty", "2024-02-28")]
+    [InlineData("CET-1CEST,M3.5.0,M10.5.0/3", "2026-10-24")]
+    public void A_local_time_is_taken_if_the_C_library_prints_it_for_exactly_one_instant(string zone, string day)
+    {
+        Assert.SkipUnless(PosixZone.IsKnown(zone), "This machine has no time zones");
+        const int StepSeconds = 1800, DaySteps = 48;
+        DateTimeOffset start = DateTimeOffset.Parse($"{day}Z", CultureInfo.InvariantCulture);
+        long[] instants =
+            [.. Enumerable.Range(-2 * DaySteps, 7 * DaySteps).Select(step => start.ToUnixTimeSeconds() + (step * StepSeconds))];
+        var printed = instants.Zip(Shell.Run("/usr/bin/env", [$"TZ={zone}", "date", "-f", "-", "+%FT%T%:z"],
+                string.Concat(instants.Select(static it => $"@{it}\n"))).Output.Split('\n'))
+            .ToDictionary(static it => it.First, static it => DateTimeOffset.Parse(it.Second, CultureInfo.InvariantCulture));
+        int refusedCount = 0;
+        foreach (DateTime wall in Enumerable.Range(0, 3 * DaySteps).Select(step => start.DateTime.AddSeconds(step * StepSeconds)))
+        {
+            long? expected = instants.Where(it => printed[it].DateTime == wall).ToArray() is [var only] ? 1000 * only : null;
+            Assert.Equal(expected, TimeText.UnixMsOf($"{wall:s}", start, it => printed[it.ToUnixTimeSeconds()].Offset));
+            if (expected is null) refusedCount++;
+        }
+
+        Assert.NotEqual(0, refusedCount);
+    }
 
     [Fact]
     public void A_printed_time_is_read_back() => Assert.Equal(1772370180123, TimeText.UnixMsOf(TimeText.Of(1772370180123)));

@@ -17,6 +17,9 @@ public sealed class ReplicationStream(Connection connection, ToolConsole console
     /// <summary>Called with the length of each received part of the RDB file.</summary>
     public Action<int>? Transferred { get; init; }
 
+    /// <summary>Whether only its owner can read a saved file.</summary>
+    public bool IsPrivate { get; init; }
+
     /// <summary>For how long a replica that has no link to its primary is asked again for the snapshot.</summary>
     public TimeSpan Patience { get; init; }
 
@@ -143,7 +146,7 @@ public sealed class ReplicationStream(Connection connection, ToolConsole console
         bool isDirect = new FileInfo(file) is { Exists: true } old && (old.Length == 0 || old.LinkTarget is not null);
         string written = isDirect ? file : file + ".part";
         long transferred;
-        using (FileStream target = new(written, FileMode.Create, FileAccess.Write))
+        using (FileStream target = IsPrivate ? PrivateFiles.Create(written) : new(written, FileMode.Create, FileAccess.Write))
         {
             transferred = Transfer(length, mark, target);
             PosixSync.Flush(target);

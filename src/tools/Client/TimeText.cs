@@ -9,8 +9,9 @@ namespace Hexad.Client;
 public static partial class TimeText
 {
     /// <summary>What <see cref="UnixMsOf(string)"/> accepts, for messages.</summary>
-    public const string Forms = "a date such as \"2026-03-01 14:03\" with an optional zone such as +01:00 or UTC, a time of today, "
-        + "a duration before now such as 15m, or a Unix time";
+    public static string Forms => "a date such as \"2026-03-01 14:03\" with an optional zone such as +01:00 or UTC, a time of today, "
+        + "a duration before now such as 15m, or a Unix time"
+        + (PosixZone.UnknownName is { } name ? $". This machine has no rules for its time zone '{name}', so a time needs its offset" : "");
 
     private const long DayMs = 86_400_000, MaxDurationMs = 36_500 * DayMs;
 
@@ -31,10 +32,10 @@ public static partial class TimeText
     }
 
     /// <summary>A point in time, or null. One without a zone is local.</summary>
-    public static long? UnixMsOf(string text) => UnixMsOf(text, Ambient.Time.GetUtcNow(), TimeZoneInfo.Local);
+    public static long? UnixMsOf(string text) => UnixMsOf(text, Ambient.Time.GetUtcNow(), PosixZone.OffsetAt);
 
-    /// <summary>The same at a time and in a zone.</summary>
-    public static long? UnixMsOf(string text, DateTimeOffset now, TimeZoneInfo zone)
+    /// <summary>The same at a time and in a zone, which gives the offset at an instant if it knows that.</summary>
+    public static long? UnixMsOf(string text, DateTimeOffset now, Func<DateTimeOffset, TimeSpan?> zone)
     {
         text = Spaces().Replace(text, " ").Trim(' ', '"', '\'', '\uFEFF');
         if (text.Equals("now", StringComparison.OrdinalIgnoreCase)) return now.ToUnixTimeMilliseconds();
@@ -51,18 +52,23 @@ public static partial class TimeText
             text = text.Remove(named.Index, named.Length);
         }
 
-        DateTime today = offset is { } shift ? now.UtcDateTime + shift : TimeZoneInfo.ConvertTime(now, zone).DateTime;
-        if (WallTimeOf(text, today) is not { } time) return null;
-        // When clocks change, an hour does not exist, or exists twice.
-        if (offset is null && (zone.IsInvalidTime(time) || zone.IsAmbiguousTime(time))) return null;
-        long unixMs = (long)(time - DateTime.UnixEpoch - (offset ?? zone.GetUtcOffset(time))).TotalMilliseconds;
-        return unixMs > 0 ? unixMs : null;
+        if (offset is not null) zone = _ => offset;
+        if (zone(now) is not { } shift || WallTimeOf(text, now.UtcDateTime + shift) is not { Year: >= 1970 and < 9999 } time) return null;
+        // When clocks change, a time does not exist, or exists twice. Only the offsets of the days around it can apply.
+        var asUtc = new DateTimeOffset(time, TimeSpan.Zero);
+        long[] instants = [.. Enumerable.Range(-1, 3).Select(days => zone(asUtc.AddDays(days))).OfType<TimeSpan>().Distinct()
+            .Where(candidate => zone(asUtc - candidate) == candidate).Select(candidate => (asUtc - candidate).ToUnixTimeMilliseconds())];
+        return instants is [> 0 and var unixMs] ? unixMs : null;
     }
 
-    /// <summary>The local time, with its zone.</summary>
-    public static string Of(long unixMs) => unixMs > DateTimeOffset.MaxValue.AddDays(-1).ToUnixTimeMilliseconds() ? $"{unixMs}"
-        : DateTimeOffset.FromUnixTimeMilliseconds(unixMs).ToLocalTime()
+    /// <summary>The local time with its offset; in UTC if the local one is unknown or cannot be written.</summary>
+    public static string Of(long unixMs)
+    {
+        if (unixMs > DateTimeOffset.MaxValue.AddDays(-1).ToUnixTimeMilliseconds()) return $"{unixMs}";
+        var instant = DateTimeOffset.FromUnixTimeMilliseconds(unixMs);
+        return instant.ToOffset(PosixZone.OffsetAt(instant) is { Seconds: 0, TotalHours: >= -14 and <= 14 } offset ? offset : TimeSpan.Zero)
             .ToString("yyyy-MM-dd'T'HH:mm:ss.fffzzz", CultureInfo.InvariantCulture);
+    }
 
     private static DateTime? WallTimeOf(string text, DateTime today)
     {

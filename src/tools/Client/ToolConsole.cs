@@ -34,6 +34,9 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
     /// </summary>
     public bool NeedsReader { get; set; }
 
+    /// <summary>Whether the tool is a service, which drops the text that its output does not take, as on a full disk.</summary>
+    public bool OutlivesOutput { get; set; }
+
     /// <summary>Whether the output is a pipe that nobody reads any more.</summary>
     public bool IsReaderGone { get; private set; }
 
@@ -85,9 +88,9 @@ public sealed class ToolConsole(Stream input, Stream output, Stream error)
             if (!IsReaderGone) output.Write(_pending.Bytes);
             if (!IsReaderGone) output.Flush();
         }
-        catch (IOException) when (output is PipeStream)
+        catch (IOException) when (output is PipeStream || OutlivesOutput)
         {
-            IsReaderGone = true;
+            IsReaderGone = output is PipeStream;
         }
 
         _pending.Clear();

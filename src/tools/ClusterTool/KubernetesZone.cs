@@ -76,7 +76,7 @@ public sealed class KubernetesZone(Func<string, string?> environment, string acc
         using (var stream = new FileStream(draft, FileMode.Create))
         {
             stream.Write(Encoding.ASCII.GetBytes(text));
-            stream.Flush(flushToDisk: true);
+            PosixSync.Flush(stream);
         }
 
         File.Move(draft, file, overwrite: true);

@@ -1,0 +1,28 @@
+using System;
+using System.IO;
+
+namespace Hexad.Client;
+
+/// <summary>Creates files and directories that only their owner can read. Those that exist keep their modes.</summary>
+public static class PrivateFiles
+{
+    private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    /// <summary>Creates or empties a file. It has no buffer, so closing it cannot fail on a full disk.</summary>
+    public static FileStream Create(string path)
+    {
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.Create,
+            Access = FileAccess.Write,
+            Share = FileShare.ReadWrite | FileShare.Delete,
+            BufferSize = 0,
+        };
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = Owner;
+        return new FileStream(path, options);
+    }
+
+    /// <summary>Creates a directory unless it exists.</summary>
+    public static DirectoryInfo CreateFolder(string path) =>
+        OperatingSystem.IsWindows() ? Directory.CreateDirectory(path) : Directory.CreateDirectory(path, Owner | UnixFileMode.UserExecute);
+}
