@@ -82,8 +82,8 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
         foreach (LiveIndex live in Indexes.All)
         {
             Indexes.Build(live);
-            // Neither a replica nor a standby sees the queries that keep a TEMPORARY index alive.
-            if (live.WasUsed || (Node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Standby)) != 0)
+            // A replica, a standby and the target of an import do not see the queries that keep a TEMPORARY index alive.
+            if (live.WasUsed || (Node.Conditions & (uint)(NodeConditions.Replica | NodeConditions.Standby | NodeConditions.Importing)) != 0)
                 (live.WasUsed, live.UsedAt) = (false, Node.Now.Monotonic);
             if (HasExpired(live, Node.Now.Monotonic - live.UsedAt)) idle = live;
         }

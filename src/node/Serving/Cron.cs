@@ -134,7 +134,7 @@ public sealed class Cron(NodeState node, ServingModule serving) : IModule
 
     private JobState ForgetProducers(ref SliceBudget budget)
     {
-        if (IsPaused || !Expires || node.IsLoading) return JobState.Done;
+        if (IsPaused || !Expires || node.IsLoading || node.Options.ImportMode) return JobState.Done;
         ProducerExpiry.Slice(node.Databases, ref budget);
         return budget.IsSpent ? JobState.HasMore : JobState.Done;
     }

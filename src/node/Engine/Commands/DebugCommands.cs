@@ -64,6 +64,7 @@ internal static class DebugCommands
         switch (name)
         {
             case "digest-value": DigestValues(ref call); break;
+            case "dump-scan" when call.Count == 4: DebugDumps.Scan(ref call, node.Storage); break;
             case "reload": Reload(ref call, session, node); break;
             case "object" when call.Count == 3 || (call.Count == 4 && call.IsKeyword(3, "FAST"u8)): Object(ref call); break;
             case "quicklist-packed-threshold" when call.Count == 3: DebugStructures.SetPlainBytes(ref call); break;
@@ -383,6 +384,7 @@ internal static class DebugCommands
         "DICT-RESIZING (0|1)", "    Set whether hash tables shrink after keys are deleted.",
         "DIGEST", "    Return a digest of the whole dataset.",
         "DIGEST-VALUE <key> [<key> ...]", "    Return a digest of the value of each key.",
+        "DUMP-SCAN <cursor> <count>", "    Return the next cursor, and some keys with their deadlines and serialized values.",
         "DROP-CLUSTER-PACKET-FILTER <type>", "    Drop all packets of this type that come on the cluster bus. -1: none.",
         "ERROR <text>", "    Return an error with the given text.",
         "LISTPACK <key>", "    Log the elements of a value that is encoded as a listpack.",

@@ -34,7 +34,7 @@ public sealed class FileLoad
         _whenUnreadable = whenUnreadable;
         Load = new RdbLoad(node, serving, functions, storage, whenOver)
         {
-            WhenHungry = ReadOn, DropsExpired = dropsExpired, Steps = steps, OnlyChecks = onlyChecks,
+            WhenHungry = ReadOn, DropsExpired = dropsExpired && !node.Options.ImportMode, Steps = steps, OnlyChecks = onlyChecks,
         };
     }
 
