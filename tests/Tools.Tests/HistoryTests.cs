@@ -111,7 +111,7 @@ public sealed class HistoryTests : IDisposable
         string file = Path.Combine(_folder.Root, "history.txt"), text = File.ReadAllText(file);
         File.WriteAllText(file, "\uFEFF" + text.ReplaceLineEndings("\r\n") + "\r\n");
         Assert.Equal(text, $"{_folder.ReadIndex()}");
-        Assert.Contains("Use a newer release", Refusal(text.Replace("history 1", "history 2", StringComparison.Ordinal)));
+        Assert.Contains("Use a newer release", Refusal(text.Replace("history 2", "history 3", StringComparison.Ordinal)));
         Assert.Contains("checksum", Refusal(text.Replace("span 7", "span 8", StringComparison.Ordinal)));
         Assert.All(Enumerable.Range(0, text.Length - 1), length => Assert.Contains("is damaged", Refusal(text[..length])));
 
@@ -125,20 +125,55 @@ public sealed class HistoryTests : IDisposable
         Append(writer, 20);
         Snapshot(writer, 20);
         Append(writer, 30);
-        Assert.False(writer.Keep(ageMs: 11, nowMs: 1000));
-        Assert.False(writer.Keep(ageMs: 10, nowMs: 29));
-        Assert.True(writer.Keep(ageMs: 10, nowMs: 30));
+        Assert.False(Keep(writer, ageMs: 11, nowMs: 1000));
+        Assert.False(Keep(writer, ageMs: 10, nowMs: 29));
+        Assert.True(Keep(writer, ageMs: 10, nowMs: 30));
         Assert.Equal(["changes-00000002.bin", "history.txt", "snapshot-00000002"], Names());
-        writer.EndSpan();
-        writer.BeginSpan(era: 8, ChangePosition.EndOf(100));
+        writer.EndSpan(SpanEnding.Gap);
+        writer.BeginSpan(era: 7, ChangePosition.EndOf(100));
         Snapshot(writer, 110);
-        Assert.False(writer.Keep(ageMs: 10, nowMs: 1000));
+        Assert.False(Keep(writer, ageMs: 10, nowMs: 1000));
         Assert.Equal([false, true, true, false, false], ((long[])[19, 20, 30, 31, 100]).Select(it => writer.Index.Find(it) is not null));
         Append(writer, 110);
-        Assert.True(writer.Keep(ageMs: 10, nowMs: 1000));
+        Assert.True(Keep(writer, ageMs: 10, nowMs: 1000));
         Assert.Equal(["changes-00000003.bin", "history.txt", "snapshot-00000003"], Names());
 
         IEnumerable<string?> Names() => Directory.GetFileSystemEntries(_folder.Root).Select(Path.GetFileName).Order(StringComparer.Ordinal);
+    }
+
+    [Fact]
+    public void What_a_restore_holds_is_deleted_only_afterwards()
+    {
+        using HistoryWriter writer = BeginWithThreeSnapshots();
+        using (_folder.Hold()) Assert.False(Keep(writer, ageMs: 1, nowMs: 40));
+        Assert.Equal([20, 30, 40], Stamps());
+        Assert.True(Keep(writer, ageMs: 1, nowMs: 40));
+        Assert.Equal([40], Stamps());
+    }
+
+    [Fact]
+    public void A_disk_that_takes_no_index_still_gets_rid_of_old_files()
+    {
+        using HistoryWriter writer = BeginWithThreeSnapshots();
+        File.CreateSymbolicLink(Path.Combine(_folder.Root, "history.txt.new"), "/dev/full");
+        Assert.Throws<IOException>(() => writer.Drop(Retention.Before(writer.Index.Spans, horizon: 30, minSnapshots: 1)));
+        Assert.Equal([_folder.SegmentOf(3)], Directory.GetFiles(_folder.Root, "changes-*"));
+        Assert.Equal(40, _folder.LatestPresent(_folder.ReadIndex())?.Last);
+    }
+
+    [Fact]
+    public void Pruning_leaves_the_least_number_of_snapshots_and_the_list_names_what_is_missing()
+    {
+        BeginWithThreeSnapshots().Dispose();
+        string[] prune = ["backup-prune", _folder.Root, "--until", "now"], list = ["backup-check", _folder.Root, "--list"];
+        Assert.Equal(1, ScriptedCluster.Run(prune).Item1);
+        Assert.Equal(1, ScriptedCluster.Run([.. prune, "--yes", "--min-snapshots", "0"]).Item1);
+        Assert.Equal([20, 30, 40], Stamps());
+        Assert.Equal(0, ScriptedCluster.Run([.. prune, "--yes", "--min-snapshots", "2"]).Item1);
+        Assert.Equal([30, 40], Stamps());
+        Assert.Matches("backup\n  snapshot-00000002 .*\n  snapshot-00000003 .*\nRestorable until", ScriptedCluster.Run(list).Item2);
+        File.Delete(_folder.SegmentOf(3));
+        Assert.Matches("(?s)changes-00000003.bin.*Nothing can be restored", ScriptedCluster.Run(list).Item2);
     }
 
     [Fact]
@@ -174,7 +209,7 @@ public sealed class HistoryTests : IDisposable
     {
         using HistoryWriter writer = Begin();
         writer.Append([Flushed(11, 1)], ChangePosition.EndOf(11));
-        writer.EndSpan();
+        writer.EndSpan(SpanEnding.Gap);
         writer.BeginSpan(era: 7, ChangePosition.EndOf(20));
         Snapshot(writer, 20);
         writer.Append([Flushed(21, 1)], ChangePosition.EndOf(21));
@@ -197,7 +232,7 @@ public sealed class HistoryTests : IDisposable
     {
         using (HistoryWriter writer = Begin())
         {
-            Assert.False(writer.Keep(30 * TimeSpan.MillisecondsPerDay, nowMs: 10));
+            Assert.False(Keep(writer, 30 * TimeSpan.MillisecondsPerDay, nowMs: 10));
             Append(writer, 11);
             writer.Commit();
         }
@@ -227,6 +262,30 @@ public sealed class HistoryTests : IDisposable
         new(stamp, slot, database ?? 0, database is null ? ChangeKind.FlushAll : ChangeKind.FlushDatabase, []);
 
     private static void Append(HistoryWriter writer, long stamp) => writer.Append([Write(stamp, 1, "a")], ChangePosition.EndOf(stamp));
+
+    private static bool Keep(HistoryWriter writer, long ageMs, long nowMs)
+    {
+        writer.Commit();
+        writer.NoteLimits(ageMs, minSnapshots: 1);
+        int count = writer.Drop(Retention.Outdated(writer.Index, ageMs, minSnapshots: 1, nowMs));
+        Array.ForEach(writer.Garbage(), HistoryFolder.Delete);
+        return count > 0;
+    }
+
+    // Snapshots at 10, 20 and 30, and changes up to 40.
+    private HistoryWriter BeginWithThreeSnapshots()
+    {
+        HistoryWriter writer = Begin();
+        foreach (long stamp in (long[])[20, 30])
+        {
+            Append(writer, stamp);
+            Snapshot(writer, stamp);
+        }
+
+        Append(writer, 40);
+        writer.Commit();
+        return writer;
+    }
 
     private HistoryWriter Begin()
     {

@@ -282,6 +282,103 @@ public sealed class PointInTimeTests : ContentsScene
         ];
     }
 
+    [Fact, Trait("length", "long")]
+    public void A_restore_uses_what_is_whole_with_the_options_of_the_source_and_asks_which_flush_is_meant()
+    {
+        ServerProcess[] source = StartLogging(3, replicas: 0, "--stream-idmp-maxsize", "500"), target = StartCluster(1);
+        using var backup = new Backup(source[0], History);
+        backup.Await("covers the times");
+        Call(source, 0, "XADD", "orders", "IDMP", "shop", "1", "*", "n", "1");
+        Fill(source);
+        Reshard(source[0], source[1], slots: 2000);
+        foreach (ServerProcess node in source) node.Call("CONFIG", "SET", "stream-idmp-duration", "200");
+        backup.Await("covers the times");
+        string[] expected = Describe(source, isImport: false), restore = ["restore", target[0].Address, History];
+        Empty(source);
+        Call(source, 0, "SET", "since", "the accident");
+        Now(source[0]);
+        Empty(source);
+        backup.Stop();
+        Assert.Contains("gives the data of the later snapshot", Succeed("backup-check", History, "--cluster-rehearse"));
+        Assert.Equal("", Shell.Run("/usr/bin/find", [History, "-perm", "/077"]).Output);
+        string position = Choices(Tool([.. restore, "--cluster-before-flush"]))[0];
+
+        string[] snapshots = [.. Directory.GetDirectories(History).Order(StringComparer.Ordinal)];
+        foreach ((int snapshot, int node) in ((int, int)[])[(0, 2), (1, 0)])
+        {
+            using FileStream dump = File.OpenWrite(Directory.GetFiles(snapshots[snapshot], $"*-{source[node].Port}-*").Single());
+            dump.SetLength(dump.Length - 1);
+        }
+
+        File.Delete(Path.Combine(History, "history.txt"));
+        Assert.Contains("does without it", Succeed([.. restore, "--cluster-until", position]));
+        Assert.Equal(expected, Describe(target, isImport: false));
+        Assert.Equal(500, Call(target, 0, "XINFO", "STREAM", "orders").Find("idmp-maxsize")!.Integer);
+    }
+
+    [Fact, Trait("length", "long")]
+    public void A_pattern_leaves_equal_values_and_renewed_keys_alone_and_a_restore_counts_expired_ones()
+    {
+        ServerProcess[] nodes = StartLogging(3, replicas: 0);
+        using var backup = new Backup(nodes[0], History);
+        backup.Await("covers the times");
+        foreach (string key in (string[])["equal", "other-deadline"])
+        {
+            Call(nodes, 0, ["HSET", key, .. Enumerable.Range(0, 2000).Select(static i => $"{i}")]);
+            Call(nodes, 0, "HEXPIRE", key, "5000", "FIELDS", "1", "0");
+        }
+
+        Call(nodes, 0, "SET", "session", "old", "PX", "3000");
+        string[] restore = ["restore", nodes[0].Address, History, "--cluster-until", Now(nodes[0])];
+        Call(nodes, 0, "SET", "session", "renewed");
+        Call(nodes, 0, "SET", "clock", "1", "PX", "3100");
+        Call(nodes, 0, "HEXPIRE", "other-deadline", "6000", "FIELDS", "1", "0");
+        backup.Stop();
+        Patience.Until(() => Call(nodes, 0, "EXISTS", "clock").Integer == 0, "the first deadline has passed");
+        Assert.Matches("1 differ.*other-deadline.*\n  1 are equal",
+            Succeed([.. restore, "--cluster-pattern", "*", "--cluster-delete-keys"]));
+        Assert.Equal("renewed", Call(nodes, 0, "GET", "session").Text);
+
+        Empty(nodes);
+        string stream = nodes[0].Field("changes_stream", "INFO", "changes");
+        Assert.Contains("1 keys have expired since the backup", Succeed(restore));
+        Assert.Equal(stream, nodes[0].Field("changes_stream", "INFO", "changes"));
+    }
+
+    [Fact, Trait("length", "long")]
+    public void The_backup_of_a_lost_cluster_outlasts_that_of_its_successor_until_it_is_pruned()
+    {
+        ServerProcess[] lost = StartLogging(3, replicas: 0);
+        Call(lost, 0, "SET", "price", "10");
+        using (var first = new Backup(lost[0], History))
+        {
+            first.Await("covers the times");
+            File.Delete(Directory.GetFiles(History, "*.rdb", SearchOption.AllDirectories)[0]);
+            Assert.Contains("is missing", first.Await("covers the times"));
+        }
+
+        Array.ForEach(lost, static node => node.Kill());
+        ServerProcess[] nodes = StartLogging(3, replicas: 0);
+        using var backup = new Backup(nodes[0], History, "--cluster-max-age", "0.001s");
+        backup.Await("another cluster");
+        backup.AwaitStored(History, StampOf(Now(nodes[0])));
+        string[] restore = ["restore", nodes[0].Address, History, "--cluster-until"];
+        Succeed([.. restore, Choices(Tool([.. restore, "latest"]))[0]]);
+        Assert.Equal(["0 price 10"], Strings(nodes));
+
+        Succeed("backup-prune", History, "--cluster-until", "now");
+        backup.Stop();
+        Empty(nodes);
+        Succeed([.. restore, "latest"]);
+        Assert.Equal(["0 price 10"], Strings(nodes));
+    }
+
+    private static string[] Choices(Outcome refusal)
+    {
+        Assert.True(refusal.Code == 1 && refusal.Output.Contains("Choose one of these", StringComparison.Ordinal), $"{refusal}");
+        return [.. Regex.Matches(refusal.Output, @"\n  --cluster-until (\S+)").Select(static match => match.Groups[1].Value)];
+    }
+
     private static ServerProcess[] PrimariesOf(ServerProcess[] nodes) =>
         [.. nodes.Where(static node => node.Runs && node.Field("role", "INFO", "replication") == "master")];
 

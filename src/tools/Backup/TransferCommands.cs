@@ -8,7 +8,7 @@ using Hexad.Control;
 
 namespace Hexad.Backup;
 
-/// <summary>The commands import, backup, backup-check and restore.</summary>
+/// <summary>The commands import, backup, backup-check, backup-prune and restore.</summary>
 public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 {
     private readonly PlanRun _run = new(request, log);
@@ -148,7 +148,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     {
         if (!IsUsable(folder)) return 1;
         if (request.Continuous) return new ContinuousBackup(request, log, endpoint, new HistoryFolder(folder)).Run();
-        if ((request.MaxAge ?? request.SnapshotEvery) is not null || new HistoryFolder(folder).Exists)
+        if ((request.MaxAge ?? request.SnapshotEvery) is not null || request.MinSnapshots is not null || new HistoryFolder(folder).Exists)
         {
             log.Refuse($"[ERR] This directory or these options are those of a continuous backup. Add {log.Option("continuous")}.");
             return 1;
@@ -170,6 +170,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
     private int Backup(ClusterMap map, string folder)
     {
+        byte[]? settings = null;
+        if (request.WithSettings && (settings = SavedSettings.Export(map.Nodes[0], log)) is null) return 1;
         int before = log.Errors;
         bool isHealthy = new ClusterCheck(map, log, request).Run(quiet: false);
         int errors = isHealthy ? 0 : log.Errors - before;
@@ -190,12 +192,12 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         if (earlier is not null) log.Warn($"*** {folder} has a backup already, which the new one replaces.");
-        List<string> files = [.. map.Masters.Select(master => FileOf(backup, master))];
+        List<string> files = [.. map.Masters.Select(master => backup.DumpOf(master))];
         List<string> stale = [.. (earlier ?? []).Select(static dump => BackupFolder.PublishedName(dump.File)).Except(files)];
         using var cut = new BackupCut(map, request, log);
         if (SavingSteps(map, cut, backup, folder) is not { } steps) return 1;
         steps.Add(new PlanStep("describe", $"Save the nodes and their slots to {backup.Manifest}",
-            () => Publish(map, errors, backup, files))
+            () => Publish(map, new BackupManifest(backup) { Errors = errors, Settings = settings }, backup, files))
         {
             Facts = [("file", backup.Manifest)],
         });
@@ -216,12 +218,10 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         if (missing.Count > 0) return 1;
         if (request.DryRun) return 0;
         if (!isHealthy) log.Warn("*** Cluster seems to have some problems, please be aware of it if you're going to restore this backup.");
+        if (settings is null) log.Console.WriteError($"{SavedSettings.NoteOfAbsence(log)}\n");
         log.Good($"[OK] Backup created into: {folder}");
         return 0;
     }
-
-    private static string FileOf(BackupFolder backup, ClusterNode master) =>
-        backup.DumpOf(master.Endpoint.Host, master.Endpoint.Port, master.Id);
 
     private List<PlanStep>? SavingSteps(ClusterMap map, BackupCut cut, BackupFolder backup, string folder)
     {
@@ -232,7 +232,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             steps.Add(new PlanStep("hold", "Hold back transactions across shards until all snapshots have begun", () =>
             {
                 if (!cut.Begin() || !Prepare()) return false;
-                cut.Receive(master => backup.DraftOf(FileOf(backup, master)));
+                cut.Receive(master => backup.DraftOf(backup.DumpOf(master)));
                 return true;
             }));
         }
@@ -240,15 +240,12 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         foreach (ClusterNode master in map.Masters)
         {
             if (!master.Ask(out Reply memory, "INFO", "memory")) return null;
-            string file = FileOf(backup, master);
+            string file = backup.DumpOf(master);
             steps.Add(new PlanStep("save", $"Save {master.Address} to {file}", () =>
             {
                 if (!cut.Has(master) && !(new DurableShards(map, log).HasAllWrites(master) && Prepare())) return false;
                 log.Step($">>> Node {master.Address} -> Saving RDB...");
-                if (cut.Has(master)) return cut.Await(master, _run.Advance) || NotSaved(master);
-                BackupCut.AskToStream(master);
-                var stream = new ReplicationStream(master.Connection, log.Console) { Transferred = count => _run.Advance(count) };
-                return stream.SaveDump(backup.DraftOf(file)) == 0 || NotSaved(master);
+                return cut.Save(master, backup.DraftOf(file), _run.Advance);
             })
             {
                 Facts = [("node", master.Address), ("id", master.Id), ("file", file)],
@@ -257,13 +254,6 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         return steps;
-    }
-
-    private bool NotSaved(ClusterNode master)
-    {
-        log.Bad($"[ERR] The snapshot of node {master.Address} has not been saved. See its log, and check the free space in the "
-            + "folder of the backup, and on the disk of the node if that has written the snapshot to a file first.");
-        return false;
     }
 
     private bool IsUsable(string folder)
@@ -291,8 +281,21 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>backup-check folder — see <see cref="BackupCheck"/>; returns the exit code.</summary>
-    public int CheckBackup(string folder) => !IsUsable(folder) ? 1
-        : new HistoryFolder(folder) is { Exists: true } history ? new HistoryCheck(history, log).Run() : new BackupCheck(log).Run(folder);
+    public int CheckBackup(string folder)
+    {
+        if (!IsUsable(folder)) return 1;
+        var history = new HistoryFolder(folder);
+        if (request.Rehearses && (request.Lists || !history.Exists))
+        {
+            log.Refuse($"[ERR] {log.Option("rehearse")} needs a continuous backup, and takes no {log.Option("list")}.");
+            return 1;
+        }
+
+        return history.Exists ? new HistoryCheck(request, history, log).Run() : new BackupCheck(log).Run(folder, request.Lists);
+    }
+
+    /// <summary>backup-prune folder — see <see cref="PruneCommand"/>; returns the exit code.</summary>
+    public int PruneBackup(string folder) => IsUsable(folder) ? new PruneCommand(request, log, new HistoryFolder(folder)).Run() : 1;
 
     /// <summary>restore host:port path — see <see cref="RestoreCommand"/>; returns the exit code.</summary>
     public int Restore(Endpoint endpoint, string folder) => IsUsable(folder) ? new RestoreCommand(request, log).Run(endpoint, folder) : 1;
@@ -313,7 +316,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>Writes the manifest, unless slots have moved since the first dump: then keys may be missing in all dumps.</summary>
-    private bool Publish(ClusterMap map, int errors, BackupFolder backup, List<string> files)
+    private bool Publish(ClusterMap map, BackupManifest manifest, BackupFolder backup, List<string> files)
     {
         log.Step($"Saving cluster configuration to: {backup.Manifest}");
         using ClusterMap? now = ClusterMap.Load(map.Nodes[0].Endpoint, log, request.Credentials);
@@ -326,30 +329,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         // A primary without slots that has joined meanwhile has no dump.
-        IEnumerable<ClusterNode> nodes = now.Nodes.Where(node => node.IsReplica || files.Contains(FileOf(backup, node)));
-        return Change(backup.Manifest, () => backup.Publish(files, $"[\n{string.Join(",\n", nodes.Select(Describe))}\n]"));
-
-        string Describe(ClusterNode node) =>
-            Description(node, errors, node.IsReplica ? null : BackupFolder.ChecksumOf(backup.DraftOf(FileOf(backup, node)), out _));
+        IEnumerable<ClusterNode> nodes = now.Nodes.Where(node => node.IsReplica || files.Contains(backup.DumpOf(node)));
+        return Change(backup.Manifest, () => backup.Publish(files, manifest.TextOf(nodes)));
     }
-
-    private static string Description(ClusterNode node, int errors, string? checksum)
-    {
-        NodeView view = node.View;
-        IEnumerable<string> ranges = Layout.Ranges(view.Slots).Select(r => r.First == r.Last ? $"[{r.First}]" : $"[{r.First},{r.Last}]");
-        string text =
-            $"  {{\n    \"name\": \"{view.Id}\",\n    \"host\": \"{node.Endpoint.Host}\",\n    \"port\": {node.Endpoint.Port},\n"
-            + $"    \"replicate\": {(view.MasterId is null ? "null" : $"\"{view.MasterId}\"")},\n    \"slots\": "
-            + $"[{string.Join(',', ranges)}],\n"
-            + $"    \"slots_count\": {view.Slots.Count},\n    \"flags\": \"{string.Join(',', view.Flags.Where(f => f != "myself"))}\",\n"
-            + $"    \"current_epoch\": {view.Epoch}";
-        if (!node.IsReplica && node.CountKeys() is >= 0 and var keys) text += $",\n    \"keys\": {keys}";
-        if (checksum is not null) text += $",\n    \"checksum\": \"{checksum}\"";
-        if (errors > 0) text += $",\n    \"cluster_errors\": {errors}";
-        text += Open("migrating", view.Migrating) + Open("importing", view.Importing);
-        return text + "\n  }";
-    }
-
-    private static string Open(string name, IReadOnlyList<(int Slot, string Id)> slots) =>
-        slots.Count == 0 ? "" : $",\n    \"{name}\": {{{string.Join(',', slots.Select(s => $"\"{s.Slot}\": \"{s.Id}\""))}}}";
 }

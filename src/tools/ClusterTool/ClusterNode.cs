@@ -286,16 +286,32 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Sends commands in batches, without waiting for each reply; null after an error, which is printed.</summary>
     /// <param name="commands">The commands.</param>
     /// <param name="isAccepted">Whether an error reply is no reason to fail; null: all are.</param>
-    public List<Reply>? CallAll(IReadOnlyList<byte[][]> commands, Func<Reply, bool>? isAccepted = null)
+    public List<Reply>? CallAll(IReadOnlyList<byte[][]> commands, Func<Reply, bool>? isAccepted = null) => Exchange(isAccepted, replies =>
     {
-        var replies = new List<Reply>(commands.Count);
+        foreach (byte[][][] batch in commands.Chunk(BatchSize))
+        {
+            foreach (byte[][] command in batch) Connection.Write(command);
+            for (int i = 0; i < batch.Length; i++) replies.Add(Connection.Read());
+        }
+    });
+
+    /// <summary>The first half of that, so that several nodes can work at once.</summary>
+    public bool SendAll(List<byte[][]> commands) => Exchange(null, _ =>
+    {
+        commands.ForEach(Connection.Write);
+        Connection.Flush();
+    }) is not null;
+
+    /// <summary>The second half.</summary>
+    public List<Reply>? ReceiveAll(int count, Func<Reply, bool>? isAccepted = null) =>
+        Exchange(isAccepted, replies => replies.AddRange(Enumerable.Range(0, count).Select(_ => Connection.Read())));
+
+    private List<Reply>? Exchange(Func<Reply, bool>? isAccepted, Action<List<Reply>> talk)
+    {
+        List<Reply> replies = [];
         try
         {
-            foreach (byte[][][] batch in commands.Chunk(BatchSize))
-            {
-                foreach (byte[][] command in batch) Connection.Write(command);
-                for (int i = 0; i < batch.Length; i++) replies.Add(Connection.Read());
-            }
+            talk(replies);
         }
         catch (ConnectionException e)
         {

@@ -48,6 +48,18 @@ public sealed record ClusterRequest
     /// <summary>The time between its snapshots, as it was typed.</summary>
     public string? SnapshotEvery { get; init; }
 
+    /// <summary>The number of its snapshots that stay whatever their age; null for as many as before.</summary>
+    public int? MinSnapshots { get; init; }
+
+    /// <summary>Whether backup saves the shared users and options, and restore brings them back.</summary>
+    public bool WithSettings { get; init; }
+
+    /// <summary>Whether backup-check only lists what a backup has.</summary>
+    public bool Lists { get; init; }
+
+    /// <summary>Whether backup-check also replays from each snapshot to the next.</summary>
+    public bool Rehearses { get; init; }
+
     /// <summary>The time to which restore goes back, as it was typed.</summary>
     public string? Until { get; init; }
 

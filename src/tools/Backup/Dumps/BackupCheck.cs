@@ -14,11 +14,8 @@ namespace Hexad.Backup;
 /// </summary>
 internal sealed class BackupCheck(ClusterLog log)
 {
-    // The limit of cluster-databases.
-    private const int MaxDatabases = 32768;
-
-    /// <summary>Returns the exit code.</summary>
-    public int Run(string folder)
+    /// <summary>Returns the exit code. With <paramref name="onlyLists"/>, it reads no dump.</summary>
+    public int Run(string folder, bool onlyLists = false)
     {
         if (CommandFor(folder) is { } command)
         {
@@ -26,6 +23,7 @@ internal sealed class BackupCheck(ClusterLog log)
             return 1;
         }
 
+        using var hold = new BackupHold(folder);
         log.Step($">>> Checking the backup in {folder}");
         if (new BackupFolder(folder).Read(out string unreadable) is not { } dumps)
         {
@@ -34,6 +32,7 @@ internal sealed class BackupCheck(ClusterLog log)
         }
 
         CheckSlots(dumps);
+        if (onlyLists) return List(dumps);
         long keys = dumps.Sum(CheckDump);
         if (dumps.Exists(static dump => dump.HadErrors))
             log.Warn("*** The cluster had problems during this backup. If slots were open, it may lack keys of those.");
@@ -47,6 +46,19 @@ internal sealed class BackupCheck(ClusterLog log)
 
         log.Good($"[OK] The backup in {folder} is whole: {keys} keys in {dumps.Count} files, for all {Layout.SlotCount} slots.");
         return 0;
+    }
+
+    private int List(List<BackupDump> dumps)
+    {
+        foreach (BackupDump dump in dumps)
+        {
+            long? bytes = File.Exists(dump.File) ? new FileInfo(dump.File).Length : null;
+            if (bytes is null) log.Bad($"[ERR] {dump.File} is missing.");
+            else log.Line($"{dump.File}: {dump.Keys} keys, {HistoryListing.SizeText(bytes.Value)}");
+            log.Report.Results.Add([("file", dump.File), ("keys", dump.Keys), ("bytes", bytes)]);
+        }
+
+        return log.Errors > 0 ? 1 : 0;
     }
 
     private string? CommandFor(string path)
@@ -80,7 +92,7 @@ internal sealed class BackupCheck(ClusterLog log)
             return 0;
         }
 
-        using DumpServer? server = DumpServer.Load(dump.File, MaxDatabases, log, out ClusterNode? node);
+        using DumpServer? server = DumpServer.Load(dump, dump.Options is null ? DumpServer.MaxDatabases : 1, log, out ClusterNode? node);
         using (node)
         {
             if (node is null || !node.Ask(out Reply info, "INFO", "keyspace") || !node.Ask(out Reply indexes, "FT._LIST")

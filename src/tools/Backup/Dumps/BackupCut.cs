@@ -18,7 +18,7 @@ namespace Hexad.Backup;
 internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterLog log) : IDisposable
 {
     // Well below the default of cluster-call-timeout, and above that of repl-diskless-sync-delay.
-    private const int HoldMs = 15_000, DrainMs = 5_000, ProgressEveryMs = 100;
+    private const int HoldMs = 15_000, DrainMs = 5_000, HandoverMs = 2_000, ProgressEveryMs = 100;
 
     private static readonly string[] StreamedSnapshot = ["REPLCONF", "capa", "eof", "rdb-only", "1"];
 
@@ -28,19 +28,18 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
     public static bool IsNeeded(ClusterMap map) =>
         map.Masters.Count() > 1 && map.Nodes.Any(static node => InfoText.Number(Info(node, "transactions"), "txn_enabled") == 1);
 
-    /// <summary>
-    /// Asks a primary to send the snapshot of this connection without writing it to its disk, which may be full. One that refuses, as for
-    /// a user without the right to REPLCONF, writes it first.
-    /// </summary>
-    public static void AskToStream(ClusterNode master) => master.TryRequest(out _, out _, StreamedSnapshot);
-
     /// <summary>Whether the snapshot of a primary has begun here. Other servers and older releases have no part in a transaction.</summary>
     public bool Has(ClusterNode master) => _downloads.ContainsKey(master);
 
     /// <summary>Begins the snapshots; false after an error, which is printed.</summary>
-    public bool Begin()
+    public bool Begin() => Begin(map.Masters, new DurableShards(map, log).HasAllWrites);
+
+    /// <summary>The same for some primaries, whose slots may move. The caller checks later that their dumps are committed.</summary>
+    public bool BeginAt(IEnumerable<ClusterNode> primaries) => Begin(primaries, static _ => true);
+
+    private bool Begin(IEnumerable<ClusterNode> primaries, Func<ClusterNode, bool> hasAllWrites)
     {
-        foreach (ClusterNode master in map.Masters)
+        foreach (ClusterNode master in primaries)
         {
             if (!master.Ask(out Reply info, "INFO", "transactions")) return false;
             if (InfoText.Field(info.Text, "txn_intents") is null) continue;
@@ -54,6 +53,8 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
         if (!_downloads.Keys.All(static master => master.Do("CLUSTER", "TRANSACTIONS", "HOLD", $"{HoldMs}"))) return false;
         if (!Polling.Until(() => _downloads.Keys.All(HasNoRecords), DrainMs))
             return Fail($"Transactions across shards do not end. To see why: {log.Commands.Tool($"check {map.Nodes[0].Address}")}");
+        // Slots that are being handed over would be in no dump. The caller notices if they still are.
+        Polling.Until(() => _downloads.Keys.All(static it => InfoText.Number(Info(it, "changes"), "changes_open_moves") == 0), HandoverMs);
         try
         {
             foreach (Download download in _downloads.Values) download.Stream.Request();
@@ -65,7 +66,7 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
             return Fail($"A snapshot has not begun: {e.Message}");
         }
 
-        return _downloads.Keys.All(new DurableShards(map, log).HasAllWrites) && _downloads.Keys.All(Release);
+        return _downloads.Keys.All(hasAllWrites) && _downloads.Keys.All(Release);
     }
 
     /// <summary>Receives all files at once, since a node gives up on a reader that waits.</summary>
@@ -74,8 +75,21 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
         foreach ((ClusterNode master, Download download) in _downloads) download.Start(fileOf(master));
     }
 
-    /// <summary>Waits for the file of a primary; false after an error, which is printed.</summary>
-    public bool Await(ClusterNode master, Action<long> advance)
+    /// <summary>Waits for the file of a primary, or fetches it if it has not begun here; false after an error, which is printed.</summary>
+    public bool Save(ClusterNode master, string file, Action<long> advance) =>
+        (Has(master) ? Await(master, advance) : Fetch(master, file, advance))
+        || Fail($"The snapshot of node {master.Address} has not been saved. See its log, and check the free space in the "
+            + "folder of the backup, and on the disk of the node if that has written the snapshot to a file first.");
+
+    // The disk of the primary may be full. One that refuses to stream, as for a user without the right to REPLCONF, writes a file first.
+    private bool Fetch(ClusterNode master, string file, Action<long> advance)
+    {
+        master.TryRequest(out _, out _, StreamedSnapshot);
+        var stream = new ReplicationStream(master.Connection, log.Console) { Transferred = count => advance(count), IsPrivate = true };
+        return stream.SaveDump(file) == 0;
+    }
+
+    private bool Await(ClusterNode master, Action<long> advance)
     {
         Download download = _downloads[master];
         while (!Ambient.Wait(download.Saving!, ProgressEveryMs)) advance(download.TakeProgress());
@@ -122,7 +136,11 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
         public Download(ClusterNode source)
         {
             (_source, _console) = (source, new ToolConsole(System.IO.Stream.Null, _messages, _messages));
-            Stream = new ReplicationStream(source.Connection, _console) { Transferred = count => Interlocked.Add(ref _progress, count) };
+            Stream = new ReplicationStream(source.Connection, _console)
+            {
+                Transferred = count => Interlocked.Add(ref _progress, count),
+                IsPrivate = true,
+            };
         }
 
         public ReplicationStream Stream { get; }

@@ -13,6 +13,7 @@ using System.Linq;
 using System.Text;
 using System.Text.Json;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Core;
 using Hexad.Wire.Bus;
 
@@ -26,6 +27,21 @@ internal sealed record BackupDump(string File, long Keys, SlotSet Slots)
 
     /// <summary>Whether <c>check</c> has found errors in the cluster before the backup.</summary>
     public bool HadErrors { get; init; }
+
+    /// <summary>Its length; 0 if the manifest has none.</summary>
+    public long Bytes { get; init; }
+
+    /// <summary>Whether slots may have been moving, so that its keys outside <see cref="Slots"/> do not count.</summary>
+    public bool MayHaveOtherKeys { get; init; }
+
+    /// <summary>Whether the dumps of its snapshot were begun at different times, so that only a replay has transactions whole.</summary>
+    public bool NeedsReplay { get; init; }
+
+    /// <summary>The <see cref="ReplayOptions"/> of its primary; null if they are not known.</summary>
+    public string? Options { get; init; }
+
+    /// <summary>The <see cref="SavedSettings"/> of its backup; null if that has none.</summary>
+    public byte[]? Settings { get; init; }
 
     /// <summary>A file with the commands that bring it to a later time; null if it is restored as it is.</summary>
     public string? Changes { get; init; }
@@ -52,7 +68,7 @@ internal sealed class BackupFolder(string folder)
     /// <summary>Creates and locks a folder, until the result is disposed or this process ends. Null if another has the lock.</summary>
     public static FileStream? TryLock(string folder)
     {
-        string path = Path.Combine(Directory.CreateDirectory(folder).FullName, LockName);
+        string path = Path.Combine(PrivateFiles.CreateFolder(folder).FullName, LockName);
         try
         {
             return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, 0, FileOptions.DeleteOnClose);
@@ -76,7 +92,12 @@ internal sealed class BackupFolder(string folder)
     /// <summary>Writes the manifest, and lets the drafts of these dumps replace the earlier backup.</summary>
     public void Publish(IEnumerable<string> dumps, string manifest)
     {
-        using (FileStream file = File.Create(Manifest + Draft))
+        using (var readers = new BackupHold())
+        {
+            if (!readers.TryExclude(folder)) throw new IOException("A restore or a check is reading the earlier backup.");
+        }
+
+        using (FileStream file = PrivateFiles.Create(Manifest + Draft))
         {
             file.Write(Encoding.UTF8.GetBytes(manifest));
             PosixSync.Flush(file);
@@ -105,6 +126,9 @@ internal sealed class BackupFolder(string folder)
     /// <summary>The path of the dump of a primary.</summary>
     public string DumpOf(string host, int port, string id) => Path.Combine(folder, $"redis-node-{host}-{port}-{id}.rdb");
 
+    /// <summary>The same for a node.</summary>
+    public string DumpOf(ClusterNode primary) => DumpOf(primary.Endpoint.Host, primary.Endpoint.Port, primary.Id);
+
     /// <summary>The dumps that the manifest names; null if it cannot be read, with the reason in <paramref name="fault"/>.</summary>
     public List<BackupDump>? Read(out string fault)
     {
@@ -114,9 +138,12 @@ internal sealed class BackupFolder(string folder)
         try
         {
             using JsonDocument document = JsonDocument.Parse(File.ReadAllText(manifest));
+            byte[]? settings = document.RootElement.EnumerateArray()
+                .Select(static node => node.TryGetProperty("settings", out JsonElement text) ? text.GetBytesFromBase64() : null)
+                .FirstOrDefault();
             return [.. document.RootElement.EnumerateArray()
                 .Where(static node => node.GetProperty("replicate").ValueKind == JsonValueKind.Null)
-                .Select(node => DumpOf(node, readsDrafts))];
+                .Select(node => DumpOf(node, readsDrafts) with { Settings = settings })];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -180,6 +207,10 @@ internal sealed class BackupFolder(string folder)
         {
             Checksum = node.TryGetProperty("checksum", out JsonElement checksum) ? checksum.GetString() : null,
             HadErrors = node.TryGetProperty("cluster_errors", out _),
+            Bytes = node.TryGetProperty("bytes", out JsonElement bytes) ? bytes.GetInt64() : 0,
+            MayHaveOtherKeys = node.TryGetProperty("only_these_slots", out _),
+            NeedsReplay = node.TryGetProperty("needs_replay", out _),
+            Options = node.TryGetProperty("options", out JsonElement options) ? options.GetString() : null,
         };
     }
 

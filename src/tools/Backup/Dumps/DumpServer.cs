@@ -10,21 +10,28 @@ namespace Hexad.Backup;
 
 /// <summary>
 /// A server on this machine that has loaded an RDB file or an append-only file, so that its keys can be read. It listens only on a Unix
-/// socket, changes none of these files, and ends with this process, even if that is killed.
+/// socket, changes none of these files, and ends with this process, even if that is killed. In its import mode, no key, field or index
+/// expires, so its data does not depend on the clock of this machine.
 /// </summary>
 internal sealed class DumpServer : IDisposable
 {
+    /// <summary>The limit of cluster-databases.</summary>
+    public const int MaxDatabases = 32768;
+
     private const int LookEveryMs = 50;
     private const int LogEndBytes = 2000;
 
     private readonly IScratchFolder _scratch;
     private readonly string _folder;
+    private (Progress? Progress, long Total, long Loaded) _loading;
 
-    private DumpServer(IScratchFolder scratch, string file, string? changes, int databases)
+    private DumpServer(IScratchFolder scratch, BackupDump dump, int databases)
     {
         (_scratch, _folder) = (scratch, scratch.Root);
         scratch.StartServer(["--port", "0", "--unixsocket", Socket, "--save", "", "--logfile", LogFile,
-            "--databases", databases.ToString(), "--dir", _folder, .. changes is null ? Provide(file) : Provide(file, changes)]);
+            "--import-mode", "yes", "--enable-debug-command", "yes", "--dir", _folder,
+            .. ReplayOptions.ArgumentsOf(dump.Options, databases),
+            .. dump is { Changes: null, MayHaveOtherKeys: false } ? Provide(dump.File) : Provide(dump)]);
     }
 
     private string Socket => Path.Combine(_folder, "socket");
@@ -39,9 +46,14 @@ internal sealed class DumpServer : IDisposable
     public IEnumerable<string> Failures => File.ReadLines(LogFile).Select(static line => line.Split("== CRITICAL == ", 2))
         .Where(static parts => parts.Length == 2).Select(static parts => parts[1]);
 
+    /// <summary>The number of keys in all databases of such a server.</summary>
+    public static long KeyCountOf(ClusterNode server) => !server.Ask(out Reply info, "INFO", "keyspace") ? 0
+        : InfoText.Databases(info.Text).Sum(database => InfoText.KeyCount(info.Text, database, "keys"));
+
     /// <summary>Loads a file, and the commands that follow it, and connects; null after an error, which is printed.</summary>
-    public static DumpServer? Load(string file, int databases, ClusterLog log, out ClusterNode? node, string? changes = null)
+    public static DumpServer? Load(BackupDump dump, int databases, ClusterLog log, out ClusterNode? node)
     {
+        string file = dump.File;
         node = null;
         if (OperatingSystem.IsWindows())
         {
@@ -53,7 +65,7 @@ internal sealed class DumpServer : IDisposable
         IScratchFolder? scratch = null;
         try
         {
-            server = new DumpServer(scratch = ScratchFolder.Create(), file, changes, databases);
+            server = new DumpServer(scratch = ScratchFolder.Create(), dump, databases);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -62,7 +74,7 @@ internal sealed class DumpServer : IDisposable
             return null;
         }
 
-        while (!server.IsLoaded())
+        while (!server.IsLoaded(log))
         {
             if (!scratch.WaitForExit(LookEveryMs)) continue;
             string text = File.Exists(server.LogFile) ? File.ReadAllText(server.LogFile) : "";
@@ -72,7 +84,11 @@ internal sealed class DumpServer : IDisposable
         }
 
         node = ClusterNode.Connect(new Endpoint("", 0, server.Socket), log, Credentials.None);
-        if (node is not null) return server;
+        // Some calls take as long as their values are large. A table that shrinks would make SCAN repeat keys.
+        node?.SetTimeout(0);
+        if (node is not null && node.Do("CLIENT", "IMPORT-SOURCE", "ON") && node.Do("DEBUG", "DICT-RESIZING", "0")) return server;
+        node?.Dispose();
+        node = null;
         server.Dispose();
         return null;
     }
@@ -94,24 +110,35 @@ internal sealed class DumpServer : IDisposable
     }
 
     // As an append-only file, in which nothing expires before its end. The server writes only to the last file.
-    private string[] Provide(string dump, string changes)
+    private string[] Provide(BackupDump dump)
     {
         string folder = Directory.CreateDirectory(Path.Combine(_folder, "appendonlydir")).FullName;
-        File.CreateSymbolicLink(Path.Combine(folder, "replay.1.base.rdb"), Path.GetFullPath(dump));
-        File.CreateSymbolicLink(Path.Combine(folder, "replay.1.incr.aof"), changes);
-        File.WriteAllText(Path.Combine(folder, "replay.2.incr.aof"), "");
-        File.WriteAllText(Path.Combine(folder, "replay.manifest"),
-            "file replay.1.base.rdb seq 1 type b\nfile replay.1.incr.aof seq 1 type i\nfile replay.2.incr.aof seq 2 type i\n");
+        File.CreateSymbolicLink(Path.Combine(folder, "replay.1.base.rdb"), Path.GetFullPath(dump.File));
+        string others = dump.MayHaveOtherKeys ? Slots.Where(slot => !dump.Slots.Has(slot)).Describe(',') : "";
+        File.WriteAllBytes(Increment(1), others.Length == 0 ? [] : ShardReplay.Command("CLUSTER", "SYNCSLOTS", "DROPPED", others));
+        if (dump.Changes is null) File.WriteAllText(Increment(2), "");
+        else File.CreateSymbolicLink(Increment(2), dump.Changes);
+        File.WriteAllText(Increment(3), "");
+        File.WriteAllText(Path.Combine(folder, "replay.manifest"), "file replay.1.base.rdb seq 1 type b\n"
+            + string.Concat(Enumerable.Range(1, 3).Select(static number => $"file replay.{number}.incr.aof seq {number} type i\n")));
         return ["--appendonly", "yes", "--appendfilename", "replay", "--appendfsync", "no", "--auto-aof-rewrite-percentage", "0"];
+
+        string Increment(int number) => Path.Combine(folder, $"replay.{number}.incr.aof");
     }
 
-    private bool IsLoaded()
+    private bool IsLoaded(ClusterLog log)
     {
         if (!File.Exists(Socket)) return false;
         try
         {
             using Connection connection = Connection.Open(new Endpoint("", 0, Socket));
-            return !connection.Call("PING").IsError;
+            if (!connection.Call("PING").IsError) return true;
+            string info = connection.Call("INFO", "persistence").Text;
+            (long total, long loaded) = (InfoText.Number(info, "loading_total_bytes"), InfoText.Number(info, "loading_loaded_bytes"));
+            if (total != _loading.Total) _loading = (new Progress(log, "bytes loaded", total), total, 0);
+            _loading.Progress?.Advance(loaded - _loading.Loaded);
+            _loading.Loaded = loaded;
+            return false;
         }
         catch (ConnectionException)
         {

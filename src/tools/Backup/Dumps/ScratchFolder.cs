@@ -50,7 +50,7 @@ public sealed class ScratchFolder : IScratchFolder
         using PosixSignalRegistration hangUp = Ignore(PosixSignal.SIGHUP);
         try
         {
-            DirectoryInfo folder = Directory.CreateTempSubdirectory("hexad-restore-");
+            DirectoryInfo folder = new(Path.GetFullPath(Directory.CreateTempSubdirectory("hexad-restore-").FullName));
             Console.WriteLine(folder.FullName);
             string last = "";
             while (Console.ReadLine() is { } line) last = line;

@@ -8,14 +8,31 @@ using Hexad.Control;
 
 namespace Hexad.Backup;
 
+/// <summary>What the first word of an error means to a reader.</summary>
+public enum RefusalCode
+{
+    Other,
+
+    /// <summary>The position is in no history any more.</summary>
+    ChangesLost,
+
+    /// <summary>The same call may succeed later.</summary>
+    Temporary,
+
+    /// <summary>The password or the rights of the user are the reason.</summary>
+    Login,
+}
+
 /// <summary>A node has replied with an error, or has no log of changes.</summary>
 internal sealed class StreamRefusal(string message) : Exception(message)
 {
-    /// <summary>Whether the position is in no history any more.</summary>
-    public bool IsGap => Message.StartsWith("CHANGESLOST ", StringComparison.Ordinal);
-
-    /// <summary>Whether the password or the rights of the user are the reason.</summary>
-    public bool IsOfLogin => Message.Split(' ')[0] is "NOAUTH" or "WRONGPASS" or "NOPERM";
+    public RefusalCode Code => Message.Split(' ')[0] switch
+    {
+        "CHANGESLOST" => RefusalCode.ChangesLost,
+        "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "BUSY" => RefusalCode.Temporary,
+        "NOAUTH" or "WRONGPASS" or "NOPERM" => RefusalCode.Login,
+        _ => RefusalCode.Other,
+    };
 }
 
 /// <summary>
@@ -24,15 +41,24 @@ internal sealed class StreamRefusal(string message) : Exception(message)
 /// </summary>
 internal sealed class ChangeSource(Endpoint first, Credentials credentials, CommandText commands) : IDisposable
 {
-    // Above the time for which a node tries to gather a reply.
-    private const int ConnectTimeoutMs = 5_000, ReplyTimeoutMs = 60_000;
+    private const int ConnectTimeoutMs = 5_000, ReplyTimeoutMs = 10_000, ProbeAfterMs = 3_000, MembersMs = 2_000;
 
-    private List<Endpoint> _nodes = [first];
+    // Above the time for which a node tries to gather a reply.
+    private const int GatherTimeoutMs = 60_000;
+
+    private IReadOnlyList<ClusterMember> _members = [];
+    private long _membersAt;
     private int _turn;
     private Connection? _connection;
 
     /// <summary>The node that is asked.</summary>
-    public Endpoint Node => _connection?.Endpoint ?? _nodes[_turn % _nodes.Count];
+    public Endpoint Node { get => field ?? first; private set; }
+
+    /// <summary>Whether that is the one of the command line.</summary>
+    public bool IsAtFirstNode => Node == first;
+
+    /// <summary>The nodes to try after the first one.</summary>
+    public Func<IReadOnlyList<ClusterMember>> Remembered { get; init; } = static () => [];
 
     /// <summary>Whether it reads the arguments of the commands too, and tells the nodes that it is a backup.</summary>
     public bool IsBackup { get; init; }
@@ -55,12 +81,13 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     }
 
     /// <summary>Adds the next changes to a list, and returns the position that they reach; null if there is nothing new.</summary>
-    public ChangePosition? Read(long era, string after, int blockMs, List<SavedChange> changes)
+    public ChangePosition? Read(long era, string after, int blockMs, List<SavedChange> changes, bool hasEnded = false)
     {
         string[] blocks = blockMs > 0 ? ["BLOCK", $"{blockMs}"] : [];
-        Reply reply = Connect().Call(["XREAD", .. blocks, "STREAMS", $"__changes__:{era}{(IsBackup ? ":arguments" : "")}", after]);
-        // While the log is off, the name is that of a key which does not exist.
-        if ((reply.IsNull || reply.StartsWith("MOVED "u8)) && AskForEra() > era)
+        string stream = $"__changes__:{era}{(IsBackup ? ":arguments" : "")}{(hasEnded ? ":ended" : "")}";
+        Reply reply = Request(["XREAD", .. blocks, "STREAMS", stream, after]);
+        // While the log is off, release 0.5.0 takes the name for that of a key which does not exist.
+        if ((reply.IsNull || reply.StartsWith("MOVED "u8) || reply.StartsWith("ERR "u8)) && AskForEra() > era)
             throw new StreamRefusal("CHANGESLOST The stream of changes has a new name");
         if (reply.IsError) throw new StreamRefusal(reply.Text);
         if (reply.IsNull) return null;
@@ -75,25 +102,42 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
         return position;
     }
 
-    /// <summary>Learns the addresses of the nodes, for the time when this one has gone.</summary>
-    public void LearnNodes()
+    /// <summary>The nodes that this one knows, or knew a moment ago.</summary>
+    public IReadOnlyList<ClusterMember> AskForMembers(int maxAgeMs = MembersMs)
     {
-        if (!NodeView.TryParse(Connect().CallAsOperator(["CLUSTER", "NODES"], out _).Text, out List<NodeView> views)) return;
-        views.RemoveAll(static view => view.Host.Length == 0 || view.Port == 0);
-        _nodes = [first, .. views.Select(static view => new Endpoint(view.Host, view.Port))];
+        Connection connection = Connect();
+        if (Ambient.NowMs - _membersAt >= maxAgeMs) LearnMembers(connection);
+        return _members;
+    }
+
+    /// <summary>Whether this node knows none of these.</summary>
+    public bool IsStrangerTo(IReadOnlyList<ClusterMember> members) => SpanEndings.AreStrangers(members, AskForMembers());
+
+    /// <summary>Returns the reply, which may be an error. While it is late, a second connection asks whether the node hangs.</summary>
+    public Reply Request(params string[] command)
+    {
+        Connection connection = Connect();
+        connection.Write(command);
+        connection.Flush();
+        for (int waitedMs = 0; waitedMs < GatherTimeoutMs && !connection.WaitReadable(ProbeAfterMs); waitedMs += ProbeAfterMs)
+        {
+            using Connection probe = Open();
+            probe.Call("PING");
+        }
+
+        return connection.Read();
     }
 
     /// <summary>Gives this node up.</summary>
     public void Drop()
     {
-        Dispose();
-        (_connection, _turn) = (null, (_turn + 1) % _nodes.Count);
+        _connection?.Dispose();
+        _connection = null;
+        _turn++;
     }
 
-    /// <summary>Makes a call fail that is waiting. Any thread may call this.</summary>
-    public void Abort() => _connection?.Abort();
-
-    public void Dispose() => _connection?.Dispose();
+    /// <summary>Any thread may call this. A call that is waiting fails.</summary>
+    public void Dispose() => _connection?.Abort();
 
     private static StreamRefusal Malformed() => new("The reply to XREAD is not that of the stream of changes");
 
@@ -122,17 +166,35 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     }
 
     private Reply Call(params string[] command) =>
-        Connect().Call(command) is var reply && reply.IsError ? throw new StreamRefusal(reply.Text) : reply;
+        Request(command) is var reply && reply.IsError ? throw new StreamRefusal(reply.Text) : reply;
+
+    private void LearnMembers(Connection connection)
+    {
+        _membersAt = Ambient.NowMs;
+        Reply reply = connection.CallAsOperator(["CLUSTER", "NODES"], out _);
+        if (reply.IsError || !NodeView.TryParse(reply.Text, out List<NodeView> views)) throw new StreamRefusal(reply.Text);
+        HashSet<string> primaries = [.. views.Where(static view => view.Slots.Count > 0).Select(static view => view.Id)];
+        _members = [.. views.Where(static view => !view.InHandshake).OrderBy(static view => view.IsGone).Select(view => new ClusterMember(
+            view.Id, view.Host.Length == 0 || view.Port == 0 ? first : new Endpoint(view.Host, view.Port),
+            primaries.Contains(view.MasterId ?? view.Id) ? view.MasterId ?? view.Id : null))];
+    }
+
+    private Connection Open() =>
+        Connection.Open(Node, new() { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ReplyTimeoutMs, Tls = credentials.Tls });
 
     private Connection Connect()
     {
         if (_connection is not null) return _connection;
-        _connection = Connection.Open(
-            Node, new() { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ReplyTimeoutMs, Tls = credentials.Tls });
+        IReadOnlyList<ClusterMember> remembered = Remembered();
+        Endpoint[] nodes = [.. (remembered.Count > 0 ? remembered : _members).Select(static it => it.Address).Prepend(first).Distinct()];
+        Node = nodes[_turn %= nodes.Length];
+        _connection = Open();
         if (credentials.Authenticate(_connection) is { } refusal) throw new StreamRefusal($"{refusal}");
         // The nodes know a backup by this name.
         if (IsBackup) Call("CLIENT", "SETNAME", $"hexad-backup:{Environment.MachineName.Replace(' ', '-')}");
-        LearnNodes();
-        return _connection;
+        LearnMembers(_connection);
+        // Only the address of the command line may lead to another cluster.
+        return IsAtFirstNode || !SpanEndings.AreStrangers(remembered, _members) ? _connection
+            : throw new StreamRefusal("A node of another cluster has this address now");
     }
 }

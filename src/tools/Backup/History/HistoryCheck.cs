@@ -6,13 +6,20 @@ using Hexad.ClusterTool;
 namespace Hexad.Backup;
 
 /// <summary>backup-check for a continuous backup: checks each snapshot and each change, and says which times they cover.</summary>
-internal sealed class HistoryCheck(HistoryFolder history, ClusterLog log)
+internal sealed class HistoryCheck(ClusterRequest request, HistoryFolder history, ClusterLog log)
 {
     /// <summary>Returns the exit code.</summary>
     public int Run()
     {
+        using BackupHold hold = history.Hold();
         var index = new HistoryIndex([]);
         Check(() => index = history.ReadIndex());
+        if (request.Lists)
+        {
+            if (log.Errors == 0) new HistoryListing(history, log).Show(index);
+            return log.Errors > 0 ? 1 : 0;
+        }
+
         foreach (HistorySpan span in index.Spans)
         {
             foreach ((int i, HistorySnapshot snapshot) in span.Snapshots.Index())
@@ -25,15 +32,25 @@ internal sealed class HistoryCheck(HistoryFolder history, ClusterLog log)
 
         if (log.Errors > 0) log.Bad($"[ERR] The continuous backup in {history.Root} is not whole.");
         else if (!index.Covering.Any()) log.Bad($"[ERR] The continuous backup in {history.Root} covers no time yet.");
+        else if (request.Rehearses) Rehearse(index);
         if (log.Errors > 0) return 1;
         log.Good($"[OK] The continuous backup in {history.Root} is whole. It covers these times:");
         foreach (HistorySpan span in index.Covering)
         {
             log.Line($"  {span.Times}");
+            if (span.Ending != SpanEnding.None) log.Line($"    until {SpanEndings.TextOf(span.Ending)}");
             log.Report.Results.Add([("from", TimeText.Of(span.First + 1)), ("to", TimeText.Of(span.Last + 1)), ("era", span.Era)]);
         }
 
         return 0;
+    }
+
+    private void Rehearse(HistoryIndex index)
+    {
+        var pairs = index.Spans.SelectMany(static span => span.Snapshots.Zip(
+            span.Snapshots.Skip(1).Where(later => later.Stamp <= span.Last), (earlier, later) => (span, earlier, later))).ToList();
+        if (pairs.Count == 0) log.Bad("[ERR] The files are whole, but a rehearsal needs a span with two snapshots. Wait for the next one.");
+        pairs.ForEach(pair => Check(() => new Rehearsal(history, log).Run(pair.span, pair.earlier, pair.later)));
     }
 
     private void CheckSnapshot(HistorySpan span, HistorySnapshot snapshot)
@@ -41,7 +58,7 @@ internal sealed class HistoryCheck(HistoryFolder history, ClusterLog log)
         BackupDump[] dumps = [.. history.DumpsOf(snapshot)];
         var own = new ClusterLog(log.Console, log.Commands);
         if (new BackupCheck(own).Run(history.FolderOf(snapshot)) == 0)
-            Array.ForEach(dumps, dump => StampedSnapshot.StampOf(dump, span.Era));
+            Array.ForEach(dumps, dump => StampedSnapshot.MarkOf(dump.File, span.Era));
         log.Report.Errors.AddRange(own.Report.Errors);
         log.Report.Warnings.AddRange(own.Report.Warnings);
     }

@@ -4,6 +4,7 @@
 //   changes-00000007.bin   a segment: ChangeBlocks
 //   snapshot-00000007/     an ordinary backup, whose changes begin with that segment
 //   snapshot.new/          the one that is being taken
+//   prune-7                a request of PruneCommand
 using System;
 using System.Collections.Generic;
 using System.IO;
@@ -28,18 +29,23 @@ public sealed partial class HistoryFolder(string path)
     /// <summary>Whether it has no name that a writer would replace or delete.</summary>
     internal bool IsUnused => !File.Exists(IndexFile) && !Named.Any();
 
+    /// <summary>Whether a later release has written the index, and so perhaps other files in forms that this one does not know.</summary>
+    internal bool HasNewerFormat => File.Exists(IndexFile)
+        && File.ReadLines(IndexFile).FirstOrDefault("").Split(' ') is [HistoryIndex.Format, var version]
+        && CNumber.Integer(version) > CNumber.Integer(HistoryIndex.Version);
+
     internal string IndexFile { get; } = Path.Combine(path, "history.txt");
 
     internal string Draft { get; } = Path.Combine(path, "snapshot.new");
 
     /// <summary>The paths of its segments and snapshots. No snapshot has a greater number than the last segment.</summary>
-    internal IEnumerable<string> Parts
+    internal IEnumerable<(string Path, long Number)> Parts
     {
         get
         {
             (string Path, long Number)[] named = [.. Named];
             long? last = named.Where(static it => Path.HasExtension(it.Path)).Max(static it => (long?)it.Number);
-            return named.Where(it => it.Number <= last).Select(static it => it.Path);
+            return named.Where(it => it.Number <= last);
         }
     }
 
@@ -55,6 +61,22 @@ public sealed partial class HistoryFolder(string path)
     internal static string ChecksumOf(string backup) =>
         $"{Crc64.Of(Encoding.UTF8.GetBytes(File.ReadAllText(new BackupFolder(backup).Manifest).ReplaceLineEndings("\n").Trim())):x16}";
 
+    /// <summary>Deletes a segment or a snapshot, if it exists.</summary>
+    public static void Delete(string part)
+    {
+        if (Directory.Exists(part)) Directory.Delete(part, recursive: true);
+        else File.Delete(part);
+    }
+
+    /// <summary>Keeps all snapshots and changes from retention. An index that is read afterwards names only files that stay.</summary>
+    public BackupHold Hold() => new(Parts.Select(static part => part.Path).Where(Directory.Exists));
+
+    /// <summary>The paths of a run of segments.</summary>
+    internal IEnumerable<string> Segments(long first, long last)
+    {
+        for (long segment = first; segment <= last; segment++) yield return SegmentOf(segment);
+    }
+
     /// <summary>The path of a segment.</summary>
     public string SegmentOf(long number) => Path.Combine(path, $"changes-{number:d8}.bin");
 
@@ -66,7 +88,8 @@ public sealed partial class HistoryFolder(string path)
         if (!File.Exists(IndexFile)) throw new InvalidDataException($"{IndexFile} is missing.");
         try
         {
-            return HistoryIndex.Parse(File.ReadAllText(IndexFile));
+            HistoryIndex index = HistoryIndex.Parse(File.ReadAllText(IndexFile));
+            return index.Id is null ? WithOrigins(index) : index;
         }
         catch (InvalidDataException e)
         {
@@ -82,6 +105,68 @@ public sealed partial class HistoryFolder(string path)
         if (ChecksumOf(FolderOf(snapshot)) != snapshot.Checksum)
             throw new InvalidDataException($"{backup.Manifest} is damaged, or belongs to another snapshot.");
         return backup.Read(out string fault)?.FindAll(static dump => dump.Slots.Count > 0) ?? throw new InvalidDataException(fault);
+    }
+
+    internal long BytesOf(HistorySnapshot snapshot) => DumpsOf(snapshot).Sum(static dump => new FileInfo(dump.File).Length);
+
+    /// <summary>Which file a restore from a snapshot to the end of its span would miss, by names and lengths; null if none.</summary>
+    internal string? FaultOf(HistorySpan span, HistorySnapshot snapshot)
+    {
+        try
+        {
+            return DumpsOf(snapshot).Select(static dump => (dump.File, dump.Bytes))
+                .Concat(Segments(snapshot.Start.Segment, span.End.Segment - 1).Select(static file => (File: file, Bytes: 0L)))
+                .Append((File: SegmentOf(span.End.Segment), Bytes: span.End.Length))
+                .Select(static it => !File.Exists(it.File) ? $"{it.File} is missing."
+                    : new FileInfo(it.File) is { LinkTarget: null } info && info.Length < it.Bytes ? $"{it.File} ends early." : null)
+                .FirstOrDefault(static fault => fault is not null);
+        }
+        catch (InvalidDataException e)
+        {
+            return e.Message;
+        }
+    }
+
+    /// <summary>The last span of the last cluster that has all files for a restore to its end; null if there is none.</summary>
+    public HistorySpan? LatestPresent(HistoryIndex index) => index.Spans.Reverse()
+        .TakeWhile(static span => span.Ending != SpanEnding.OtherCluster)
+        .FirstOrDefault(span => span.Snapshots.Reverse().Any(it => it.Stamp <= span.Last && FaultOf(span, it) is null));
+
+    /// <summary>Adds what an index of format 1 lacks, from the heads of the dumps.</summary>
+    internal HistoryIndex WithOrigins(HistoryIndex index) => index.Spans.Aggregate(index with { Spans = [] }, (known, span) =>
+        known.WithNext(span with
+        {
+            Origin = span.Snapshots.Reverse().Select(it => OriginOf(it, span.Era)).FirstOrDefault(static it => it is not null),
+        }));
+
+    /// <summary>Whose data a snapshot is; null if it cannot be read.</summary>
+    internal SpanOrigin? OriginOf(HistorySnapshot snapshot, long era)
+    {
+        try
+        {
+            SnapshotMark[] marks = [.. DumpsOf(snapshot).Select(dump => StampedSnapshot.MarkOf(dump.File, era))];
+            return Array.Find(marks, static mark => mark.Slots.Has(0)) is not { } first ? null
+                : new SpanOrigin(first.Settings.Identity, [.. marks.Select(static mark => mark.Lineage)]);
+        }
+        catch (Exception e) when (IsFault(e))
+        {
+            // A check or a restore names the file.
+            return null;
+        }
+    }
+
+    /// <summary>The last stamp up to which the changes after a snapshot are whole.</summary>
+    internal long WholeUntil(HistorySpan span, HistorySnapshot snapshot)
+    {
+        ChangePosition position = snapshot.Start.Position;
+        foreach (string name in Segments(snapshot.Start.Segment, span.End.Segment).TakeWhile(File.Exists))
+        {
+            using FileStream file = new(name, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            while (ChangeBlock.Read(file) is { } block && block.Era == span.Era && block.After == position
+                && block.ReadChanges(file) is not null) position = block.Through;
+        }
+
+        return Math.Min(position.WholeStamp, span.Last);
     }
 
     /// <summary>The changes of a span from the start of a segment up to a stamp, in the order of their positions.</summary>

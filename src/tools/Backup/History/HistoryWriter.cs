@@ -5,6 +5,7 @@ using System.Linq;
 using System.Text;
 using Hexad.ChangeRules;
 using Hexad.Client;
+using Hexad.Core;
 
 namespace Hexad.Backup;
 
@@ -18,17 +19,20 @@ public sealed class HistoryWriter : IDisposable
     /// <summary>A segment ends with the block that reaches this length.</summary>
     public const long SegmentBytes = 64 << 20;
 
+    private const int IdBytes = 8;
+
     private readonly HistoryFolder _folder;
     private FileStream? _segment;
     private HistoryIndex _stored;
     private HistoryPlace? _snapshotStart;
 
-    /// <summary>Opens a directory, and deletes what its index does not name.</summary>
+    /// <summary>Opens a directory, and deletes what was written after its last commit.</summary>
     public HistoryWriter(HistoryFolder folder)
     {
         _folder = folder;
-        if (folder.IsUnused) Store(_stored = new HistoryIndex([]));
-        else _stored = folder.ReadIndex();
+        PrivateFiles.CreateFolder(folder.Root);
+        if (folder.IsUnused) Store(new HistoryIndex([]));
+        _stored = folder.ReadIndex();
         Sweep();
     }
 
@@ -38,56 +42,66 @@ public sealed class HistoryWriter : IDisposable
     /// <summary>The span that is being written; null if there is none.</summary>
     public HistorySpan? Span { get; private set; }
 
+    private long LastStoredSegment => _stored.Spans is [.., var last] ? last.End.Segment : 0;
+
     private HistorySpan Open => Span ?? throw new InvalidOperationException("No span is being written");
 
-    /// <summary>Goes on with the last span of the index.</summary>
-    /// <exception cref="InvalidDataException">It lacks a file that a restore to later times would need.</exception>
-    public void Resume()
+    /// <summary>Goes on with the last span of the index. Returns which file it lacks for that, or null.</summary>
+    public string? Resume()
     {
         HistorySpan last = _stored.Spans[^1];
-        HistorySnapshot snapshot = last.Snapshots[^1];
-        IEnumerable<string> segments = Range(snapshot.Start.Segment, last.End.Segment);
-        if (_folder.DumpsOf(snapshot).Select(static dump => dump.File).Concat(segments).FirstOrDefault(static it => !File.Exists(it))
-            is { } missing) throw new InvalidDataException($"{missing} is missing.");
-        string name = _folder.SegmentOf(last.End.Segment);
-        if (new FileInfo(name).Length < last.End.Length) throw new InvalidDataException($"{name} ends early.");
-        _segment = OpenSegment(last.End.Segment, FileMode.Open);
+        if (_folder.FaultOf(last, last.Snapshots[^1]) is { } fault)
+        {
+            _stored = _stored.WithLast(last with { Ending = SpanEnding.Damage });
+            return fault;
+        }
+
+        // Without a buffer, closing it cannot fail on a full disk.
+        _segment = new FileStream(
+            _folder.SegmentOf(last.End.Segment), FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
         _segment.SetLength(last.End.Length);
         _segment.Position = last.End.Length;
         Span = last;
+        return null;
     }
 
     /// <summary>Begins a span behind a position. The one before has been ended.</summary>
-    public void BeginSpan(long era, ChangePosition after)
+    public HistorySpan BeginSpan(long era, ChangePosition after, IReadOnlyList<ClusterMember>? members = null)
     {
-        long segment = _stored.Spans is [.., var last] ? last.End.Segment + 1 : 1;
-        _segment = OpenSegment(segment, FileMode.Create);
-        Span = new HistorySpan(era, new HistoryPlace(after, segment), []);
+        // After an error of the disk, the last span may have been resumed although its end was decided.
+        if (Span is not null) return Span;
+        long segment = LastStoredSegment + 1;
+        _segment = PrivateFiles.Create(_folder.SegmentOf(segment));
+        return Span = new HistorySpan(era, new HistoryPlace(after, segment), []) { Members = members ?? [] };
     }
 
     /// <summary>Commits the span, and writes no more to it.</summary>
-    public void EndSpan()
+    public void EndSpan(SpanEnding ending)
     {
+        Invariant.That(ending != SpanEnding.None);
+        Span = Open with { Ending = ending };
         Commit();
         Dispose();
         (Span, _segment, _snapshotStart) = (null, null, null);
         Sweep();
     }
 
-    /// <summary>Adds all changes up to a position.</summary>
-    public void Append(IReadOnlyList<SavedChange> changes, ChangePosition through)
+    /// <summary>Adds all changes up to a position, at which the cluster has these members.</summary>
+    public void Append(IReadOnlyList<SavedChange> changes, ChangePosition through, IReadOnlyList<ClusterMember>? members = null)
     {
         if (Open.End.Length >= SegmentBytes) BeginSegment();
         long length = ChangeBlock.Write(_segment!, Open.Era, Open.End.Position, through, changes);
-        Span = Open with { End = Open.End with { Position = through, Length = Open.End.Length + length } };
+        Span = Open with { End = Open.End with { Position = through, Length = Open.End.Length + length }, Members = members ?? [] };
     }
 
-    /// <summary>Precedes a snapshot, which will so have all changes that have been appended.</summary>
-    public void BeginSnapshot()
+    /// <summary>Precedes a snapshot, which will so have all changes that have been appended. False without a span.</summary>
+    public bool BeginSnapshot()
     {
+        if (Span is null) return false;
         if (Open.End.Length > 0 || (Open.Snapshots is [.., var last] && last.Start.Segment == Open.End.Segment)) BeginSegment();
         _snapshotStart = Open.End;
         Sweep();
+        return true;
     }
 
     /// <summary>Takes the snapshot in <see cref="HistoryFolder.Draft"/> and commits. False if its span has ended meanwhile.</summary>
@@ -95,8 +109,10 @@ public sealed class HistoryWriter : IDisposable
     {
         if (_snapshotStart is not { } start) return false;
         var snapshot = new HistorySnapshot(Math.Max(stamp, start.Position.Stamp), start, HistoryFolder.ChecksumOf(_folder.Draft));
+        HistoryFolder.Delete(_folder.FolderOf(snapshot));
         Directory.Move(_folder.Draft, _folder.FolderOf(snapshot));
-        (Span, _snapshotStart) = (Open with { Snapshots = [.. Open.Snapshots, snapshot] }, null);
+        Span = Open with { Snapshots = [.. Open.Snapshots, snapshot], Origin = _folder.OriginOf(snapshot, Open.Era) };
+        _snapshotStart = null;
         Commit();
         return true;
     }
@@ -106,44 +122,61 @@ public sealed class HistoryWriter : IDisposable
     {
         if (Span is not { Snapshots: [var first, ..] } span) return;
         HistorySpan? listed = _stored.Spans is [.., var last] && last.Snapshots[0] == first ? last : null;
-        if (listed?.End == span.End && listed.Snapshots.Count == span.Snapshots.Count) return;
+        if (listed?.End == span.End && listed.Snapshots.Count == span.Snapshots.Count && listed.Ending == span.Ending) return;
         PosixSync.Flush(_segment!);
         // New names must be on disk before an index that has them.
         if (listed?.End.Segment != span.End.Segment || listed.Snapshots.Count != span.Snapshots.Count) PosixSync.FlushFolder(_folder.Root);
-        Store(_stored with { Spans = [.. _stored.Spans.SkipLast(listed is null ? 0 : 1), span] });
+        Store(listed is null ? _stored.WithNext(span) : _stored.WithLast(span));
     }
 
-    /// <summary>Commits, notes the age, and deletes what <see cref="HistoryIndex.Keeping"/> drops. True if there was any.</summary>
-    public bool Keep(long ageMs, long nowMs)
+    /// <summary>Stores the limits for the next run.</summary>
+    public void NoteLimits(long ageMs, int minSnapshots)
     {
-        Commit();
-        HistoryIndex kept = _stored.Keeping(ageMs, nowMs);
-        bool drops = kept.Spans.Sum(static span => span.Snapshots.Count) < _stored.Spans.Sum(static span => span.Snapshots.Count);
-        if (drops || ageMs != _stored.MaxAgeMs) Store(kept);
-        if (!drops) return false;
-        if (Span is { Snapshots.Count: > 0 }) Span = kept.Spans[^1];
-        Sweep();
-        return true;
+        HistoryIndex noted = _stored with { MaxAgeMs = ageMs, MinSnapshots = minSnapshots };
+        if (noted != _stored) Store(noted);
     }
+
+    /// <summary>Takes the snapshots of <see cref="Retention"/> out of the index, up to one that is held. Returns their number.</summary>
+    public int Drop(IReadOnlyList<HistorySnapshot> outdated)
+    {
+        using var locks = new BackupHold();
+        HistorySnapshot[] dropped = [.. outdated.TakeWhile(snapshot => locks.TryExclude(_folder.FolderOf(snapshot)))];
+        if (dropped.Length == 0) return 0;
+        _stored = _stored.Without(dropped);
+        if (Span is not null) Span = Span with { Snapshots = [.. Span.Snapshots.Except(dropped)] };
+        try
+        {
+            Store(_stored);
+        }
+        catch (IOException)
+        {
+            // A full disk takes the index only when the files are gone. After a crash here, the next run drops the same snapshots.
+            locks.Dispose();
+            Array.ForEach(Garbage(), HistoryFolder.Delete);
+            Store(_stored);
+        }
+
+        return dropped.Length;
+    }
+
+    /// <summary>The paths of what has been dropped. Their numbers are never used again, so any thread may delete them.</summary>
+    public string[] Garbage() => Unneeded(number => number < LastStoredSegment);
 
     public void Dispose() => _segment?.Dispose();
-
-    // Without a buffer, closing it cannot fail on a full disk.
-    private FileStream OpenSegment(long number, FileMode mode) =>
-        new(_folder.SegmentOf(number), mode, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
 
     private void BeginSegment()
     {
         PosixSync.Flush(_segment!);
         _segment!.Dispose();
         Span = Open with { End = new HistoryPlace(Open.End.Position, Open.End.Segment + 1) };
-        _segment = OpenSegment(Open.End.Segment, FileMode.Create);
+        _segment = PrivateFiles.Create(_folder.SegmentOf(Open.End.Segment));
     }
 
     private void Store(HistoryIndex index)
     {
+        if (index.Id is null) index = index with { Id = Convert.ToHexStringLower(Ambient.RandomBytes(IdBytes)) };
         string draft = _folder.IndexFile + ".new";
-        using (var file = new FileStream(draft, FileMode.Create, FileAccess.Write, FileShare.None, bufferSize: 0))
+        using (FileStream file = PrivateFiles.Create(draft))
         {
             file.Write(Encoding.UTF8.GetBytes($"{index}"));
             PosixSync.Flush(file);
@@ -154,25 +187,19 @@ public sealed class HistoryWriter : IDisposable
         _stored = index;
     }
 
-    private IEnumerable<string> Range(long first, long last)
-    {
-        for (long segment = first; segment <= last; segment++) yield return _folder.SegmentOf(segment);
-    }
+    private void Sweep() => Array.ForEach(Unneeded(number => number >= LastStoredSegment), HistoryFolder.Delete);
 
-    private void Sweep()
+    private string[] Unneeded(Func<long, bool> isMeant)
     {
         HashSet<string> needed = [];
         foreach (HistorySpan span in Span is null ? _stored.Spans : [.. _stored.Spans, Span])
         {
             HistoryPlace start = span.Snapshots is [var first, ..] ? first.Start : _snapshotStart ?? span.End;
-            needed.UnionWith(Range(start.Segment, span.End.Segment).Concat(span.Snapshots.Select(_folder.FolderOf)).Select(NameOf));
+            needed.UnionWith(_folder.Segments(start.Segment, span.End.Segment).Select(NameOf));
+            needed.UnionWith(span.Snapshots.Select(_folder.FolderOf).Select(NameOf));
         }
 
-        foreach (string part in _folder.Parts.Where(part => !needed.Contains(NameOf(part))).ToArray())
-        {
-            if (Directory.Exists(part)) Directory.Delete(part, recursive: true);
-            else File.Delete(part);
-        }
+        return [.. _folder.Parts.Where(it => isMeant(it.Number) && !needed.Contains(NameOf(it.Path))).Select(static it => it.Path)];
 
         static string NameOf(string part) => Path.GetFileName(part);
     }

@@ -3,19 +3,22 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Wire.Bus;
 
 namespace Hexad.Backup;
 
 /// <summary>
-/// The dumps of a snapshot, each with a temporary file of the changes that its slots have had up to a stamp, wherever they have moved. One
-/// pass over the segments writes all files, and so checks the segments before the cluster gets a key.
+/// Dumps of a span, each with a temporary file of the changes that its slots have had up to a stamp, wherever they have moved. One pass
+/// over the segments writes all files, and so checks the segments before the cluster gets a key.
 /// </summary>
-internal sealed class Replay(long through) : IDisposable
+internal sealed class Replay(HistoryFolder history, HistorySpan span, long through, ClusterLog log) : IDisposable
 {
     private const int BufferBytes = 1 << 16;
 
     private readonly IScratchFolder _folder = ScratchFolder.Create();
+    private readonly List<(BackupDump Dump, long Stamp)> _chosen = [];
 
     /// <summary>The last stamp whose changes it has.</summary>
     public long Stamp => through;
@@ -23,35 +26,77 @@ internal sealed class Replay(long through) : IDisposable
     /// <summary>The one with slot 0 is the first, so that indexes exist before their keys arrive.</summary>
     public List<BackupDump> Dumps { get; } = [];
 
+    /// <summary>The snapshots of these dumps, the newest first.</summary>
+    public List<HistorySnapshot> Snapshots { get; } = [];
+
+    /// <summary>The slots that have a dump.</summary>
+    public SlotSet Covered { get; } = new();
+
+    /// <summary>The shared settings of the newest snapshot whose manifest is whole; null if that has none.</summary>
+    public byte[]? Settings { get; private set; }
+
     /// <summary>The files of the dumps in whose replay commands have failed.</summary>
     public HashSet<string> FailedDumps { get; } = [];
 
-    /// <summary>Writes the files, and returns the number of writes in them.</summary>
-    /// <exception cref="InvalidDataException">A file of the backup is missing or damaged.</exception>
-    public long Fill(HistoryFolder history, HistorySpan span, HistorySnapshot snapshot)
+    /// <summary>Takes each slot from the newest snapshot that has a whole dump of it. Returns the faults of those that it passes.</summary>
+    public List<string> Choose(IEnumerable<HistorySnapshot> snapshots)
     {
-        List<(FileStream File, ShardReplay Replay, long Stamp)> shards = [];
-        int[] shardOfSlot = new int[Layout.SlotCount];
+        List<string> faults = [];
+        List<BackupDump> listed = [];
+        foreach (HistorySnapshot snapshot in snapshots.Where(it => it.Stamp <= through).Reverse())
+        {
+            (int before, int first) = (Covered.Count, listed.Count);
+            Try(() => listed.AddRange(history.DumpsOf(snapshot)));
+            foreach (BackupDump dump in listed[first..]) Try(() => Take(dump));
+            if (Covered.Count > before) Snapshots.Add(snapshot);
+            if (Covered.Count == Layout.SlotCount) break;
+        }
+
+        Settings = listed.FirstOrDefault()?.Settings;
+        return faults;
+
+        void Try(Action read)
+        {
+            try
+            {
+                read();
+            }
+            catch (Exception e) when (HistoryFolder.IsFault(e))
+            {
+                faults.Add(e.Message);
+            }
+        }
+    }
+
+    /// <summary>Writes the files for the chosen dumps, and returns the number of writes in them.</summary>
+    /// <exception cref="IOException">A segment is missing or damaged, or a temporary file cannot be written.</exception>
+    public long Fill()
+    {
+        List<(FileStream File, ShardReplay Replay)> shards = [];
+        var shardOfSlot = new (ShardReplay? Replay, long Stamp)[Layout.SlotCount];
+        long reached = Snapshots[^1].Stamp / 1000, count = 0;
+        var progress = new Progress(log, "seconds of changes read", (through / 1000) - reached);
         try
         {
-            foreach (BackupDump dump in history.DumpsOf(snapshot).OrderBy(static dump => dump.Slots.Next(0, present: true)))
+            foreach ((BackupDump dump, long stamp) in _chosen.OrderBy(static it => it.Dump.Slots.Next(0, present: true)))
             {
-                if (BackupFolder.FaultOf(dump) is { } fault) throw new InvalidDataException(fault);
-                long stamp = StampedSnapshot.StampOf(dump, span.Era);
                 var file = new FileStream(
                     Path.Combine(_folder.Root, $"{shards.Count}"), FileMode.Create, FileAccess.Write, FileShare.Read, BufferBytes);
-                foreach (int slot in Enumerable.Range(0, Layout.SlotCount).Where(dump.Slots.Has)) shardOfSlot[slot] = shards.Count;
-                shards.Add((file, new ShardReplay(file, dump.Slots), stamp));
+                shards.Add((file, new ShardReplay(file, dump.Slots)));
+                foreach (int slot in Enumerable.Range(0, Layout.SlotCount).Where(dump.Slots.Has))
+                    shardOfSlot[slot] = (shards[^1].Replay, stamp);
                 Dumps.Add(dump with { Changes = file.Name });
             }
 
-            long count = 0;
-            foreach (SavedChange change in history.Read(span, snapshot.Start, Stamp))
+            foreach (SavedChange change in history.Read(span, Snapshots[^1].Start, Stamp))
             {
-                (_, ShardReplay replay, long stamp) = shards[change.Slot == SavedChange.AllSlots ? 0 : shardOfSlot[change.Slot]];
-                if (change.Stamp <= stamp) continue;
+                (ShardReplay? replay, long stamp) = shardOfSlot[change.Slot == SavedChange.AllSlots ? 0 : change.Slot];
+                if (replay is null || change.Stamp <= stamp) continue;
                 replay.Add(change);
                 if (change.Kind == ChangeKind.Write) count++;
+                if (change.Stamp / 1000 <= reached) continue;
+                progress.Advance((change.Stamp / 1000) - reached);
+                reached = change.Stamp / 1000;
             }
 
             shards.ForEach(static shard => shard.Replay.EndStamp());
@@ -63,5 +108,26 @@ internal sealed class Replay(long through) : IDisposable
         }
     }
 
+    /// <summary>Loads one dump after the other for an action; false after an error, which is printed.</summary>
+    public bool ForEachLoaded(Func<BackupDump, ClusterNode, bool> action) => Dumps.TrueForAll(dump =>
+    {
+        using DumpServer? server = DumpServer.Load(dump, dump.Options is null ? DumpServer.MaxDatabases : 1, log, out ClusterNode? node);
+        using (node)
+        {
+            if (server?.Failures.Any() == true) FailedDumps.Add(dump.File);
+            return node is not null && action(dump, node);
+        }
+    });
+
     public void Dispose() => _folder.Dispose();
+
+    private void Take(BackupDump dump)
+    {
+        SlotSet slots = Slots.Where(slot => dump.Slots.Has(slot) && !Covered.Has(slot));
+        if (slots.Count == 0) return;
+        if (BackupFolder.FaultOf(dump) is { } fault) throw new InvalidDataException(fault);
+        long stamp = StampedSnapshot.MarkOf(dump.File, span.Era).Stamp;
+        _chosen.Add((dump with { Slots = slots, MayHaveOtherKeys = dump.MayHaveOtherKeys || slots.Count < dump.Slots.Count }, stamp));
+        Covered.Set(Slots.Where(slot => Covered.Has(slot) || slots.Has(slot)).Bits);
+    }
 }

@@ -6,13 +6,14 @@ using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Wire.Bus;
 
 namespace Hexad.Backup;
 
 /// <summary>Finds the stamp that <c>until</c> or <c>before-flush</c> means, and says what it has understood.</summary>
 internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, HistoryFolder history, Endpoint cluster)
 {
-    private const int ListedFlushCount = 10;
+    private const int ListedFlushCount = 10, ComparedFlushCount = 3;
 
     /// <summary>
     /// The last stamp before a time, or before the change with a position; null for other text. The other changes of that stamp may be
@@ -23,18 +24,19 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         ChangePosition.Parse(text.Trim()) is { Stamp: > int.MaxValue } position ? position.WholeStamp : TimeText.UnixMsOf(text) - 1;
 
     /// <summary>Checks all files that the restore needs, and prepares their replay; null after an error, which is printed.</summary>
-    public Replay? Prepare()
+    public Replay? Prepare(SlotSet slots)
     {
         Replay? replay = null;
         try
         {
             if (!history.Exists) throw new InvalidDataException($"{history.Root} is not the directory of a continuous backup.");
-            HistoryIndex index = history.ReadIndex();
+            HistoryIndex index = ReadIndex();
             long stamp = Choose(index);
             log.Line($"The data until {TimeText.Of(stamp + 1)}, which is position {ChangePosition.EndOf(stamp)}.");
-            if (index.Find(stamp) is not var (span, snapshot)) throw Uncovered(index, "The backup does not cover that time.");
-            replay = new Replay(stamp);
-            log.Line($"That is {history.FolderOf(snapshot)} and {replay.Fill(history, span, snapshot)} later writes.");
+            if (index.Find(stamp) is not var (span, _)) throw Uncovered(index, "The backup does not cover that time.");
+            replay = new Replay(history, span, stamp, log);
+            ChooseDumps(replay, span, slots);
+            log.Line($"That is {string.Join(" with ", replay.Snapshots.Select(history.FolderOf))} and {Fill(replay, span)} later writes.");
             log.Report.Results.Add([("until", TimeText.Of(stamp + 1)), ("position", ChangePosition.EndOf(stamp))]);
             return replay;
         }
@@ -46,16 +48,90 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         }
     }
 
-    private static InvalidDataException Uncovered(HistoryIndex index, string text) => new($"{text} It covers "
-        + $"{string.Join(",\nand ", index.Covering.Select(static span => $"the times {span.Times}").DefaultIfEmpty("no time yet"))}.");
+    private static InvalidDataException Uncovered(HistoryIndex index, string text) => new($"{text} It covers {index.Times}.");
+
+    private string Until(long stamp) => $"{log.Option("until")} {ChangePosition.EndOf(stamp)}";
+
+    private HistoryIndex ReadIndex()
+    {
+        try
+        {
+            return history.ReadIndex();
+        }
+        catch (InvalidDataException e) when (!history.HasNewerFormat)
+        {
+            log.Warn($"*** {e.Message} The spans are found from the other files, so the loss of the last changes would not be noticed.");
+            return IndexRebuild.Of(history, fault => log.Warn($"*** {fault}"));
+        }
+    }
+
+    private void ChooseDumps(Replay replay, HistorySpan span, SlotSet slots)
+    {
+        List<string> faults = replay.Choose(span.Snapshots);
+        if (Slots.Where(slot => slots.Has(slot) && !replay.Covered.Has(slot)).Count > 0)
+        {
+            if (replay.Covered.Count > 0)
+                faults.Add($"To restore what is whole, add {log.Option("only-slots")} {replay.Covered.Describe(',')}");
+            throw new InvalidDataException(string.Join('\n', faults));
+        }
+
+        foreach (string fault in faults) log.Warn($"*** {fault} The restore does without it.");
+    }
+
+    private long Fill(Replay replay, HistorySpan span)
+    {
+        try
+        {
+            return replay.Fill();
+        }
+        catch (InvalidDataException e)
+        {
+            long whole = history.WholeUntil(span, replay.Snapshots[^1]);
+            if (whole < span.First) throw;
+            throw new InvalidDataException($"{e.Message}\nThe latest data before that is restored with {Until(whole)}", e);
+        }
+    }
+
+    private long Latest(HistoryIndex index) => index.Ends() switch
+    {
+        [] => throw new InvalidDataException("The backup covers no time yet."),
+        [var only] => only.Span.Last,
+        var ends => throw new InvalidDataException("The latest data may lack keys that no client has deleted. Choose one of these:"
+            + string.Concat(ends.Select(end =>
+                $"\n  {Until(end.Span.Last)}   {TimeText.Of(end.Span.Last + 1)}, before {SpanEndings.TextOf(end.Before)}"))),
+    };
+
+    // An operator who flushes to make room for a restore does not mean that flush.
+    private void RefuseIfAnEarlierIsLarger(HistoryIndex index, List<Flush> flushes)
+    {
+        long[] stamps = [.. flushes.Take(1 + ComparedFlushCount).Select(static flush => flush.Stamp - 1)
+            .Where(stamp => flushes[0].Stamp - stamp < TimeSpan.MillisecondsPerDay && index.Find(stamp) is not null)];
+        if (stamps.Length < 2 || stamps[0] != flushes[0].Stamp - 1) return;
+        log.Step($">>> Counting the keys before the last {stamps.Length} flushes. With {log.Option("until")}, this is not needed.");
+        long?[] counts = Array.ConvertAll(stamps, stamp => KeyCountAt(index.Find(stamp)!.Value.Span, stamp));
+        if (counts.Max() == counts[0] || counts[0] is null) return;
+        throw new InvalidDataException("There were more keys before an earlier flush, so the last one may only have made room for a "
+            + $"restore. Choose one of these in place of {log.Option("before-flush")}:" + string.Concat(stamps.Zip(counts).Reverse()
+                .Where(static it => it.Second is not null).Select(it => $"\n  {Until(it.First)}   {it.Second} keys")));
+    }
+
+    // Null if that time cannot be restored.
+    private long? KeyCountAt(HistorySpan span, long stamp)
+    {
+        using var replay = new Replay(history, span, stamp, log);
+        replay.Choose(span.Snapshots);
+        if (replay.Covered.Count < Layout.SlotCount || history.WholeUntil(span, replay.Snapshots[^1]) < stamp) return null;
+        replay.Fill();
+        long count = 0;
+        return replay.ForEachLoaded((_, server) => (count += DumpServer.KeyCountOf(server)) >= 0) ? count : null;
+    }
 
     private long Choose(HistoryIndex index)
     {
         if (request.BeforeFlush == request.Until is not null)
             throw Uncovered(index, $"A continuous backup needs either {log.Option("until")} TIME or {log.Option("before-flush")}.");
         if (request.Until is not { } text) return LastFlush(index).Stamp - 1;
-        if (text.Trim().ToLowerInvariant() is "latest" or "now")
-            return index.Covering.LastOrDefault()?.Last ?? throw new InvalidDataException("The backup covers no time yet.");
+        if (text.Trim().ToLowerInvariant() is "latest" or "now") return Latest(index);
         return StampBefore(text) ?? throw new InvalidDataException($"'{text}' is no time. It can be latest, a position, {TimeText.Forms}.");
     }
 
@@ -80,6 +156,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
                 + $"{log.Option("until")} {ChangePosition.EndOf(ended.Last)}.");
         }
 
+        RefuseIfAnEarlierIsLarger(index, flushes);
         return flushes[0];
     }
 
@@ -93,9 +170,9 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
             log.Step($">>> Looking for a later flush in the cluster's log of changes. With {log.Option("until")}, this is not needed.");
             return FirstFlush(source, span) is not { } stamp ? null
                 : $"The cluster was flushed at {TimeText.Of(stamp)}, and the backup ends before that. Start the backup if it does not "
-                + "run, let it catch up, and run this command again. After a restore, it cannot read those changes any more.";
+                + "run, let it catch up, and run this command again.";
         }
-        catch (StreamRefusal e) when (e.IsGap)
+        catch (StreamRefusal e) when (e.Code == RefusalCode.ChangesLost)
         {
             return $"The backup ends at {TimeText.Of(span.Last + 1)}, and the cluster no longer has the next changes, so there may be a "
                 + $"later flush. If the one that you mean is listed above, give {log.Option("until")} its position, or else latest.";

@@ -59,7 +59,7 @@ public sealed class ShardReplay(Stream file, SlotSet slots)
         _rounds.Clear();
     }
 
-    private static byte[] Command(params string[] words) => SavedChange.Encode(Array.ConvertAll(words, Encoding.ASCII.GetBytes));
+    internal static byte[] Command(params string[] words) => SavedChange.Encode(Array.ConvertAll(words, Encoding.ASCII.GetBytes));
 
     private void Write(int database, byte[] command)
     {

@@ -18,9 +18,11 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
 
     // MIGRATE host port "" database timeout
     private const int MigrateOptionsAt = 6;
-    private static readonly byte[] Dump = "DUMP"u8.ToArray(), Restore = "RESTORE"u8.ToArray();
+    private static readonly byte[] Dump = "DUMP"u8.ToArray(), Restore = "RESTORE"u8.ToArray(), Forever = "0"u8.ToArray();
+    private static readonly byte[] Replace = "REPLACE"u8.ToArray(), Absolute = "ABSTTL"u8.ToArray();
     private readonly ClusterNode?[] _owners = map.Owners();
     private readonly List<byte[]> _differing = [];
+    private ClusterClock? _clock;
     private KeyGroups _groups = KeyGroups.None;
 
     /// <summary>Whether keys are moved instead of copied.</summary>
@@ -30,10 +32,16 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     public bool KeepsExisting { get; init; }
 
     /// <summary>
-    /// Whether a key keeps the timestamp at which it expires. Otherwise it keeps its time to live, which allows for a source whose clock
-    /// differs from that of the cluster.
+    /// Whether the source is a <see cref="DumpServer"/>. Then a key keeps the timestamp at which it expires. Otherwise it keeps its time to
+    /// live, which allows for a source whose clock differs from that of the cluster.
     /// </summary>
-    public bool KeepsDeadlines { get; init; }
+    public bool IsOfDump { get; init; }
+
+    /// <summary>Takes the number of keys that have been looked at.</summary>
+    public Action<long> Advance { get; set; } = run.Advance;
+
+    /// <summary>The number of keys of a dump that were left out, since they have expired by the clock of the cluster.</summary>
+    public long ExpiredCount { get; private set; }
 
     /// <summary>Whether a key is transferred.</summary>
     public Func<byte[], bool> IsWanted { get; set; } = static _ => true;
@@ -69,6 +77,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     {
         if (GroupState.Of(map.Nodes[0]) is not { } cluster) return false;
         _groups = cluster.Groups;
+        if (IsOfDump) _clock = new ClusterClock(map.Nodes[0]);
         state.Write([]);
         if (databases.TrueForAll(database => source.InDatabase(database, () => RunSelected(source, database)))) return true;
         if (FoundExisting) state.Delete();
@@ -79,13 +88,46 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     {
         bool sendsParts = source.TryRequest(out Reply known, out _, "COMMAND", "INFO", "RESTORE-PART")
             && known.Elements is [{ IsNull: false }];
-        return WarnOfSplitRules(source) && KeyScan.Run(source, page =>
-        {
-            byte[][] keys = [.. page.Where(IsWanted)];
-            return (Moves && sendsParts ? new long[keys.Length] : SlotLoads.SizesOf(source, keys)) is { } sizes
-                && keys.Zip(sizes).GroupBy(value => _owners[_groups.SlotOf(value.First).Value]!)
-                    .All(values => Transfer(new Route(source, values.Key, database, sendsParts), values));
-        });
+        return WarnOfSplitRules(source) && (IsOfDump ? new DumpCopy(this, source, database).Run()
+            : KeyScan.Run(source, page => Transfer(source, database, sendsParts, [.. page.Where(IsWanted)])));
+    }
+
+    internal ClusterNode OwnerOf(byte[] key) => _owners[_groups.SlotOf(key).Value]!;
+
+    /// <summary>Transfers keys of any size, a few at a time.</summary>
+    internal bool Transfer(ClusterNode source, int database, bool sendsParts, byte[][] keys) =>
+        (Moves && sendsParts ? new long[keys.Length] : SlotLoads.SizesOf(source, keys)) is { } sizes
+        && keys.Zip(sizes).GroupBy(value => OwnerOf(value.First))
+            .All(values => Transfer(new Route(source, values.Key, database, sendsParts), values));
+
+    /// <summary>The RESTORE for a key with a reply of PEXPIRETIME or PTTL; null if it has expired.</summary>
+    internal byte[][]? CommandFor(byte[] key, long expiryMs, byte[] payload)
+    {
+        if (HasExpired(expiryMs)) return null;
+        byte[][] command = expiryMs < 0 ? [Restore, key, Forever, payload]
+            : IsOfDump ? [Restore, key, .. Words($"{expiryMs}"), payload, Absolute] : [Restore, key, .. Words($"{expiryMs}"), payload];
+        return request.Replace ? [.. command, Replace] : command;
+    }
+
+    /// <summary>Counts the replies to such commands, while their database is selected; false after an error, which is printed.</summary>
+    internal bool Count(ClusterNode target, List<byte[][]> commands, List<Reply> replies)
+    {
+        if (request.OnlyMissing && !Compare(target, [.. commands.Where((_, i) => IsExisting(replies[i]))])) return false;
+        List<Reply> refusals = replies.FindAll(IsFull);
+        KeptCount += replies.Count(IsExisting);
+        KeyCount += commands.Count - refusals.Count;
+        if (refusals.Count == 0) return true;
+        IsOutOfMemory = true;
+        log.Bad($"Node {target.Address} replied with error:\n{refusals[0].Text}");
+        return false;
+    }
+
+    // To RESTORE, 0 means that a key never expires.
+    private bool HasExpired(long expiryMs)
+    {
+        bool hasExpired = expiryMs is 0 or -2 || _clock?.HasPassed(expiryMs) == true;
+        if (hasExpired) ExpiredCount++;
+        return hasExpired;
     }
 
     private bool WarnOfSplitRules(ClusterNode source)
@@ -109,7 +151,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         foreach (byte[][] batch in byIsLarge[false].Select(static value => value.Key).Chunk(Math.Max(1, request.Pipeline)))
         {
             if (!(Moves ? Migrate(route, batch) : Copy(route, batch)) || Evicts(route)) return false;
-            run.Advance(batch.Length);
+            Advance(batch.Length);
         }
 
         foreach ((byte[] key, long bytes) in byIsLarge[true])
@@ -118,7 +160,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
             bool isDone = !Moves ? Copy(route, [key])
                 : bytes > ValueParts.LimitOf(route.Target) / 2 ? CopyAndDelete(route, key) : Migrate(route, [key]);
             if (!isDone || Evicts(route)) return false;
-            run.Advance();
+            Advance(1);
         }
 
         return true;
@@ -164,33 +206,20 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     private bool Copy(Route route, byte[][] keys)
     {
         (ClusterNode source, ClusterNode target) = (route.Source, route.Target);
-        byte[][] expiry = Words(KeepsDeadlines ? "PEXPIRETIME" : "PTTL");
+        byte[][] expiry = Words(IsOfDump ? "PEXPIRETIME" : "PTTL");
         byte[][][] questions = [.. keys.SelectMany(key => (byte[][][])[[Dump, key], [.. expiry, key]])];
         // DUMP refuses a payload of 2 GB, and MIGRATE has no limit. But the source may not know how to reach a cluster with TLS.
         bool mayMigrate = keys.Length == 1 && route.SendsParts && request.Credentials.Tls is null;
         if (source.CallAll(questions, error => mayMigrate && error.StartsWith("ERR "u8)) is not { } values) return false;
-        if (values.Exists(static value => value.IsError)) return Migrate(route, keys);
-        byte[][] options = [.. request.Replace ? Words("REPLACE") : [], .. KeepsDeadlines ? Words("ABSTTL") : []];
-        var commands = new List<byte[][]>();
-        for (int i = 0; i < keys.Length; i++)
-        {
-            // The key may have expired before either question. To RESTORE, 0 means that it never does.
-            long expiryMs = values[2 * i + 1].Integer;
-            if (values[2 * i].IsNull || expiryMs is 0 or -2) continue;
-            commands.Add([Restore, keys[i], .. Words($"{Math.Max(0, expiryMs)}"), values[2 * i].Bytes, .. options]);
-        }
-
-        List<Reply>? replies = null;
-        bool isCopied = target.InDatabase(route.Database, () => (replies = RestoreAll(target, commands)) is not null
-            && (!request.OnlyMissing || Compare(target, [.. commands.Where((_, i) => IsExisting(replies[i]))])));
-        if (!isCopied) return false;
-        List<Reply> refusals = replies!.FindAll(IsFull);
-        KeptCount += replies.Count(IsExisting);
-        KeyCount += commands.Count - refusals.Count;
-        IsOutOfMemory = refusals.Count > 0;
-        if (IsOutOfMemory) log.Bad($"Node {target.Address} replied with error:\n{refusals[0].Text}");
-        else Report(target, keys);
-        return !IsOutOfMemory;
+        if (values.Exists(static value => value.IsError))
+            return (!values[1].IsError && HasExpired(values[1].Integer)) || Migrate(route, keys);
+        // The key may have expired before either question.
+        List<byte[][]> commands = [.. keys.Zip(values.Chunk(2)).Where(static it => !it.Second[0].IsNull)
+            .Select(it => CommandFor(it.First, it.Second[1].Integer, it.Second[0].Bytes)).OfType<byte[][]>()];
+        if (!target.InDatabase(route.Database, () => RestoreAll(target, commands) is { } replies && Count(target, commands, replies)))
+            return false;
+        Report(target, keys);
+        return true;
     }
 
     private List<Reply>? RestoreAll(ClusterNode target, List<byte[][]> commands)
@@ -229,7 +258,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     private static bool IsFull(Reply reply) => reply.IsError && reply.StartsWith("OOM "u8);
 
     // A full node is reported when the other keys of the batch have been counted.
-    private bool IsAccepted(Reply error) => IsFull(error) || Accepts(IsExisting(error));
+    internal bool IsAccepted(Reply error) => IsFull(error) || Accepts(IsExisting(error));
 
     // A move must not delete a value that the cluster has not taken.
     private bool Accepts(bool isExisting)

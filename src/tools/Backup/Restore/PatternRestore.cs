@@ -4,6 +4,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Backup;
@@ -21,6 +22,7 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
     private const double Megabyte = 1 << 20;
 
     private readonly ClusterNode?[] _owners = map.Owners();
+    private readonly ClusterClock _clock = new(map.Nodes[0]);
     private readonly PlanRun _run = new(request, log);
 
     // The matching keys of the cluster that no dump has had so far.
@@ -28,7 +30,8 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
     private readonly HashSet<Key> _missing = [], _differing = [];
     private readonly Dictionary<ClusterNode, long> _addedBytes = [];
     private KeyGroups _groups = KeyGroups.None;
-    private long _keptCount;
+    private long _keptCount, _expiredCount;
+    private int _spareDatabase;
 
     /// <summary>Returns the exit code.</summary>
     public int Run(string path, List<BackupDump> dumps, bool isComplete)
@@ -37,7 +40,7 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
         if (GroupState.Of(map.Nodes[0]) is not { } cluster || !map.Masters.All(ListKeys)) return 1;
         _groups = cluster.Groups;
         ClusterRequest copying = request with { Replace = !request.OnlyMissing, Pipeline = Math.Max(request.Pipeline, ComparedAtOnce) };
-        var import = new KeyImport(copying, map, log, _run) { KeepsExisting = true, KeepsDeadlines = true };
+        var import = new KeyImport(copying, map, log, _run) { KeepsExisting = true, IsOfDump = true };
         List<PlanStep> steps = [];
         foreach (BackupDump dump in dumps)
         {
@@ -45,7 +48,7 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
             if (!load(dump, Compare)) return 1;
             int count = _missing.Count + _differing.Count - before;
             if (count == 0) continue;
-            steps.Add(new PlanStep("restore", $"Copy {count} keys of {dump.File}", () => Copy(dump, import)) { Size = count });
+            steps.Add(new PlanStep("restore", $"Copy {count} keys of {dump.File}", () => Copy(dump, import)));
         }
 
         int deletedCount = request.DeleteKeys ? _later.Count : 0;
@@ -53,7 +56,7 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
         if (!Show()) return 1;
         var evictions = new Evictions(map);
         string? question = steps.Count > 0 ? "Do you want to proceed? (type 'yes' to accept): " : null;
-        int exitCode = _run.Run(new Plan(steps) { Question = question, Unit = "keys" });
+        int exitCode = _run.Run(new Plan(steps) { Question = question });
         if (request.DryRun) return exitCode;
         long copiedCount = import.KeyCount - import.KeptCount;
         if (exitCode != 0) return Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}.");
@@ -78,9 +81,38 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
             return true;
         }))));
 
-    private bool Compare(ClusterNode source, List<int> databases) => SearchDefinitions.DropFrom(source)
-        && databases.TrueForAll(database => source.InDatabase(database, () => Scan(source, keys => keys.GroupBy(OwnerOf).All(group =>
-            group.Key.InDatabase(database, () => group.Chunk(ComparedAtOnce).All(some => Compare(source, group.Key, database, some)))))));
+    private bool Compare(ClusterNode source, List<int> databases)
+    {
+        _spareDatabase = Enumerable.Range(0, databases.Count + 1).Except(databases).First();
+        return SearchDefinitions.DropFrom(source) && databases.TrueForAll(database => source.InDatabase(database, () => Scan(source, keys =>
+            Unexpired(source, database, keys)?.GroupBy(OwnerOf).All(group => group.Key.InDatabase(
+                database, () => group.Chunk(ComparedAtOnce).All(some => Compare(source, group.Key, database, some)))) == true)));
+    }
+
+    // If the cluster has a key that has expired in the backup, its expiration was renewed. It is neither overwritten nor deleted.
+    private IEnumerable<byte[]>? Unexpired(ClusterNode source, int database, byte[][] keys)
+    {
+        if (source.CallAll([.. keys.Select(static key => Command("PEXPIRETIME", key))]) is not { } deadlines) return null;
+        ILookup<bool, byte[]> byHasExpired = keys.Zip(deadlines).ToLookup(it => _clock.HasPassed(it.Second.Integer), static it => it.First);
+        _later.ExceptWith(byHasExpired[true].Select(key => new Key(database, key)));
+        _expiredCount += byHasExpired[true].Count();
+        return byHasExpired[false];
+    }
+
+    // Equal values can have different payloads, as by the order of a hash table. So the temporary server gets those of the cluster, too.
+    private bool[]? AreEqual(ClusterNode source, int database, List<(byte[] Key, Reply Payload, long DeadlineMs)> present)
+    {
+        if (present.Count == 0) return [];
+        byte[][] keys = [.. present.Select(static it => it.Key)];
+        List<byte[][]> restores = present.ConvertAll(static it => (byte[][])
+            [.. Command("RESTORE", it.Key), .. Command($"{Math.Max(0, it.DeadlineMs)}", it.Payload.Bytes), "ABSTTL"u8.ToArray()]);
+        // A payload that it refuses leaves no key, and so differs.
+        if (ValueDigests.Of(source, keys) is not { } saved || !source.Do("SELECT", $"{_spareDatabase}")
+            || source.CallAll(restores, static _ => true) is null || ValueDigests.Of(source, keys) is not { } now
+            || !source.Do("FLUSHDB") || !source.Do("SELECT", $"{database}")) return null;
+        // The digests of other types leave out parameters.
+        return [.. saved.Zip(now, static (a, b) => a == b && a.Type is "string" or "list" or "set" or "zset" or "hash" or "stream")];
+    }
 
     private bool Compare(ClusterNode source, ClusterNode target, int database, byte[][] keys)
     {
@@ -96,13 +128,13 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
 
         byte[][] asked = [.. comparable.Select(i => keys[i])];
         if (ValuesOn(source, asked) is not { } old || ValuesOn(target, asked) is not { } now) return false;
-        foreach ((int at, int i) in comparable.Index())
-        {
-            bool hasSameDeadline = old[2 * at + 1].Integer == now[2 * at + 1].Integer;
-            if (hasSameDeadline && old[2 * at].Bytes.AsSpan().SequenceEqual(now[2 * at].Bytes)) _keptCount++;
-            else Note(_differing, i);
-        }
-
+        List<int> unlike = [.. Enumerable.Range(0, asked.Length).Where(at =>
+            old[2 * at + 1].Integer != now[2 * at + 1].Integer || !old[2 * at].Bytes.AsSpan().SequenceEqual(now[2 * at].Bytes))];
+        if (AreEqual(source, database, unlike.ConvertAll(at => (asked[at], now[2 * at], now[2 * at + 1].Integer))) is not { } areEqual)
+            return false;
+        int[] differing = [.. unlike.Where((_, i) => !areEqual[i])];
+        foreach (int at in differing) Note(_differing, comparable[at]);
+        _keptCount += asked.Length - differing.Length;
         return true;
 
         // The order of the writes is unknown, so a value that shrinks makes no room for another.
@@ -121,12 +153,13 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
         Line(_differing, "differ or are too large to compare, and get the value of the backup");
         log.Line($"  {_keptCount} {(request.OnlyMissing ? "exist" : "are equal")}, and stay");
         Line(_later, $"are not in the backup, and {(request.DeleteKeys ? "are deleted" : "stay")}");
+        if (_expiredCount > 0) log.Line($"  {_expiredCount} have expired since the backup, and stay as they are in the cluster");
         log.Line($"That needs about {_addedBytes.Values.Sum() / Megabyte:F1} MB more memory"
             + string.Concat(_addedBytes.Select(static it => $", {it.Value / Megabyte:F1} MB in the shard of {it.Key.Address}")) + ".");
         log.Report.Results.Add([("missing", _missing.Count), ("differing", _differing.Count), ("kept", _keptCount),
-            ("not_in_backup", _later.Count), ("added_bytes", _addedBytes.Values.Sum())]);
-        var memory = new ShardMemory(map.Nodes, request.AllowEviction);
-        if (!memory.TryRead()) return false;
+            ("not_in_backup", _later.Count), ("added_bytes", _addedBytes.Values.Sum()), ("expired", _expiredCount)]);
+        if (map.Observe(log) is not { } cluster) return false;
+        var memory = new ShardRoom(cluster, request.AllowEviction);
         string[] lacks = [.. _addedBytes.Where(static it => it.Value > 0).Select(it => memory.Lack(it.Key.Id, it.Value)).OfType<string>()];
         foreach (string lack in lacks) Fail($"{lack}. Nothing was changed. Raise maxmemory, or choose fewer keys.");
         return lacks.Length == 0;
@@ -141,6 +174,7 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
         var state = new StateFile(request with { StateFolder = null }, log);
         return load(dump, (source, databases) => SearchDefinitions.DropFrom(source) && databases.TrueForAll(database =>
         {
+            if (database == databases[0]) import.Advance = new Progress(log, "keys of this file", DumpServer.KeyCountOf(source)).Advance;
             import.IsWanted = bytes => new Key(database, bytes) is var key && (_missing.Contains(key) || _differing.Contains(key));
             return import.Run(source, [database], state);
         }));

@@ -20,6 +20,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     private const int DefaultDatabases = 16;
     private readonly PlanRun _run = new(request, log);
     private Replay? _replay;
+    private PlanStep[] _settingsSteps = [];
 
     /// <summary>Whether <c>only-slots</c> refers to the key groups of the files, and not to those of the cluster.</summary>
     public bool AreSlotsOfSource { get; init; }
@@ -33,8 +34,9 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (ChosenSlots(path) is not { } slots) return 1;
         log.Step($">>> Restoring {path} to cluster {endpoint.Host}:{endpoint.Port}");
         var history = new HistoryFolder(path);
+        using BackupHold hold = history.Exists ? history.Hold() : new BackupHold(path);
         if (!history.Exists && request is { Until: null, BeforeFlush: false }) return Run(endpoint, path, slots);
-        using (_replay = new RestoreTime(request, log, history, endpoint).Prepare())
+        using (_replay = new RestoreTime(request, log, history, endpoint).Prepare(slots))
         {
             if (_replay is null) return 1;
 
@@ -50,6 +52,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !new ClusterCheck(map, log, request).CanTakeKeys(quiet: true)) return 1;
         foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
+        if (!PlanSettings(map, _replay is null ? dumps.FirstOrDefault()?.Settings : _replay.Settings)) return 1;
         if (request.OnlyDefinitions) return RestoreDefinitions(map, path, dumps.FindAll(static dump => dump.HasDefinitions));
         DumpLoader load = (dump, action) => WithLoaded(map, dump, action);
         if (request.Pattern is not null) return new PatternRestore(request, map, log, load, Finish).Run(path, dumps, isComplete);
@@ -59,7 +62,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (request.OnlySlots is not null && !AreSlotsOfSource && !groups.Equals(saved))
         {
             log.Note("*** The key groups have changed since the backup, so each of its files can have keys of the chosen slots.");
-            if (CheckedDumps(path, Layout.SetOf(Enumerable.Range(0, Layout.SlotCount)), out isComplete) is not { } all) return 1;
+            if (CheckedDumps(path, Slots.All, out isComplete) is not { } all) return 1;
             dumps = all;
         }
 
@@ -76,7 +79,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         var import = new KeyImport(request, map, log, _run)
         {
             KeepsExisting = state.Exists || request.OnlyMissing || request.OnlyRegrouped,
-            KeepsDeadlines = true,
+            IsOfDump = true,
         };
         var shared = new RestoredDefinitions(request, map, log, Invocation.Word(path) + Time, IsOfOneShard(path));
         var evictions = new Evictions(map);
@@ -92,7 +95,11 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             Size = dump.Keys,
         });
         if (!Preview(map, source.Dumps, shared)) return 1;
-        int exitCode = _run.Run(new Plan([.. adoption, .. steps, .. new ChangesCommand(request, log).NewEra(map)]) { Unit = "keys" });
+        // Added keys are ordinary writes, which readers and standbys follow.
+        PlanStep[] newEra = request.Replace && map.Masters.Any(static master => master.CountKeys() != 0)
+            ? new ChangesCommand(request, log).NewEra(map) : [];
+        // The number of keys after a replay is known only when its file is loaded.
+        int exitCode = _run.Run(new Plan([.. adoption, .. steps, .. newEra, .. _settingsSteps]) { Unit = _replay is null ? "keys" : null });
         if (request.DryRun) return exitCode;
         long evicted = evictions.Count();
         if (exitCode != 0)
@@ -112,6 +119,21 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         return Report(import, address, source, evicted, shared.LacksLibrary);
     }
 
+    // False after an error, which is printed.
+    private bool PlanSettings(ClusterMap map, byte[]? settings)
+    {
+        if (!request.WithSettings)
+        {
+            if (settings is not null) log.Line($"Its users and options are restored only with {log.Option("with-settings")}.");
+            else if (request.Pattern is null) log.Line("Users and options are not in this backup.");
+            return true;
+        }
+
+        if (settings is null) log.Bad($"[ERR] {SavedSettings.NoteOfAbsence(log)} Nothing was changed.");
+        else if (SavedSettings.Export(map.Nodes[0], log) is not null) _settingsSteps = [SavedSettings.Import(map.Nodes[0], settings)];
+        return _settingsSteps.Length > 0;
+    }
+
     // Keys that were written later would make it the data of no time.
     private bool MayMix(ClusterMap map)
     {
@@ -119,7 +141,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (map.Masters.All(static master => master.CountKeys() == 0)) return true;
         log.Bad("[ERR] A restore to a time needs a cluster without keys. Nothing was changed. To bring the missing keys back into this "
             + $"one, add {log.Option("only-missing")}. To choose keys and see what would change, add {log.Option("pattern")} GLOB. "
-            + $"To finish an interrupted restore, add neither: give {log.Option("until")} the position that it has printed.");
+            + $"To finish an interrupted restore, add neither: give {log.Option("until")} the position that it has printed."
+            + (request.BeforeFlush ? $" After another flush, this data is that of{Time}." : ""));
         return false;
     }
 
@@ -162,7 +185,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (!Preview(map, dumps, shared)) return 1;
         int exitCode = _run.Run(new Plan([.. dumps.Select(dump => new PlanStep("definitions",
             $"Create the search indexes and function libraries of {dump.File} that the cluster lacks",
-            () => WithLoaded(map, dump, (source, _) => shared.TakeFrom(source))) { Facts = [("file", dump.File)] })]));
+            () => WithLoaded(map, dump, (source, _) => shared.TakeFrom(source))) { Facts = [("file", dump.File)] }),
+            .. _settingsSteps]));
         if (exitCode != 0) AdviseAfterLoss(map);
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (!shared.LacksLibrary) return Finish($"Restored the definitions from {path}");
@@ -189,6 +213,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             log.Refuse($"[ERR] {log.Option("regrouped-by")} takes key groups. {error}.");
         else if (request is { Pattern: not null } and ({ OnlyDefinitions: true } or { OnlySlots: not null } or { OnlyRegrouped: true }))
             log.Refuse($"[ERR] {log.Option("pattern")} alone chooses the keys. It takes no slots, groups or definitions.");
+        else if (request is { Pattern: not null, WithSettings: true })
+            log.Refuse($"[ERR] {log.Option("pattern")} restores only keys, so it takes no {log.Option("with-settings")}.");
         else if (request is { DeleteKeys: true } and ({ Pattern: null } or { OnlyMissing: true }))
             log.Refuse($"[ERR] {log.Option("delete-keys")} needs {log.Option("pattern")}, and takes no {log.Option("only-missing")}.");
         else if (request.DeleteKeys && IsOfOneNode(path))
@@ -212,9 +238,12 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         List<BackupDump>? dumps = _replay is not null ? [.. _replay.Dumps]
             : File.Exists(path) ? [new BackupDump(path, 0, slots)] : new BackupFolder(path).Read(out unreadable);
         if (request.OnlySlots is not null) dumps?.RemoveAll(dump => !dump.Slots.Overlaps(slots.Bits));
-        List<string> faults = dumps is null ? [unreadable] : [.. dumps.Select(BackupFolder.FaultOf).OfType<string>()];
+        List<string> faults = dumps is null ? [unreadable]
+            : _replay is not null ? [] : [.. dumps.Select(BackupFolder.FaultOf).OfType<string>()];
         foreach (string fault in faults) log.Bad($"[ERR] {fault}");
         if (dumps is null || faults.Count > 0) return null;
+        if (_replay is null && dumps.Exists(static dump => dump.NeedsReplay))
+            log.Warn("*** Slots were moving during this snapshot. Without its continuous backup, it can have parts of transactions.");
         int covered = Enumerable.Range(0, Layout.SlotCount).Count(slot => slots.Has(slot) && dumps.Exists(dump => dump.Slots.Has(slot)));
         isComplete = covered == slots.Count;
         if (!isComplete) log.Warn($"*** This backup has the keys of only {covered} of {slots.Count} slots.");
@@ -240,7 +269,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (import.DifferingCount > 0) WarnOfDifferences(import, address, path);
         if (request is { OnlyRegrouped: true, OnlyMissing: false } && import.KeptCount > 0)
             log.Warn("*** If these are keys of an earlier change of the groups, those of them that were deleted since have come back.");
-        log.Report.Results.Add([("keys", count)]);
+        if (import.ExpiredCount > 0) log.Line($"{import.ExpiredCount} keys have expired since the backup, and are left out.");
+        log.Report.Results.Add([("keys", count), ("expired", import.ExpiredCount)]);
         if (evicted > 0)
         {
             log.Bad($"[ERR] Copied {count} keys from {path}, but the cluster has evicted {evicted} keys meanwhile. Raise maxmemory or add "
@@ -292,13 +322,14 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         log.Step($">>> Loading {file}{(dump.Changes is null ? "" : " and the changes after it")}");
         int most = map.Masters.Min(static master => master.Databases() ?? 0);
         if (most == 0) return false;
-        using DumpServer? server = DumpServer.Load(file, Math.Max(DefaultDatabases, most), log, out ClusterNode? source, dump.Changes);
+        if (dump is { Changes: not null, Options: null }) dump = dump with { Options = ReplayOptions.Of(map.Masters.First()) };
+        // A restore of a pattern needs an empty database.
+        using DumpServer? server = DumpServer.Load(dump, Math.Max(DefaultDatabases, most + 1), log, out ClusterNode? source);
         if (server is null) return false;
         using (source)
         {
             if (!AcceptsReplay(dump, server)) return false;
-            source!.SetTimeout(2 * request.TimeoutMs);
-            if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
+            if (!source!.Ask(out Reply info, "INFO", "keyspace")) return false;
             List<int> databases = InfoText.Databases(info.Text);
             if (request.OnlyDefinitions || databases.TrueForAll(database => database < most)) return action(source, databases);
             log.Bad($"[ERR] {file} has keys in database {databases.Max()}, and the cluster has {most}. Start its nodes with a greater "
@@ -334,7 +365,15 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     private bool Restore(ClusterMap map, BackupDump dump, KeyImport import, RestoredDefinitions shared, StateFile state)
     {
         Func<ClusterNode, bool> define = dump.HasDefinitions ? shared.TakeFrom : SearchDefinitions.DropFrom;
-        if (WithLoaded(map, dump, (source, databases) => define(source) && import.Run(source, databases, state))) return true;
+        bool Copy(ClusterNode source, List<int> databases)
+        {
+            if (_replay is not null || dump.Keys == 0)
+                import.Advance = new Progress(log, "keys of this file", DumpServer.KeyCountOf(source)).Advance;
+            else import.Advance = _run.Advance;
+            return define(source) && import.Run(source, databases, state);
+        }
+
+        if (WithLoaded(map, dump, Copy)) return true;
         if (!import.FoundExisting) return false;
         log.Bad($"The cluster has this key already, and its value may be newer. To keep such keys, add {log.Option("only-missing")}. "
             + $"After the loss of a shard, also name its slots with {log.Option("only-slots")}, so that other shards do not get deleted "

@@ -33,7 +33,7 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
     public static bool AreOn(ClusterNode source) =>
         (source.TryRequest(out Reply list, out _, List) || source.TryRequest(out list, out _, "FT._LIST")) && list.Elements.Count > 0;
 
-    /// <summary>Takes them from a temporary server, and drops its indexes: a TEMPORARY one would delete keys that wait there.</summary>
+    /// <summary>Takes them from a temporary server, and drops its indexes, which it need not build.</summary>
     public bool MoveFrom(ClusterNode dump) => dump.Ask(out Reply commands, List) && DropFrom(dump) && Create(commands);
 
     /// <summary>Only drops them.</summary>
@@ -48,7 +48,7 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
         try
         {
             File.WriteAllBytes(file, HeadOfDump(source.Endpoint));
-            using DumpServer? server = DumpServer.Load(file, databases: 1, log, out ClusterNode? dump);
+            using DumpServer? server = DumpServer.Load(new BackupDump(file, 0, Slots.All), databases: 1, log, out ClusterNode? dump);
             using (dump)
             {
                 if (server is not null) return MoveFrom(dump!);

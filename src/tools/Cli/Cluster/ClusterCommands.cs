@@ -28,6 +28,7 @@ public static class ClusterCommands
         Replace = ("replace", "Overwrites keys that the target has already"),
         ShardReplicas = ("replicas <arg>", "Number of replicas for each master (default: 0)"),
         KeptReplicas = ("replicas <arg>", "Number of replicas for each master; required if the cluster has replicas"),
+        MinSnapshots = ("min-snapshots <arg>", "Number of snapshots that stay whatever their age (default: as before, or 1)"),
         Patience = ("patience <arg>", "Seconds to wait without progress (default: 60)"),
         Require = ("require <option=value>", "Fails at once if a node has another value"),
         Uptime = ("uptime <arg>", "Waits until all nodes have run for this many seconds, as for caches of the DNS"),
@@ -95,8 +96,15 @@ public static class ClusterCommands
         new("backup", 2, "host:port backup_directory", "Saves an RDB file of each master, and the list of nodes.",
             ("continuous", "Keeps the directory current from the log of changes, until it is stopped"),
             ("max-age <arg>", "How far back a continuous backup reaches, such as 36h or 30d (default: as before, or 7d)"),
-            ("snapshot-every <arg>", "The time between its snapshots (default: 24h)")),
-        new("backup-check", 1, "backup_directory", "Checks without a cluster that a backup is whole, and says which times it covers."),
+            ("snapshot-every <arg>", "The time between its snapshots (default: 24h)"), MinSnapshots,
+            ("patience <arg>", "Seconds to wait for changes that only a dead node has, before a new snapshot (default: 60)"),
+            ("with-settings", "Also saves the shared users and options")),
+        new("backup-check", 1, "backup_directory", "Checks without a cluster that a backup is whole, and says which times it covers.",
+            ("list", "Only lists spans, snapshots and sizes, at once"),
+            ("rehearse", "Also replays from each snapshot to the next, and compares the data")),
+        new("backup-prune", 1, "backup_directory", "Deletes old parts of a continuous backup, also those of an earlier cluster.",
+            ("until <time>", "Deletes what only restores to earlier times need"), ("max-age <arg>", "The same for an age, such as 2d"),
+            MinSnapshots),
         new("restore", 2, "host:port backup_directory", "Copies the keys of a backup, or of one RDB file, to a cluster.",
             ("until <time>", "Of a continuous backup, the data just before this time or position, or the latest"),
             ("before-flush", "Of a continuous backup, the data just before the last flush"),
@@ -106,6 +114,7 @@ public static class ClusterCommands
             ("only-regrouped", "Copies only the keys that a change of the key groups has given another slot"),
             ("regrouped-by <groups>", "The same for a change to these groups that has failed or has been undone"),
             ("only-missing", "Copies only the keys that the cluster lacks"),
+            ("with-settings", "Also replaces the shared users and options with those of the backup"),
             ("only-definitions", "Copies no keys, only the search indexes and function libraries that the cluster lacks"),
             ("replace", "Overwrites existing keys, which undoes all writes to them since the backup")),
         new("doctor", -1, AnyNode, "Reports what is wrong with a cluster, and how to mend it.",
@@ -190,6 +199,8 @@ public static class ClusterCommands
             case "help":
                 log.Console.Write(Help(log.Form));
                 return 0;
+            case "backup-prune":
+                return new TransferCommands(request, log).PruneBackup(arguments[0]);
             case "backup-check":
                 return new TransferCommands(request, log).CheckBackup(arguments[0]);
             case "add-node" or "standby" or "switch" or "lost":

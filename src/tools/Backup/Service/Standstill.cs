@@ -2,7 +2,7 @@ using Hexad.Client;
 
 namespace Hexad.Backup;
 
-/// <summary>Notices that a continuous backup gets no further. The nodes do not, as long as it keeps asking them.</summary>
+/// <summary>Notices that a continuous backup gets no further.</summary>
 public sealed class Standstill(long startMs)
 {
     // An idle stream names its progress every 10 seconds.
@@ -10,16 +10,14 @@ public sealed class Standstill(long startMs)
 
     private long _stamp, _advancedAt = startMs, _warnAt = startMs + FirstMs;
 
-    /// <summary>Takes the last stamp that has been read, if it is known. Returns a warning when one is due, or null.</summary>
+    /// <summary>Takes the last stamp that can be restored, if it is known. Returns a warning when one is due, or null.</summary>
     public string? WarningAt(long nowMs, long? stamp)
     {
-        if (stamp > _stamp) (_stamp, _advancedAt, _warnAt) = (stamp.Value, nowMs, nowMs + FirstMs);
+        // The stamps of another cluster may be lower.
+        if (stamp > 0 && stamp != _stamp) (_stamp, _advancedAt, _warnAt) = (stamp.Value, nowMs, nowMs + FirstMs);
         if (nowMs < _warnAt) return null;
         _warnAt = nowMs + RepeatMs;
         return $"The backup has got no further for {(nowMs - _advancedAt) / 1000} s"
             + (_stamp == 0 ? "." : $". No time after {TimeText.Of(_stamp + 1)} can be restored.");
     }
-
-    /// <summary>Begins anew, since the stamps of another stream may be lower.</summary>
-    public void ForgetStamp() => _stamp = 0;
 }

@@ -1,0 +1,33 @@
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>The shared users and options of a cluster, which a backup has only on request.</summary>
+internal static class SavedSettings
+{
+    /// <summary>The command that returns them, or null while they are not shared.</summary>
+    public static string[] Question { get; } = ["CLUSTER", "SETTINGS", "EXPORT"];
+
+    public static string NoteOfAbsence(ClusterLog log) =>
+        $"Users and options are not in this backup. If the cluster shares them, backup saves them with {log.Option("with-settings")}.";
+
+    /// <summary>Why the reply to <see cref="Question"/> does not have them; null if it does.</summary>
+    public static string? FaultOf(Reply reply, ClusterLog log, string address) => reply.IsError
+        ? $"The shared settings cannot be read: {reply.Text}"
+        : reply.IsNull ? $"The cluster shares no settings. To switch that on: {log.Commands.Tool($"shared-settings {address} on")}" : null;
+
+    /// <summary>Reads them; null after an error, which is printed.</summary>
+    public static byte[]? Export(ClusterNode node, ClusterLog log)
+    {
+        if (!node.Ask(out Reply reply, Question)) return null;
+        if (FaultOf(reply, log, node.Address) is not { } fault) return reply.Bytes;
+        log.Bad($"[ERR] Nothing was changed. {fault}");
+        return null;
+    }
+
+    /// <summary>The step that replaces those of a cluster. It comes last, since the tool's own user may be gone then.</summary>
+    public static PlanStep Import(ClusterNode node, byte[] settings) =>
+        new("settings", "Replace the users and the shared options with those of the backup",
+            () => node.CallAll([["CLUSTER"u8.ToArray(), "SETTINGS"u8.ToArray(), "IMPORT"u8.ToArray(), settings]]) is not null);
+}

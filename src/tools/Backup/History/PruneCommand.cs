@@ -1,0 +1,101 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>
+/// The command backup-prune: deletes the history before a time, also that of earlier clusters. A running backup has the lock, so the
+/// command asks it with an empty file <c>prune-N</c>, which names the last snapshot that goes.
+/// </summary>
+internal sealed class PruneCommand(ClusterRequest request, ClusterLog log, HistoryFolder history)
+{
+    private const string Prefix = "prune-";
+
+    /// <summary>Carries out the requests in a directory. The files that they drop are left to the caller.</summary>
+    public static void Serve(HistoryFolder folder, HistoryWriter writer)
+    {
+        foreach (string file in Directory.GetFiles(folder.Root, $"{Prefix}*"))
+        {
+            if (!long.TryParse(Path.GetFileName(file).AsSpan(Prefix.Length), out long last)) continue;
+            DropThrough(writer, last);
+            File.Delete(file);
+        }
+    }
+
+    /// <summary>Returns the exit code.</summary>
+    public int Run()
+    {
+        try
+        {
+            if (!history.Exists) throw new InvalidDataException($"{history.Root} is not the directory of a continuous backup.");
+            HistoryIndex index = history.ReadIndex();
+            List<HistorySnapshot> outdated = Retention.Before(index.Spans, Horizon(index), request.MinSnapshots ?? index.MinSnapshots);
+            foreach (HistorySnapshot snapshot in outdated) log.Line($"To delete: {history.FolderOf(snapshot)}, and its changes");
+            if (index.Spans.Any(span => span.Ending == SpanEnding.OtherCluster && outdated.Contains(span.Snapshots[^1])))
+                log.Warn("*** That is all that this directory has of an earlier cluster.");
+            log.Line($"What remains covers {index.Without(outdated).Times}.");
+            int exitCode = outdated.Count == 0 ? 0 : new PlanRun(request, log).Run(
+                new Plan([new PlanStep("prune", $"Delete {outdated.Count} snapshots", () => Prune(outdated[^1]))])
+                {
+                    Question = "Delete them? (type 'yes' to accept): ",
+                });
+            if (exitCode == 0 && !request.DryRun) log.Good($"[OK] Deleted {outdated.Count} snapshots from {history.Root}.");
+            return exitCode;
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            log.Bad($"[ERR] {e.Message}");
+            return 1;
+        }
+    }
+
+    private static void DropThrough(HistoryWriter writer, long last) =>
+        writer.Drop(Retention.Before(writer.Index.Spans, long.MaxValue, minSnapshots: 1).FindAll(it => it.Start.Segment <= last));
+
+    private long Horizon(HistoryIndex index)
+    {
+        if (request.MinSnapshots < 1) throw new InvalidDataException($"{log.Option("min-snapshots")} takes a number of at least 1.");
+        return (request.Until, request.MaxAge) switch
+        {
+            ({ } time, null) => RestoreTime.StampBefore(time)
+                ?? throw new InvalidDataException($"'{time}' is no time. It can be a position, {TimeText.Forms}."),
+            (null, { } age) => Math.Min(Ambient.UnixMs, index.Covering.LastOrDefault()?.Last ?? 0)
+                - (TimeText.DurationMsOf(age) ?? throw new InvalidDataException($"'{age}' is no age such as 36h or 30d.")),
+            _ => throw new InvalidDataException($"This command needs either {log.Option("until")} TIME or {log.Option("max-age")} AGE."),
+        };
+    }
+
+    private bool Prune(HistorySnapshot last)
+    {
+        using FileStream? folderLock = BackupFolder.TryLock(history.Root);
+        if (folderLock is null)
+        {
+            AskRunningBackup(Path.Combine(history.Root, $"{Prefix}{last.Start.Segment}"));
+        }
+        else
+        {
+            using var writer = new HistoryWriter(history);
+            DropThrough(writer, last.Start.Segment);
+            Array.ForEach(writer.Garbage(), HistoryFolder.Delete);
+        }
+
+        if (history.ReadIndex().Spans.Any(span => span.Snapshots.Contains(last)))
+            throw new IOException("A restore or a check is reading these snapshots. Run this command again when that has ended.");
+        return AwaitDeletion(history.FolderOf(last)) ? true : throw new IOException($"{history.FolderOf(last)} has not been deleted.");
+    }
+
+    private void AskRunningBackup(string file)
+    {
+        PrivateFiles.Create(file).Dispose();
+        if (AwaitDeletion(file)) return;
+        File.Delete(file);
+        throw new IOException("The running backup has not answered. Stop it, and run this command again.");
+    }
+
+    private bool AwaitDeletion(string path) =>
+        Polling.Until(() => !Path.Exists(path), (int)Math.Min(request.PatienceSeconds * 1000L, int.MaxValue));
+}

@@ -1,0 +1,115 @@
+// backup --continuous: a service whose duties have a thread each, so that none waits for another.
+//
+//   ReadingDuty     the stream of changes ─▶ segments         by the rules of ReadRefusals
+//   SnapshotDuty    the primaries ─▶ snapshots                SnapshotSchedule, SpanEndings
+//   RetentionDuty   deletes what is old                       Retention
+//   HealthDuty      files ─▶ "restorable until" ─▶ cluster    Standstill
+//
+// The rules are pure. The duties share only the SharedWriter, and the first thread prints their lines.
+using System;
+using System.IO;
+using System.Linq;
+using System.Runtime.InteropServices;
+using System.Threading;
+using System.Threading.Tasks;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, Endpoint endpoint, HistoryFolder folder)
+{
+    private const int PrintEveryMs = 100, StopMs = 5_000, LastReportMs = 1000;
+
+    private readonly ServiceLog _log = new(log);
+    private readonly long? _everyMs = TimeText.DurationMsOf(request.SnapshotEvery ?? "24h");
+    private readonly long? _ageMs = TimeText.DurationMsOf(request.MaxAge ?? "7d");
+
+    /// <summary>Runs until SIGTERM or SIGINT; returns the exit code.</summary>
+    public int Run()
+    {
+        log.Console.OutlivesOutput = true;
+        if (Fault() is { } fault) return Fail(fault);
+        try
+        {
+            HistoryIndex earlier = folder.Exists ? folder.ReadIndex() : new HistoryIndex([]);
+            long ageMs = (request.MaxAge is null ? earlier.MaxAgeMs : null) ?? _ageMs!.Value;
+            log.Step($">>> Backing up cluster {endpoint.Host}:{endpoint.Port} to {folder.Root}, with a snapshot every "
+                + $"{request.SnapshotEvery ?? "24h"} and a history of {request.MaxAge ?? TextOf(ageMs)}");
+            if (!request.WithSettings) log.Line(SavedSettings.NoteOfAbsence(log));
+            if (request.DryRun) return new PlanRun(request, log).Run(new Plan([]) { IsShown = true });
+            using FileStream? folderLock = BackupFolder.TryLock(folder.Root);
+            if (folderLock is null) return Fail($"Another backup is being written to {folder.Root}. Nothing was changed.");
+            HistoryFolder.Delete(folder.Draft);
+            using var history = new SharedWriter(folder, _log);
+            if (history.Span is { } span) log.Line($"Going on behind position {span.End.Position}.");
+            return Serve(history, new RetentionDuty(history, ageMs, request.MinSnapshots ?? earlier.MinSnapshots, _log));
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            return Fail($"The backup cannot be written to {folder.Root}: {e.Message}");
+        }
+    }
+
+    private static string TextOf(long ms) => ms % TimeSpan.MillisecondsPerDay == 0 ? $"{ms / TimeSpan.MillisecondsPerDay}d"
+        : ms % TimeSpan.MillisecondsPerHour == 0 ? $"{ms / TimeSpan.MillisecondsPerHour}h"
+        : $"{ms / TimeSpan.MillisecondsPerSecond}s";
+
+    // Lets a duty end its step and do some last work. One that waits for a node is left behind after the timeout.
+    private static bool Finish(Task duty, int timeoutMs, Action lastWork)
+    {
+        Task<bool> end = Ambient.Start(() =>
+        {
+            Ambient.Wait(duty);
+            lastWork();
+            return true;
+        });
+        return Ambient.Wait(end, timeoutMs) && Ambient.ResultOf(end);
+    }
+
+    private string? Fault() => _ageMs is null ? $"'{request.MaxAge}' is no age such as 36h or 30d."
+        : _everyMs is null ? $"'{request.SnapshotEvery}' is no duration such as 90m or 24h."
+        : request.MinSnapshots < 1 ? $"{log.Option("min-snapshots")} takes a number of at least 1."
+        : request.PatienceSeconds < 0 ? $"{log.Option("patience")} takes a number of seconds."
+        : File.Exists(new BackupFolder(folder.Root).Manifest) ? $"{folder.Root} has an ordinary backup. Use another directory."
+        : null;
+
+    private int Serve(SharedWriter history, RetentionDuty retention)
+    {
+        ChangeSource Source() => new(endpoint, request.Credentials, log.Commands) { IsBackup = true, Remembered = () => history.Members };
+        using ChangeSource ofReading = Source(), ofSnapshots = Source(), ofHealth = Source();
+        var reading = new ReadingDuty(history, ofReading, new ReadRefusals(request.PatienceSeconds * 1000L), _log);
+        Duty[] duties = [reading, new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value), _log), retention];
+        var health = new HealthDuty(history, ofHealth, duties, _log);
+
+        using var stop = new CancellationTokenSource();
+        CancellationToken stopped = stop.Token;
+        using IDisposable interrupt = Ambient.OnSignal(PosixSignal.SIGINT, stop.Cancel);
+        using IDisposable terminate = Ambient.OnSignal(PosixSignal.SIGTERM, stop.Cancel);
+        Task<string?>[] running = [.. duties.Append(health).Select(duty => Ambient.Start(() => duty.Run(stopped)))];
+        while (!stopped.IsCancellationRequested && !running.Any(static duty => duty.IsCompleted))
+        {
+            Ambient.SleepUnlessCanceled(PrintEveryMs, stopped);
+            _log.Print();
+        }
+
+        stop.Cancel();
+        if (running.Where(static duty => duty.IsCompleted).Select(Ambient.ResultOf).OfType<string>().FirstOrDefault() is { } error)
+            return Fail(error);
+        if (!Finish(running[0], StopMs, reading.CatchUp)) _log.Note("The backup has not caught up. Its next run reads the rest.");
+        history.Use(static writer => writer.Commit());
+        Finish(running[^1], LastReportMs, () => health.Report());
+        _log.Print();
+        string times = string.Join(",\n  and ", folder.ReadIndex().Covering.Select(static span => span.Times));
+        if (times.Length > 0) log.Good($"[OK] Stopped. The backup covers the times {times}.");
+        else log.Warn("*** Stopped. The backup covers no time yet, so nothing can be restored from it.");
+        return 0;
+    }
+
+    private int Fail(string text)
+    {
+        _log.Print();
+        log.Bad($"[ERR] {text}");
+        return 1;
+    }
+}

@@ -1,0 +1,90 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>Takes a snapshot when one is due, or when the options or settings in the last one have changed.</summary>
+internal sealed class SnapshotDuty(
+    ClusterRequest request, SharedWriter history, ChangeSource source, SnapshotSchedule schedule, ServiceLog log) : Duty(log)
+{
+    private const int LookEveryMs = 100, CompareEveryMs = 10_000;
+
+    private long _compareAt, _lastBytes;
+    private bool _isOutdated;
+
+    // Those of the asked node before the last snapshot. A replica may have others than all primaries.
+    private string? _options;
+
+    protected override int Step()
+    {
+        if (history.Span is not { } span) return LookEveryMs;
+        try
+        {
+            if (span.Snapshots is [.., var last] && Ambient.NowMs >= _compareAt) Compare(last);
+            if (schedule.IsDue(span, _lastBytes, _isOutdated, Ambient.NowMs)) Take(span);
+            return LookEveryMs;
+        }
+        catch (Exception e) when (e is ConnectionException or StreamRefusal)
+        {
+            // The reading duty reports nodes that do not answer.
+            source.Drop();
+            return RetryMs;
+        }
+    }
+
+    private void Compare(HistorySnapshot last)
+    {
+        _compareAt = Ambient.NowMs + CompareEveryMs;
+        List<BackupDump> dumps = history.Folder.DumpsOf(last);
+        _lastBytes = history.Folder.BytesOf(last);
+        _isOutdated = (dumps[0].Options is not null && AskForOptions() is { } options && options != _options
+                && !dumps.Exists(dump => dump.Options == options))
+            || (AskForSettings() is { } settings && !settings.AsSpan().SequenceEqual(dumps[0].Settings));
+    }
+
+    private string? AskForOptions() => source.Request(ReplayOptions.Question) is { IsError: false } reply ? ReplayOptions.In(reply) : null;
+
+    // The keys are saved also without them.
+    private byte[]? AskForSettings()
+    {
+        if (!request.WithSettings) return null;
+        Reply reply = source.Request(SavedSettings.Question);
+        if (SavedSettings.FaultOf(reply, Log.Output, $"{source.Node}") is not { } fault) return reply.Bytes;
+        Trouble($"Users and options are not in the backup. {fault}");
+        return null;
+    }
+
+    private void Take(HistorySpan span)
+    {
+        if (source.IsStrangerTo(span.Members)) throw new StreamRefusal("This is another cluster");
+        (string? options, byte[]? settings, string draft) = (AskForOptions(), AskForSettings(), history.Folder.Draft);
+        try
+        {
+            if (!history.Use(writer => writer.Span?.Era == span.Era && writer.BeginSnapshot())) return;
+            long stamp = StampedSnapshot.Take(request, Log.Output.Commands, source.Node, draft, span.Era, settings);
+            if (!history.Use(writer => writer.TryAddSnapshot(stamp))) throw new IOException("The reading of changes was interrupted.");
+            (_options, _compareAt, _isOutdated) = (options, 0, false);
+            if (options is null) Log.Note("CONFIG GET is refused, so a restore will replay changes with the options of its target.");
+            AdviseOfEarlierCluster(history.Use(static writer => writer.Index));
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            Log.Note($"A snapshot has failed. The next one begins in {schedule.Fail(span, Ambient.NowMs) / 1000} s.\n{e.Message}");
+            source.Drop();
+            // It may have filled the disk.
+            HistoryFolder.Delete(draft);
+        }
+    }
+
+    private void AdviseOfEarlierCluster(HistoryIndex index)
+    {
+        if (index.Spans.LastOrDefault(static span => span.Ending == SpanEnding.OtherCluster) is not { } earlier) return;
+        Log.Note($"Until {TimeText.Of(earlier.Last + 1)}, this directory has the backup of another cluster. That stays until backup-prune "
+            + $"removes it. To see both: {Log.Output.Commands.Tool($"backup-check {Invocation.Word(history.Folder.Root)}")} "
+            + Log.Output.Option("list"));
+    }
+}
