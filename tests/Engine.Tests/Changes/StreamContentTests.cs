@@ -19,6 +19,7 @@ public sealed class StreamContentTests
             "XINFO STREAM @", "XTRIM @:arguments MAXLEN 0", "XACK @ g 1-1", "EVAL return(redis.call('XLEN',KEYS[1])) 1 @"];
         Assert.All(calls, call => Assert.StartsWith("-ERR The stream of changes can only be read",
             scene.Cluster.Ask(scene.Cluster.Port(), call.Replace("@", Stream, StringComparison.Ordinal)), StringComparison.Ordinal));
+        Assert.Contains("can only be read", scene.Cluster.Talk($"MULTI; SET a 1; SET b 1; XLEN {Stream}; EXEC"), StringComparison.Ordinal);
         Assert.Equal(":0\r\n", scene.Cluster.Ask(scene.Cluster.Port(), "XLEN __changes__:mine"));
     }
 
