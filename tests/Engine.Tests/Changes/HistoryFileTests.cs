@@ -15,6 +15,7 @@ public sealed class HistoryFileTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("length", "long")]
     public void A_rewrite_of_more_than_the_limit_leaves_the_newest_changes(bool writesDuringRewrite)
     {
         var scene = new LoggingCluster();
@@ -84,6 +85,7 @@ public sealed class HistoryFileTests
     }
 
     [Fact]
+    [Trait("length", "long")]
     public void A_file_that_stays_unreadable_becomes_a_gap()
     {
         var scene = new LoggingCluster(change: static options => options.ClusterCallTimeoutMs = 2000);
@@ -100,6 +102,7 @@ public sealed class HistoryFileTests
     }
 
     [Fact]
+    [Trait("length", "long")]
     public void The_oldest_position_passes_a_deleted_file_that_nobody_reads()
     {
         var scene = new LoggingCluster();
@@ -113,6 +116,7 @@ public sealed class HistoryFileTests
     }
 
     [Fact]
+    [Trait("length", "long")]
     public void A_purge_replaces_older_dumps_once_also_on_a_replica_that_was_down_and_creates_none()
     {
         var scene = new LoggingCluster(replicas: 1);
@@ -142,6 +146,7 @@ public sealed class HistoryFileTests
     [InlineData(0, 86_400_000, 3_000)]
     [InlineData(0, -86_400_000, 3_000)]
     [InlineData(3, 86_400_000, 62_000)]
+    [Trait("length", "long")]
     public void A_jump_of_one_clock_changes_no_stamp_and_deletes_no_history(int node, long jumpMs, int durationMs)
     {
         var scene = new LoggingCluster(replicas: node / 3);
@@ -160,6 +165,7 @@ public sealed class HistoryFileTests
     }
 
     [Fact]
+    [Trait("length", "long")]
     public void Stamps_follow_clocks_that_were_set_for_good()
     {
         var scene = new LoggingCluster();

@@ -22,6 +22,7 @@ public sealed class AofExplorationTests
     private const int Walks = 100;
 
     [Fact]
+    [Trait("length", "long")]
     public void No_order_of_writes_rewrites_switches_and_faults_loses_a_write_or_leaves_the_file_stuck()
     {
         HashSet<object> reached = [];
