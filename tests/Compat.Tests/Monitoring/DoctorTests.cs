@@ -1,4 +1,5 @@
 using System;
+using System.IO;
 using System.Linq;
 using Hexad.Processes;
 using Xunit;
@@ -48,6 +49,38 @@ public sealed class DoctorTests
         Patience.Until(() => survivor.Ask("DBSIZE").Contains("CLUSTERDOWN", StringComparison.Ordinal), "the shard stops");
         Outcome report = Tool("doctor", survivor.Address);
         Assert.True(report.Code == 1 && report.Output.Contains("To mend it", StringComparison.Ordinal), report.ToString());
+    }
+
+    [Fact]
+    [Trait("length", "long")]
+    public void A_removed_node_that_has_restarted_joins_again_as_doctor_advises()
+    {
+        int port = FreePorts.Take(4);
+        using var cluster = new ProcessCluster();
+        for (int i = 0; i < 4; i++) cluster.Add([SourceTree.Hexad, "server"], "127.0.0.1", port + i, 15_000);
+        cluster.Start();
+        (ServerProcess primary, ServerProcess removed) = (cluster.Nodes[0], cluster.Nodes[3]);
+        Succeed(["create", .. cluster.Nodes.Select(static node => node.Address), "--cluster-replicas", "3", "--cluster-durable"]);
+        Patience.Until(() => primary.Ask("SET", "b", "1") == "OK", "the shard has a key");
+        removed.Kill();
+        Succeed(["del-node", primary.Address, removed.Address]);
+        removed.Start();
+        removed.AwaitAnswer();
+
+        string advice = Assert.Single(Tool("doctor", removed.Address).Output.Split('\n'),
+            static line => line.Contains("start it with an empty directory", StringComparison.Ordinal));
+        removed.Kill();
+        foreach (string file in Directory.GetFiles(removed.Folder)) File.Delete(file);
+        removed.Start();
+        removed.AwaitAnswer();
+        Succeed(advice.Split(" --cluster ")[1].Split(' '));
+        Patience.Until(() => removed.Field("db0", "INFO").StartsWith("keys=1,", StringComparison.Ordinal), "it has the key again");
+
+        static void Succeed(string[] arguments)
+        {
+            Outcome outcome = Tool([.. arguments, "--cluster-yes"]);
+            Assert.True(outcome.Code == 0, outcome.ToString());
+        }
     }
 
     private static Outcome Tool(params string[] arguments) => Shell.Run(SourceTree.Hexad, ["cli", "--cluster", .. arguments]);
