@@ -37,12 +37,15 @@ internal sealed class ScriptedNode : INode, IDisposable
     {
     }
 
+    internal Resolver Resolver { get; init; } = Sockets.SocketAddress.LookUp;
+
     internal ScriptedNode(string ground, TimeProvider? clock, int maxClients, params Listener[] listeners)
     {
         SocketLayer sockets = ground == "portable" ? new PortableSockets() : SocketLayer.Create();
         _loop = new NodeLoop(sockets, new NoLog(), () => "/tmp", new HostFacts(ground, "", maxClients), e => _crash = e)
         {
             Clock = clock ?? HostClock.Monotonic,
+            Resolver = (host, port) => Resolver(host, port),
             ThreadCount = ground == "threads" ? 3 : 1,
         };
         _listeners = [.. listeners];

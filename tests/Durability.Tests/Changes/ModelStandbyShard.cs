@@ -66,6 +66,13 @@ internal sealed class ModelStandbyShard
         Rules = new StandbyShard(State, Append, _disabled);
     }
 
+    /// <summary>The successor lacks committed units. <see cref="Committed"/> means nothing afterwards.</summary>
+    public void TakeOver(int lostCount)
+    {
+        _committed = Math.Max(0, _committed - lostCount);
+        FailOver(keptCount: 0, hasFullCopy: false);
+    }
+
     private static List<int>[] NoKeys() => [.. Enumerable.Range(0, 2 * ChangeWorld.Slots).Select(static _ => new List<int>())];
 
     private static StandbyRecord ThroughBytes(StandbyRecord record) => StandbyRecord.Decode(record.Encode().ToArray())!;

@@ -22,7 +22,8 @@ public sealed class StandbyExplorationTests(ITestOutputHelper output)
         output.WriteLine(counts.ToString());
         Assert.Null(broken);
         int[] each = [counts.Failovers, counts.Moves, counts.PagesWithinStamps, counts.Applied, counts.Switches, counts.Disasters];
-        Assert.All(each, static count => Assert.True(count >= 20, "the walks seldom do something that they are for"));
+        Assert.All([.. each, counts.ForcedPromotions],
+            static count => Assert.True(count >= 20, "the walks seldom do something that they are for"));
     }
 
     [Theory]
@@ -40,7 +41,9 @@ public sealed class StandbyExplorationTests(ITestOutputHelper output)
         {
             try
             {
-                new StandbyWorld(seed, disabled, counts).Walk(Steps);
+                if (disabled != StandbyRule.EraOfForce) new StandbyWorld(seed, disabled, counts).Walk(Steps);
+                if (disabled is StandbyRule.None or StandbyRule.EraOfForce)
+                    new StandbyWorld(seed, disabled, counts).WalkIntoDisaster(Steps);
             }
             catch (BrokenPromiseException broken)
             {

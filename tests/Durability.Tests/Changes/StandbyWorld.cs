@@ -7,6 +7,7 @@
 //   operator     at any time, promotes after a disaster or begins a planned switch. Its calls are interrupted and repeated
 //
 // Every walk ends with a promotion, after which each key must have the writes of the source up to one stamp, once and in order.
+// A walk can also end at any step with the loss of the source and of committed writes. The standby must then open by force.
 using System;
 using System.Collections.Generic;
 using System.Diagnostics.CodeAnalysis;
@@ -56,16 +57,39 @@ internal sealed class StandbyWorld
 
     private StandbyView SourceView => new([.. _seals.Select(static seal => seal.Rules.Report(SlotRanges.Empty))]);
 
-    public void Walk(int steps)
+    /// <summary>After some steps the source is lost, and takeovers set shards back to any earlier state.</summary>
+    public void WalkIntoDisaster(int steps)
     {
-        for (int i = 0, start = steps / 10 + _random.Below(steps); i < steps && !IsOpen; i++)
+        TakeSteps(_random.Below(steps));
+        foreach (ModelStandbyShard shard in _shards.Where(_ => _random.Below(2) == 0)) shard.TakeOver(lostCount: _random.Below(12));
+        ModelStandbyShard[] owners = [.. _owners.Distinct()];
+        var view = new StandbyView([.. owners.Select(shard => shard.Rules.Report(OwnedBy(shard)))], _disabled);
+        if (view.Source is not { } source) return;
+        long[] promised = [.. _owners.Select(shard => StandbyView.StampOf(shard.Rules.Report(OwnedBy(shard)), source))];
+        (long oldest, long newest) = view.Span;
+        foreach (ModelStandbyShard shard in owners.Where(static shard => shard.State.Role != StandbyRole.Promoted))
         {
-            _promotes = i >= start;
-            // More faults would end most walks at a gap in the history.
-            _source.Step(mayFail: _random.Below(8) == 0);
-            for (int j = 0; j < 2; j++) Step(_shards[_random.Below(_shards.Length)], _random.Below(100));
+            for (shard.Rules.StopAt(newest); shard.Rules.HasDue;) ApplyStamp(shard);
+            shard.Rules.ForceOpen(source, oldest);
         }
 
+        Require(owners.All(static shard => shard.State.Role.AcceptsWrites()), "a shard stays closed");
+        SealSource();
+        for (int key = 0; key < 2 * ChangeWorld.Slots; key++)
+        {
+            int[] writes = [.. WritesOf(key, write => write.Stamp <= Math.Min(promised[key / 2], newest))];
+            Require(_owners[key / 2].Keys[key].Take(writes.Length).SequenceEqual(writes), "a slot has less than the operator was told");
+        }
+
+        StandbySource forced = Address with { Era = owners[0].Rules.EraOfForce(oldest, Address.Era) };
+        Require(view.HasCut || !_seals.All(seal => seal.Rules.MayFollowAfter(forced, oldest, Address.Era)),
+            "the source follows a standby that lacks keys, without a copy");
+        if (!view.HasCut) _counts.ForcedPromotions++;
+    }
+
+    public void Walk(int steps)
+    {
+        TakeSteps(steps);
         (_promotes, _hasFaults) = (true, false);
         for (int round = 0; !IsOpen && !_hasGap; round++)
         {
@@ -84,6 +108,17 @@ internal sealed class StandbyWorld
     }
 
     private static int[] KeysOf(int slot) => [2 * slot, 2 * slot + 1];
+
+    private void TakeSteps(int steps)
+    {
+        for (int i = 0, start = steps / 10 + _random.Below(Math.Max(1, steps)); i < steps && !IsOpen; i++)
+        {
+            _promotes = i >= start;
+            // More faults would end most walks at a gap in the history.
+            _source.Step(mayFail: _random.Below(8) == 0);
+            for (int j = 0; j < 2; j++) Step(_shards[_random.Below(_shards.Length)], _random.Below(100));
+        }
+    }
 
     private void Step(ModelStandbyShard shard, int choice)
     {
@@ -155,15 +190,20 @@ internal sealed class StandbyWorld
                 Require(stamp <= kept, "a shard applies a change that a promotion could drop");
             }
 
-            foreach (StoredChange change in shard.State.FirstChanges.Where(change => _owners[change.Slot] == shard))
-            {
-                Write write = _source.Writes[BitConverter.ToInt32(change.Command.Span)];
-                foreach (int key in write.Keys.Intersect(KeysOf(change.Slot))) shard.Write(keys => keys[key].Add(write.Order));
-                _counts.Applied++;
-            }
-
-            shard.Rules.EndStamp();
+            ApplyStamp(shard);
         }
+    }
+
+    private void ApplyStamp(ModelStandbyShard shard)
+    {
+        foreach (StoredChange change in shard.State.FirstChanges.Where(change => _owners[change.Slot] == shard))
+        {
+            Write write = _source.Writes[BitConverter.ToInt32(change.Command.Span)];
+            foreach (int key in write.Keys.Intersect(KeysOf(change.Slot))) shard.Write(keys => keys[key].Add(write.Order));
+            _counts.Applied++;
+        }
+
+        shard.Rules.EndStamp();
     }
 
     // Each step asks one shard about the slots that it serves and that nobody has answered for.
@@ -250,10 +290,8 @@ internal sealed class StandbyWorld
         seal.Rules.EndSeal(_source.HasTransactions(shard), shard.Stream.Max(static entry => entry.Mark?.Written ?? 0));
     }
 
-    private void CheckPromotion()
+    private void SealSource()
     {
-        long stamp = _owners[0].Committed.Stamp;
-        Require(_owners.All(shard => shard.Committed.Stamp == stamp), "shards have opened at different stamps");
         while (SourceView.LastStamp is null)
         {
             _source.Settle();
@@ -261,6 +299,13 @@ internal sealed class StandbyWorld
         }
 
         for (int round = 0; round < 8; round++) _source.Settle();
+    }
+
+    private void CheckPromotion()
+    {
+        long stamp = _owners[0].Committed.Stamp;
+        Require(_owners.All(shard => shard.Committed.Stamp == stamp), "shards have opened at different stamps");
+        SealSource();
         for (int key = 0; key < 2 * ChangeWorld.Slots; key++)
             Require(_owners[key / 2].Keys[key].SequenceEqual(WritesOf(key, write => write.Stamp <= stamp)), "the data is no cut");
         bool hasLost = _source.Writes.Exists(write => write.Counts && write.Stamp > stamp);
@@ -309,4 +354,6 @@ internal sealed record StandbyCounts
     public int Switches { get; set; }
 
     public int Disasters { get; set; }
+
+    public int ForcedPromotions { get; set; }
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Net;
+using System.Threading.Tasks;
 using Hexad.Core;
 using Hexad.Host.Native;
 using Hexad.Host.Sockets;
@@ -8,13 +9,16 @@ using SocketAddress = Hexad.Host.Sockets.SocketAddress;
 
 namespace Hexad.Host.Loop;
 
+internal delegate Task<SocketAddress[]> Resolver(string host, int port);
+
 /// <summary>
 /// Opens connections to addresses and to names. The resolver may take seconds, so it is asked outside the loop, and the connection is
 /// opened in a later iteration, unless the node has closed it by then.
 /// </summary>
 /// <param name="links">The connections.</param>
+/// <param name="resolve">Finds the addresses of a name.</param>
 /// <param name="post">Adds an input to the next iteration, from any thread.</param>
-internal sealed class Connector(Links links, Action<Action<INode, StepTime>> post)
+internal sealed class Connector(Links links, Resolver resolve, Action<Action<INode, StepTime>> post)
 {
     /// <summary>The least time for TLS at an address that has accepted the connection within its share of the timeout.</summary>
     internal const int HandshakeMs = 5_000;
@@ -55,7 +59,7 @@ internal sealed class Connector(Links links, Action<Action<INode, StepTime>> pos
 
     private async void LookUp(Link link, LinkState waiting)
     {
-        SocketAddress[] found = await SocketAddress.LookUp(link.Remote.Address, link.Remote.Port).ConfigureAwait(false);
+        SocketAddress[] found = await resolve(link.Remote.Address, link.Remote.Port).ConfigureAwait(false);
         int first = link.FirstAddress % Math.Max(1, found.Length);
         post((_, now) =>
         {

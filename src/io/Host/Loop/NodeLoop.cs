@@ -73,6 +73,9 @@ public sealed class NodeLoop : IHost, IDisposable
     /// <summary>The monotonic clock of the node, which counts nanoseconds.</summary>
     public TimeProvider Clock { private get; init; } = HostClock.Monotonic;
 
+    /// <summary>Finds the addresses of a name and a port.</summary>
+    internal Resolver Resolver { private get; init; } = SocketAddress.LookUp;
+
     /// <summary>The option <c>io-threads</c>: the number of threads for the sockets, with that of the loop.</summary>
     public int ThreadCount { private get; init; } = 1;
 
@@ -89,7 +92,7 @@ public sealed class NodeLoop : IHost, IDisposable
     {
         _node = node;
         _links = new Links(_sockets, node, pool, _files.Absolute, this, _handshakes);
-        _connector = new Connector(_links, Post);
+        _connector = new Connector(_links, Resolver, Post);
         if (ThreadCount > 1) StartThreads();
         ReadClocks();
         _idleNs = _readAtNs;
