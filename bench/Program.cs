@@ -39,7 +39,7 @@ internal static class Program
         ReshardingBenchmark.Command,
         SeriesBenchmark.Command,
         StandbyCost.Command,
-        StandbyBenchmark.Lag, StandbyBenchmark.Switch, StandbyBenchmark.Stall,
+        StandbyBenchmark.Lag, StandbyBenchmark.Switch, StandbyBenchmark.Stall, CacheBenchmark.Command,
         TextSearchBenchmark.Speed, TextSearchBenchmark.Growth, TextSearchBenchmark.Queries, TextSearchBenchmark.Ranking,
         VectorsBenchmark.Command,
         VectorSearchBenchmark.Command,

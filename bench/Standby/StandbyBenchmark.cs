@@ -12,7 +12,7 @@ namespace Hexad.Bench.Standby;
 /// <summary>A source of three shards and a standby of two, each with one replica, behind load balancers with a long line.</summary>
 internal sealed class StandbyBenchmark : IDisposable
 {
-    private const int LookEveryMs = 20, LongestLagMs = 1000, LongestPauseMs = 2000;
+    private const int LookEveryMs = 20, LongestLagMs = 1000, LongestPauseMs = 2000, LeastCatchUpMs = 30_000;
     private const string Line = "--round-trip 80   milliseconds between the regions";
     private const string Load = "--rate 20000      SETs of 100 bytes a second";
     private readonly Region _source, _standby;
@@ -65,6 +65,10 @@ internal sealed class StandbyBenchmark : IDisposable
         return DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - stamp.Integer;
     }
 
+    private long CopiedSlots() =>
+        _standby.Nodes.Sum(static node => CNumber.Integer(node.Field("standby_total_copied_slots", "INFO", "standby")));
+
+    // It has to catch up in half the time of the outage, without a copy.
     private bool MeasureLag(GivenOptions options)
     {
         int rate = options.Number("rate", 20_000, least: 1), seconds = options.Number("seconds", 30, least: 1);
@@ -80,19 +84,25 @@ internal sealed class StandbyBenchmark : IDisposable
         });
         Print($"{writes / seconds} writes a second, {(_source.Balancer.ReturnedBytes - bytes) / writes} bytes each on the line");
         Print($"lag: median {Percentile(lags, 50)} ms, 99% {Percentile(lags, 99)} ms, longest {lags.Max()} ms, of {lags.Count} samples");
+        bool hasCaughtUp = true;
         if (outage > 0)
         {
-            load.During(() =>
+            var watch = Stopwatch.StartNew();
+            (long later, _) = load.During(() =>
             {
+                long copied = CopiedSlots();
                 _source.Balancer.IsCut = true;
                 Thread.Sleep(TimeSpan.FromSeconds(outage));
                 _source.Balancer.IsCut = false;
                 double tookMs = Patience.Until(() => LagMs(standby) < LongestLagMs, "it has caught up", Patience.UsualMs + (outage * 5000));
                 Print($"after an outage of {outage} s, the lag is below a second in {tookMs / 1000:F1} s");
+                Print($"{CopiedSlots() - copied} slots were copied again");
+                hasCaughtUp = tookMs <= Math.Max(LeastCatchUpMs, outage * 500) && CopiedSlots() == copied;
             });
+            Print($"{later / watch.Elapsed.TotalSeconds:F0} writes a second meanwhile");
         }
 
-        return Percentile(lags, 99) < LongestLagMs && writes > 0.95 * rate * seconds;
+        return hasCaughtUp && Percentile(lags, 99) < LongestLagMs && writes > 0.95 * rate * seconds;
     }
 
     // Clients and tool are close to both sides, so the pause has no part that depends on where they are.

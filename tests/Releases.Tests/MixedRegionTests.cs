@@ -1,0 +1,51 @@
+using System.Linq;
+using Hexad.Client;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Releases.Tests;
+
+/// <summary>A source and a standby of which one runs the first release with a standby. The tool is the present one.</summary>
+[Trait("length", "long")]
+public sealed class MixedRegionTests
+{
+    [Fact]
+    public void Each_release_follows_the_other_through_a_switch_a_promotion_and_a_failback()
+    {
+        string? release = EarlierReleases.Program("0.5.0");
+        Assert.SkipWhen(release is null, EarlierReleases.HowToBuild);
+        using Region older = new(release, shards: 3, replicas: 0), newer = new(SourceTree.Hexad, shards: 3, replicas: 0);
+        (string oldLink, string newLink) = (older.Balancer.Address, newer.Balancer.Address);
+        newer.Succeed("changes", newer.Address, "on");
+        PortOf(newer).Require("SET", "copied", "1");
+        newer.Succeed("standby", older.Address, newLink);
+        AssertFollows(older, newer, "pulled");
+
+        newer.Succeed("switch", newLink, oldLink);
+        AssertFollows(newer, older, "switched");
+
+        newer.Succeed("promote", newLink, "--cluster-fence");
+        PortOf(older).Require("SET", "late", "1");
+        Assert.Contains("set \"late\"", newer.Succeed("lost", newLink, oldLink));
+        Assert.Contains("is not sealed yet", newer.Tool("doctor", newer.Address).Output);
+
+        // The promotion is given up, so that the older release serves a copy too.
+        newer.Succeed("standby", newer.Address, oldLink, "--cluster-replace");
+        AssertFollows(newer, older, "copied again");
+
+        newer.Succeed("promote", newLink);
+        Assert.Contains("is open too", newer.Tool("doctor", newer.Address).Output);
+        newer.Succeed("standby", older.Address, newLink, "--cluster-replace");
+        AssertFollows(older, newer, "failed back");
+        Assert.Equal(2, PortOf(older).Require("EXISTS", "copied", "late").Integer);
+    }
+
+    private static Endpoint PortOf(Region region) => new("127.0.0.1", region.PrimaryPorts[0]);
+
+    private static void AssertFollows(Region standby, Region source, string value)
+    {
+        PortOf(source).Require("MSET", "a", value, "b", value, "c", value);
+        Patience.Until(() => PortOf(standby).Call("MGET", "a", "b", "c").Elements.Count(each => each.Text == value) == 3, value);
+        Assert.StartsWith("READONLY", PortOf(standby).Call("SET", "a", "1").Text);
+    }
+}
