@@ -46,7 +46,7 @@ public sealed class StandbyPlanTests
         using ScriptedServer source = Side("sealing", "changes_stream:first",
             _ => ++seals switch { 1 => null, 2 => "-TRYAGAIN\r\n", _ => ":7\r\n" });
         using ScriptedServer standby = Side("following", "", static _ => "-BEHIND it was promoted at 5\r\n");
-        (int code, string output) = Run("switch", $"127.0.0.1:{source.Port}", $"127.0.0.1:{standby.Port}");
+        (int code, string output) = Run("switch", "--yes", $"127.0.0.1:{source.Port}", $"127.0.0.1:{standby.Port}");
         Assert.True(code == 1 && output.Contains("both sides may refuse writes", StringComparison.Ordinal), output);
         Assert.Equal(["STATUS", "SEAL", "SEAL", "SEAL"], Orders(source));
         Assert.Equal(["STATUS", "PROMOTE ATLEAST 7"], Orders(standby));
@@ -166,7 +166,7 @@ public sealed class StandbyPlanTests
         using ScriptedServer late = Side("sealing", "changes_stream:first", _ => ++seals == 1 ? "-CLUSTERDOWN x\r\n" : ":7\r\n");
         using ScriptedServer standby = Side("following", "", static _ => ":7\r\n");
         string to = $"127.0.0.1:{standby.Port}";
-        Assert.Contains("Waiting for all shards", Run("switch", $"127.0.0.1:{late.Port}", to).Output, StringComparison.Ordinal);
+        Assert.Contains("Waiting for all shards", Run("switch", "--yes", $"127.0.0.1:{late.Port}", to).Output);
 
         using var down = new ScriptedServer(static words => words[0] == "INFO" ? Bulk("standby_state:none\r\n") : "-CLUSTERDOWN x\r\n");
         ClusterRequest? arguments = TribArguments.Parse(["switch", $"127.0.0.1:{down.Port}", to], static _ => null, out _);

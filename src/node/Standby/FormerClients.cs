@@ -20,6 +20,7 @@ internal sealed class FormerClients(NodeState node, ServingModule serving)
     private static readonly int[] RoundsAtMs = [0, 2_000, 4_000, 10_000, 60_000, 300_000];
 
     private readonly Dictionary<Session, MonotonicMs> _leaving = [];
+    private readonly HashSet<Session> _tools = [];
     private Stage _stage;
     private MonotonicMs _beganAt, _pollAt;
     private int _round;
@@ -38,6 +39,12 @@ internal sealed class FormerClients(NodeState node, ServingModule serving)
     {
         if (_stage != Stage.Off && node.Now.Monotonic - _beganAt < GraceMs && _round == 1) return;
         (_stage, _beganAt, _round, serving.Refusals.BeforeWrite) = (Stage.Notified, node.Now.Monotonic, 0, BeforeWrite);
+    }
+
+    /// <summary>A session has sent CLUSTER STANDBY.</summary>
+    public void Spare(Session tool)
+    {
+        if (_tools.Add(tool)) _tools.RemoveWhere(static session => session.IsClosing);
     }
 
     public void Tick()
@@ -59,8 +66,9 @@ internal sealed class FormerClients(NodeState node, ServingModule serving)
         }
     }
 
-    // Standbys and readers of the stream of changes are among these. A session that has sent nothing may be one.
-    private static bool IsOperator(Session session) => session.LastCommand is not { } last || (last.Flags & Flags.Admin) != 0;
+    // Standbys and readers of the stream of changes are among these. A new session may be a tool that has yet to send its order.
+    private bool IsOperator(Session session) => session.LastCommand is not { } last || (last.Flags & Flags.Admin) != 0
+        || _tools.Contains(session) || (_round > 0 && node.Now.Monotonic - session.CreatedAt < GraceMs);
 
     // On the port, a blocking call counts as under way for a while.
     private static bool MayGetReply(Session session) => session.IsAnswering && (session.LastCommand?.Flags & Flags.Blocking) is 0 or null;

@@ -61,9 +61,9 @@ internal sealed class NodeChecks(NodeState node, ServingModule serving, Function
         }
     }
 
-    // The order of passwords and patterns means nothing.
-    private static byte[] RulesOf(SessionUser user) =>
-        Encoding.Latin1.GetBytes(string.Join(' ', $"{user}".Split(' ').Order(StringComparer.Ordinal)));
+    private byte[] RulesOf(SessionUser user) => Encoding.Latin1.GetBytes(AclLines.Sorted($"{user}", name =>
+        !CommandReplies.TryCategory(name, out Commands.Acl category) ? []
+            : [.. node.Commands.All.Where(row => (row.Categories & category) != 0).Select(static row => row.FullName)]));
 
     private static string Digests(IEnumerable<(string Name, byte[] Content)> items) =>
         string.Join(' ', items.Select(static item => $"{Crc64.Continue(0, item.Content):x}={item.Name}"));
@@ -72,7 +72,7 @@ internal sealed class NodeChecks(NodeState node, ServingModule serving, Function
     {
         EndTrial(rpc);
         rpc.RespondAtOnce(Encoding.Latin1.GetBytes($"version:{Versions.Hexad}\r\nappendonly:{(node.Options.AppendOnly ? 1 : 0)}\r\n"
-            + $"users:{Digests(users().Select(static user => (user.Name, RulesOf(user))))}\r\n"
+            + $"users:{Digests(users().Select(user => (user.Name, RulesOf(user))))}\r\n"
             + $"libraries:{Digests(functions.Libraries.All.Select(static library => (library.Name, library.Source)))}\r\n"
             + $"link_problem:{linkProblem.ReplaceLineEndings(" ")}\r\n"));
     }

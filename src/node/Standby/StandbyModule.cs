@@ -235,6 +235,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         if (_operations.Count >= MaxOperations) return false;
         var operation = new Operation(_node, _serving, _calls, session, DisabledRules);
         _operations.Add(operation);
+        _clients.Spare(session);
         session.Wait();
         _calls.Soon(() => step(operation));
         return true;

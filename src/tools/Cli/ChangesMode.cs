@@ -24,21 +24,19 @@ public sealed class ChangesMode(Connection connection, CliOptions options, ToolC
         if (StartOf(options.Since) is not { } position) return Fail($"--since takes oldest, a position, or {TimeText.Forms}");
         Reply info = connection.Call("INFO", "changes");
         if (info.IsError) return Fail(info.Text);
-        if (InfoText.Field(info.Text, "changes_stream") is not { } stream)
+        if (InfoText.Field(info.Text, "changes_stream") is not { } name)
             return Fail("The log of changes is off. To switch it on: hexad cli --cluster changes HOST:PORT on");
 
         // The node knows the key groups.
         if (options.Pattern is { } key && Glob.LiteralLength(key) == key.Length
             && connection.Call(["CLUSTER"u8.ToArray(), "KEYSLOT"u8.ToArray(), key]) is { IsError: false } slot) _keySlot = slot.Integer;
 
+        var stream = new ChangeStream(name, Call);
         return options.Since is null ? Follow(stream, position) : LookBack(stream, position);
     }
 
     private static bool IsPosition(string text) =>
         text.Split('-') is [var stamp, var number] && ulong.TryParse(stamp, out _) && ulong.TryParse(number, out _);
-
-    private static IReadOnlyList<Reply> EntriesOf(Reply read) =>
-        read.IsNull ? [] : (read.Kind == ReplyKind.Map ? read : read.Elements[0]).Elements[1].Elements;
 
     private static long StampOf(string position) => long.Parse(position.Split('-')[0], CultureInfo.InvariantCulture);
 
@@ -56,33 +54,33 @@ public sealed class ChangesMode(Connection connection, CliOptions options, ToolC
         return $"{unixMs}-0";
     }
 
-    private int Follow(string stream, string position)
+    private int Follow(ChangeStream stream, string position)
     {
         while (true)
         {
-            Reply reply = Call("XREAD", "BLOCK", "1000", "STREAMS", stream, position);
+            Reply reply = stream.Read(position, blockMs: 1000);
             if (reply.IsError) return Fail(reply.Text);
-            position = PrintPage(EntriesOf(reply)) ?? position;
+            position = PrintPage(reply.Elements) ?? position;
         }
     }
 
-    // With XRANGE, since the nodes would take an XREAD in the past for a reader that has fallen behind, and warn of it.
-    private int LookBack(string stream, string position)
+    private int LookBack(ChangeStream stream, string position)
     {
-        Reply now = Call("XREAD", "STREAMS", stream, "$");
-        if (now.IsError || EntriesOf(now) is not [.., var end]) return Fail(now.IsError ? now.Text : "The log of changes is off.");
-        Reply After(string id) => Call("XRANGE", stream, $"({id}", end.Elements[0].Text, "COUNT", "10000");
-        Reply page = After(position);
-
-        // Who names a position goes on from there, and must not miss a change. A time is only a guess at how far to look.
-        if (!IsPosition(options.Since!) && page.IsError && page.Text.Split(" The oldest position is ") is [_, var oldest])
+        foreach ((int index, Reply page) in stream.UntilNow($"({position}").Index())
         {
-            console.WriteError($"The log reaches back only to {TimeText.Of(StampOf(oldest) + 1)}, so earlier changes are missing.\n");
-            page = After("0");
+            // Who names a position goes on from there, and must not miss a change. A time is only a guess at how far to look.
+            bool isGuess = index == 0 && position != "0" && !IsPosition(options.Since!);
+            if (isGuess && page.IsError && page.Text.Split(" The oldest position is ") is [_, var oldest])
+            {
+                console.WriteError($"The log reaches back only to {TimeText.Of(StampOf(oldest) + 1)}, so earlier changes are missing.\n");
+                return LookBack(stream, "0");
+            }
+
+            if (page.IsError) return Fail(page.Text);
+            PrintPage(page.Elements);
         }
 
-        while (!page.IsError && PrintPage(page.Elements) is { } last) page = After(last);
-        return page.IsError ? Fail(page.Text) : 0;
+        return 0;
     }
 
     private Reply Call(params string[] command)

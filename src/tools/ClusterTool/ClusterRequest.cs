@@ -129,6 +129,12 @@ public sealed record ClusterRequest
     /// <summary>The address at which the old source reaches the new one after a switch; null for the one that the tool uses.</summary>
     public string? Via { get; init; }
 
+    /// <summary>Whether a promoted standby seals its former source.</summary>
+    public bool Fence { get; init; }
+
+    /// <summary>Whether a standby is promoted although slots lack their first copy.</summary>
+    public bool AcceptLoss { get; init; }
+
     /// <summary>The source whose standby a new cluster becomes at the end of scale.</summary>
     public string? StandbyOf { get; init; }
 

@@ -127,7 +127,7 @@ public sealed class StandbyToolTests : RegionScene
         Call(standby, "RPUSH", "jobs", "one");
         AwaitStep(source);
         Assert.Equal(1, Call(source, "LLEN", "jobs").Integer);
-        Assert.Matches("^(READONLY|UNBLOCKED)", blocked.Read().Text);
+        Assert.Throws<ConnectionException>(() => blocked.Read());
         Assert.Equal(2, Call(standby, "INCR", "key").Integer);
 
         // The way back is interrupted, and its target is lost.

@@ -33,7 +33,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         Finding[] risks = [.. shards.Risks(), .. FewVoters(), .. Replicas(), .. HaveAllReported ? outages.Findings() : [], .. Primaries()];
         return Sorted([
             .. shards.Losses(), .. shards.Faults(), .. OfStandby ?? Standby(), .. absences.Of(risks), .. BusPorts(), .. Slots(), .. Down(),
-            .. OldKeys(), .. risks.Where(risk => !absences.Explains(risk)), .. Load(),
+            .. OldKeys(), .. risks.Where(risk => !absences.Explains(risk)), .. Load(), .. SideFindings.OfFence(cluster, commands),
             .. new ResourceFindings(cluster, commands).Of(isCluster: true), .. new DifferenceFindings(cluster, commands).All(),
             .. ChangeFindings.Of([.. cluster.Reported], commands),
         ]);

@@ -18,7 +18,9 @@ public static class StandbyText
         StandbyState.Copying =>
             $"{address} is a standby of {status.Source}, and has copied {status.CopiedSlots} of {Layout.SlotCount} slots.",
         StandbyState.Following or StandbyState.Stopped => $"{address} is a standby of {status.Source}, and refuses writes.",
-        StandbyState.Sealing or StandbyState.Sealed => $"{address} refuses writes, because a switch has begun.",
+        _ when status is { IsSealed: true, IsSuperseded: true } => $"{address} refuses writes, because {status.Successor} has its role.",
+        StandbyState.Sealing or StandbyState.Sealed => $"{address} refuses writes, because a switch has begun."
+            + (status.Successor.Length > 0 ? $" Its successor is {status.Successor}." : ""),
         _ => $"The shards of {address} differ, because a command was interrupted. {(status.IsWritable ? "Some" : "None")} accept writes.",
     };
 
@@ -26,7 +28,9 @@ public static class StandbyText
         : $"Lag: {Seconds(lagMs)}, {(status.LagBytes is { } bytes ? $"{bytes}" : "an unknown number of")} bytes";
 
     public static string Loss(this CommandText commands, StandbyStatus status) =>
-        status.Stamp == 0 ? "It cannot be promoted before its first copy has caught up."
+        status is { Stamp: 0, State: StandbyState.Following or StandbyState.Stopped }
+            ? "Its shards have the data of different times, so a promotion could leave parts of transactions."
+        : status.Stamp == 0 ? "It cannot be promoted before its first copy has caught up, unless you accept that it lacks keys."
         : $"A promotion would lose what the source has written after {commands.Time(status.Stamp)}.";
 
     /// <summary>Why a cluster neither accepts writes nor keeps up with a source; null if it does one of these.</summary>
@@ -36,7 +40,7 @@ public static class StandbyText
         {
             return Finding.Fault(FindingCode.SwitchUnfinished, "",
                 commands.Role(address, status), "It neither takes all writes nor follows a source.",
-                "run the interrupted command again: standby, switch or promote");
+                Ending(address, status, commands));
         }
 
         bool isInStep = status is { State: StandbyState.Following, LagMs: < LagToleranceMs, NeedsOperator: false };
@@ -54,10 +58,19 @@ public static class StandbyText
     /// <summary>The words for a <c>standby_cause</c>.</summary>
     public static string Why(string cause) => Cause("", new(StandbyState.Following, false) { Cause = cause }, CommandText.Plain).Why;
 
+    private static string Ending(string address, StandbyStatus status, CommandText commands)
+    {
+        if (status.Successor.Length == 0) return "run the interrupted command again: standby, switch or promote";
+        string successor = commands.Word(status.Successor);
+        return !status.IsSuperseded ? $"finish the switch: {commands.Tool($"switch {address} {successor}")}"
+            : $"list the writes that only this side has: {commands.Tool($"lost {successor} {address}")}. Then delete its keys and make it "
+                + $"the standby: {commands.Tool($"standby {address} {successor} {commands.Option("replace")}")}";
+    }
+
     private static (string Why, string Remedy) Cause(string address, StandbyStatus status, CommandText commands)
     {
         string follow = commands.Tool($"standby {address} {commands.Word(status.Source)}");
-        string ifLost = status.Stamp == 0 ? "" : $". If the source is lost for good: {commands.Tool($"promote {address}")}";
+        string ifLost = $". If the source is lost for good: {commands.Tool($"promote {address}")}";
         string anew = "it may have the only copy of some writes, so make a backup of it first. Then delete its keys and copy again: "
             + commands.Tool($"standby {address} {commands.Word(status.Source)} {commands.Option("replace")}");
         return status.Cause switch

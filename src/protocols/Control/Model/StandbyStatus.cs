@@ -67,6 +67,22 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
     /// <summary>What the node adds to that code.</summary>
     public string Detail { get; init; } = "";
 
+    /// <summary>The number under which its source knows it, or 0. Null from version 0.5.0, which also lacks the next properties.</summary>
+    public long? Id { get; init; }
+
+    /// <summary>The address of the cluster for which it is sealed; empty if the seal names none.</summary>
+    public string Successor { get; init; } = "";
+
+    public long SuccessorId { get; init; }
+
+    /// <summary>Whether it was sealed after that cluster had begun to accept writes.</summary>
+    public bool IsSuperseded { get; init; }
+
+    /// <summary>The slots that lack changes up to <see cref="NewestStamp"/>, with their own stamps. That is 0 without a copy.</summary>
+    public IReadOnlyList<(string Slots, long Stamp)> Behind { get; init; } = [];
+
+    public long NewestStamp { get; init; }
+
     public bool IsStandby => State is StandbyState.Copying or StandbyState.Following or StandbyState.Stopped;
 
     public bool IsSealed => State is StandbyState.Sealing or StandbyState.Sealed;
@@ -120,6 +136,13 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
             LagBytes = Known("lag-bytes"),
             Cause = Text("cause") is [_, ..] cause ? cause : "none",
             Detail = Text("detail"),
+            Id = Known("id"),
+            Successor = Text("successor"),
+            SuccessorId = Known("successor-id") ?? 0,
+            IsSuperseded = Known("superseded") == 1,
+            NewestStamp = Known("newest-stamp") ?? 0,
+            Behind = [.. Text("behind").Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static word => word.Split('@'))
+                .Select(static parts => (parts[0], InfoFields.NumberIn(parts[^1]) ?? 0))],
         };
     }
 }

@@ -58,6 +58,13 @@ public sealed record SwitchPlan(SwitchStage Stage, string Refusal = "")
                 + commands.Tool($"lost {to.Address} {from.Address}"));
         }
 
+        if (from.Status is { SuccessorId: > 0, Successor: var successor } && to.Status.Id > 0 && from.Status.SuccessorId != to.Status.Id)
+        {
+            return Refuse($"{from.Address} is sealed for {successor}, which may accept writes already. To finish that switch: "
+                + $"{commands.Tool($"switch {from.Address} {commands.Word(successor)}")}. If that side is lost, open the old one first: "
+                + commands.Tool($"promote {from.Address}"));
+        }
+
         return new(from.Status.State is StandbyState.None or StandbyState.Promoted ? SwitchStage.Begin : SwitchStage.Seal);
     }
 

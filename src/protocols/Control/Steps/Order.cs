@@ -36,6 +36,9 @@ public enum OrderKind
     /// <summary>Ends interrupted moves of single slots, as <c>fix</c> does: their numbers.</summary>
     Close,
 
+    /// <summary>Sends a subcommand of CLUSTER STANDBY, also through failovers. See <see cref="StandbySteps.LastStamp"/>.</summary>
+    Standby,
+
     /// <summary>Saves a snapshot of the node on this machine: file.</summary>
     Fetch,
 

@@ -83,17 +83,14 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     /// <summary>Adds the next changes to a list, and returns the position that they reach; null if there is nothing new.</summary>
     public ChangePosition? Read(long era, string after, int blockMs, List<SavedChange> changes, bool hasEnded = false)
     {
-        string[] blocks = blockMs > 0 ? ["BLOCK", $"{blockMs}"] : [];
         string stream = $"__changes__:{era}{(IsBackup ? ":arguments" : "")}{(hasEnded ? ":ended" : "")}";
-        Reply reply = Request(["XREAD", .. blocks, "STREAMS", stream, after]);
+        Reply reply = new ChangeStream(stream, words => Request(words)).Read(after, blockMs);
         // While the log is off, release 0.5.0 takes the name for that of a key which does not exist.
-        if ((reply.IsNull || reply.StartsWith("MOVED "u8) || reply.StartsWith("ERR "u8)) && AskForEra() > era)
+        if ((reply.IsError ? reply.StartsWith("MOVED "u8) || reply.StartsWith("ERR "u8) : reply.Elements.Count == 0) && AskForEra() > era)
             throw new StreamRefusal("CHANGESLOST The stream of changes has a new name");
         if (reply.IsError) throw new StreamRefusal(reply.Text);
-        if (reply.IsNull) return null;
-        if (reply.Elements is not [{ Elements: [_, var entries] }]) throw Malformed();
         ChangePosition? position = null;
-        foreach (Reply entry in entries.Elements)
+        foreach (Reply entry in reply.Elements)
         {
             if (entry.Elements is not [var id, var fields] || (position = ChangePosition.Parse(id.Text)) is not { } at) throw Malformed();
             if (ChangeOf(at, fields.Elements) is { } change) changes.Add(change);

@@ -23,6 +23,8 @@ public static class ClusterOptions
         "delete-keys" => request with { DeleteKeys = true },
         "only-regrouped" => request with { OnlyRegrouped = true },
         "before-update" => request with { BeforeUpdate = true },
+        "fence" => request with { Fence = true },
+        "accept-loss" => request with { AcceptLoss = true },
         "reshape" => request with { Reshape = true },
         "follow" => request with { Follow = true },
         "allow-eviction" => request with { AllowEviction = true },

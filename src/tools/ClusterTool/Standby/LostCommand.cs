@@ -16,39 +16,31 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
         if (status.State != StandbyState.Promoted) return Fail($"{side} is no promoted standby. {log.Commands.Role($"{side}", status)}");
         if (old.Open() is not { } oldStatus || old.Changes() is not { } changes) return 1;
         // The old side may have come back by a takeover, which has ended the era.
-        string stream = $"{status.SourceStream}:arguments";
         bool hasEnded = InfoText.Field(changes, "changes_stream") != status.SourceStream;
+        ChangeStream stream = old.Stream($"{status.SourceStream}:arguments{(hasEnded ? ":ended" : "")}");
+        string start = $"{status.Stamp + 1}";
         if (hasEnded && (InfoText.Field(changes, "changes_enabled") != "1"
-            || !old.Ask(out _, "XRANGE", stream + ":ended", $"{status.Stamp + 1}", "+", "COUNT", "1")))
+            || stream.Between(start, "+", pageCount: 1).FirstOrDefault() is { IsError: true }))
         {
             return Fail($"{old} does not have the stream {status.SourceStream}, which {side} has followed. It is another cluster, or its "
                 + $"history has been deleted. {log.Commands.Role($"{old}", oldStatus)}");
         }
 
         log.Step($">>> The changes of {old} after {TimeText.Of(status.Stamp)}: time, database and command");
-        if ((hasEnded ? "+" : Present(old, stream)) is not { } end) return 1;
-        if (List(old, hasEnded ? stream + ":ended" : stream, $"{status.Stamp + 1}", end) is not { } count) return 1;
+        long count = 0;
+        foreach (Reply page in hasEnded ? stream.Between(start, "+") : stream.UntilNow(start))
+        {
+            if (page.IsError) return Fail($"The list is not complete. Make a backup of {old} before you delete its data.");
+            foreach (Reply entry in page.Elements) Print(entry);
+            count += page.Elements.Count;
+        }
+
+        if (oldStatus.IsWritable) log.Warn($"[WARNING] {old} still accepts writes, so the list can grow.");
         if (hasEnded) log.Line("Its stream has a new name, as after a takeover. The last writes before that may be missing here.");
         log.Good($"[OK] {old} has {count} changes that {side} lacks.");
         log.Line($"To make it the standby, which deletes all its data: "
             + log.Commands.Tool($"standby {old} {side} {log.Option("replace")}"));
         return 0;
-    }
-
-    // The list ends with the present stamp, also if clients still write there.
-    private static string? Present(Side old, string stream) =>
-        old.Ask(out Reply now, "XREAD", "STREAMS", stream, "$") ? now.Elements[0].Elements[1].Elements[^1].Elements[0].Text : null;
-
-    private long? List(Side old, string stream, string start, string end)
-    {
-        for (long count = 0; ;)
-        {
-            if (!old.Ask(out Reply page, "XRANGE", stream, start, end)) return null;
-            if (page.Elements.Count == 0) return count;
-            foreach (Reply entry in page.Elements) Print(entry);
-            count += page.Elements.Count;
-            start = $"({page.Elements[^1].Elements[0].Text}";
-        }
     }
 
     private void Print(Reply entry)

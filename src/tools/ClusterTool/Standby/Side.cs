@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.Control;
@@ -47,6 +48,19 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
 
     /// <summary>INFO changes; null after an error.</summary>
     public string? Changes() => Ask(out Reply info, "INFO", "changes") ? info.Text : null;
+
+    /// <summary>A stream of changes of this side. The errors that it returns have been printed.</summary>
+    public ChangeStream Stream(string name) =>
+        new(name, command => Ask(out Reply reply, command) || reply.IsError ? reply : Reply.Scalar(ReplyKind.Error, "ERR no reply"));
+
+    /// <summary>All its nodes, which also try an address. None from version 0.5.0, and null after an error.</summary>
+    public InfoFields[]? Nodes(StandbyStatus status, Endpoint? source = null) => status.Id is null ? []
+        : Order(out Reply nodes, source is { } at ? ["NODES", at.Host, $"{at.Port}"] : ["NODES"]) ? NodesIn(nodes) : null;
+
+    public static InfoFields[] NodesIn(Reply reply) => [.. reply.Elements.Select(static node => new InfoFields(node.Text))];
+
+    /// <summary>Carries out an <see cref="OrderKind.Standby"/>.</summary>
+    public bool Perform(Order order) => Order(out _, [.. order.Arguments]);
 
     /// <summary>Whether the address leads to the ordinary port of a node in a sharded cluster. A primary-port hides its cluster.</summary>
     public bool IsOrdinaryPort() => _node is { IsSingleShard: false } && _node.TryRequest(out Reply info, out _, "INFO", "cluster")

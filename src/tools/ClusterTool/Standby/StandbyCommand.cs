@@ -49,19 +49,30 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         using var side = new Side(node, request, log);
         if (side.Open() is not { } status) return 1;
         if (!side.Order(out Reply described, "DESCRIBE", source.Host, $"{source.Port}")) return Stop("The standby cannot read its source.");
-        if (Prepare(map, side, status, described, source) is not { } plan) return 1;
+        if (side.Nodes(status, source) is not { } nodes) return 1;
+        foreach (Finding finding in SideFindings.OfMembers(nodes))
+        {
+            // A new address must not have to wait for that.
+            if (!status.IsStandby || request.Replace) return Stop(finding.ToLine());
+            log.Warn($"[WARNING] {finding.ToLine()}");
+        }
+
+        bool canForce = nodes.Length > 0 && !Array.Exists(nodes, static it => it["state"] == "older");
+        if (Prepare(map, side, status, described, source, canForce) is not { } plan) return 1;
+        bool isOpen = plan.Steps is [.., var last] ? last is PlanStep : status.IsWritable;
+        // Keys that clients write until the last moment are deleted too.
+        string[] how = request.Replace && canForce && isOpen ? ["FORCE"] : [];
         List<Step> steps =
         [
             .. plan.Steps,
-            new PlanStep("follow", $"Let {side} refuse writes, and follow {source}",
-                () => side.Order(out _, "FOLLOW", source.Host, $"{source.Port}"))
+            new Step("follow", $"Let {side} refuse writes, and follow {source}", StandbySteps.Follow($"{side}", $"{source}", how))
             {
                 Facts = [("node", $"{side}"), ("source", $"{source}")],
             },
             new PlanStep("copy", "Wait until it has all keys, and can be promoted", () => AwaitCopy(side)),
         ];
         foreach (Step step in steps) log.Line(step.Text);
-        int exitCode = new PlanRun(request, log).Run(plan with { Steps = steps, IsShown = true });
+        int exitCode = new PlanRun(request, log) { Perform = side.Perform }.Run(plan with { Steps = steps, IsShown = true });
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (side.Status() is not { } now) return 1;
         log.Report.Results.Add(now.Facts);
@@ -71,13 +82,13 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>The steps before the cluster can follow; null after a refusal, which is printed.</summary>
-    private Plan? Prepare(ClusterMap map, Side side, StandbyStatus status, Reply source, Endpoint address)
+    private Plan? Prepare(ClusterMap map, Side side, StandbyStatus status, Reply source, Endpoint address, bool canForce)
     {
         if (Misfit(map, source, side.Changes()) is { } misfit) return Refuse(misfit);
         bool hasRead = status.SourceStream == source.Find("stream")?.Text;
         bool isResumed = hasRead && (status.IsStandby || status.State == StandbyState.Mixed);
         // A shard that still accepts writes may have got keys, and then refuses to follow.
-        bool mayBeStuck = status.NeedsNewCopy || status.IsWritable;
+        bool mayBeStuck = status.NeedsNewCopy || status.State == StandbyState.Mixed;
         if (isResumed && !(mayBeStuck && request.Replace))
         {
             if (request.Replace) log.Note($"*** {side} can go on following, so its keys stay. For a new copy, promote it first.");
@@ -86,7 +97,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
 
         long[] counts = [.. map.Masters.Select(KeyCount)];
         if (counts.Contains(-1) || GroupState.Of(map.Nodes[0]) is not { } own) return null;
-        List<PlanStep> steps = [];
+        List<Step> steps = [];
         bool mustEmpty = counts.Sum() > 0 || status.State is not (StandbyState.None or StandbyState.Promoted);
         if (mustEmpty && !request.Replace)
         {
@@ -98,11 +109,16 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
             log.Warn($"[WARNING] {side} was promoted in place of this source. All that clients have written to it since will be lost.");
         if (!KeyGroups.TryParse(source.Find("key-groups")?.Text ?? "", out KeyGroups? groups, out string? error))
             return Refuse($"{error}.");
-        // A standby goes on refusing writes, unless it needs other key groups.
-        Func<bool> empty = status.IsStandby && groups.Equals(own.Groups)
-            ? () => side.Order(out _, "FOLLOW", address.Host, $"{address.Port}", "REPLACE")
-            : () => Empty(map, side, status);
-        if (mustEmpty) steps.Add(new PlanStep("empty", $"Delete the {counts.Sum()} keys of {side}", empty));
+        if (mustEmpty)
+        {
+            log.Warn($"[WARNING] Until the new copy has ended, {side} cannot be promoted, and the source has the only copy of the data.");
+            string text = $"Delete the {counts.Sum()} keys of {side}";
+            // Key groups change only in an empty cluster that accepts writes, and version 0.5.0 replaces only the data of a standby.
+            steps.Add(groups.Equals(own.Groups) && (status.IsStandby || canForce)
+                ? new Step("empty", text, StandbySteps.Follow($"{side}", $"{address}", status.IsStandby ? "REPLACE" : "FORCE"))
+                : new PlanStep("empty", text, () => Empty(map, side, status)));
+        }
+
         if (!groups.Equals(own.Groups))
             steps.Add(new PlanStep("key-groups", $"Give it the key groups '{groups}'", () => Regroup(side, own.Groups, groups)));
         return new Plan(steps) { Question = mustEmpty ? $"Delete all data of {side}? (type 'yes' to accept): " : null };

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
 
@@ -10,7 +11,7 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
     /// <summary>Prints role and lag, and returns what is wrong. <paramref name="compares"/>: also what differs at the source.</summary>
     public List<Finding> Show(bool compares)
     {
-        if (!StandbyGuard.RefusesWrites(node)) return OfSource();
+        if (!StandbyGuard.RefusesWrites(node)) return compares ? [.. OfSource(), .. OfFormerSource()] : OfSource();
         // One attempt: a shard that does not answer is reported by the other checks.
         if (!node.TryRequest(out Reply reply, out string fault, "CLUSTER", "STANDBY", "STATUS")
             || StandbyStatus.Of(name => reply.Find(name)?.Text) is not { } status)
@@ -33,11 +34,33 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
         return SourceFindings.Trouble(new InfoFields(info.Text), log.Commands) is { } trouble ? [trouble] : [];
     }
 
+    private static InfoFields Info(ClusterNode of) =>
+        new(of.TryRequest(out Reply info, out _, "INFO", "standby", "changes") ? info.Text : "");
+
+    // Version 0.5.0 lists none.
+    private static InfoFields[] NodesOf(ClusterNode of) =>
+        of.TryRequest(out Reply nodes, out _, "CLUSTER", "STANDBY", "NODES") ? Side.NodesIn(nodes) : [];
+
+    private ClusterNode? Connect(string address, ClusterLog quiet) => !Endpoint.TryParse(address, out Endpoint endpoint) ? null
+        : ClusterNode.Connect(endpoint, quiet, request.FromCredentials.Password is null ? request.Credentials : request.FromCredentials);
+
+    // A fence that is pending has a finding of its own.
+    private IEnumerable<Finding> OfFormerSource()
+    {
+        if (StandbyGuard.StateOf(node) != StandbyState.Promoted || (Info(node) is var own && own["standby_fence_pending"] != "0"))
+            yield break;
+        string address = request.From ?? own["standby_source"]!;
+        using ClusterNode? old = Connect(address, ClusterLog.Quiet());
+        if (old is null || Info(old)["changes_stream"] != own["standby_source_stream"] || StandbyGuard.RefusesWrites(old)) yield break;
+        yield return Finding.Risk(FindingCode.TwoSidesWrite, "", $"This cluster was promoted, and its former source {address} is open too.",
+            "Each side gets writes that the other lacks.",
+            $"unless that was a rehearsal, seal the old side: {log.Commands.Tool($"promote {node.Address} {log.Option("fence")}")}");
+    }
+
     private IEnumerable<Finding> Differences(string address)
     {
         ClusterLog quiet = ClusterLog.Quiet();
-        Credentials login = request.FromCredentials.Password is null ? request.Credentials : request.FromCredentials;
-        using ClusterNode? source = Endpoint.TryParse(address, out Endpoint endpoint) ? ClusterNode.Connect(endpoint, quiet, login) : null;
+        using ClusterNode? source = Connect(address, quiet);
         string fault = quiet.Report.Errors is [var first, ..] ? first.ReplaceLineEndings(" ") : $"'{address}' is no address";
         if (source is null || SideComparison.Of(node, source, out fault) is not { } difference)
         {
@@ -46,6 +69,8 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
             yield break;
         }
 
+        foreach (Finding finding in SideFindings.OfMembers(NodesOf(node)).Concat(SideFindings.OfLibraries(NodesOf(source))))
+            yield return finding;
         if (difference.UserNames.Length > 0) yield return difference.UsersFinding;
         if (difference.OptionNames.Length > 0) yield return difference.OptionsFinding;
         if (difference.StandbyVersion < difference.SourceVersion) yield return difference.VersionsFinding;

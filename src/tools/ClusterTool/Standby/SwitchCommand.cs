@@ -13,6 +13,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
 
     // The source's last stamp, and then that of the promotion.
     private long _stamp;
+    private long? _sealedAt;
 
     /// <summary>Runs the command; returns the exit code.</summary>
     public int Run(Endpoint source, Endpoint standby)
@@ -29,10 +30,14 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         if (plan.Stage is SwitchStage.Seal or SwitchStage.Follow) log.Note("*** An earlier run was interrupted. This one finishes it.");
         WarnOfAddress(plan.Stage, old, to, via);
         _stamp = next.Status.Stamp;
-        List<PlanStep> steps = Steps(plan.Stage, from, to, via);
-        foreach (PlanStep step in steps) log.Line(step.Text);
-        string? question = plan.Stage == SwitchStage.Begin ? "Switch now? (type 'yes' to accept): " : null;
-        int exitCode = new PlanRun(request, log).Run(new Plan(steps) { Question = question, IsShown = true });
+        List<Step> steps = StandbySteps.Switch(plan.Stage, old, next, $"{via}");
+        foreach (Step step in steps) log.Line(step.Text);
+        bool isUnnamed = plan.Stage == SwitchStage.Seal && old.Status.Successor.Length == 0;
+        if (isUnnamed) log.Warn($"[WARNING] The seal of {from} names no successor. Make sure that no other standby accepts writes.");
+        string? question = plan.Stage == SwitchStage.Begin || isUnnamed ? "Switch now? (type 'yes' to accept): " : null;
+        int exitCode = new PlanRun(request, log) { Perform = order => Perform(order, plan.Stage, from, to, via) }
+            .Run(new Plan(steps) { Question = question, IsShown = true });
+        if (exitCode != 0 && plan.Stage == SwitchStage.Begin && _sealedAt is null) return exitCode;
         if (request.DryRun) return exitCode;
         return exitCode == 0 ? Conclude(from, to) : Explain(from, to);
     }
@@ -86,6 +91,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         if (!from.Order(out Reply described, "DESCRIBE", via.Host, $"{via.Port}"))
             return Fail($"{from} could not follow {via}. If its nodes need another address, add {log.Option("via")} HOST:PORT.");
         if (described.Find("era")?.Integer > 0) return Fail($"At {via}, the nodes of {from} reach a cluster that is no standby.");
+        if (!AreNodesReady(from, to, via)) return false;
 
         StandbyStatus? status = null;
         bool IsClose() => status is { State: StandbyState.Following, Stamp: > 0, LagMs: <= LongestLagMs, NeedsOperator: false };
@@ -95,36 +101,35 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
             ?? $"{StandbyText.Lag(status)}. Writes would pause for that long. Try again when it is below a second.");
     }
 
-    private List<PlanStep> Steps(SwitchStage stage, Side from, Side to, Endpoint via)
+    private bool AreNodesReady(Side from, Side to, Endpoint via)
     {
-        long sealedAt = 0;
-        List<PlanStep> steps =
-        [
-            new("seal", $"Let {from} finish its transactions, and refuse writes", () =>
-            {
-                sealedAt = Ambient.Timestamp;
-                return Advance(from, "SEAL");
-            }) { Facts = [("node", $"{from}")] },
-            new("promote", $"Let {to} apply all changes, and accept writes", () =>
-            {
-                if (!Advance(to, "PROMOTE", "ATLEAST", $"{_stamp}")) return false;
-                long pauseMs = (long)Ambient.Elapsed(sealedAt).TotalMilliseconds;
-                if (stage == SwitchStage.Begin) log.Line($"Writes have paused for {StandbyText.Seconds(pauseMs)}.");
-                return true;
-            }) { Facts = [("node", $"{to}")] },
-            new("follow", $"Let {from} follow {via}, without a copy",
-                () => from.Order(out _, "FOLLOW", via.Host, $"{via.Port}", "AFTER", $"{_stamp}"))
-            {
-                Facts = [("node", $"{from}"), ("source", $"{via}")],
-            },
-        ];
-        return stage switch { SwitchStage.Done => [], SwitchStage.Follow => steps[2..], _ => steps };
+        if (from.Status() is not { } oldStatus || from.Nodes(oldStatus, via) is not { } old) return false;
+        if (to.Status() is not { } nextStatus || to.Nodes(nextStatus) is not { } next) return false;
+        if (SideFindings.Older(old, next) is { } older) return Fail($"These nodes have an older release than {to}: {older}. Upgrade them.");
+        InfoFields[] all = [.. old, .. next];
+        if (SideFindings.Unchecked(all) is { } others) log.Warn($"[WARNING] These nodes are down or older, and not checked: {others}.");
+        if (old.Length == 0 || next.Length == 0) log.Warn("[WARNING] Of a side with Hexad 0.5.0, only one node is checked.");
+        Finding[] findings = [.. SideFindings.OfMembers(all), .. SideFindings.OfLibraries(old), .. SideFindings.OfUsers(all)];
+        foreach (Finding finding in findings) Fail(finding.ToLine());
+        return findings.Length == 0;
     }
 
-    private bool Advance(Side side, params string[] words)
+    private bool Perform(Order order, SwitchStage stage, Side from, Side to, Endpoint via)
     {
-        if (!side.Order(out Reply stamp, words)) return false;
-        _stamp = stamp.Integer;
+        string[] words = [.. order.Arguments];
+        if (words[^1] == StandbySteps.LastStamp) words[^1] = $"{_stamp}";
+        if (words is ["SEAL", ..] && stage == SwitchStage.Begin)
+        {
+            // The question may have waited for long.
+            if (!request.Yes && !(from.Status() is not null && to.Status() is not null && IsReady(from, to, via))) return false;
+            _sealedAt = Ambient.Timestamp;
+        }
+
+        if (words is ["FOLLOW", .., "AFTER", _] && !new LastReaders(from, request, log).Await()) return false;
+        if (!(order.Address == $"{from}" ? from : to).Order(out Reply reply, words)) return false;
+        if (words is ["SEAL" or "PROMOTE", ..]) _stamp = reply.Integer;
+        if (words is ["PROMOTE", ..] && _sealedAt is { } at)
+            log.Line($"Writes have paused for {StandbyText.Seconds((long)Ambient.Elapsed(at).TotalMilliseconds)}.");
         return true;
     }
 
