@@ -456,6 +456,9 @@ public sealed class Process : IHost, IStation, IScheduled
         };
     }
 
+    /// <summary><see cref="Ticks"/> also counts the waits for input, so that every node would seem saturated.</summary>
+    public long BusyTicks(long cpuTicks) => 0;
+
     public bool InterruptsAtEachChance => _world.InterruptsAtEachChance;
 
     /// <summary>Every other step of background work ends at a random place.</summary>

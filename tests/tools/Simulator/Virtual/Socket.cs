@@ -39,7 +39,7 @@ public sealed class Socket : IScheduled
     private int _failedProbes;
     private long _brokenSinceUs = -1;
 
-    internal Socket(World world, IStation owner)
+    public Socket(World world, IStation owner)
     {
         _world = world;
         Owner = owner;

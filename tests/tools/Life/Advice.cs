@@ -1,0 +1,107 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+using System.Text.RegularExpressions;
+using Hexad.Client;
+
+namespace Hexad.Life;
+
+/// <summary>
+/// Reads the commands that a tool prints. They run as printed, with their own login and TLS options. The operator adds only what no tool
+/// can know: the words in capitals, and whether a condition such as "if it is gone for good" holds.
+/// </summary>
+internal sealed partial class Advice(ClusterLife life)
+{
+    public static string[] Split(string line) => [.. QuotedText.Split(line)!.Select(Encoding.UTF8.GetString)];
+
+    /// <summary>The output of <c>doctor</c> from its first finding on.</summary>
+    public static string Findings(string output) => output[Finding().Match(output).Index..];
+
+    /// <summary>Adds the option that a refusal names; null if there is none.</summary>
+    public static string[]? Amend(string[] arguments, string error)
+    {
+        if (Position().Matches(error) is [.., var last] && arguments.Contains("restore"))
+        {
+            string position = last.Groups[1].Value.Replace("TIME", "latest");
+            if (!arguments.Contains("--cluster-until")) return [.. arguments.Except(["--cluster-before-flush"]), "--cluster-until", position];
+            if (arguments.Contains("latest")) return [.. arguments.Select(word => word == "latest" ? position : word)];
+        }
+
+        return Flag().Match(error).Groups[1] is { Success: true, Value: var flag } && !arguments.Contains(flag) ? [.. arguments, flag] : null;
+    }
+
+    /// <summary>The side of the first address in a command.</summary>
+    public Side? SideOf(string[] arguments) =>
+        arguments.SelectMany(word => ((Side[])[life.Source, life.Standby]).Where(side => side.Has(word))).FirstOrDefault();
+
+    public IEnumerable<string[]> CommandsIn(Side side, string text)
+    {
+        foreach (string[] words in Command().Matches(text).Select(static match => match.Groups[1].Value).Distinct().Select(Split))
+        {
+            if (!Applies(side, words)) continue;
+            string[] filled = [.. words.Select(word => Fill(side, word))];
+            if (!filled.Any(Placeholder().IsMatch)) yield return ["--no-auth-warning", .. filled];
+        }
+    }
+
+    private bool Applies(Side side, string[] words)
+    {
+        switch (words.SkipWhile(static word => word != "--cluster").Skip(1).ToArray())
+        {
+            // The operator decides on the roles, and on what to overwrite. The backup is a service.
+            case ["promote" or "switch" or "lost" or "backup" or "create", ..] or ["durability", _, "off"]:
+            case ["restore", .., "--cluster-replace"]:
+                return false;
+            case ["del-node", _, string node, ..]:
+                return IsGone(side, node);
+            case ["recover", .., "NEW-NODE"]:
+                return side.Members().Any(member => IsGone(side, member.Id));
+            case ["standby", .., "--cluster-replace"]:
+                life.Check(() => ClusterLife.Require(life.Episode.Has(Events.HistoryEnded), Rule.NoDestruction,
+                    "the standby needs a new copy, which nobody has accepted"));
+                return true;
+            default:
+                // "If you cannot wait", a transaction can be ended by hand.
+                return !words.Contains("TRANSACTIONS");
+        }
+    }
+
+    private bool IsGone(Side side, string node) => side.Machines.All(machine =>
+        $"{machine}" != node && life.Call(machine.Endpoint, "CLUSTER", "MYID") is { IsError: false } id && id.Text != node);
+
+    private string Fill(Side side, string word) => word switch
+    {
+        "PASSWORD" => Settings.Password,
+        "NEW-NODE" => $"{side.Spare()}",
+        "STANDBY-NODE" => $"{life.Standby.Any}",
+        "SOURCE-NODE" => $"{life.Source.Any}",
+        "SOURCE-ADDRESS" => $"{life.Source}",
+        "BACKUP" or "FOLDER" => life.Backup.Folder,
+        _ => side.Machines.FirstOrDefault(machine => word.StartsWith($"{machine.Folder}/")) is { } owner ? MoveAway(owner, word) : word,
+    };
+
+    // A file that a node has kept moves to the operator's machine.
+    private string MoveAway(Machine machine, string path)
+    {
+        string name = Path.GetRelativePath(machine.Folder, path), moved = $"{life.World.Folder}/{Path.GetFileName(path)}";
+        if (machine.Read(name) is { } content) File.WriteAllBytes(moved, content);
+        machine.Delete(name);
+        return moved;
+    }
+
+    [GeneratedRegex(@"(?:redis-cli|hexad cli) (-.*?)(?=[.,;] |\.?$| reports | shows )", RegexOptions.Multiline)]
+    private static partial Regex Command();
+
+    [GeneratedRegex("^([A-Z]+[-:][A-Z]+|AGE|SIZE|SLOT|VALUE|TIME)$")]
+    private static partial Regex Placeholder();
+
+    [GeneratedRegex(@"(?:[Aa]dd|again with) (--cluster-[a-z-]+)[.,]")]
+    private static partial Regex Flag();
+
+    [GeneratedRegex(@"--cluster-until (TIME|\d+-\d+)")]
+    private static partial Regex Position();
+
+    [GeneratedRegex(@"^.*\n   .*\n   To mend it", RegexOptions.Multiline)]
+    private static partial Regex Finding();
+}

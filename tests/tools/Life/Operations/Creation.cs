@@ -1,0 +1,28 @@
+namespace Hexad.Life;
+
+/// <summary>Sets everything up.</summary>
+internal static class Creation
+{
+    public static void Run(ClusterLife life)
+    {
+        life.Insist(life.Rehearsal.Add(1)[0].Endpoint, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        Create(life, life.Source, life.Source.Add(life.Settings.IsSingleShard ? 3 : life.Dice.Of(4, 4, 6)));
+        life.Insist(life.Source.Balancer, "FT.CREATE", Contents.Index, "PREFIX", "1", $"{Key.Indexed}:", "SCHEMA", "title", "TEXT");
+        life.Insist(life.Source.Balancer, Upkeep.LibraryLoad(Contents.Library, 0));
+        life.Writer.Resume();
+        life.Reader.Start();
+        life.Backup.BeginAnew();
+        Create(life, life.Standby, life.Standby.Add(life.Settings.IsSingleShard ? 3 : 4));
+        life.Operator.Achieve(life.Standby, () => $"standby {life.Standby} {life.Source}");
+        life.Operator.Mend();
+        HealthChecks.Run(life);
+    }
+
+    public static void Create(ClusterLife life, Side side, Machine[] machines)
+    {
+        string groups = life.Settings.IsSingleShard ? "" : $" --cluster-key-group {Key.Grouped}={Key.Grouped}:";
+        string command = $"{life.Dice.Of("create", "scale")} {Membership.Shape(life, machines)} --cluster-durable --cluster-changes{groups}";
+        side.Outsiders = [];
+        life.Operator.Achieve(side, () => command);
+    }
+}

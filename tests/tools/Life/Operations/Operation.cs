@@ -1,0 +1,33 @@
+using System;
+
+namespace Hexad.Life;
+
+/// <summary>Something that the manual offers. It checks its own goal; <see cref="HealthChecks"/> follow it.</summary>
+internal sealed record Operation(int Weight, Action<ClusterLife> Run)
+{
+    public static readonly Operation[] All =
+    [
+        new(4, Membership.Resize),
+        new(1, Membership.AddShard),
+        new(2, Membership.Reshard),
+        new(1, Membership.Rebalance),
+        new(2, Membership.ReplaceMachine),
+        new(2, Membership.LoseShard),
+        new(1, Upkeep.Failover),
+        new(1, Upkeep.RollingRestart),
+        new(2, Upkeep.RepairMachine),
+        new(1, Upkeep.ChangeLimits),
+        new(1, Upkeep.AddKeyGroup),
+        new(1, Upkeep.LoadLibrary),
+        new(2, Upkeep.Mistype),
+        new(1, Restores.OrdinaryBackup),
+        new(2, Restores.UndoDeletion),
+        new(1, Restores.UndoFlush),
+        new(1, Restores.LoseCluster),
+        new(1, Restores.RestoreDamagedCopy),
+        new(4, Regions.Switch),
+        new(3, Regions.Promote),
+    ];
+
+    public string Name => Run.Method.Name;
+}

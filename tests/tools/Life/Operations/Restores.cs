@@ -1,0 +1,103 @@
+using System;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.Life;
+
+/// <summary>Backups, and the accidents that need them.</summary>
+internal static class Restores
+{
+    public static void OrdinaryBackup(ClusterLife life)
+    {
+        string folder = Directory.CreateDirectory($"{life.World.Folder}/dumps").FullName;
+        Write[] before = [.. life.Ledger.Writes.Where(static write => write.IsOwed)];
+        life.Operator.Achieve(life.Source, () => $"backup {life.Source.Any} {folder}");
+        life.Operator.Achieve(life.Source, () => $"backup-check {folder}");
+        (Result restore, Contents? contents) = BackupChecks.Rehearse(life, folder);
+        string? fault = contents is null ? $"fails: {restore.Error}" : life.Ledger.Judge(contents, before.Contains);
+        ClusterLife.Require(fault is null, Rule.NoFalseOk, $"a restore of an ordinary backup {fault}");
+    }
+
+    /// <summary>Someone deletes a key of an earlier episode.</summary>
+    public static void UndoDeletion(ClusterLife life)
+    {
+        Key key = life.Dice.Of<Key>([.. life.Ledger.Keys.Where(key => key.Episode < life.Episode.Number)]);
+        long beforeMs = BeginAccident(life);
+        using var caller = new Caller(life.World, "app");
+        life.Tell($"DEL {key.Name}: {caller.Pipeline(life.Source.Balancer, [["SELECT", $"{key.Database}"], ["DEL", key.Name]]).Text}");
+        life.Writer.Resume();
+        Ambient.Sleep(life.Dice.Between(500, 3000));
+        string options = life.Dice.Of($"--cluster-pattern *:{key.Episode}:? --cluster-json", "--cluster-only-missing");
+        Result result = Restore(life, $"--cluster-until {beforeMs} {options}");
+        life.Check(() => ClusterLife.Require(!options.Contains("pattern") || result.Output.Contains("\"differing\":0"), Rule.NoFalseOk,
+            $"a restore calls keys different that nobody has touched\n{result.Output}"));
+    }
+
+    public static void UndoFlush(ClusterLife life)
+    {
+        long beforeMs = BeginAccident(life);
+        life.Episode.Note(Events.HistoryEnded);
+        life.Tell($"FLUSHALL: {life.Insist(life.Source.Balancer, "FLUSHALL").Text}");
+        Ambient.Sleep(life.Dice.Between(100, 3000));
+        Restore(life, $"{life.Dice.Of("--cluster-before-flush", $"--cluster-until {beforeMs}")} --cluster-only-missing");
+    }
+
+    /// <summary>All machines of the source lose their files, and a new cluster gets their addresses. The services run on.</summary>
+    public static void LoseCluster(ClusterLife life)
+    {
+        Machine[] machines = life.Source.Machines;
+        life.Episode.AwaitFaults();
+        life.Episode.Note(Events.CopiesLost | Events.HistoryEnded);
+        Membership.Lose(life, machines);
+        life.Writer.Stop();
+        life.Ledger.GiveUp(life.Episode);
+        machines = life.Settings.IsSingleShard ? machines : machines[..4];
+        life.Source.Install(machines);
+        Creation.Create(life, life.Source, machines);
+        Ambient.Sleep(life.Dice.Between(500, 20_000));
+        Restore(life, "--cluster-until latest");
+        life.Backup.BeginAnew();
+    }
+
+    /// <summary>A bit flips in a copy of the backup. A restore gives the right data or fails, and does not fail for one of two snapshots.</summary>
+    public static void RestoreDamagedCopy(ClusterLife life)
+    {
+        life.Operator.Mend();
+        HealthChecks.Run(life);
+        life.Backup.Stop(isKill: false);
+        string[] files = [.. Directory.GetFiles(life.Backup.Folder, "*", SearchOption.AllDirectories)
+            .Where(static path => new FileInfo(path).Length > 0).Order(StringComparer.Ordinal)];
+        string file = life.Dice.Of(files);
+        byte[] whole = File.ReadAllBytes(file);
+        life.Tell($"A bit flips in {file}");
+        File.WriteAllBytes(file, Faults.WithFlippedBit(life.Dice, whole));
+        (Result restore, Contents? contents) = BackupChecks.Rehearse(life, $"{life.Backup.Folder} --cluster-until latest");
+        File.WriteAllBytes(file, whole);
+        string? fault = contents?.DifferenceFrom(Contents.Of(life, life.Source.Balancer));
+        life.Check(() => ClusterLife.Require(fault is null, Rule.NoFalseOk, $"a restore of a damaged backup {fault}"));
+        bool hasOther = file.Contains("/snapshot-") && Directory.GetDirectories(life.Backup.Folder, "snapshot-*").Length > 2
+            && life.Operator.Type($"backup-check {life.Backup.Folder} --cluster-json").Output.Split("\"era\"").Length == 2;
+        life.Check(() => ClusterLife.Require(restore.IsOk || !hasOther, Rule.NoDeadEnd,
+            $"one damaged snapshot of several prevents a restore: {restore.Error}"));
+    }
+
+    // Returns a time that has all writes so far, and not the accident.
+    private static long BeginAccident(ClusterLife life)
+    {
+        // A gap in the history, or a shard that has stopped, would be another accident.
+        if (life.Episode.MayEndHistory)
+        {
+            life.Operator.Mend();
+            HealthChecks.Run(life);
+        }
+
+        life.Writer.Stop();
+        life.Episode.Note(Events.KeysDeleted);
+        Ambient.Sleep(2 * (int)life.Ledger.ClockErrorMs);
+        return Ambient.UnixMs - life.Ledger.ClockErrorMs;
+    }
+
+    private static Result Restore(ClusterLife life, string options) =>
+        life.Operator.Achieve(life.Source, () => $"restore {life.Source.Any} {life.Backup.Folder} {options}");
+}

@@ -1,0 +1,113 @@
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.Life;
+
+/// <summary>Everyday operations.</summary>
+internal static class Upkeep
+{
+    public static string[] LibraryLoad(string name, int version) =>
+        ["FUNCTION", "LOAD", "REPLACE", $"#!lua name={name}\nredis.register_function('{name}', function() return {version} end)"];
+
+    public static void Failover(ClusterLife life)
+    {
+        Side side = life.AnySide;
+        Machine replica = life.Dice.Of(side.MachinesOf(side.Members().Where(static member => !member.HasSlots)));
+        life.Tell($"CLUSTER FAILOVER at {replica}: {life.Call(replica.Endpoint, "CLUSTER", "FAILOVER").Text}");
+    }
+
+    public static void RollingRestart(ClusterLife life)
+    {
+        Side side = life.AnySide;
+        foreach (Machine machine in side.Machines)
+        {
+            life.Tell($"Restart of {machine}");
+            int starts = machine.Starts;
+            ClusterLife.Eventually(Rule.NoDeadEnd, 120_000, () =>
+            {
+                machine.Start();
+                if (machine.Starts == starts) machine.Send(NodeSignal.Terminate);
+                return machine.Starts > starts ? null : $"a node does not end at SIGTERM\n{machine.Log}";
+            });
+            Ambient.Sleep(500);
+            life.Operator.Achieve(side, () => $"check {machine}");
+        }
+    }
+
+    /// <summary>One machine is down or hangs for long. The application and the backup go on without it.</summary>
+    public static void RepairMachine(ClusterLife life)
+    {
+        life.Episode.AwaitFaults();
+        life.Operator.Mend();
+        (Machine machine, NodeSignal signal) = (life.Dice.Of(life.Source.Machines), life.Dice.Of(NodeSignal.Pause, NodeSignal.Kill));
+        life.Tell($"{signal} of {machine}, for long");
+        machine.Send(signal);
+        if (life.Dice.OneIn(2)) life.Backup.Stop(isKill: true);
+        life.Backup.Start();
+        Ambient.Sleep(4000);
+        ClusterLife.Eventually(Rule.NoFalseOk, HealthChecks.GraceMs,
+            () => life.Writer.WriteLast(5) is { } error ? $"without one node, the source refuses writes: {error}" : null);
+        life.Check(() => ClusterLife.Eventually(Rule.NoDeadEnd, HealthChecks.GraceMs,
+            () => BackupChecks.FaultOfLatest(life) is { } fault ? $"after the {signal} of one node, {fault}" : null));
+        machine.Send(NodeSignal.Resume);
+    }
+
+    public static void ChangeLimits(ClusterLife life)
+    {
+        int days = 2 + life.Dice.Below(30);
+        life.Operator.Achieve(life.Source, () => $"changes {life.Source.Any} on --cluster-max-age {days}d --cluster-max-size {days}gb");
+        life.Operator.Mend();
+        HealthChecks.Eventually(life,
+            () => life.Source.Info("changes", "changes_max_age_ms") == $"{days * 86_400_000L}" ? null : "the log has its old limits");
+    }
+
+    /// <summary>That needs the log switched off and on.</summary>
+    public static void AddKeyGroup(ClusterLife life)
+    {
+        (Side side, string name) = (life.Source, $"group{life.Episode.Number}");
+        life.Episode.Note(Events.HistoryEnded);
+        life.Operator.Achieve(side, () => $"changes {side.Any} off");
+        if (!life.Settings.IsSingleShard) life.Operator.Achieve(side, () => $"key-groups {side.Any} add {name}={name}:");
+        Ambient.Sleep(life.Dice.Between(10, 3000));
+        life.Operator.Achieve(side, () => $"changes {side.Any} on");
+    }
+
+    /// <summary>For all shards, or for one.</summary>
+    public static void LoadLibrary(ClusterLife life)
+    {
+        life.Operator.Mend();
+        if (life.Dice.OneIn(2)) life.Insist(life.Source.Balancer, LibraryLoad(Contents.Library, life.Episode.Number));
+        else life.Insist(() => life.Dice.Of(life.Source.Machines).Endpoint, LibraryLoad($"local{life.Episode.Number}", 0));
+    }
+
+    /// <summary>Wrong commands, dry runs, and questions that get a no. The checks of the episode find whatever they destroy.</summary>
+    public static void Mistype(ClusterLife life)
+    {
+        (Side source, Side standby, string folder) = (life.Source, life.Standby, life.Backup.Folder);
+        (string Command, string Answer)[] mistakes =
+        [
+            ($"standby {source} {standby}", "yes"),
+            ($"standby {source} {standby} --cluster-replace", "yes"),
+            ($"standby {source} {source} --cluster-replace", "yes"),
+            ($"standby {standby} {source.Any.Host}:1 --cluster-replace --cluster-patience 3", "yes"),
+            ($"create {Membership.Shape(life, source.Machines)}", "yes"),
+            ($"add-node {life.Dice.Of(standby.Machines)} {source.Any}", "yes"),
+            ($"restore {source.Any} {folder} --cluster-until 1000000000 --cluster-replace", "yes"),
+            ($"restore {standby.Any} {folder} --cluster-until latest --cluster-replace", "yes"),
+            ($"restore {source.Any} {folder} --cluster-until latest", "yes"),
+            ($"backup {source.Any} {folder}", "yes"),
+            ($"changes {source.Any} off", "no"),
+            ($"promote {standby}", "no"),
+            ($"switch {source} {standby}", "no"),
+            ($"recover {source.Any}", "no"),
+            ($"restore {source.Any} {folder} --cluster-until latest --cluster-replace --cluster-dry-run", "yes"),
+            ($"shrink {Membership.Shape(life, source.Machines[..2])} --cluster-dry-run", "yes"),
+        ];
+        for (int left = 3; left > 0; left--)
+        {
+            (string command, string answer) = life.Dice.Of(mistakes);
+            Result result = life.Operator.Type(command, answer);
+            ClusterLife.Require(!result.IsOk || answer == "no" || command.EndsWith("dry-run"), Rule.NoFalseOk, $"{command} succeeds");
+        }
+    }
+}

@@ -1,0 +1,55 @@
+namespace Hexad.Life;
+
+/// <summary>The options that all nodes of a life have.</summary>
+internal sealed class Settings
+{
+    public const string Password = "secret";
+
+    private readonly string[] _drawn;
+
+    public Settings(Dice dice)
+    {
+        (IsSingleShard, SyncsAlways) = (dice.OneIn(5), !dice.OneIn(4));
+        _drawn =
+        [
+            IsSingleShard ? "cluster-single-shard yes" : "cluster-databases 2",
+            $"appendfsync {(SyncsAlways ? "always" : "everysec")}",
+            $"cluster-node-timeout {dice.Of(4000, 8000)}",
+            $"cluster-durable-timeout {dice.Of(2000, 3000)}",
+            $"cluster-call-timeout {dice.Of(5000, 30_000)}",
+            $"cluster-require-full-coverage {dice.Of("yes", "no")}",
+            $"auto-aof-rewrite-min-size {dice.Of("16kb", "64mb")}",
+            $"aof-use-rdb-preamble {dice.Of("yes", "yes", "no")}",
+            $"repl-backlog-size {dice.Of("16kb", "1mb")}",
+            $"hash-max-listpack-entries {dice.Of(1, 128)}",
+            $"set-max-listpack-entries {dice.Of(1, 128)}",
+            $"stream-idmp-maxsize {dice.Of(100, 100, 500)}",
+        ];
+    }
+
+    public bool IsSingleShard { get; }
+
+    public bool SyncsAlways { get; }
+
+    /// <summary>Each user has the rights that the manual names for it.</summary>
+    public string Configuration => $"""
+        cluster-enabled yes
+        primary-port {Machine.PrimaryPort}
+        metrics-port {Machine.MetricsPort}
+        appendonly yes
+        repl-diskless-sync-delay 0
+        requirepass {Password}
+        masterauth {Password}
+        standby-user standby
+        user operator on >{Password} ~* &* +@all
+        user app on >{Password} ~* &* +@all -@admin
+        user reader on >{Password} %R~* +xchanges +info
+        user standby on >{Password} %R~* +xchanges
+        user backup on >{Password} %R~* +xchanges +info +sync +psync +replconf +exists +dbsize {BackupSubcommands}
+        {string.Join('\n', _drawn)}
+        """;
+
+    private static string BackupSubcommands => "+client|setname +client|capa +cluster|nodes +cluster|transactions";
+
+    public override string ToString() => string.Join(", ", _drawn);
+}

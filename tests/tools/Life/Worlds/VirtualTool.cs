@@ -1,0 +1,164 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using Hexad.Client;
+
+namespace Hexad.Life;
+
+/// <summary>
+/// A process with blocking code in the simulator. When it is killed, its sockets close, and its threads end by an exception. So it sends
+/// nothing more, but unlike a real process it still closes its files in order.
+/// </summary>
+internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
+{
+    private const int KilledCode = 137;
+
+    private readonly VirtualWorld _world;
+    private readonly MemoryStream _output = new();
+    private readonly Dictionary<PosixSignal, Action> _handlers = [];
+    private int _threads;
+    private int? _exitCode;
+
+    public VirtualTool(VirtualWorld world, Func<Stream, int> main)
+    {
+        _world = world;
+        Start(() =>
+        {
+            try
+            {
+                End(main(_output));
+            }
+            catch (Exception thrown) when (!HasEnded)
+            {
+                world.Scheduler.Crash = thrown;
+            }
+
+            return true;
+        });
+    }
+
+    /// <summary>What the kernel frees at the end.</summary>
+    public List<IDisposable> Resources { get; } = [];
+
+    public int? ExitCode => _threads == 0 ? _exitCode ?? KilledCode : null;
+
+    public string Output => Encoding.UTF8.GetString(_output.GetBuffer(), 0, (int)_output.Length);
+
+    public TimeProvider Time => this;
+
+    public override long TimestampFrequency => 1_000_000;
+
+    private bool HasEnded => _exitCode is not null || _world.Scheduler.Crash is not null;
+
+    public override long GetTimestamp() => _world.World.NowUs + TimestampFrequency;
+
+    public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddTicks(_world.Desk.Clock.WallUs * 10);
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    {
+        var timer = new VirtualTimer(_world.World, () => callback(state));
+        timer.Change(dueTime, period);
+        return timer;
+    }
+
+    public bool WaitForExit(int timeoutMs) => Ambient.Host!.Wait(() => _threads == 0, timeoutMs);
+
+    public void Terminate() => _handlers.GetValueOrDefault(PosixSignal.SIGTERM, Kill)();
+
+    public void Kill()
+    {
+        End(KilledCode);
+        while (_threads > 0) _world.Scheduler.Wait(() => _threads == 0, Timeout.Infinite);
+    }
+
+    public bool Wait(Func<bool>? condition, int timeoutMs)
+    {
+        if (!HasEnded && condition?.Invoke() != true) _world.Scheduler.Wait(() => HasEnded || condition?.Invoke() == true, timeoutMs);
+        return HasEnded ? throw new KilledException() : condition?.Invoke() == true;
+    }
+
+    public Task<T> Start<T>(Func<T> work)
+    {
+        var result = new TaskCompletionSource<T>();
+        _threads++;
+        _world.Scheduler.Start(() =>
+        {
+            Ambient.Host = this;
+            try
+            {
+                result.SetResult(HasEnded ? throw new KilledException() : work());
+            }
+            catch (Exception thrown)
+            {
+                result.SetException(thrown);
+            }
+
+            _threads--;
+        });
+        return result.Task;
+    }
+
+    public IDisposable OnSignal(PosixSignal signal, Action handler)
+    {
+        _handlers[signal] = handler;
+        return new Registration(() => _handlers.Remove(signal));
+    }
+
+    public byte[] RandomBytes(int count) => [.. Enumerable.Range(0, count).Select(_ => (byte)_world.World.ChanceOfClients.Next())];
+
+    public ITransport Connect(Endpoint endpoint, ConnectOptions options)
+    {
+        if (HasEnded) throw new KilledException();
+        if (endpoint.SocketPath is { } path)
+            endpoint = Resources.OfType<VirtualScratchFolder>().First(folder => folder.SocketPath == path).Endpoint;
+        return new VirtualTransport(this, _world.Desk, endpoint, options);
+    }
+
+    public IScratchFolder CreateScratchFolder() => new VirtualScratchFolder(this, _world);
+
+    private void End(int exitCode)
+    {
+        _exitCode ??= exitCode;
+        foreach (IDisposable resource in Resources.ToArray()) resource.Dispose();
+    }
+
+    private sealed class KilledException : Exception;
+
+    private sealed class Registration(Action end) : IDisposable
+    {
+        public void Dispose() => end();
+    }
+
+    private sealed class VirtualTimer(Simulator.Virtual.World world, Action callback) : ITimer, Simulator.Virtual.IScheduled
+    {
+        private long _generation;
+        private TimeSpan _period;
+
+        public bool Change(TimeSpan dueTime, TimeSpan period)
+        {
+            (_generation, _period) = (_generation + 1, period);
+            if (dueTime >= TimeSpan.Zero) world.At(world.NowUs + (long)dueTime.TotalMicroseconds, this, 0, _generation);
+            return true;
+        }
+
+        public void Fire(int kind, long argument)
+        {
+            if (argument != _generation) return;
+            if (_period > TimeSpan.Zero) Change(_period, _period);
+            callback();
+        }
+
+        public void Dispose() => _generation++;
+
+        public ValueTask DisposeAsync()
+        {
+            Dispose();
+            return default;
+        }
+    }
+}
