@@ -69,6 +69,19 @@ public sealed class SlotSet
         return true;
     }
 
+    /// <summary>Adds the slots from the first to the last.</summary>
+    public void AddRange(int first, int last)
+    {
+        for (int slot = first; slot <= last; slot = (slot | 63) + 1)
+        {
+            Span<byte> bytes = OwnBits().AsSpan(slot >> 6 << 3);
+            ulong word = BinaryPrimitives.ReadUInt64LittleEndian(bytes);
+            ulong range = (ulong.MaxValue << (slot & 63)) & (ulong.MaxValue >> Math.Max(0, (slot | 63) - last));
+            Count += BitOperations.PopCount(range & ~word);
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes, word | range);
+        }
+    }
+
     /// <summary>Removes a slot; false if it was not in the set.</summary>
     public bool Remove(int slot)
     {
@@ -116,7 +129,7 @@ public sealed class SlotSet
         {
             string[] ends = range.Split('-');
             if (ends.Length > 2 || !TrySlot(ends[0], out int first) || !TrySlot(ends[^1], out int last) || first > last) return null;
-            for (int slot = first; slot <= last; slot++) set.Add(slot);
+            set.AddRange(first, last);
         }
 
         return set;

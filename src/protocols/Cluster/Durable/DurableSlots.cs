@@ -88,8 +88,7 @@ internal sealed class DurableSlots(ClusterState state)
             slots.Has(slot) ? Math.Max(Generations.GenerationOf(slot), _ended.GenerationOf(slot)) + (takesOver ? 2 : 1) : 0);
 
     /// <summary>These slots without those for which a higher generation is known.</summary>
-    public SlotRanges WithoutOutdated(SlotRanges slots) =>
-        SlotRanges.Of(slot => slots.GenerationOf(slot) is var generation && generation >= Generations.GenerationOf(slot) ? generation : 0);
+    public SlotRanges WithoutOutdated(SlotRanges slots) => slots.NotOlderThan(Generations);
 
     /// <summary>
     /// Whether the claimant gets a slot from its owner in the table; null if config epochs decide. A claim counts only in the epoch in

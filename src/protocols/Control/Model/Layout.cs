@@ -26,14 +26,10 @@ public static class Layout
     public static List<(int First, int Last)> Ranges(SlotSet slots)
     {
         var ranges = new List<(int, int)>();
-        int first = -1;
-        for (int slot = 0; slot <= SlotCount; slot++)
+        for (int first, end = 0; (first = slots.Next(end, present: true)) < SlotCount;)
         {
-            bool has = slot < SlotCount && slots.Has(slot);
-            if (has && first < 0) first = slot;
-            if (has || first < 0) continue;
-            ranges.Add((first, slot - 1));
-            first = -1;
+            end = slots.Next(first, present: false);
+            ranges.Add((first, end - 1));
         }
 
         return ranges;

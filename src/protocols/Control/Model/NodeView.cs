@@ -142,7 +142,7 @@ public sealed record NodeView(
         int last = first;
         if (dash >= 0 && !int.TryParse(word[(dash + 1)..], out last)) return false;
         if (first < 0 || last >= Layout.SlotCount || first > last) return false;
-        for (int slot = first; slot <= last; slot++) slots.Add(slot);
+        slots.AddRange(first, last);
         return true;
     }
 }

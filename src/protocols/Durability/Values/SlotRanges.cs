@@ -79,11 +79,13 @@ public sealed class SlotRanges
     /// <summary>The slots that are also in <paramref name="other"/>, with their next generations.</summary>
     public SlotRanges Raise(SlotRanges other) => Combine(other, static (mine, theirs) => mine > 0 && theirs > 0 ? mine + 1 : 0);
 
+    /// <summary>The slots that have no greater generation in <paramref name="other"/>.</summary>
+    public SlotRanges NotOlderThan(SlotRanges other) => Combine(other, static (mine, theirs) => mine >= theirs ? mine : 0);
+
     public SlotSet ToSet()
     {
         var set = new SlotSet();
-        foreach (SlotRange range in Ranges)
-            for (int slot = range.First; slot <= range.Last; slot++) set.Add(slot);
+        foreach (SlotRange range in Ranges) set.AddRange(range.First, range.Last);
         return set;
     }
 
