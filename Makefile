@@ -17,6 +17,7 @@
 # make fuzz       fuzzes the parsers; TARGET=name SECONDS=n selects one and sets the duration
 # make sim        runs random schedules of the simulator; SCHEDULES=n sets their number, SEED=n repeats one
 # make chaos      counts the writes that real clusters of Hexad and Redis lose in faults; CHAOS="--help" lists the options
+# make life       operates real clusters with everything on, through faults; LIFE="--help" lists the options
 
 PREFIX ?= /usr/local
 INSTRUCTION_SET ?=
@@ -34,7 +35,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT = 1
 export DOTNET_NOLOGO = 1
 export INSTRUCTION_SET
 
-.PHONY: all install packages dist demo test test-rest test-all test-kubernetes test-arm64 test-packages lint format bench sim chaos fuzz clean
+.PHONY: all install packages dist demo test test-rest test-all test-kubernetes test-arm64 test-packages lint format bench sim chaos life fuzz clean
 
 all:
 	@scripts/build
@@ -102,6 +103,10 @@ sim:
 chaos:
 	@scripts/prepare build test
 	@scripts/chaos $(CHAOS)
+
+life:
+	@scripts/prepare build test
+	@scripts/life $(LIFE)
 
 fuzz:
 	@scripts/prepare build

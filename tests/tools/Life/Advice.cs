@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -13,22 +14,24 @@ namespace Hexad.Life;
 /// </summary>
 internal sealed partial class Advice(ClusterLife life)
 {
+    private const string Until = "--cluster-until";
+
     public static string[] Split(string line) => [.. QuotedText.Split(line)!.Select(Encoding.UTF8.GetString)];
 
     /// <summary>The output of <c>doctor</c> from its first finding on.</summary>
     public static string Findings(string output) => output[Finding().Match(output).Index..];
 
     /// <summary>Adds the option that a refusal names; null if there is none.</summary>
-    public static string[]? Amend(string[] arguments, string error)
+    public string[]? Amend(string[] arguments, string error)
     {
-        if (Position().Matches(error) is [.., var last] && arguments.Contains("restore"))
+        if (arguments.Contains("restore") && ChoosePosition(arguments, error) is { } position)
         {
-            string position = last.Groups[1].Value.Replace("TIME", "latest");
-            if (!arguments.Contains("--cluster-until")) return [.. arguments.Except(["--cluster-before-flush"]), "--cluster-until", position];
             if (arguments.Contains("latest")) return [.. arguments.Select(word => word == "latest" ? position : word)];
+            if (!arguments.Contains(Until)) return [.. arguments.Where(static word => word != "--cluster-before-flush"), Until, position];
         }
 
-        return Flag().Match(error).Groups[1] is { Success: true, Value: var flag } && !arguments.Contains(flag) ? [.. arguments, flag] : null;
+        string flag = Flag().Match(error).Groups[1].Value;
+        return flag.Length > 0 && !arguments.Contains(flag) ? [.. arguments, flag] : null;
     }
 
     /// <summary>The side of the first address in a command.</summary>
@@ -43,6 +46,14 @@ internal sealed partial class Advice(ClusterLife life)
             string[] filled = [.. words.Select(word => Fill(side, word))];
             if (!filled.Any(Placeholder().IsMatch)) yield return ["--no-auth-warning", .. filled];
         }
+    }
+
+    // A rehearsal takes the latest of those that are offered, and a repair the nearest to the accident.
+    private string? ChoosePosition(string[] arguments, string error)
+    {
+        long wantedMs = SideOf(arguments) is null ? long.MaxValue : life.Episode.AccidentMs;
+        return error.Contains($"{Until} TIME") ? "latest" : Position().Matches(error).Select(static match => match.Groups[1].Value)
+            .MinBy(position => Math.Abs(wantedMs - long.Parse(position.Split('-')[0])));
     }
 
     private bool Applies(Side side, string[] words)
@@ -99,7 +110,7 @@ internal sealed partial class Advice(ClusterLife life)
     [GeneratedRegex(@"(?:[Aa]dd|again with) (--cluster-[a-z-]+)[.,]")]
     private static partial Regex Flag();
 
-    [GeneratedRegex(@"--cluster-until (TIME|\d+-\d+)")]
+    [GeneratedRegex(@"--cluster-until (\d+-\d+)")]
     private static partial Regex Position();
 
     [GeneratedRegex(@"^.*\n   .*\n   To mend it", RegexOptions.Multiline)]

@@ -47,7 +47,8 @@ internal sealed class Choices
             if (option is "--episodes" or "--operations" or "--faults") Drawing += $" {option} {arguments[at]}";
 
             string Value() => ++at < arguments.Length ? arguments[at] : throw new FormatException($"{option} needs a value.");
-            int Number() => int.TryParse(Value(), out int number) && number >= 0 ? number : throw new FormatException($"{option} needs a number.");
+            int Number() =>
+                int.TryParse(Value(), out int number) && number >= 0 ? number : throw new FormatException($"{option} needs a number.");
         }
     }
 

@@ -32,6 +32,9 @@ internal sealed class Episode(int number, string name)
 
     public long BeganMs { get; } = Ambient.UnixMs;
 
+    /// <summary>When data was lost or deleted.</summary>
+    public long AccidentMs { get; set; }
+
     public bool HasFaults => _faults.Count > 0;
 
     public bool MayEndHistory => Has(Events.CopiesLost | Events.HistoryEnded);

@@ -7,11 +7,7 @@ namespace Hexad.Life;
 internal static class KnownFaults
 {
     /// <summary>Each pattern is matched against <c>Operation + Fault: Rule: text</c>.</summary>
-    private static readonly (string Name, string Pattern)[] All =
-    [
-        ("A standby says role:master on its port", "role:master on primary-port"),
-        ("A standby passes /health/primary", "/health/primary does not"),
-    ];
+    private static readonly (string Name, string Pattern)[] All = [];
 
     public static string? NameOf(string violation) =>
         Array.Find(All, fault => Regex.IsMatch(violation, fault.Pattern, RegexOptions.Singleline)).Name;

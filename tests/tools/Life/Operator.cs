@@ -5,7 +5,7 @@ using Hexad.Client;
 namespace Hexad.Life;
 
 /// <summary>How a command line has ended.</summary>
-internal sealed record Result(int ExitCode, string Output)
+internal sealed record Result(string[] Arguments, int ExitCode, string Output)
 {
     public bool IsOk => ExitCode == 0;
 
@@ -18,7 +18,7 @@ internal sealed record Result(int ExitCode, string Output)
 /// <summary>Types command lines, and then what they print. Commands are written without <c>hexad cli --cluster</c> and the login.</summary>
 internal sealed class Operator(ClusterLife life)
 {
-    private const int Attempts = 5, CommandMs = 300_000, MendMs = 100_000, ToldLines = 40;
+    private const int Attempts = 5, CommandMs = 300_000, MendMs = 70_000, ToldLines = 40;
 
     private readonly Advice _advice = new(life);
 
@@ -64,13 +64,13 @@ internal sealed class Operator(ClusterLife life)
         for (int round = 0; ; round++)
         {
             StartServices();
+            Ambient.Sleep(round == 0 && !life.Episode.HasFaults ? 500 : 2000 * (round + 1));
             (Side Side, Result Doctor)[] sick = [.. ((Side[])[life.Source, life.Standby])
                 .Select(side => (Side: side, Doctor: Type($"doctor {side.Any}"))).Where(static each => !each.Doctor.IsOk)];
             if (sick.Length == 0) return;
             ClusterLife.Require(Ambient.NowMs < endMs, Rule.NoDeadEnd, $"doctor keeps finding: {Advice.Findings(sick[0].Doctor.Output)}"
                 + string.Concat(life.Machines.Where(static machine => !machine.IsRunning).Select(static machine => $"\n{machine.Log}")));
-            foreach ((Side side, Result doctor) in round < 3 ? [] : sick) Follow(side, doctor.Output);
-            Ambient.Sleep(1000 * (round + 1));
+            foreach ((Side side, Result doctor) in round < 2 ? [] : sick) Follow(side, doctor.Output);
         }
     }
 
@@ -94,7 +94,7 @@ internal sealed class Operator(ClusterLife life)
     private Result RunAndAmend(string[] arguments)
     {
         Result result = Run(arguments);
-        for (int left = 2; left > 0 && !result.IsOk && Advice.Amend(arguments, result.Error) is { } amended; left--)
+        for (int left = 2; left > 0 && !result.IsOk && _advice.Amend(arguments, result.Error) is { } amended; left--)
             result = Run(arguments = amended);
         return result;
     }
@@ -106,7 +106,7 @@ internal sealed class Operator(ClusterLife life)
         ITool tool = life.World.StartTool(arguments, string.Concat(Enumerable.Repeat($"{answer}\n", 10)));
         bool hasEnded = tool.WaitForExit(killAfterMs ?? CommandMs);
         tool.Kill();
-        var result = new Result(tool.ExitCode!.Value, tool.Output);
+        var result = new Result(arguments, tool.ExitCode!.Value, tool.Output);
         string end = string.Join('\n', result.Output.Split('\n').TakeLast(ToldLines));
         life.Tell($"{(hasEnded ? $"exit code {result.ExitCode}" : "killed")}\n{end}");
         ClusterLife.Require(hasEnded || killAfterMs is not null, Rule.NoDeadEnd, $"{line} does not end\n{end}");

@@ -13,7 +13,8 @@ internal static class Program
     private const string Inside = "--inside";
     private const int Broken = 1, NotRun = 2;
 
-    private static string? Binary => Environment.GetEnvironmentVariable("HEXAD_BINARY") is { Length: > 0 } path ? Path.GetFullPath(path) : null;
+    private static string? Binary =>
+        Environment.GetEnvironmentVariable("HEXAD_BINARY") is { Length: > 0 } path ? Path.GetFullPath(path) : null;
 
     private static int Main(string[] arguments)
     {

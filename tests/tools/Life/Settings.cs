@@ -49,7 +49,7 @@ internal sealed class Settings
         {string.Join('\n', _drawn)}
         """;
 
-    private static string BackupSubcommands => "+client|setname +client|capa +cluster|nodes +cluster|transactions";
+    private static string BackupSubcommands => "+client|setname +client|capa +config|get +cluster|nodes +cluster|transactions";
 
     public override string ToString() => string.Join(", ", _drawn);
 }

@@ -28,7 +28,8 @@ internal sealed class Contents
         ClusterLife.Eventually(Rule.NoFalseOk, 30_000,
             () => (replies = caller.Pipeline(endpoint, commands)).IsError ? $"{endpoint} serves no reads: {replies.Text}" : null);
         string[] texts = [.. replies.Elements.Select(static reply => string.Join(' ', Caller.Words(reply)).ReplaceLineEndings(" "))];
-        var contents = new Contents { Properties = { $"the counter at '{texts[0]}'", $"the library '{texts[1]}'", $"the index '{texts[2]}'" } };
+        var contents = new Contents();
+        contents.Properties.AddRange($"the counter at '{texts[0]}'", $"the library '{texts[1]}'", $"the index '{texts[2]}'");
         foreach ((int index, Key key) in keys.Index())
             contents.Parts.AddRange(Key.WritesIn(texts[4 + (2 * index)]).Select(name => $"{name} in {key.Name}"));
         return contents;

@@ -32,8 +32,8 @@ internal sealed class Caller(IWorld world, string user) : IDisposable
             while (KeepsWaiting is not null && !_connection.WaitReadable(LookEveryMs))
                 if (!KeepsWaiting()) return Fail("No reply");
             Reply[] replies = [.. commands.Select(_ => _connection.Read())];
-            return replies.SelectMany(static reply => reply.Elements.Prepend(reply)).FirstOrDefault(static reply => reply.IsError) is { } error
-                ? Fail(error.Text) : Reply.Aggregate(ReplyKind.Array, replies);
+            return replies.SelectMany(static reply => reply.Elements.Prepend(reply)).FirstOrDefault(static reply => reply.IsError)
+                is { } error ? Fail(error.Text) : Reply.Aggregate(ReplyKind.Array, replies);
         }
         catch (ConnectionException failure)
         {

@@ -5,7 +5,7 @@ using Hexad.Client;
 
 namespace Hexad.Life;
 
-/// <summary>The manual's reader of the stream of changes. It gets each write, or an error after which it begins anew at the source.</summary>
+/// <summary>The manual's reader of changes. It gets each write, or an error after which it begins anew at the source.</summary>
 internal sealed class ChangeReader(ClusterLife life)
 {
     private const int PauseMs = 400;

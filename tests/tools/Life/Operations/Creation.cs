@@ -21,8 +21,8 @@ internal static class Creation
     public static void Create(ClusterLife life, Side side, Machine[] machines)
     {
         string groups = life.Settings.IsSingleShard ? "" : $" --cluster-key-group {Key.Grouped}={Key.Grouped}:";
-        string command = $"{life.Dice.Of("create", "scale")} {Membership.Shape(life, machines)} --cluster-durable --cluster-changes{groups}";
+        string verb = life.Dice.Of("create", "scale");
         side.Outsiders = [];
-        life.Operator.Achieve(side, () => command);
+        life.Operator.Achieve(side, () => $"{verb} {Membership.Shape(life, machines)} --cluster-durable --cluster-changes{groups}");
     }
 }

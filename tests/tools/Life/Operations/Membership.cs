@@ -101,6 +101,7 @@ internal static class Membership
 
     public static void Lose(ClusterLife life, params Machine[] machines)
     {
+        life.Episode.AccidentMs = Ambient.UnixMs;
         life.Tell($"Lost: {string.Join(", ", machines.Select(static machine => machine.Host))}");
         foreach (Machine machine in machines) machine.Disable();
     }

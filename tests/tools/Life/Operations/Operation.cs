@@ -24,7 +24,7 @@ internal sealed record Operation(int Weight, Action<ClusterLife> Run)
         new(2, Restores.UndoDeletion),
         new(1, Restores.UndoFlush),
         new(1, Restores.LoseCluster),
-        new(1, Restores.RestoreDamagedCopy),
+        new(1, Restores.RestoreDamagedBackup),
         new(4, Regions.Switch),
         new(3, Regions.Promote),
     ];

@@ -60,8 +60,8 @@ internal static class Restores
         life.Backup.BeginAnew();
     }
 
-    /// <summary>A bit flips in a copy of the backup. A restore gives the right data or fails, and does not fail for one of two snapshots.</summary>
-    public static void RestoreDamagedCopy(ClusterLife life)
+    /// <summary>A bit flips in the backup. A restore gives the right data or says why not, and can do without one snapshot.</summary>
+    public static void RestoreDamagedBackup(ClusterLife life)
     {
         life.Operator.Mend();
         HealthChecks.Run(life);
@@ -74,7 +74,9 @@ internal static class Restores
         File.WriteAllBytes(file, Faults.WithFlippedBit(life.Dice, whole));
         (Result restore, Contents? contents) = BackupChecks.Rehearse(life, $"{life.Backup.Folder} --cluster-until latest");
         File.WriteAllBytes(file, whole);
-        string? fault = contents?.DifferenceFrom(Contents.Of(life, life.Source.Balancer));
+        bool saysWhole = restore.Arguments.Contains("latest") && !restore.Output.Contains("***");
+        string? fault = contents is null ? null
+            : saysWhole ? contents.DifferenceFrom(Contents.Of(life, life.Source.Balancer)) : life.Ledger.Judge(contents, static _ => false);
         life.Check(() => ClusterLife.Require(fault is null, Rule.NoFalseOk, $"a restore of a damaged backup {fault}"));
         bool hasOther = file.Contains("/snapshot-") && Directory.GetDirectories(life.Backup.Folder, "snapshot-*").Length > 2
             && life.Operator.Type($"backup-check {life.Backup.Folder} --cluster-json").Output.Split("\"era\"").Length == 2;
@@ -95,7 +97,7 @@ internal static class Restores
         life.Writer.Stop();
         life.Episode.Note(Events.KeysDeleted);
         Ambient.Sleep(2 * (int)life.Ledger.ClockErrorMs);
-        return Ambient.UnixMs - life.Ledger.ClockErrorMs;
+        return life.Episode.AccidentMs = Ambient.UnixMs - life.Ledger.ClockErrorMs;
     }
 
     private static Result Restore(ClusterLife life, string options) =>

@@ -3,7 +3,7 @@ using Hexad.Client;
 
 namespace Hexad.Life;
 
-/// <summary>Where a life runs: in the simulator, or on real processes. Time, threads and connections are those of <see cref="Ambient"/>.</summary>
+/// <summary>The simulator, or real processes. Time, threads and connections are those of <see cref="Ambient"/>.</summary>
 internal interface IWorld : IDisposable
 {
     /// <summary>The operator's directory, which is a real one in both worlds.</summary>

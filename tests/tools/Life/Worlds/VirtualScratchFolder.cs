@@ -32,7 +32,8 @@ internal sealed class VirtualScratchFolder : IScratchFolder
         foreach (string path in Directory.GetFileSystemEntries(Root, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal))
         {
             if (Directory.Exists(path)) _world.Desk.Disk.MakeFolder(path);
-            else if ((File.ResolveLinkTarget(path, true) ?? new FileInfo(path)).Exists) _world.Desk.Disk.Place(path, File.ReadAllBytes(path));
+            else if ((File.ResolveLinkTarget(path, true) ?? new FileInfo(path)).Exists)
+                _world.Desk.Disk.Place(path, File.ReadAllBytes(path));
         }
 
         string lines = $"{ServerArguments.Parse(options).Lines}\nport {Endpoint.Port}\nprotected-mode no";

@@ -19,7 +19,8 @@ internal sealed class VirtualWorld : IWorld
 
     public VirtualWorld(ulong seed, TextWriter? log)
     {
-        World = new World(seed) { HasOnlyShortScripts = true };
+        // Scripts take no time: a long one runs the world from within, where no thread can go on.
+        World = new World(seed) { ScriptLimitUs = long.MinValue };
         (Scheduler, Desk) = (new Scheduler(World), World.AddMachine("10.0.0.1"));
         World.LogSink = (ms, process, _, text) =>
         {
