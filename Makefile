@@ -5,7 +5,7 @@
 # make dist       builds what a release page offers in out/dist: the packages, archives for x86-64 and arm64, and checksums
 # make demo       builds it and starts a durable cluster of six nodes on 127.0.0.1, 127.0.0.2 and 127.0.0.3
 # make test       runs the short tests, and smoke tests with real servers; scripts/run-tests NAME runs a program or a class
-# make test-rest  runs the others on the native program, with the long ones and earlier releases; PROGRAM=Guide selects a test program
+# make test-rest  runs the others on the native program, with the long ones and the last release; PROGRAM=Guide selects a test program
 # make test-all   runs "make lint" and all these tests
 # make test-kubernetes  runs the Helm chart on real control planes of Kubernetes; needs root and micromamba
 # make test-arm64     builds out/arm64/hexad with the cross compiler, and tests it under qemu-user

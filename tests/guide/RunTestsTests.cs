@@ -56,7 +56,7 @@ public sealed class RunTestsTests : IDisposable
     [InlineData("rm src/Get.cs")]
     public void The_native_program_is_tested_only_while_it_is_current(string change)
     {
-        Assert.Matches(@"^build Hexad.slnx\n(?s:.*)publish (?s:.*)Host on out/hexad", Calls("run --long; test -e prepared"));
+        Assert.Matches(@"^build Hexad.slnx\n(?s:.*)publish (?s:.*)Host on out/hexad", Calls("run --long; grep releases prepared"));
         Assert.Matches(@"^build tests/Host.Tests/\S+\nHost on out/hexad", Calls("run Host"));
         Assert.Matches(@"\nbuild src/Hexad\nHost on src/Hexad/bin/", Calls($"{change}; run Host"));
         Assert.Contains("publish ", Calls("run --long"));
@@ -76,7 +76,7 @@ public sealed class RunTestsTests : IDisposable
     [Fact]
     public void The_second_stage_has_all_that_the_first_leaves_out()
     {
-        string calls = Calls("run --rest; grep libraries prepared; grep releases prepared");
+        string calls = Calls("run --rest; grep libraries prepared; grep last-release prepared");
         Assert.Matches("Wire on .* -trait length=long ", calls);
         Assert.Contains("Host on out/hexad: -noColor -trait- needs=packages -result-xml", calls);
         Assert.Contains("Aspire on : -noColor -trait- needs=packages -result-xml", calls);
