@@ -30,6 +30,15 @@ backup:
   size: 50Gi
   # Empty means the default class.
   className: ""
+  # A copy in object storage: docs/operations/object-storage.md.
+  upload:
+    # s3://BUCKET/PREFIX
+    address: ""
+    # The URL of a server other than AWS.
+    endpoint: ""
+    region: ""
+    # A Secret with the entry backup.key and, unless the pod has an identity, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+    secret: ""
   # A restore in this pod needs memory for one shard.
   resources:
     requests:

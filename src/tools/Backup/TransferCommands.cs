@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -147,8 +148,10 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     public int Backup(Endpoint endpoint, string folder)
     {
         if (!IsUsable(folder)) return 1;
+        if (BucketAccess.FaultOf(request, folder, log) is { } fault) return log.Fail(fault);
         if (request.Continuous) return new ContinuousBackup(request, log, endpoint, new HistoryFolder(folder)).Run();
-        if ((request.MaxAge ?? request.SnapshotEvery) is not null || request.MinSnapshots is not null || new HistoryFolder(folder).Exists)
+        if (request is { MaxAge: not null, Bucket.Address: null } or { SnapshotEvery: not null } or { MinSnapshots: not null }
+            || new HistoryFolder(folder).Exists)
         {
             log.Refuse($"[ERR] This directory or these options are those of a continuous backup. Add {log.Option("continuous")}.");
             return 1;
@@ -156,12 +159,12 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !StandbyGuard.MayBackUp(map, log)) return 1;
-        if (request.DryRun) return Backup(map, folder);
+        if (request.DryRun) return OrdinaryUpload.Run(request, log, folder, () => Backup(map, folder));
         FileStream? folderLock = null;
         if (!Change(folder, () => folderLock = BackupFolder.TryLock(folder))) return 1;
         using (folderLock)
         {
-            if (folderLock is not null) return Backup(map, folder);
+            if (folderLock is not null) return OrdinaryUpload.Run(request, log, folder, () => Backup(map, folder));
         }
 
         log.Bad($"[ERR] Another backup is being written to {folder}. Nothing was changed. Wait for its end, or use another folder.");
@@ -281,24 +284,30 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     }
 
     /// <summary>backup-check folder — see <see cref="BackupCheck"/>; returns the exit code.</summary>
-    public int CheckBackup(string folder)
+    public int CheckBackup(string folder) => Read(folder, CheckBackup);
+
+    private int Read(string place, Func<string, BackupFiles, int> command) => !IsUsable(place) ? 1
+        : S3Store.IsAddress(place) ? BucketFiles.Use(place, request.Bucket, log, command)
+        : command(place, BackupFiles.OnDisk);
+
+    private int CheckBackup(string folder, BackupFiles files)
     {
-        if (!IsUsable(folder)) return 1;
-        var history = new HistoryFolder(folder);
+        var history = new HistoryFolder(folder, files);
         if (request.Rehearses && (request.Lists || !history.Exists))
         {
             log.Refuse($"[ERR] {log.Option("rehearse")} needs a continuous backup, and takes no {log.Option("list")}.");
             return 1;
         }
 
-        return history.Exists ? new HistoryCheck(request, history, log).Run() : new BackupCheck(log).Run(folder, request.Lists);
+        return history.Exists ? new HistoryCheck(request, history, log).Run() : new BackupCheck(log, files).Run(folder, request.Lists);
     }
 
     /// <summary>backup-prune folder — see <see cref="PruneCommand"/>; returns the exit code.</summary>
     public int PruneBackup(string folder) => IsUsable(folder) ? new PruneCommand(request, log, new HistoryFolder(folder)).Run() : 1;
 
     /// <summary>restore host:port path — see <see cref="RestoreCommand"/>; returns the exit code.</summary>
-    public int Restore(Endpoint endpoint, string folder) => IsUsable(folder) ? new RestoreCommand(request, log).Run(endpoint, folder) : 1;
+    public int Restore(Endpoint endpoint, string folder) =>
+        Read(folder, (path, files) => new RestoreCommand(request, log) { Files = files }.Run(endpoint, path));
 
     /// <summary>The <see cref="SlotRestore"/> of <c>recover</c>.</summary>
     public static bool RestoreSlots(ClusterRequest request, ClusterLog log, Endpoint cluster, string dump) =>

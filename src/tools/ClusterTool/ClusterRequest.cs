@@ -48,6 +48,9 @@ public sealed record ClusterRequest
     /// <summary>The time between its snapshots, as it was typed.</summary>
     public string? SnapshotEvery { get; init; }
 
+    /// <summary>The options for object storage.</summary>
+    public BucketOptions Bucket { get; init; } = new();
+
     /// <summary>The number of its snapshots that stay whatever their age; null for as many as before.</summary>
     public int? MinSnapshots { get; init; }
 

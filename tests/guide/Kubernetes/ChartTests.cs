@@ -34,6 +34,7 @@ public sealed partial class ChartTests
         "allowEviction=true", "auth.users.monitor=+ping", "resources.limits.memory=0.25Gi", "resources.limits.cpu=1",
         "image.repository=registry.example:5000/hexad", "topologySpreadConstraints[0].topologyKey=rack", "dnsCacheSeconds=5",
         @"keyGroups={known,shop=a:\,b:}", "changes.enabled=true", "changes.maxSize=5gb", "backup.enabled=true", "backup.maxAge=30d",
+        "backup.upload.address=s3://backups/shop", "backup.upload.secret=bucket",
         "backup.className=slow", "backup.resources.limits.memory=2Gi",
     ];
 

@@ -1,5 +1,6 @@
 {{- if (default dict .Values.backup).enabled }}
 {{- $backup := .Values.backup -}}
+{{- $upload := default dict $backup.upload -}}
 {{- $name := print .Release.Name "-backup" -}}
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -51,6 +52,12 @@ spec:
             - {{ default "7d" $backup.maxAge | quote }}
             - --snapshot-every
             - {{ default "24h" $backup.snapshotEvery | quote }}
+            {{- with $upload.address }}
+            - --upload
+            - {{ quote . }}
+            - --key-file
+            - /etc/hexad-upload/backup.key
+            {{- end }}
             {{- if .Values.tls.secret }}
             - --tls
             - --cacert
@@ -72,7 +79,25 @@ spec:
             {{- if .Values.auth.secret }}
             {{- include "hexad.secret" (list . "REDISCLI_AUTH" "password") | nindent 12 }}
             {{- end }}
+            {{- if $upload.address }}
+            - name: AWS_ENDPOINT_URL
+              value: {{ default "" $upload.endpoint | quote }}
+            - name: AWS_REGION
+              value: {{ default "us-east-1" $upload.region | quote }}
+            {{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
+            - name: {{ . }}
+              valueFrom:
+                secretKeyRef:
+                  name: {{ required "backup.upload.address needs backup.upload.secret" $upload.secret | quote }}
+                  key: {{ . }}
+                  optional: true
+            {{- end }}
+            {{- end }}
           volumeMounts:
+            {{- if $upload.address }}
+            - name: upload
+              mountPath: /etc/hexad-upload
+            {{- end }}
             - name: backup
               mountPath: /backup
             - name: tmp
@@ -82,6 +107,11 @@ spec:
               mountPath: /etc/hexad-tls
             {{- end }}
       volumes:
+        {{- if $upload.address }}
+        - name: upload
+          secret:
+            secretName: {{ quote $upload.secret }}
+        {{- end }}
         - name: backup
           persistentVolumeClaim:
             claimName: {{ $name }}

@@ -12,7 +12,7 @@ namespace Hexad.Backup;
 /// The command backup-check: proves without a cluster that a backup is whole. Its manifest has each slot once, each dump is the one that
 /// the manifest names, and each loads as it would in a restore and has keys of its slots only.
 /// </summary>
-internal sealed class BackupCheck(ClusterLog log)
+internal sealed class BackupCheck(ClusterLog log, BackupFiles files)
 {
     /// <summary>Returns the exit code. With <paramref name="onlyLists"/>, it reads no dump.</summary>
     public int Run(string folder, bool onlyLists = false)
@@ -25,7 +25,7 @@ internal sealed class BackupCheck(ClusterLog log)
 
         using var hold = new BackupHold(folder);
         log.Step($">>> Checking the backup in {folder}");
-        if (new BackupFolder(folder).Read(out string unreadable) is not { } dumps)
+        if (new BackupFolder(folder, files).Read(out string unreadable) is not { } dumps)
         {
             log.Bad($"[ERR] {unreadable}");
             return 1;
@@ -52,7 +52,7 @@ internal sealed class BackupCheck(ClusterLog log)
     {
         foreach (BackupDump dump in dumps)
         {
-            long? bytes = File.Exists(dump.File) ? new FileInfo(dump.File).Length : null;
+            long? bytes = files.LengthOf(dump.File);
             if (bytes is null) log.Bad($"[ERR] {dump.File} is missing.");
             else log.Line($"{dump.File}: {dump.Keys} keys, {HistoryListing.SizeText(bytes.Value)}");
             log.Report.Results.Add([("file", dump.File), ("keys", dump.Keys), ("bytes", bytes)]);
@@ -114,7 +114,7 @@ internal sealed class BackupCheck(ClusterLog log)
 
     private void CheckKeys(BackupDump dump, ClusterNode node, List<int> databases)
     {
-        KeyGroups groups = DumpFacts.KeyGroupsOf(dump.File);
+        KeyGroups groups = DumpFacts.KeyGroupsOf(dump.Fetch());
         (long count, byte[]? first) = (0, null);
         bool Count(byte[][] keys)
         {

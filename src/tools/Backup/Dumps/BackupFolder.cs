@@ -48,15 +48,21 @@ internal sealed record BackupDump(string File, long Keys, SlotSet Slots)
 
     /// <summary>Whether its indexes and functions count. In the log of changes, those are of slot 0.</summary>
     public bool HasDefinitions => Changes is null || Slots.Has(0);
+
+    public BackupFiles Files { get; init; } = BackupFiles.OnDisk;
+
+    /// <summary>The path at which it can be opened. After <see cref="BackupFolder.FaultOf"/>, this does not fail.</summary>
+    public string Fetch() => Files.Fetch(File);
 }
 
 /// <summary>The files of a backup, as those of redis-cli: an RDB file for each primary, and a manifest that lists the nodes.</summary>
-internal sealed class BackupFolder(string folder)
+internal sealed class BackupFolder(string folder, BackupFiles? files = null)
 {
     private const int PieceBytes = 1 << 20;
     private const int ShortestDumpBytes = 18;
     private const string ManifestName = "nodes.json", Draft = ".new", LockName = "backup.lock";
 
+    private readonly BackupFiles _files = files ?? BackupFiles.OnDisk;
     private readonly bool _hasEarlier = Path.Combine(folder, ManifestName) is var path && (File.Exists(path) || File.Exists(path + Draft));
 
     /// <summary>The path of the manifest.</summary>
@@ -137,13 +143,13 @@ internal sealed class BackupFolder(string folder)
         string manifest = readsDrafts ? Manifest + Draft : Manifest;
         try
         {
-            using JsonDocument document = JsonDocument.Parse(File.ReadAllText(manifest));
+            using JsonDocument document = JsonDocument.Parse(File.ReadAllText(_files.Fetch(manifest)));
             byte[]? settings = document.RootElement.EnumerateArray()
                 .Select(static node => node.TryGetProperty("settings", out JsonElement text) ? text.GetBytesFromBase64() : null)
                 .FirstOrDefault();
             return [.. document.RootElement.EnumerateArray()
                 .Where(static node => node.GetProperty("replicate").ValueKind == JsonValueKind.Null)
-                .Select(node => DumpOf(node, readsDrafts) with { Settings = settings })];
+                .Select(node => DumpOf(node, readsDrafts) with { Settings = settings, Files = _files })];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -160,15 +166,15 @@ internal sealed class BackupFolder(string folder)
     /// <summary>Why a dump cannot be restored, as far as its checksum shows; null if it can.</summary>
     public static string? FaultOf(BackupDump dump)
     {
-        if (!File.Exists(dump.File)) return $"{dump.File} is missing.";
+        if (!dump.Files.Has(dump.File)) return $"{dump.File} is missing.";
         try
         {
-            string checksum = ChecksumOf(dump.File, out bool isIntact);
+            string checksum = ChecksumOf(dump.Fetch(), out bool isIntact);
             if (!isIntact) return $"{dump.File} is damaged: it does not end with its checksum.";
             return (dump.Checksum ?? checksum) == checksum ? null
                 : $"{dump.File} is damaged, or belongs to another backup: its checksum is not the one in nodes.json.";
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (HistoryFolder.IsFault(e))
         {
             return $"{dump.File} cannot be read: {e.Message}";
         }

@@ -31,7 +31,7 @@ internal sealed class DumpServer : IDisposable
         scratch.StartServer(["--port", "0", "--unixsocket", Socket, "--save", "", "--logfile", LogFile,
             "--import-mode", "yes", "--enable-debug-command", "yes", "--dir", _folder,
             .. ReplayOptions.ArgumentsOf(dump.Options, databases),
-            .. dump is { Changes: null, MayHaveOtherKeys: false } ? Provide(dump.File) : Provide(dump)]);
+            .. dump is { Changes: null, MayHaveOtherKeys: false } ? Provide(dump.Fetch()) : Provide(dump)]);
     }
 
     private string Socket => Path.Combine(_folder, "socket");
@@ -113,7 +113,7 @@ internal sealed class DumpServer : IDisposable
     private string[] Provide(BackupDump dump)
     {
         string folder = Directory.CreateDirectory(Path.Combine(_folder, "appendonlydir")).FullName;
-        File.CreateSymbolicLink(Path.Combine(folder, "replay.1.base.rdb"), Path.GetFullPath(dump.File));
+        File.CreateSymbolicLink(Path.Combine(folder, "replay.1.base.rdb"), Path.GetFullPath(dump.Fetch()));
         string others = dump.MayHaveOtherKeys ? Slots.Where(slot => !dump.Slots.Has(slot)).Describe(',') : "";
         File.WriteAllBytes(Increment(1), others.Length == 0 ? [] : ShardReplay.Command("CLUSTER", "SYNCSLOTS", "DROPPED", others));
         if (dump.Changes is null) File.WriteAllText(Increment(2), "");

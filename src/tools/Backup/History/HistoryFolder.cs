@@ -4,6 +4,7 @@
 //   changes-00000007.bin   a segment: ChangeBlocks
 //   snapshot-00000007/     an ordinary backup, whose changes begin with that segment
 //   snapshot.new/          the one that is being taken
+//   upload.txt             the UploadRecord, if it has a copy in a bucket
 //   prune-7                a request of PruneCommand
 using System;
 using System.Collections.Generic;
@@ -18,8 +19,10 @@ using Hexad.Core;
 namespace Hexad.Backup;
 
 /// <summary>Reads it. A missing or damaged file is an <see cref="InvalidDataException"/> with a sentence that names the file.</summary>
-public sealed partial class HistoryFolder(string path)
+public sealed partial class HistoryFolder(string path, BackupFiles? files = null)
 {
+    internal const string IndexName = "history.txt";
+
     /// <summary>The directory.</summary>
     public string Root => path;
 
@@ -27,14 +30,16 @@ public sealed partial class HistoryFolder(string path)
     public bool Exists => Parts.Any() || BeginsAsIndex();
 
     /// <summary>Whether it has no name that a writer would replace or delete.</summary>
-    internal bool IsUnused => !File.Exists(IndexFile) && !Named.Any();
+    internal bool IsUnused => !Files.Has(IndexFile) && !Named.Any();
 
     /// <summary>Whether a later release has written the index, and so perhaps other files in forms that this one does not know.</summary>
-    internal bool HasNewerFormat => File.Exists(IndexFile)
-        && File.ReadLines(IndexFile).FirstOrDefault("").Split(' ') is [HistoryIndex.Format, var version]
+    internal bool HasNewerFormat => Files.Has(IndexFile)
+        && File.ReadLines(Files.Fetch(IndexFile)).FirstOrDefault("").Split(' ') is [HistoryIndex.Format, var version]
         && CNumber.Integer(version) > CNumber.Integer(HistoryIndex.Version);
 
-    internal string IndexFile { get; } = Path.Combine(path, "history.txt");
+    internal string IndexFile { get; } = Path.Combine(path, IndexName);
+
+    internal BackupFiles Files { get; } = files ?? BackupFiles.OnDisk;
 
     internal string Draft { get; } = Path.Combine(path, "snapshot.new");
 
@@ -85,10 +90,10 @@ public sealed partial class HistoryFolder(string path)
     /// <summary>Reads history.txt.</summary>
     public HistoryIndex ReadIndex()
     {
-        if (!File.Exists(IndexFile)) throw new InvalidDataException($"{IndexFile} is missing.");
+        if (!Files.Has(IndexFile)) throw new InvalidDataException($"{IndexFile} is missing.");
         try
         {
-            HistoryIndex index = HistoryIndex.Parse(File.ReadAllText(IndexFile));
+            HistoryIndex index = HistoryIndex.Parse(File.ReadAllText(Files.Fetch(IndexFile)));
             return index.Id is null ? WithOrigins(index) : index;
         }
         catch (InvalidDataException e)
@@ -100,14 +105,19 @@ public sealed partial class HistoryFolder(string path)
     /// <summary>The dumps of a snapshot that have slots. Their own checksums are left to the caller.</summary>
     internal List<BackupDump> DumpsOf(HistorySnapshot snapshot)
     {
-        var backup = new BackupFolder(FolderOf(snapshot));
-        if (!File.Exists(backup.Manifest)) throw new InvalidDataException($"{backup.Manifest} is missing.");
-        if (ChecksumOf(FolderOf(snapshot)) != snapshot.Checksum)
+        var backup = new BackupFolder(FolderOf(snapshot), Files);
+        if (!Files.Has(backup.Manifest)) throw new InvalidDataException($"{backup.Manifest} is missing.");
+        if (ChecksumOf(Path.GetDirectoryName(Files.Fetch(backup.Manifest))!) != snapshot.Checksum)
             throw new InvalidDataException($"{backup.Manifest} is damaged, or belongs to another snapshot.");
         return backup.Read(out string fault)?.FindAll(static dump => dump.Slots.Count > 0) ?? throw new InvalidDataException(fault);
     }
 
-    internal long BytesOf(HistorySnapshot snapshot) => DumpsOf(snapshot).Sum(static dump => new FileInfo(dump.File).Length);
+    internal long BytesOf(HistorySnapshot snapshot) => DumpsOf(snapshot).Sum(dump => LengthOf(dump.File));
+
+    internal long LengthOf(string file) => Files.LengthOf(file) ?? throw new InvalidDataException($"{file} is missing.");
+
+    internal FileStream Open(string file) => !Files.Has(file) ? throw new InvalidDataException($"{file} is missing.")
+        : new(Files.Fetch(file), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
 
     /// <summary>Which file a restore from a snapshot to the end of its span would miss, by names and lengths; null if none.</summary>
     internal string? FaultOf(HistorySpan span, HistorySnapshot snapshot)
@@ -117,8 +127,7 @@ public sealed partial class HistoryFolder(string path)
             return DumpsOf(snapshot).Select(static dump => (dump.File, dump.Bytes))
                 .Concat(Segments(snapshot.Start.Segment, span.End.Segment - 1).Select(static file => (File: file, Bytes: 0L)))
                 .Append((File: SegmentOf(span.End.Segment), Bytes: span.End.Length))
-                .Select(static it => !File.Exists(it.File) ? $"{it.File} is missing."
-                    : new FileInfo(it.File) is { LinkTarget: null } info && info.Length < it.Bytes ? $"{it.File} ends early." : null)
+                .Select(it => LengthOf(it.File) < it.Bytes ? $"{it.File} ends early." : null)
                 .FirstOrDefault(static fault => fault is not null);
         }
         catch (InvalidDataException e)
@@ -144,7 +153,7 @@ public sealed partial class HistoryFolder(string path)
     {
         try
         {
-            SnapshotMark[] marks = [.. DumpsOf(snapshot).Select(dump => StampedSnapshot.MarkOf(dump.File, era))];
+            SnapshotMark[] marks = [.. DumpsOf(snapshot).Select(dump => StampedSnapshot.MarkOf(dump.Fetch(), era))];
             return Array.Find(marks, static mark => mark.Slots.Has(0)) is not { } first ? null
                 : new SpanOrigin(first.Settings.Identity, [.. marks.Select(static mark => mark.Lineage)]);
         }
@@ -159,9 +168,9 @@ public sealed partial class HistoryFolder(string path)
     internal long WholeUntil(HistorySpan span, HistorySnapshot snapshot)
     {
         ChangePosition position = snapshot.Start.Position;
-        foreach (string name in Segments(snapshot.Start.Segment, span.End.Segment).TakeWhile(File.Exists))
+        foreach (string name in Segments(snapshot.Start.Segment, span.End.Segment).TakeWhile(Files.Has))
         {
-            using FileStream file = new(name, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using FileStream file = Open(name);
             while (ChangeBlock.Read(file) is { } block && block.Era == span.Era && block.After == position
                 && block.ReadChanges(file) is not null) position = block.Through;
         }
@@ -177,8 +186,7 @@ public sealed partial class HistoryFolder(string path)
         for (long segment = start.Segment; segment <= span.End.Segment && position.WholeStamp < through; segment++)
         {
             string name = SegmentOf(segment);
-            using FileStream file = File.Exists(name) ? new(name, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete)
-                : throw new InvalidDataException($"{name} is missing.");
+            using FileStream file = Open(name);
             long length = segment == span.End.Segment ? span.End.Length : file.Length;
             for (long offset = 0; offset < length && position.WholeStamp < through; file.Position = offset)
             {
@@ -206,8 +214,8 @@ public sealed partial class HistoryFolder(string path)
     {
         try
         {
-            return File.Exists(IndexFile)
-                && File.ReadLines(IndexFile).FirstOrDefault("").StartsWith(HistoryIndex.Format, StringComparison.Ordinal);
+            return Files.Has(IndexFile)
+                && File.ReadLines(Files.Fetch(IndexFile)).FirstOrDefault("").StartsWith(HistoryIndex.Format, StringComparison.Ordinal);
         }
         catch (Exception e) when (IsFault(e))
         {

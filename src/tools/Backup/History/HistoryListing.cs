@@ -43,7 +43,7 @@ internal sealed class HistoryListing(HistoryFolder history, ClusterLog log)
     {
         List<BackupDump> dumps = history.DumpsOf(snapshot);
         (long keys, long bytes) = (dumps.Sum(static dump => dump.Keys), history.BytesOf(snapshot));
-        long changeBytes = history.Segments(snapshot.Start.Segment, lastSegment).Sum(static file => new FileInfo(file).Length);
+        long changeBytes = history.Segments(snapshot.Start.Segment, lastSegment).Sum(history.LengthOf);
         (string name, string time) = (Path.GetFileName(history.FolderOf(snapshot)), TimeText.Of(snapshot.Stamp + 1));
         log.Line($"  {name}  {time}  {keys} keys, {SizeText(bytes)}, and {SizeText(changeBytes)} of changes");
         log.Report.Results.Add(

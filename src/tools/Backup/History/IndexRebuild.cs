@@ -37,7 +37,7 @@ internal static class IndexRebuild
         try
         {
             snapshot = snapshot with { Checksum = HistoryFolder.ChecksumOf(folder.FolderOf(snapshot)) };
-            IEnumerable<long> stamps = folder.DumpsOf(snapshot).Select(dump => StampedSnapshot.MarkOf(dump.File, era).Stamp);
+            IEnumerable<long> stamps = folder.DumpsOf(snapshot).Select(dump => StampedSnapshot.MarkOf(dump.Fetch(), era).Stamp);
             return [snapshot with { Stamp = stamps.Append(snapshot.Stamp).Max() }];
         }
         catch (Exception e) when (HistoryFolder.IsFault(e))

@@ -126,7 +126,7 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
         SlotSet slots = Slots.Where(slot => dump.Slots.Has(slot) && !Covered.Has(slot));
         if (slots.Count == 0) return;
         if (BackupFolder.FaultOf(dump) is { } fault) throw new InvalidDataException(fault);
-        long stamp = StampedSnapshot.MarkOf(dump.File, span.Era).Stamp;
+        long stamp = StampedSnapshot.MarkOf(dump.Fetch(), span.Era).Stamp;
         _chosen.Add((dump with { Slots = slots, MayHaveOtherKeys = dump.MayHaveOtherKeys || slots.Count < dump.Slots.Count }, stamp));
         Covered.Set(Slots.Where(slot => Covered.Has(slot) || slots.Has(slot)).Bits);
     }

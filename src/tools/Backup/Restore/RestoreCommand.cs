@@ -25,6 +25,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     /// <summary>Whether <c>only-slots</c> refers to the key groups of the files, and not to those of the cluster.</summary>
     public bool AreSlotsOfSource { get; init; }
 
+    public BackupFiles Files { get; init; } = BackupFiles.OnDisk;
+
     // The option for the same time in another command.
     private string Time => _replay is null ? "" : $" {log.Option("until")} {ChangePosition.EndOf(_replay.Stamp)}";
 
@@ -33,7 +35,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     {
         if (ChosenSlots(path) is not { } slots) return 1;
         log.Step($">>> Restoring {path} to cluster {endpoint.Host}:{endpoint.Port}");
-        var history = new HistoryFolder(path);
+        var history = new HistoryFolder(path, Files);
         using BackupHold hold = history.Exists ? history.Hold() : new BackupHold(path);
         if (!history.Exists && request is { Until: null, BeforeFlush: false }) return Run(endpoint, path, slots);
         using (_replay = new RestoreTime(request, log, history, endpoint).Prepare(slots))
@@ -56,7 +58,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (request.OnlyDefinitions) return RestoreDefinitions(map, path, dumps.FindAll(static dump => dump.HasDefinitions));
         DumpLoader load = (dump, action) => WithLoaded(map, dump, action);
         if (request.Pattern is not null) return new PatternRestore(request, map, log, load, Finish).Run(path, dumps, isComplete);
-        KeyGroups saved = dumps.Count == 0 ? KeyGroups.None : DumpFacts.KeyGroupsOf(dumps[0].File);
+        KeyGroups saved = dumps.Count == 0 ? KeyGroups.None : DumpFacts.KeyGroupsOf(dumps[0].Fetch());
         if (GroupState.Of(map.Nodes[0]) is not { } cluster || Adoption(map, cluster, saved) is not { } adoption) return 1;
         KeyGroups groups = adoption.Length > 0 ? saved : cluster.Groups;
         if (request.OnlySlots is not null && !AreSlotsOfSource && !groups.Equals(saved))
@@ -81,13 +83,13 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             KeepsExisting = state.Exists || request.OnlyMissing || request.OnlyRegrouped,
             IsOfDump = true,
         };
-        var shared = new RestoredDefinitions(request, map, log, Invocation.Word(path) + Time, IsOfOneShard(path));
+        var shared = new RestoredDefinitions(request, map, log, SameData(path), IsOfOneShard(path));
         var evictions = new Evictions(map);
         string which = request.OnlySlots is null ? "" : $" in slots {Layout.Text(slots, brackets: false)}";
         IEnumerable<PlanStep> steps = source.Dumps.Select(dump => new PlanStep("restore",
             $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {map.Masters.Count()} masters", () =>
             {
-                import.IsWanted = Selection(slots, DumpFacts.KeyGroupsOf(dump.File), groups);
+                import.IsWanted = Selection(slots, DumpFacts.KeyGroupsOf(dump.Fetch()), groups);
                 return Restore(map, dump, import, shared, state);
             })
         {
@@ -181,7 +183,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     // Every shard has all definitions, but a dump may have missed a change that the others have.
     private int RestoreDefinitions(ClusterMap map, string path, List<BackupDump> dumps)
     {
-        var shared = new RestoredDefinitions(request, map, log, Invocation.Word(path) + Time, isOfOneShard: false);
+        var shared = new RestoredDefinitions(request, map, log, SameData(path), isOfOneShard: false);
         if (!Preview(map, dumps, shared)) return 1;
         int exitCode = _run.Run(new Plan([.. dumps.Select(dump => new PlanStep("definitions",
             $"Create the search indexes and function libraries of {dump.File} that the cluster lacks",
@@ -193,6 +195,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         log.Bad($"[ERR] Not all function libraries of {path} have been restored.");
         return 1;
     }
+
+    private string SameData(string path) => Invocation.Word(path) + BucketAccess.Typed(request.Bucket, log) + Time;
 
     private static bool IsOfOneNode(string path) => File.Exists(path) || DumpServer.ManifestIn(path) is not null;
 
@@ -236,7 +240,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         }
 
         List<BackupDump>? dumps = _replay is not null ? [.. _replay.Dumps]
-            : File.Exists(path) ? [new BackupDump(path, 0, slots)] : new BackupFolder(path).Read(out unreadable);
+            : File.Exists(path) ? [new BackupDump(path, 0, slots)] : new BackupFolder(path, Files).Read(out unreadable);
         if (request.OnlySlots is not null) dumps?.RemoveAll(dump => !dump.Slots.Overlaps(slots.Bits));
         List<string> faults = dumps is null ? [unreadable]
             : _replay is not null ? [] : [.. dumps.Select(BackupFolder.FaultOf).OfType<string>()];
@@ -305,7 +309,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         string slots = request.OnlySlots is null ? "" : $" {log.Option("only-slots")} {request.OnlySlots}";
         string regrouped = request.RegroupedBy is { } groups ? $" {log.Option("regrouped-by")} {Invocation.Word(groups)}"
             : request.OnlyRegrouped ? $" {log.Option("only-regrouped")}" : "";
-        return log.Commands.Tool($"restore {address} {Invocation.Word(path)}{Time}{slots}{regrouped} {log.Option(option)}");
+        return log.Commands.Tool($"restore {address} {SameData(path)}{slots}{regrouped} {log.Option(option)}");
     }
 
     // The file may be the newer one: that of a member which returns after a backup has been restored.

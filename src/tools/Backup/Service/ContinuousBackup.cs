@@ -3,6 +3,7 @@
 //   ReadingDuty     the stream of changes ─▶ segments         by the rules of ReadRefusals
 //   SnapshotDuty    the primaries ─▶ snapshots                SnapshotSchedule, SpanEndings
 //   RetentionDuty   deletes what is old                       Retention
+//   UploadDuty      the directory ─▶ a bucket                 HistoryUpload
 //   HealthDuty      files ─▶ "restorable until" ─▶ cluster    Standstill
 //
 // The rules are pure. The duties share only the SharedWriter, and the first thread prints their lines.
@@ -80,6 +81,8 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
         using ChangeSource ofReading = Source(), ofSnapshots = Source(), ofHealth = Source();
         var reading = new ReadingDuty(history, ofReading, new ReadRefusals(request.PatienceSeconds * 1000L), _log);
         Duty[] duties = [reading, new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value), _log), retention];
+        using UploadDuty? upload = request.Bucket.Address is { } address ? new(address, request, folder, _log) : null;
+        if (upload is not null) duties = [.. duties, upload];
         var health = new HealthDuty(history, ofHealth, duties, _log);
 
         using var stop = new CancellationTokenSource();
@@ -98,6 +101,8 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
             return Fail(error);
         if (!Finish(running[0], StopMs, reading.CatchUp)) _log.Note("The backup has not caught up. Its next run reads the rest.");
         history.Use(static writer => writer.Commit());
+        if (upload is not null && (!Finish(running[^2], StopMs, upload.CatchUp) || upload.Troubles.Any()))
+            _log.Note("The bucket does not have all of the backup. Its next run uploads the rest.");
         Finish(running[^1], LastReportMs, () => health.Report());
         _log.Print();
         string times = string.Join(",\n  and ", folder.ReadIndex().Covering.Select(static span => span.Times));

@@ -43,8 +43,9 @@ internal sealed class HealthDuty(SharedWriter history, ChangeSource source, Duty
         try
         {
             if (source.IsStrangerTo(stored.Members)) throw new StreamRefusal("This is another cluster");
-            Reply reply =
-                source.Request("XCHANGES", "STORED", id, $"__changes__:{stored.Era}", $"{stored.End.Position}", $"{restorable}", "0");
+            long uploaded = others.OfType<UploadDuty>().FirstOrDefault()?.UploadedUntilMs ?? 0;
+            Reply reply = source.Request(
+                "XCHANGES", "STORED", id, $"__changes__:{stored.Era}", $"{stored.End.Position}", $"{restorable}", $"{uploaded}");
             // Release 0.5.0 keeps no list of backups.
             if (reply.IsError && reply.StartsWith("ERR "u8)) _reportAt = Ambient.NowMs + AfterRefusalMs;
             if (reply.IsError) source.Drop();

@@ -38,6 +38,10 @@ public static class ClusterCommands
         Eviction = ("allow-eviction", "Moves slots although their target has to evict keys"),
         MissingReplicas = ("allow-missing-replicas", "Moves slots although a replica of the target could be elected without them");
 
+    private static readonly (string, string) KeyFile = ("key-file <file>", "The keys of a backup in a bucket"),
+        NoEncryption = ("no-encryption", "The backup in the bucket has no key"),
+        InstanceRole = ("instance-role", "Takes the credentials for the bucket from the metadata of this EC2 instance");
+
     private static readonly Row[] Rows =
     [
         new("create", -2, "host1:port1 ... hostN:portN", "Makes a cluster of empty nodes.", ShardReplicas,
@@ -98,11 +102,15 @@ public static class ClusterCommands
             ("allow-eviction", "Goes on although the cluster evicts keys")),
         new("backup", 2, "host:port backup_directory", "Saves an RDB file of each master, and the list of nodes.",
             ("continuous", "Keeps the directory current from the log of changes, until it is stopped"),
+            ("upload <address>", "Copies it to s3://BUCKET/PREFIX, which restore and backup-check take in place of the directory"),
+            ("upload-every <arg>", "The time between the uploads of a continuous backup (default: 5s)"),
+            KeyFile, NoEncryption, InstanceRole,
             ("max-age <arg>", "How far back a continuous backup reaches, such as 36h or 30d (default: as before, or 7d)"),
             ("snapshot-every <arg>", "The time between its snapshots (default: 24h)"), MinSnapshots,
             ("patience <arg>", "Seconds to wait for changes that only a dead node has, before a new snapshot (default: 60)"),
             ("with-settings", "Also saves the shared users and options")),
         new("backup-check", 1, "backup_directory", "Checks without a cluster that a backup is whole, and says which times it covers.",
+            KeyFile, NoEncryption, InstanceRole,
             ("list", "Only lists spans, snapshots and sizes, at once"),
             ("rehearse", "Also replays from each snapshot to the next, and compares the data")),
         new("backup-prune", 1, "backup_directory", "Deletes old parts of a continuous backup, also those of an earlier cluster.",
@@ -111,6 +119,7 @@ public static class ClusterCommands
         new("restore", 2, "host:port backup_directory", "Copies the keys of a backup, or of one RDB file, to a cluster.",
             ("until <time>", "Of a continuous backup, the data just before this time or position, or the latest"),
             ("before-flush", "Of a continuous backup, the data just before the last flush"),
+            KeyFile, NoEncryption, InstanceRole,
             ("pattern <glob>", "Puts only these keys back into a running cluster, and first shows what would change"),
             ("delete-keys", "With a pattern, also deletes the matching keys that the backup lacks"),
             ("only-slots <arg>", "Copies only the keys of these slots, such as 0-5460,7000"),

@@ -1,0 +1,22 @@
+using System.IO;
+
+namespace Hexad.Backup;
+
+/// <summary>Where the files of a backup are read: on a disk, or through <see cref="BucketFiles"/> in a bucket.</summary>
+public class BackupFiles
+{
+    public static BackupFiles OnDisk { get; } = new();
+
+    /// <summary>Returns null if the file is missing.</summary>
+    public virtual long? LengthOf(string path) => File.Exists(path)
+        && (File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true) ?? new FileInfo(path)) is FileInfo { Exists: true } file
+        ? file.Length
+        : null;
+
+    /// <summary>The path at which a file can be opened.</summary>
+    /// <exception cref="IOException">It cannot be downloaded now.</exception>
+    /// <exception cref="InvalidDataException">A piece of it is missing or damaged.</exception>
+    public virtual string Fetch(string path) => path;
+
+    public bool Has(string path) => LengthOf(path) is not null;
+}

@@ -1,0 +1,83 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Bucket;
+using Hexad.Client;
+
+namespace Hexad.Backup;
+
+/// <summary>
+/// Chooses what the bucket gets of a continuous backup. A large snapshot takes many rounds, and enters the bucket's history.txt only when
+/// it is whole. Meanwhile the new changes continue the snapshot before it.
+/// </summary>
+public sealed class HistoryUpload(HistoryFolder folder, Upload upload)
+{
+    private HistoryIndex? _published;
+
+    /// <summary>Whether the directory has more than the bucket, apart from the time that passes in an idle cluster.</summary>
+    public bool HasNews()
+    {
+        HistoryIndex index = folder.ReadIndex();
+        if (_published?.Spans is not [.., var sent] || !SnapshotsOf(index).SequenceEqual(SnapshotsOf(_published))) return true;
+        HistorySpan span = index.Spans[^1];
+        if (span.End.Segment != sent.End.Segment || span.Ending != sent.Ending || sent.Last < sent.Snapshots[^1].Stamp) return true;
+        using FileStream file = folder.Open(folder.SegmentOf(span.End.Segment));
+        for (file.Position = sent.End.Length; file.Position < span.End.Length;)
+            if (ChangeBlock.Read(file)?.ReadChanges(file) is not []) return true;
+        return false;
+    }
+
+    /// <summary>Uploads all changes, and then pieces of snapshots for a time. Returns false if a snapshot is unfinished.</summary>
+    public bool Round(long snapshotMs)
+    {
+        HistoryIndex index = folder.ReadIndex();
+        upload.Prepare(index.Spans.Select(static span => span.Last + 1).DefaultIfEmpty().Max());
+        LocalFile[] segments = [.. index.Spans.SelectMany(SegmentsOf)];
+        foreach (LocalFile segment in segments) upload.Send(segment);
+
+        long deadline = Ambient.NowMs + snapshotMs;
+        Dictionary<HistorySnapshot, LocalFile[]> files = SnapshotsOf(index).ToDictionary(static it => it, FilesOf);
+        HistorySnapshot[] unfinished =
+            [.. SnapshotsOf(index).Reverse().Where(it => !files[it].All(file => upload.Send(file, () => Ambient.NowMs < deadline)))];
+        HistoryIndex whole = index.Without(unfinished);
+        // Retention may have dropped the snapshot that the bucket needs until its successor has arrived.
+        if (SummaryOf(whole) is { } summary && (unfinished.Length == 0 || summary.UntilMs >= (upload.Published?.UntilMs ?? 0)))
+        {
+            upload.Publish(summary, [.. segments, .. SnapshotsOf(whole).SelectMany(it => files[it])], unfinished.SelectMany(it => files[it]));
+            _published = whole;
+        }
+
+        return unfinished.Length == 0;
+    }
+
+    private static IEnumerable<HistorySnapshot> SnapshotsOf(HistoryIndex index) => index.Spans.SelectMany(static span => span.Snapshots);
+
+    // Null if no time can be restored.
+    private BackupSummary? SummaryOf(HistoryIndex index) => (
+        from span in index.Spans.Reverse()
+        from snapshot in span.Snapshots.Reverse()
+        where snapshot.Stamp <= span.Last && folder.FaultOf(span, snapshot) is null
+        select new BackupSummary(HistoryFolder.IndexName, $"{index}", index.Covering.First().First + 1, span.Last + 1,
+            folder.DumpsOf(snapshot).Sum(static dump => dump.Keys))).FirstOrDefault();
+
+    private IEnumerable<LocalFile> SegmentsOf(HistorySpan span) =>
+        from path in folder.Segments(span.Snapshots[0].Start.Segment, span.End.Segment)
+        let isLast = path == folder.SegmentOf(span.End.Segment)
+        let name = Path.GetFileName(path)
+        let length = LengthOf(name)
+        where length is not null
+        select new LocalFile(name, Math.Min(length.Value, isLast ? span.End.Length : long.MaxValue), Compression.None,
+            Grows: (isLast && span.Ending == SpanEnding.None) || length != folder.Files.LengthOf(path));
+
+    private LocalFile[] FilesOf(HistorySnapshot snapshot)
+    {
+        string path = folder.FolderOf(snapshot), start = $"{Path.GetFileName(path)}/";
+        return [.. (Directory.Exists(path) ? Directory.GetFiles(path) : []).Select(file => start + Path.GetFileName(file))
+            .Union(upload.SentFiles.Where(name => name.StartsWith(start, StringComparison.Ordinal)))
+            .Select(name => new LocalFile(name, LengthOf(name) ?? 0, Compression.Brotli))];
+    }
+
+    // The bucket keeps what the directory has lost.
+    private long? LengthOf(string name) => Enumerable.Max([folder.Files.LengthOf(Path.Combine(folder.Root, name)), upload.SentBytesOf(name)]);
+}

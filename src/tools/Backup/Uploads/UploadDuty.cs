@@ -1,0 +1,99 @@
+using System;
+using System.IO;
+using System.Linq;
+using Hexad.Bucket;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>Keeps the copy in the bucket current.</summary>
+internal sealed class UploadDuty : Duty, IDisposable
+{
+    /// <summary>The time between two uploads while the cluster has no changes.</summary>
+    public const int IdleMs = 60_000;
+
+    private const int ListEveryMs = 3_600_000;
+
+    private readonly IObjectStore _store;
+    private readonly Upload _upload;
+    private readonly HistoryUpload _history;
+    private readonly long _everyMs;
+    private readonly long? _ageMs;
+    private long _dueAt, _listAt = Ambient.NowMs + ListEveryMs, _deleteAt;
+    private string? _announced;
+
+    /// <exception cref="IOException">An option, a variable or the key file is wrong.</exception>
+    public UploadDuty(string address, ClusterRequest request, HistoryFolder folder, ServiceLog log) : base(log)
+    {
+        Envelope objects = BucketAccess.Open(address, request.Bucket, log.Output);
+        _store = objects.Store;
+        _upload = new Upload(objects, folder.Root, new UploadRecord(Path.Combine(folder.Root, "upload.txt")), log.Note);
+        _history = new HistoryUpload(folder, _upload);
+        _everyMs = TimeText.DurationMsOf(request.Bucket.Every ?? "5s")!.Value;
+        _ageMs = request.MaxAge is null ? null : TimeText.DurationMsOf(request.MaxAge);
+    }
+
+    private enum Outcome
+    {
+        Current,
+        SnapshotUnfinished,
+        Failed,
+    }
+
+    /// <summary>The time until which the bucket can restore. It is 1 for no time, since 0 stands for a backup without a bucket.</summary>
+    public long UploadedUntilMs => _upload.Published?.UntilMs ?? 1;
+
+    /// <summary>Uploads the rest after the duty has stopped.</summary>
+    public void CatchUp()
+    {
+        do _dueAt = 0;
+        while (TryRound() == Outcome.SnapshotUnfinished);
+    }
+
+    public void Dispose() => _store.Dispose();
+
+    protected override int Step()
+    {
+        long nextAt = Ambient.NowMs + _everyMs;
+        return TryRound() switch
+        {
+            Outcome.SnapshotUnfinished => 0,
+            Outcome.Current when _announced is null => RetryMs,
+            _ => (int)Math.Max(0, nextAt - Ambient.NowMs),
+        };
+    }
+
+    private Outcome TryRound()
+    {
+        try
+        {
+            return Ambient.NowMs >= _dueAt || Troubles.Any() || _history.HasNews() ? Round() : Outcome.Current;
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            Trouble($"The backup is not being uploaded. {e.Message}", cause: e.InnerException?.Message);
+            return Outcome.Failed;
+        }
+    }
+
+    private Outcome Round()
+    {
+        long now = Ambient.NowMs;
+        if (now >= _listAt)
+        {
+            _listAt = now + ListEveryMs;
+            _upload.ListAgain();
+        }
+
+        Outcome outcome = _history.Round(_everyMs) ? Outcome.Current : Outcome.SnapshotUnfinished;
+        _dueAt = outcome == Outcome.Current ? now + IdleMs : now;
+        Recover("The upload goes on.");
+        if (_upload.Published is null) return outcome;
+        if (_announced != _upload.Address) Log.Good($"The bucket has the backup: {_announced = _upload.Address}");
+        if (_ageMs is not { } ageMs || now < _deleteAt) return outcome;
+        _deleteAt = now + ListEveryMs;
+        _upload.DeleteOthers(ageMs);
+        return outcome;
+    }
+}

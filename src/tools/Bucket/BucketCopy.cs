@@ -1,0 +1,71 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+
+namespace Hexad.Bucket;
+
+/// <summary>One backup in a bucket, from which files are downloaded.</summary>
+public sealed class BucketCopy
+{
+    private readonly Envelope _objects;
+    private Dictionary<string, Piece[]> _files;
+
+    private BucketCopy(Envelope objects, string id, BucketIndex index) =>
+        (_objects, Id, Summary, _files) = (objects, id, index.Summary, index.Files);
+
+    public string Id { get; }
+
+    /// <summary>The address that names this backup alone.</summary>
+    public string Address => $"{_objects.Store.Address}/{Id}";
+
+    /// <summary>What it had when it was opened.</summary>
+    public BackupSummary Summary { get; }
+
+    /// <summary>Divides an address into that of the prefix, and the id at its end if there is one.</summary>
+    public static (string Prefix, string? Id) Split(string address) =>
+        address.TrimEnd('/').Split('/') is [_, _, _, .., var last] parts && BucketIndex.IsId(last)
+            ? (string.Join('/', parts[..^1]), last)
+            : (address, null);
+
+    /// <summary>The ids below a prefix, also those of uploads that have not finished.</summary>
+    public static IEnumerable<string> IdsIn(IObjectStore store) => store.ListFolders().Where(BucketIndex.IsId);
+
+    /// <summary>Returns null if no upload with that id has finished.</summary>
+    /// <exception cref="InvalidDataException">Its index is damaged, or needs another key.</exception>
+    public static BucketCopy? Open(Envelope objects, string id) =>
+        BucketIndex.Read(objects, id) is var (index, _) ? new BucketCopy(objects, id, index) : null;
+
+    /// <summary>The length of a file; null if the backup has no such file.</summary>
+    public long? LengthOf(string file) => _files.GetValueOrDefault(file)?.Sum(static piece => (long)piece.Length);
+
+    /// <summary>Downloads a file to the same path in a directory, unless it is there already.</summary>
+    /// <exception cref="InvalidDataException">A piece is missing or damaged.</exception>
+    public void Download(string file, string directory)
+    {
+        string path = Path.Combine(directory, file), draft = path + ".part";
+        if (File.Exists(path)) return;
+        long length = LengthOf(file) ?? throw new InvalidDataException($"{Address}/{file} is missing.");
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        using (FileStream output = File.Create(draft))
+        {
+            while (output.Position < length) output.Write(ReadFrom(file, output.Position));
+        }
+
+        File.Move(draft, path);
+    }
+
+    // The writer may have merged a piece into a larger one since the index was read.
+    private ReadOnlySpan<byte> ReadFrom(string file, long offset)
+    {
+        Piece? missing = null;
+        while (_files.GetValueOrDefault(file)?.FirstOrDefault(piece => piece.End > offset) is { } piece && piece != missing)
+        {
+            if (_objects.Read(piece.NameIn(Id, file)) is { } stored) return stored.Bytes.AsSpan((int)(offset - piece.Offset));
+            missing = piece;
+            _files = BucketIndex.Read(_objects, Id)?.Index.Files ?? [];
+        }
+
+        throw new InvalidDataException($"{_objects.Store.Address}/{missing?.NameIn(Id, file)} is missing.");
+    }
+}

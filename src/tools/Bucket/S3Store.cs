@@ -1,0 +1,130 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Net;
+using System.Net.Http;
+using System.Net.Sockets;
+using System.Threading;
+using System.Threading.Tasks;
+using System.Xml;
+using Amazon.Runtime;
+using Amazon.S3;
+using Amazon.S3.Model;
+
+namespace Hexad.Bucket;
+
+/// <summary>A prefix in a bucket of S3, or of a server with its API.</summary>
+public sealed class S3Store : IObjectStore
+{
+    private const string Scheme = "s3://";
+    private const int MaxDeletions = 1000, BaseTimeoutMs = 30_000, SlowestBytesPerMs = 50;
+
+    private readonly AmazonS3Client _client;
+    private readonly string _bucket, _prefix;
+
+    /// <summary>Sends no request yet.</summary>
+    /// <exception cref="IOException">The address or the settings are wrong.</exception>
+    public S3Store(string address, S3Settings settings)
+    {
+        string[] parts = IsAddress(address) ? address[Scheme.Length..].Split('/', StringSplitOptions.RemoveEmptyEntries) : [];
+        if (parts is not [var bucket, ..] || !bucket.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_')
+            || parts.Any(static part => part is "." or ".."))
+            throw new IOException("The address of a bucket is s3://BUCKET/PREFIX. A server other than AWS is named in AWS_ENDPOINT_URL.");
+        (_bucket, _prefix) = (bucket, string.Concat(parts.Skip(1).Select(static part => part + "/")));
+        Address = Scheme + string.Join('/', parts);
+        _client = settings.CreateClient();
+    }
+
+    public string Address { get; }
+
+    /// <summary>Whether a text is meant as the address of a bucket, not as a path.</summary>
+    public static bool IsAddress(string text) => text.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase);
+
+    public StoredObject? Read(string name) => Send($"read {Address}/{name}", Piece.MaxBytes, async token =>
+    {
+        try
+        {
+            using GetObjectResponse response = await _client.GetObjectAsync(_bucket, _prefix + name, token);
+            if (response.ContentLength is < 0 or > Envelope.MaxBytes) throw new IOException("It is larger than any object of a backup.");
+            byte[] bytes = new byte[response.ContentLength];
+            await response.ResponseStream.ReadExactlyAsync(bytes, token);
+            return new StoredObject(bytes, response.ETag);
+        }
+        catch (AmazonS3Exception e) when (e.ErrorCode == "NoSuchKey")
+        {
+            return null;
+        }
+    });
+
+    public string Write(string name, ArraySegment<byte> bytes, string? ifVersion = null) =>
+        Send($"write {Address}/{name}", bytes.Count, token => _client.PutObjectAsync(new PutObjectRequest
+        {
+            BucketName = _bucket,
+            Key = _prefix + name,
+            InputStream = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false),
+            IfMatch = ifVersion,
+            // Cloudflare's R2 refuses chunks, and a bucket with Object Lock refuses an object without a digest.
+            UseChunkEncoding = false,
+#pragma warning disable CA5351 // The protocol prescribes MD5, and no security rests on it.
+            MD5Digest = Convert.ToBase64String(System.Security.Cryptography.MD5.HashData(bytes)),
+#pragma warning restore CA5351
+        }, token)).ETag;
+
+    public IReadOnlyList<string> ListFolders() =>
+        [.. Pages("", "/").SelectMany(static page => page.CommonPrefixes ?? []).Select(folder => folder[_prefix.Length..^1])];
+
+    public IReadOnlyList<ListedObject> List(string folder) => [.. Pages(folder + "/", null).SelectMany(static page => page.S3Objects ?? [])
+        .Select(it => new ListedObject(it.Key[_prefix.Length..],
+            it.LastModified is { } time ? new DateTimeOffset(time).ToUnixTimeMilliseconds() : long.MaxValue))];
+
+    public void Delete(IReadOnlyCollection<string> names)
+    {
+        foreach (string[] batch in names.Chunk(MaxDeletions))
+        {
+            List<KeyVersion> keys = [.. batch.Select(name => new KeyVersion { Key = _prefix + name })];
+            Send($"delete in {Address}", 0, token => _client.DeleteObjectsAsync(new() { BucketName = _bucket, Objects = keys }, token));
+        }
+    }
+
+    public void Dispose() => _client.Dispose();
+
+    private IEnumerable<ListObjectsV2Response> Pages(string start, string? delimiter)
+    {
+        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = _prefix + start, Delimiter = delimiter };
+        do
+        {
+            ListObjectsV2Response page = Send($"list {Address}", 0, token => _client.ListObjectsV2Async(request, token));
+            request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
+            yield return page;
+        }
+        while (request.ContinuationToken is not null);
+    }
+
+    private static T Send<T>(string action, int byteCount, Func<CancellationToken, Task<T>> request)
+    {
+        int timeoutMs = BaseTimeoutMs + (byteCount / SlowestBytesPerMs);
+        using var timeout = new CancellationTokenSource(timeoutMs);
+        try
+        {
+            return request(timeout.Token).GetAwaiter().GetResult();
+        }
+        catch (Exception e) when (e is OperationCanceledException or TimeoutException)
+        {
+            throw new IOException($"Could not {action}: the server has not answered in time.", e);
+        }
+        catch (Exception e) when (e is AmazonServiceException or AmazonClientException or HttpRequestException or WebException
+            or SocketException or IOException or XmlException)
+        {
+            string cause = e switch
+            {
+                DeleteObjectsException { Response.DeleteErrors: [var first, ..] } => $"{first.Code}: {first.Message}",
+                AmazonServiceException { ErrorCode: { Length: > 0 } code } => $"{code}: {e.Message}",
+                HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
+                    $"{e.GetBaseException().Message}. The certificate of a private authority is named in SSL_CERT_FILE",
+                _ => e.Message,
+            };
+            throw new IOException($"Could not {action}: {cause.ReplaceLineEndings(" ").TrimEnd('.')}.", e);
+        }
+    }
+}

@@ -1,0 +1,191 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.Bucket;
+
+/// <summary>The first bytes of a file in the directory, which never change.</summary>
+/// <param name="Name">Its path in the directory, with slashes.</param>
+/// <param name="Length">The number of those bytes.</param>
+/// <param name="Compression">None if they are compressed already.</param>
+/// <param name="Grows">Whether more will be appended.</param>
+public sealed record LocalFile(string Name, long Length, Compression Compression, bool Grows = false);
+
+/// <summary>
+/// Makes the copy of a directory. A round is <see cref="Prepare"/>, <see cref="Send"/> for each file, and <see cref="Publish"/>. After an
+/// exception or a kill the bucket has a whole backup, and the next round continues.
+/// </summary>
+/// <param name="objects">The bucket.</param>
+/// <param name="directory">The directory.</param>
+/// <param name="record">Which copy is that of the directory.</param>
+/// <param name="warn">Prints a sentence.</param>
+public sealed class Upload(Envelope objects, string directory, UploadRecord record, Action<string> warn)
+{
+    /// <summary>This many small pieces are merged into one.</summary>
+    public const int MergeCount = 256;
+
+    private readonly Dictionary<string, List<Piece>> _pieces = [];
+    private HashSet<string> _stored = [];
+    private Knowledge _knowledge;
+    private string? _version;
+    private byte[] _buffer = [];
+
+    private enum Knowledge
+    {
+        /// <summary>The bucket is yet to be read and listed.</summary>
+        None,
+
+        /// <summary>The pieces are known, but not whether the last index has arrived.</summary>
+        Pieces,
+
+        All,
+    }
+
+    /// <summary>The address that names this backup alone.</summary>
+    public string Address => $"{objects.Store.Address}/{record.Id}";
+
+    /// <summary>What the bucket can restore; null if that is nothing, or unknown.</summary>
+    public BackupSummary? Published { get; private set; }
+
+    /// <summary>The files of which the bucket has the start, or all.</summary>
+    public IEnumerable<string> SentFiles => _pieces.Keys;
+
+    /// <summary>The length of that start; null if the bucket has nothing of the file.</summary>
+    public long? SentBytesOf(string file) => _pieces.GetValueOrDefault(file)?.LastOrDefault()?.End;
+
+    /// <summary>Lets the next round list the bucket, and so replace pieces that somebody has deleted.</summary>
+    public void ListAgain() => _knowledge = Knowledge.None;
+
+    /// <summary>Learns what the bucket has. <paramref name="untilMs"/> is the latest time that the directory can restore.</summary>
+    public void Prepare(long untilMs)
+    {
+        if (_knowledge == Knowledge.All) return;
+        (BucketIndex Index, string Version)? found = BucketIndex.Read(objects, record.Id);
+        if (found?.Index is { } index && !(record.TryConfirm(index.Token) && index.Summary.UntilMs <= untilMs))
+        {
+            string left = Address;
+            (found, _knowledge, Published) = (null, Knowledge.None, null);
+            record.ChooseNewId();
+            warn($"{left} is ahead of {directory}, or is written from a copy of it. That backup stays, and this one goes to {Address}.");
+        }
+
+        _version = found?.Version;
+        if (_knowledge == Knowledge.None || found is null) Adopt(found?.Index);
+        _knowledge = Knowledge.All;
+    }
+
+    /// <summary>Uploads what the bucket lacks of a file. Returns false if <paramref name="mayGoOn"/> has stopped that.</summary>
+    public bool Send(LocalFile file, Func<bool>? mayGoOn = null)
+    {
+        RequirePrepared();
+        if (!_pieces.TryGetValue(file.Name, out List<Piece>? pieces)) _pieces[file.Name] = pieces = [];
+        while (NextRange(file, pieces) is var (offset, end))
+        {
+            if (mayGoOn?.Invoke() == false) return false;
+            ReadOnlySpan<byte> bytes = ReadRange(file.Name, offset, (int)(end - offset));
+            var piece = new Piece(offset, bytes.Length, objects.Keys.FirstId, objects.Keys.HashOf(objects.Keys.FirstId, bytes));
+            string name = piece.NameIn(record.Id, file.Name);
+            if (!_stored.Contains(name)) objects.Write(name, bytes, file.Compression);
+            _stored.Add(name);
+            pieces.RemoveAll(merged => merged.Offset >= offset);
+            pieces.Add(piece);
+        }
+
+        return true;
+    }
+
+    /// <summary>Writes an index of files that have been sent, and deletes all other pieces but those of unfinished files.</summary>
+    public void Publish(BackupSummary summary, IEnumerable<LocalFile> files, IEnumerable<LocalFile> unfinished)
+    {
+        RequirePrepared();
+        var index = new BucketIndex(record.NextToken, summary, files.ToDictionary(static file => file.Name, file =>
+            NextRange(file, _pieces[file.Name]) is null ? _pieces[file.Name].ToArray()
+                : throw new InvalidOperationException($"{file.Name} has not been sent")));
+        _knowledge = Knowledge.Pieces;
+        _version = index.Write(objects, record.Id, _version);
+        Published = summary;
+        record.TryConfirm(index.Token);
+        _knowledge = Knowledge.All;
+
+        HashSet<string> pending = [.. unfinished.Select(static file => file.Name)];
+        foreach (string file in _pieces.Keys.Except(index.Files.Keys).Except(pending).ToArray()) _pieces.Remove(file);
+        string[] unused = [.. _stored.Except(_pieces.SelectMany(file => file.Value.Select(piece => piece.NameIn(record.Id, file.Key))))
+            .Where(name => !pending.Any(file => name.StartsWith($"{record.Id}/{file}/", StringComparison.Ordinal)))];
+        _stored.ExceptWith(unused);
+        if (unused.Length > 0) WarnOfFailure(() => objects.Store.Delete(unused));
+    }
+
+    /// <summary>Deletes the other backups below the prefix that have ended more than an age before this one.</summary>
+    public void DeleteOthers(long ageMs) => WarnOfFailure(() =>
+    {
+        if (Published is null) return;
+        long horizon = Math.Min(Ambient.UnixMs, Published.UntilMs) - ageMs;
+        foreach (string id in BucketCopy.IdsIn(objects.Store).Where(id => id != record.Id)) WarnOfFailure(() => DeleteIfOlder(id, horizon));
+    });
+
+    private void DeleteIfOlder(string id, long horizon)
+    {
+        if (BucketCopy.Open(objects, id)?.Summary.UntilMs >= horizon) return;
+        IReadOnlyList<ListedObject> listed = objects.Store.List(id);
+        if (listed.Count == 0 || listed.Any(it => it.ModifiedMs >= horizon)) return;
+        // Without its index, a half-deleted backup is offered to no restore.
+        foreach (IGrouping<bool, string> names in listed.Select(static it => it.Name)
+            .GroupBy(name => name != BucketIndex.NameIn(id)).OrderBy(static names => names.Key)) objects.Store.Delete([.. names]);
+    }
+
+    // New bytes become a piece of their own. The small pieces of a 16 MB range are merged when they are many, or the range is complete.
+    private static (long Offset, long End)? NextRange(LocalFile file, List<Piece> pieces)
+    {
+        long sent = pieces is [.., var last] ? last.End : 0, start = sent - (sent % Piece.MaxBytes);
+        long end = Math.Min(file.Length, start + Piece.MaxBytes);
+        int count = pieces.Count - 1 - pieces.FindLastIndex(piece => piece.Offset < start);
+        if (sent >= file.Length) return !file.Grows && count > 1 && end == sent ? (start, end) : null;
+        return (count + 1 >= MergeCount || end - start == Piece.MaxBytes || !file.Grows ? start : sent, end);
+    }
+
+    // A piece that is gone, or whose key has left the key file, is sent again.
+    private void Adopt(BucketIndex? index)
+    {
+        _stored = [.. objects.Store.List(record.Id).Select(static it => it.Name).Where(name => name != BucketIndex.NameIn(record.Id))];
+        _pieces.Clear();
+        Published = index?.Summary;
+        foreach ((string file, Piece[] pieces) in index?.Files ?? [])
+        {
+            _pieces[file] = [.. pieces.TakeWhile(piece => objects.Keys.Has(piece.KeyId) && _stored.Contains(piece.NameIn(record.Id, file)))];
+            if (_pieces[file].Count < pieces.Length) Published = null;
+        }
+
+        if (index is not null && Published is null)
+            warn($"Pieces of {Address} are missing, or their key is no longer in the key file. They are uploaded again.");
+    }
+
+    private ReadOnlySpan<byte> ReadRange(string name, long offset, int length)
+    {
+        string path = Path.Combine(directory, name);
+        if (_buffer.Length < length) _buffer = new byte[length];
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        file.Position = offset;
+        return file.ReadAtLeast(_buffer.AsSpan(0, length), length, throwOnEndOfStream: false) == length ? _buffer.AsSpan(0, length)
+            : throw new InvalidDataException($"{path} ends early.");
+    }
+
+    // A locked bucket refuses every deletion, and is a good place for a backup.
+    private void WarnOfFailure(Action deletion)
+    {
+        try
+        {
+            deletion();
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException)
+        {
+            warn($"Old objects stay in the bucket. {e.Message}");
+        }
+    }
+
+    private void RequirePrepared()
+    {
+        if (_knowledge != Knowledge.All) throw new InvalidOperationException("The round has not been prepared");
+    }
+}

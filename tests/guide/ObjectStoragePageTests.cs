@@ -1,0 +1,46 @@
+using System.IO;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Guide;
+
+/// <summary>Backups in a real SeaweedFS, which runs in the page's own network namespace.</summary>
+public sealed class ObjectStoragePageTests : PageScene
+{
+    [Fact]
+    public void The_bucket_and_the_key_are_enough_to_restore()
+    {
+        string weed = SourceTree.PathTo(".servers/seaweedfs/bin/weed");
+        Assert.SkipUnless(File.Exists(weed), "There is no SeaweedFS here (run scripts/prepare test, with micromamba)");
+        string[] page = Commands(Read("docs/operations/object-storage.md"));
+        Run($$"""
+            export AWS_ACCESS_KEY_ID=made-up AWS_SECRET_ACCESS_KEY=made-up-secret AWS_ENDPOINT_URL=http://127.0.0.1:8333
+            mkdir weed
+            '{{weed}}' server -dir weed -ip 127.0.0.1 -s3 -master.peers none -master.volumeSizeLimitMB 64 -volume.max 50 > weed.log 2>&1 &
+            until curl -sf -X POST http://127.0.0.1:8888/buckets/backups/; do sleep 0.2; done
+            until curl -so /dev/null $AWS_ENDPOINT_URL; do sleep 0.2; done
+            """, page[0], "rm -r history", page[1], """
+            refused() { text=$1; shift; if hexad trib "$@" > said 2>&1; then exit 1; fi; cat said; grep -q -e "$text" said; }
+            openssl rand -hex 32 > wrong.key
+            refused 'not in the key file' backup-check s3://backups/shop --key-file wrong.key
+            refused '--no-encryption' backup-check s3://backups/shop
+            refused 'no backup' backup-check s3://backups/other --key-file backup.key
+            refused '--upload' backup 127.0.0.1:6379 s3://backups/shop
+            (export AWS_ACCESS_KEY_ID= AWS_PROFILE=none; refused 'no credentials' backup-check s3://backups/shop --no-encryption)
+            (export AWS_SECRET_ACCESS_KEY=wrong
+                refused 'Signature' backup 127.0.0.1:6379 once --upload s3://backups/shop --key-file backup.key)
+
+            hexad cli -c set second planted-value
+            hexad trib backup 127.0.0.1:6379 once --upload s3://backups/shop --key-file backup.key
+            if grep -r planted-value weed; then exit 1; fi
+            hexad cli -c del second
+            refused 'several backups' restore 127.0.0.1:6379 s3://backups/shop --key-file backup.key --only-missing
+            hexad trib restore 127.0.0.1:6379 "$(awk '/ 2 keys/ { print $1 }' said)" --key-file backup.key --only-missing --yes
+            hexad cli -c get second # prints planted-value
+
+            sleep 3
+            hexad trib backup 127.0.0.1:6379 once --upload s3://backups/shop --key-file backup.key --max-age 1s
+            hexad trib backup-check s3://backups/shop --key-file backup.key
+            """);
+    }
+}
