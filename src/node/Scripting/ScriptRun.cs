@@ -76,8 +76,8 @@ public class ScriptRun(
     /// <summary>Whether it can still start again: its caller can wait, and it has neither written nor published.</summary>
     internal bool MayRestart { get; set; }
 
-    /// <summary>Whether it may change variables of its library, so that it does not start again only to wait for a lock.</summary>
-    internal bool KeepsState { get; init; }
+    /// <summary>Whether it starts again to wait for a lock: not in MULTI, nor if it may change variables of its library.</summary>
+    internal bool MayWait { get; init; }
 
     internal ScriptPlacement Placement { get; init; }
 
@@ -175,6 +175,7 @@ public class ScriptRun(
         if (!output.IsEmpty) output.Clear();
         Propagation propagation = Data.Serving.Services.Propagation;
         int before = propagation.Count;
+        if (row.Has(Traits.NamesChannel)) serving.Atomic.Publishes();
         Data.Serving.Dispatcher.CallForScript(session, row, call, output);
         if ((Target & PropagationTarget.Replicas) == 0 && propagation.Count > before) Data.Serving.State.HasLocalWrites = true;
         if (Target != PropagationTarget.Both) propagation.Restrict(before, Target);
@@ -308,7 +309,7 @@ public class ScriptRun(
         if (serving.Locks is not { } locks || serving.Part.Session is not null) return null;
         if ((locks.RestartAt(caller, session, row, call) ?? (HasEffect(row) ? RestartBeforeEffect : null)) is not { } restart) return null;
         if (MayRestart && restart == RestartBeforeEffect && Placement.AvoidsLocks) Redirect(RedirectKind.AroundLock, _slot, row, call);
-        if (MayRestart && !KeepsState) StartAgain(restart);
+        if (MayRestart && MayWait) StartAgain(restart);
         return "TRYAGAIN Script attempted to access a key that it has not declared, and that a transaction has locked" + Aftermath;
     }
 
@@ -348,7 +349,8 @@ public class ScriptRun(
         if (!ScriptSlots.Leaves(_slot, row, call, node.KeySlots)) return null;
         if (MayRestart && Placement.MayRedirect)
         {
-            if (!_hasUsedSlot && ScriptSlots.CommonSlot(null, row, call, node.KeySlots) is >= 0 and int slot)
+            bool mayChangeSlot = !_hasUsedSlot && ScriptRestart.IsPossibleFor(caller);
+            if (mayChangeSlot && ScriptSlots.CommonSlot(null, row, call, node.KeySlots) is >= 0 and int slot)
                 Redirect(RedirectKind.ToSlot, slot, row, call);
             else if (row.Keys.Length > 0) Redirect(RedirectKind.ToCopies, 0, row, call);
         }
@@ -375,7 +377,7 @@ public class ScriptRun(
     // A script that cannot start again reaches a group only if its declared keys are there.
     private string Advice(CommandRow row, in Arguments call)
     {
-        bool findsGroup = Placement.MayRedirect || (_forecast is not null && ScriptRestart.IsPossibleFor(caller));
+        bool findsGroup = (Placement.MayRedirect || _forecast is not null) && ScriptRestart.IsPossibleFor(caller);
         List<byte[]> keys = [.. _firstKeys ?? []];
         if (!findsGroup || (_firstKeys is null && (_hasUsedSlot || !MayRestart)))
         {

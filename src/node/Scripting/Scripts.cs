@@ -309,21 +309,22 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         }
 
         Inherit(inner, session, session.Db);
-        bool mayRestart = ScriptRestart.IsPossibleFor(session), keepsState = _serving.Locks is not null && function.MayKeepState();
+        bool isAlone = ScriptRestart.IsPossibleFor(session), mayWait = isAlone && (_serving.Locks is null || !function.MayKeepState());
         var placement = ScriptPlacement.Of(session, call.Row);
         var run = new ScriptRun(_node, _serving, _permissions, this, sandbox, session, inner, request)
         {
             Arguments = arguments,
             Slot = placement.Slot ?? SlotOf(call.Arguments, arguments.Keys.Length),
             Placement = placement,
-            KeepsState = keepsState,
-            MayRestart = mayRestart,
-            RestartBeforeEffect = mayRestart && !keepsState ? _serving.Locks?.RestartBeforeEffect(session, call.Row, call.Arguments) : null,
+            MayWait = mayWait,
+            MayRestart = isAlone || (placement.MayRedirect && _serving.Atomic is { HasWritten: false, HasPublished: false }),
+            RestartBeforeEffect = mayWait ? _serving.Locks?.RestartBeforeEffect(session, call.Row, call.Arguments) : null,
         };
         if (_node.Options.ClusterSingleShard) run.CountIfUnshardable(call.Arguments);
         TryRun(run, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
         call.Propagation.Nothing();
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(session);
+        if (run.Restart is not null && !isAlone) _serving.Atomic.SkipRest();
         if (run.Restart is RedirectedRestart elsewhere && session.Link?.Carrier is { } carrier) carrier.Redirected(elsewhere.Redirect);
         else if (run.Restart is { } restart) call.Yield(restart);
         else Reply(reply, run, results, error);

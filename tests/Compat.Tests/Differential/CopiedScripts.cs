@@ -6,7 +6,7 @@ using Hexad.RandomCalls;
 
 namespace Hexad.Compat.Tests.Differential;
 
-/// <summary>Draws scripts that declare all keys of an episode, and so run on copies: alone, or in MULTI with other calls.</summary>
+/// <summary>Draws scripts that run on copies, alone or in MULTI. They declare all keys of an episode, or too few, or none.</summary>
 internal sealed class CopiedScripts(SeededRandom random, HashSet<string> keys, Func<Call> nextCall)
 {
     public const string Channel = "news";
@@ -21,7 +21,7 @@ internal sealed class CopiedScripts(SeededRandom random, HashSet<string> keys, F
     {
         int form = random.Below(100);
         if (form < 3) return Expiring(random.Pick([.. keys]));
-        Call script = Script(form < 8 ? "EVAL_RO" : "EVAL", Calls(1 + random.Below(5), mayPublish: true));
+        Call script = Script(form < 8 ? "EVAL_RO" : "EVAL", Calls(1 + random.Below(5), mayPublish: true), isAlone: form < 80);
         Call[] queued = form < 80 ? []
             : [.. Calls(random.Below(2), mayPublish: false), script, .. Calls(random.Below(2), mayPublish: false)];
         IEnumerable<Call> streams = script.Inner.Where(static call => call.Name[0] == 'X').SelectMany(static call => call.Arguments)
@@ -41,9 +41,12 @@ internal sealed class CopiedScripts(SeededRandom random, HashSet<string> keys, F
         .Select(_ => mayPublish && random.Percent(10) ? new Call("PUBLISH", Channel, $"{++_messageCount}") : nextCall())
         .SelectMany(static call => call.Is("SPOP") ? [call, new Call("DEL", call.At(1))] : (Call[])[call])];
 
-    private Call Script(string command, Call[] calls)
+    private Call Script(string command, Call[] calls, bool isAlone = true)
     {
         string[] declared = [.. keys.Union(calls.SelectMany(PortSteps.KeysOf))];
+        // With a hash tag, it would run in place, and could not leave that slot after a write.
+        if (random.Percent(50) && !declared.Any(static key => key.Contains('{')))
+            declared = isAlone && random.Percent(70) ? [] : [random.Pick(declared), "1700", "1800"];
         IEnumerable<string> arguments = calls.SelectMany(call =>
             (string[])[random.Percent(15) ? "call" : "pcall", $"{call.Arguments.Length}", .. call.Arguments]);
         return new Call([command, Source, $"{declared.Length}", .. declared, .. arguments]) { Inner = calls, RunsSeveral = true };

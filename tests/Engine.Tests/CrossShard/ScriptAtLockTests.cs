@@ -142,11 +142,13 @@ public sealed class ScriptAtLockTests
         foreach (NetClient client in Clients()[1..]) Assert.Equal(":1 :2 $1 2", Talk(client, $"{call}; {call}; GETDEL {key}"));
     }
 
-    [Fact]
-    public void On_the_port_a_script_that_needs_the_stuck_key_after_a_write_runs_whole()
+    [Theory]
+    [InlineData("redis.call('incr','{c}')")]
+    [InlineData("#redis.call('hscan','{c}other',0)")]
+    public void On_the_port_a_script_that_needs_the_stuck_key_or_a_cursor_waits_and_runs_whole(string call)
     {
         Hang("INCR {c}");
-        NetClient client = _scene.Cluster.Port(2).Post("EVAL redis.call('incr',KEYS[1])return(redis.call('incr','{c}')) 1 n9394");
+        NetClient client = _scene.Cluster.Port(2).Post($"EVAL redis.call('incr',KEYS[1])return({call}) 1 n9394");
         AssertWaitUntilCommit(client);
         Assert.Equal(":2 $1 1", _scene.Cluster.Hear(client.Post("GET n9394"), 2));
     }

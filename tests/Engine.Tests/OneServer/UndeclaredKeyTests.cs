@@ -1,6 +1,9 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using System.Text.RegularExpressions;
+using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Groups;
 using Hexad.Options;
@@ -25,7 +28,7 @@ public sealed class UndeclaredKeyTests
     [InlineData("2 rq:1 1700", "rq:1 rq:2", false)]
     public void A_script_runs_once_with_the_keys_that_it_uses(string declared, string used, bool copies)
     {
-        ShardedCluster cluster = GroupScene.Start(replicas: 1, isDurable: true);
+        ShardedCluster cluster = GroupScene.Start(replicas: 1, isDurable: declared == "0");
         int count = used.Split(' ').Length;
         for (int node = 0; node < 6; node++)
             Assert.Equal($":{(node + 1) * count} :1", cluster.Talk(cluster.Port(node), $"{Count} {declared} {used}; WAIT 1 0"));
@@ -86,6 +89,57 @@ public sealed class UndeclaredKeyTests
             cluster.Talk($"{Count} 0 {{a}}1 {{b}}1; MGET {{a}}1 {{b}}1"));
         Assert.Matches(@"\*2 :1 -CROSSSLOT .*written nothing.* \$1 1$", cluster.Talk($"MULTI; INCR a; {Count} 1 a b; EXEC; GET a"));
         Assert.EndsWith("*3 :2 $-1 :2", cluster.Talk($"MULTI; INCR a; GET c; {Count} 2 a b c d; EXEC"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_transaction_starts_again_until_one_of_its_calls_has_an_effect()
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1);
+        for (int node = 0; node < 4; node++)
+        {
+            string Exec(string calls) => cluster.Talk(cluster.Port(node), $"FLUSHALL; MULTI; {calls}; EXEC; DBSIZE").Split("QUEUED ")[^1];
+            Assert.Equal("*2 :2 :3 :3", Exec($"{Count} 0 a b; {Count} 0 b {{c}}1"));
+            Assert.Equal("*3 $-1 :2 :2 :2", Exec($"GET a; {Count} 1 a b a; INCR a"));
+            Assert.Matches(@"^\*2 :1 -CROSSSLOT .* :1$", Exec($"{Count} 1 a a; {Count} 1 a b"));
+            Assert.Matches(@"^\*2 :0 -CROSSSLOT .* :0$", Exec($"EVAL return(redis.call('PUBLISH','news',1)) 0; {Count} 0 b"));
+        }
+    }
+
+    [Fact, Trait("length", "long")]
+    public void A_random_script_runs_whole_or_its_error_says_whether_writes_stay()
+    {
+        const string Script = "EVAL for\ti=1,#ARGV,2\tdo\tredis.call(ARGV[i],ARGV[i+1]:reverse())end\treturn(1)";
+        string[] keys = ["a", "b", "c", "d", "{a}1", "{a}2", "{b}1", "rq:1", "rq:2"];
+        (ShardedCluster cluster, var random, HashSet<bool> outcomes) = (GroupScene.Start(), new SeededRandom(1), []);
+        NetClient[] clients = [cluster.Port(0), cluster.Port(1), cluster.Port(2)];
+        for (int round = 0; round < 150; round++)
+        {
+            string[] declared = Some(random.Below(3));
+            (string Command, string Key)[] calls =
+                [.. Some(1 + random.Below(5)).Select(key => (random.Below(2) == 0 ? "GET" : "INCR", key))];
+            string call = string.Join(' ', [Script, $"{declared.Length}", .. declared,
+                .. calls.Select(each => $"{each.Command} {string.Concat(each.Key.Reverse())}")]);
+            string reply = cluster.Talk(clients[round % 3], call);
+            outcomes.Add(reply == ":1");
+            if (reply != ":1")
+            {
+                Assert.Matches("^-CROSSSLOT .*written before stays", reply);
+                Assert.True(declared.Length > 0 || calls[0].Key.Length > 1, call);
+                KeySlots slots = cluster[0].Node.State.KeySlots;
+                SlotIndex first = slots.Of(Encoding.ASCII.GetBytes(calls[0].Key));
+                calls = [.. calls.TakeWhile(each => slots.Of(Encoding.ASCII.GetBytes(each.Key)) == first)];
+                Assert.Contains(calls, static each => each.Command == "INCR");
+            }
+
+            IEnumerable<string> values =
+                keys.Select(key => calls.Count(each => each == ("INCR", key)) is > 0 and var n ? $"$1 {n}" : "$-1");
+            Assert.StartsWith($"*9 {string.Join(' ', values)} :",
+                cluster.Talk(clients[0], $"MGET {string.Join(' ', keys)}; DEL {string.Join(' ', keys)}"), StringComparison.Ordinal);
+        }
+
+        Assert.Equal(2, outcomes.Count);
+
+        string[] Some(int count) => [.. Enumerable.Range(0, count).Select(_ => keys[random.Below(keys.Length)])];
     }
 
     [Fact]
@@ -159,7 +213,7 @@ public sealed class UndeclaredKeyTests
         Assert.Equal(":2000001 :4", cluster.Talk(cluster.Port(1), $"SETRANGE rq:q 2000000 x; {Receive}"));
     }
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [InlineData($"{Keys} 1 RATE:* RATE:*", "RATE=RATE")]
     [InlineData($"{Keys} 0 rq:*", "rq=rq")]
     [InlineData($"{Keys} 2 CONFIG 17 zc:k:*", "zc=zc:")]

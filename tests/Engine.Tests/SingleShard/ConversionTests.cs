@@ -114,7 +114,8 @@ public sealed class ConversionTests
         scene.Net.Run(3000);
         Assert.StartsWith("*4\r\n", scene.Ask(scene[0], "CLUSTER SINGLE-SHARD CHECK"), StringComparison.Ordinal);
         string refusal = scene.Ask(scene[0], Convert);
-        Assert.All(["such as the command sort", "7002 for the primary", "7003 would fail", "on the ordinary port", "RESETSTAT", "add FORCE"],
+        Assert.All(
+            ["such as the command sort", "7002 for the primary", "7003 would fail", "on the ordinary port", "RESETSTAT", "add FORCE"],
             part => Assert.Contains(part, refusal, StringComparison.Ordinal));
         Assert.Equal(Ok, scene.Ask(scene[0], Convert + " FORCE"));
     }

@@ -1,4 +1,6 @@
+using System;
 using Hexad.Calls;
+using Hexad.Serving;
 
 namespace Hexad.OneServer;
 
@@ -14,8 +16,8 @@ internal sealed record CallTag(CallEnded? Ended, bool Writes = false, bool Wants
     private static readonly CallTag Read = new(Ended: null), Write = new(null, Writes: true);
     private static readonly CallTag Silent = new(null, Writes: true, WantsReply: false);
 
-    /// <summary>The script that the call starts again, or null.</summary>
-    public ScriptCall? Script { get; init; }
+    /// <summary>Takes the redirect of a transaction, or of a script that has started again before.</summary>
+    public Action<ScriptRedirect>? Redirected { get; init; }
 
     /// <summary>The tag of a client's own request. One without a reply counts as a write.</summary>
     public static CallTag Of(bool wantsReply, bool writes) => !wantsReply ? Silent : writes ? Write : Read;

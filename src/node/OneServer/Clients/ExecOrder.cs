@@ -53,7 +53,7 @@ internal sealed class ExecOrder
     // Positions, or -1.
     private readonly int _lastScript = -1, _lastRead = -1, _lastChange = -1, _lastFlush = -1, _lastCacheRead = -1, _lastNeeded = -1;
 
-    public ExecOrder(OneServerModule port, Session session, bool isWatching)
+    public ExecOrder(OneServerModule port, Session session, bool isWatching, bool isRestartable)
     {
         (_port, _session, _calls) = (port, session, session.Transaction!.Calls);
         _stages = new ExecStage[_calls.Count];
@@ -64,7 +64,7 @@ internal sealed class ExecOrder
             if (row.Has(ChangesSettings | Traits.ChangesScriptCache | Traits.ChangesLibraries)) _lastChange = i;
             if (row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases | Traits.SwapsDatabases)) _lastFlush = i;
             if (KeysEnd > 0 && Prolongs(row, call)) KeysEnd = i + 1;
-            if (!HasKeys(row, call)) continue;
+            if (!isRestartable && !HasKeys(row, call)) continue;
             (_stages[i], KeysEnd) = (ExecStage.Keys, i + 1);
             if ((row.Flags & Flags.RunsScript) != 0) _lastScript = i;
             if ((row.Flags & (Flags.ReadOnly | Flags.RunsScript)) != 0) _lastRead = i;

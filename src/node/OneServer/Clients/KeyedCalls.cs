@@ -19,6 +19,9 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     // PUBLISH and SPUBLISH before the last script, and calls that prolong the transaction. One that gets no plan here runs later.
     private readonly List<(int Index, ClientCall Request)> _messages = [], _prolonging = [];
 
+    /// <inheritdoc cref="RestartableExec.SlotOf"/>
+    public int? RestartableSlot { get; init; }
+
     /// <summary>Whether a node may know only one user and one setting of NO-TOUCH for a whole transaction.</summary>
     public static bool HasOlderNodes(OneServerModule port) =>
         !port.Calls.Nodes.All(static node => node.HasVersion06Features || node.InHandshake);
@@ -29,7 +32,11 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         else if (request.Row.ProlongsTransactionWith is not null) _prolonging.Add((index, request));
         else if (request.Row.Has(Traits.ListsKeys)) _keyed.Add((index, request, Plan.Of(request.Whole with { Slot = listedSlot })));
         else if (!request.IsScript) _keyed.Add((index, request, port.PlanOf(request)));
-        else _keyed.Add((index, request, Plan.Of(port.Scripts.WithSource(_session, request))));
+        else
+        {
+            TransactionCall script = port.Scripts.WithSource(_session, request);
+            _keyed.Add((index, request, Plan.Of(script with { Slot = RestartableSlot ?? script.Slot })));
+        }
     }
 
     /// <summary>Begins the transaction. The session has its settings only meanwhile.</summary>
@@ -40,7 +47,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         {
             Take(_messages, static message => message.Whole.Slot < 0 ? Plan.Of(message.Whole) : null);
             foreach ((int index, ClientCall request, _) in _keyed) request.User = exec.SettingsAt(index).User;
-            Submit(OnCopies(), exec.Transacted);
+            Submit(OnCopies(redirect: null), exec.Transacted);
             return;
         }
 
@@ -182,11 +189,18 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         if (calls.Count > 0) _keyed.Sort(static (a, b) => a.Index - b.Index);
     }
 
-    private Plan OnCopies() => port.Copies.PlanOf(_session, [.. _keyed.Select(static call => call.Request)], replies =>
+    private Plan OnCopies(ScriptRedirect? redirect) =>
+        port.Copies.PlanOf(_session, [.. _keyed.Select(static call => call.Request)], redirect, replies =>
+        {
+            for (int i = 0; i < replies.Length; i++) exec.Replies[_keyed[i].Index] = [replies[i]];
+            return [];
+        });
+
+    private void Redirected(ScriptRedirect redirect)
     {
-        for (int i = 0; i < replies.Length; i++) exec.Replies[_keyed[i].Index] = [replies[i]];
-        return [];
-    });
+        pipeline.Calls.EndRedirected();
+        Submit(OnCopies(redirect), exec.Transacted);
+    }
 
     // One slot needs no locks, and is served also while it moves key by key.
     private void Forward(Plan plan)
@@ -203,7 +217,10 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
                 : results.Length != plan.Calls.Count ? new Outcome(OutcomeKind.WatchedKeyChanged, [])
                 : new Outcome(OutcomeKind.Done, plan.ReplyOf(RawReply.Pieces(results))));
         };
-        pipeline.Calls.Send(slot, port.EncodeTransaction(plan.Calls), writes ? CallTraits.Writes : CallTraits.None, new CallTag(ended));
+        CallTraits traits = writes ? CallTraits.Writes : CallTraits.None;
+        if (RestartableSlot is not null) traits |= CallTraits.FollowsRedirect;
+        var tag = new CallTag(ended) { Redirected = RestartableSlot is null ? null : Redirected };
+        pipeline.Calls.Send(slot, port.EncodeTransaction(plan.Calls), traits, tag);
         exec.UseWaitingSettings();
     }
 }

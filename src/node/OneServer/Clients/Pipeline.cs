@@ -364,7 +364,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     void ICallReceiver.Redirected(object? tag, ReadOnlySpan<byte> request, ScriptRedirect redirect)
     {
         var call = (CallTag)tag!;
-        (call.Script ?? ScriptCall.OfForwarded(_port, this, Decode(request), call)).Redirected(redirect);
+        (call.Redirected ?? ScriptCall.OfForwarded(_port, this, Decode(request), call).Redirected)(redirect);
     }
 
     void ICallReceiver.Blocked() => NoteBlocked();

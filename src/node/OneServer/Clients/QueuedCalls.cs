@@ -18,13 +18,15 @@ using Hexad.Wire.Resp;
 namespace Hexad.OneServer;
 
 /// <summary>The calls between MULTI and EXEC, on their way.</summary>
-internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, Pipeline pipeline, ClientWatches? watches)
+internal sealed class QueuedCalls(
+    OneServerModule port, ServingModule serving, Pipeline pipeline, ClientWatches? watches, int? restartableSlot)
 {
     private readonly Session _session = pipeline.Session;
     private readonly List<(CommandRow Row, SavedCall Call)> _calls = pipeline.Session.Transaction!.Calls;
     private readonly KeySlots _slots = serving.State.KeySlots;
     private readonly List<KeyName> _watched = watches?.Keys ?? [];
-    private readonly ExecOrder _order = new(port, pipeline.Session, isWatching: watches?.Keys.Count > 0);
+    private readonly ExecOrder _order =
+        new(port, pipeline.Session, isWatching: watches?.Keys.Count > 0, isRestartable: restartableSlot is not null);
     private readonly QueuedScripts _scripts = new(port.Scripts, port.Roles);
     private readonly CallSettings _original = new(pipeline.Session);
     private readonly bool _wasTracking = pipeline.Session.Tracking is not null;
@@ -43,19 +45,21 @@ internal sealed class QueuedCalls(OneServerModule port, ServingModule serving, P
     /// <summary>The user of the connection while the transaction waits: its first one, unless a call has deleted that.</summary>
     public SessionUser WaitingUser => _snapshotCount == 0 || port.Calls.Access.Exists(_original.User) ? _original.User : _current.User;
 
-    private KeyedCalls Keyed => field ??= new KeyedCalls(port, serving, pipeline, this, _watched);
+    private KeyedCalls Keyed => field ??= new KeyedCalls(port, serving, pipeline, this, _watched) { RestartableSlot = restartableSlot };
 
     public static PortVerdict Execute(OneServerModule port, ServingModule serving, Pipeline pipeline, ClientWatches? watches)
     {
         Session session = pipeline.Session;
-        if (RunsHere(port, session.Transaction!, watches?.OwnSlot ?? CommandRouting.NoSlot))
+        bool isPlain = !(watches?.Keys.Count > 0) && !port.Calls.IsAlone;
+        int? restartable = isPlain ? RestartableExec.SlotOf(port, serving.ScriptFlags, session.Transaction!) : null;
+        if (restartable is null && RunsHere(port, session.Transaction!, watches?.OwnSlot ?? CommandRouting.NoSlot))
         {
             if ((session.Transaction!.Any & (Flags.Write | Flags.RunsScript)) != 0) pipeline.Written.AddOwn();
             return PortVerdict.RunsHere;
         }
 
         pipeline.BeginAlone();
-        new QueuedCalls(port, serving, pipeline, watches).Begin();
+        new QueuedCalls(port, serving, pipeline, watches, restartable).Begin();
         return PortVerdict.Taken;
     }
 

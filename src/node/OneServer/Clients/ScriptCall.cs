@@ -20,7 +20,7 @@ internal sealed class ScriptCall
     private int _runCount;
 
     private ScriptCall(OneServerModule port, Pipeline pipeline, ClientCall request, CallTag tag, State state) =>
-        (_port, _pipeline, _request, _tag, _state) = (port, pipeline, request, tag with { Script = this }, state);
+        (_port, _pipeline, _request, _tag, _state) = (port, pipeline, request, tag with { Redirected = Redirected }, state);
 
     private enum State
     {

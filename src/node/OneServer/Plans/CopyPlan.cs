@@ -81,6 +81,10 @@ internal sealed class CopyPlan
 
     private KeySlots Slots => Client.Db.KeySlots;
 
+    // In MULTI, a script runs in place only by its declared keys.
+    private bool CanReachGroup =>
+        Purpose != CopyPurpose.Transaction || !Array.Exists(Calls, static call => call is { IsScript: true, Keys: [] });
+
     private long MaxBytes =>
         Math.Min(_scratch.Options.ClusterTransactionMaxBytes, Purpose == CopyPurpose.AroundLock ? MaxFirstReadBytes : long.MaxValue);
 
@@ -94,12 +98,12 @@ internal sealed class CopyPlan
     }
 
     /// <summary>The group with which its calls would copy nothing, or null.</summary>
-    public KeyGroup? SuggestGroup() =>
-        Slots.Groups.Suggest(Keys.ForGroup(isRedirected: Purpose != CopyPurpose.Transaction && Keys.AdditionCount > 0));
+    public KeyGroup? SuggestGroup() => !CanReachGroup ? null
+        : Slots.Groups.Suggest(Keys.ForGroup(isRedirected: Purpose != CopyPurpose.Transaction && Keys.AdditionCount > 0));
 
     /// <summary>A sentence that names the group in which a script could make this call; empty if there is none.</summary>
-    public string AdviceFor(CommandRow row, in Arguments call) =>
-        GroupedCalls.Advice(Keys.ForGroup(isRedirected: Purpose != CopyPurpose.Transaction), row, call, Slots);
+    public string AdviceFor(CommandRow row, in Arguments call) => !CanReachGroup ? ""
+        : GroupedCalls.Advice(Keys.ForGroup(isRedirected: Purpose != CopyPurpose.Transaction), row, call, Slots);
 
     private static bool IsNumber(byte[] name) => !name.AsSpan().ContainsAnyExceptInRange((byte)'0', (byte)'9');
 

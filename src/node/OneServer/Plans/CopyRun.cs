@@ -128,6 +128,9 @@ internal sealed class CopyRun(
         (row.Flags & (Flags.NoScript | Flags.Admin | Flags.Asking)) != 0 || row.AcrossSlots == AcrossSlots.Refused
         || row.Has(Traits.MigratesKeys | Traits.NeedsSlots) || row.UsesAllKeys;
 
+    // A script that usually runs in place may keep a cursor from call to call, and a copy has others.
+    private static bool HasCursor(CommandRow row) => row.Syntax.Contains(" cursor:", StringComparison.Ordinal);
+
     private byte[] RunScript(Scripts scripts, ClientCall call)
     {
         CommandContext context = scratch.ContextOf(call.Row, call.Whole.Arguments, call.Database, call.IsResp3);
@@ -143,6 +146,7 @@ internal sealed class CopyRun(
         if (row.Has(Traits.NamesChannel)) return Publish(call[1], call[2], isSharded: row.Keys.Length > 0);
         if (IsUnavailable(row)) Refuse(CopyErrors.Unavailable(row) + (row.UsesAllKeys ? plan.AdviceFor(row, call) : ""));
         else if (SortPatterns.NameKeys(row, call, serving.State.KeySlots)) Refuse(CopyErrors.Unavailable("SORT with patterns"));
+        else if (plan.Purpose == CopyPurpose.AroundLock && HasCursor(row)) Refuse(CopyErrors.Unavailable(row));
         else CheckKeys(row, call, database);
         if (Refusal is not null && MissingDatabase is null && _commonSlot >= 0 && ScriptSlots.UsesKeys(row)) NextSlot = _commonSlot;
         if (Refusal is not null) return default;

@@ -46,8 +46,12 @@ internal sealed class ScriptsOnCopies
     }
 
     /// <summary>The plan of calls with keys. <paramref name="reply"/> makes the client's reply of theirs.</summary>
-    public Plan PlanOf(Session client, ClientCall[] calls, Func<byte[][], byte[][]> reply) =>
-        new CopyPlan(this, client, calls, reply).Begin(hasOlderNodes: false);
+    public Plan PlanOf(Session client, ClientCall[] calls, ScriptRedirect? redirect, Func<byte[][], byte[][]> reply)
+    {
+        var plan = new CopyPlan(this, client, calls, reply);
+        if (redirect is not null) plan.Keys.Add(redirect.Keys, calls[0].Database, isWritable: true);
+        return plan.Begin(hasOlderNodes: false);
+    }
 
     /// <summary>Whether a script may write, by its command and its flags.</summary>
     public bool MayWrite(ClientCall script) =>

@@ -44,6 +44,9 @@ public sealed class AtomicRun(NodeState node, ServingModule serving)
     /// <summary>Whether it has called a command that may change data.</summary>
     public bool HasWritten { get; private set; }
 
+    /// <summary>Whether one of its scripts has published a message.</summary>
+    public bool HasPublished { get; private set; }
+
     /// <summary>Why it must end at once; null while it may go on.</summary>
     public string? StopReason { get; private set; }
 
@@ -69,13 +72,23 @@ public sealed class AtomicRun(NodeState node, ServingModule serving)
     /// <summary>It calls a command that may change data.</summary>
     public void Writes() => HasWritten = true;
 
+    /// <summary>One of its scripts publishes a message.</summary>
+    public void Publishes() => HasPublished = IsRunning;
+
+    /// <summary>Skips the rest of a transaction that has had no effect, and starts again elsewhere.</summary>
+    public void SkipRest()
+    {
+        Invariant.That(IsRunning && !HasWritten && !HasPublished);
+        StopReason ??= "The transaction starts again";
+    }
+
     /// <summary>The transaction or script has ended, and its writes are propagated next.</summary>
     public void End()
     {
         Invariant.That(_depth > 0);
         if (--_depth > 0) return;
         if (HasLetInputsIn) Return();
-        (HasWritten, InputsDueNs) = (false, null);
+        (HasWritten, HasPublished, InputsDueNs, StopReason) = (false, false, null, null);
     }
 
     /// <summary>Ends the run of a client, unless it has written.</summary>

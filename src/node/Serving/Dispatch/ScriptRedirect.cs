@@ -18,11 +18,11 @@ namespace Hexad.Serving;
 /// <param name="Slot">Its slot, if that replaces the slot of its declared keys.</param>
 public readonly record struct ScriptPlacement(bool MayRedirect, bool AvoidsLocks, int? Slot)
 {
-    /// <summary>That of a session's present call. It allows nothing on the ordinary port, in MULTI, or for other commands.</summary>
+    /// <summary>That of a session's present call. Of transactions, only a forwarded one can be redirected.</summary>
     public static ScriptPlacement Of(Session session, CommandRow row) =>
-        (row.Flags & Flags.RunsScript) == 0 || !ScriptRestart.IsPossibleFor(session) ? default
-        : session.Port is not null ? new ScriptPlacement(MayRedirect: true, AvoidsLocks: true, Slot: null)
-        : session.Link!.Carrier?.Placement ?? default;
+        (row.Flags & Flags.RunsScript) == 0 ? default
+        : session.Port is not null && ScriptRestart.IsPossibleFor(session) ? new(MayRedirect: true, AvoidsLocks: true, Slot: null)
+        : session.Link?.Carrier?.Placement ?? default;
 }
 
 /// <summary>Where a script starts again. The numbers travel between nodes.</summary>
