@@ -63,7 +63,7 @@ public sealed class RenamedWriteTests
     [Theory]
     [InlineData("", Swapped)]
     [InlineData(Swapped, "")]
-    public void A_name_whose_meaning_may_have_changed_gets_a_warning(string before, string after)
+    public void A_name_whose_meaning_may_have_changed_gets_a_warning_whose_advice_keeps_the_data(string before, string after)
     {
         NetHost node = Logging(6379, before);
         _family.Run(node, "LPUSH l a b");
@@ -73,6 +73,14 @@ public sealed class RenamedWriteTests
         Use(after);
         Assert.NotEqual(data, DataAfterStart(node));
         Assert.Single(node.Lines, static line => line.StartsWith("Warning The name LPUSH", StringComparison.Ordinal));
+        Use(before);
+        node.Boot();
+        _family.Net.Run(100);
+        node.Connect().Run("BGREWRITEAOF");
+        _family.Net.Run(2000);
+        node.Kill();
+        Use(after);
+        Assert.Equal(data, DataAfterStart(node));
 
         void Use(string renames) => node.Change = (static options => options.RenamedCommands.Clear()) + Renaming(renames);
     }
