@@ -421,8 +421,7 @@ public sealed class ClusterNode : IDisposable
     public long CountKeys(int slot) => Count("CLUSTER", "COUNTKEYSINSLOT", slot.ToString());
 
     /// <summary>The slots of which this node has keys, although another one serves them; null after an error.</summary>
-    /// <remarks>Counting comes first, since it sends READONLY if the node's durable shard has stopped.</remarks>
-    public SlotSet? SlotsWithOldKeys() => CountKeys() < 0 ? null : SlotsWithKeys(
+    public SlotSet? SlotsWithOldKeys() => SlotsWithKeys(
         [.. Enumerable.Range(0, Layout.SlotCount).Where(slot => !Slots.Has(slot) && !View.Importing.Any(open => open.Slot == slot))]);
 
     /// <summary>Those of these slots of which this node has keys; null after an error.</summary>
@@ -433,7 +432,9 @@ public sealed class ClusterNode : IDisposable
             (byte[][])["CLUSTER"u8.ToArray(), "COUNTKEYSINSLOT"u8.ToArray(), Encoding.ASCII.GetBytes(slot.ToString())]);
         return InDatabasesWithKeys(() =>
         {
-            if (CallAll(commands) is not { } counts) return false;
+            List<Reply>? counts = CallAll(commands, NeedsReadOnly);
+            if (counts?.Exists(NeedsReadOnly) == true) counts = Do("READONLY") ? CallAll(commands) : null;
+            if (counts is null) return false;
             for (int i = 0; i < slots.Length; i++)
                 if (counts[i].Integer > 0) found.Add(slots[i]);
             return true;
@@ -456,6 +457,9 @@ public sealed class ClusterNode : IDisposable
         else ReportLoss(fault);
     }
 
+    // The primary of a durable shard that has stopped counts its keys only for those who accept old data.
+    private static bool NeedsReadOnly(Reply reply) => reply.IsError && reply.StartsWith("CLUSTERDOWN "u8);
+
     private long Count(params string[] command)
     {
         long count = 0;
@@ -463,8 +467,7 @@ public sealed class ClusterNode : IDisposable
         {
             if (!TryRequest(out Reply reply, out string fault, command))
             {
-                // The primary of a durable shard that has stopped counts its keys only for those who accept old data.
-                bool isStopped = fault.StartsWith("CLUSTERDOWN ", StringComparison.Ordinal);
+                bool isStopped = NeedsReadOnly(reply);
                 if (!isStopped) Complain(reply, fault);
                 if (!isStopped || !Ask(out reply, "READONLY") || !Ask(out reply, command)) return false;
             }
