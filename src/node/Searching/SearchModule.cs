@@ -44,6 +44,8 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
 
     public SearchFigures Figures { get; }
 
+    public ResultMemory Results => field ??= new ResultMemory(Serving);
+
     public IStoredIndexes Stored { get; }
 
     /// <summary>That of definitions, aggregations and cursors. Indexes are in the memory of the keyspace.</summary>

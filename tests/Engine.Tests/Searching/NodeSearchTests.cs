@@ -293,6 +293,23 @@ public sealed class NodeSearchTests
         Assert.Equal("OK 0", $"{Flat(client.Read())} {Run("DBSIZE")}");
     }
 
+    [Fact]
+    public void Searches_whose_results_exceed_their_common_limit_finish_one_by_one()
+    {
+        const int Documents = 50, ValueBytes = 10_000;
+        Run(Create);
+        for (int i = 0; i < Documents; i++) Run($"HSET d{i} t red other {new string('v', ValueBytes)}");
+        _host.Node.Serving.Services.Propagation.AssuredBytes = ValueBytes;
+        _host.InterruptsAtEachChance = true;
+        NetClient[] clients = [.. Enumerable.Range(0, 6).Select(_ => _host.Connect())];
+        Assert.All(clients, client => Assert.Equal("", client.Run($"FT.SEARCH i red LIMIT 0 {Documents} TIMEOUT 0")));
+        long mostBytes = 0;
+        for (int ms = 0; ms < 5000; ms++, _family.Net.Run(1)) mostBytes = Math.Max(mostBytes, _host.Node.Search.Results.Bytes);
+        Assert.InRange(mostBytes, ValueBytes, 2 * Documents * ValueBytes);
+        Assert.All(clients, client => Assert.StartsWith($"{Documents} d", Flat(client.Read()), StringComparison.Ordinal));
+        Assert.Equal(0, _host.Node.Search.Results.Bytes);
+    }
+
     private string Run(string lines) => lines.Split("; ").Select(line => Flat(_family.Run(_host, line))).ToList()[^1];
 
     private void Fill(int count)

@@ -24,9 +24,11 @@ public sealed class SearchRun(SearchIndex index, SearchRequest request, SearchSc
     public bool IsAlone { get; init; }
 
     public string? Error => _matches.Error ?? _loader?.Error
-        ?? (_loadedBytes + _best.TextBytes > SearchLimits.ResultBytes
+        ?? (ResultBytes > SearchLimits.ResultBytes
             ? $"The results have more than {SearchLimits.ResultBytes} bytes"
             : null);
+
+    public long ResultBytes => _loadedBytes + _best.TextBytes;
 
     public SearchPart Result { get; } = new();
 

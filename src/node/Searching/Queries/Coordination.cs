@@ -63,7 +63,7 @@ internal sealed class Coordination(SearchModule module, Caller caller, SearchCal
 
     private void RunHere(LiveIndex live)
     {
-        var job = new ShardJob(module, live, Query, new ReadableKeys(caller.Session?.User, call), _limit!);
+        var job = new ShardJob(module, live, Query, new ReadableKeys(caller.Session?.User, call), _limit!) { MayWait = caller.MayWait };
         module.Jobs.Run((ref budget) =>
         {
             if (!caller.IsGone && job.Step(ref budget) is not JobState.Done and var state) return state;

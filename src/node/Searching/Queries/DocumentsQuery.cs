@@ -49,6 +49,8 @@ internal sealed class DocumentsQuery(bool isSingle) : IndexQuery
         private int _next;
         private long _bytes;
 
+        public override long? ResultBytes => _bytes;
+
         public override string? Error =>
             _bytes > SearchLimits.ResultBytes ? $"The results have more than {SearchLimits.ResultBytes} bytes" : null;
 

@@ -102,6 +102,9 @@ public abstract class ShardRun : IDisposable
 {
     public virtual string? Error => null;
 
+    /// <summary>What it has loaded so far; null if it loads no documents, or has another limit.</summary>
+    public virtual long? ResultBytes => null;
+
     /// <summary>Whether the last step has ended because it has to wait, and not because its budget was spent.</summary>
     public virtual bool IsWaiting => false;
 

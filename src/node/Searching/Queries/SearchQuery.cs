@@ -62,6 +62,8 @@ internal sealed class SearchQuery : IndexQuery
 
         public SearchPart Result => run.Result;
 
+        public override long? ResultBytes => run.ResultBytes;
+
         public override string? Error => run.Error;
 
         public override bool Step(ref SliceBudget budget) =>

@@ -12,6 +12,7 @@ internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery q
 {
     private int _generation;
     private long? _ticket;
+    private long _chargedBytes;
     private bool _hasStepped;
     private bool _isLate;
 
@@ -22,6 +23,9 @@ internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery q
 
     /// <summary>Whether it only counts the terms of the query, for the statistics.</summary>
     public bool CountsTerms { get; init; }
+
+    /// <summary>False within EXEC and scripts.</summary>
+    public bool MayWait { get; init; } = true;
 
     public ShardRun? Run { get; private set; }
 
@@ -57,7 +61,10 @@ internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery q
             return JobState.HasMore;
 
         Run ??= Begin();
+        if (MayWait && Run.ResultBytes is not null && !module.Results.Admits(this)) return JobState.Waits;
         bool isDone = Run.Step(ref budget);
+        module.Results.Charge((Run.ResultBytes ?? 0) - _chargedBytes);
+        _chargedBytes = Run.ResultBytes ?? 0;
         if (_isLate && !isDone) Run.Stop();
         Error = Run.Error;
         return isDone || Error is not null ? JobState.Done : Run.IsWaiting ? JobState.Waits : JobState.HasMore;
@@ -66,7 +73,8 @@ internal sealed class ShardJob(SearchModule module, LiveIndex live, IndexQuery q
     public void Dispose()
     {
         Run?.Dispose();
-        Run = null;
+        module.Results.Release(this, _chargedBytes);
+        (Run, _chargedBytes) = (null, 0);
     }
 
     private ShardRun Begin()
