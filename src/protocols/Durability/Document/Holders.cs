@@ -1,0 +1,90 @@
+// The quorums for shared settings. Each machine has one vote, of which its nodes have equal shares.
+//
+//   a change is confirmed     when more than half of the votes have stored it
+//   a node admits clients     when it has compared its version with half of the votes
+//
+// So the two always have a node in common. The list is an entry of the document, and changes by joint consensus:
+//
+//   {old} ─▶ {new, old}: both count ─ a majority of each has stored that ─▶ {new}
+using System;
+using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Linq;
+using System.Text;
+using Hexad.Core;
+using Hexad.Wire;
+
+namespace Hexad.Durability;
+
+/// <summary>A node that has stored the shared settings, and so compares versions when it starts.</summary>
+public readonly record struct Holder(NodeId Node, string Machine);
+
+/// <summary>The nodes whose copies count. <paramref name="Former"/> is empty unless the list is changing.</summary>
+public sealed record Holders(ImmutableArray<Holder> Current, ImmutableArray<Holder> Former)
+{
+    public const string Entry = "holders";
+
+    // Any number of nodes up to 16 divides it.
+    private const long Vote = 720_720;
+
+    /// <summary>Without a valid entry there are none, which makes both quorums the strictest.</summary>
+    public static Holders Of(SharedDocument document)
+    {
+        var fields = new FieldReader(Encoding.Latin1.GetBytes(document[Entry] ?? ""));
+        var holders = new Holders(Read(ref fields), Read(ref fields));
+        return fields.IsComplete ? holders : new Holders([], []);
+    }
+
+    public string Encode() => Encoding.Latin1.GetString(Write(Write(new FieldWriter(), Current), Former).ToArray());
+
+    /// <summary>Whether a version is safe on these nodes. A member that is no holder yet would start unchecked, so it needs it.</summary>
+    public bool Confirm(IReadOnlySet<NodeId> stored, IEnumerable<NodeId> members) =>
+        members.Except(Current.Select(static holder => holder.Node)).All(stored.Contains) && HaveMajorities(stored, static _ => true);
+
+    /// <summary>Whether one of these nodes has each confirmed change, given that none has a version above that of this list.</summary>
+    public bool Admit(IReadOnlySet<NodeId> compared)
+    {
+        bool HasHalf(ImmutableArray<Holder> list) => 2 * VotesOf(list, compared.Contains) >= VotesOf(list, static _ => true);
+        return !Current.IsEmpty && HasHalf(Current) && HasHalf(Former);
+    }
+
+    /// <summary>
+    /// The next step toward the members of the cluster, or null. <paramref name="stored"/> have a version with this list. A node that an
+    /// operator has removed answers no comparison any more, so the step needs a majority only of the others.
+    /// </summary>
+    public Holders? Next(IReadOnlyCollection<Holder> members, IReadOnlySet<NodeId> stored)
+    {
+        HashSet<NodeId> remaining = [.. members.Select(static it => it.Node)], listed = [.. Current.Select(static it => it.Node)];
+        if (!HaveMajorities(stored, remaining.Contains)) return null;
+        if (!Former.IsEmpty) return new Holders(Current, []);
+        if (Current.IsEmpty && !remaining.All(stored.Contains)) return null;
+        ImmutableArray<Holder> wanted =
+            [.. members.Where(it => listed.Contains(it.Node) || stored.Contains(it.Node)).OrderBy(static it => it.Node)];
+        return wanted.IsEmpty || wanted.SequenceEqual(Current) ? null : new Holders(wanted, Current);
+    }
+
+    private static long VotesOf(ImmutableArray<Holder> list, Func<NodeId, bool> counts) =>
+        list.GroupBy(static holder => holder.Machine).Sum(machine => Vote / machine.Count() * machine.Count(it => counts(it.Node)));
+
+    private static ImmutableArray<Holder> Read(ref FieldReader fields)
+    {
+        var list = new Holder[fields.Count()];
+        for (int i = 0; i < list.Length; i++)
+        {
+            fields.Require(NodeId.TryParse(fields.Bytes(), out NodeId node));
+            list[i] = new Holder(node, fields.Utf8Text());
+        }
+
+        return [.. list];
+    }
+
+    private static FieldWriter Write(FieldWriter fields, ImmutableArray<Holder> list) =>
+        list.Aggregate(fields.Number(list.Length), static (written, holder) => written.Text($"{holder.Node}").Utf8Text(holder.Machine));
+
+    private bool HaveMajorities(IReadOnlySet<NodeId> stored, Func<NodeId, bool> counts)
+    {
+        bool HasMajority(ImmutableArray<Holder> list) =>
+            VotesOf(list, counts) is var all && (all == 0 || 2 * VotesOf(list, node => counts(node) && stored.Contains(node)) > all);
+        return HasMajority(Current) && HasMajority(Former);
+    }
+}
