@@ -19,7 +19,7 @@ public sealed class LayerTests
     private static readonly string[] PureLayers =
         ["Core", "Lua", "Wire", "Options", "Memory", "Structures", "Keyspace", "Commands", "Cluster", "Durability", "Replication",
             "Persistence", "Serving", "Messaging", "Access", "Scripting", "Storage", "Replicating", "Clustering", "Calls", "DurableNode",
-            "Migration", "Web", "Transactions", "CrossShard", "Changes", "ChangeLog", "Standby", "Control",
+            "Migration", "Web", "Transactions", "CrossShard", "Changes", "ChangeLog", "Standby", "SharedFacts", "Control",
             "SingleShard", "OneServer", "Searching", "SeriesQueries", "Engine"];
 
     public static TheoryData<string> Pure => [.. PureLayers];

@@ -1,4 +1,5 @@
 using System;
+using Hexad.Core;
 
 namespace Hexad.Options;
 
@@ -85,6 +86,17 @@ public sealed class OptionRow
     public string? Help { get; init; }
 
     public string? Sample { get; init; }
+
+    /// <summary>
+    /// Whether shared settings have it. They lack what a node needs to reach the others and to load its data, and what tools and tests
+    /// set on single nodes.
+    /// </summary>
+    public bool CanBeShared => Is(OptionTraits.Live) && SharedOptions.Has(Name)
+        && !Is(OptionTraits.Sensitive | OptionTraits.Protected | OptionTraits.Hidden) && !Name.StartsWith("tls-", StringComparison.Ordinal)
+        && Name is not ("masteruser" or "standby-user" or "standby-tls" or "appendonly" or "import-mode");
+
+    /// <summary>Whether CONFIG SET changes shared settings with it. <c>requirepass</c> changes the default user.</summary>
+    public bool ChangesSharedSettings => CanBeShared || Id == OptionId.RequirePass;
 
     public bool Is(OptionTraits trait) => (Traits & trait) != 0;
 }

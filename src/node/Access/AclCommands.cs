@@ -39,6 +39,7 @@ public static class AclCommands
 
         string name = TextAt(call, 2);
         if (UserRules.HasSpaces(name)) call.Reply.Error("ERR Usernames can't contain spaces or null characters"u8);
+        else if (users.Shared?.Takes(session) == true) users.Shared.SetUser(session, name, rules);
         else if (users.Plan(name, rules, out string error) is not { } rights) Refuse(call.Reply, error);
         else
         {
@@ -65,9 +66,16 @@ public static class AclCommands
                 return;
             }
 
-            if (users.Find(name) is not null) names.Add(name);
+            names.Add(name);
         }
 
+        if (users.Shared?.Takes(session) == true)
+        {
+            users.Shared.DeleteUsers(session, names);
+            return;
+        }
+
+        names.RemoveWhere(name => users.Find(name) is null);
         call.Reply.Integer(names.Count);
         foreach (string name in names) users.Delete(name);
     }

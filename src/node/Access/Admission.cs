@@ -28,6 +28,7 @@ public sealed class Admission(NodeState node, ServingModule serving, UserTable u
     public void BeDefault(Session session)
     {
         session.User = users.Default;
+        if (users.AreUnconfirmed && (session.Flags & SessionFlags.Unix) == 0) session.Flags |= SessionFlags.Unconfirmed;
         if (users.RequiresLogin) session.Flags |= SessionFlags.Unauthenticated;
     }
 
@@ -37,7 +38,7 @@ public sealed class Admission(NodeState node, ServingModule serving, UserTable u
     /// </summary>
     public bool Authenticate(Session session, ReadOnlySpan<byte> name, ReadOnlySpan<byte> password, ReadOnlySpan<byte> command)
     {
-        if (users.Authenticate(name, password) is { } user)
+        if (users.Authenticate(name, password, isOnUnixSocket: (session.Flags & SessionFlags.Unix) != 0) is { } user)
         {
             session.User = user;
             session.Flags &= ~SessionFlags.Unauthenticated;

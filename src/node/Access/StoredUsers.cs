@@ -64,6 +64,12 @@ public sealed class StoredUsers(NodeState node, UserTable users)
                 return;
             }
 
+            if (users.Shared?.Takes(session) == true)
+            {
+                if (!session.IsClosing) users.Shared.ReplaceUsers(session, read);
+                return;
+            }
+
             // The reply leaves first: the new file may close this connection.
             session.EndWait(static reply => reply.Ok());
             users.Replace(read);

@@ -9,6 +9,7 @@
 // replies first.
 using System;
 using System.Collections.Generic;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
@@ -28,6 +29,9 @@ public sealed class UserTable
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly SortedDictionary<string, User> _users = new(StringComparer.Ordinal);
+
+    // The rights that the users have had since the start, while they may be outdated.
+    private HashSet<UserRights>? _unconfirmed;
 
     public UserTable(NodeState node, ServingModule serving)
     {
@@ -49,6 +53,17 @@ public sealed class UserTable
     /// <summary>Whether new selectors allow all channels (acl-pubsub-default).</summary>
     public bool AllChannelsByDefault => _node.Options.AclPubSubDefault == PubSubDefault.AllChannels;
 
+    /// <summary>Changes the users of all nodes; null outside cluster mode.</summary>
+    public ISharedUsers? Shared { get; set; }
+
+    /// <summary>Whether the cluster may have revoked what these users allow. Only <see cref="NodeLogin"/> is accepted then.</summary>
+    public bool AreUnconfirmed => _unconfirmed is not null;
+
+    /// <summary>The user as which this node logs in to others, and the digest of its password if it has one.</summary>
+    public (string Name, byte[]? Digest) NodeLogin => _node.Options.MasterAuth is not { Length: > 0 } password ? (DefaultName, null) : (
+        _node.Options.MasterUser is { Length: > 0 } name ? Encoding.Latin1.GetString(LosslessUtf8.GetBytes(name)) : DefaultName,
+        Sha256.Of(LosslessUtf8.GetBytes(password)));
+
     /// <summary>Whether a user may have this name.</summary>
     public static bool IsName(string name) => !UserRules.HasSpaces(name);
 
@@ -59,21 +74,52 @@ public sealed class UserTable
     /// The user with this name and password, if it is on; null otherwise. An unknown name costs as much as a wrong password, so that the
     /// duration does not reveal which users exist.
     /// </summary>
-    public User? Authenticate(ReadOnlySpan<byte> name, ReadOnlySpan<byte> password)
+    public User? Authenticate(ReadOnlySpan<byte> name, ReadOnlySpan<byte> password, bool isOnUnixSocket = false)
     {
         User? user = Find(Encoding.Latin1.GetString(name));
+        if (AreUnconfirmed && !isOnUnixSocket
+            && !(user?.Name == NodeLogin.Name & CryptographicOperations.FixedTimeEquals(Sha256.Of(password), NodeLogin.Digest)))
+            return null;
         UserRights rights = (user ?? Default).Rights;
         return rights.HasPassword(Sha256.Of(password)) & rights.IsOn ? user : null;
     }
 
+    /// <summary>The node starts with users that may be outdated.</summary>
+    public void Doubt()
+    {
+        _unconfirmed = [];
+        foreach (User user in All) _unconfirmed.Add(user.Rights);
+    }
+
+    /// <summary>The users are up to date. Connections that have got a user which has changed meanwhile are closed.</summary>
+    public void Confirm()
+    {
+        (HashSet<UserRights> before, _unconfirmed) = (_unconfirmed!, null);
+        foreach (Session session in _serving.Sessions.ToArray())
+        {
+            bool hasLoggedIn = (session.Flags & (SessionFlags.Unconfirmed | SessionFlags.Unauthenticated)) == SessionFlags.Unconfirmed;
+            if (hasLoggedIn && session.User is User user && !before.Contains(user.Rights))
+                _serving.Sessions.Close(session, CloseMode.AfterFlush);
+            else session.Flags &= ~SessionFlags.Unconfirmed;
+        }
+    }
+
+    /// <summary>Reads what <see cref="UserRights.ToString"/> returns; null if a rule is invalid.</summary>
+    public UserRights? Parse(string rules)
+    {
+        var rights = new UserRights(_node.Commands, allChannelsByDefault: false);
+        return UserFile.Rules(rules.Split(' '))?.TrueForAll(rule => UserRules.Apply(rights, rule) is null) == true ? rights : null;
+    }
+
     /// <summary>The rights that a user would have after these rules, also if it does not exist yet; null if there is an error.</summary>
-    public UserRights? Plan(string name, IEnumerable<string> rules, out string error) => PlanFrom(Find(name), rules, out error);
+    public UserRights? Plan(string name, IEnumerable<string> rules, out string error) => PlanFrom(Find(name)?.Rights, rules, out error);
 
     /// <summary>The user of a <see cref="SessionUser.Reference"/>, or null.</summary>
     public User? Resolve(string reference) => reference.Split(' ') is not [string name, .. { Length: > 0 } rules] ? Find(reference)
         : PlanFrom(null, rules, out _) is { } rights ? new User(name, rights) : null;
 
-    private UserRights? PlanFrom(User? user, IEnumerable<string> rules, out string error)
+    /// <summary>Like <see cref="Plan"/>, from any rights or from null for a new user.</summary>
+    public UserRights? PlanFrom(UserRights? present, IEnumerable<string> rules, out string error)
     {
         error = "";
         if (UserRules.Join(rules, out string unclosed) is not { } joined)
@@ -82,9 +128,7 @@ public sealed class UserTable
             return null;
         }
 
-        UserRights rights = user is null
-            ? new UserRights(_node.Commands, AllChannelsByDefault)
-            : new UserRights(user.Rights, AllChannelsByDefault);
+        UserRights rights = present is null ? new(_node.Commands, AllChannelsByDefault) : new(present, AllChannelsByDefault);
         foreach (string rule in joined)
         {
             if (UserRules.Apply(rights, rule) is not { } fault) continue;

@@ -61,6 +61,9 @@ public sealed class CallsModule : IModule
     /// <summary>For how long a call is tried.</summary>
     public int TimeoutMs => _node.Options.ClusterCallTimeoutMs;
 
+    /// <inheritdoc cref="NodeState.SharesSettings"/>
+    public bool SharesSettings => _node.SharesSettings;
+
     /// <summary>Who may call this node.</summary>
     public CallAccess Access { get; }
 

@@ -1,4 +1,6 @@
+using System.Text;
 using Hexad.Access;
+using Hexad.ChangeRules;
 using Hexad.Clustering;
 using Hexad.Commands;
 using Hexad.Serving;
@@ -56,7 +58,8 @@ public static class ChangeCommands
     // XREAD and XRANGE run as this command if they name the stream. So its permission is theirs, and no slot routes them.
     [Command("XCHANGES", arity: -4, Usual, Group.Server, since: "8.4.0",
         syntax: "call:(read:{[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS stream:{name id}} " +
-            "| LINK link:{version:integer request+})",
+            "| LINK link:{version:integer request+} " +
+            "| STORED stored:{backup-id stream position restorable-until-ms:integer uploaded-at-ms:integer})",
         Tips = "nondeterministic_output",
         Summary = "Returns the changes of all shards after a position, as XREAD does for the stream of changes.",
         Complexity = "O(N+M) where N is the number of changes that are returned, and M that of the shards.")]
@@ -64,8 +67,11 @@ public static class ChangeCommands
     {
         bool isRange = node.Names.Find(call.Arguments) == node.Commands["xrange"u8];
         bool isLink = call.IsKeyword(0, "XCHANGES"u8) && call.IsKeyword(1, "LINK"u8);
-        if (changes is null || (!changes.IsOn && !isLink)) call.Reply.Error($"{NoStream}: {IsOff}");
+        bool isReport = call.IsKeyword(0, "XCHANGES"u8) && call.IsKeyword(1, "STORED"u8);
+        if (changes is null || (!changes.IsOn && changes.OfCluster.Era == 0 && !isLink))
+            call.Reply.Error($"{NoStream}: {IsOff}");
         else if (!MayRead(session, node)) call.Reply.Error(NoPermission);
+        else if (isReport) NoteStored(ref call, session, node, changes);
         else if (!call.MayBlock) call.Reply.Error("ERR The stream of changes cannot be read by a call that must not wait"u8);
         else if (isLink) changes.Links.Begin(ref call, session);
         else if (StreamCall.Parse(call.Arguments, isRange, node.Options.IsSharded, out string error) is not { } wanted)
@@ -84,6 +90,28 @@ public static class ChangeCommands
         foreach (Selector selector in user.Rights.Selectors)
             if (selector is { AllowsReadingAllKeys: true, AllowsAllDatabases: true } && selector.Allows(row, default)) return true;
         return false;
+    }
+
+    private static void NoteStored(ref CommandContext call, Session session, NodeState node, ChangesModule changes)
+    {
+        if (call.Count != 7 || Encoding.Latin1.GetString(call[3]).Split(':') is not [_, var number, ..]
+            || !long.TryParse(number, out long era) || era <= 0
+            || ChangePosition.Parse(Encoding.Latin1.GetString(call[4])) is not { Stamp: <= ChangesModule.MaxStamp } position)
+        {
+            call.Reply.Error(ErrorReplies.Syntax);
+            return;
+        }
+
+        if (!call.TryLong(5, out long restorableMs) || !call.TryLong(6, out long uploadedMs)) return;
+        var report = new Registration(ReaderKind.Backup, Encoding.Latin1.GetString(call[2]), Readers.NameOf(session), era,
+            Registration.AllSlots.WithGeneration(long.Max(1, position.WholeStamp)), node.Now.Wall.Value)
+        {
+            RestorableUntilMs = long.Clamp(restorableMs, 0, ChangesModule.MaxStamp),
+            UploadedAtMs = long.Clamp(uploadedMs, 0, ChangesModule.MaxStamp),
+        };
+        if (!Registration.IsId(report.Id)) call.Reply.Error($"ERR An id has 1 to {Registration.MaxIdLength} letters, digits or ._:-");
+        else if (changes.Readers.Registry.TryNote(report)) call.Reply.Ok();
+        else call.Reply.Error("ERR Too many backups and standbys are registered. See INFO facts and CLUSTER READERS REMOVE"u8);
     }
 
     private static bool TryNumber(ref CommandContext call, int index, out long number)

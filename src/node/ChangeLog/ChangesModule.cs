@@ -83,11 +83,19 @@ public sealed class ChangesModule : IModule, IChangeLog
     /// <summary>Its era is 0 while the log is off.</summary>
     public LogSettings Settings => _marks.State.Settings;
 
+    /// <summary>The identity of the cluster. If this node's shard has no slots, also the era and the limits of the others.</summary>
+    public LogSettings OfCluster
+    {
+        get;
+        set => (field, _serving.LogOfOthers) = (value, value.Era > 0 ? this : null);
+    }
+
     /// <summary>No write of this shard has a greater stamp.</summary>
     public long Written => _marks.Last.Written;
 
     /// <inheritdoc/>
-    public MonotonicMs NextWake => new(Math.Min(Math.Min(Links.NextWake.Value, _exports.NextWake.Value), _upkeepAt == Never ? long.MaxValue
+    public MonotonicMs NextWake => new(Math.Min(Math.Min(Links.NextWake.Value, _exports.NextWake.Value),
+        _upkeepAt == Never && Reads.Count == 0 ? long.MaxValue
         : Math.Min(Math.Min(_upkeepAt.Value, Reads.NextWake.Value), _primary.OwesMarks ? _node.Now.Monotonic.Value + 2 : long.MaxValue)));
 
     long IChangeLog.LastStamp => _primary.Clock.Last;
@@ -120,8 +128,7 @@ public sealed class ChangesModule : IModule, IChangeLog
         _primary.Clock.Observe(_node.Now);
         Links.Tick();
         _exports.Tick();
-        if (_upkeepAt == Never) return;
-        Reads.Tick();
+        if (Reads.Count > 0) Reads.Tick();
         if (_node.Now.Monotonic < _upkeepAt) return;
         _upkeepAt = _node.Now.Monotonic + UpkeepMs;
         if (!_files.IsUsable) return;
@@ -159,8 +166,8 @@ public sealed class ChangesModule : IModule, IChangeLog
     {
         text.Section("Changes");
         text.Line("changes_enabled", IsOn);
+        if (Math.Max(Settings.Era, OfCluster.Era) is > 0 and var era) text.Line("changes_stream", StreamOf(era));
         if (!IsOn) return;
-        text.Line("changes_stream", StreamName);
         _overview.AddInfo(text, Math.Max(_node.Now.Wall.Value, Math.Max(_primary.Clock.Last, _marks.Last.Stamp)));
         text.Line("changes_stamp_ahead_ms", Math.Max(0, _primary.Clock.Last - _node.Now.Wall.Value));
         text.Line("changes_max_age_ms", Settings.MaxAgeMs);
@@ -213,9 +220,12 @@ public sealed class ChangesModule : IModule, IChangeLog
     string IChangeLog.Give(SlotSet slots) => $"{_primary.Give(slots)} {Settings} {_storage.LibrarySources.Length}";
 
     /// <summary>Switches the log on for this shard, or changes its limits. Returns why that is impossible, or null.</summary>
-    /// <remarks>With an identity of 0, it keeps its own or draws one.</remarks>
+    /// <remarks>With an identity of 0, it keeps its own or that of the cluster, or draws one.</remarks>
     public string? SwitchOn(long era, long maxAgeMs, long maxBytes, long identity = 0) =>
-        Configure(new LogSettings(era, maxAgeMs, maxBytes, Identity: identity));
+        Configure(new LogSettings(era, maxAgeMs, maxBytes, Identity: identity == 0 && !IsOn ? OfCluster.Identity : identity));
+
+    /// <summary>Reports backups and standbys to a registry, and shows those that it has.</summary>
+    public void Use(IRegistry registry) => _overview.Readers.Use(registry);
 
     /// <summary>The name of the stream in an era.</summary>
     public static string StreamOf(long era) => StreamCall.NameOf(era);
@@ -231,6 +241,15 @@ public sealed class ChangesModule : IModule, IChangeLog
     {
         if (_primary.WhyNot(wasChecked: true) is { } reason) return reason;
         if (!IsOn) _primary.BeginAbove(stamp, settings);
+        return null;
+    }
+
+    /// <summary>Takes the settings of the other shards, also while a lost node has never been heard. Returns why not, or null.</summary>
+    public string? Inherit(LogSettings settings)
+    {
+        if (_primary.WhyNot(wasChecked: true) is { } reason) return reason;
+        if (settings.Era > MaxStamp) return "another node names no valid era";
+        _primary.Configure(settings);
         return null;
     }
 
@@ -261,7 +280,7 @@ public sealed class ChangesModule : IModule, IChangeLog
             || LogSettings.Parse(second) is not { Era: > 0 and <= MaxStamp } settings) return "the source names no valid stamp";
         if (_primary.WhyNot() is { } reason) return $"the target cannot continue the log of changes: {reason}";
         _primary.Clock.Hear(end, _node.Now);
-        _primary.Configure(slots.Has(0) ? settings : settings with { Identity = 0 });
+        _primary.Configure(slots.Has(0) || !IsOn ? settings : settings with { Identity = 0 });
         _primary.Expect(slots, end);
         if (slots.Has(0)) _primary.SourceHadLibraries = libraries != "0";
         return null;

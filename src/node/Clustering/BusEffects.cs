@@ -210,8 +210,7 @@ internal sealed class BusEffects(
     public void DropAllData()
     {
         if (IsLater(DropAllData)) return;
-        serving.ClearRecords(isPropagated: true);
-        storage.Indexes.Reset();
+        storage.BesideKeys.Clear(isPropagated: true);
         node.Databases.FlushVisible(FreeMode.Later);
         serving.Services.DatabaseChanged(null);
         // The append-only file has the keys, and so has a replica that continues this node's history.

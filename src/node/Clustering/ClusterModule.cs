@@ -61,6 +61,9 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     /// <summary>The atomic migrations of slots.</summary>
     public ISlotMoves Moves { get; set; } = null!;
 
+    /// <summary>Raised after an operator's command, which may have changed this node's slots or its cluster.</summary>
+    public event Action? Operated;
+
     /// <summary>The sources of slots that move key by key.</summary>
     public ISlotSources Sources { get; set; } = null!;
 
@@ -277,6 +280,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     {
         long before = Machine.SyncVersion;
         string? error = Machine.Operate(_node.Now, command);
+        Operated?.Invoke();
         if (error is not null) call.Reply.Error("ERR " + error);
         else if (Machine.SyncVersion == before || !call.MayBlock) call.Reply.Ok();
         else AnswerWhenSaved(session, Machine.SyncVersion, s => _serving.Dispatcher.ReplyTo(s).Ok());

@@ -106,6 +106,8 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
         string? error = Machine is null ? "This node is starting"
             : !isOn && serving.ChangeLog is not null ? "The log of changes needs durable shards. Switch it off first"
             : !isOn && node.IsStandby ? "A standby needs durable shards. Promote it first"
+            : !isOn && node.SharesSettings && cluster.Machine.Myself.ServesSlots
+                ? "Shared settings need durable shards. Switch them off first"
             : isOn ? Machine.SwitchOn(done) : Machine.SwitchOff(done);
         if (error is not null) done(error);
     }

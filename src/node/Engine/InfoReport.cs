@@ -22,7 +22,7 @@ public sealed class InfoReport(Node node) : IInfoSections
     [
         "server", "clients", "memory", "persistence", "threads", "stats", "replication", "cpu", "hotkeys", "modules", "commandstats",
         "errorstats", "latencystats", "cluster", "durability", "transactions", "changes", "standby", "keyspace", "keysizes", "tls",
-        "search",
+        "search", "facts",
     ];
 
     private static readonly string[] Default =
@@ -103,6 +103,7 @@ public sealed class InfoReport(Node node) : IInfoSections
             case "transactions": node.CrossShard?.AddSection(text); break;
             case "changes": node.Changes?.AddSection(text); break;
             case "standby": node.Standby?.AddSection(text); break;
+            case "facts": node.Facts?.AddSection(text); break;
             case "keysizes": KeySizeGroups(text); break;
             case "search": node.Search.Figures.AddSection(text); break;
             case "tls": text.Section("TLS"); node.Tls.AddInfo(text); break;

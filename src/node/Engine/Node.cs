@@ -27,6 +27,7 @@ using Hexad.Searching;
 using Hexad.SeriesQueries;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.SharedFacts;
 using Hexad.SingleShard;
 using Hexad.Standby;
 using Hexad.Storage;
@@ -77,10 +78,11 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             {
                 Users = () => Users.All,
             };
+            Facts = new FactsModule(State, Serving, Users, Cluster, Calls, Changes, Standby, updates => OptionChanges.Apply(this, updates));
             if (options.ClusterSingleShard)
                 SingleShard = new SingleShardModule(State, Serving, Users, Permissions, Cluster) { TryRewriteLog = TryRewriteLog };
             else OneServer = new OneServerModule(Serving, Scripts, Storage, Cluster, Calls, CrossShard, PubSub, Tracking);
-            _overdueScripts = new OverdueScripts(State, Serving, Functions, Replication, Cluster, Durable);
+            _overdueScripts = new OverdueScripts(State, Serving, Cluster, Durable);
             ConnectCluster(Cluster, SlotMigrations);
         }
 
@@ -92,7 +94,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Shutdown = new Shutdown(State, Serving, Storage, Replication, Cluster, Durable, Calls);
         Connect();
         IModule[] cluster = Cluster is null ? [] : [Cluster, Cluster.KeyGroups, Durable!, SlotMigrations!, Calls!, CrossShard!, Changes!];
-        if (Standby is not null) cluster = [.. cluster, Standby];
+        if (Standby is not null) cluster = [.. cluster, Standby, Facts!];
         if (SingleShard is not null) cluster = [.. cluster, SingleShard];
         if (OneServer is not null) cluster = [.. cluster, OneServer];
         if (options is { IsSharded: true, PrimaryPort: > 0 })
@@ -169,6 +171,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     /// <summary>Follows another cluster, or hands the role to one; null outside cluster mode.</summary>
     public StandbyModule? Standby { get; }
 
+    /// <summary>What holds for the whole cluster; null outside cluster mode.</summary>
+    public FactsModule? Facts { get; }
+
     /// <summary>What clients see of a cluster that stays one shard; null for others.</summary>
     public SingleShardModule? SingleShard { get; }
 
@@ -221,7 +226,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Begin(now);
         OptionChanges.Apply(this, OptionUpdates.All);
         foreach (IModule module in _modules) module.Start();
-        new Startup(State, StoredUsers, Tls, Storage, Replication, Cluster, Durable, Listeners).Begin();
+        new Startup(State, StoredUsers, Tls, Storage, Replication, Cluster, Durable, Listeners) { Facts = Facts }.Begin();
     }
 
     /// <inheritdoc/>
@@ -471,7 +476,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Serving.Sessions.Accepted += Admission.Greet;
         Serving.LongScripts.Interrupting += Replication.Primary.FeedAll;
         Serving.LongScripts.Interrupting += Storage.Aof.Writer.EndBatch;
-        Serving.Atomic.Discarded += Search.Stored.Clear;
+        Serving.Atomic.Discarded += () => UnpropagatedWrites.Drop(Storage, Functions, Replication);
         Storage.Indexes = Search.Stored;
         Storage.DataHistory = Replication;
         Storage.OpenMigrations = new OpenMigrations(Migrations, SlotMigrations);
@@ -479,6 +484,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     private void ConnectCluster(ClusterModule cluster, SlotMigrations migrations)
     {
+        Storage.BesideKeys.Kinds.AddRange(RecordKinds.Of(Serving.OpenTransactions!, Standby!, Storage.ChangeMarks!, Facts!.Record));
         Serving.Atomic.Ownership = cluster.View;
         Serving.Refusals.WhyStopped = () =>
             cluster.Shards is { HasStopped: true } shard ? shard.WhyNotServing : cluster.Machine.WhyHeldBack;

@@ -6,7 +6,6 @@
 // The data stays until the successor serves, since it may be the last copy. Without a replica that can take over, the script goes on.
 using Hexad.Clustering;
 using Hexad.DurableNode;
-using Hexad.Replicating;
 using Hexad.Scripting;
 using Hexad.Serving;
 
@@ -22,12 +21,9 @@ internal sealed class OverdueScripts
     private readonly ClusterModule _cluster;
     private readonly DurableModule _durable;
 
-    public OverdueScripts(
-        NodeState node, ServingModule serving, Functions functions, ReplicationModule replication, ClusterModule cluster,
-        DurableModule durable)
+    public OverdueScripts(NodeState node, ServingModule serving, ClusterModule cluster, DurableModule durable)
     {
         (_node, _serving, _cluster, _durable) = (node, serving, cluster, durable);
-        serving.Atomic.Discarded += () => UnpropagatedWrites.Drop(node, serving, functions, replication);
     }
 
     /// <summary>Time passes in the middle of a script.</summary>

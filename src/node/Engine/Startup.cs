@@ -12,6 +12,7 @@ using Hexad.DurableNode;
 using Hexad.Replicating;
 using Hexad.Replication;
 using Hexad.Serving;
+using Hexad.SharedFacts;
 using Hexad.Storage;
 
 namespace Hexad.Engine;
@@ -29,6 +30,7 @@ internal sealed class Startup(
         LockClusterConfig,
         LockDump,
         ReadRecords,
+        ReadFacts,
         ReadClusterConfig,
         JoinShard,
         RoleIsKnown,
@@ -40,9 +42,13 @@ internal sealed class Startup(
         AwaitTlsForBus,
         OpenBus,
         LoadUsers,
+        ApplyFacts,
         AwaitTls,
         OpenPorts,
     }
+
+    /// <summary>Its file has options and users that override those of the configuration.</summary>
+    public required FactsModule? Facts { get; init; }
 
     private Step FirstOfData => node.Options.AppendOnly ? Step.LoadLog : Step.LoadDump;
 
@@ -57,7 +63,8 @@ internal sealed class Startup(
         {
             case Step.LockClusterConfig: cluster!.LockConfig(Then(Step.LockDump)); break;
             case Step.LockDump: storage.Persistence.Prepare(Then(cluster is null ? Step.RoleIsKnown : Step.ReadRecords)); break;
-            case Step.ReadRecords: durable!.Load(Then(Step.ReadClusterConfig)); break;
+            case Step.ReadRecords: durable!.Load(Then(Step.ReadFacts)); break;
+            case Step.ReadFacts: Facts!.Load(Then(Step.ReadClusterConfig)); break;
             case Step.ReadClusterConfig: cluster!.ReadConfig(Then(Step.JoinShard)); break;
             case Step.JoinShard: durable!.Begin(Then(Step.RoleIsKnown)); break;
             case Step.RoleIsKnown: Fork(); break;
@@ -70,7 +77,8 @@ internal sealed class Startup(
 
             case Step.AwaitTlsForBus: tls.WhenReady(Then(Step.OpenBus)); break;
             case Step.OpenBus: listeners.OpenBus(Then(Step.LoadUsers)); break;
-            case Step.LoadUsers: users.Start(Then(Step.AwaitTls)); break;
+            case Step.LoadUsers: users.Start(Then(Facts is null ? Step.AwaitTls : Step.ApplyFacts)); break;
+            case Step.ApplyFacts: Facts!.Begin(Then(Step.AwaitTls)); break;
             case Step.AwaitTls: tls.WhenReady(Then(Step.OpenPorts)); break;
             case Step.OpenPorts: listeners.OpenAll(); break;
             default: throw new ArgumentOutOfRangeException(nameof(step));
@@ -79,6 +87,7 @@ internal sealed class Startup(
 
     private void Fork()
     {
+        Facts?.ApplyOptions();
         if (cluster is null) Run(Step.LoadUsers);
         Run(Step.ReadLife);
         if (cluster is not null) Run(Step.AwaitTlsForBus);

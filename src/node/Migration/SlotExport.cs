@@ -199,6 +199,7 @@ public sealed class SlotExport(
     {
         Follows = false;
         _encoded.Clear();
+        storage.BesideKeys.AddCommands(_encoded, moving: task.Slots);
         _encoded.Begin(history is null ? 4 : 5);
         _encoded.Add("CLUSTER"u8);
         _encoded.Add("SYNCSLOTS"u8);

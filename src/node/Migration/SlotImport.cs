@@ -248,6 +248,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
             return;
         }
 
+        if (_slotMigrations.TryTakeRecord(call)) return;
         if (row.Has(Traits.SelectsDatabase))
         {
             if (!NumberText.TryInt64(call[1], out long database) || database < 0 || database >= _node.Databases.VisibleCount)

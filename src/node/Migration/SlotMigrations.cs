@@ -272,6 +272,9 @@ public sealed class SlotMigrations : IModule, ISlotMoves
     /// <summary>Takes what a source says about the stamps of its slots, if anything. Returns why they cannot come here, or null.</summary>
     public Func<SlotSet, string, string?> ContinueHistory { get; set; } = null!;
 
+    /// <summary>Takes a command of a source if it has a record that moves with the slots.</summary>
+    internal bool TryTakeRecord(in Wire.Resp.Arguments call) => _storage.BesideKeys.TryTake(call, RecordSource.SlotMove);
+
     /// <summary>This node has been elected the owner of slots whose keys are here.</summary>
     public void Taken(SlotSet slots, ulong epoch)
     {

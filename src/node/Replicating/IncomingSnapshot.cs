@@ -133,10 +133,7 @@ internal sealed class IncomingSnapshot : ISnapshotSink
         else
         {
             // Half of a dataset is of no use.
-            _node.Databases.Flush(FreeMode.Later);
-            _serving.ClearRecords();
-            _storage.Indexes.Clear();
-            _serving.Services.DatabaseChanged(null);
+            _storage.BesideKeys.DropWithKeys(FreeMode.Later);
         }
 
         _storage.Persistence.LoadingFromPrimary(false);
@@ -216,9 +213,7 @@ internal sealed class IncomingSnapshot : ISnapshotSink
         }
 
         _replication.DataIsGone();
-        _node.Databases.Flush(_node.Options.ReplicaLazyFlush ? FreeMode.Later : FreeMode.Now);
-        _serving.ClearRecords();
-        _serving.Services.DatabaseChanged(null);
+        _storage.BesideKeys.DropWithKeys(_node.Options.ReplicaLazyFlush ? FreeMode.Later : FreeMode.Now);
     }
 
     private void Loaded(string? fault)

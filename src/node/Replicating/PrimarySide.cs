@@ -402,7 +402,7 @@ public sealed class PrimarySide : IReplicaSessions
         Screen.RefuseWhoCannotLoad();
         var targets = new List<IReplicaTransfer>();
         var chosen = new List<(Replica, Session)>();
-        bool? withData = null;
+        bool? withData = null, isForTool = null;
         RdbForm? form = null;
         foreach (Replica replica in Table.All)
         {
@@ -410,6 +410,9 @@ public sealed class PrimarySide : IReplicaSessions
             bool wantsData = !replica.Has(ReplicaCapabilities.WithoutData);
             RdbForm reads = Screen.ReachOf(replica).Form(_storage.Persistence.WantedForm);
             if (wantsData != (withData ??= wantsData) || reads != (form ??= reads)) continue;
+            // Only a snapshot for replicas has the shared settings.
+            bool isTool = _node.SharesSettings && replica.Has(ReplicaCapabilities.SnapshotOnly);
+            if (isTool != (isForTool ??= isTool)) continue;
             chosen.Add((replica, _bySession[replica.Number].Session));
         }
 
@@ -428,7 +431,9 @@ public sealed class PrimarySide : IReplicaSessions
         if (spool is not null) targets.Add(spool);
         _transfers.AddRange(targets);
 
-        bool begun = _storage.Persistence.TryBeginSnapshot(_replication.DescribeData(), form ?? RdbForm.Lowest, withData ?? true, targets);
+        RdbFacts facts = _replication.DescribeData();
+        facts.IsForTool = chosen.TrueForAll(static it => it.Item1.Has(ReplicaCapabilities.SnapshotOnly));
+        bool begun = _storage.Persistence.TryBeginSnapshot(facts, form ?? RdbForm.Lowest, withData ?? true, targets);
         Invariant.That(begun);
         foreach ((Replica replica, Session session) in chosen)
         {

@@ -78,6 +78,7 @@ internal sealed class StreamSession(
             return null;
         }
 
+        if (storage.BesideKeys.TryTake(call, RecordSource.Primary)) return null;
         if (_missingDatabase is { } missing && SelectedDatabase.IsUsedBy(node.Names.FindLogged(call)))
             return _errors.LacksDatabase(missing, call);
         Session session = Current;

@@ -1,6 +1,6 @@
 using Hexad.Keyspace;
 using Hexad.Scripting;
-using Hexad.Serving;
+using Hexad.Storage;
 
 namespace Hexad.Replicating;
 
@@ -8,14 +8,12 @@ namespace Hexad.Replicating;
 public static class UnpropagatedWrites
 {
     /// <summary>Drops all data, so that no client and no snapshot gets them. The node then needs a full copy from its primary.</summary>
-    public static void Drop(NodeState node, ServingModule serving, Functions functions, ReplicationModule replication)
+    public static void Drop(StorageModule storage, Functions functions, ReplicationModule replication)
     {
         replication.Primary.DropAll();
         replication.Kept.SaveWithPartOfScript();
         replication.DataIsGone();
-        node.Databases.Flush(FreeMode.Later);
-        serving.ClearRecords();
+        storage.BesideKeys.DropWithKeys(FreeMode.Later);
         functions.Replace(new FunctionLibraries());
-        serving.Services.DatabaseChanged(null);
     }
 }

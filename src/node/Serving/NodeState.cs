@@ -89,6 +89,9 @@ public sealed class NodeState
     /// <summary>Whether the node is a member of a durable shard: then nothing but the stream may change its data.</summary>
     public bool IsDurableMember { get; set; }
 
+    /// <summary>Whether the cluster keeps the users and the shared options of this node.</summary>
+    public bool SharesSettings { get; set; }
+
     /// <inheritdoc cref="NodeConditions.Standby"/>
     public bool IsStandby => (Conditions & (uint)NodeConditions.Standby) != 0;
 

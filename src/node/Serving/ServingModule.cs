@@ -143,6 +143,9 @@ public sealed class ServingModule : IDisposable
     /// <summary>The log of changes; null while it is off.</summary>
     public IChangeLog? ChangeLog { get; set; }
 
+    /// <summary>The same while only the other shards have it, since that of this node has no slots. It can only be read.</summary>
+    public IChangeLog? LogOfOthers { get; set; }
+
     /// <summary>What this shard is to another cluster; null outside cluster mode.</summary>
     public IStandby? Standby { get; set; }
 
@@ -172,13 +175,6 @@ public sealed class ServingModule : IDisposable
 
     /// <summary>Messages that the running call has caused for its own client, which follow its reply.</summary>
     public OutputQueue BehindReply { get; }
-
-    /// <summary>The node gives up its data, and with it the records that are stored beside the keys.</summary>
-    public void ClearRecords(bool isPropagated = false)
-    {
-        OpenTransactions?.Clear(isPropagated);
-        Standby?.Clear(isPropagated);
-    }
 
     /// <summary>CONFIG RESETSTAT.</summary>
     public void ResetStatistics()

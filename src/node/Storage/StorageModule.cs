@@ -24,6 +24,7 @@ public sealed class StorageModule
         Aof = new AofModule(node, serving, functions, this);
         LifeFile = new LifeFile(node, this);
         ArrivingValues = new ArrivingValues(node, serving);
+        BesideKeys = new BesideKeys(node, serving, this);
     }
 
     /// <summary>Files that are locked for this node.</summary>
@@ -49,6 +50,9 @@ public sealed class StorageModule
 
     /// <summary>Values of which only some parts have come.</summary>
     public ArrivingValues ArrivingValues { get; }
+
+    /// <summary>What is stored beside the keys.</summary>
+    public BesideKeys BesideKeys { get; }
 
     /// <summary>The definitions and indexes of search.</summary>
     public IStoredIndexes Indexes { get; set; } = null!;

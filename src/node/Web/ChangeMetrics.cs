@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Hexad.Web;
 
-/// <summary>The metrics for the lines of INFO changes.</summary>
+/// <summary>The metrics for the lines of INFO changes and facts.</summary>
 internal static class ChangeMetrics
 {
     /// <summary>Adds a line, whose name is given without <c>changes_</c>.</summary>
@@ -14,6 +14,13 @@ internal static class ChangeMetrics
             page.Add($"hexad_changes_{end}_timestamp_seconds", Seconds(value.Split('-')[0]));
         else if (field.Split('_') is [.., "ms"]) page.Add($"hexad_changes_{field[..^"ms".Length]}seconds", Seconds(value));
         else if (field != "stream" && !value.Contains('=')) page.Add($"hexad_changes_{field}", value);
+    }
+
+    /// <summary>Adds a line, whose name is given without <c>facts_</c>.</summary>
+    public static void AddFact(Exposition page, string field, string value)
+    {
+        if (field is "shared_settings" or "readers") page.Add($"hexad_facts_{field}", value);
+        else if (field.Split('_') is ["backup", .., "ms"]) page.Add($"hexad_facts_{field[..^"ms".Length]}seconds", Seconds(value));
     }
 
     private static void AddWarnings(Exposition page, string[] present)

@@ -21,7 +21,7 @@ internal sealed class FiguresText : InfoText
         "cluster_enabled", "cluster_key_groups", "cluster_key_groups_version", "cluster_key_groups_changing",
     ];
 
-    private static readonly string[] ShownPrefixes = ["durability_", "copying_script_", "changes_", "standby_", "tls_"];
+    private static readonly string[] ShownPrefixes = ["durability_", "copying_script_", "changes_", "standby_", "tls_", "facts_"];
 
     private readonly Dictionary<string, string> _lines = [];
     private readonly List<string> _databases = [];
@@ -31,7 +31,7 @@ internal sealed class FiguresText : InfoText
     public static string[] Sections { get; } =
     [
         "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "durability", "transactions", "changes", "standby",
-        "keyspace", "tls", "cluster",
+        "keyspace", "tls", "facts", "cluster",
     ];
 
     /// <summary>The names and values of the lines, "keys" and "expires" of all databases, and the "databases" with keys.</summary>

@@ -37,6 +37,7 @@ internal sealed class MetricsText : InfoText
         else if (After("durability_", name) is { } field) DurabilityMetrics.Add(_page, field, value);
         else if (After("txn_", name) is { } figure) TransactionMetrics.Add(_page, figure, value);
         else if (After("changes_", name) is { } ofLog) ChangeMetrics.Add(_page, ofLog, value);
+        else if (After("facts_", name) is { } fact) ChangeMetrics.AddFact(_page, fact, value);
         else if (After("standby_", name) is { } ofStandby) StandbyMetrics.Add(_page, ofStandby, value);
         else if (After("key_group_", name) is { } group) KeyGroup(group, Fields(value));
         else if (After("copying_script_", name) is { } script) CopyingScript(script, Fields(value));

@@ -30,6 +30,7 @@ internal sealed class WebAccess(NodeState node, UserTable users, Permissions per
     {
         viewer = null;
         if (request.IsCrossOrigin) return Forbidden("Requests of other web sites are refused.");
+        if (users.AreUnconfirmed) return new WebResponse("503 Service Unavailable", Refusals.IsUnconfirmed + "\n");
         string credentials = request["Authorization"];
         viewer = credentials.Length > 0 ? Authenticate(credentials, link)
             : users.RequiresLogin ? null : new Viewer(users.Default, [], link.IsLocal);

@@ -113,7 +113,7 @@ public sealed class WebPages(
     {
         NodePhase.Starting => "starting",
         NodePhase.Stopping => "stopping",
-        _ when web.Readiness.LacksData => "synchronizing",
+        _ when web.Readiness.LacksData || users.AreUnconfirmed => "synchronizing",
         _ when serving.LongScripts.IsServing => "busy",
         _ => null,
     };

@@ -78,6 +78,9 @@ public sealed class ClusterMachine
     public ulong CurrentEpoch => _state.CurrentEpoch;
     public ulong LastVoteEpoch => _state.LastVoteEpoch;
 
+    /// <summary>Whether this node announces <see cref="HexadFlags.KeepsFacts"/>.</summary>
+    public bool KeepsFacts { get => _state.KeepsFacts; set => _state.KeepsFacts = value; }
+
     /// <summary>Whether the cluster works in this node's eyes.</summary>
     public bool IsHealthy => _state.Healthy;
 
@@ -486,7 +489,8 @@ public sealed class ClusterMachine
     /// </summary>
     private void SendStatus()
     {
-        const HexadFlags worthSending = HexadFlags.IsEligible | HexadFlags.InSync | HexadFlags.PrimaryRefuses | HexadFlags.DiskFails;
+        const HexadFlags worthSending = HexadFlags.IsEligible | HexadFlags.InSync | HexadFlags.PrimaryRefuses | HexadFlags.DiskFails
+            | HexadFlags.KeepsFacts;
         HexadFlags standing = _state.Packets.MyStanding() & worthSending;
         if (standing == _sentFlags || _state.Now < _nextStatusAt) return;
         _sentFlags = standing;

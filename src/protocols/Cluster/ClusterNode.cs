@@ -109,6 +109,9 @@ public sealed class ClusterNode
     /// <summary>Whether it is known to have version 0.6.0 or newer.</summary>
     public bool HasVersion06Features => IsMyself || (HasVersion05Features && Is(HexadFlags.HasVersion06Features));
 
+    /// <inheritdoc cref="HexadFlags.KeepsFacts"/>
+    public bool KeepsFacts => Is(HexadFlags.KeepsFacts);
+
     /// <summary>The key groups that it has last announced; null before it is heard.</summary>
     public GroupStatus? KeyGroups { get; internal set; }
 

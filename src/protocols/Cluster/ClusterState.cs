@@ -111,6 +111,8 @@ internal sealed class ClusterState
     /// <summary>The node was told to stop: nothing may be handed to it any more.</summary>
     public bool Stopping { get; set; }
 
+    public bool KeepsFacts { get; set; }
+
     /// <summary>Random at each start; with the sequence it orders this node's packets.</summary>
     public uint Incarnation { get; }
 

@@ -225,6 +225,7 @@ internal sealed class PacketBuilder(ClusterState state)
         HexadFlags standing = HexadFlags.HasRedis88Features | HexadFlags.ReadsShortPackets | HexadFlags.ReadsValueParts
             | HexadFlags.TakesCalls | HexadFlags.HasVersion05Features | HexadFlags.HasVersion06Features;
         if (state.Stopping) standing |= HexadFlags.Stopping;
+        if (state.KeepsFacts) standing |= HexadFlags.KeepsFacts;
         if (state.Shards is not null) standing |= HexadFlags.KnowsRecords;
         if (state.Role.IsMember) standing |= HexadFlags.Member;
         if (state.Myself.IsPrimary)

@@ -121,7 +121,7 @@ public sealed class LinkPullTests
         Assert.Equal(0, standby.Describe().Era);
         source.SwitchOn();
         standby.Link.Dispose();
-        Assert.Equal((SourceFault.OtherIdentity, false), Problem(standby.Position));
+        Assert.Equal((SourceFault.ChangesLost, true), Problem(standby.Position));
 
         (SourceFault, bool) Problem(ChangePosition after)
         {

@@ -209,6 +209,8 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>A stranger on the bus port.</summary>
     public NetClient ConnectToBus(string from = "127.0.0.1") => Connect(LinkKind.BusInbound, from);
 
+    public NetClient ConnectToUnixSocket() => Connect(_listeners.Find(static l => l.IsUnix)!, "", names: null);
+
     /// <summary>A monitoring tool.</summary>
     public NetClient ConnectToWeb(string from = "127.0.0.1") => Connect(LinkKind.Web, from);
 

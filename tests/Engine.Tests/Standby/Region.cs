@@ -158,7 +158,8 @@ internal sealed class Region
         return [.. all.Order(StringComparer.Ordinal)];
     }
 
-    private NetHost Join()
+    /// <summary>Adds a primary without slots.</summary>
+    public NetHost Join()
     {
         NetHost host = Net.Add(_firstPort + Hosts.Count, _configure);
         Hosts.Add(host);

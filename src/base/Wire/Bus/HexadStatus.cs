@@ -100,6 +100,9 @@ public enum HexadFlags : uint
 
     /// <summary>It knows the calls between nodes of version 0.6.0.</summary>
     HasVersion06Features = 1 << 30,
+
+    /// <summary>It has the log of changes, the role of a standby, or the shared document.</summary>
+    KeepsFacts = 1u << 31,
 }
 
 /// <summary>

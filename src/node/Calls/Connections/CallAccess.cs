@@ -69,6 +69,9 @@ public sealed class CallAccess(NodeState node, UserTable users)
     public bool LocksOut(IReadOnlySet<string> deleted) => !deleted.Contains(UserTable.DefaultName)
         && LocksOut(new Dictionary<OptionId, string>(), name => deleted.Contains(name) ? null : users.Find(name)?.Rights);
 
+    /// <summary>The same for a whole set of users.</summary>
+    public bool LocksOutWith(Func<string, UserRights?> rightsOf) => LocksOut(new Dictionary<OptionId, string>(), rightsOf);
+
     /// <summary>The bus may be signed and not encrypted. Reading a token there is then of no use without the secret.</summary>
     internal static string ProofOf(ClusterNode caller, ClusterNode target, string? secret) =>
         secret is null or "" or BusGreeting.NoSecret ? caller.CallToken!

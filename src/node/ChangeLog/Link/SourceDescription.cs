@@ -10,7 +10,7 @@ namespace Hexad.ChangeLog;
 public readonly record struct SourcePin(long Identity, long Era);
 
 /// <summary>What a source says of itself. On the link it has a line <c>name:value</c> for each, and a reader skips other lines.</summary>
-/// <param name="Identity">A random number, which stays for as long as the log of changes is on.</param>
+/// <param name="Identity">A random number, which the cluster keeps.</param>
 /// <param name="Era">0 if the log is off for any shard.</param>
 /// <param name="IsSharded">False for a single shard.</param>
 /// <param name="KeyGroups">They decide the slots of its keys.</param>
@@ -36,6 +36,9 @@ public sealed record SourceDescription(
     /// <summary>The share of <c>maxmemory</c> of the slots that were named; 0 without a limit. This line may be absent.</summary>
     public long MaxMemoryBytes { get; init; }
 
+    /// <summary>Whether this node takes the standby's name as the last argument of COPY. This line may be absent.</summary>
+    internal bool RegistersCopies { get; init; }
+
     /// <summary>That of the link.</summary>
     internal long Version { get; init; } = LinkProtocol.Version;
 
@@ -52,6 +55,7 @@ public sealed record SourceDescription(
             Number("max_age_ms"), Number("max_bytes"), Number("keys"), Number("bytes"))
         {
             Version = Number("version"),
+            RegistersCopies = lines.ContainsKey("registers_copies"),
             IsStandby = lines.GetValueOrDefault("standby") == "1",
             MaxMemoryBytes = lines.ContainsKey("maxmemory") ? Number("maxmemory") : 0,
         };
@@ -68,5 +72,5 @@ public sealed record SourceDescription(
     internal byte[] Encode() => Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture,
         $"version:{Version}\r\nidentity:{Identity}\r\nera:{Era}\r\nsharded:{(IsSharded ? 1 : 0)}\r\nkey_groups:{KeyGroups}\r\n" +
         $"databases:{Databases}\r\nstamp:{Stamp}\r\nmax_age_ms:{MaxAgeMs}\r\nmax_bytes:{MaxBytes}\r\n" +
-        $"keys:{KeyCount}\r\nbytes:{Bytes}\r\nstandby:{(IsStandby ? 1 : 0)}\r\nmaxmemory:{MaxMemoryBytes}\r\n"));
+        $"keys:{KeyCount}\r\nbytes:{Bytes}\r\nstandby:{(IsStandby ? 1 : 0)}\r\nmaxmemory:{MaxMemoryBytes}\r\nregisters_copies:1\r\n"));
 }

@@ -74,7 +74,7 @@ internal sealed class Overview
         Extent own = Own().Extent, extent = _heard ?? own;
         long missing = Math.Max(extent.Missing, Settings.Purged), newest = Math.Max(missing, Math.Max(extent.Newest, own.Newest));
         var safe = ChangePosition.EndOf(Math.Max(missing, extent.Ending));
-        Reader[] readers = [.. Readers.All.OrderBy(static reader => reader.Position)];
+        Reader[] readers = [.. Readers.WithRegistered(_era).OrderBy(static reader => reader.Position)];
         long LagOf(Reader reader) => Math.Max(0, newest - reader.Position.Stamp);
         long IdleOf(Reader reader) => Math.Max(0, _node.Now.Wall.Value - reader.ReadAtMs);
         void AddSlowest(string name, Reader? reader)

@@ -8,13 +8,6 @@ using Hexad.Serving;
 
 namespace Hexad.ChangeLog;
 
-internal enum ReaderKind
-{
-    Plain,
-    Backup,
-    Standby,
-}
-
 /// <summary>The last read of a reader.</summary>
 /// <param name="Kind">What reads.</param>
 /// <param name="Name">The name of its client, or else its address.</param>
@@ -38,7 +31,40 @@ internal sealed class Readers(NodeState node)
 
     private readonly Dictionary<(ReaderKind, string), List<Reader>> _byName = [];
 
+    // Other nodes still report the last reads of a reader that an operator has removed.
+    private readonly Dictionary<(ReaderKind, string), long> _removedAtMs = [];
+
+    public IRegistry Registry { get; private set; } = null!;
+
     public IEnumerable<Reader> All => _byName.Values.SelectMany(static readers => readers);
+
+    /// <summary>The name of a client, or else its address.</summary>
+    public static string NameOf(Session session) =>
+        session.Name.Length > 0 ? Encoding.Latin1.GetString(session.Name.AsSpan(0, Math.Min(session.Name.Length, MaxNameLength)))
+        : (session.Flags & SessionFlags.Unix) != 0 ? $"unix:{session.Id}" : session.PeerText;
+
+    public void Use(IRegistry registry)
+    {
+        Registry = registry;
+        registry.Removed += reader =>
+        {
+            if (_removedAtMs.Count == MaxCount) _removedAtMs.Clear();
+            _removedAtMs[(reader.Kind, reader.Name)] = Now;
+            _byName.Remove((reader.Kind, reader.Name));
+        };
+    }
+
+    /// <summary>The recent readers, and the silent registered ones. A backup goes on in a new era, and a standby does not.</summary>
+    public IEnumerable<Reader> WithRegistered(long era) => All.Concat(Registry.All
+        .Where(it => !_byName.ContainsKey((it.Kind, it.Name)) && it.Position != default && (it.Era == era || it.Kind == ReaderKind.Standby))
+        .Select(static it => new Reader(it.Kind, it.Name, Registration.AllSlots, it.Position, it.SeenAtMs, CopyMs)));
+
+    /// <summary>A shard of a standby has stored some slots up to a position. The standby keeps its id in its data.</summary>
+    public void Register(string id, long era, SlotRanges slots, ChangePosition stored)
+    {
+        if (Registration.IsId(id))
+            Registry.TryNote(new Registration(ReaderKind.Standby, id, id, era, slots.WithGeneration(Math.Max(1, stored.WholeStamp)), Now));
+    }
 
     /// <summary>A client asks for the changes after a position. The bytes behind it are known only when it gets its reply.</summary>
     public void Note(Session session, ReaderKind kind, SlotRanges slots, ChangePosition after, long? bytesBehind = null)
@@ -46,8 +72,7 @@ internal sealed class Readers(NodeState node)
         ReadOnlySpan<byte> name = session.Name.AsSpan(0, Math.Min(session.Name.Length, MaxNameLength));
         if (name.StartsWith("hexad-backup"u8)) kind = ReaderKind.Backup;
         long keptMs = name.IsEmpty ? UnnamedMs : kind == ReaderKind.Plain ? NamedMs : CopyMs;
-        string text = !name.IsEmpty ? Encoding.Latin1.GetString(name)
-            : (session.Flags & SessionFlags.Unix) != 0 ? $"unix:{session.Id}" : session.PeerText;
+        string text = NameOf(session);
         bytesBehind ??= _byName.GetValueOrDefault((kind, text))?.Find(old => old.Slots.Overlaps(slots))?.BytesBehind;
         Put(new Reader(kind, text, slots, after, Now, keptMs) { BytesBehind = bytesBehind ?? 0 }, static (_, _) => true);
     }
@@ -55,7 +80,7 @@ internal sealed class Readers(NodeState node)
     /// <summary>Takes the records of another node. The later of two reads counts, and no clock may keep one for longer.</summary>
     public void Merge(IEnumerable<Reader> others)
     {
-        foreach (Reader other in others)
+        foreach (Reader other in others.Where(it => it.ReadAtMs > _removedAtMs.GetValueOrDefault((it.Kind, it.Name))))
             Put(other with { ReadAtMs = Math.Min(other.ReadAtMs, Now) }, static (next, old) => next.ReadAtMs > old.ReadAtMs);
         Prune();
     }

@@ -44,12 +44,27 @@ internal sealed class ConfigChange(Node node, Session session, List<(string Name
         }
 
         if (Contradiction() is { } contradiction) Refuse(contradiction);
+        else if (_node.Facts?.Settings.Takes(session) == true && options.Exists(static o => o.Row.ChangesSharedSettings)) Share();
         else if (!Changed(OptionId.Directory)) TakeDump();
         else if (_node.State.IsDurableMember) Refuse(Failed("dir", "A member of a durable shard must find its files after a restart."));
         else if (_node.Cluster is { IsStarted: true, Routing.HoldsRecords: true })
             Refuse(Failed("dir", "A voter of a durable shard must find its records after a restart."));
         else if (_node.State.Options.AppendOnly && !Changed(OptionId.AppendOnly)) Refuse(Failed("dir", AofStays));
         else MoveFolder();
+    }
+
+    // The values are valid. This node takes them when the cluster has, as all others do.
+    private void Share()
+    {
+        if (options.Find(static o => !o.Row.ChangesSharedSettings).Name is { } own)
+        {
+            Refuse(Failed(own, "Each node has its own value of this option. Set it in another call than the shared ones."));
+            return;
+        }
+
+        List<(OptionRow, string)> values = options.ConvertAll(o => (o.Row, _node.State.Options.GetText(o.Row)));
+        Restore();
+        _node.Facts!.Settings.SetOptions(session, values);
     }
 
     private string? Contradiction()

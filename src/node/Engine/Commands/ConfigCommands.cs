@@ -36,6 +36,8 @@ internal static class ConfigCommands
         {
             call.Reply.Bulk(name);
             string text = row.Id == OptionId.ClusterEnabled && !session.SeesCluster ? "no" : options.GetText(row);
+            // With shared settings it has no effect, and tools must not copy a password that may be revoked.
+            if (row.Id == OptionId.RequirePass && node.State.SharesSettings) text = "";
             call.Reply.Bulk(options.HideSecretsFromConfigGet && row.Is(OptionTraits.Sensitive) && text.Length > 0 ? Redacted : text);
         }
     }

@@ -110,7 +110,7 @@ internal static class ConnectionCommands
             return;
         }
 
-        if (call.Count == 2 && users.Default.Rights.HasNoPassword)
+        if (call.Count == 2 && users.Default.Rights.HasNoPassword && (session.Flags & SessionFlags.Unconfirmed) == 0)
         {
             call.Reply.Error(NoPasswordSet);
             return;
@@ -119,13 +119,16 @@ internal static class ConnectionCommands
         ReadOnlySpan<byte> user = call.Count == 3 ? call[1] : "default"u8;
         if (!admission.Authenticate(session, user, call[call.Count - 1], call[0]))
         {
-            call.Reply.Error(WrongPassword);
+            call.Reply.Error(LoginError(session));
             return;
         }
 
         call.Reply.Ok();
         users.CloseIfOverhearing(session);
     }
+
+    private static ReadOnlySpan<byte> LoginError(Session session) =>
+        (session.Flags & SessionFlags.Unconfirmed) != 0 ? System.Text.Encoding.ASCII.GetBytes(Refusals.IsUnconfirmed) : WrongPassword;
 
     [Command("HELLO", arity: -1, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Fast | Flags.NoAuth | Flags.AllowBusy,
         Group.Connection, since: "6.0.0",
@@ -175,7 +178,7 @@ internal static class ConnectionCommands
 
         if (credentials > 0 && !admission.Authenticate(session, call[credentials], call[credentials + 1], call[0]))
         {
-            call.Reply.Error(WrongPassword);
+            call.Reply.Error(LoginError(session));
             return;
         }
 

@@ -44,6 +44,7 @@ internal sealed class AllNodes(BroadcastRunner runner)
         for (int i = 2; i + 1 < broadcast.Words.Length; i += 2)
             if (NodeOptions.Find(broadcast.Word(i)) is { } option) values[option.Id] = LosslessUtf8.GetString(broadcast.Words[i + 1]);
         if (OwnOptionIn(broadcast) is { } name) broadcast.Fail(PortErrors.OwnOption(name));
+        else if (Calls.SharesSettings && values.Keys.Any(static id => NodeOptions.Rows[(int)id].ChangesSharedSettings)) Here(broadcast);
         else if (Calls.Access.LocksOut(values)) broadcast.Fail(PortErrors.LocksNodesOut);
         else Change(broadcast);
     }
@@ -57,7 +58,8 @@ internal sealed class AllNodes(BroadcastRunner runner)
         string[] arguments = [.. broadcast.Words.Skip(2).Select(static word => Encoding.Latin1.GetString(word))];
         bool locksOut = broadcast.Word(1) == "setuser" ? Calls.Access.LocksOut(arguments[0], arguments[1..])
             : broadcast.Word(1) == "deluser" && Calls.Access.LocksOut(arguments.ToHashSet());
-        if (locksOut) broadcast.Fail(PortErrors.LocksNodesOut);
+        if (Calls.SharesSettings && broadcast.Word(1) is "setuser" or "deluser" or "load") Here(broadcast);
+        else if (locksOut) broadcast.Fail(PortErrors.LocksNodesOut);
         else Change(broadcast);
     }
 
@@ -119,6 +121,10 @@ internal sealed class AllNodes(BroadcastRunner runner)
     private void AskOwner(BroadcastCommand broadcast, Action<RpcResponse> done) =>
         Calls.RequestFromSlot(Calls.KeySlots.Of(broadcast.Words[2]).Value,
             broadcast.For(BroadcastRunner.OnData, isRepeatable: true), done);
+
+    // One node changes the shared settings for all, within time limits of its own.
+    private void Here(BroadcastCommand broadcast) => Calls.RequestFromNode(
+        Calls.Myself, broadcast.For(BroadcastRunner.OnNode, isRepeatable: true) with { TimeoutMs = int.MaxValue }, broadcast.Relay);
 
     private void HereAndThere(BroadcastCommand broadcast, int timeoutMs, Action<RpcResponse[]> done)
     {

@@ -200,7 +200,7 @@ internal sealed class PortClient : IPortClient
     // An error of this node has to wait for the earlier replies. The owner checks permissions in any case.
     private bool IsSurelyAllowed(CommandRow row, in Arguments call)
     {
-        const SessionFlags Special = SessionFlags.Unauthenticated | SessionFlags.Multi | SessionFlags.PubSub;
+        const SessionFlags Special = SessionFlags.Unauthenticated | SessionFlags.Unconfirmed | SessionFlags.Multi | SessionFlags.PubSub;
         if ((_session.Flags & Special) != 0 || (row.Flags & Flags.Protected) != 0 || _serving.LongScripts.IsServing) return false;
         return (_session.Flags & SessionFlags.Restricted) == 0 || _serving.AccessControl.AllowsAtOnce(_session.User!, row, call);
     }

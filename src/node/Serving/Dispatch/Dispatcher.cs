@@ -329,7 +329,7 @@ public sealed class Dispatcher
         SessionFlags resumed = session.Flags & SessionFlags.Unfinished;
         session.Flags &= ~resumed;
         IsRunningAgain = resumed != 0;
-        if (row.Group == Group.Stream && _serving.ChangeLog?.RowFor(row, call) is { } own && own != row)
+        if (row.Group == Group.Stream && (_serving.ChangeLog ?? _serving.LogOfOthers)?.RowFor(row, call) is { } own && own != row)
             (row, key, sharesTime) = (own, default, false);
         bool hasRun = CheckAndCall(session, row, call, reply, key, sharesTime);
         IsRunningAgain = false;

@@ -65,10 +65,19 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
     {
         SessionFlags flags = session.Flags;
         if ((row.Flags & Flags.Protected) != 0 && !IsProtectedAllowed(session, row)) return ProtectedText(row);
-        if ((flags & SessionFlags.Unauthenticated) != 0 && (row.Flags & Flags.NoAuth) == 0) return Text(ErrorReplies.NoAuth);
+        if ((flags & (SessionFlags.Unauthenticated | SessionFlags.Unconfirmed)) != 0 && (row.Flags & Flags.NoAuth) == 0)
+        {
+            if ((flags & SessionFlags.Unauthenticated) != 0) return Text(ErrorReplies.NoAuth);
+            if (!IsForRecovery(session, row)) return Refusals.IsUnconfirmed;
+        }
+
         if ((flags & SessionFlags.Multi) != 0 && (row.Flags & Flags.NoMulti) != 0) return NotInTransactionText(row);
         return (flags & SessionFlags.Restricted) != 0 && !IsFrameOfNode(session, row) ? NoPermission(session, row, call) : null;
     }
+
+    // What replicas and the tool need to bring the shard of slot 0 back.
+    private static bool IsForRecovery(Session session, CommandRow row) => session.Port is null && (row.Group == Group.Cluster
+        || row.FullName is "ping" or "info" or "role" or "replconf" or "psync" or "config|get" or "client|setname");
 
     // The MULTI and EXEC around forwarded calls are those of the client's node, which has checked the client's own.
     private static bool IsFrameOfNode(Session session, CommandRow row) =>

@@ -50,4 +50,6 @@ public enum NodeConditions : uint
     Standby = 1 << 18,
     /// <summary>Such a shard hides expired keys, and evicts none.</summary>
     KeepsKeys = 1 << 19,
+    /// <summary>The shard has got slots, and has yet to take the role and the log of its cluster.</summary>
+    Inheriting = 1 << 20,
 }

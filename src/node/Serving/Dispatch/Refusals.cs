@@ -32,6 +32,9 @@ public enum RefusalCause
 
     /// <summary>The cluster is a standby, or hands its role to one.</summary>
     Standby,
+
+    /// <summary>The shard does not know yet whether its cluster accepts writes, and logs them.</summary>
+    Inheriting,
 }
 
 /// <summary>The one table of refusals, for calls, transactions and the calls of scripts.</summary>
@@ -41,6 +44,12 @@ public sealed class Refusals(NodeState node)
     public const string IsStandby = "READONLY You can't write against a standby cluster.",
         IsSealed = "READONLY This cluster is handing its role to its standby.",
         IsCopying = "LOADING This standby is getting the first copy of its source's data";
+
+    /// <summary>The error for sessions that are <see cref="SessionFlags.Unconfirmed"/>.</summary>
+    public const string IsUnconfirmed = "LOADING This node has yet to compare its users with those of the cluster. Start the other nodes. "
+        + "If they are lost, send it CLUSTER SETTINGS ADMIT on its Unix socket";
+
+    private const string IsInheriting = "LOADING This shard has yet to take the role of its cluster. In a standby, it must be durable";
 
     // Clients look for MISCONF; upstream's tests for the sentence.
     private const string SnapshotFailed =
@@ -61,6 +70,7 @@ public sealed class Refusals(NodeState node)
         (NodeConditions.NotPrimary, DataFlags.Uses),
         (NodeConditions.Paused, Flags.Write | Flags.MayReplicate),
         (NodeConditions.Standby, Flags.Write | Flags.ReadOnly),
+        (NodeConditions.Inheriting, Flags.Write | Flags.ReadOnly),
     ];
 
     /// <summary>The refusals that depend on the arguments of a call.</summary>
@@ -85,13 +95,13 @@ public sealed class Refusals(NodeState node)
     private static ReadOnlySpan<RefusalCause> ForCalls =>
     [
         RefusalCause.Memory, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas, RefusalCause.Role, RefusalCause.Lease,
-        RefusalCause.Standby,
+        RefusalCause.Standby, RefusalCause.Inheriting,
     ];
 
     private static ReadOnlySpan<RefusalCause> ForScripts =>
     [
         RefusalCause.Role, RefusalCause.Lease, RefusalCause.Standby, RefusalCause.Snapshot, RefusalCause.Log, RefusalCause.Replicas,
-        RefusalCause.Memory,
+        RefusalCause.Memory, RefusalCause.Inheriting,
     ];
 
     /// <summary>The error for a client's call or transaction with these flags, or null. <paramref name="cause"/> is its cause.</summary>
@@ -117,7 +127,7 @@ public sealed class Refusals(NodeState node)
     {
         const NodeConditions Refusing =
             NodeConditions.DiskFailed | NodeConditions.AofFailed | NodeConditions.FewReplicas | NodeConditions.Replica
-            | NodeConditions.NotPrimary | NodeConditions.Standby;
+            | NodeConditions.NotPrimary | NodeConditions.Standby | NodeConditions.Inheriting;
         cause = default;
         if (!isShortOfMemory && (node.Conditions & (uint)Refusing) == 0) return null;
         for (int i = 0; i < order.Length; i++)
@@ -146,6 +156,7 @@ public sealed class Refusals(NodeState node)
         RefusalCause.Lease when (does & Flags.Write) != 0 => "READONLY " + NotPrimary,
         RefusalCause.Lease => node.Options.ClusterAllowReadsWhenDown ? null : "MASTERDOWN " + NotPrimary,
         RefusalCause.Standby => OfStandby!(does),
+        RefusalCause.Inheriting => IsInheriting,
         _ => throw new ArgumentOutOfRangeException(nameof(cause)),
     };
 }

@@ -67,6 +67,9 @@ public enum SessionFlags : uint
     /// <summary>Its CLIENT KILL on all nodes has matched itself: it is closed after the reply.</summary>
     KilledItself = 1 << 27,
 
+    /// <summary>It has connected while the users of this node may be outdated.</summary>
+    Unconfirmed = 1 << 28,
+
     /// <summary>CLIENT DURABILITY OFF: its replies do not wait for the in-sync members of a durable shard.</summary>
     SkipsCommit = 1 << 30,
 

@@ -36,6 +36,7 @@ internal sealed class SentinelAccess(NodeState node, UserTable users, Permission
     /// <summary>Whether a client could run this call on the client port, with the login that it has here.</summary>
     public bool MayRun(SentinelClient client, string[] words)
     {
+        if (users.AreUnconfirmed) return false;
         if (client.User is null && (users.RequiresLogin || (node.Options.ProtectedMode && !client.Link.IsLocal))) return false;
         User user = client.User ?? users.Default;
         Arguments call = ArgumentsOf(words);

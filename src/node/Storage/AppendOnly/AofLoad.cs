@@ -126,10 +126,7 @@ internal sealed class AofLoad : IStreamTarget
 
     private void LoadAgain()
     {
-        _node.Databases.Flush(FreeMode.Later);
-        _serving.ClearRecords();
-        _storage.Indexes.Clear();
-        _serving.Services.DatabaseChanged(null);
+        _storage.BesideKeys.DropWithKeys(FreeMode.Later);
         Authors = new LogAuthors(_node, _foreign, Authors);
         (_session.Db, LoadedBytes, FailedCommands, _groups.Present) = (_node.Databases[0], 0, 0, KeyGroups.None);
         foreach (AofFile file in _allFiles) _files.Enqueue(file);
@@ -138,6 +135,7 @@ internal sealed class AofLoad : IStreamTarget
 
     private string? Run(in Arguments call, int size)
     {
+        if (_storage.BesideKeys.TryTake(call, RecordSource.File)) return null;
         if (SlotNotes.TryApply(_node.Databases, _storage.Indexes, _groups.Present, call)) return null;
         if (StreamErrors.Execute(_serving, _session, call, size) is not { } error) return null;
         string name = _node.Names.FindLogged(call)!.FullName;

@@ -31,7 +31,7 @@ internal sealed class BaseCommands : ISnapshotEncoder
     private long _valueBytes;
 
     /// <summary>Begins a base of the current data.</summary>
-    public BaseCommands(NodeState node, ServingModule serving, StorageModule storage)
+    public BaseCommands(NodeState node, StorageModule storage)
     {
         _values = new SnapshotCommands(storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu);
         _place = storage.DataHistory.Place;
@@ -41,23 +41,7 @@ internal sealed class BaseCommands : ISnapshotEncoder
             _commands.AddEncoded(Encoding.ASCII.GetBytes(time));
         }
 
-        foreach (byte[] record in serving.OpenTransactions?.EncodeRecords() ?? [])
-        {
-            _commands.Begin(4);
-            _commands.Add("CLUSTER"u8);
-            _commands.Add("SYNCTXN"u8);
-            _commands.Add("STORE"u8);
-            _commands.Add(record);
-        }
-
-        foreach (byte[] record in serving.Standby?.EncodeRecords() ?? [])
-        {
-            _commands.Begin(3);
-            _commands.Add("CLUSTER"u8);
-            _commands.Add("SYNCSTANDBY"u8);
-            _commands.Add(record);
-        }
-
+        storage.BesideKeys.AddCommands(_commands);
         storage.AddDefinitions(_commands);
     }
 

@@ -189,9 +189,7 @@ public sealed class PersistenceModule : IModule
         if (IsSnapshotting || (withData && !_node.Databases.CanStartWalk)) return false;
         form = form.For(_node.Databases);
         SnapshotWalk? walk = withData ? _node.Databases.StartWalk() : null;
-        if (withData && _serving.OpenTransactions is { } open) facts.Transactions = open.EncodeRecords();
-        if (withData && _serving.Standby is { } standby) facts.Standby = standby.EncodeRecords();
-        if (withData && _storage.ChangeMarks is { } marks) facts.ChangeMark = marks.BeginSnapshot();
+        if (withData) _storage.BesideKeys.Save(facts);
         var encoder = new RdbOfNode(_node, _functions, walk, facts, form) { Definitions = withData ? _storage.Indexes.Definitions() : [] };
         BeginSnapshot(walk, encoder, targets, withData ? _storage.Indexes.Images() : null);
         return true;
@@ -199,7 +197,7 @@ public sealed class PersistenceModule : IModule
 
     /// <summary>Begins a snapshot as commands. No other one may be on its way.</summary>
     internal void BeginCommands(ISnapshotTarget target) =>
-        BeginSnapshot(_node.Databases.StartWalk(), new BaseCommands(_node, _serving, _storage), [target]);
+        BeginSnapshot(_node.Databases.StartWalk(), new BaseCommands(_node, _storage), [target]);
 
     private void BeginSnapshot(
         SnapshotWalk? walk, ISnapshotEncoder encoder, IReadOnlyList<ISnapshotTarget> targets, IEnumerator<SearchRecord>? images = null)
@@ -414,10 +412,7 @@ public sealed class PersistenceModule : IModule
         _loadStartedAt = _node.Now.Monotonic;
         _node.Set(NodeConditions.Loading, true);
         if (!drops) return;
-        _node.Databases.Flush(FreeMode.Later);
-        _serving.ClearRecords();
-        _storage.Indexes.Clear();
-        _serving.Services.DatabaseChanged(null);
+        _storage.BesideKeys.DropWithKeys(FreeMode.Later);
     }
 
     private void LoadedAgain(string? fault)

@@ -272,7 +272,7 @@ public sealed class RdbLoad
         if (record.IsFirst) _hasExpired = expires && DropsExpired && expiry <= _node.Now.Wall;
         KeysExpired += _hasExpired && record.IsFirst ? 1 : 0;
         // The file says this before its first key.
-        if (_hasExpired && Decoder.Facts is { HasReplication: false, Transactions.Count: 0, Standby.Count: 0 }) return null;
+        if (_hasExpired && Decoder.Facts is { HasReplication: false, Records.Count: 0 }) return null;
 
         Database db = Target(record).With(ExpiredKeys.Ignore);
         bool isWhole = record.IsFirst && record.IsLast;
@@ -320,12 +320,7 @@ public sealed class RdbLoad
 
     private void Over(string? fault)
     {
-        if (fault is null && !OnlyChecks && IsFirstData && _serving.OpenTransactions?.TryLoad(Decoder.Facts.Transactions) == false)
-            fault = "Bad data format: the record of a transaction across shards";
-        if (fault is null && !OnlyChecks && IsFirstData && _serving.Standby?.TryLoad(Decoder.Facts.Standby) == false)
-            fault = "Bad data format: the record of a standby";
-        if (fault is null && !OnlyChecks && IsFirstData && _storage.ChangeMarks?.TryLoad(Decoder.Facts.ChangeMark) == false)
-            fault = "Bad data format: the mark of the log of changes";
+        if (fault is null && !OnlyChecks && IsFirstData) fault = _storage.BesideKeys.Load(Decoder.Facts);
         if (fault is null && !_storage.Persistence.IsReady)
         {
             // The base of a log may have no key.

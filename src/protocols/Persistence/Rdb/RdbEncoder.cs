@@ -84,9 +84,7 @@ public sealed class RdbEncoder
             if (facts.Member.Length > 0) Aux("hexad-member"u8, System.Text.Encoding.Latin1.GetBytes(facts.Member));
         }
 
-        foreach (byte[] record in facts.Transactions) Aux("hexad-transaction"u8, record);
-        foreach (byte[] record in facts.Standby) Aux("hexad-standby"u8, record);
-        if (facts.ChangeMark.Length > 0) Aux("hexad-changes"u8, System.Text.Encoding.Latin1.GetBytes(facts.ChangeMark));
+        foreach ((string name, byte[] record) in facts.Records) Aux(System.Text.Encoding.Latin1.GetBytes(name), record);
         Aux("aof-base"u8, facts.IsAofBase ? 1 : 0);
         if (!facts.KeyGroups.IsEmpty) ModuleAux.WriteKeyGroups(_buffer, facts.KeyGroups);
     }

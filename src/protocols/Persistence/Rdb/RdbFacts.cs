@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Text;
 using Hexad.Core;
 
@@ -8,6 +9,9 @@ namespace Hexad.Persistence.Rdb;
 /// <summary>The aux fields of an RDB file; unknown names are ignored.</summary>
 public sealed class RdbFacts
 {
+    /// <summary>The names of some kinds of <see cref="Records"/>.</summary>
+    public const string TransactionName = "hexad-transaction", StandbyName = "hexad-standby", ChangeMarkName = "hexad-changes";
+
     /// <summary>The version of the server that wrote it (<c>redis-ver</c>, <c>valkey-ver</c>).</summary>
     public string ServerVersion { get; set; } = "";
 
@@ -36,19 +40,25 @@ public sealed class RdbFacts
     public string Member { get; set; } = "";
 
     /// <summary>The intents and decisions of open transactions across shards (<c>hexad-transaction</c>, once for each).</summary>
-    public List<byte[]> Transactions { get; set; } = [];
+    public List<byte[]> Transactions => RecordsOf(TransactionName);
 
-    /// <summary>The role of a standby's shard, and the changes that it has yet to apply (<c>hexad-standby</c>, several times).</summary>
-    public List<byte[]> Standby { get; set; } = [];
+    /// <summary>What the writer has stored beside its keys: all other fields that begin with <c>hexad-</c>.</summary>
+    public List<(string Name, byte[] Bytes)> Records { get; } = [];
+
+    /// <summary>Whether it is written for a tool, and so lacks secret records. This is no aux field.</summary>
+    public bool IsForTool { get; set; }
 
     /// <summary>The last mark of the log of changes (<c>hexad-changes</c>); empty while that is off.</summary>
-    public string ChangeMark { get; set; } = "";
+    public string ChangeMark => RecordsOf(ChangeMarkName) is [.., var last] ? Encoding.Latin1.GetString(last) : "";
 
     /// <summary>The key groups of the writer. They are no aux field, so that a server which does not know them refuses the file.</summary>
     public KeyGroups KeyGroups { get; set; } = KeyGroups.None;
 
     /// <summary>Whether it is the base file of an append-only log (<c>aof-base</c>).</summary>
     public bool IsAofBase { get; set; }
+
+    /// <summary>The records with a name, in their order.</summary>
+    public List<byte[]> RecordsOf(string name) => [.. Records.Where(record => record.Name == name).Select(static record => record.Bytes)];
 
     internal void Note(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
@@ -57,9 +67,7 @@ public sealed class RdbFacts
         if (name.SequenceEqual("redis-ver"u8) || name.SequenceEqual("valkey-ver"u8)) ServerVersion = Encoding.Latin1.GetString(value);
         else if (name.SequenceEqual("repl-id"u8) && HexId.TryParse(value, out HexId id)) ReplicationId = new ReplicationId(id);
         else if (name.SequenceEqual("hexad-member"u8)) Member = Encoding.Latin1.GetString(value);
-        else if (name.SequenceEqual("hexad-transaction"u8)) Transactions.Add(value.ToArray());
-        else if (name.SequenceEqual("hexad-standby"u8)) Standby.Add(value.ToArray());
-        else if (name.SequenceEqual("hexad-changes"u8)) ChangeMark = Encoding.Latin1.GetString(value);
+        else if (name.StartsWith("hexad-"u8)) Records.Add((Encoding.Latin1.GetString(name), value.ToArray()));
         else if (!isNumber) return;
         else if (name.SequenceEqual("ctime"u8)) CreatedAtSeconds = number;
         else if (name.SequenceEqual("used-mem"u8)) UsedMemoryBytes = number;

@@ -135,6 +135,8 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
         {
             _sentAt = node.Now.Monotonic;
             if (_request is FenceRequest) _connection.Fence(_request.Words);
+            else if (_request is PiecesRequest && source.RegistersCopies)
+                _connection.Ask([.. _request.Words, Name], _request.MaxReplyBytes);
             else _connection.Ask(_request.Words, _request.MaxReplyBytes);
         }
     }

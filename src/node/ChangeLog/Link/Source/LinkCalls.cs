@@ -108,7 +108,8 @@ internal sealed class LinkCalls
             ["PULL", var era, var slots, var stamp, var number, var name] =>
                 Pull(call, NumberOf(era), SlotsOf(slots), NumberOf(stamp), NumberOf(number), name),
             ["PART", var member, var ticket, var offset] => Part(call, member, NumberOf(ticket), NumberOf(offset)),
-            ["COPY", var era, var slots, var id, var token] => Copy(call, NumberOf(era), SlotsOf(slots), NumberOf(id), NumberOf(token)),
+            ["COPY", var era, var slots, var id, var token, .. { Length: <= 1 } name] =>
+                Copy(call, NumberOf(era), SlotsOf(slots), NumberOf(id), NumberOf(token), name.FirstOrDefault("")),
             _ => Syntax,
         };
         if (error is null) _open.Add(session, call);
@@ -137,6 +138,7 @@ internal sealed class LinkCalls
         if (after > ChangePosition.EndOf(after.Stamp) || !isName) return Syntax;
         call.Session.Name = Encoding.ASCII.GetBytes(name);
         if (era == _changes.Settings.Era) _changes.Readers.Note(call.Session, ReaderKind.Standby, slots, after);
+        _changes.Readers.Register(name, era.Value, slots, after);
         call.Read = new ChangeRead(_node, _calls, _budget, call.Session, StreamCall.OfPull(era.Value, slots, after), result =>
         {
             if (result.Error is null && era == _changes.Settings.Era)
@@ -157,9 +159,10 @@ internal sealed class LinkCalls
         return null;
     }
 
-    private string? Copy(Call call, long? era, SlotRanges? slots, long? id, long? token)
+    private string? Copy(Call call, long? era, SlotRanges? slots, long? id, long? token, string name)
     {
         if (era is not > 0 || slots is null || id is null || token is null) return Syntax;
+        _changes.Readers.Register(name, era.Value, slots, stored: default);
         var request = new RpcRequest(CopyExports.Topic, new CopyRequest(era.Value, slots, id.Value, token.Value).Encode())
         {
             IsRepeatable = true,

@@ -1,0 +1,93 @@
+// One change of the shared settings, at the node of its client. It goes on if the client leaves.
+//
+//   read the document ─▶ plan ─▶ all nodes check the result ─▶ compare-and-set ─▶ all nodes store it ─▶ OK
+//          ▲───────────────────────────── another change came first ──┘
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Calls;
+using Hexad.Cluster;
+using Hexad.Core;
+using Hexad.Durability;
+
+namespace Hexad.SharedFacts;
+
+/// <summary>Adds the entries that a command changes in a document. Returns an error for the client, or null.</summary>
+internal delegate string? SettingsPlan(SharedDocument document, Dictionary<string, string?> values);
+
+/// <summary><paramref name="done"/> gets an error, or null when no node can start without the change any more.</summary>
+internal sealed class SettingsChange(CallsModule calls, Amendments amendments, NodeCopy copy, SettingsPlan plan, Action<string?> done)
+{
+    private const int MaxAttempts = 64, MaxNamedNodes = 8;
+
+    private readonly List<RpcResponse> _stores = [];
+    private int _attempts;
+
+    private IEnumerable<ClusterNode> Answering => calls.Members().Where(static node => !node.IsMissing);
+
+    public void Begin() => amendments.Send(new Amendment(), read => Check(read.Document), done);
+
+    private void Check(SharedDocument present)
+    {
+        var amendment = new Amendment { IfValues = { [SettingEntries.Revision] = present[SettingEntries.Revision] } };
+        if ((++_attempts > MaxAttempts ? "TRYAGAIN Other changes keep coming first" : plan(present, amendment.Values)) is { } error)
+        {
+            done(error);
+            return;
+        }
+
+        SharedDocument planned = present.With(amendment.Values);
+        if (!SettingEntries.AreShared(planned)) Commit(amendment);
+        else if (planned.Bytes > Math.Max(present.Bytes, SharedDocument.MaxBytes)) done(DocumentOwner.TooLarge);
+        else
+        {
+            // Also if no entry changes: a node may have a value of its own, from CLUSTER SETTINGS LOCAL.
+            amendment.Values[SettingEntries.Revision] = $"{present.Version}@{calls.Myself.Id}";
+            calls.AskEach(Answering, new RpcRequest(NodeSettings.CheckTopic, planned.Encode()), checks =>
+            {
+                if (WhyUnconfirmed(planned, checks) is { } reason) done($"ERR Nothing was changed. {reason}");
+                else Commit(amendment);
+            });
+        }
+    }
+
+    private void Commit(Amendment amendment) => amendments.Send(amendment, result =>
+    {
+        if (result.HasFitted) Spread(result.Document);
+        else Check(result.Document);
+    }, done);
+
+    // A node that returns meanwhile may have compared its version before the others had this one, so it gets a round of its own.
+    private void Spread(SharedDocument document)
+    {
+        ClusterNode[] left = [.. Answering.Except(_stores.Select(static response => response.Node!))];
+        if (left.Length == 0)
+        {
+            done(SettingEntries.AreShared(document) && WhyUnconfirmed(document, _stores) is { } reason
+                ? $"TRYAGAIN The change is in effect, but a node could start without it. {reason}" : null);
+            return;
+        }
+
+        copy.Spread(document, left, responses =>
+        {
+            _stores.AddRange(responses);
+            Spread(document);
+        });
+    }
+
+    private string? WhyUnconfirmed(SharedDocument document, List<RpcResponse> responses)
+    {
+        if (responses.Find(it => it.Fault == CallFault.Error || (it.Error is not null && calls.IsDeniedBy(it.Node!))) is { } failed)
+        {
+            return $"{CallErrors.NameOf(failed.Node!)} refuses: "
+                + (failed.Node!.HasVersion06Features ? failed.Error : "it is another server, or older than version 0.6.0");
+        }
+
+        HashSet<NodeId> confirmed = [.. responses.Where(static it => it.Error is null).Select(static it => it.Node!.Id)];
+        if (Holders.Of(document).Confirm(confirmed, calls.Members().Select(static node => node.Id))) return null;
+        string[] silent = [.. calls.Members().Where(node => !confirmed.Contains(node.Id)).Take(MaxNamedNodes).Select(CallErrors.NameOf)];
+        return silent.Length == 0 ? "Nodes have just joined or left. Try again in a few seconds"
+            : $"Most machines must store it, and each node that is new to shared settings. No response from {string.Join(", ", silent)}. "
+                + "Start these, or take lost ones out of the cluster with del-node";
+    }
+}

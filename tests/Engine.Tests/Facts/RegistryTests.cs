@@ -1,0 +1,92 @@
+using System.Linq;
+using Hexad.Durability;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Standby;
+using Hexad.SharedFacts;
+using Xunit;
+using static Hexad.Engine.Tests.Standby.Region;
+
+namespace Hexad.Engine.Tests.Facts;
+
+/// <summary>The document, and the backups and standbys in it.</summary>
+public sealed class RegistryTests
+{
+    [Fact]
+    public void A_lost_standby_is_reported_through_a_restart_of_all_nodes_until_an_operator_removes_it()
+    {
+        var both = new TwoRegions(shards: 1, change: Scenes.Configure).Follow();
+        Region source = both.Source;
+        both.Net.Run(1500);
+        foreach (NetHost host in both.Net.Hosts) host.Kill();
+        foreach (NetHost host in source.Hosts) host.Boot();
+        both.Net.Run(3000);
+        Assert.All(source.Hosts, host => Assert.InRange(long.Parse(source.Info(host, "standby_idle_ms", "changes")), 3000, 10_000));
+
+        string id = source.Info(source[2], "reader0", "facts").Split(',')[1]["id=".Length..];
+        Assert.Equal(Ok, source.Ask(source[1], $"CLUSTER READERS REMOVE {id}"));
+        both.Net.Run(2500);
+        Assert.All(source.Hosts, host => Assert.Equal("", source.Info(host, "standby_idle_ms", "changes")));
+        Assert.StartsWith("-ERR No reader", source.Ask(source[1], $"CLUSTER READERS REMOVE {id}"));
+    }
+
+    [Fact]
+    public void A_node_is_needed_while_only_it_has_changes_that_a_backup_has_not_stored()
+    {
+        Region region = Scenes.Logging(replicas: 1);
+        string Stored(string id = "b1") => region.Ask(region[4], $"XCHANGES STORED {id} __changes__:7 {region.Net.Time.Wall.Value}-0 5 6");
+        Assert.Equal(Ok, Stored());
+        Assert.Equal(Ok, region.Run("SET a 1"));
+        region.Move(15495, 15495, region[1]);
+        region.Net.Run(1200);
+        Assert.Equal("5", region.Info(region[5], "backup_restorable_until_ms", "facts"));
+        Assert.Equal(Ok, region.Ask(region[5], "CLUSTER READERS CHECK"));
+        region.Lose(region[5]);
+        Assert.Matches("^-NEEDED .* backup b1 ", region.Ask(region[2], "CLUSTER READERS CHECK"));
+
+        Assert.Equal(Ok, Stored());
+        region.Net.Run(1200);
+        Assert.Equal(Ok, region.Ask(region[2], "CLUSTER READERS CHECK"));
+        Assert.StartsWith("-ERR An id", Stored("a,b"));
+        Assert.Equal(63, Enumerable.Range(0, 70).Count(i => Stored($"more{i}") == Ok));
+    }
+
+    [Theory]
+    [InlineData("failover")]
+    [InlineData("move")]
+    [InlineData("log")]
+    [InlineData("snapshot")]
+    [InlineData("commands")]
+    public void A_committed_version_that_no_file_of_facts_has_is_in_the_data_of_the_shard(string way)
+    {
+        Region region = Scenes.Logging(replicas: way == "failover" ? 1 : 0);
+        region.Net.Run(300);
+        long written = region[0].Node.Changes!.Written;
+        DocumentVersion first = Amend(region, new Amendment { Values = { ["goal"] = "1" } }).Document.Version;
+        Assert.True(Amend(region, new Amendment { Values = { ["goal"] = "2" }, IfVersion = first }).HasFitted);
+        Assert.False(Amend(region, new Amendment { Values = { ["goal"] = "3" }, IfVersion = first }).HasFitted);
+        Assert.Equal(written, region[0].Node.Changes!.Written);
+        Assert.Equal(Ok, region.Run("FLUSHALL"));
+        if (way == "move") region.Move(0, 0, region[2]);
+        if (way == "commands") Assert.Equal(Ok, region.Ask(region[0], "CONFIG SET aof-use-rdb-preamble no"));
+        if (way is "snapshot" or "commands") Assert.StartsWith("+", region.Ask(region[0], "BGREWRITEAOF"));
+        region.Net.Run(1500);
+
+        foreach (NetHost host in region.Hosts) host.Kill();
+        foreach (NetHost host in region.Hosts.Skip(way == "failover" ? 1 : 0))
+        {
+            Assert.True(host.Disk.Remove(host.Disk.Keys.Single(static path => path.EndsWith(".facts"))));
+            host.Boot();
+        }
+
+        region.Net.Run(3000);
+        Assert.Equal("2", Amend(region, new Amendment()).Document["goal"]);
+    }
+
+    private static Amended Amend(Region region, Amendment amendment)
+    {
+        Amended? result = null;
+        region[1].Step(() => region[1].Node.Facts!.Amend(amendment, amended => result = amended, Assert.Fail));
+        region.Until(() => result is not null);
+        return result!;
+    }
+}
