@@ -10,7 +10,6 @@ namespace Hexad.ClusterTool;
 public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest request)
 {
     private const int AgreementMs = 5000;
-    private const int LookEveryMs = 100;
 
     /// <summary>Fixes the problems that are found; null to report them only.</summary>
     public SlotFixer? Fixer { get; init; }
@@ -112,32 +111,15 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
     private bool CheckAgreement()
     {
         // After a change, the nodes need time to agree. Only "check" reports the current state.
-        long start = Ambient.Timestamp;
-        bool agrees = DoNodesAgree();
-        while (!agrees && request.Command != "check" && Ambient.Elapsed(start).TotalMilliseconds < AgreementMs)
-        {
-            Ambient.Sleep(LookEveryMs);
-            agrees = DoNodesAgree() && map.Nodes.All(static node => node.LoadView());
-        }
-
+        bool agrees = DoNodesAgree() || (request.Command != "check"
+            && Polling.Until(() => DoNodesAgree() && map.Nodes.All(static node => node.LoadView()), AgreementMs));
         if (agrees) log.Good("[OK] All nodes agree about slots configuration.");
         else log.Bad("[ERR] Nodes don't agree about configuration!");
         return agrees;
     }
 
-    private bool DoNodesAgree()
-    {
-        string? first = null;
-        foreach (ClusterNode node in map.Nodes)
-        {
-            if (node.RequestViews() is not { } views) return false;
-            string signature = Layout.Signature(views);
-            first ??= signature;
-            if (signature != first) return false;
-        }
-
-        return true;
-    }
+    private bool DoNodesAgree() => map.Nodes.Select(static node => node.RequestViews() is { } views ? Layout.Signature(views) : null)
+        .Distinct().Take(2).ToList() is [not null];
 
     private bool CheckOpenSlots()
     {
@@ -166,15 +148,7 @@ public sealed class ClusterCheck(ClusterMap map, ClusterLog log, ClusterRequest 
     private bool CheckCoverage()
     {
         log.Step(">>> Check slots coverage...");
-        var covered = new SlotSet();
-        foreach (ClusterNode node in map.Nodes)
-        {
-            for (int slot = 0; slot < Layout.SlotCount; slot++)
-            {
-                if (node.Slots.Has(slot)) covered.Add(slot);
-            }
-        }
-
+        SlotSet covered = Layout.SetOf(Enumerable.Range(0, Layout.SlotCount).Where(slot => map.Nodes.Any(node => node.Slots.Has(slot))));
         if (covered.Count == Layout.SlotCount)
         {
             log.Good($"[OK] All {Layout.SlotCount} slots covered.");

@@ -57,14 +57,6 @@ public sealed class ClusterMap : IDisposable
         return map;
     }
 
-    /// <summary>Creates a map of connected nodes.</summary>
-    public static ClusterMap Of(IEnumerable<ClusterNode> nodes)
-    {
-        var map = new ClusterMap();
-        map._nodes.AddRange(nodes);
-        return map;
-    }
-
     /// <summary>The node with this id, or with this address, which users have at hand more often; null if there is none.</summary>
     public ClusterNode? Find(string id) => _nodes.Find(n => n.Id.Equals(id, StringComparison.OrdinalIgnoreCase) || n.Address == id);
 
@@ -100,9 +92,6 @@ public sealed class ClusterMap : IDisposable
 
         return owners;
     }
-
-    /// <summary>Adds a node.</summary>
-    public void Add(ClusterNode node) => _nodes.Add(node);
 
     public void Dispose()
     {

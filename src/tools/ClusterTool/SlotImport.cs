@@ -155,15 +155,10 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
     /// <summary>Waits for moves that others have started, or an interrupted run; returns whether there were any.</summary>
     public bool AwaitOthers()
     {
-        bool hasWaited = false;
-        while (map.Masters.Any(static master => IsRunning(master, "ALL")))
-        {
-            if (!hasWaited) log.Note("*** Waiting for slots that are on their way to another node");
-            hasWaited = true;
-            Ambient.Sleep(LookEveryMs);
-        }
-
-        return hasWaited;
+        bool HaveEnded() => !map.Masters.Any(static master => IsRunning(master, "ALL"));
+        if (HaveEnded()) return false;
+        log.Note("*** Waiting for slots that are on their way to another node");
+        return Polling.Until(HaveEnded, int.MaxValue, LookEveryMs);
     }
 
     /// <summary>Whether a node takes part in a move that is not over: any, or the one with an id.</summary>
@@ -180,9 +175,7 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
     /// </summary>
     private void AwaitAgreement(ClusterNode source, ClusterNode target, int[] slots)
     {
-        long start = Ambient.Timestamp;
-        while (Ambient.Elapsed(start).TotalMilliseconds < AgreementMs && !(map.Nodes.All(Agrees) && HasDropped()))
-            Ambient.Sleep(LookEveryMs);
+        Polling.Until(() => map.Nodes.All(Agrees) && HasDropped(), AgreementMs, LookEveryMs);
 
         bool Agrees(ClusterNode node) => node.RequestViews() is { } views && views.Any(v => v.Id == target.Id && v.Slots.Has(slots[0]));
         bool HasDropped() => source.Slots.Count == 0 || source.SlotsWithKeys(slots) is not { Count: > 0 };
