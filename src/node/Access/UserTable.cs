@@ -53,8 +53,8 @@ public sealed class UserTable
     /// <summary>Whether new selectors allow all channels (acl-pubsub-default).</summary>
     public bool AllChannelsByDefault => _node.Options.AclPubSubDefault == PubSubDefault.AllChannels;
 
-    /// <summary>Changes the users of all nodes; null outside cluster mode.</summary>
-    public ISharedUsers? Shared { get; set; }
+    /// <summary>Changes the users and options of all nodes; null outside cluster mode.</summary>
+    public ISharedSettings? Shared { get; set; }
 
     /// <summary>Whether the cluster may have revoked what these users allow. Only <see cref="NodeLogin"/> is accepted then.</summary>
     public bool AreUnconfirmed => _unconfirmed is not null;

@@ -52,7 +52,8 @@ internal sealed class Registry(NodeState node, CallsModule calls, NodeCopy copy,
     public void Collect(Report report, SharedDocument latest)
     {
         foreach (Registration reader in report.Readers ?? [])
-            if (report.Version == latest.Version || latest[Prefix + reader.Id] is not null) TryNote(reader);
+            if (report.Version == latest.Version || latest[Prefix + reader.Id] is not null)
+                TryNote(reader with { SeenAtMs = Math.Min(reader.SeenAtMs, node.Now.Wall.Value) });
     }
 
     /// <summary>Takes the response of the primary of slot 0 to some reports.</summary>

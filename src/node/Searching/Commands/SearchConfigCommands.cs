@@ -1,5 +1,6 @@
 // FT.CONFIG: the older names of the options search-*. It concerns one node, as CONFIG does.
 using System;
+using Hexad.Access;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
@@ -39,10 +40,12 @@ public static class SearchConfigCommands
 
     [Command("FT.CONFIG|SET", arity: 4, Configures, Group.Module, since: "8.0.0", syntax: "option value", Categories = Acl.Search,
         Summary = "Sets an option of search.", Complexity = "O(1)")]
-    public static void Set(ref CommandContext call, Session session, NodeState node)
+    public static void Set(ref CommandContext call, Session session, NodeState node, UserTable users)
     {
         if (Find(call[2]) is not [var (name, option)])
             call.Reply.Error($"ERR Invalid option: Hexad has no {SearchErrors.Shown(LosslessUtf8.GetString(call[2]))}");
+        else if (users.Shared?.Takes(session) == true)
+            users.Shared.SetOptions(session, [(NodeOptions.Find(option)!, LosslessUtf8.GetString(call[3]))]);
         else if (node.Options.Set(NodeOptions.Find(option)!, LosslessUtf8.GetString(call[3])) is { } error)
             call.Reply.Error($"ERR Invalid value for {name}: {error}");
         else call.Reply.Ok();

@@ -12,7 +12,7 @@ using Hexad.Wire.Resp;
 namespace Hexad.SharedFacts;
 
 /// <summary>Turns the commands that change users and options into changes of the document, and runs one at a time.</summary>
-public sealed class SharedSettings : ISharedUsers
+public sealed class SharedSettings : ISharedSettings
 {
     private const int MaxWaiting = 256;
 
@@ -59,7 +59,7 @@ public sealed class SharedSettings : ISharedUsers
         return null;
     });
 
-    /// <summary>CONFIG SET with valid values. <c>requirepass</c> changes the default user, so that no password is stored as text.</summary>
+    /// <summary>CONFIG SET. <c>requirepass</c> changes the default user, so that no password is stored as text.</summary>
     public void SetOptions(Session session, IReadOnlyList<(OptionRow Row, string Text)> options) => Change(session, (document, values) =>
     {
         string? error = null;
