@@ -42,6 +42,9 @@ public sealed record ClusterRequest
     /// <summary>Whether create and scale end by switching the log of changes on.</summary>
     public bool LogsChanges { get; init; }
 
+    /// <summary>Whether a node may give up changes that a backup or standby still needs.</summary>
+    public bool AcceptGap { get; init; }
+
     /// <summary>Whether backup keeps its directory current until it is stopped.</summary>
     public bool Continuous { get; init; }
 

@@ -10,7 +10,7 @@ public sealed class CopyConfigCommand(ClusterRequest request, ClusterLog log)
     /// <summary>Warns if a node that joins differs from a member. Other servers have other defaults, which doctor knows.</summary>
     public static void WarnOfDifference(ClusterNode added, ClusterNode member, ClusterLog log)
     {
-        if (!member.IsHexad() || !added.IsHexad()) return;
+        if (!member.IsHexad() || !added.IsHexad() || FactsCommands.SharesSettings(member)) return;
         if (ConfigDifference.Of(added, member, out string fault) is not { } difference)
         {
             log.Note($"*** The users and options of {added.Address} are not compared with those of the cluster: {fault}");
@@ -63,7 +63,9 @@ public sealed class CopyConfigCommand(ClusterRequest request, ClusterLog log)
     private static bool Copy(ClusterNode node, ConfigDifference difference)
     {
         string[] pairs = [.. difference.Options.SelectMany(static option => (string[])[option.Key, option.Value])];
-        return (pairs.Length == 0 || node.Do(["CONFIG", "SET", .. pairs]))
+        // With shared settings, one call cannot have both shared options and others.
+        return (pairs.Length == 0
+                || pairs.Chunk(FactsCommands.SharesSettings(node) ? 2 : pairs.Length).All(some => node.Do(["CONFIG", "SET", .. some])))
             && difference.Users.All(line => node.Do(["ACL", "SETUSER", ConfigDifference.NameIn(line), "reset", .. line.Split(' ')[2..]]))
             && (difference.SurplusUsers.Length == 0 || node.Do(["ACL", "DELUSER", .. difference.SurplusUsers]));
     }

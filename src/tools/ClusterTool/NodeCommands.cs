@@ -97,7 +97,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         if (map is null) return 1;
         var state = new StateFile(request, log, id);
         ObservedCluster cluster = Observe(map);
-        var removal = new Removal(cluster, log.Commands);
+        var removal = new Removal(cluster, log.Commands) { AcceptsGap = request.AcceptGap };
         ObservedNode? leaving = cluster.Find(map.Find(id)?.Id);
         NodeView? view = leaving?.Self
             ?? map.Nodes.SelectMany(static node => node.Others).FirstOrDefault(other => other.Id == id || other.Address == id);

@@ -21,7 +21,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     private readonly Reconciler _reconciler = new(new ScaleGoal(
         request is { ReplicasText: null, Replicas: 0 } ? null : request.Replicas, RemovesUnlisted: request.Command == "shrink",
         request.PatienceSeconds, request.Durable, request.Require, request.When, request.UptimeSeconds,
-        request.BeforeUpdate ? request.FormerNodeCount : null, request.Reshape, request.AllowEviction), log.Commands);
+        request.BeforeUpdate ? request.FormerNodeCount : null, request.Reshape, request.AllowEviction, request.AcceptGap), log.Commands);
 
     /// <summary>Runs the command; returns the exit code.</summary>
     public int Run()

@@ -164,12 +164,13 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
     private Decision StepFor(Move move, ObservedCluster cluster)
     {
         ObservedNode node = cluster.Find(move.Node!.Id)!;
+        var removal = new Removal(cluster, commands) { AcceptsGap = goal.AcceptsGap };
         return move.Kind switch
         {
-            MoveKind.Remove => new Removal(cluster, commands) { AcceptsGap = goal.AcceptsGap }.Of(node),
-            MoveKind.Detach => NodeSteps.Detach(node),
+            MoveKind.Remove => removal.Of(node),
+            MoveKind.Detach => removal.AfterReaders(node, NodeSteps.Detach(node)),
             MoveKind.Promote => NodeSteps.Promote(node),
-            _ => NodeSteps.Replicate(node, cluster.Find(move.PrimaryId)!),
+            _ => removal.AfterReaders(node, NodeSteps.Replicate(node, cluster.Find(move.PrimaryId)!)),
         };
     }
 

@@ -41,9 +41,13 @@ public sealed class Removal(ObservedCluster cluster, CommandText commands)
         {
             ObservedNode primary = cluster.Find(layout.ShardFor(Copy.Of(replica), OtherPrimaries(leaving)))!;
             layout = layout.After(new Move(MoveKind.Assign, Copy.Of(replica), primary.Id));
-            yield return NodeSteps.Replicate(replica, primary, $">>> {replica.Address} as replica of {primary.Address}");
+            Step step = NodeSteps.Replicate(replica, primary, $">>> {replica.Address} as replica of {primary.Address}");
+            yield return AfterReaders(replica, step);
         }
     }
+
+    /// <summary>A node that leaves its shard can lose its history too, so that step first waits for the readers.</summary>
+    public Step AfterReaders(ObservedNode node, Step step) => step with { Orders = [.. AwaitReaders(node), .. step.Orders] };
 
     /// <summary>Removing the next node before the durable shards have replaced this one as a voter could stop a shard.</summary>
     public Order[] AwaitNewVoters(string id) => cluster.Nodes.All(static node => node is { IsMember: false, MissingAnswer: null }) ? [] :
@@ -96,12 +100,14 @@ public sealed class Removal(ObservedCluster cluster, CommandText commands)
     private bool IsNeededIn(IReadOnlyList<string> voters, ObservedNode leaving) =>
         voters.Contains(leaving.Id) && voters.Count(id => id != leaving.Id && cluster.Responds(id)) <= voters.Count / 2;
 
-    private Order[] AwaitReaders(ObservedNode leaving) => AcceptsGap || leaving.Info["facts_version"] is null ? [] :
+    private Order[] AwaitReaders(ObservedNode leaving) => AcceptsGap || !leaving.LogsChanges || leaving.Info["facts_version"] is null ? [] :
     [
         new Order(leaving.Address, ["CLUSTER", "READERS", "CHECK"])
         {
             IsTransient = static error => error.Split(' ')[0] is "NEEDED" or "TRYAGAIN",
-            Advice = $"The node is not removed. To accept a gap in the log of changes, add {commands.Option("accept-gap")}.",
+            Advice = "The node stays as it is. Let that reader catch up, and run this again. If it is gone for good: "
+                + $"{commands.Tool($"readers {cluster.Any} remove ID")}. "
+                + $"To accept a gap in its history, add {commands.Option("accept-gap")}.",
             TimeoutMs = ReadersMs,
         },
     ];

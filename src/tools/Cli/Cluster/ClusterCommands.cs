@@ -36,6 +36,7 @@ public static class ClusterCommands
         OwnGroup = ("key-group <name=prefix,...>", "Gives the cluster a key group: all keys with these prefixes share a slot"),
         Changes = ("changes", "Switches the log of changes on; takes max-age and max-size as the command changes"),
         Eviction = ("allow-eviction", "Moves slots although their target has to evict keys"),
+        Gap = ("accept-gap", "Does not wait for backups and standbys that need changes which only a leaving node has"),
         MissingReplicas = ("allow-missing-replicas", "Moves slots although a replica of the target could be elected without them");
 
     private static readonly (string, string) KeyFile = ("key-file <file>", "The keys of a backup in a bucket"),
@@ -63,24 +64,26 @@ public static class ClusterCommands
         new("add-node", 2, "new_host:new_port existing_host:existing_port", "Adds an empty node, by default as a master without slots.",
             ("slave", "Adds it as a replica"),
             ("master-id <arg>", "ID or address of its master (default: one with the fewest replicas, far from the new node)")),
-        new("del-node", 2, "host:port node_id", "Removes a node that has no slots."),
+        new("del-node", 2, "host:port node_id", "Removes a node that has no slots.", Gap),
         new("scale", -1, "host1:port1 ... hostN:portN", "Creates, grows or regroups a cluster until these nodes are equal shards.",
-            KeptReplicas, ("durable", "Makes every shard durable"), Changes, KnownGroups, OwnGroup, Patience, Require, Uptime, Eviction,
+            KeptReplicas, ("durable", "Makes every shard durable"), Changes, KnownGroups, OwnGroup, Patience, Require, Uptime, Eviction, Gap,
             ("standby-of <arg>", "Makes a new cluster the standby of this host:port"),
             ("follow", "Waits while the latest run of scale or shrink has asked for another shape"),
             ("when <option=value>", "Moves no data until all nodes have this value, as after a rolling update")),
         new("shrink", -1, "host1:port1 ... hostN:portN", "Moves slots, replicas and votes to these nodes, and removes all others.",
-            KeptReplicas, Patience, Require, Uptime, Eviction,
+            KeptReplicas, Patience, Require, Uptime, Eviction, Gap,
             ("before-update", "Also waits until the nodes can be restarted one by one, from the last to the first"),
             ("reshape", "Does the work of scale if all these nodes respond, also if none has to leave")),
         new("call", -2, "host:port command arg arg .. arg", "Sends a command to all nodes, and fails if one replies with an error.",
             ("only-masters", "Sends it only to masters"), ("only-replicas", "Sends it only to replicas")),
         new("set-timeout", 2, "host:port milliseconds", "Sets cluster-node-timeout on all nodes."),
         new("copy-config", -1, AnyNode, "Gives all nodes the users and the shared options of this node."),
+        new("shared-settings", 2, "host:port on|off", "Lets the cluster keep the users and options of this node for all, or ends that."),
         new("durability", 2, "host:port on|off", "Makes all shards durable, so that no acknowledged write is lost, or ends that."),
         new("changes", -2, "host:port on | off | purge time", "Switches the log of changes, or deletes its history before a time.",
             ("max-age <arg>", "For how long each node keeps it, such as 90m or 7d (default: 24h)"),
             ("max-size <arg>", "How much each node keeps of it, such as 10gb (default: 1gb)")),
+        new("readers", -1, "host:port [remove id]", "Lists the registered backups and standbys, or removes one that is gone for good."),
         new("key-groups", -1, "host:port [add known|name=prefix,... | remove name]",
             "Lists or changes the prefixes whose keys share a slot.",
             ("delete-keys", "Deletes the keys that would get another slot; make a backup first"),
@@ -218,6 +221,7 @@ public static class ClusterCommands
             case "add-node" or "standby" or "switch" or "lost":
                 return TryEndpoint([arguments[0]], log, out Endpoint one) && TryEndpoint([arguments[1]], log, out Endpoint other)
                     ? OnPair(request, log, one, other) : 1;
+            case "shared-settings" or "readers":
             case "del-node" or "call" or "set-timeout" or "durability" or "changes" or "key-groups" or "backup" or "restore":
                 if (TryEndpoint([arguments[0]], log, out Endpoint first)) return OnNode(request, log, first);
                 if (arguments.Any(static argument => Endpoint.TryParse(argument, out _)))
@@ -242,6 +246,8 @@ public static class ClusterCommands
         "call" => new NodeCommands(request, log).Call(node, request.Arguments.Skip(1).ToList()),
         "set-timeout" => new NodeCommands(request, log).SetTimeout(node, request.Arguments[1]),
         "key-groups" => new KeyGroupsCommand(request, log).Run(node, [.. request.Arguments.Skip(1)]),
+        "shared-settings" => new FactsCommands(request, log).ShareSettings(node, request.Arguments[1]),
+        "readers" => new FactsCommands(request, log).Readers(node, [.. request.Arguments.Skip(1)]),
         "durability" => new DurabilityCommand(request, log).Run(node, request.Arguments[1]),
         "changes" => new ChangesCommand(request, log).Run(node, [.. request.Arguments.Skip(1)]),
         "backup" => new TransferCommands(request, log).Backup(node, request.Arguments[1]),

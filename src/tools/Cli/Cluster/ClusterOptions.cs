@@ -28,6 +28,7 @@ public static class ClusterOptions
         "reshape" => request with { Reshape = true },
         "follow" => request with { Follow = true },
         "allow-eviction" => request with { AllowEviction = true },
+        "accept-gap" => request with { AcceptGap = true },
         "copy" => request with { Copy = true },
         "replace" => request with { Replace = true },
         "only-missing" => request with { OnlyMissing = true },
