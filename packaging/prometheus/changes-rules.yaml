@@ -17,3 +17,19 @@ groups:
           severity: warning
         annotations:
           summary: "No continuous backup reads the log of changes, so recent times cannot be restored."
+      - alert: HexadBackupBehind
+        expr: time() - max by (job) (hexad_facts_backup_restorable_until_seconds) > 120
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The continuous backup cannot restore recent times, or any. See its output and its disk."
+      - alert: HexadBackupNotUploaded
+        expr: >-
+          max by (job) (hexad_facts_backup_restorable_until_seconds)
+          - max by (job) (hexad_facts_backup_uploaded_at_seconds > 0) > 180
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The bucket lacks recent times of the continuous backup. See the output of the backup."

@@ -48,6 +48,12 @@ public sealed class FindingTests
             [Durable, "1 durability_kept_path:/my data/kept-committed-1.rdb", "2 durability_kept_path:/d/kept-script-1.rdb"]),
         ("LogOff", [Durable, Logged, "2 changes_enabled:0"]),
         ("LogNotStored StampsAhead", [Durable, Logged, "4 aof_enabled:0", "2 changes_stamp_ahead_ms:5001"]),
+        ("", Backup(restorable: 880_000, uploaded: 0)),
+        ("", Backup(restorable: 880_000, uploaded: 700_000)),
+        ("BackupBehind", Backup(restorable: 0, uploaded: 1)),
+        ("BackupBehind", Backup(restorable: 879_999, uploaded: 0)),
+        ("BackupNotUploaded", Backup(restorable: 880_000, uploaded: 1)),
+        ("BackupNotUploaded", Backup(restorable: 880_000, uploaded: 699_999)),
         ("NoBackup", [Durable, Logged, "1 changes_warnings:no-backup"]),
         ("ReaderAtRisk BackupIdle", [Durable, Logged, "1 changes_warnings:reader-at-risk,no-backup", "1 changes_backup_position:5-0",
             "1 changes_backup_idle_ms:200000", "1 changes_readers_at_risk:2", "1 changes_slowest_lag_ms:61900",
@@ -90,6 +96,12 @@ public sealed class FindingTests
     public void A_certificate_matters_more_as_its_end_comes_closer(int seconds, Severity? severity) => Assert.Equal(severity,
         new ClusterState(["12 tls_server_cert_serial:1F", $"12 tls_server_cert_expires_in_seconds:{seconds}"]).Findings(1, 2)
             .SingleOrDefault()?.Severity);
+
+    private static string[] Backup(int restorable, int uploaded) =>
+    [
+        Logged, "1 changes_oldest_position:400000-5", "1 changes_history_ms:600000", $"1 facts_backup_restorable_until_ms:{restorable}",
+        $"1 facts_backup_uploaded_at_ms:{uploaded}",
+    ];
 
     private static string[] Standby(string cause, int lagMs) =>
     [

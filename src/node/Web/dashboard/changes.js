@@ -6,6 +6,14 @@ import { lacksBackup, logFigures, readersOf } from './log-findings.js';
 
 const kinds = new Map([['backup', 'continuous backup'], ['standby', 'standby'], ['plain', 'application']]);
 
+const reachOf = stamp => Number(stamp) > 1 ? `restorable until ${timeOfStamp(stamp)}` : 'nothing to restore';
+
+// A backup of release 0.5.0 does not report what can be restored.
+function backupText(log) {
+  if (log.facts_backup_restorable_until_ms !== undefined) return reachOf(log.facts_backup_restorable_until_ms);
+  return log.changes_backup_position ? `up to ${timeOfStamp(log.changes_backup_position)}` : 'none';
+}
+
 export function showChanges() {
   const log = logFigures();
   if (!log) {
@@ -13,18 +21,21 @@ export function showChanges() {
     return;
   }
   const readers = readersOf(log), atRisk = Number(log.changes_readers_at_risk), hasBackup = !lacksBackup(log);
+  const isBehind = cluster.findings.some(found => ['backup-behind', 'backup-not-uploaded'].includes(found.code));
   const digest = [`reaches back ${durationOfMs(log.changes_history_ms)}`, counted(Number(log.changes_readers), 'reader'),
-    atRisk > 0 && `${atRisk} about to fall out`, !hasBackup && 'no continuous backup'].filter(Boolean).join(', ');
+    atRisk > 0 && `${atRisk} about to fall out`, !hasBackup && 'no continuous backup', isBehind && 'backup behind']
+    .filter(Boolean).join(', ');
   panel('changes', {
-    isActive: atRisk > 0 || (!hasBackup && log.changes_backup_idle_ms !== undefined),
-    digest: [digest, atRisk > 0 || !hasBackup ? 'warn' : 'quiet'],
+    isActive: atRisk > 0 || isBehind || (!hasBackup && log.changes_backup_idle_ms !== undefined),
+    digest: [digest, atRisk > 0 || isBehind || !hasBackup ? 'warn' : 'quiet'],
   });
   const mostKept = Math.max(...cluster.nodes.map(node => Number(node.figures.changes_kept_bytes ?? 0)));
   facts(byId('change-facts'), [
     ['History since', timeOfStamp(log.changes_oldest_position)],
     ['Kept for', durationOfMs(log.changes_max_age_ms)],
     ['Older files, fullest node', `${bytes(mostKept)} of ${bytes(log.changes_max_bytes)}`],
-    ['Continuous backup', log.changes_backup_position ? `up to ${timeOfStamp(log.changes_backup_position)}` : 'none'],
+    ['Continuous backup', backupText(log)],
+    ...Number(log.facts_backup_uploaded_at_ms) > 0 ? [['Its bucket', reachOf(log.facts_backup_uploaded_at_ms)]] : [],
     ['Stream', log.changes_stream],
   ]);
   const note = cluster.findings.find(found => found.code === 'no-backup');

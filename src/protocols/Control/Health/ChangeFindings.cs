@@ -6,7 +6,7 @@ namespace Hexad.Control;
 /// <summary>What is wrong with the log of changes.</summary>
 public static class ChangeFindings
 {
-    private const long AheadToleranceMs = 5_000;
+    private const long AheadToleranceMs = 5_000, BackupToleranceMs = 120_000, UploadToleranceMs = 180_000;
 
     public static IEnumerable<Finding> Of(IReadOnlyList<ObservedNode> nodes, CommandText commands)
     {
@@ -38,21 +38,7 @@ public static class ChangeFindings
                     + commands.Tool($"changes {first.Address} on {commands.Option("max-age")} AGE {commands.Option("max-size")} SIZE"));
         }
 
-        // A cluster may have the log for its stream alone.
-        if (LacksBackup(first.Info) && first.Info["changes_backup_position"] is null)
-        {
-            yield return Finding.Note(FindingCode.NoBackup, "", "No continuous backup reads the log of changes.",
-                "The data cannot be restored to a time.",
-                commands.Tool($"backup {first.Address} FOLDER {commands.Option("continuous")}"));
-        }
-
-        if (LacksBackup(first.Info) && first.Info.Number("changes_backup_idle_ms") is > 0 and var idleMs)
-        {
-            yield return Finding.Risk(FindingCode.BackupIdle, "",
-                $"The continuous backup has not read the log of changes for {idleMs / 60_000} minutes.",
-                "No later time can be restored from its folder.", "start it again, with the same folder");
-        }
-
+        foreach (Finding finding in OfBackup(first, commands)) yield return finding;
         if (nodes.Max(static node => node.Info.Number("changes_stamp_ahead_ms")) is > AheadToleranceMs and var aheadMs)
         {
             yield return Finding.Risk(FindingCode.StampsAhead, "",
@@ -62,5 +48,40 @@ public static class ChangeFindings
         }
     }
 
-    private static bool LacksBackup(InfoFields info) => info.List("changes_warnings").Contains("no-backup");
+    // A backup of release 0.5.0 only reads, and does not report what can be restored.
+    private static IEnumerable<Finding> OfBackup(ObservedNode node, CommandText commands)
+    {
+        InfoFields info = node.Info;
+        long? restorable = info.Number("facts_backup_restorable_until_ms");
+        long? nowMs = InfoFields.NumberIn(info["changes_oldest_position"]?.Split('-')[0] ?? "") + info.Number("changes_history_ms");
+        string Reach(long? stamp) => stamp > 1 ? $"can be restored only until {commands.Time(stamp.Value + 1)}" : "has nothing to restore";
+        bool isUnread = info.List("changes_warnings").Contains("no-backup");
+        if (isUnread && info.Number("changes_backup_idle_ms") is > 0 and var idleMs)
+        {
+            yield return Finding.Risk(FindingCode.BackupIdle, "",
+                $"The continuous backup has not read the log of changes for {idleMs / 60_000} minutes.",
+                restorable is null ? "No later time can be restored from its folder." : $"It {Reach(restorable)}.",
+                "start it again, with the same folder");
+        }
+        else if (restorable == 0 || nowMs - restorable > BackupToleranceMs)
+        {
+            yield return Finding.Risk(FindingCode.BackupBehind, "", $"The continuous backup {Reach(restorable)}.",
+                "Later writes would be lost with the cluster.",
+                "see its output and the free space on its disk. It may still be taking a snapshot");
+        }
+        else if (isUnread && info["changes_backup_position"] is null)
+        {
+            // A cluster may have the log for its stream alone.
+            yield return Finding.Note(FindingCode.NoBackup, "", "No continuous backup reads the log of changes.",
+                "The data cannot be restored to a time.",
+                commands.Tool($"backup {node.Address} FOLDER {commands.Option("continuous")}"));
+        }
+
+        // It is 0 without a bucket, and 1 before the first upload.
+        if (info.Number("facts_backup_uploaded_at_ms") is > 0 and var uploaded && restorable - uploaded > UploadToleranceMs)
+        {
+            yield return Finding.Risk(FindingCode.BackupNotUploaded, "", $"The bucket of the continuous backup {Reach(uploaded)}.",
+                "Later times are only on the backup's own disk.", "see its output for errors of the bucket");
+        }
+    }
 }

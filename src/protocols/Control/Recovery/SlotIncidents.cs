@@ -87,6 +87,12 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
         }
 
         string restore = Restore(commands, cluster.Any, "BACKUP", slots);
+        if (BackupPosition() is { } position)
+        {
+            restore += "\nFrom the continuous backup:\n"
+                + $"{Restore(commands, cluster.Any, "FOLDER", slots)} {commands.Option("until")} {position}";
+        }
+
         List<WayOut> ways = absent.Length == 0 ? [] : [new WayOut($"Start {cluster.Names(absent)}.", "This keeps what their files have.")];
         ways.Add(heirs.Count == 0
             ? new WayOut("Create a new cluster, and restore a backup into it.", "Writes since the backup are lost.")
@@ -111,6 +117,12 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
             ],
         };
     }
+
+    // No backup reads beyond the loss of a shard. A restore until STAMP-0 has the stamps below it. Release 0.5.0 knows only the last read.
+    private string? BackupPosition() =>
+        cluster.Nodes.Max(static node => node.Info.Number("facts_backup_restorable_until_ms")) is > 0 and var stamp ? $"{stamp + 1}-0"
+        : cluster.Nodes.Select(static node => node.Info["changes_backup_position"]).OfType<string>()
+            .MaxBy(static position => InfoFields.NumberIn(position.Split('-')[0]));
 
     private static IEnumerable<Order> Assignments(SlotSet lost, List<ObservedNode> heirs) =>
         Enumerable.Range(0, Layout.SlotCount).Where(lost.Has).Index()
