@@ -329,8 +329,10 @@ public sealed class PointInTimeTests : ContentsScene
         }
 
         Call(nodes, 0, "SET", "session", "old", "PX", "3000");
+        Call(nodes, 0, "HSETEX", "fields", "PX", "3000", "FIELDS", "1", "only", "old");
         string[] restore = ["restore", nodes[0].Address, History, "--cluster-until", Now(nodes[0])];
         Call(nodes, 0, "SET", "session", "renewed");
+        Call(nodes, 0, "HSET", "fields", "only", "renewed");
         Call(nodes, 0, "SET", "clock", "1", "PX", "3100");
         Call(nodes, 0, "HEXPIRE", "other-deadline", "6000", "FIELDS", "1", "0");
         backup.Stop();
@@ -338,10 +340,11 @@ public sealed class PointInTimeTests : ContentsScene
         Assert.Matches("1 differ.*other-deadline.*\n  1 are equal",
             Succeed([.. restore, "--cluster-pattern", "*", "--cluster-delete-keys"]));
         Assert.Equal("renewed", Call(nodes, 0, "GET", "session").Text);
+        Assert.Equal("renewed", Call(nodes, 0, "HGET", "fields", "only").Text);
 
         Empty(nodes);
         string stream = nodes[0].Field("changes_stream", "INFO", "changes");
-        Assert.Contains("1 keys have expired since the backup", Succeed(restore));
+        Assert.Contains("2 keys have expired since the backup", Succeed(restore));
         Assert.Equal(stream, nodes[0].Field("changes_stream", "INFO", "changes"));
     }
 

@@ -170,7 +170,10 @@ public sealed class StandbyToolTests : RegionScene
         Call(source, "FLUSHALL");
         Follow(standby, source);
         Patience.Until(() => source.Tool("lag", source.Address).Code == 0, "the source knows its standby");
-        Assert.Matches("The standby stops, and needs a new copy.*lag STANDBY-NODE", source.Succeed("restore", source.Address, backup));
+        Assert.DoesNotContain("standby stops", source.Succeed("restore", source.Address, backup));
+        Patience.Until(() => Call(standby, "GET", "key").Text == "1", "the standby has followed the restore");
+        Assert.Matches("The standby stops, and needs a new copy.*lag STANDBY-NODE",
+            source.Succeed("restore", source.Address, backup, "--cluster-replace", "--cluster-yes"));
 
         Refuses(source, $"lag {standby.Balancer.Address}", Switch(source, standby));
         AwaitComplaint(standby, "--cluster-replace");

@@ -40,6 +40,7 @@ internal static class DebugCommands
             case "digest": Digest(ref call); break;
             case "digest-value": call.Reply.Array(0); break;
             case "reload": Reload(ref call, session, node); break;
+            case "dump-contents": DebugDumps.Contents(ref call); break;
             case "loadaof": ReloadAof(session, node); break;
             case "change-repl-id":
                 node.Replication.ChangeHistory();
@@ -384,6 +385,7 @@ internal static class DebugCommands
         "DICT-RESIZING (0|1)", "    Set whether hash tables shrink after keys are deleted.",
         "DIGEST", "    Return a digest of the whole dataset.",
         "DIGEST-VALUE <key> [<key> ...]", "    Return a digest of the value of each key.",
+        "DUMP-CONTENTS", "    Return whether the dataset has expiring hash fields, and time series.",
         "DUMP-SCAN <cursor> <count>", "    Return the next cursor, and some keys with their deadlines and serialized values.",
         "DROP-CLUSTER-PACKET-FILTER <type>", "    Drop all packets of this type that come on the cluster bus. -1: none.",
         "ERROR <text>", "    Return an error with the given text.",

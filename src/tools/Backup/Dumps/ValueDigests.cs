@@ -49,9 +49,10 @@ internal static class ValueDigests
         .. fields.Elements.Select(static it => it.Bytes).OrderBy(static it => Encoding.Latin1.GetString(it), StringComparer.Ordinal),
     ];
 
-    // Without the times of consumers, which reads change.
-    private static string StateOf(Reply stream) =>
-        Fields(stream, "last-generated-id", "idmp-duration", "idmp-maxsize") + string.Concat(stream.Find("groups")!.Elements.Select(
+    // Without the times of consumers, which reads change. A dump has the limits for idempotent IDs only if they are in use.
+    private static string StateOf(Reply stream) => Fields(stream, "last-generated-id")
+        + (stream.Find("iids-added")?.Integer > 0 ? Fields(stream, "idmp-duration", "idmp-maxsize") : "")
+        + string.Concat(stream.Find("groups")!.Elements.Select(
             static group => Fields(group, "name", "last-delivered-id")
                 + string.Concat(group.Find("consumers")!.Elements.Select(static consumer => Fields(consumer, "name")))
                 + string.Concat(group.Find("pending")!.Elements.Select(static it => $"({it.Elements[0].Text} {TextOf(it.Elements[1])})"))));

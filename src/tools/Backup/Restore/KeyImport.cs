@@ -134,6 +134,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     {
         if (map.Nodes[0].IsSingleShard || !source.TryRequest(out Reply known, out _, "COMMAND", "INFO", "TS.INFO")
             || known.Elements is not [{ IsNull: false }]) return true;
+        if (IsOfDump && source.Ask(out Reply contents, "DEBUG", "DUMP-CONTENTS") && contents.Find("time-series")!.Integer == 0) return true;
         // Redis 5 can have time series, but its SCAN has no TYPE.
         if (!source.TryRequest(out _, out _, "SCAN", "0", "TYPE", "string")) return true;
         // A warning must not need a right that the transfer does not need.

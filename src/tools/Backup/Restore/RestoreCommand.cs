@@ -100,8 +100,11 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         // Added keys are ordinary writes, which readers and standbys follow.
         PlanStep[] newEra = request.Replace && map.Masters.Any(static master => master.CountKeys() != 0)
             ? new ChangesCommand(request, log).NewEra(map) : [];
+        string? question = newEra.Length > 0 && map.Masters.Any(HasStandby)
+            ? "The standby will stop, and need a new copy. Go on? (type 'yes' to accept): " : null;
         // The number of keys after a replay is known only when its file is loaded.
-        int exitCode = _run.Run(new Plan([.. adoption, .. steps, .. newEra, .. _settingsSteps]) { Unit = _replay is null ? "keys" : null });
+        int exitCode = _run.Run(
+            new Plan([.. adoption, .. steps, .. newEra, .. _settingsSteps]) { Unit = _replay is null ? "keys" : null, Question = question });
         if (request.DryRun) return exitCode;
         long evicted = evictions.Count();
         if (exitCode != 0)
@@ -121,7 +124,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         return Report(import, address, source, evicted, shared.LacksLibrary);
     }
 
-    // False after an error, which is printed.
+    // False after an error, which is printed. The question shows early whether the cluster can take settings from this user.
     private bool PlanSettings(ClusterMap map, byte[]? settings)
     {
         if (!request.WithSettings)
@@ -132,7 +135,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         }
 
         if (settings is null) log.Bad($"[ERR] {SavedSettings.NoteOfAbsence(log)} Nothing was changed.");
-        else if (SavedSettings.Export(map.Nodes[0], log) is not null) _settingsSteps = [SavedSettings.Import(map.Nodes[0], settings)];
+        else if (map.Nodes[0].Do(SavedSettings.Question)) _settingsSteps = [SavedSettings.Import(map.Nodes[0], settings)];
         return _settingsSteps.Length > 0;
     }
 
@@ -197,6 +200,9 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     }
 
     private string SameData(string path) => Invocation.Word(path) + BucketAccess.Typed(request.Bucket, log) + Time;
+
+    private static bool HasStandby(ClusterNode primary) =>
+        primary.TryRequest(out Reply info, out _, "INFO", "changes") && InfoText.Field(info.Text, "changes_standby_position") is not null;
 
     private static bool IsOfOneNode(string path) => File.Exists(path) || DumpServer.ManifestIn(path) is not null;
 
@@ -334,6 +340,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         {
             if (!AcceptsReplay(dump, server)) return false;
             if (!source!.Ask(out Reply info, "INFO", "keyspace")) return false;
+            if (!request.OnlyDefinitions && !new ExpiredFields(source, new ClusterClock(map.Nodes[0])).Remove(info.Text)) return false;
             List<int> databases = InfoText.Databases(info.Text);
             if (request.OnlyDefinitions || databases.TrueForAll(database => database < most)) return action(source, databases);
             log.Bad($"[ERR] {file} has keys in database {databases.Max()}, and the cluster has {most}. Start its nodes with a greater "

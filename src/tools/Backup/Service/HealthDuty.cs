@@ -10,10 +10,10 @@ namespace Hexad.Backup;
 /// </summary>
 internal sealed class HealthDuty(SharedWriter history, ChangeSource source, Duty[] others, ServiceLog log) : Duty(log)
 {
-    private const int EveryMs = 1000, AfterRefusalMs = 30_000;
+    private const int EveryMs = 1000, AfterRefusalsMs = 30_000, RefusalsBeforePause = 5;
 
     private readonly Standstill _standstill = new(Ambient.NowMs);
-    private long _reportAt;
+    private long _reportAt, _refusalCount;
 
     /// <summary>Reports once, and returns the last stamp that can be restored; 0 if there is none.</summary>
     public long Report()
@@ -35,6 +35,7 @@ internal sealed class HealthDuty(SharedWriter history, ChangeSource source, Duty
         });
         if (_standstill.WarningAt(Ambient.NowMs, Report()) is { } warning)
             Log.Note(string.Join('\n', others.SelectMany(static duty => duty.Troubles).Order(StringComparer.Ordinal).Prepend(warning)));
+        Recover("The directory can be read again.");
         return EveryMs;
     }
 
@@ -47,7 +48,8 @@ internal sealed class HealthDuty(SharedWriter history, ChangeSource source, Duty
             Reply reply = source.Request(
                 "XCHANGES", "STORED", id, $"__changes__:{stored.Era}", $"{stored.End.Position}", $"{restorable}", $"{uploaded}");
             // Release 0.5.0 keeps no list of backups.
-            if (reply.IsError && reply.StartsWith("ERR "u8)) _reportAt = Ambient.NowMs + AfterRefusalMs;
+            _refusalCount = reply.IsError && reply.StartsWith("ERR "u8) ? _refusalCount + 1 : 0;
+            if (_refusalCount >= RefusalsBeforePause) _reportAt = Ambient.NowMs + AfterRefusalsMs;
             if (reply.IsError) source.Drop();
         }
         catch (Exception e) when (e is ConnectionException or StreamRefusal)

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Client;
 
 namespace Hexad.Backup;
@@ -11,19 +12,34 @@ internal sealed class RetentionDuty(SharedWriter history, long ageMs, int minSna
 
     protected override int Step()
     {
-        Array.ForEach(history.Use(Drop), HistoryFolder.Delete);
+        bool isHeld = !history.Use(TryDrop);
+        bool isDeleted = !history.Use(static writer => writer.Garbage()).Select(TryDelete).ToArray().Contains(false);
         history.Use(writer => writer.NoteLimits(ageMs, minSnapshots));
+        if (isHeld) Trouble("Old snapshots stay while they are being read, as by a restore.");
+        else if (isDeleted) Recover("Old snapshots are deleted again.");
         return EveryMs;
     }
 
-    private string[] Drop(HistoryWriter writer)
+    private bool TryDrop(HistoryWriter writer)
     {
         PruneCommand.Serve(history.Folder, writer);
         List<HistorySnapshot> outdated = Retention.Outdated(writer.Index, ageMs, minSnapshots, Ambient.UnixMs);
         int count = writer.Drop(outdated);
         if (count > 0) Log.Line($"Dropped the history before {TimeText.Of(writer.Index.FirstAfter(outdated[count - 1]) + 1)}.");
-        if (count < outdated.Count) Trouble("Old snapshots stay while a restore or a check is reading them.");
-        else if (count > 0) Recover("Old snapshots are deleted again.");
-        return writer.Garbage();
+        return count == outdated.Count;
+    }
+
+    private bool TryDelete(string part)
+    {
+        try
+        {
+            HistoryFolder.Delete(part);
+            return true;
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            Trouble($"{part} cannot be deleted: {e.Message}");
+            return false;
+        }
     }
 }

@@ -30,7 +30,8 @@ internal sealed class SnapshotDuty(
         }
         catch (Exception e) when (e is ConnectionException or StreamRefusal)
         {
-            // The reading duty reports nodes that do not answer.
+            // Reading may go on meanwhile, on a connection that is older than a new password.
+            if (schedule.IsDue(span, _lastBytes, _isOutdated, Ambient.NowMs)) Trouble($"No snapshot can begin: {e.Message}");
             source.Drop();
             return RetryMs;
         }
@@ -68,6 +69,7 @@ internal sealed class SnapshotDuty(
             long stamp = StampedSnapshot.Take(request, Log.Output.Commands, source.Node, draft, span.Era, settings);
             if (!history.Use(writer => writer.TryAddSnapshot(stamp))) throw new IOException("The reading of changes was interrupted.");
             (_options, _compareAt, _isOutdated) = (options, 0, false);
+            if (settings is not null || !request.WithSettings) Recover("Snapshots succeed again.");
             if (options is null) Log.Note("CONFIG GET is refused, so a restore will replay changes with the options of its target.");
             AdviseOfEarlierCluster(history.Use(static writer => writer.Index));
         }
