@@ -50,6 +50,23 @@ public sealed class RegistryTests
         Assert.Equal(63, Enumerable.Range(0, 70).Count(i => Stored($"more{i}") == Ok));
     }
 
+    [Fact]
+    public void A_standby_is_registered_from_its_first_copy_on_and_not_after_it_has_become_the_source()
+    {
+        var both = new TwoRegions(sourceShards: 1, shards: 1);
+        both.Write(2);
+        both.Standby.Begin($"CLUSTER STANDBY FOLLOW {both.Source.Address}");
+        NetClient client = both.Source[0].Connect();
+        string info = "";
+        both.Source.Until(() => (info = client.Run("INFO facts")).Contains("kind=standby"));
+        Assert.Contains("position=0-0", info);
+        both.CatchUp();
+        both.Switch();
+        both.Net.Run(2500);
+        Assert.Equal("1", both.Source.Info(both.Source[1], "readers", "facts"));
+        Assert.Equal("0", both.Standby.Info(both.Standby[1], "readers", "facts"));
+    }
+
     [Theory]
     [InlineData("failover")]
     [InlineData("move")]

@@ -131,6 +131,9 @@ public sealed class SharedSettingsTests
             Assert.Equal("*3\r\n+OK\r\n+OK\r\n+PONG\r\n", _region.Call(client, "EXEC"));
         }
 
+        Assert.StartsWith("-ERR Nothing was changed", Ask(1, "FT.CONFIG SET TIMEOUT soon"));
+        Assert.Equal(Ok, Ask(1, "FT.CONFIG SET TIMEOUT 4321"));
+        Assert.Contains("4321", Ask(2, "CONFIG GET search-timeout"));
         Assert.Equal(Ok, Ask(1, "CONFIG SET maxmemory 1 min-replicas-to-write 3"));
         Assert.Equal(Ok, Ask(1, "CONFIG SET maxmemory 0 min-replicas-to-write 0"));
         NetScene.AnnounceVersion05(_region.Net, _region[0]);
@@ -165,6 +168,18 @@ public sealed class SharedSettingsTests
         _region.Until(() => spare.Node.State.SharesSettings);
         Assert.Equal(Ok + Ok, Ask(3, "AUTH shop new") + Ask(3, "CLUSTER RESET SOFT"));
         Assert.Empty(spare.Node.Facts!.Document.Entries);
+    }
+
+    [Fact]
+    public void Acl_load_shares_the_file_of_one_node_and_a_node_that_cannot_store_a_change_fails_it()
+    {
+        _region[0].Node.State.Options.AclFile = "users.acl";
+        _region[0].Disk[_region[0].Node.State.InFolder("users.acl")] = "user report on >p ~* +get\n"u8.ToArray();
+        _region[2].ReplaceFault = Hexad.Serving.Seam.FileFault.NoSpace;
+        Assert.Matches("^-TRYAGAIN .*7003.*cannot be written", _region.Run("ACL LOAD"));
+        _region[2].ReplaceFault = default;
+        Assert.Equal(Ok, _region.Run("ACL LOAD"));
+        Assert.Equal("*2\r\n$7\r\ndefault\r\n$6\r\nreport\r\n", Ask(2, "ACL USERS"));
     }
 
     private string Ask(int node, string line) => _region.Ask(_region[node], line);
