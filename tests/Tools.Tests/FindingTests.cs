@@ -18,6 +18,8 @@ public sealed class FindingTests
         ("MixedVersions", ["12345 hexad_version:0.6.0", "6 hexad_version:0.5.0", "12345 users_digest:a", "6 users_digest:b"]),
         ("UserDiffers", ["12345 users_digest:a", "6 users_digest:b"]),
         ("UnevenMemory", ["123 maxmemory:100", "12 used_memory:10", "3 used_memory:99", "123 maxmemory_policy:allkeys-lru"]),
+        ("AwaitsFacts AwaitsFacts", ["2 facts_admits_clients:0", "3 facts_inheriting:1"]),
+        ("ReaderSilent", [Logged, "1 facts_reader0:kind=standby,id=a,idle_ms=5", "1 facts_reader1:kind=standby,id=b,idle_ms=130000"]),
         ("OpenTransaction Loading", ["1 txn_oldest_record_ms:5000", "4 loading:1"]),
         ("ReaderAtRisk", [Logged, "1 changes_readers_at_risk:1", "123 db0:keys=9223372036854775807", "2 maxmemory:-1"]),
         ("NodeAbsent", ["5 gone"]),

@@ -67,6 +67,17 @@ public sealed class RegistryTests
         Assert.Equal("0", both.Standby.Info(both.Standby[1], "readers", "facts"));
     }
 
+    [Fact]
+    public void A_standby_of_an_ended_era_is_no_reader_at_risk_once_another_follows()
+    {
+        var both = new TwoRegions(sourceShards: 1, shards: 1).Follow();
+        Assert.Equal(Ok, both.Standby.Run("CLUSTER STANDBY RESET"));
+        both.Source.SwitchLogOn(era: 8);
+        both.Follow().Net.Run(2000);
+        Assert.Equal("2", both.Source.Info(both.Source[0], "readers", "facts"));
+        Assert.Equal("0", both.Source.Info(both.Source[0], "readers_at_risk", "changes"));
+    }
+
     [Theory]
     [InlineData("failover")]
     [InlineData("move")]

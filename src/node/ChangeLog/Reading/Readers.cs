@@ -54,9 +54,10 @@ internal sealed class Readers(NodeState node)
         };
     }
 
-    /// <summary>The recent readers, and the silent registered ones. A backup goes on in a new era, and a standby does not.</summary>
+    /// <summary>The recent readers, and the silent registered ones. A standby of an ended era counts until it is replaced.</summary>
     public IEnumerable<Reader> WithRegistered(long era) => All.Concat(Registry.All
-        .Where(it => !_byName.ContainsKey((it.Kind, it.Name)) && it.Position != default && (it.Era == era || it.Kind == ReaderKind.Standby))
+        .Where(it => !_byName.ContainsKey((it.Kind, it.Name)) && it.Position != default)
+        .Where(it => it.Era == era || (it.Kind == ReaderKind.Standby && !Registry.All.Any(next => (next.Kind, next.Era) == (it.Kind, era))))
         .Select(static it => new Reader(it.Kind, it.Name, Registration.AllSlots, it.Position, it.SeenAtMs, CopyMs)));
 
     /// <summary>A shard of a standby has stored some slots up to a position. The standby keeps its id in its data.</summary>

@@ -35,7 +35,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
             .. shards.Losses(), .. shards.Faults(), .. OfStandby ?? Standby(), .. absences.Of(risks), .. BusPorts(), .. Slots(), .. Down(),
             .. OldKeys(), .. risks.Where(risk => !absences.Explains(risk)), .. Load(), .. SideFindings.OfFence(cluster, commands),
             .. new ResourceFindings(cluster, commands).Of(isCluster: true), .. new DifferenceFindings(cluster, commands).All(),
-            .. ChangeFindings.Of([.. cluster.Reported], commands),
+            .. ChangeFindings.Of([.. cluster.Reported], commands), .. FactFindings.Of([.. cluster.Reported], commands),
         ]);
     }
 

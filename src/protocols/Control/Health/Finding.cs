@@ -25,6 +25,7 @@ public enum FindingCode
     NotDurable, NotExamined, NotInSync, NotYetDurable, OneCopy, OpenSlots, OpenTransaction, OptionDiffers, OutageRisk, ReaderAtRisk,
     ReplicaDisconnected, ShardLost, ShardReturned, ShardStopped, SidesDiffer, StampsAhead, StandbyBehind, StandbyStopped, StrayKeys,
     SwitchUnfinished, ThreadSaturated, TooManyThreads, UncoveredSlots, UnevenKeys, UnevenMemory, UnevenPrimaries, UserDiffers,
+    AwaitsFacts, ReaderSilent,
     TwoSidesWrite,
     NodeRemoved,
 }

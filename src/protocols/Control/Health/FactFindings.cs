@@ -1,0 +1,39 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>What is wrong with the facts of a cluster: nodes that wait for them, and registered readers that are gone.</summary>
+public static class FactFindings
+{
+    private const long SilenceMs = 120_000;
+
+    public static IEnumerable<Finding> Of(IReadOnlyList<ObservedNode> nodes, CommandText commands)
+    {
+        foreach (ObservedNode node in nodes.Where(static node => node.Info["facts_admits_clients"] == "0"))
+        {
+            yield return Finding.Fault(FindingCode.AwaitsFacts, node.Address,
+                $"{node.Address} has yet to compare its users with those of the cluster.", "It admits no clients.",
+                $"start the other nodes. If they are lost: {commands.Tool($"recover {node.Address}")}");
+        }
+
+        foreach (ObservedNode node in nodes.Where(static node => node.Info["facts_inheriting"] == "1"))
+        {
+            yield return Finding.Fault(FindingCode.AwaitsFacts, node.Address,
+                $"{node.Address} has slots, but has yet to take the role of its cluster.", "It serves no keys.",
+                node.IsMember ? "wait until the other shards serve" : commands.Tool($"durability {node.Address} on"));
+        }
+
+        if (nodes.FirstOrDefault(static node => node.Serves && node.LogsChanges) is not { } first) yield break;
+        RegisteredReader[] readers = [.. RegisteredReader.AllOf(first.Info)];
+        foreach (RegisteredReader reader in readers.Where(static reader => reader.IdleMs > SilenceMs))
+        {
+            // The last one of its kind is the subject of another finding.
+            bool isHidden = readers.Any(other => other.Kind == reader.Kind && other.IdleMs <= SilenceMs);
+            yield return new Finding(isHidden ? Severity.Risk : Severity.Note, FindingCode.ReaderSilent, reader.Id,
+                $"The {reader.Kind} {reader.Id} is registered, and has been silent for {reader.IdleMs / 60_000} minutes.",
+                "It gets no changes, and nodes that leave may have to wait for it.",
+                $"start it. If it is gone for good: {commands.Tool($"readers {first.Address} remove {reader.Id}")}");
+        }
+    }
+}
