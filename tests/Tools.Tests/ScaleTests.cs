@@ -223,6 +223,16 @@ public sealed class ScaleTests : IDisposable
     }
 
     [Fact]
+    public void A_new_shard_becomes_durable_although_most_voters_of_the_elections_are_lost()
+    {
+        (_nodes[2].Slots, _nodes[3].Slots) = ("8192-16383", "");
+        foreach (ScriptedNode node in _nodes[..3])
+            node.Replies["INFO durability"] = ScriptedCluster.Bulk("durability_mode:on\r\ndurability_state:primary\r\n");
+        _nodes[3].Replies["CLUSTER INFO"] = ScriptedCluster.Bulk("cluster_state:fail\r\n");
+        AssertUnchanged(0, "Would be done: Switch durability on", "scale", 4, "--dry-run");
+    }
+
+    [Fact]
     public void Scale_goes_on_when_it_has_closed_a_slot()
     {
         _nodes[0].Slots += $" [5->-{_nodes[1].Id}]";

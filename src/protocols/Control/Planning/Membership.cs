@@ -164,7 +164,9 @@ public sealed class Membership
     {
         DurabilityStatus? status = node.Durability;
         if (node.MissingAnswer is not null) return "does not respond";
-        if (node.Info["cluster_state"] != "ok") return "serves no clients";
+        // Until its shard is durable, a new node needs most voters of the elections, which may have gone with a lost shard.
+        bool awaitsDurability = HasDurableShard && PrimaryOf(node) is { Serves: false, IsMember: false };
+        if (node.Info["cluster_state"] != "ok" && !awaitsDurability) return "serves no clients";
         if (PrimaryOf(node) is not { } primary) return null;
         if (primary != node && node.IsLinkUp == false) return "does not have all data of its primary";
         if (primary.IsMember)
