@@ -48,12 +48,12 @@ internal sealed partial class Advice(ClusterLife life)
         }
     }
 
-    // A rehearsal takes the latest of those that are offered, and a repair the nearest to the accident.
+    // A rehearsal takes the latest of those that are offered, and a repair the last before the accident.
     private string? ChoosePosition(string[] arguments, string error)
     {
-        long wantedMs = SideOf(arguments) is null ? long.MaxValue : life.Episode.AccidentMs;
+        long wantedMs = SideOf(arguments) is null ? long.MaxValue : life.Episode.AccidentMs + (2 * Ledger.SkewedClockErrorMs);
         return error.Contains($"{Until} TIME") ? "latest" : Position().Matches(error).Select(static match => match.Groups[1].Value)
-            .MinBy(position => Math.Abs(wantedMs - long.Parse(position.Split('-')[0])));
+            .Order(StringComparer.Ordinal).LastOrDefault(position => long.Parse(position.Split('-')[0]) <= wantedMs);
     }
 
     private bool Applies(Side side, string[] words)
@@ -66,6 +66,8 @@ internal sealed partial class Advice(ClusterLife life)
                 return false;
             case ["del-node", _, string node, ..]:
                 return IsGone(side, node);
+            case ["readers", _, "remove", string id]:
+                return side != life.Source || !life.Backup.HasId(id);
             case ["recover", .., "NEW-NODE"]:
                 return side.Members().Any(member => IsGone(side, member.Id));
             case ["standby", .., "--cluster-replace"]:
@@ -104,7 +106,7 @@ internal sealed partial class Advice(ClusterLife life)
     [GeneratedRegex(@"(?:redis-cli|hexad cli) (-.*?)(?=[.,;] |\.?$| reports | shows )", RegexOptions.Multiline)]
     private static partial Regex Command();
 
-    [GeneratedRegex("^([A-Z]+[-:][A-Z]+|AGE|SIZE|SLOT|VALUE|TIME)$")]
+    [GeneratedRegex("^([A-Z]+[-:][A-Z]+|AGE|ID|SIZE|SLOT|VALUE|TIME)$")]
     private static partial Regex Placeholder();
 
     [GeneratedRegex(@"(?:[Aa]dd|again with) (--cluster-[a-z-]+)[.,]")]

@@ -155,7 +155,10 @@ internal sealed class ClusterLife
     {
         // A crash may hit the only member that is in sync.
         if (harms.Contains(Harm.Crash) && !Settings.SyncsAlways) Episode.Note(Events.CopiesLost);
-        if (harms.Contains(Harm.History)) Episode.Note(Events.HistoryEnded);
+
+        // Another member has the history, unless that is struck too.
+        if (harms.Contains(Harm.History) && harms.Count(static harm => harm is Harm.History or Harm.Crash or Harm.Absence) > 1)
+            Episode.Note(Events.HistoryEnded);
         if (harms.Contains(Harm.Clock)) Ledger.ClockErrorMs = Ledger.SkewedClockErrorMs;
     }
 }

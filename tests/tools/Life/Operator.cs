@@ -21,6 +21,10 @@ internal sealed class Operator(ClusterLife life)
     private const int Attempts = 5, CommandMs = 300_000, MendMs = 70_000, ToldLines = 40;
 
     private readonly Advice _advice = new(life);
+    private string? _help;
+
+    /// <summary>Whether the program has a command or an option. It may be an earlier release.</summary>
+    public bool Knows(string word) => (_help ??= Type("help").Output).Contains(word);
 
     public string[] Login(string user) => [.. life.World.TlsOptions, "--user", user, "--pass", Settings.Password, "--no-auth-warning"];
 
@@ -55,6 +59,16 @@ internal sealed class Operator(ClusterLife life)
         }
 
         return result;
+    }
+
+    /// <summary>Sends a command to <c>primary-port</c>. If it fails, the operator mends the cluster and repeats it.</summary>
+    public void Insist(Side side, params string[] command)
+    {
+        Reply reply = life.Call(side.Balancer, command);
+        life.Tell($"{side}> {string.Join(' ', command)}: {reply.Text}");
+        if (!reply.IsError) return;
+        Achieve(side, () => $"check {side.Any}");
+        life.Insist(side.Balancer, command);
     }
 
     /// <summary>Does what <c>doctor</c> prints, until it finds nothing on either side. Many findings pass by themselves at first.</summary>
@@ -107,7 +121,7 @@ internal sealed class Operator(ClusterLife life)
         bool hasEnded = tool.WaitForExit(killAfterMs ?? CommandMs);
         tool.Kill();
         var result = new Result(arguments, tool.ExitCode!.Value, tool.Output);
-        string end = string.Join('\n', result.Output.Split('\n').TakeLast(ToldLines));
+        string end = string.Join('\n', result.Output.Split('\n').TakeLast(arguments is [.., "help"] ? 0 : ToldLines));
         life.Tell($"{(hasEnded ? $"exit code {result.ExitCode}" : "killed")}\n{end}");
         ClusterLife.Require(hasEnded || killAfterMs is not null, Rule.NoDeadEnd, $"{line} does not end\n{end}");
         if (answer == "yes") NoteConsent(arguments, result);

@@ -72,7 +72,7 @@ internal static class Program
             (episodes, livedMs) = (episodes + story.Episodes, livedMs + story.LastMs);
             known.AddRange(story.Violations.Select(KnownFaults.NameOf).OfType<string>().Distinct());
             List<string> found = story.Violations.FindAll(static violation => KnownFaults.NameOf(violation) is null);
-            if (!choices.IsSimulated) Console.WriteLine($"seed {seed}: {story.Episodes} episodes in {story.LastMs / 1000} s");
+            Console.WriteLine($"seed {seed}: {story.Episodes} episodes in {story.LastMs / 1000} s");
             if (found.Count == 0) continue;
             failed++;
             found.ForEach(violation => Console.WriteLine($"seed {seed}: {violation.Split('\n')[0]}"));

@@ -32,7 +32,7 @@ internal sealed class Settings
     public bool SyncsAlways { get; }
 
     /// <summary>Each user has the rights that the manual names for it.</summary>
-    public string Configuration => $"""
+    public string Configuration(bool hasFence) => $"""
         cluster-enabled yes
         primary-port {Machine.PrimaryPort}
         metrics-port {Machine.MetricsPort}
@@ -44,7 +44,7 @@ internal sealed class Settings
         user operator on >{Password} ~* &* +@all
         user app on >{Password} ~* &* +@all -@admin
         user reader on >{Password} %R~* +xchanges +info
-        user standby on >{Password} %R~* +xchanges
+        user standby on >{Password} %R~* +xchanges {(hasFence ? "+cluster|fence" : "")}
         user backup on >{Password} %R~* +xchanges +info +sync +psync +replconf +exists +dbsize {BackupSubcommands}
         {string.Join('\n', _drawn)}
         """;

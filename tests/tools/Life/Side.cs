@@ -51,7 +51,8 @@ internal sealed class Side
     /// <summary>Starts empty nodes in place of what the machines have had.</summary>
     public void Install(params Machine[] machines)
     {
-        foreach (Machine machine in machines) machine.Install(_life.Settings.Configuration);
+        foreach (Machine machine in machines)
+            machine.Install(_life.Settings.Configuration(hasFence: _life.Operator.Knows("--cluster-fence")));
         foreach (Machine machine in machines) _life.Insist(machine.Endpoint, "PING");
     }
 

@@ -1,3 +1,4 @@
+using System.IO;
 using System.Threading;
 
 namespace Hexad.Life;
@@ -30,6 +31,8 @@ internal sealed class BackupService(ClusterLife life)
         Stop(isKill: true);
         Start();
     }
+
+    public bool HasId(string id) => File.Exists($"{Folder}/history.txt") && File.ReadAllText($"{Folder}/history.txt").Contains(id);
 
     public void Start()
     {

@@ -14,6 +14,8 @@ internal static class Creation
         life.Backup.BeginAnew();
         Create(life, life.Standby, life.Standby.Add(life.Settings.IsSingleShard ? 3 : 4));
         life.Operator.Achieve(life.Standby, () => $"standby {life.Standby} {life.Source}");
+        foreach (Side side in life.Dice.OneIn(3) && life.Operator.Knows("shared-settings") ? (Side[])[life.Source, life.Standby] : [])
+            life.Operator.Achieve(side, () => $"shared-settings {side.Any} on");
         life.Operator.Mend();
         HealthChecks.Run(life);
     }

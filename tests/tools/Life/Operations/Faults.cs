@@ -21,6 +21,9 @@ internal enum Harm
     /// <summary>A node loses what it has not synced.</summary>
     Crash,
 
+    /// <summary>A node misses writes, and may never get their history.</summary>
+    Absence,
+
     /// <summary>Stamps are less exact.</summary>
     Clock,
 
@@ -85,10 +88,10 @@ internal static class Faults
     [
         new(4, Crash, Harm.Crash),
         new(1, ShardCrash, Harm.Crash),
-        new(2, Hang),
-        new(2, Isolation),
+        new(2, Hang, Harm.Absence),
+        new(2, Isolation, Harm.Absence),
         new(2, BrokenLine),
-        new(2, FullDisk),
+        new(2, FullDisk, Harm.History),
         new(1, ClockSkew, Harm.Clock),
         new(1, ClockJump, Harm.Clock),
         new(4, BackupDown),

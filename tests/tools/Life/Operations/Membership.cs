@@ -72,7 +72,7 @@ internal static class Membership
             default:
                 side.Outsiders = [lost];
                 side.Install(lost);
-                ResizeTo(life, side, side.Machines.Length + (life.Settings.IsSingleShard ? 0 : side.Machines.Length % 2));
+                ResizeTo(life, side, side.Machines.Length);
                 break;
         }
 
@@ -96,7 +96,7 @@ internal static class Membership
         Ambient.Sleep(life.Dice.Between(100, 10_000));
         life.Operator.Follow(side, string.Concat(runs.Select(static run => run.Output)));
         HealthChecks.StandbyRefusesWrites(life);
-        ResizeTo(life, side, Math.Max(4, side.Machines.Length + (side.Machines.Length % 2)));
+        ResizeTo(life, side, Math.Max(4, side.Machines.Length));
     }
 
     public static void Lose(ClusterLife life, params Machine[] machines)
@@ -111,7 +111,12 @@ internal static class Membership
         Machine[] leaving = [.. side.Machines.OrderBy(_ => life.Dice.Below(100)).Skip(count)];
         side.Outsiders = [.. side.Outsiders, .. leaving];
         side.Add(Math.Max(0, count - side.Machines.Length));
-        life.Operator.Achieve(side, () => $"{(leaving.Length > 0 ? "shrink" : "scale")} {Shape(life, [.. side.Machines.Except(leaving)])}");
+        life.Operator.Achieve(side, () =>
+        {
+            // The list needs whole shards, also after doctor has advised another node.
+            if (!life.Settings.IsSingleShard) side.Add(side.Machines.Except(leaving).Count() % 2);
+            return $"{(leaving.Length > 0 ? "shrink" : "scale")} {Shape(life, [.. side.Machines.Except(leaving)])} --cluster-patience 20";
+        });
         foreach (Machine machine in leaving) machine.Disable();
         side.Outsiders = [];
         Goal(life, "the members are not those that were listed", () => side.Members() is var members

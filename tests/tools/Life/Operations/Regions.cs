@@ -29,7 +29,8 @@ internal static partial class Regions
         Ambient.Sleep(life.Dice.Between(10, 3000));
         Membership.Lose(life, machines);
         life.Writer.Stop();
-        Result promotion = life.Operator.Achieve(heir, () => $"promote {heir} --cluster-json");
+        string fence = life.Dice.OneIn(2) && life.Operator.Knows("--cluster-fence") ? " --cluster-fence" : "";
+        Result promotion = life.Operator.Achieve(heir, () => $"promote {heir}{fence} --cluster-json");
         life.ExchangeRoles();
         life.Episode.AwaitFaults();
         life.Operator.Achieve(heir, () => $"recover {heir.Any}");
@@ -45,9 +46,13 @@ internal static partial class Regions
         foreach (Machine machine in machines) machine.Enable();
         Ambient.Sleep(4000);
         life.Operator.Achieve(old, () => $"recover {old.Any}");
+        if (fence.Length > 0) life.Check(() => AwaitFence(life));
         if (hasHistory) life.Check(() => ListLost(life, lost));
         FailBack(life);
     }
+
+    private static void AwaitFence(ClusterLife life) => ClusterLife.Eventually(Rule.NoFalseOk, HealthChecks.GraceMs,
+        () => life.Standby.Info("replication", "role") == "master" ? "the old source is not fenced" : null);
 
     private static void ListLost(ClusterLife life, Write[] lost)
     {

@@ -19,6 +19,14 @@ internal static class Restores
         ClusterLife.Require(fault is null, Rule.NoFalseOk, $"a restore of an ordinary backup {fault}");
     }
 
+    public static void PruneAndCheck(ClusterLife life)
+    {
+        if (!life.Operator.Knows("backup-prune")) return;
+        life.Operator.Achieve(life.Source, () => $"backup-check {life.Backup.Folder} --cluster-rehearse");
+        life.Operator.Achieve(life.Source, () => $"backup-prune {life.Backup.Folder} --cluster-until {life.Episode.BeganMs}");
+        life.Operator.Achieve(life.Source, () => $"backup-check {life.Backup.Folder}{life.Dice.Of("", " --cluster-list")}");
+    }
+
     /// <summary>Someone deletes a key of an earlier episode.</summary>
     public static void UndoDeletion(ClusterLife life)
     {
@@ -37,8 +45,7 @@ internal static class Restores
     public static void UndoFlush(ClusterLife life)
     {
         long beforeMs = BeginAccident(life);
-        life.Episode.Note(Events.HistoryEnded);
-        life.Tell($"FLUSHALL: {life.Insist(life.Source.Balancer, "FLUSHALL").Text}");
+        life.Operator.Insist(life.Source, "FLUSHALL");
         Ambient.Sleep(life.Dice.Between(100, 3000));
         Restore(life, $"{life.Dice.Of("--cluster-before-flush", $"--cluster-until {beforeMs}")} --cluster-only-missing");
     }
@@ -52,6 +59,7 @@ internal static class Restores
         Membership.Lose(life, machines);
         life.Writer.Stop();
         life.Ledger.GiveUp(life.Episode);
+        Ambient.Sleep(3000);
         machines = life.Settings.IsSingleShard ? machines : machines[..4];
         life.Source.Install(machines);
         Creation.Create(life, life.Source, machines);

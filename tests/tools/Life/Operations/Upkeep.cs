@@ -72,6 +72,23 @@ internal static class Upkeep
         life.Operator.Achieve(side, () => $"changes {side.Any} on");
     }
 
+    /// <summary>With shared settings, a user is deleted while a node is down.</summary>
+    public static void RevokeUser(ClusterLife life)
+    {
+        Side side = life.AnySide;
+        if (!life.Operator.Knows("shared-settings")) return;
+        life.Operator.Achieve(side, () => $"shared-settings {side.Any} on");
+        life.Operator.Insist(side, "ACL", "SETUSER", "guest", "on", ">guest", "+ping");
+        Machine absent = life.Dice.Of(side.Machines);
+        life.Tell($"{absent} is stopped");
+        absent.Send(NodeSignal.Terminate);
+        Ambient.Sleep(1000);
+        life.Operator.Insist(side, "ACL", "DELUSER", "guest");
+        life.Operator.Mend();
+        foreach (Machine machine in side.Machines)
+            ClusterLife.Require(life.Call(machine.Endpoint, "AUTH", "guest", "guest").IsError, Rule.NoFalseOk, "a deleted user logs in");
+    }
+
     /// <summary>For all shards, or for one.</summary>
     public static void LoadLibrary(ClusterLife life)
     {

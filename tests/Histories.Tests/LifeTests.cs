@@ -1,0 +1,46 @@
+using Hexad.Processes;
+using Xunit;
+using Finished = Hexad.Processes.Outcome;
+
+namespace Hexad.Histories.Tests;
+
+/// <summary>The program behind "make life".</summary>
+public sealed class LifeTests
+{
+    private static readonly string Life = SourceTree.PathTo("tests/tools/Life/bin/Release/net10.0/Hexad.Life");
+
+    [Fact, Trait("length", "long")]
+    public void A_simulated_life_breaks_no_rule_and_repeats_from_its_seed() => AssertClean("--simulated", "--twice");
+
+    [Fact, Trait("length", "long")]
+    public void A_life_of_real_processes_breaks_no_rule()
+    {
+        Finished probe = Shell.Run("/bin/sh",
+        [
+            "-c", "unshare $([ $(id -u) = 0 ] || echo --user --map-root-user) --net --pid --fork --mount-proc "
+                + "iptables -t nat -A OUTPUT -d 10.0.0.1 -j DNAT --to 10.0.0.2",
+        ]);
+        Assert.SkipUnless(probe.Code == 0, "A network namespace with a firewall cannot be made here: " + probe.Error.Trim());
+        AssertClean("--operations", "Switch", "--faults", "none");
+    }
+
+    [Theory]
+    [InlineData("--lives needs a number", "--lives", "many")]
+    [InlineData("--seed needs a value", "--seed")]
+    [InlineData("Flood is none of Crash", "--faults", "Flood")]
+    public void A_wrong_command_line_is_explained(string expected, params string[] arguments)
+    {
+        Finished run = Run(arguments);
+        Assert.Equal(2, run.Code);
+        Assert.Contains(expected, run.Error);
+    }
+
+    private static void AssertClean(params string[] arguments)
+    {
+        Finished run = Run(["--seed", "2", "--episodes", "1", "--verbose", .. arguments]);
+        Assert.True(run.Code == 0 && run.Output.Contains("with 1 episodes"), run.ToString());
+    }
+
+    private static Finished Run(string[] arguments) => Shell.Run("env",
+        [$"{SourceTree.BinaryVariable}={SourceTree.Hexad}", Life, .. arguments], limitMs: 600_000);
+}
