@@ -65,13 +65,13 @@ public sealed class Connection : IDisposable
 {
     private const int PartBytes = 64 * 1024;
     private const int MaxArrivingDepth = 8;
-    private readonly ITransport _transport;
+    private readonly IByteTransport _transport;
     private readonly ReplyReader _reader = new();
     private byte[] _output = new byte[4096];
     private int _outputLength;
     private volatile bool _aborted;
 
-    private Connection(ITransport transport, Endpoint endpoint)
+    private Connection(IByteTransport transport, Endpoint endpoint)
     {
         _transport = transport;
         Endpoint = endpoint;

@@ -24,7 +24,7 @@ public interface IToolHost
 
     /// <summary>Connects to a server.</summary>
     /// <exception cref="ConnectionException">That failed.</exception>
-    ITransport Connect(Endpoint endpoint, ConnectOptions options);
+    IByteTransport Connect(Endpoint endpoint, ConnectOptions options);
 
     /// <summary>Creates a temporary directory that goes with the tool.</summary>
     IScratchFolder CreateScratchFolder();

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace Hexad.Client;
 
 /// <summary>A socket of the operating system, with or without TLS.</summary>
-internal sealed class SocketTransport(Socket socket, TlsTransport? tls) : ITransport
+internal sealed class SocketTransport(Socket socket, TlsTransport? tls) : IByteTransport
 {
     private volatile bool _isShutDown;
 

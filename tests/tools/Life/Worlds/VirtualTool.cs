@@ -111,7 +111,7 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     public byte[] RandomBytes(int count) => [.. Enumerable.Range(0, count).Select(_ => (byte)_world.World.ChanceOfClients.Next())];
 
-    public ITransport Connect(Endpoint endpoint, ConnectOptions options)
+    public IByteTransport Connect(Endpoint endpoint, ConnectOptions options)
     {
         if (HasEnded) throw new KilledException();
         if (endpoint.SocketPath is { } path)

@@ -8,7 +8,7 @@ using Socket = Hexad.Simulator.Virtual.Socket;
 namespace Hexad.Life;
 
 /// <summary>A blocking socket of the simulator. Its waits look at the socket after each event, so it needs no notifications.</summary>
-internal sealed class VirtualTransport : ITransport, IStation
+internal sealed class VirtualTransport : IByteTransport, IStation
 {
     private readonly VirtualTool _tool;
     private readonly Socket _socket;

@@ -3,7 +3,7 @@ using System;
 namespace Hexad.Client;
 
 /// <summary>The bytes of a <see cref="Connection"/>. Failures are the exceptions of a socket.</summary>
-public interface ITransport : IDisposable
+public interface IByteTransport : IDisposable
 {
     /// <summary>The timeout for sending and receiving, in milliseconds. 0 means none.</summary>
     int TimeoutMs { get; set; }
