@@ -49,6 +49,7 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     private IReadOnlyList<ClusterMember> _members = [];
     private long _membersAt;
     private int _turn;
+    private string? _runId;
     private Connection? _connection;
 
     /// <summary>The node that is asked.</summary>
@@ -119,7 +120,9 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
         for (int waitedMs = 0; waitedMs < GatherTimeoutMs && !connection.WaitReadable(ProbeAfterMs); waitedMs += ProbeAfterMs)
         {
             using Connection probe = Open();
-            probe.Call("PING");
+            // After a power failure, or behind a load balancer, another process answers.
+            if (credentials.Authenticate(probe) is null && RunIdOf(probe) is { } runId && runId != _runId)
+                throw new ConnectionException(ConnectionFault.TimedOut, "The reply is late, and another process has this address now");
         }
 
         return connection.Read();
@@ -176,6 +179,8 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
             primaries.Contains(view.MasterId ?? view.Id) ? view.MasterId ?? view.Id : null))];
     }
 
+    private static string? RunIdOf(Connection connection) => InfoText.Field(connection.Call("INFO", "server").Text, "run_id");
+
     private Connection Open() =>
         Connection.Open(Node, new() { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ReplyTimeoutMs, Tls = credentials.Tls });
 
@@ -189,6 +194,7 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
         if (credentials.Authenticate(_connection) is { } refusal) throw new StreamRefusal($"{refusal}");
         // The nodes know a backup by this name.
         if (IsBackup) Call("CLIENT", "SETNAME", $"hexad-backup:{Environment.MachineName.Replace(' ', '-')}");
+        _runId = RunIdOf(_connection);
         LearnMembers(_connection);
         // Only the address of the command line may lead to another cluster.
         return IsAtFirstNode || !SpanEndings.AreStrangers(remembered, _members) ? _connection

@@ -103,8 +103,11 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         string? question = newEra.Length > 0 && map.Masters.Any(HasStandby)
             ? "The standby will stop, and need a new copy. Go on? (type 'yes' to accept): " : null;
         // The number of keys after a replay is known only when its file is loaded.
-        int exitCode = _run.Run(
-            new Plan([.. adoption, .. steps, .. newEra, .. _settingsSteps]) { Unit = _replay is null ? "keys" : null, Question = question });
+        int exitCode = _run.Run(new Plan([.. adoption, .. steps, .. newEra, .. _settingsSteps])
+        {
+            Unit = _replay is null ? "keys" : null,
+            Question = question,
+        });
         if (request.DryRun) return exitCode;
         long evicted = evictions.Count();
         if (exitCode != 0)
