@@ -40,6 +40,19 @@ public sealed class RoleChangeToolTests
     }
 
     [Fact]
+    public void A_backup_that_is_down_stops_a_switch_before_the_seal_unless_its_gap_is_accepted()
+    {
+        using ScriptedServer to = Side(["state", "following"]), from = Side(["state", "none"], static words => words switch
+        {
+            ["INFO", "facts"] => Bulk("facts_stream:first\nfacts_reader0:kind=backup,id=nightly,stream=first,position=1-1,idle_ms=99000"),
+            ["XRANGE", ..] => $"*1\r\n{Entry(2)}",
+            _ => null,
+        });
+        Assert.Matches("(?s)nightly.*accept-gap.*Nothing was changed", Run("switch", "--yes", At(from), At(to)).Output);
+        Assert.Equal(0, Run("switch", "--yes", "--accept-gap", At(from), At(to)).Code);
+    }
+
+    [Fact]
     public void The_old_side_keeps_its_log_until_its_readers_have_all_changes()
     {
         int looks = 0;

@@ -13,6 +13,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 from pathlib import Path
 
@@ -22,6 +23,7 @@ from run import HERE, QUEUES, Application, versions
 from servers import HOSTS, Group, Process, Server, free_port, until
 
 LONGEST_PAUSE_SECONDS = 5
+WAITING_JOBS = 3
 
 
 class Region(Group):
@@ -52,6 +54,14 @@ def start_balancer(options: argparse.Namespace, regions: list[Region], folder: P
     return balancer
 
 
+def keep_busy(application: Application) -> None:
+    """Keeps a few jobs waiting. With a backlog, the time to a new job would only measure the worker."""
+    while not application.stops:
+        newest = max(application.done(), default=0)
+        application.quota = sum(number <= newest for number in list(application.acknowledged)) + WAITING_JOBS
+        time.sleep(0.1)
+
+
 def await_new_jobs(applications: list[Application]) -> dict[str, float]:
     """The seconds until each worker has run a job that is enqueued from now on."""
     start, seconds = time.monotonic(), {}
@@ -78,7 +88,7 @@ def run(options: argparse.Namespace, folder: Path, started: list[Process]) -> bo
     for each in applications:
         started.append(each.producer)
         each.keep_working(started, rq_workers=1)
-        each.probes = True
+        threading.Thread(target=keep_busy, args=[each], daemon=True).start()
     await_new_jobs(applications)
     longest = 0.0
     for _ in range(options.switches):

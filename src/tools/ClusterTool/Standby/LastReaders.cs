@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
@@ -9,7 +10,10 @@ namespace Hexad.ClusterTool;
 internal sealed class LastReaders(Side side, ClusterRequest request, ClusterLog log)
 {
     // A blocked reader asks again after ten seconds at the latest.
-    private const int SilentMs = 15_000, LookEveryMs = 200;
+    private const int SilentMs = 15_000, DeadMs = 60_000, LookEveryMs = 200;
+
+    /// <summary>Before the seal: whether no registered backup is silent, or the operator accepts its gap. Prints the refusal.</summary>
+    public bool MayBegin() => AcceptsGapOf(static backup => backup.IdleMs > DeadMs);
 
     /// <summary>Waits while a reader that is alive lacks changes. False after an error, which is printed.</summary>
     public bool Await()
@@ -20,6 +24,7 @@ internal sealed class LastReaders(Side side, ClusterRequest request, ClusterLog 
             bool isAlive = behind.Any(static reader => reader.Number("idle_ms") < SilentMs);
             if (isAlive && Ambient.Elapsed(start).TotalSeconds < request.PatienceSeconds) continue;
             if (behind.Length == 0) return true;
+            if (behind.Any(static reader => reader["kind"] == "backup") && !AcceptsGapOf(static _ => true)) return false;
             string names = string.Join(", ", behind.Select(static reader => reader["name"]));
             log.Warn($"[WARNING] These readers have not read the last changes of {side}, and will get an error: {names}.");
             return true;
@@ -28,14 +33,29 @@ internal sealed class LastReaders(Side side, ClusterRequest request, ClusterLog 
         return false;
     }
 
+    private bool AcceptsGapOf(Func<RegisteredReader, bool> isMeant)
+    {
+        if (request.AcceptGap) return true;
+        if (!side.Ask(out Reply reply, "INFO", "facts")) return false;
+        var facts = new InfoFields(reply.Text);
+        string[] ids = [.. RegisteredReader.AllOf(facts)
+            .Where(it => it.IsBackup && it.Stream == facts["facts_stream"] && isMeant(it) && HasChangesAfter(it.Stream, it.Position))
+            .Select(static it => it.Id)];
+        if (ids.Length == 0) return true;
+        log.Bad($"[ERR] These backups lack changes of {side}, whose log ends with the switch: {string.Join(", ", ids)}. Let them catch up, "
+            + $"or add {log.Option("accept-gap")}.");
+        return false;
+    }
+
+    private bool HasChangesAfter(string stream, string? position) => side.Stream(stream).Between($"({position}", "+", pageCount: 1).Any();
+
     private IEnumerable<InfoFields> Behind(InfoFields changes)
     {
         for (int i = 0; changes[$"changes_reader{i}"] is { } line; i++)
         {
             var reader = new InfoFields(line.Replace(',', '\n').Replace('=', ':'));
             // Another standby needs a new copy in any case.
-            if (reader["kind"] != "standby" && side.Stream(changes["changes_stream"]!).Between($"({reader["position"]}", "+", 1).Any())
-                yield return reader;
+            if (reader["kind"] != "standby" && HasChangesAfter(changes["changes_stream"]!, reader["position"])) yield return reader;
         }
     }
 }

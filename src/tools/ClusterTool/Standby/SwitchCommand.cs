@@ -91,7 +91,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         if (!from.Order(out Reply described, "DESCRIBE", via.Host, $"{via.Port}"))
             return Fail($"{from} could not follow {via}. If its nodes need another address, add {log.Option("via")} HOST:PORT.");
         if (described.Find("era")?.Integer > 0) return Fail($"At {via}, the nodes of {from} reach a cluster that is no standby.");
-        if (!AreNodesReady(from, to, via)) return false;
+        if (!AreNodesReady(from, to, via) || !new LastReaders(from, request, log).MayBegin()) return false;
 
         StandbyStatus? status = null;
         bool IsClose() => status is { State: StandbyState.Following, Stamp: > 0, LagMs: <= LongestLagMs, NeedsOperator: false };
