@@ -141,6 +141,23 @@ public sealed class StreamApplierTests
         }
     }
 
+    [Theory]
+    [InlineData(0, "", true)]
+    [InlineData(1, Ping, true)]
+    [InlineData(2, Ping, false)]
+    public void A_command_that_waits_is_never_confirmed_and_runs_once_unless_its_unit_has_begun(int index, string confirmed, bool goesOn)
+    {
+        const string All = Ping + Multi + Incr + Incr + Exec + Set;
+        var target = new Target { WaitsAt = index };
+        var applier = new StreamApplier(target);
+        applier.Receive(Encoding.ASCII.GetBytes(All));
+        applier.Resume();
+        Assert.Equal((confirmed, goesOn), (Encoding.ASCII.GetString([.. target.Bytes]), applier.Fault.Length == 0));
+        target.WaitsAt = -1;
+        applier.Resume();
+        Assert.Equal(goesOn ? (All, 4) : (confirmed, index), (Encoding.ASCII.GetString([.. target.Bytes]), target.Calls.Count));
+    }
+
     private sealed class Target : IStreamTarget
     {
         /// <summary>The commands that it was shown, each with the place that it should have among the calls.</summary>
@@ -166,13 +183,16 @@ public sealed class StreamApplierTests
 
         public bool MayApply { get; set; } = true;
 
-        public string? Apply(in Arguments call, int size)
+        public int WaitsAt { get; set; } = -1;
+
+        public ApplyOutcome Apply(in Arguments call, int size)
         {
+            if (Calls.Count == WaitsAt) return ApplyOutcome.Waits;
             var words = new string[call.Count];
             for (int i = 0; i < words.Length; i++) words[i] = Encoding.ASCII.GetString(call[i]);
             Calls.Add(string.Join(' ', words));
             if (StopAfter > 0 && Calls.Count >= StopAfter) MayApply = false;
-            return null;
+            return ApplyOutcome.Applied;
         }
 
         public void Applied(ReadOnlySpan<byte> unit)

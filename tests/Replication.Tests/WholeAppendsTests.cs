@@ -57,7 +57,7 @@ public sealed class WholeAppendsTests
 
         public bool MayApply => true;
 
-        public string? Apply(in Arguments call, int size) => ++Commands == FailsAt ? "failed" : null;
+        public ApplyOutcome Apply(in Arguments call, int size) => ApplyOutcome.Of(++Commands == FailsAt ? "failed" : null);
 
         public void BeginTransaction()
         {

@@ -33,7 +33,8 @@ internal sealed class PrimaryMarks(
     public bool SourceHadLibraries { get; set; }
 
     /// <summary>Whether marks may be appended that precede no write. In a pause, the stream must stand still.</summary>
-    public bool MayAppend => IsPrimary && serving.Pause.Scope == PauseScope.None && !node.IsStopping && !serving.Atomic.IsRunning;
+    public bool MayAppend =>
+        IsPrimary && serving.MayWriteDespite(WriteObstacles.Command | WriteObstacles.DiskFault | WriteObstacles.Standby);
 
     public bool OwesMarks => _log is { OwesMarks: true } && MayAppend;
 

@@ -27,7 +27,7 @@ internal sealed class ShardData(
     public bool IsLeading => cluster.IsStarted && (node.Conditions & (uint)NodeConditions.Replica) == 0 && !node.IsLoading
         && serving.Commit.Gate.MayServe && (node.IsDurableMember || !cluster.Machine.IsComingBack);
 
-    public bool CanWrite => IsLeading && serving.Pause.Scope == PauseScope.None;
+    public bool CanWrite => IsLeading && serving.MayWriteDespite(WriteObstacles.All);
 
     /// <summary>The backups that keep this node from storing new records, by the id of their session, with the end of each hold.</summary>
     public Dictionary<long, MonotonicMs> BackupHolds { get; } = [];

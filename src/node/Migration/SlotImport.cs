@@ -121,7 +121,7 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     /// <inheritdoc/>
     public bool MayApply => MayWrite && !_budget.IsSpent;
 
-    private bool MayWrite => _fault is null && !_replication.IsReplica && _serving.Pause.Scope == PauseScope.None;
+    private bool MayWrite => _fault is null && !_replication.IsReplica && _serving.MayWriteDespite(WriteObstacles.All);
 
     private bool ReplicasReadParts => _replication.Primary.AllRead(Features.ValueParts);
 
@@ -197,11 +197,11 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     }
 
     /// <inheritdoc/>
-    public string? Apply(in Arguments call, int size)
+    public ApplyOutcome Apply(in Arguments call, int size)
     {
         Execute(call, size);
         _budget.Spend(UnitsPerCommand);
-        return null;
+        return ApplyOutcome.Applied;
     }
 
     // A few changes are applied at once. One read can have much more, which is left to a job.

@@ -45,7 +45,8 @@ internal sealed class StreamSession(
     // Created when first needed, and again for each link, since CLIENT LIST shows it with its address.
     private Session Current => _session ??= AsPrimary(serving.Sessions.AddInternal());
 
-    private ForeignWrites Foreign => field ??= new(serving, storage, (in call, size) => _errors.Watch(Current, call, size));
+    private ForeignWrites Foreign =>
+        field ??= new(serving, storage, (in call, size) => _errors.Watch(Current, call, size).FaultWithoutWait);
 
     public bool Is(Session session) => ReferenceEquals(session, _session);
 
@@ -70,27 +71,27 @@ internal sealed class StreamSession(
 
     public string? WhyNot(in Arguments call) => _errors.WhyNot(call);
 
-    public string? Apply(in Arguments call, int size)
+    public ApplyOutcome Apply(in Arguments call, int size)
     {
         if (SelectedDatabase.IsSelect(call, out int database))
         {
             Database = database;
-            return null;
+            return ApplyOutcome.Applied;
         }
 
-        if (storage.BesideKeys.TryTake(call, RecordSource.Primary)) return null;
+        if (storage.BesideKeys.TryTake(call, RecordSource.Primary)) return ApplyOutcome.Applied;
         if (_missingDatabase is { } missing && SelectedDatabase.IsUsedBy(node.Names.FindLogged(call)))
-            return _errors.LacksDatabase(missing, call);
+            return ApplyOutcome.Of(_errors.LacksDatabase(missing, call));
         Session session = Current;
         session.LastActive = node.Now.Monotonic;
         long changes = serving.Services.Changes, ofClients = node.Statistics.ClientCommands;
         bool isCopied = storage.Aof.Writer.IsMuted = serving.ChangeLog?.IsCopied(call) == true;
-        string? fault = replication.Software.Json.IsForeign && node.Names.FindLogged(call) is { } row && ForeignWrites.Concerns(row)
-            ? ApplyForeign(row, call, size) : _errors.Watch(session, call, size);
-        if (isCopied) EndCopy(call, hasRun: fault is null);
+        ApplyOutcome outcome = replication.Software.Json.IsForeign && node.Names.FindLogged(call) is { } row && ForeignWrites.Concerns(row)
+            ? ApplyOutcome.Of(ApplyForeign(row, call, size)) : _errors.Watch(session, call, size);
+        if (isCopied) EndCopy(call, outcome.IsApplied);
         node.Statistics.CountAsNodeCommands(ofClients);
-        if (fault is not null) LeaveHistoryIfChanged(changes);
-        return fault;
+        if (outcome.Fault is not null) LeaveHistoryIfChanged(changes);
+        return outcome;
     }
 
     public void BeginTransaction()

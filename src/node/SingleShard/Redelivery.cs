@@ -56,7 +56,7 @@ public sealed class Redelivery : IRedelivery
     /// <summary>The number of elements that this node has put back.</summary>
     public long Count { get; private set; }
 
-    private bool MayWrite => _isServing && !_node.IsStandby && _serving.Dispatcher.Depth == 0 && _serving.Pause.Scope == PauseScope.None;
+    private bool MayWrite => _isServing && _serving.MayWriteDespite(WriteObstacles.Shutdown | WriteObstacles.DiskFault);
 
     /// <inheritdoc/>
     public bool Asked(Session session, bool mayBlock)

@@ -12,11 +12,11 @@ namespace Hexad.Standby;
 internal sealed class FirstCopy(StorageModule storage, ShardStore store, SourceWrites writes)
 {
     // So the clock is read after each few commands, which can have thousands of members.
-    private const int UnitsPerParse = 64;
+    private const int BytesPerParse = 4 << 10, UnitsPerParse = 64;
 
     private readonly Queue<CopyPiece> _pieces = new();
     private ReadOnlyMemory<byte>? _rest;
-    private int _database;
+    private SourceStream? _stream;
 
     /// <summary>What this node has copied since it started.</summary>
     public (long Slots, long Bytes) Copied { get; private set; }
@@ -39,7 +39,7 @@ internal sealed class FirstCopy(StorageModule storage, ShardStore store, SourceW
     public void Abandon()
     {
         _pieces.Clear();
-        _rest = null;
+        (_rest, _stream) = (null, null);
         DropUnfinishedValues();
     }
 
@@ -47,7 +47,7 @@ internal sealed class FirstCopy(StorageModule storage, ShardStore store, SourceW
     public string? Continue(StandbyShard rules, ref SliceBudget budget)
     {
         CopyPiece piece = _pieces.Peek();
-        if (piece.Slots.IsEmpty || !piece.Slots.Without(store.Owned.Without(store.State.Stored)).IsEmpty)
+        if (piece.Slots.IsEmpty || !piece.Slots.Without(store.Owned.Without(store.State.Stored.Slots)).IsEmpty)
             return "The slots of this shard have changed during their copy";
         if (_rest is null && piece.IsFirst)
         {
@@ -55,14 +55,21 @@ internal sealed class FirstCopy(StorageModule storage, ShardStore store, SourceW
             writes.Empty(piece.Slots);
         }
 
+        _stream ??= new SourceStream(writes);
         ReadOnlyMemory<byte> rest = _rest ?? piece.Commands;
         for (; !rest.IsEmpty && !budget.IsSpent; budget.Spend(UnitsPerParse))
-            if (writes.ApplyCopy(ref rest, ref _database, piece.Slots.Ranges[0].First) is { } error) return error;
+        {
+            int length = Math.Min(rest.Length, BytesPerParse);
+            if (_stream.Run(rest.Span[..length], piece.Slots.Ranges[0].First) is { } error) return error;
+            rest = rest[length..];
+        }
+
         _rest = rest;
         if (!rest.IsEmpty) return null;
+        if (_stream.IsCut) return "The copy of the source is malformed";
         _pieces.Dequeue();
         (_rest, Copied) = (null, (Copied.Slots + (piece.IsLast ? CountOf(piece.Slots) : 0), Copied.Bytes + piece.Commands.Length));
-        if (piece.IsLast) rules.Copied(piece.Slots, piece.Stamp);
+        if (piece.IsLast) rules.Copied(piece.Slots, new ChangeStamp(piece.Stamp));
         return null;
     }
 

@@ -59,7 +59,7 @@ internal sealed class Follower(
         : null;
 
     // While a shard lacks memory, all stop at one stamp. Their windows then become empty, so that slots can move to a new shard.
-    private long Ceiling => _watch.Room != Room.Enough || survey.HasFullShard ? survey.GreatestStored : long.MaxValue;
+    private ChangeStamp Ceiling => _watch.Room != Room.Enough || survey.HasFullShard ? survey.GreatestStored : ChangeStamp.End;
 
     // No client waits for these writes. A replica that fell behind by the timeout would leave the in-sync set, after which nothing would
     // wait for it, and it would soon need a full copy.
@@ -98,7 +98,7 @@ internal sealed class Follower(
 
     private void Ask(StandbyShard rules, StandbySource source)
     {
-        SlotRanges served = store.Served, missing = served.Without(store.State.Stored);
+        SlotRanges served = store.Served, missing = served.Without(store.State.Stored.Slots);
         if (!missing.IsEmpty)
         {
             // Until then, a shard could still spread the definitions of search that it had before.
@@ -135,7 +135,7 @@ internal sealed class Follower(
     {
         _arrived = null;
         StoredChange[] changes =
-            [.. page.Changes.Select(static it => new StoredChange(it.Position.Stamp, it.Position.Slot, it.Database, it.Command))];
+            [.. page.Changes.Select(static it => new StoredChange(new(it.Position.Stamp), it.Position.Slot, it.Database, it.Command))];
         foreach (StoredChange change in changes)
         {
             if (writes.WhyUnfit(change) is not { } reason) continue;
@@ -144,7 +144,7 @@ internal sealed class Follower(
         }
 
         _refusal = null;
-        long ceiling = Ceiling;
+        ChangeStamp ceiling = Ceiling;
         if (page.End.Stamp <= ceiling) rules.Receive(pull, changes, page.End, store.Served);
         else if (pull.Stored < ceiling)
             rules.Receive(pull, changes.Where(change => change.Stamp <= ceiling), ChangePosition.EndOf(ceiling), store.Served);
@@ -202,7 +202,7 @@ internal sealed class Follower(
     }
 
     // By this node's clock, since stamps need not tell the time.
-    private long LagBehind(long stamp) => Math.Max(0, _heard!.Value.SourceStamp + LastHeardMs - stamp);
+    private long LagBehind(ChangeStamp stamp) => Math.Max(0, _heard!.Value.SourceStamp + LastHeardMs - stamp);
 
     private (Cause, string)? Halt() =>
         store.State.Fault is { } fault ? (Cause.Diverged, $"{fault}. To copy again, send CLUSTER STANDBY RESET and make it a standby anew")
@@ -226,7 +226,7 @@ internal sealed class Follower(
 
     private (Cause, string) Delay(long lagMs)
     {
-        long stored = store.State.StoredOf(store.Owned);
+        ChangeStamp stored = store.State.StoredOf(store.Owned);
         if (stored == 0) return (Cause.Copying, survey.AreAllStandby ? "" : "Another shard has yet to become a standby");
         if (lagMs is >= 0 and <= UsualLagMs) return (Cause.None, "");
         if (survey.Error is { } error) return (Cause.OtherShard, error);

@@ -57,7 +57,7 @@ internal enum Cause
 }
 
 /// <summary>Repeating an order changes nothing.</summary>
-internal sealed record Order(OrderKind Kind, StandbySource? Source = null, long Stamp = 0)
+internal sealed record Order(OrderKind Kind, StandbySource? Source = null, ChangeStamp Stamp = default)
 {
     public const string Topic = "standby.order";
 
@@ -68,18 +68,18 @@ internal sealed record Order(OrderKind Kind, StandbySource? Source = null, long 
     public long? Functions { get; init; }
 
     /// <summary>For <see cref="OrderKind.ForceOpen"/>, the stamp up to which stored changes are applied.</summary>
-    public long Through { get; init; }
+    public ChangeStamp Through { get; init; }
 
     public static Order? Decode(byte[] body)
     {
         var fields = new FieldReader(body);
-        var order = new Order((OrderKind)fields.UpTo((int)OrderKind.SetFence), StandbySource.Read(ref fields), fields.Number())
+        var order = new Order((OrderKind)fields.UpTo((int)OrderKind.SetFence), StandbySource.Read(ref fields), new(fields.Number()))
         {
             OnlyChecks = fields.Flag(),
             Functions = fields.Flag() ? fields.Number() : null,
-            Through = fields.HasMore ? fields.Number() : 0,
+            Through = fields.HasMore ? new(fields.Number()) : ChangeStamp.None,
         };
-        fields.Require(order is { Stamp: >= 0 and < StampClock.Limit, Through: >= 0 and < StampClock.Limit });
+        fields.Require(order is { Stamp.Value: >= 0 and < StampClock.Limit, Through.Value: >= 0 and < StampClock.Limit });
         fields.Require(order.Source is not null || order.Kind is OrderKind.Report or OrderKind.Stop or OrderKind.Open or OrderKind.Seal
             or OrderKind.Unseal or OrderKind.Reset or OrderKind.SetFence);
         return fields.IsComplete ? order : null;
@@ -141,8 +141,8 @@ internal sealed record Report(ShardReport Shard, int CopiedSlots, Progress Progr
     private static Report? Decode(byte[] body)
     {
         var fields = new FieldReader(body);
-        var shard = new ShardReport((StandbyRole)fields.UpTo((int)StandbyRole.Sealed), StandbySource.Read(ref fields), fields.Number(),
-            fields.Number(), fields.Number(), fields.Number());
+        var shard = new ShardReport((StandbyRole)fields.UpTo((int)StandbyRole.Sealed), StandbySource.Read(ref fields), new(fields.Number()),
+            new(fields.Number()), new(fields.Number()), new(fields.Number()));
         fields.Require(shard.Source is not null || !(shard.Role.IsStandby() || shard.Role == StandbyRole.Promoted));
         var report = new Report(shard, fields.UpTo(ushort.MaxValue),
             new Progress(fields.Number(), fields.Number(), fields.Number(), (Cause)fields.UpTo((int)Cause.Diverged), fields.Utf8Text()),

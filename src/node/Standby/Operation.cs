@@ -53,7 +53,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         ("keys", it.KeyCount), ("bytes", it.Bytes), ("standby", it.IsStandby ? 1L : 0L))));
 
     /// <summary>Only <see cref="OrderKind.FollowAfter"/> has a stamp.</summary>
-    public void Follow(OrderKind kind, Endpoint address, long stamp) => Describe(address, it =>
+    public void Follow(OrderKind kind, Endpoint address, ChangeStamp stamp) => Describe(address, it =>
     {
         if (WhyUnlike(it) is { } error)
         {
@@ -65,7 +65,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         {
             // Version 0.5.0 begins a new copy only under a new number.
             long? reader = kind == OrderKind.Replace && OlderNode is not null ? null : view.Source?.Reader;
-            var order = new Order(kind, new StandbySource(address.Address, address.Port, it.Identity, it.Era, it.MaxAgeMs, it.MaxBytes)
+            var order = new Order(kind, new StandbySource(address.Address, address.Port, it.Identity, new(it.Era), it.MaxAgeMs, it.MaxBytes)
             {
                 Reader = reader ?? 1 + node.SeededRandom.Below(uint.MaxValue),
             }, stamp);
@@ -81,9 +81,10 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     });
 
     /// <summary>A planned promotion has the last stamp of the source, and any other 0.</summary>
-    public void Promote(long lastStamp) => Look(view =>
+    public void Promote(ChangeStamp lastStamp) => Look(view =>
     {
-        if (view.PromotedAt is > 0 and var stamp && stamp < lastStamp) Fail($"BEHIND This cluster has been promoted at the stamp {stamp}");
+        if (view.PromotedAt is { IsNone: false } stamp && stamp < lastStamp)
+            Fail($"BEHIND This cluster has been promoted at the stamp {stamp}");
         else if (view.Role == StandbyRole.Promoted) End(reply => reply.Integer(view.PromotedAt));
         else if (view.UnfinishedSwitch is { } after)
             CheckAndSend(new Order(OrderKind.FollowAfter, view.Source, after), _ => Promote(lastStamp));
@@ -98,7 +99,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     public void ForcePromotion() => Look(view =>
     {
         bool hasDiverged = Array.Exists(_reports, static it => it.Progress.Cause == Cause.Diverged);
-        if (view.Role == StandbyRole.Promoted || view.UnfinishedSwitch is not null || (view.HasCut && !hasDiverged)) Promote(0);
+        if (view.Role == StandbyRole.Promoted || view.UnfinishedSwitch is not null || (view.HasCut && !hasDiverged)) Promote(default);
         else if (view.Source is not { } source) CheckAndSend(new Order(OrderKind.Unseal), _ => End(static reply => reply.Integer(0)));
         else ForceOpen(new Order(OrderKind.ForceOpen, source, view.Span.Oldest) { Through = view.Span.Newest });
     });
@@ -110,7 +111,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         else if (view is not { Role: StandbyRole.Promoted, Source: { } source }) Fail(Orders.NotPromoted);
         else
         {
-            long era = StandbyShard.EraAbove(view.PromotedAt, source.Era);
+            ChangeEra era = source.Era.AfterPromotionAt(view.PromotedAt);
             CheckAndSend(new Order(OrderKind.SetFence, source with { Host = own.Address, Port = own.Port, Era = era }), _ => Ok());
         }
     });
@@ -150,7 +151,8 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
             ("lag-bytes", isKnown && all.All(static it => it.LagBytes >= 0) ? all.Sum(static it => it.LagBytes) : -1),
             ("cause", worst.CauseName), ("detail", worst.Detail), ("id", view.Source?.Reader ?? 0),
             ("successor", StandbyModule.AddressOf(view.Successor)), ("successor-id", view.Successor?.Reader ?? 0),
-            ("superseded", view.Successor?.Era > 0 ? 1L : 0L), ("newest-stamp", view.Span.Newest), ("behind", SlotsBehind(view))));
+            ("superseded", view.Successor is { Era.IsNone: false } ? 1L : 0L),
+            ("newest-stamp", view.Span.Newest), ("behind", SlotsBehind(view))));
     });
 
     // As "0-99,200-299@stamp" for each shard that keeps a promotion from being a cut. The stamp is 0 where the copy is missing.
@@ -169,11 +171,12 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         {
             reply.Bulk(name);
             if (value is long number) reply.Integer(number);
+            else if (value is ChangeStamp stamp) reply.Integer(stamp);
             else reply.Bulk((string)value);
         }
     }
 
-    private void StopAndOpen(long lastStamp) => Send(new Order(OrderKind.Stop), view =>
+    private void StopAndOpen(ChangeStamp lastStamp) => Send(new Order(OrderKind.Stop), view =>
     {
         bool haveSameFunctions = view.PromotedAt > 0 || _reports.All(report => report.Digest == _reports[0].Digest);
         if (WhyNoSwitch(view, lastStamp) is { } error) Fail(error);
@@ -184,7 +187,7 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     });
 
     // The former source would follow without a copy, and nothing would show the difference any more.
-    private string? WhyNoSwitch(StandbyView view, long lastStamp) =>
+    private string? WhyNoSwitch(StandbyView view, ChangeStamp lastStamp) =>
         lastStamp > 0 && view.PromotedAt == 0 && Array.Find(_reports, static it => it.Progress.Cause == Cause.Diverged) is { } report
             ? $"DIVERGED The data of the standby differs from that of its source: {report.Progress.Detail}"
             : null;

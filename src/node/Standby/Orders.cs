@@ -32,7 +32,7 @@ internal sealed class Orders(
             if (!order.OnlyChecks) CarryOut(order, rules);
             SlotRanges slots = asked.Count == FirstCopy.CountOf(store.Owned) ? store.Owned : SlotRanges.Of(slot => asked.Has(slot) ? 1 : 0);
             bool sendsFunctions = slots.Has(0) && State.Role.IsStandby() && order.Functions is { } digest && digest != functions.Digest;
-            byte[] body = new Report(rules.Report(slots), FirstCopy.CountOf(slots.Common(State.Stored)), follower.Progress,
+            byte[] body = new Report(rules.Report(slots), FirstCopy.CountOf(slots.Common(State.Stored.Slots)), follower.Progress,
                 functions.Digest, sendsFunctions ? functions.Sources : null).Encode();
             if (rules.ReportsCommitted) rpc.Respond(body);
             else rpc.RespondAtOnce(body);
@@ -40,9 +40,9 @@ internal sealed class Orders(
     }
 
     /// <summary>The log begins first: a successor that has only its mark is still stopped, and opens again.</summary>
-    public void Open(StandbyShard rules, long stamp)
+    public void Open(StandbyShard rules, ChangeStamp stamp)
     {
-        BeginLog(State.Source!, stamp, StandbyShard.EraAbove(stamp, State.Source!.Era));
+        BeginLog(State.Source!, stamp, State.Source!.Era.AfterPromotionAt(stamp));
         rules.Open(stamp);
         node.Host.Log(LogLevel.Warning, $"This shard has been promoted, with the data that its source had at the stamp {stamp}.");
     }
@@ -57,7 +57,7 @@ internal sealed class Orders(
         node.Host.Log(LogLevel.Warning, "This shard has been promoted by force. The cluster may lack keys and parts of transactions.");
     }
 
-    private void BeginLog(StandbySource source, long stamp, long era)
+    private void BeginLog(StandbySource source, ChangeStamp stamp, ChangeEra era)
     {
         if (changes.BeginAbove(stamp, new LogSettings(era, source.MaxAgeMs, source.MaxBytes, Identity: source.Identity)) is { } reason)
             node.Host.Log(LogLevel.Warning, $"This shard is promoted without a log of changes: {reason}");
@@ -105,7 +105,7 @@ internal sealed class Orders(
 
         return State.Role != StandbyRole.Sealed ? "NOTSEALED Only a sealed cluster can follow another without a copy"
             : store.Owned.Has(0) && changes.Settings.Identity != source.Identity ? "MISMATCH That cluster was no standby of this one"
-            : rules.MayFollowAfter(source, order.Stamp, changes.Settings.Era) ? null
+            : rules.MayFollowAfter(source, order.Stamp, new ChangeEra(changes.Settings.Era)) ? null
             : $"DIVERGED This cluster has writes above the stamp {order.Stamp}, or the other one has not been promoted at it";
     }
 

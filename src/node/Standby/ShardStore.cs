@@ -44,7 +44,7 @@ internal sealed class ShardStore(NodeState node, ServingModule serving, ClusterM
     }
 
     /// <summary>Whether the stream may grow now. In a pause, it must stand still.</summary>
-    public bool MayWrite => calls.IsServing && !IsPaused && !HasDiskFailed && !node.IsStopping && serving.Dispatcher.Depth == 0;
+    public bool MayWrite => calls.IsServing && serving.MayWriteDespite(WriteObstacles.Standby);
 
     public bool IsPaused => serving.Pause.Scope != PauseScope.None;
 

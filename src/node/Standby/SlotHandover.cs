@@ -75,8 +75,8 @@ internal sealed class SlotHandover(StorageModule storage, ChangesModule changes,
         store.InUnit(() =>
         {
             // What it has kept from before the cluster was a standby must not count as the source's.
-            if (placed.Slots.Has(0) && !hasSlots) storage.Indexes.Reset();
-            if (placed.Slots.Has(0)) fault = Define(definitions);
+            if (placed.Stamps.Has(0) && !hasSlots) storage.Indexes.Reset();
+            if (placed.Stamps.Has(0)) fault = Define(definitions);
             if (fault is null) rules.Take(handover, hasSlots);
         });
         return fault;
@@ -84,8 +84,7 @@ internal sealed class SlotHandover(StorageModule storage, ChangesModule changes,
 
     private string? Define(ReadOnlyMemory<byte> commands)
     {
-        string? fault = writes.ReplaceFunctions([]);
-        for (int database = 0; !commands.IsEmpty && fault is null;) fault = writes.ApplyCopy(ref commands, ref database, slot: 0);
-        return fault;
+        var stream = new SourceStream(writes);
+        return writes.ReplaceFunctions([]) ?? stream.Run(commands.Span, slot: 0) ?? (stream.IsCut ? "a definition is cut off" : null);
     }
 }

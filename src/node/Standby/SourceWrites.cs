@@ -9,6 +9,7 @@ using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Keyspace;
 using Hexad.Migration;
+using Hexad.Replication;
 using Hexad.Serving;
 using Hexad.Structures;
 using Hexad.Wire;
@@ -30,6 +31,7 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
     private readonly RequestParser _parser = new();
     private readonly CommandEncoder _own = new();
     private readonly List<SlotIndex> _flushed = [];
+    private SourceStream? _changes;
 
     string ILongCall.Name => "(the writes of the standby's source)";
 
@@ -66,10 +68,7 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
         foreach (StoredChange change in changes)
         {
             if (!owned.Has(change.Slot)) continue;
-            Arguments call = Parse(change.Command.Span);
-            string? error = WhyUnfit(call, change.Database, out CommandRow row);
-            if (error is null && node.Options.IsSharded && row.Has(Flushes)) Flush(change, row);
-            else error ??= Run(row, call, change.Database, change.Slot);
+            string? error = (_changes ??= new SourceStream(this)).Run(change.Command.Span, change.Slot, change.Database);
             fault ??= error;
             if (serving.LongScripts.IsDue && serving.LongScripts.Interrupted() is not null) break;
         }
@@ -78,23 +77,17 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
         return fault;
     }
 
-    /// <summary>Runs the next commands of a copy, and cuts them off. Returns an error, or null.</summary>
-    public string? ApplyCopy(ref ReadOnlyMemory<byte> commands, ref int database, int slot)
-    {
-        _parser.Reset();
-        _parser.Parse(commands.Span, Limits);
-        if (_parser.Count == 0) return "The copy of the source is malformed";
-        ReadOnlySpan<byte> bytes = commands.Span;
-        commands = commands[_parser.EndOf(_parser.Count - 1)..];
-        for (int i = 0; i < _parser.Count; i++)
-        {
-            Arguments call = _parser.Request(i, bytes);
-            if (call.Count == 2 && node.Commands.Find(call)?.Has(Traits.SelectsDatabase) == true)
-                database = NumberText.TryInt64(call[1], out long index) && index is >= 0 and < int.MaxValue ? (int)index : int.MaxValue;
-            else if ((WhyUnfit(call, database, out CommandRow row) ?? Run(row, call, database, slot)) is { } error) return error;
-        }
+    /// <summary>The database that a SELECT names; null for another command.</summary>
+    public int? SelectedBy(in Arguments call) => call.Count != 2 || node.Commands.Find(call)?.Has(Traits.SelectsDatabase) != true ? null
+        : NumberText.TryInt64(call[1], out long index) && index is >= 0 and < int.MaxValue ? (int)index : int.MaxValue;
 
-        return null;
+    /// <summary>Runs a command of the source. A flush concerns only its slot.</summary>
+    public ApplyOutcome Apply(in Arguments call, int database, int slot)
+    {
+        if (WhyUnfit(call, database, out CommandRow row) is { } reason) return ApplyOutcome.Of(reason);
+        if (!node.Options.IsSharded || !row.Has(Flushes)) return ApplyOutcome.Of(Run(row, call, database, slot));
+        Flush(new SlotIndex((ushort)slot), node.Databases[database], row);
+        return ApplyOutcome.Applied;
     }
 
     /// <summary>Deletes the keys of slots in all databases.</summary>
@@ -166,10 +159,8 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
     }
 
     // Whole slots go in constant time. A slot that has keys in another database loses them one by one.
-    private void Flush(StoredChange change, CommandRow row)
+    private void Flush(SlotIndex slot, Database database, CommandRow row)
     {
-        var slot = new SlotIndex((ushort)change.Slot);
-        Database database = node.Databases[change.Database];
         if (row.Has(Traits.EmptiesAllDatabases) || database.CountInSlot(slot) == node.Databases.CountInSlot(slot))
         {
             AddFlushed(slot);
@@ -179,7 +170,7 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
         var keys = new KeyBuffer();
         database.With(ExpiredKeys.Ignore).KeysInSlot(slot, int.MaxValue, keys);
         foreach (int[] some in Enumerable.Range(0, keys.Count).Chunk(KeysPerDelete))
-            RunOwn(change.Database, ["UNLINK"u8.ToArray(), .. some.Select(index => keys[index].ToArray())]);
+            RunOwn(database.Index, ["UNLINK"u8.ToArray(), .. some.Select(index => keys[index].ToArray())]);
     }
 
     private void AddFlushed(SlotIndex slot)

@@ -35,8 +35,8 @@ public static class StandbyCommands
     public static void Fence(ref CommandContext call, Session session, ClusterModule? cluster, StandbyModule? standby)
     {
         if (ClusterCommands.IsReady(ref call, cluster, out _) && SuccessorAt(ref call, 2) is { } successor
-            && call.TryLong(5, out long identity) && TryStamp(ref call, 6, out long era))
-            Begin(ref call, session, standby!, operation => operation.YieldTo(successor with { Identity = identity, Era = era }));
+            && call.TryLong(5, out long identity) && TryStamp(ref call, 6, out ChangeStamp era))
+            Begin(ref call, session, standby!, operation => operation.YieldTo(successor with { Identity = identity, Era = new(era) }));
     }
 
     [Command("CLUSTER|SYNCSTANDBY", arity: 3, Flags.Write | Flags.Admin | Flags.Stale | Flags.Loading | Flags.NoScript, Group.Cluster,
@@ -64,7 +64,7 @@ public static class StandbyCommands
     // Null after an error has been replied.
     private static Action<Operation>? StepOf(ref CommandContext call)
     {
-        long stamp = 0;
+        ChangeStamp stamp = default;
         if (call.Count == 5 && call.IsKeyword(2, "DESCRIBE"u8))
             return TryAddress(ref call, 3, out Endpoint address) ? operation => operation.Describe(address) : null;
         if (call.Count == 5 && call.IsKeyword(2, "NODES"u8))
@@ -107,7 +107,7 @@ public static class StandbyCommands
 
     private static StandbySource? SuccessorAt(ref CommandContext call, int index) =>
         TryAddress(ref call, index, out Endpoint address) && call.TryLong(index + 2, out long id)
-            ? new StandbySource(address.Address, address.Port, Identity: 0, Era: 0, MaxAgeMs: 0, MaxBytes: 0) { Reader = id }
+            ? new StandbySource(address.Address, address.Port, Identity: 0, Era: default, MaxAgeMs: 0, MaxBytes: 0) { Reader = id }
             : null;
 
     private static bool TryAddress(ref CommandContext call, int index, out Endpoint address)
@@ -121,9 +121,10 @@ public static class StandbyCommands
         return !address.IsNone;
     }
 
-    private static bool TryStamp(ref CommandContext call, int index, out long stamp)
+    private static bool TryStamp(ref CommandContext call, int index, out ChangeStamp stamp)
     {
-        if (NumberText.TryInt64(call[index], out stamp) && stamp is > 0 and < StampClock.Limit) return true;
+        stamp = new ChangeStamp(NumberText.TryInt64(call[index], out long number) ? number : 0);
+        if (stamp.Value is > 0 and < StampClock.Limit) return true;
         call.Reply.Error("ERR The stamp must be a positive integer"u8);
         return false;
     }

@@ -251,13 +251,14 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
             bool isMovingKeys = (_node.Conditions & (uint)NodeConditions.MovingKeys) != 0;
             bool hasTransactions = _serving.OpenTransactions!.WhyStays(_store.Owned.ToSet()) is not null;
             // As in a failover, the workers have lost their connections. A successor that is open already gets no more writes.
-            bool isPlanned = State.Successor is not { Era: > 0 };
+            bool isPlanned = State.Successor is not { Era.IsNone: false };
             if (isPlanned && !hasTransactions && _serving.Redelivery?.TryPutBackAll() == false) return;
             _serving.Dispatcher.PropagatePending();
-            rules.EndSeal(hasTransactions || isMovingKeys, _changes.Written);
+            rules.EndSeal(hasTransactions || isMovingKeys, new ChangeStamp(_changes.Written));
         }
         // A promotion that has opened one shard needs no operator to open the others.
-        else if (State.Role == StandbyRole.Stopped && _survey.View?.PromotedAt is > 0 and var stamp && rules.MayOpen(stamp, _store.Owned))
+        else if (State.Role == StandbyRole.Stopped && _survey.View?.PromotedAt is { IsNone: false } stamp
+            && rules.MayOpen(stamp, _store.Owned))
         {
             _orders.Open(rules, stamp);
         }
@@ -295,7 +296,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
     private void AddProgress(InfoText text)
     {
         bool isPrimary = _store.Rules is not null;
-        SlotRanges slots = isPrimary ? _store.Owned : State.Stored;
+        SlotRanges slots = isPrimary ? _store.Owned : State.Stored.Slots;
         long stored = State.StoredOf(slots);
         text.Line("standby_stored_stamp", stored);
         text.Line("standby_applied_stamp", Math.Min(stored, State.FirstStamp - 1));
@@ -303,7 +304,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         if (!isPrimary) return;
         Progress progress = _follower.Progress;
         text.Line("standby_promotable_stamp", _survey.Promotable);
-        text.Line("standby_copied_slots", FirstCopy.CountOf(slots.Common(State.Stored)));
+        text.Line("standby_copied_slots", FirstCopy.CountOf(slots.Common(State.Stored.Slots)));
         text.Line("standby_slots", FirstCopy.CountOf(slots));
         text.Line("standby_copied_bytes", progress.CopiedBytes);
         text.Line("standby_link", _follower.IsLinkUp ? "up" : "down");

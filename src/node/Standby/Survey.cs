@@ -3,7 +3,6 @@ using System.Linq;
 using Hexad.Calls;
 using Hexad.ChangeRules;
 using Hexad.Core;
-using Hexad.Durability;
 using Hexad.Serving;
 
 namespace Hexad.Standby;
@@ -16,7 +15,7 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
     private StandbyShard? _rules;
     private StandbySource? _source;
     private PendingRpc? _pending;
-    private (SlotRanges? Stored, StandbyRole Role, long Limit) _seen;
+    private (SlotStamps? Stored, StandbyRole Role, ChangeStamp Limit) _seen;
     private MonotonicMs _endedAt, _changedAt;
     private int _shardCount;
 
@@ -26,13 +25,13 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
     /// <summary>Why the last survey has failed, or null.</summary>
     public string? Error { get; private set; }
 
-    public long Promotable { get; private set; }
+    public ChangeStamp Promotable { get; private set; }
 
     /// <summary>Whether a shard has stopped for lack of memory.</summary>
     public bool HasFullShard { get; private set; }
 
     /// <summary>Then the stamp of the shard that is furthest ahead, and otherwise 0. Version 0.5.0 goes on, and is left out.</summary>
-    public long GreatestStored { get; private set; }
+    public ChangeStamp GreatestStored { get; private set; }
 
     public bool AreAllStandby => View?.Reports.All(report => report.Role.IsStandby() && report.Source!.HasLogOf(_source)) == true;
 
@@ -48,12 +47,12 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
         if (rules != _rules || (rules is not null && !store.State.Source!.HasLogOf(_source)))
         {
             Cancel();
-            (_rules, _source, View, Promotable, Error, _endedAt) = (rules, store.State.Source, null, 0, null, default);
-            (HasFullShard, GreatestStored) = (false, 0);
+            (_rules, _source, View, Promotable, Error, _endedAt) = (rules, store.State.Source, null, default, null, default);
+            (HasFullShard, GreatestStored) = (false, default);
         }
 
         if (rules is null) return;
-        (SlotRanges, StandbyRole, long) seen = (store.State.Stored, store.State.Role, rules.Limit);
+        (SlotStamps, StandbyRole, ChangeStamp) seen = (store.State.Stored, store.State.Role, rules.Limit);
         if (seen != _seen) (_seen, _changedAt) = (seen, node.Now.Monotonic);
         if (node.Now.Monotonic < NextWake) return;
         _pending = calls.RequestFromAllSlots(new Order(OrderKind.Report) { Functions = functions.Digest }.ToRequest(), Take);
@@ -76,9 +75,11 @@ internal sealed class Survey(NodeState node, CallsModule calls, ShardStore store
         (Promotable, View, _shardCount) = (view.After(View).Promotable, view, reports.Length);
         rules.Learn(View);
         HasFullShard = Array.Exists(reports, static report => report.Progress.Cause == Cause.OutOfMemory);
-        GreatestStored = !HasFullShard ? 0
-            : reports.Select((report, i) => responses.Parts[i].Node is { HasVersion06Features: true } ? report.Shard.Stored : 0).Max();
+        GreatestStored = !HasFullShard ? ChangeStamp.None
+            : reports.Select((report, i) => responses.Parts[i].Node is { HasVersion06Features: true } ? report.Shard.Stored : default)
+                .Max();
         bool isOfOther = !store.Owned.Has(0) && responses.Parts[0].Node is { IsMyself: false };
-        if (reports[0] is { Functions: { } sources, Shard.Stored: > 0 } && isOfOther && store.MayWrite) functions.Replace(sources);
+        if (reports[0] is { Functions: { } sources, Shard.Stored.IsNone: false } && isOfOther && store.MayWrite)
+            functions.Replace(sources);
     }
 }

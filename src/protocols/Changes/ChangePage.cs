@@ -11,12 +11,15 @@ namespace Hexad.ChangeRules;
 public readonly record struct PlacedChange<T>(ChangePosition Position, T Change, int Bytes);
 
 /// <summary>What a reader asks of a member.</summary>
-/// <param name="Slots">Those of a <see cref="Source"/>.</param>
+/// <param name="Firsts">Those of a <see cref="Source"/>.</param>
 /// <param name="After">The position that the reader has.</param>
 /// <param name="End">The last one that it wants.</param>
 /// <param name="MaxCount">A limit on the changes.</param>
 /// <param name="MaxBytes">A limit on their bytes, which the last one may exceed.</param>
-public sealed record PageRequest(SlotRanges Slots, ChangePosition After, ChangePosition End, int MaxCount, long MaxBytes);
+public sealed record PageRequest(SlotStamps Firsts, ChangePosition After, ChangePosition End, int MaxCount, long MaxBytes)
+{
+    public SlotRanges Slots => Firsts.Slots;
+}
 
 /// <summary>
 /// The first changes behind a position. It gets the writes in the order of the stream, from before the first that has the position's
@@ -57,7 +60,7 @@ public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, Chang
         position = default;
         // Sorted by slot, RENAME a b could come before SET b.
         if (isSingleShard && (disabled & ChangeRule.OneSlot) == 0) slot = 0;
-        if (!Concerns(stamp) || request.Slots.GenerationOf(slot) is var first && (first == 0 || stamp < first)) return false;
+        if (!Concerns(stamp) || request.Firsts[slot] is var first && (first.IsNone || stamp < first)) return false;
         ref int count = ref CollectionsMarshal.GetValueRefOrAddDefault(_counts, unchecked(stamp * SlotIndex.Count + slot), out _);
         position = ChangePosition.Of(stamp, slot, ++count);
         return position > request.After && position <= End;

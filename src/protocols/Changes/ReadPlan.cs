@@ -8,8 +8,8 @@ namespace Hexad.ChangeRules;
 /// <summary>What a member has said that its files cover. The reader numbers the members.</summary>
 public readonly record struct Offer(int Member, Cover Cover);
 
-/// <summary>A run of files that answers for some slots. In place of a generation, each slot has its <see cref="Cover.First"/>.</summary>
-public readonly record struct Source(int Member, int Run, SlotRanges Slots);
+/// <summary>A run of files that answers for some slots. Each slot has its <see cref="Cover.First"/>.</summary>
+public readonly record struct Source(int Member, int Run, SlotStamps Firsts);
 
 /// <summary>Whether a stamp can be read.</summary>
 public enum Availability
@@ -35,11 +35,11 @@ public sealed record ReadPlan(Availability Availability, IReadOnlyList<Source> S
         foreach ((int member, Cover cover) in offers.OrderByDescending(static offer => offer.Cover.Through))
         {
             if ((cover.After >= stamp && !skipsGaps) || cover.Through < stamp || !cover.Slots.Overlaps(slots)) continue;
-            SlotRanges taken = slots.Common(cover.Slots).WithGeneration(Math.Max(1, cover.First));
-            (slots, through) = (slots.Without(taken), cover.Through);
+            var taken = new SlotStamps(slots.Common(cover.Slots), new ChangeStamp(Math.Max(1, cover.First)));
+            (slots, through) = (slots.Without(cover.Slots), cover.Through);
             int known = sources.FindIndex(source => (source.Member, source.Run) == (member, cover.Run));
             if (known < 0) sources.Add(new Source(member, cover.Run, taken));
-            else sources[known] = sources[known] with { Slots = sources[known].Slots.With(taken) };
+            else sources[known] = sources[known] with { Firsts = sources[known].Firsts.RaisedTo(taken) };
         }
 
         if (slots.IsEmpty) return new ReadPlan(Availability.Covered, sources, through);

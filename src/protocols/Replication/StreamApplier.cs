@@ -28,15 +28,15 @@ public interface IStreamTarget
     string? WhyNot(in Arguments call) => null;
 
     /// <summary>
-    /// Executes a command, whose request has <paramref name="size"/> bytes. Returns null, or why the stream ends here: no further
-    /// command is executed, and its unit does not count as applied.
+    /// Executes a command, whose request has <paramref name="size"/> bytes. A failure ends the stream, and its unit does not count
+    /// as applied. A transaction can wait only at its first command.
     /// </summary>
-    string? Apply(in Arguments call, int size);
+    ApplyOutcome Apply(in Arguments call, int size);
 
     /// <summary>The commands of a transaction follow, up to <see cref="Applied"/>. Clients must see all of their changes or none.</summary>
     void BeginTransaction();
 
-    /// <summary>A command of the transaction has ended the stream. The changes of the commands before it remain.</summary>
+    /// <summary>A command of the transaction has ended the stream, or its first waits. The changes before it remain.</summary>
     void AbandonTransaction()
     {
     }
@@ -105,6 +105,7 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
     {
         _busy = true;
         int total = 0;
+        bool waits = false;
         while (target.MayApply && Fault.Length == 0)
         {
             ParseOutcome outcome = _parser.Parse(bytes, Limits);
@@ -114,8 +115,8 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
             for (; done < _parser.Count && target.MayApply && Fault.Length == 0; done++)
             {
                 int next = _parser.EndOf(done);
-                Unit(_parser.Request(done, bytes), bytes[end..next]);
-                if (Fault.Length > 0) break;
+                waits = !TryUnit(_parser.Request(done, bytes), bytes[end..next]);
+                if (waits || Fault.Length > 0) break;
                 end = next;
             }
 
@@ -123,6 +124,7 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
             else _parser.Reset();
             total += end;
             bytes = bytes[end..];
+            if (waits) break;
             if (outcome == ParseOutcome.Malformed) Damage(_parser.Fault);
             if (outcome != ParseOutcome.NeedMore) continue;
             // Of a command that is cut off, at least the beginning is right.
@@ -134,7 +136,8 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
         return total;
     }
 
-    private void Unit(in Arguments call, ReadOnlySpan<byte> bytes)
+    // False if the command stays the next one.
+    private bool TryUnit(in Arguments call, ReadOnlySpan<byte> bytes)
     {
         // The primary sends empty lines between units to keep the connection alive. They do not count for the offset.
         bytes = bytes.TrimStart((byte)'\n');
@@ -143,7 +146,7 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
         {
             if (bytes[0] == '#') Annotation(bytes);
             else Damage(bytes[0] == '*' ? "a command does not end with a line break" : NoCommand);
-            return;
+            return true;
         }
 
         if (isFile && HasOtherZeros(name, bytes))
@@ -156,8 +159,8 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
         }
         else if (_transaction.Length > 0)
         {
+            if (Is(name, "EXEC")) return TryTransaction(bytes);
             _transaction.Append(bytes);
-            if (Is(name, "EXEC")) ApplyTransaction();
         }
         else if (Is(name, "MULTI"))
         {
@@ -165,9 +168,13 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
         }
         else
         {
-            Fault = target.Apply(call, bytes.Length) ?? "";
-            if (Fault.Length == 0) target.Applied(bytes);
+            ApplyOutcome outcome = target.Apply(call, bytes.Length);
+            if (outcome.IsApplied) target.Applied(bytes);
+            else if (outcome.IsWaiting) return false;
+            else Fault = outcome.Fault!;
         }
+
+        return true;
     }
 
     private void Damage(string fault) => (Fault, IsDamaged) = (fault, true);
@@ -197,10 +204,10 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
             && count != _transaction.Waiting.Count((byte)0) + command.Count((byte)0);
     }
 
-    private void ApplyTransaction()
+    private bool TryTransaction(ReadOnlySpan<byte> exec)
     {
-        ReadOnlySpan<byte> all = _transaction.Waiting;
-        ReadOnlySpan<byte> rest = all;
+        ReadOnlySpan<byte> rest = _transaction.Waiting;
+        bool isFirst = true;
         _inner.Reset();
         target.BeginTransaction();
         while (rest.Length > 0 && Fault.Length == 0)
@@ -211,18 +218,29 @@ public sealed class StreamApplier(IStreamTarget target, bool isFile = false)
             for (int i = 0; i < _inner.Count && Fault.Length == 0; i++)
             {
                 Arguments call = _inner.Request(i, rest);
-                bool isFrame = Is(call[0], "MULTI") || Is(call[0], "EXEC");
-                if (!isFrame && target.Apply(call, _inner.EndOf(i) - end) is { } fault) Fault = fault;
-                end = _inner.EndOf(i);
+                int size = _inner.EndOf(i) - end;
+                end += size;
+                if (Is(call[0], "MULTI")) continue;
+                ApplyOutcome applied = target.Apply(call, size);
+                if (applied.IsWaiting && isFirst)
+                {
+                    target.AbandonTransaction();
+                    return false;
+                }
+
+                if (applied.FaultWithoutWait is { } fault) Fault = fault;
+                isFirst = false;
             }
 
             _inner.Shift(end);
             rest = rest[end..];
         }
 
-        if (Fault.Length == 0) target.Applied(all);
+        _transaction.Append(exec);
+        if (Fault.Length == 0) target.Applied(_transaction.Waiting);
         else target.AbandonTransaction();
         _transaction.Clear();
+        return true;
     }
 
     private static bool Is(ReadOnlySpan<byte> argument, string name) => Ascii.EqualsIgnoreCase(argument, name);

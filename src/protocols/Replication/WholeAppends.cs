@@ -51,7 +51,7 @@ public sealed class WholeAppends : IStreamTarget
 
     string? IStreamTarget.WhyNot(in Arguments call) => _target.WhyNot(call);
 
-    string? IStreamTarget.Apply(in Arguments call, int size) => Holds ? null : _target.Apply(call, size);
+    ApplyOutcome IStreamTarget.Apply(in Arguments call, int size) => Holds ? ApplyOutcome.Applied : _target.Apply(call, size);
 
     void IStreamTarget.BeginTransaction()
     {

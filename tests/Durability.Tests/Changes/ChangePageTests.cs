@@ -15,7 +15,8 @@ public sealed class ChangePageTests
     [InlineData(99, 5, SlotIndex.Count, 0)]
     public void A_page_counts_the_rest_of_its_last_stamp_up_to_a_limit(int limit, int count, int lastSlot, int lastCount)
     {
-        var request = new PageRequest(SlotRanges.Between(0, 99), default, ChangePosition.EndOf(Stamp + 1), MaxCount: 3, MaxBytes: 99);
+        var request = new PageRequest(
+            SlotStamps.FromStart(SlotRanges.Between(0, 99)), default, ChangePosition.EndOf(Stamp + 1), MaxCount: 3, MaxBytes: 99);
         var page = new ChangePage<int>(request, isSingleShard: false);
         foreach (int slot in (int[])[9, 4, 4, 9, 2, 4, 9, 4])
         {

@@ -105,11 +105,11 @@ internal sealed class ModelReader(ChangeWorld world, int maxCount)
     private ChangePage<(Write, int[])> Fetch(
         ReadPlan plan, SlotRanges slots, ChangePosition after, Func<Source, IEnumerable<Entry>> entriesOf)
     {
-        var request = new PageRequest(slots, after, ChangePosition.EndOf(plan.Through), maxCount, MaxBytes: 1000);
+        var request = new PageRequest(SlotStamps.FromStart(slots), after, ChangePosition.EndOf(plan.Through), maxCount, MaxBytes: 1000);
         ChangePage<(Write, int[])> merged = NewPage(request);
         foreach (Source source in plan.Sources)
         {
-            ChangePage<(Write, int[])> page = NewPage(request with { Slots = source.Slots });
+            ChangePage<(Write, int[])> page = NewPage(request with { Firsts = source.Firsts });
             Scan(entriesOf(source), page);
             foreach (PlacedChange<(Write, int[])> change in page.Finish()) merged.Add(change);
             merged.EndAt(page.End);

@@ -21,7 +21,7 @@ internal sealed class StandbyWorld
 {
     private const int Expired = -1;
 
-    private static readonly StandbySource Address = new("source", 1, Identity: 1, Era: 1, 0, 0);
+    private static readonly StandbySource Address = new("source", 1, Identity: 1, Era: new(1), 0, 0);
 
     private readonly SeededRandom _random;
     private readonly StandbyRule _disabled;
@@ -65,8 +65,8 @@ internal sealed class StandbyWorld
         ModelStandbyShard[] owners = [.. _owners.Distinct()];
         var view = new StandbyView([.. owners.Select(shard => shard.Rules.Report(OwnedBy(shard)))], _disabled);
         if (view.Source is not { } source) return;
-        long[] promised = [.. _owners.Select(shard => StandbyView.StampOf(shard.Rules.Report(OwnedBy(shard)), source))];
-        (long oldest, long newest) = view.Span;
+        ChangeStamp[] promised = [.. _owners.Select(shard => StandbyView.StampOf(shard.Rules.Report(OwnedBy(shard)), source))];
+        (ChangeStamp oldest, ChangeStamp newest) = view.Span;
         foreach (ModelStandbyShard shard in owners.Where(static shard => shard.State.Role != StandbyRole.Promoted))
         {
             for (shard.Rules.StopAt(newest); shard.Rules.HasDue;) ApplyStamp(shard);
@@ -149,7 +149,7 @@ internal sealed class StandbyWorld
         else if (shard.State.Role == StandbyRole.Copying)
         {
             shard.Rules.EndCopy(OwnedBy(shard));
-            if (served.Without(shard.State.Stored).Ranges is [{ First: var slot }, ..] && _source.BeginCopy(slot) is { } copy)
+            if (served.Without(shard.State.Stored.Slots).Ranges is [{ First: var slot }, ..] && _source.BeginCopy(slot) is { } copy)
                 _underWay[shard] = () => TakeCopy(shard, slot, copy);
         }
         else if (shard.Rules.NextPull(served, _windowBytes) is { } pull)
@@ -158,7 +158,7 @@ internal sealed class StandbyWorld
             _hasGap |= availability == Availability.Gap;
             if (page is null) return;
             StoredChange[] changes = [.. page.Finish().Select(static it =>
-                new StoredChange(it.Position.Stamp, it.Position.Slot, 0, BitConverter.GetBytes(it.Change.Write.Order)))];
+                new StoredChange(new(it.Position.Stamp), it.Position.Slot, 0, BitConverter.GetBytes(it.Change.Write.Order)))];
             _underWay[shard] = () => shard.Rules.Receive(pull, changes, page.End, ServedBy(shard));
             if (!page.End.EndsStamp) _counts.PagesWithinStamps++;
         }
@@ -169,7 +169,7 @@ internal sealed class StandbyWorld
         if (copy.Mark.Fate == Fate.Pending) _underWay[shard] = () => TakeCopy(shard, slot, copy);
         if (copy.Mark.Fate != Fate.Committed) return;
         Replace(shard, slot, key => WritesOf(key, write => write.Order < copy.Order));
-        shard.Rules.Copied(ChangeWorld.SetOf([slot]), copy.Stamp);
+        shard.Rules.Copied(ChangeWorld.SetOf([slot]), new(copy.Stamp));
     }
 
     private static void Replace(ModelStandbyShard shard, int slot, Func<int, IEnumerable<int>> writesOf)
@@ -186,7 +186,7 @@ internal sealed class StandbyWorld
             for (int slot = 0; slot < ChangeWorld.Slots; slot++)
             {
                 StandbyState safe = _owners[slot].Committed;
-                long kept = safe.Role == StandbyRole.Promoted ? safe.Stamp : safe.Stored.GenerationOf(slot);
+                long kept = safe.Role == StandbyRole.Promoted ? safe.Stamp : safe.Stored[slot];
                 Require(stamp <= kept, "a shard applies a change that a promotion could drop");
             }
 
@@ -272,7 +272,7 @@ internal sealed class StandbyWorld
         // An order may arrive long after the survey from which it follows.
         bool isLate = _hasFaults && _operatorView is { MayOpen: true } && _random.Below(20) > 0;
         if (!isLate) ContinueSurvey(this, view => _operatorView = view);
-        _mayStop |= _operatorView?.MayStopFor(SourceView.LastStamp ?? 0) == true;
+        _mayStop |= _operatorView?.MayStopFor(SourceView.LastStamp ?? default) == true;
         if (!_mayStop || ServedBy(shard).IsEmpty || shard.State.Role is not (StandbyRole.Following or StandbyRole.Stopped)) return;
         if (isLate && _random.Below(8) > 0) return;
         if (_operatorView is { MayOpen: true, Promotable: var stamp } && shard.Rules.MayOpen(stamp, OwnedBy(shard)))
@@ -287,7 +287,7 @@ internal sealed class StandbyWorld
         seal.Rules.Seal();
         _source.Sealed.Add(shard);
         if (StandbyShard.KeepsKeys(seal.State.Role, _disabled)) _source.KeepingKeys.Add(shard);
-        seal.Rules.EndSeal(_source.HasTransactions(shard), shard.Stream.Max(static entry => entry.Mark?.Written ?? 0));
+        seal.Rules.EndSeal(_source.HasTransactions(shard), new(shard.Stream.Max(static entry => entry.Mark?.Written ?? 0)));
     }
 
     private void SealSource()
@@ -303,13 +303,13 @@ internal sealed class StandbyWorld
 
     private void CheckPromotion()
     {
-        long stamp = _owners[0].Committed.Stamp;
+        ChangeStamp stamp = _owners[0].Committed.Stamp;
         Require(_owners.All(shard => shard.Committed.Stamp == stamp), "shards have opened at different stamps");
         SealSource();
         for (int key = 0; key < 2 * ChangeWorld.Slots; key++)
             Require(_owners[key / 2].Keys[key].SequenceEqual(WritesOf(key, write => write.Stamp <= stamp)), "the data is no cut");
         bool hasLost = _source.Writes.Exists(write => write.Counts && write.Stamp > stamp);
-        StandbySource promoted = Address with { Era = StandbyShard.EraAbove(stamp, Address.Era) };
+        StandbySource promoted = Address with { Era = Address.Era.AfterPromotionAt(stamp) };
         bool mayFollow = _seals.All(seal => seal.Rules.MayFollowAfter(promoted, stamp, Address.Era));
         Require(!_isPlanned || !hasLost, "a planned switch has lost a write");
         Require(!_isPlanned || mayFollow, "the source cannot follow after a planned switch");

@@ -196,7 +196,8 @@ internal sealed class TwoRegions
     public void CatchUp()
     {
         long now = Net.Time.Wall.Value + 1;
-        bool HasAll(NetHost host) => host.Node.Standby!.State is var state && state.StoredOf(state.Stored) > now && state.FirstStamp > now;
+        bool HasAll(NetHost host) => host.Node.Standby!.State is var state && state.StoredOf(state.Stored.Slots) > now
+            && state.FirstStamp > now;
         bool isReached = Net.RunUntil(() => Standby.Primaries.Sum(static host => host.Node.Calls!.Myself.Slots.Count) == SlotIndex.Count
             && Standby.Primaries.All(HasAll), 30_000) >= 0;
         Assert.True(isReached, isReached ? "" : Standby.Run("CLUSTER STANDBY STATUS"));

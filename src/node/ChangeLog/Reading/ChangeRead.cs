@@ -355,7 +355,8 @@ internal sealed class ChangeRead(
     private void AskSources(ReadPlan plan)
     {
         Enter(Stage.Fetching);
-        var whole = new PageRequest(call.Slots, _position, ChangePosition.EndOf(plan.Through), Room, MaxBytes - _bytes);
+        var whole = new PageRequest(
+            SlotStamps.FromStart(call.Slots), _position, ChangePosition.EndOf(plan.Through), Room, MaxBytes - _bytes);
         var merged = new ChangePage<ReadOnlyMemory<byte>>(whole, isSingleShard: false);
         merged.EndAt(call.End);
         int left = plan.Sources.Count;
@@ -368,7 +369,7 @@ internal sealed class ChangeRead(
         };
         foreach (Source source in plan.Sources)
         {
-            byte[] body = new FetchRequest(call.Era, call.Form, share with { Slots = source.Slots }).Encode();
+            byte[] body = new FetchRequest(call.Era, call.Form, share with { Firsts = source.Firsts }).Encode();
             var request = new RpcRequest(PageScans.Topic, body) { IsRepeatable = true, TimeoutMs = 10 * calls.TimeoutMs };
             ClusterNode member = _members[source.Member].Node;
             _rpcs.Add(calls.RequestFromNode(member, request, response =>

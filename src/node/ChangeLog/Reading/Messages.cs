@@ -83,11 +83,12 @@ internal sealed record FetchRequest(long Era, ChangeForm Form, PageRequest Page)
     {
         var fields = new FieldReader(bytes);
         var request = new FetchRequest(fields.Stamp(), (ChangeForm)fields.UpTo((int)ChangeForm.Command), new PageRequest(
-            fields.Ranges(), fields.Place(), fields.Place(), fields.UpTo(LinkPages.MaxCount), fields.UpTo(ChangeRead.MaxBytes)));
+            SlotStamps.OfParsed(fields.Ranges()),
+            fields.Place(), fields.Place(), fields.UpTo(LinkPages.MaxCount), fields.UpTo(ChangeRead.MaxBytes)));
         return fields.IsComplete && request.Page is { MaxCount: > 0, MaxBytes: > 0, Slots.IsEmpty: false } ? request : null;
     }
 
-    public byte[] Encode() => new FieldWriter().Number(Era).Number((int)Form).Text($"{Page.Slots}").Place(Page.After).Place(Page.End)
+    public byte[] Encode() => new FieldWriter().Number(Era).Number((int)Form).Text($"{Page.Firsts}").Place(Page.After).Place(Page.End)
         .Number(Page.MaxCount).Number(Page.MaxBytes).ToArray();
 }
 

@@ -57,7 +57,7 @@ internal sealed class PageScans(NodeState node, LogFiles files, LargeChanges lar
         }
 
         ChangePosition end = request.Page.End.Stamp > plan.Through ? ChangePosition.EndOf(plan.Through) : request.Page.End;
-        FetchRequest covered = request with { Page = request.Page with { Slots = plan.Sources[0].Slots, End = end } };
+        FetchRequest covered = request with { Page = request.Page with { Firsts = plan.Sources[0].Firsts, End = end } };
         if (Sorted.Take(covered) is var (page, store))
         {
             Respond(rpc, request, page, store);

@@ -71,7 +71,7 @@ internal sealed class SortedStamps(NodeState node)
         if (_all.Count == 0) return null;
         PageRequest wanted = request.Page;
         bool Fits(SortedStamp it) => it.Result is not null && (it.Request.Era, it.Request.Form) == (request.Era, request.Form)
-            && it.Request.Page.After <= wanted.After && it.Request.Page.Slots.Ranges.SequenceEqual(wanted.Slots.Ranges);
+            && it.Request.Page.After <= wanted.After && it.Request.Page.Firsts.IsSameAs(wanted.Firsts);
         Free(it => Fits(it) && it.Request.Page.End == wanted.After);
         if (_all.Find(it => Fits(it) && wanted.After < it.Request.Page.End) is not { Result: var (changes, store, _) } sorted) return null;
         int first = 0;

@@ -121,8 +121,8 @@ internal sealed class AofLoad : IStreamTarget
         ? $"Unknown command '{Encoding.Latin1.GetString(call[0])}' reading the append only file" : null;
 
     /// <inheritdoc/>
-    public string? Apply(in Arguments call, int size) =>
-        Authors.TryApply(_session, call, size, out string? fault) ? fault : Run(call, size);
+    public ApplyOutcome Apply(in Arguments call, int size) =>
+        ApplyOutcome.Of(Authors.TryApply(_session, call, size, out string? fault) ? fault : Run(call, size));
 
     private void LoadAgain()
     {
@@ -137,7 +137,8 @@ internal sealed class AofLoad : IStreamTarget
     {
         if (_storage.BesideKeys.TryTake(call, RecordSource.File)) return null;
         if (SlotNotes.TryApply(_node.Databases, _storage.Indexes, _groups.Present, call)) return null;
-        if (StreamErrors.Execute(_serving, _session, call, size) is not { } error) return null;
+        ApplyOutcome outcome = StreamErrors.Execute(_serving, _session, call, size);
+        if (outcome.Fault is not { } error) return outcome.FaultWithoutWait;
         string name = _node.Names.FindLogged(call)!.FullName;
         if (name == "select") return $"The file uses more than the {_node.Databases.VisibleCount} databases of the configuration";
         if (StreamErrors.WhyUnsupported(_node, error, call) is { } reason) return reason;

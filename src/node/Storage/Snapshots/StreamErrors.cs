@@ -3,6 +3,7 @@ using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
+using Hexad.Replication;
 using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -47,17 +48,18 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
         return $"Hexad does not support the command '{Encoding.Latin1.GetString(call[0])}'";
     }
 
-    /// <summary>Runs a command of the stream. Returns why the stream cannot continue, or null.</summary>
-    public string? Watch(Session session, in Arguments call, int size)
+    /// <summary>Runs a command of the stream. It has failed only if the stream cannot continue.</summary>
+    public ApplyOutcome Watch(Session session, in Arguments call, int size)
     {
-        if (!MayWrite(call)) return "the node is unable to write to disk";
+        if (!MayWrite(call)) return ApplyOutcome.Of("the node is unable to write to disk");
         long returned = scripts.ReturnedCount;
-        if (Execute(serving, session, call, size) is not { } error) return null;
+        ApplyOutcome outcome = Execute(serving, session, call, size);
+        if (outcome.Fault is not { } error) return outcome;
         // A script that has run to its end may return an error as its result, and did so on the primary, too.
         bool isResult = scripts.ReturnedCount != returned;
         // A primary in a cluster reports the state of its slots, also to a replica that is in no cluster. That changes no data.
         bool isAboutSlots = node.Names.FindLogged(call) is { Group: Group.Cluster } row && (row.Flags & Flags.Write) == 0;
-        return Failed(error, call, isHarmless: isResult || isAboutSlots);
+        return ApplyOutcome.Of(Failed(error, call, isHarmless: isResult || isAboutSlots));
     }
 
     /// <summary>A command needs a database that this node lacks. Returns why the stream cannot continue, or null.</summary>
@@ -76,15 +78,15 @@ public sealed class StreamErrors(NodeState node, ServingModule serving, Scripts 
         return line.ToString();
     }
 
-    /// <summary>Runs a command that has succeeded elsewhere. Returns its error reply, which it should never get, or null.</summary>
-    public static string? Execute(ServingModule serving, Session session, in Arguments call, int size)
+    /// <summary>Runs a command that has succeeded elsewhere. Its fault is an error reply, which it should never get.</summary>
+    public static ApplyOutcome Execute(ServingModule serving, Session session, in Arguments call, int size)
     {
         ReplyWriter reply = serving.Dispatcher.ReplyTo(session);
         long errors = reply.Errors;
         reply.KeepsErrorTexts = true;
-        serving.Dispatcher.Execute(session, call, size);
+        bool hasRun = serving.Dispatcher.Execute(session, call, size);
         reply.KeepsErrorTexts = false;
-        return reply.Errors == errors ? null : reply.LastErrorText;
+        return hasRun ? ApplyOutcome.Of(reply.Errors == errors ? null : reply.LastErrorText) : ApplyOutcome.Waits;
     }
 
     /// <summary>

@@ -35,13 +35,13 @@ public enum StandbyRole
 }
 
 /// <summary>The cluster that a standby follows: its address, what identifies its log, and the limits of that log.</summary>
-public sealed record StandbySource(string Host, int Port, long Identity, long Era, long MaxAgeMs, long MaxBytes)
+public sealed record StandbySource(string Host, int Port, long Identity, ChangeEra Era, long MaxAgeMs, long MaxBytes)
 {
     /// <summary>The number under which the source lists all shards of the standby as one reader.</summary>
     public long Reader { get; init; }
 
     public static StandbySource? Read(ref FieldReader fields) => !fields.Flag() ? null
-        : new(fields.Utf8Text(), fields.UpTo(ushort.MaxValue), fields.Number(), fields.Number(), fields.Number(), fields.Number())
+        : new(fields.Utf8Text(), fields.UpTo(ushort.MaxValue), fields.Number(), new(fields.Number()), fields.Number(), fields.Number())
         {
             Reader = fields.Number(),
         };
@@ -59,14 +59,14 @@ public sealed record StandbySource(string Host, int Port, long Identity, long Er
 }
 
 /// <summary>A change of the source. The rules do not look at its command.</summary>
-public readonly record struct StoredChange(long Stamp, int Slot, int Database, ReadOnlyMemory<byte> Command)
+public readonly record struct StoredChange(ChangeStamp Stamp, int Slot, int Database, ReadOnlyMemory<byte> Command)
 {
     private const int OverheadBytes = 64;
 
     public long Bytes => Command.Length + OverheadBytes;
 }
 
-/// <summary>An entry of the stream that changes a <see cref="StandbyState"/>. Slots have their stamps in place of generations.</summary>
+/// <summary>An entry of the stream that changes a <see cref="StandbyState"/>.</summary>
 public abstract record StandbyRecord
 {
     private const int ChunkBytes = 1 << 20;
@@ -88,8 +88,8 @@ public abstract record StandbyRecord
         StandbyRecord record = (Kind)fields.UpTo((int)Kind.Diverged) switch
         {
             Kind.Transition => ReadTransition(ref fields),
-            Kind.Placed => new Placed(ReadSlots(ref fields), ReadStamp(ref fields)),
-            Kind.Received => new Received(ReadSlots(ref fields), ReadChanges(ref fields, bytes)),
+            Kind.Placed => new Placed(SlotStamps.OfParsed(ReadSlots(ref fields)), ReadStamp(ref fields)),
+            Kind.Received => new Received(SlotStamps.OfParsed(ReadSlots(ref fields)), ReadChanges(ref fields, bytes)),
             Kind.Applied => new Applied(ReadStamp(ref fields)),
             Kind.Dropped => new Dropped(ReadSlots(ref fields)),
             _ => new Diverged(fields.Utf8Text()),
@@ -98,7 +98,7 @@ public abstract record StandbyRecord
     }
 
     /// <summary>Records of about a megabyte with these changes. The last one has the slots.</summary>
-    public static List<StandbyRecord> Chunks(IEnumerable<StoredChange> changes, SlotRanges through)
+    public static List<StandbyRecord> Chunks(IEnumerable<StoredChange> changes, SlotStamps through)
     {
         List<StandbyRecord> records = [];
         List<StoredChange> chunk = [];
@@ -107,7 +107,7 @@ public abstract record StandbyRecord
         {
             if (chunk.Count > 0 && bytes + change.Bytes > ChunkBytes)
             {
-                records.Add(new Received(SlotRanges.Empty, chunk));
+                records.Add(new Received(SlotStamps.Empty, chunk));
                 (chunk, bytes) = ([], 0);
             }
 
@@ -128,7 +128,7 @@ public abstract record StandbyRecord
                 StandbySource.Write(fields.Number((int)Kind.Transition).Number((int)it.Role), it.Source).Number(it.Stamp);
                 return it.Fence is null ? fields : StandbySource.Write(fields, it.Fence);
             case Placed it:
-                return fields.Number((int)Kind.Placed).Text($"{it.Slots}").Number(it.Reached);
+                return fields.Number((int)Kind.Placed).Text($"{it.Stamps}").Number(it.Reached);
             case Received it:
                 fields.Number((int)Kind.Received).Text($"{it.Through}").Number(it.Changes.Count);
                 foreach (StoredChange change in it.Changes)
@@ -154,11 +154,11 @@ public abstract record StandbyRecord
         return record;
     }
 
-    private static long ReadStamp(ref FieldReader fields)
+    private static ChangeStamp ReadStamp(ref FieldReader fields)
     {
         long stamp = fields.Number();
         fields.Require(stamp is >= 0 and < StampClock.Limit);
-        return stamp;
+        return new ChangeStamp(stamp);
     }
 
     private static SlotRanges ReadSlots(ref FieldReader fields)
@@ -172,7 +172,8 @@ public abstract record StandbyRecord
         var changes = new StoredChange[fields.Count()];
         for (int i = 0; i < changes.Length; i++)
         {
-            (long stamp, int slot, int database) = (ReadStamp(ref fields), fields.Below(SlotIndex.Count), fields.UpTo(ushort.MaxValue));
+            (ChangeStamp stamp, int slot, int database) =
+                (ReadStamp(ref fields), fields.Below(SlotIndex.Count), fields.UpTo(ushort.MaxValue));
             int length = fields.Bytes().Length;
             changes[i] = new StoredChange(stamp, slot, database, bytes.Slice(fields.Position - length, length));
         }
@@ -185,20 +186,20 @@ public abstract record StandbyRecord
 /// <param name="Role">The role from now on.</param>
 /// <param name="Source">The cluster that the shard follows or has followed. In a seal, it is the one that it will follow.</param>
 /// <param name="Stamp">That of a promotion, or the last of a sealed shard.</param>
-public sealed record Transition(StandbyRole Role, StandbySource? Source = null, long Stamp = 0) : StandbyRecord
+public sealed record Transition(StandbyRole Role, StandbySource? Source = null, ChangeStamp Stamp = default) : StandbyRecord
 {
     /// <summary>This cluster as the successor of its source, which it has yet to seal. Version 0.5.0 cannot read it.</summary>
     public StandbySource? Fence { get; init; }
 }
 
 /// <summary>The keys of slots have come, with all changes up to their stamps and none above <paramref name="Reached"/>.</summary>
-public sealed record Placed(SlotRanges Slots, long Reached) : StandbyRecord;
+public sealed record Placed(SlotStamps Stamps, ChangeStamp Reached) : StandbyRecord;
 
 /// <summary>Changes join the window, which then has all of some slots through their stamps.</summary>
-public sealed record Received(SlotRanges Through, IReadOnlyList<StoredChange> Changes) : StandbyRecord;
+public sealed record Received(SlotStamps Through, IReadOnlyList<StoredChange> Changes) : StandbyRecord;
 
 /// <summary>The changes up to a stamp leave the window. Their writes are in the same unit of the stream.</summary>
-public sealed record Applied(long Stamp) : StandbyRecord;
+public sealed record Applied(ChangeStamp Stamp) : StandbyRecord;
 
 /// <summary>The shard does not have these slots any more.</summary>
 public sealed record Dropped(SlotRanges Slots) : StandbyRecord;

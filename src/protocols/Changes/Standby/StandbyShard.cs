@@ -12,7 +12,7 @@ using Hexad.Durability;
 namespace Hexad.ChangeRules;
 
 /// <summary>A request to the source: the changes of slots behind a position. Each slot has all up to <paramref name="Stored"/>.</summary>
-public sealed record Pull(SlotRanges Slots, long Stored, ChangePosition After);
+public sealed record Pull(SlotRanges Slots, ChangeStamp Stored, ChangePosition After);
 
 /// <summary>What a standby's shard passes on with slots.</summary>
 public sealed record Handover(StandbySource Source, Placed Slots);
@@ -25,7 +25,7 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
     private Pull? _pull;
 
     /// <summary>Changes up to this stamp may be applied.</summary>
-    public long Limit { get; private set; }
+    public ChangeStamp Limit { get; private set; }
 
     /// <summary>Whether the first changes of the window may be applied.</summary>
     public bool HasDue => state.FirstStamp <= Limit || (state.WindowBytes > 0 && !Obeys(StandbyRule.ApplyLeast));
@@ -36,20 +36,18 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
     /// <summary>Whether a shard neither expires nor evicts: a later change of the source may need the key.</summary>
     public static bool KeepsKeys(StandbyRole role, StandbyRule disabled) => !role.AcceptsWrites() && (disabled & StandbyRule.KeepKeys) == 0;
 
-    /// <summary>The era that a promotion begins. Each shard and the former source compute the same.</summary>
-    public static long EraAbove(long stamp, long eraOfSource) => Math.Max(stamp, eraOfSource + 1);
-
     public ShardReport Report(SlotRanges slots)
     {
-        long stored = state.StoredOf(slots);
+        ChangeStamp stored = state.StoredOf(slots);
         Transition last = state.LastTransition;
-        return new ShardReport(last.Role, last.Source, last.Stamp, stored, Math.Min(stored, state.FirstStamp - 1), state.Reached);
+        return new ShardReport(
+            last.Role, last.Source, last.Stamp, stored, ChangeStamp.Min(stored, state.FirstStamp.Previous), state.Reached);
     }
 
     /// <summary>Takes the reports of all shards.</summary>
     public void Learn(StandbyView view)
     {
-        if (state.Role.IsStandby()) Limit = Math.Max(Limit, view.LeastOf(state.Source));
+        if (state.Role.IsStandby()) Limit = ChangeStamp.Max(Limit, view.LeastOf(state.Source));
     }
 
     /// <summary>An empty shard begins its copy; a standby takes another address of its source, and goes on if it has stopped.</summary>
@@ -61,17 +59,17 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
     }
 
     /// <summary>Whether a sealed shard has exactly the data with which a cluster was promoted at a stamp.</summary>
-    public bool MayFollowAfter(StandbySource source, long stamp, long ownEra) => state.Role == StandbyRole.Sealed
-        && source.Era == EraAbove(stamp, ownEra) && (state.Stamp <= stamp || !Obeys(StandbyRule.NoLaterWrites));
+    public bool MayFollowAfter(StandbySource source, ChangeStamp stamp, ChangeEra ownEra) => state.Role == StandbyRole.Sealed
+        && source.Era == ownEra.AfterPromotionAt(stamp) && (state.Stamp <= stamp || !Obeys(StandbyRule.NoLaterWrites));
 
-    public void FollowAfter(StandbySource source, long stamp, SlotRanges owned)
+    public void FollowAfter(StandbySource source, ChangeStamp stamp, SlotRanges owned)
     {
         Invariant.That(state.Role == StandbyRole.Sealed);
-        Become(new Transition(StandbyRole.Following, source), new Placed(owned.WithGeneration(stamp), stamp));
+        Become(new Transition(StandbyRole.Following, source), new Placed(new SlotStamps(owned, stamp), stamp));
     }
 
     /// <summary>The keys have the copy of some slots, with all their changes up to a stamp.</summary>
-    public void Copied(SlotRanges slots, long stamp) => append([new Placed(slots.WithGeneration(stamp), stamp)]);
+    public void Copied(SlotRanges slots, ChangeStamp stamp) => append([new Placed(new SlotStamps(slots, stamp), stamp)]);
 
     /// <summary>Ends the first copy if it has all slots of the shard.</summary>
     public void EndCopy(SlotRanges owned)
@@ -82,9 +80,9 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
     /// <summary>What to ask the source now, or null.</summary>
     public Pull? NextPull(SlotRanges served, long maxWindowBytes)
     {
-        SlotRanges slots = served.Common(state.Stored);
+        SlotRanges slots = served.Common(state.Stored.Slots);
         if (state.Role != StandbyRole.Following || state.Fault is not null || slots.IsEmpty) return null;
-        long stored = state.StoredOf(slots);
+        ChangeStamp stored = state.StoredOf(slots);
         bool holdsBackAll = state.FirstStamp > stored && Obeys(StandbyRule.AdmitOneStamp);
         if (state.WindowBytes >= maxWindowBytes && !holdsBackAll) return null;
         if (_pull?.Stored == stored && _pull.Slots.Ranges.SequenceEqual(slots.Ranges)) return _pull;
@@ -96,14 +94,14 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
     public void Receive(Pull pull, IEnumerable<StoredChange> changes, ChangePosition end, SlotRanges served)
     {
         if (!ReferenceEquals(pull, _pull) || state.Role != StandbyRole.Following) return;
-        long whole = Obeys(StandbyRule.WholeStamps) ? end.NextStamp - 1 : end.Stamp;
+        var whole = new ChangeStamp(Obeys(StandbyRule.WholeStamps) ? end.NextStamp - 1 : end.Stamp);
         _begun.AddRange(changes);
-        _pull = pull with { Stored = Math.Max(whole, pull.Stored), After = end };
+        _pull = pull with { Stored = ChangeStamp.Max(whole, pull.Stored), After = end };
         if (whole <= pull.Stored) return;
-        SlotRanges had = state.Stored.Common(pull.Slots).Common(served);
-        bool IsNew(StoredChange change) => change.Stamp <= whole && had.GenerationOf(change.Slot) is > 0 and var stamp
+        SlotStamps had = state.Stored.Within(pull.Slots).Within(served);
+        bool IsNew(StoredChange change) => change.Stamp <= whole && had[change.Slot] is { IsNone: false } stamp
             && (change.Stamp > stamp || !Obeys(StandbyRule.SkipStored));
-        append(StandbyRecord.Chunks(_begun.Where(IsNew), had.WithGeneration(whole)));
+        append(StandbyRecord.Chunks(_begun.Where(IsNew), new SlotStamps(had.Slots, whole)));
         _begun.RemoveAll(change => change.Stamp <= whole);
     }
 
@@ -120,7 +118,7 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
         && (!state.HasChangesOf(slots) || !Obeys(StandbyRule.ApplyBeforeMove));
 
     public Handover Give(SlotRanges slots) =>
-        new(state.Source!, new Placed(state.Stored.Common(slots), Obeys(StandbyRule.CarryCopyStamp) ? state.Reached : 0));
+        new(state.Source!, new Placed(state.Stored.Within(slots), Obeys(StandbyRule.CarryCopyStamp) ? state.Reached : ChangeStamp.None));
 
     /// <summary>Whether slots of a standby can come. A shard without slots takes the role with them.</summary>
     public bool MayTake(Handover handover, bool hasSlots) =>
@@ -138,7 +136,7 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
     /// <summary>Forgets the slots that it neither has nor may get. If force brings one back, it is copied again.</summary>
     public void Keep(SlotRanges slots)
     {
-        if (state.Stored.Without(slots) is not { IsEmpty: false } others) return;
+        if (state.Stored.Slots.Without(slots) is not { IsEmpty: false } others) return;
         _pull = null;
         append([new Dropped(others)]);
     }
@@ -150,29 +148,30 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
     }
 
     /// <summary>Whether the keys are those of the source at a stamp, and stay so.</summary>
-    public bool MayOpen(long stamp, SlotRanges owned) => state.StoredOf(owned) >= stamp
+    public bool MayOpen(ChangeStamp stamp, SlotRanges owned) => state.StoredOf(owned) >= stamp
         && (state.Role == StandbyRole.Stopped || !Obeys(StandbyRule.StopFirst))
         && (state.FirstStamp > stamp || !Obeys(StandbyRule.ApplyRest)) && (state.Reached <= stamp || !Obeys(StandbyRule.AboveCopies));
 
     /// <summary>Drops the rest of the window, and accepts writes.</summary>
-    public void Open(long stamp)
+    public void Open(ChangeStamp stamp)
     {
         Invariant.That(state.Role.IsStandby());
         Become(new Transition(StandbyRole.Promoted, state.Source, stamp));
     }
 
     /// <summary>Pulls no more, and applies what it has up to a stamp, although another shard lacks a part of that.</summary>
-    public void StopAt(long stamp)
+    public void StopAt(ChangeStamp stamp)
     {
         if (state.Role is StandbyRole.Following or StandbyRole.Stopped) Stop();
-        if (state.Role.IsStandby()) Limit = Math.Max(Limit, stamp);
+        if (state.Role.IsStandby()) Limit = ChangeStamp.Max(Limit, stamp);
     }
 
     /// <summary>The era that <see cref="ForceOpen"/> begins.</summary>
-    public long EraOfForce(long stamp, long eraOfSource) => EraAbove(stamp, eraOfSource) + (Obeys(StandbyRule.EraOfForce) ? 1 : 0);
+    public ChangeEra EraOfForce(ChangeStamp stamp, ChangeEra eraOfSource) =>
+        Obeys(StandbyRule.EraOfForce) ? eraOfSource.AfterPromotionAt(stamp).Next : eraOfSource.AfterPromotionAt(stamp);
 
     /// <summary>Accepts writes with the data that it has, in whatever role.</summary>
-    public void ForceOpen(StandbySource source, long stamp)
+    public void ForceOpen(StandbySource source, ChangeStamp stamp)
     {
         Invariant.That(!HasDue);
         Become(new Transition(StandbyRole.Promoted, source, stamp));
@@ -187,7 +186,7 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
 
     /// <summary>Whether a promoted cluster may seal this one. Only a later promotion may, so no two seal each other.</summary>
     public bool YieldsTo(StandbySource successor) =>
-        state.Role != StandbyRole.Promoted || EraAbove(state.Stamp, state.Source!.Era) < successor.Era;
+        state.Role != StandbyRole.Promoted || state.Source!.Era.AfterPromotionAt(state.Stamp) < successor.Era;
 
     public void Seal(StandbySource? successor = null)
     {
@@ -197,7 +196,7 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
     }
 
     /// <summary>Names the last stamp of a shard that is being sealed, when nothing can write any more.</summary>
-    public void EndSeal(bool hasTransactions, long written)
+    public void EndSeal(bool hasTransactions, ChangeStamp written)
     {
         if (state.Role == StandbyRole.Sealing && (!hasTransactions || !Obeys(StandbyRule.FinishTransactions)))
             Become(new Transition(StandbyRole.Sealed, state.Successor, written));
@@ -212,7 +211,7 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
     {
         if (next == state.LastTransition && then.Length == 0) return;
         _pull = null;
-        if (!next.Role.IsStandby()) Limit = 0;
+        if (!next.Role.IsStandby()) Limit = ChangeStamp.None;
         append([next, .. then]);
     }
 }

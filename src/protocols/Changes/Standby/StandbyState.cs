@@ -13,8 +13,8 @@ namespace Hexad.ChangeRules;
 /// <summary>The role of a shard, the stamps of its slots, and the window: changes that are stored and not applied.</summary>
 public sealed class StandbyState
 {
-    private readonly Dictionary<long, List<StoredChange>> _window = [];
-    private readonly PriorityQueue<long, long> _stamps = new();
+    private readonly Dictionary<ChangeStamp, List<StoredChange>> _window = [];
+    private readonly PriorityQueue<ChangeStamp, long> _stamps = new();
     private Transition _last = new(StandbyRole.None);
 
     public StandbyRole Role => _last.Role;
@@ -28,28 +28,27 @@ public sealed class StandbyState
     public Transition LastTransition => _last;
 
     /// <summary>The stamp of the promotion, or the last one of a sealed shard.</summary>
-    public long Stamp => _last.Stamp;
+    public ChangeStamp Stamp => _last.Stamp;
 
     /// <summary>The slots that have been copied, each with the stamp up to which the keys and the window have all its changes.</summary>
-    public SlotRanges Stored { get; private set; } = SlotRanges.Empty;
+    public SlotStamps Stored { get; private set; } = SlotStamps.Empty;
 
     /// <summary>No key has a change above this stamp.</summary>
-    public long Reached { get; private set; }
+    public ChangeStamp Reached { get; private set; }
 
     /// <summary>Why the data differs from that of the source, or null.</summary>
     public string? Fault { get; private set; }
 
     public long WindowBytes { get; private set; }
 
-    /// <summary>The least stamp in the window; <see cref="long.MaxValue"/> if that is empty.</summary>
-    public long FirstStamp => _stamps.TryPeek(out long stamp, out _) ? stamp : long.MaxValue;
+    /// <summary>The least stamp in the window; <see cref="ChangeStamp.End"/> if that is empty.</summary>
+    public ChangeStamp FirstStamp => _stamps.TryPeek(out ChangeStamp stamp, out _) ? stamp : ChangeStamp.End;
 
     /// <summary>The changes of <see cref="FirstStamp"/>, in order for each slot.</summary>
     public IReadOnlyList<StoredChange> FirstChanges => _window[FirstStamp];
 
     /// <summary>The least stamp of some slots; 0 if one has not been copied, or there are none.</summary>
-    public long StoredOf(SlotRanges slots) =>
-        slots.IsEmpty || !slots.Without(Stored).IsEmpty ? 0 : Stored.Common(slots).Ranges.Min(static range => range.Generation);
+    public ChangeStamp StoredOf(SlotRanges slots) => Stored.LeastOf(slots);
 
     public bool HasChangesOf(SlotRanges slots) => _window.Values.Any(changes => changes.Exists(change => slots.Has(change.Slot)));
 
@@ -62,14 +61,15 @@ public sealed class StandbyState
                 _last = next;
                 break;
             case Placed placed:
-                (Stored, Reached) = (Stored.Without(placed.Slots).With(placed.Slots), Math.Max(Reached, placed.Reached));
+                Stored = Stored.Without(placed.Stamps.Slots).RaisedTo(placed.Stamps);
+                Reached = ChangeStamp.Max(Reached, placed.Reached);
                 break;
             case Received received:
-                Stored = Stored.With(received.Through);
+                Stored = Stored.RaisedTo(received.Through);
                 foreach (StoredChange change in received.Changes) Add(change);
                 break;
             case Applied applied:
-                Reached = Math.Max(Reached, applied.Stamp);
+                Reached = ChangeStamp.Max(Reached, applied.Stamp);
                 while (FirstStamp <= applied.Stamp && _window.Remove(_stamps.Dequeue(), out List<StoredChange>? changes))
                     WindowBytes -= changes.Sum(static change => change.Bytes);
                 break;
@@ -86,7 +86,7 @@ public sealed class StandbyState
     public List<StandbyRecord> Snapshot()
     {
         if (!Role.IsStandby()) return Role == StandbyRole.None ? [] : [_last];
-        List<StandbyRecord> records = [_last, new Placed(Stored, Reached), .. StandbyRecord.Chunks(InOrder(), SlotRanges.Empty)];
+        List<StandbyRecord> records = [_last, new Placed(Stored, Reached), .. StandbyRecord.Chunks(InOrder(), SlotStamps.Empty)];
         if (Fault is not null) records.Add(new Diverged(Fault));
         return records;
     }
@@ -116,7 +116,7 @@ public sealed class StandbyState
 
     private void Clear()
     {
-        (Stored, Reached, Fault) = (SlotRanges.Empty, 0, null);
+        (Stored, Reached, Fault) = (SlotStamps.Empty, ChangeStamp.None, null);
         ClearWindow();
     }
 

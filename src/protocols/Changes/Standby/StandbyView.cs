@@ -11,7 +11,8 @@ namespace Hexad.ChangeRules;
 /// <param name="Stored">The least stamp of the slots; 0 if one has not been copied.</param>
 /// <param name="Applied">The keys have all changes up to this stamp.</param>
 /// <param name="Reached">They have none above this one.</param>
-public sealed record ShardReport(StandbyRole Role, StandbySource? Source, long Stamp, long Stored, long Applied, long Reached);
+public sealed record ShardReport(
+    StandbyRole Role, StandbySource? Source, ChangeStamp Stamp, ChangeStamp Stored, ChangeStamp Applied, ChangeStamp Reached);
 
 /// <summary>What follows from reports that cover each slot once. They may be of different times.</summary>
 public sealed class StandbyView(IReadOnlyList<ShardReport> reports, StandbyRule disabled = StandbyRule.None)
@@ -34,21 +35,21 @@ public sealed class StandbyView(IReadOnlyList<ShardReport> reports, StandbyRule 
         : null;
 
     /// <summary>The stamp of a promotion that has opened a shard, or 0.</summary>
-    public long PromotedAt => Promoted is { } report && report.Source!.HasLogOf(Source) ? report.Stamp : 0;
+    public ChangeStamp PromotedAt => Promoted is { } report && report.Source!.HasLogOf(Source) ? report.Stamp : ChangeStamp.None;
 
     /// <summary>The greatest stamp of a write, once all shards are sealed.</summary>
-    public long? LastStamp => Role == StandbyRole.Sealed ? reports.Max(static it => it.Stamp) : null;
+    public ChangeStamp? LastStamp => Role == StandbyRole.Sealed ? reports.Max(static it => it.Stamp) : null;
 
     /// <summary>The stamp after which some shards of a sealed cluster follow, while the others have not got that order; or null.</summary>
-    public long? UnfinishedSwitch => Role is null && All(StandbyRole.Sealed, StandbyRole.Following)
+    public ChangeStamp? UnfinishedSwitch => Role is null && All(StandbyRole.Sealed, StandbyRole.Following)
         && reports.Any(static it => it.Role == StandbyRole.Sealed) ? reports.Max(static it => it.Reached) : null;
 
     /// <summary>The stamp that a promotion would have now; 0 if there can be none.</summary>
-    public long Promotable => LeastOf(Source) is var least
-        && (!Obeys(StandbyRule.AboveCopies) || reports.All(it => it.Reached <= least)) ? least : 0;
+    public ChangeStamp Promotable => LeastOf(Source) is var least
+        && (!Obeys(StandbyRule.AboveCopies) || reports.All(it => it.Reached <= least)) ? least : ChangeStamp.None;
 
     /// <summary>Whether all shards may open at <see cref="Promotable"/>.</summary>
-    public bool MayOpen => Promotable is > 0 and var stamp && reports.All(it => it.Role == StandbyRole.Promoted
+    public bool MayOpen => Promotable is { IsNone: false } stamp && reports.All(it => it.Role == StandbyRole.Promoted
         || ((it.Role == StandbyRole.Stopped || !Obeys(StandbyRule.StopFirst)) && (it.Applied >= stamp || !Obeys(StandbyRule.ApplyRest))));
 
     /// <summary>The cluster for which a shard is sealed, or null.</summary>
@@ -61,18 +62,19 @@ public sealed class StandbyView(IReadOnlyList<ShardReport> reports, StandbyRule 
     /// The stamps of a promotion without a cut. Each slot that has been copied gets all changes up to the oldest, and those up to the
     /// newest that its shard has.
     /// </summary>
-    public (long Oldest, long Newest) Span =>
-        (reports.Select(it => StampOf(it, Source)).Where(static stamp => stamp > 0).DefaultIfEmpty(Source?.Era ?? 0).Min(),
-            Math.Max(PromotedAt, reports.Max(static it => it.Reached)));
+    public (ChangeStamp Oldest, ChangeStamp Newest) Span =>
+        (reports.Select(it => StampOf(it, Source)).Where(static stamp => stamp > 0)
+            .DefaultIfEmpty(new ChangeStamp(Source?.Era.Value ?? 0)).Min(),
+            ChangeStamp.Max(PromotedAt, reports.Max(static it => it.Reached)));
 
     private ShardReport? Promoted => reports.FirstOrDefault(static it => it.Role == StandbyRole.Promoted);
 
     /// <summary>The least stamp that all slots have stored of a source.</summary>
-    public long LeastOf(StandbySource? source) => reports.Min(it => StampOf(it, source));
+    public ChangeStamp LeastOf(StandbySource? source) => reports.Min(it => StampOf(it, source));
 
     /// <summary>The stamp up to which the slots of a report have all changes of a source; 0 if one lacks its copy.</summary>
-    public static long StampOf(ShardReport report, StandbySource? source) =>
-        report.Source?.HasLogOf(source) != true ? 0 : report.Role == StandbyRole.Promoted ? report.Stamp : report.Stored;
+    public static ChangeStamp StampOf(ShardReport report, StandbySource? source) =>
+        report.Source?.HasLogOf(source) != true ? ChangeStamp.None : report.Role == StandbyRole.Promoted ? report.Stamp : report.Stored;
 
     /// <summary>
     /// A shard that answers late may have applied stamps that another has stored since its own answer, which looks like a copy that the
@@ -81,12 +83,13 @@ public sealed class StandbyView(IReadOnlyList<ShardReport> reports, StandbyRule 
     public StandbyView After(StandbyView? earlier)
     {
         if (Promotable > 0 || earlier is null || earlier.LeastOf(Source) == 0) return this;
-        long reached = earlier.Reports.Max(static it => it.Reached);
-        return new StandbyView([.. reports.Select(it => it with { Reached = Math.Min(it.Reached, reached) })], disabled);
+        ChangeStamp reached = earlier.Reports.Max(static it => it.Reached);
+        return new StandbyView([.. reports.Select(it => it with { Reached = ChangeStamp.Min(it.Reached, reached) })], disabled);
     }
 
     /// <summary>Whether a promotion that must have a stamp may stop the shards now.</summary>
-    public bool MayStopFor(long lastStamp) => Promotable > 0 && (Promotable >= lastStamp || !Obeys(StandbyRule.AwaitLastStamp));
+    public bool MayStopFor(ChangeStamp lastStamp) =>
+        Promotable > 0 && (Promotable >= lastStamp || !Obeys(StandbyRule.AwaitLastStamp));
 
     private bool Obeys(StandbyRule rule) => (disabled & rule) == 0;
 

@@ -36,7 +36,8 @@ internal sealed class LinkTarget : FuzzTarget
         ReadPieces(PiecesOf(bytes));
         _ = CopyRequest.Decode(bytes);
         _ = FetchRequest.Decode(bytes);
-        var merged = new ChangePage<ReadOnlyMemory<byte>>(new PageRequest(Slots, After, End, 10, 1000), isSingleShard: false);
+        var merged = new ChangePage<ReadOnlyMemory<byte>>(
+            new PageRequest(SlotStamps.FromStart(Slots), After, End, 10, 1000), isSingleShard: false);
         long offeredBytes = 0;
         if (PageMessage.TryMerge(bytes.ToArray(), merged, ref offeredBytes)) Must(merged.Finish().Count <= 10, "a page is too long");
     }
