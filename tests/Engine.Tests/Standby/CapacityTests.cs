@@ -6,6 +6,7 @@ using static Hexad.Engine.Tests.Standby.Region;
 namespace Hexad.Engine.Tests.Standby;
 
 /// <summary>A standby follows a source that is full or busy.</summary>
+[Trait("length", "long")]
 public sealed class CapacityTests
 {
     [Theory]
