@@ -56,6 +56,9 @@ public sealed class UserTable
     /// <summary>Changes the users and options of all nodes; null outside cluster mode.</summary>
     public ISharedSettings? Shared { get; set; }
 
+    /// <summary>While a transaction tries a login: the users that it is going to change. Otherwise null.</summary>
+    public IReadOnlyDictionary<string, User>? Planned { get; set; }
+
     /// <summary>Whether the cluster may have revoked what these users allow. Only <see cref="NodeLogin"/> is accepted then.</summary>
     public bool AreUnconfirmed => _unconfirmed is not null;
 
@@ -68,7 +71,7 @@ public sealed class UserTable
     public static bool IsName(string name) => !UserRules.HasSpaces(name);
 
     /// <summary>The user of this name, or null.</summary>
-    public User? Find(string name) => _users.GetValueOrDefault(name);
+    public User? Find(string name) => Planned?.GetValueOrDefault(name) ?? _users.GetValueOrDefault(name);
 
     /// <summary>
     /// The user with this name and password, if it is on; null otherwise. An unknown name costs as much as a wrong password, so that the

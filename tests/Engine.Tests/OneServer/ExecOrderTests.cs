@@ -86,6 +86,10 @@ public sealed partial class ExecOrderTests
         "ACL SETUSER u -multi; SET a 2", "DEL c; AUTH default x; ACL DELUSER u; SET a 2", "RENAME a c; AUTH reader x; GET c",
         "CONFIG SET requirepass z masterauth z nosuch 1; AUTH z; DEL a", "ACL WHOAMI; AUTH default x; ACL WHOAMI; DEL a; ACL WHOAMI",
         "SUBSCRIBE x; UNSUBSCRIBE; AUTH reader x; GET a", "PUBLISH x y; AUTH lua x; GET c; EVAL redis.call('DEL','a') 1 a",
+        "DEL c; ACL SETUSER new on >x ~* +get +acl; AUTH new x; DEL a; GET a; ACL WHOAMI", "DEL c; ACL DELUSER lua; AUTH lua x; DEL a",
+        "DEL c; ACL SETUSER u -del nosuch; DEL a", "DEL c; PUBLISH x y; ACL SETUSER u -publish; PUBLISH x y; DEL a",
+        "DEL c; CONFIG SET requirepass z masterauth z nosuch 1; AUTH z; DEL a; ACL WHOAMI",
+        "DEL c; ACL SETUSER u -del; EVAL redis.call('DEL','a') 2 a c", "DEL c; ACL SETUSER lua +del; AUTH lua x; AUTH u x; GET a; DBSIZE",
         "DEL c; CONFIG SET requirepass z masterauth z; AUTH z; DEL a; ACL SETUSER default nopass",
     ]);
 
@@ -96,7 +100,7 @@ public sealed partial class ExecOrderTests
     [
         $"GET c; SCRIPT EXISTS {Id}; EVAL return(7) 1 a; SCRIPT EXISTS {Id}", $"EVAL return(7) 2 a c; SCRIPT EXISTS {Id}; EVAL return 1 a",
         "FT.CREATE i SCHEMA t TAG; FT._LIST; FLUSHALL; FT._LIST", "CLIENT GETNAME; CLIENT SETNAME n; GET a",
-        "GET a; CONFIG SET hash-max-listpack-entries 0; HSET d t x; OBJECT ENCODING d",
+        "CONFIG SET hash-max-listpack-entries 0; GET a; HSET d t x; OBJECT ENCODING d",
         $"GET c; EVAL return(7) 0; SCRIPT EXISTS {Id}; EVAL return 1 a",
     ]);
 
@@ -138,6 +142,28 @@ public sealed partial class ExecOrderTests
         const string Calls = "MULTI; ACL SETUSER new on >x ~* +get; AUTH new x; DEL a; GET a; EXEC";
         Assert.EndsWith("*-1 :0", _cluster.Talk($"WATCH a; SET a 1; {Calls}; ACL DELUSER new"));
         Assert.Matches(@"\*4 \+OK \+OK -NOPERM .* \$1 1$", _cluster.Talk(_cluster.Port(), $"WATCH a; {Calls}"));
+    }
+
+    [Theory]
+    [InlineData("ACL SETUSER u -del")]
+    [InlineData("ACL SETUSER new on >x ~* +@all; AUTH new x")]
+    [InlineData("CONFIG SET hash-max-listpack-entries 0")]
+    public void A_change_among_calls_with_keys_does_not_run_if_they_do_not(string change)
+    {
+        const string State = "ACL WHOAMI; ACL LIST; CONFIG GET hash-max-listpack-entries; EXISTS d";
+        NetClient client = _cluster.Port();
+        _cluster.Talk(client, Setup);
+        string before = _cluster.Talk(client, State);
+        Assert.Contains("-EXECABORT", _cluster.Talk(client, $"MULTI; GET a; {change}; HSET d t x; RESTORE-ASKING c 0 x; EXEC"));
+        Assert.Equal(before, _cluster.Talk(client, State));
+
+        // The watched key expires while the transaction waits.
+        _cluster.Talk(client, $"PEXPIRE c 300; WATCH c; MULTI; {change}; HSET d t x; SET c 2");
+        _cluster.Talk("CLIENT PAUSE 600 WRITE");
+        client.Post("EXEC");
+        _cluster.Net.Run(1500);
+        Assert.Equal("*-1\r\n", client.ReadAll());
+        Assert.Equal(before, _cluster.Talk(client, State));
     }
 
     [Fact]

@@ -42,6 +42,8 @@ public sealed class CallAccess(NodeState node, UserTable users)
     /// <summary>False for a snapshot, and for a user that has been deleted.</summary>
     public bool Exists(SessionUser user) => users.Find(user.Name) == user;
 
+    public PlannedUsers PlanUsers() => new(users);
+
     /// <inheritdoc cref="UserTable.CloseIfRevoked"/>
     public void CloseIfRevoked(Session session) => users.CloseIfRevoked(session);
 

@@ -110,7 +110,7 @@ internal static class ConnectionCommands
             return;
         }
 
-        if (call.Count == 2 && users.Default.Rights.HasNoPassword && (session.Flags & SessionFlags.Unconfirmed) == 0)
+        if (call.Count == 2 && users.Find(UserTable.DefaultName)!.Rights.HasNoPassword && (session.Flags & SessionFlags.Unconfirmed) == 0)
         {
             call.Reply.Error(NoPasswordSet);
             return;

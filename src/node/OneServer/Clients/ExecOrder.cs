@@ -1,9 +1,9 @@
 // The calls with keys are one transaction, which runs at the position of the last of them. It can still be refused, so a call between them
-// that cannot be undone waits for its outcome, unless the later ones depend on it:
+// that cannot be undone waits for its outcome:
 //
 //   SET a 1, AUTH u p, GET b                  AUTH runs in order, and is undone if the transaction is refused
 //   SET a 1, CONFIG SET timeout 9, GET b      CONFIG SET runs after both
-//   SET a 1, ACL SETUSER me -get, GET b       ACL SETUSER runs in order, and SET keeps the rights of its position
+//   SET a 1, ACL SETUSER me -get, GET b       so does ACL SETUSER, but GET has the rights that it will give
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -37,21 +37,13 @@ internal sealed class ExecOrder
 {
     private const Traits ChangesSettings = Traits.SetsOptions | Traits.ChangesNode;
 
-    // The beginnings of the options that decide what a write stores or announces, and the commands that they concern.
-    private static readonly (string Beginning, Group[] Groups)[] OptionsOfWrites =
-    [
-        ("notify-keyspace-events", Enum.GetValues<Group>()), ("proto-max-bulk-len", [Group.String, Group.Bitmap]), ("hash-", [Group.Hash]),
-        ("list-", [Group.List]), ("set-", [Group.Set]), ("zset-", [Group.SortedSet, Group.Geo]), ("stream-", [Group.Stream]),
-        ("hll-", [Group.HyperLogLog]), ("ts-", [Group.Module]), ("bf-", [Group.Module]), ("cf-", [Group.Module]),
-    ];
-
     private readonly OneServerModule _port;
     private readonly Session _session;
     private readonly List<(CommandRow Row, SavedCall Call)> _calls;
     private readonly ExecStage[] _stages;
 
     // Positions, or -1.
-    private readonly int _lastScript = -1, _lastRead = -1, _lastChange = -1, _lastFlush = -1, _lastCacheRead = -1, _lastNeeded = -1;
+    private readonly int _lastScript = -1, _lastRead = -1, _lastChange = -1, _lastFlush = -1, _lastCacheRead = -1;
 
     public ExecOrder(OneServerModule port, Session session, bool isWatching, bool isRestartable)
     {
@@ -72,7 +64,6 @@ internal sealed class ExecOrder
 
         for (int i = 0; i < _lastRead; i++)
             BeginsTracking |= _calls[i].Row.Has(Traits.SwitchesTracking) && HasArgument(i, "on") && !HasArgument(i, "bcast");
-        if (_lastChange >= 0) _lastNeeded = Math.Max(LastNeededUser(), LastNeededOption());
         int keysBegin = isWatching ? 0 : Array.IndexOf(_stages, ExecStage.Keys);
         for (int i = _calls.Count - 1; i >= 0; i--)
         {
@@ -94,14 +85,14 @@ internal sealed class ExecOrder
     /// <summary>Whether CLIENT TRACKING ON precedes a read.</summary>
     public bool BeginsTracking { get; }
 
-    /// <summary>Whether the transaction depends on a call that cannot be undone.</summary>
-    public bool HasNeededChange => _lastNeeded >= 0 || BeginsTracking;
-
     public ExecStage this[int index] => _stages[index];
 
     /// <summary>Whether a call is there to make its transaction last.</summary>
     public static bool Prolongs(CommandRow row, SavedCall call) =>
         row.ProlongsTransactionWith is { } first && call.Words.Count > 1 && Ascii.EqualsIgnoreCase(call.Words[1], first);
+
+    public IEnumerable<string> TextsOf(int index, int first) =>
+        Enumerable.Range(0, _calls[index].Call.Words.Count).Skip(first).Select(i => Encoding.Latin1.GetString(_calls[index].Call.Words[i]));
 
     /// <summary>The error if a call would overtake one on which its result depends; otherwise null.</summary>
     public string? Refusal(Transactions transactions)
@@ -132,10 +123,6 @@ internal sealed class ExecOrder
 
     private static bool MayUseDocument(CommandRow row) => row.Group is Group.Hash or Group.Module or Group.Generic or Group.Scripting;
 
-    // Scripts, and commands such as RESTORE, store values of any type.
-    private static bool Stores(CommandRow row, Group[] groups) => row is { MayWrite: true, Keys.Length: > 0 }
-        && (groups.Contains(row.Group) || row.Group == Group.Scripting || (row.Group == Group.Generic && (row.Flags & Flags.DenyOom) != 0));
-
     private ExecStage StageOf(int index, bool isAmongKeys)
     {
         CommandRow row = _calls[index].Row;
@@ -146,8 +133,7 @@ internal sealed class ExecOrder
             ExecRole.Auth or ExecRole.Hello or ExecRole.Setting when index < End => ExecStage.InOrder,
             ExecRole.Tracking or ExecRole.Caching when BeginsTracking && index < _lastRead => ExecStage.InOrder,
             ExecRole.ShowsScripts when index < Math.Max(_lastChange, _lastScript) => apart,
-            ExecRole.ShowsNode when index < _lastChange => index < _lastNeeded ? ExecStage.InOrder : apart,
-            _ when row.Has(ChangesSettings) && index <= _lastNeeded => ExecStage.InOrder,
+            ExecRole.ShowsNode when index < _lastChange => apart,
             _ when row.Has(Traits.SwitchesPause) => ExecStage.Pause,
             // A script may publish too.
             _ when row.Has(Traits.NamesChannel) && index < _lastScript => ExecStage.Keys,
@@ -158,42 +144,6 @@ internal sealed class ExecOrder
             _ => ExecStage.WithReply,
         };
     }
-
-    // The last change of a user that the calls with keys may have. An older node cannot give a script the rights before a change.
-    private int LastNeededUser()
-    {
-        HashSet<string> logins = [];
-        int last = -1;
-        for (int i = 0; i < KeysEnd; i++)
-            if (RoleOf(i) == ExecRole.Auth || (RoleOf(i) == ExecRole.Hello && HasArgument(i, "auth")))
-                logins.UnionWith(_calls[i].Call.Words.Count == 2 ? ["default"] : TextsOf(i, 1));
-        for (int i = 0; i < KeysEnd; i++)
-        {
-            if (_stages[i] == ExecStage.Keys && !_calls[i].Row.NamesAllKeys && KeyedCalls.HasOlderNodes(_port)) break;
-            bool isNeeded = RoleOf(i) switch
-            {
-                ExecRole.SetsUser => IsUsed(TextsOf(i, 2).First()),
-                ExecRole.DeletesUsers => TextsOf(i, 2).Any(IsUsed),
-                ExecRole.LoadsUsers => true,
-                _ => _calls[i].Row.Has(Traits.SetsOptions) && logins.Contains("default") && HasArgument(i, "requirepass"),
-            };
-            if (isNeeded) last = i;
-        }
-
-        return last;
-
-        bool IsUsed(string name) => name == _session.User!.Name || logins.Contains(name);
-    }
-
-    // The last CONFIG SET that precedes all the writes which it concerns.
-    private int LastNeededOption() => OptionsOfWrites.Max(option =>
-    {
-        int index = _calls.FindIndex(0, KeysEnd, each => Stores(each.Row, option.Groups));
-        while (index >= 0 && !(_calls[index].Row.Has(Traits.SetsOptions)
-            && TextsOf(index, 2).Any(text => text.StartsWith(option.Beginning, StringComparison.OrdinalIgnoreCase))))
-            index--;
-        return index;
-    });
 
     private bool DeletesOrSkipsDocuments(int index) => RoleOf(index) switch
     {
@@ -209,7 +159,4 @@ internal sealed class ExecOrder
     private ExecRole RoleOf(int index) => _port.Roles.Of(_calls[index].Row);
 
     private bool HasArgument(int index, string word) => TextsOf(index, 2).Contains(word, StringComparer.OrdinalIgnoreCase);
-
-    private IEnumerable<string> TextsOf(int index, int first) =>
-        Enumerable.Range(0, _calls[index].Call.Words.Count).Skip(first).Select(i => Encoding.Latin1.GetString(_calls[index].Call.Words[i]));
 }

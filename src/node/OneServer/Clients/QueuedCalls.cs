@@ -3,6 +3,9 @@
 //
 //   the calls up to the last key ─▶ the transaction ─▶ AfterKeys ─▶ the calls behind it ─▶ pauses ─▶ the reply, with the node's own calls
 //                                         └─ refused, or a watched key has changed ─▶ the settings are restored
+//
+// A change of users among the calls with keys is only planned until the transaction is done. A login behind it is tried with the planned
+// users, which gives the later calls their rights, and is repeated after the real change.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -38,6 +41,10 @@ internal sealed class QueuedCalls(
     // The number of calls whose user is a snapshot.
     private int _snapshotCount;
     private bool _hasLastingEffect, _defersScriptCache;
+
+    // From the first planned change on: the plan, and the user that the connection really has.
+    private PlannedUsers? _planned;
+    private SessionUser? _realUser;
 
     /// <summary>The reply to each call, in pieces; null until it has run.</summary>
     public byte[][]?[] Replies { get; } = new byte[pipeline.Session.Transaction!.Calls.Count][][];
@@ -101,7 +108,7 @@ internal sealed class QueuedCalls(
         if (_session.IsClosing) return;
         // WAIT is sent as a transaction, which an owner's watch would fail.
         watches?.Forget();
-        if (outcome.Kind == OutcomeKind.Done) RunStage(ExecStage.AfterKeys, 0, () => Advance(_order.End, Pause));
+        if (outcome.Kind == OutcomeKind.Done) RunAfterKeys();
         else if (outcome.Kind == OutcomeKind.Unknown) pipeline.End(outcome);
         else Refuse(outcome);
     }
@@ -126,7 +133,7 @@ internal sealed class QueuedCalls(
         if ((_session.Flags & SessionFlags.DirtyExec) != 0) Fail("EXECABORT Transaction discarded because of previous errors.");
         else if ((_session.Flags & SessionFlags.DirtyWatch) != 0 || watches is { IsInDoubt: true }) End(RawReply.NullArray(_session.Resp3));
         else if ((ExceededLimit() ?? _order.Refusal(serving.Transactions)) is { } error) Fail(error);
-        else if (_watched.Count > 0 && _order.HasNeededChange) pipeline.Submit(Plan.Of(), _watched, static () => null, WatchesChecked);
+        else if (_watched.Count > 0 && _order.BeginsTracking) pipeline.Submit(Plan.Of(), _watched, static () => null, WatchesChecked);
         else Advance(_order.KeysEnd, Keyed.Run);
     }
 
@@ -158,7 +165,8 @@ internal sealed class QueuedCalls(
             int index = _settings.Count;
             _settings.Add(_current);
             if (!Take(index)) continue;
-            if (Waits(index, () => Advance(end, then))) return;
+            if (_planned is not null && IsLogin(index)) TryLogin(index, _planned);
+            else if (Waits(index, () => Advance(end, then))) return;
             _current = new CallSettings(_session);
         }
 
@@ -177,6 +185,7 @@ internal sealed class QueuedCalls(
         }
 
         _scripts.Add(row, call.Words);
+        if (stage == ExecStage.AfterKeys) PlanUsers(index);
         if (_order.BeginsTracking) port.Broadcasts.WillRun(_session, row, call.Words);
         if (stage == ExecStage.Keys || (stage == ExecStage.AfterKeys && ExecOrder.Prolongs(row, call)))
             Keyed.Add(index, new ClientCall(row, call.Words, _session.Db.Index, _session.Resp3, _slots), _order.ListedSlot);
@@ -185,10 +194,69 @@ internal sealed class QueuedCalls(
         return stage == ExecStage.InOrder || (port.Roles.Of(row) == ExecRole.ShowsScripts && !_defersScriptCache);
     }
 
+    private bool IsLogin(int index) => port.Roles.Of(_calls[index].Row) is ExecRole.Auth or ExecRole.Hello;
+
+    private void PlanUsers(int index)
+    {
+        ExecRole role = port.Roles.Of(_calls[index].Row);
+        if (role is not (ExecRole.SetsUser or ExecRole.DeletesUsers or ExecRole.LoadsUsers) && !_calls[index].Row.Has(Traits.SetsOptions))
+            return;
+        _realUser ??= _session.User;
+        _planned ??= port.Calls.Access.PlanUsers();
+        string[] arguments = [.. _order.TextsOf(index, 2)];
+        if (role == ExecRole.SetsUser) _planned.Set(arguments[0], arguments[1..]);
+        else if (role == ExecRole.DeletesUsers) _planned.Delete(arguments);
+        else _planned.SetOptions(arguments);
+        _session.User = _planned.Of(_session.User!);
+        _current = new CallSettings(_session);
+    }
+
+    // A login that gives another user gets its reply when it is repeated.
+    private void TryLogin(int index, PlannedUsers planned)
+    {
+        byte[] reply = planned.Try(() => RunHere(index));
+        if (_session.User == _current.User) Replies[index] = [reply];
+    }
+
+    private void RepeatLogin(int index)
+    {
+        _settings[index].Apply();
+        _session.User = _realUser;
+        Replies[index] = [RunHere(index)];
+        _realUser = _session.User;
+    }
+
+    private void RunAfterKeys()
+    {
+        if (_planned is not null)
+        {
+            _current.Apply();
+            KeepRights();
+        }
+
+        RunStage(ExecStage.AfterKeys, 0, () =>
+        {
+            EndPlan();
+            Advance(_order.End, Pause);
+        });
+    }
+
+    private void EndPlan() => (_current.User, _planned, _realUser) = (_realUser ?? _current.User, null, null);
+
+    // Subscriptions change with the reply, so those of a new user are checked then.
+    private byte[] RunHere(int index)
+    {
+        (Subscriptions? subscriptions, _session.Subscriptions) = (_session.Subscriptions, null);
+        byte[] reply = RunNow(_calls[index].Row, _calls[index].Call.Words);
+        _session.Subscriptions = subscriptions;
+        return reply;
+    }
+
     private void RunStage(ExecStage stage, int from, Action then)
     {
         for (int i = from; i < _settings.Count && !_session.IsClosing; i++)
         {
+            if (_planned is not null && Replies[i] is null && IsLogin(i)) RepeatLogin(i);
             if (_order[i] != stage || Replies[i] is not null) continue;
             _settings[i].Apply();
             if (Waits(i, () => RunStage(stage, i + 1, then))) return;
@@ -204,10 +272,7 @@ internal sealed class QueuedCalls(
         ExecRole role = port.Roles.Of(row);
         if (port.RouteById[row.Id] == Route.Here && !row.Has(Traits.Coordinates))
         {
-            // Subscriptions change with the reply, so those of a new user are checked then.
-            (Subscriptions? subscriptions, _session.Subscriptions) = (_session.Subscriptions, null);
-            Replies[index] = [RunNow(row, call.Words)];
-            _session.Subscriptions = subscriptions;
+            Replies[index] = [RunHere(index)];
             _hasLastingEffect |= _wasTracking && row.Has(Traits.SwitchesTracking);
             return false;
         }
@@ -252,6 +317,7 @@ internal sealed class QueuedCalls(
 
     private void Refuse(Outcome outcome)
     {
+        EndPlan();
         (_hasLastingEffect ? _current : _original).Apply();
         if (!_hasLastingEffect && !_wasTracking) port.Broadcasts.Tracking.Stop(_session);
         // After a call that cannot be undone, neither EXECABORT nor null would be true.
