@@ -24,10 +24,10 @@ public sealed class RenamedWriteTests
     [InlineData("XADD=A JSON.ARRPOP=B PUBLISH=C", "HELLO 3; A s * f v; JSON.SET j $ [1,2]; B j FORMAT EXPAND $; C channel text")]
     [InlineData("FT.CREATE=MODIFY FT.DROPINDEX=B FUNCTION=C", "MODIFY i SCHEMA t TEXT; HSET h t x; B i DD; C FLUSH; SET a 1")]
     [InlineData("DEL= UNLINK= MULTI= EXEC= SELECT= PEXPIREAT=", "SET a 1 PX 1; SET b 1; EXPIRE b 99; HSETEX h EX 99 FIELDS 1 f v")]
-    [InlineData(Swapped, "LPUSH l a; lPUSH l b; RPUSH l c", true)]
-    [InlineData("SET= APPEND=SET", "SET a 1; SET a 2; SET b 1; GETSET b 2", true)]
+    [InlineData(Swapped, "LPUSH l a; lPUSH l b; RPUSH l c")]
+    [InlineData("SET= APPEND=SET", "SET a 1; SET a 2; SET b 1; GETSET b 2")]
     [InlineData("SELECT= INCR=SELECT", "SELECT 1")]
-    public void Replicas_and_files_get_the_writes_with_the_same_names_and_without(string renames, string calls, bool reusesName = false)
+    public void Replicas_and_files_get_the_writes_with_the_same_names_and_without(string renames, string calls)
     {
         NetHost[] nodes = [Logging(6379, renames), Logging(6380, renames), Logging(6381, "")];
         foreach (NetHost replica in nodes[1..]) _family.Follow(replica, nodes[0]);
@@ -40,7 +40,7 @@ public sealed class RenamedWriteTests
         {
             Assert.Equal(data, DataAfterStart(node));
             node.Change = static options => options.RenamedCommands.Clear();
-            if (!reusesName) Assert.Equal(data, DataAfterStart(node));
+            Assert.Equal(data, DataAfterStart(node));
         }
     }
 
@@ -61,28 +61,28 @@ public sealed class RenamedWriteTests
     }
 
     [Theory]
-    [InlineData("", Swapped)]
-    [InlineData(Swapped, "")]
-    public void A_name_whose_meaning_may_have_changed_gets_a_warning_whose_advice_keeps_the_data(string before, string after)
+    [InlineData("", Swapped, "yes")]
+    [InlineData("", Swapped, "no")]
+    [InlineData(Swapped, "", "yes")]
+    [InlineData(Swapped, Swapped, "no")]
+    [InlineData(Swapped, "LPUSH= LPUSHX=LPUSH", "yes")]
+    public void A_file_keeps_its_meaning_when_a_name_goes_to_another_command(string first, string second, string preamble)
     {
-        NetHost node = Logging(6379, before);
-        _family.Run(node, "LPUSH l a b");
-        _family.Net.Run(2000);
-        string data = Data(node);
-        node.Kill();
-        Use(after);
-        Assert.NotEqual(data, DataAfterStart(node));
-        Assert.Single(node.Lines, static line => line.StartsWith("Warning The name LPUSH", StringComparison.Ordinal));
-        Use(before);
-        node.Boot();
-        _family.Net.Run(100);
-        node.Connect().Run("BGREWRITEAOF");
-        _family.Net.Run(2000);
-        node.Kill();
-        Use(after);
-        Assert.Equal(data, DataAfterStart(node));
-
-        void Use(string renames) => node.Change = (static options => options.RenamedCommands.Clear()) + Renaming(renames);
+        NetHost node = Logging(6379, first);
+        foreach (string call in $"LPUSH l a b; CONFIG SET aof-use-rdb-preamble {preamble}; BGREWRITEAOF".Split("; "))
+            _family.Run(node, call);
+        foreach (string renames in new[] { second, first, second })
+        {
+            _family.Net.Run(2000);
+            Assert.Matches("^:", NetScene.Await(_family.Net, node.Connect(), "LPUSH l c d"));
+            _family.Net.Run(2000);
+            string data = Data(node);
+            node.Kill();
+            node.Change = (static options => options.RenamedCommands.Clear()) + Renaming(renames);
+            node.Boot();
+            _family.Net.Run(100);
+            Assert.Equal(data, Data(node));
+        }
     }
 
     [Theory]
@@ -94,6 +94,7 @@ public sealed class RenamedWriteTests
         NetHost node = Logging(6379, renames), other = Logging(6380, "");
         _family.Run(other, same);
         node.Kill();
+        node.Disk[AofTests.Manifest] = "file appendonly.aof.1.incr.aof seq 1 type i\n"u8.ToArray();
         node.Disk[AofTests.Increment] = PortScene.Encode(logged);
         Assert.Equal(Data(other), DataAfterStart(node));
     }

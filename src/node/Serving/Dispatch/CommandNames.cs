@@ -10,8 +10,8 @@
 // A reader without these renames ignores the case, and one that begins in the middle of a file needs no earlier note.
 //
 // After a downgrade, an older release would take such a name for the configured one. So commands that give or take an ambiguous name have
-// their configured names in the append-only file, an ambiguous one with only its last letter in lower case (DEl). A reader warns whenever
-// the meaning of a name depends on whether the writer had the same renames.
+// their configured names in the append-only file, an ambiguous one with only its last letter in lower case (DEl). The file notes what these
+// names mean. A reader that lacks the note warns whenever the meaning of a name depends on whether the writer had the same renames.
 //
 // Without renamed commands this costs one comparison. The lines of the configuration are applied in order: a name that has been removed is
 // free for another command. Subcommands keep their names.
@@ -77,6 +77,12 @@ public sealed class CommandNames
 
     public bool AnyRenamed => _renamed is not null;
 
+    /// <summary>The commands that this node writes to its append-only file with their configured names.</summary>
+    public IReadOnlyDictionary<CommandRow, byte[]> NamesInFile => _namesInFile;
+
+    /// <summary>While commands of a file are applied: what its writer had as <see cref="NamesInFile"/>, if that is known.</summary>
+    public (CommandRow Row, byte[] Name)[]? Noted { get; set; }
+
     /// <summary>Gives a name to a command, or to none. Tests add commands that are not in the table.</summary>
     internal void Add(string name, CommandRow? row)
     {
@@ -92,7 +98,7 @@ public sealed class CommandNames
 
     /// <summary>The same for a request of any session. What a node sends on its own behalf cannot be disabled.</summary>
     internal CommandRow? Find(Session session, in Arguments call) =>
-        !AnyRenamed ? _commands.Find(call)
+        !AnyRenamed && Noted is null ? _commands.Find(call)
         : (session.Flags & SessionFlags.Primary) != 0 ? FindLogged(call)
         : (session.Flags & SessionFlags.Internal) != 0 ? _commands.Find(call)
         : session is { IsForwarded: true, CallerId: null, User: null } ? Find(call) ?? _commands.Find(call)
@@ -183,14 +189,30 @@ public sealed class CommandNames
     private CommandRow? LoggedTop(in Arguments call)
     {
         CommandRow? original = _commands.Find(call[0]);
+        if (Noted is not null) return NotedTop(call, original) ?? original ?? Top(call[0]);
         if (original is null) return Top(call[0]);
         if (!AnyRenamed || !_markedNames.TryGetValue(original, out byte[]? marked))
             return call[0] is [.., <= (byte)'Z', >= (byte)'a'] && call[0][..^1].SequenceEqual(original.OriginalName[..^1])
                 ? Assume(original, original) : original;
         if (call[0].SequenceEqual(marked)) return original;
-        bool fits = Find(call) is { } row && (row.MayWrite || (row.Flags & Flags.MayReplicate) != 0) && row.Accepts(call.Count);
-        return fits ? Assume(original, Top(call[0])!) : original;
+        return Fits(Top(call[0]), call) ? Assume(original, Top(call[0])!) : original;
     }
+
+    private CommandRow? NotedTop(in Arguments call, CommandRow? original)
+    {
+        foreach ((CommandRow row, byte[] name) in Noted!)
+        {
+            if (!call[0].SequenceEqual(name) && !Ascii.EqualsIgnoreCase(call[0], name)) continue;
+            if (original is null) return row;
+            bool isMarked = call[0][0] == original.Name[0] && call[0][1..].SequenceEqual(original.OriginalName[1..]);
+            return !isMarked && Fits(row, call) ? row : null;
+        }
+
+        return null;
+    }
+
+    private static bool Fits(CommandRow? top, in Arguments call) =>
+        Within(top, call) is { } row && (row.MayWrite || (row.Flags & Flags.MayReplicate) != 0) && row.Accepts(call.Count);
 
     private CommandRow Assume(CommandRow named, CommandRow meant)
     {

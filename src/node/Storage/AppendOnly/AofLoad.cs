@@ -39,6 +39,7 @@ internal sealed class AofLoad : IStreamTarget
     private readonly AofFile[] _allFiles;
     private readonly ForeignWrites _foreign;
     private readonly LogGroups _groups;
+    private readonly LogNames _names;
     private AofFile? _file;
     private RdbLoad? _snapshot;
     private WholeAppends? _commands;
@@ -65,6 +66,7 @@ internal sealed class AofLoad : IStreamTarget
         _files = new Queue<AofFile>(_allFiles = [.. files]);
         _foreign = new ForeignWrites(serving, storage, Run);
         _groups = new LogGroups(node, storage);
+        _names = new LogNames(node);
         Authors = new LogAuthors(node, _foreign);
         _whenOver = whenOver;
         _session = serving.Sessions.AddInternal();
@@ -102,6 +104,7 @@ internal sealed class AofLoad : IStreamTarget
         Authors.FileEnded();
         if (!_files.TryDequeue(out AofFile? next))
         {
+            _storage.Aof.Writer.NotesNames |= _names.Present is not [];
             if (Authors.Judge() is var fault && (fault is not null || !Authors.NeedsSecondPass)) _whenOver(fault ?? _groups.Judge());
             else LoadAgain();
             return;
@@ -129,6 +132,7 @@ internal sealed class AofLoad : IStreamTarget
         _storage.BesideKeys.DropWithKeys(FreeMode.Later);
         Authors = new LogAuthors(_node, _foreign, Authors);
         (_session.Db, LoadedBytes, FailedCommands, _groups.Present) = (_node.Databases[0], 0, 0, KeyGroups.None);
+        _names.Present = null;
         foreach (AofFile file in _allFiles) _files.Enqueue(file);
         Next();
     }
@@ -161,6 +165,7 @@ internal sealed class AofLoad : IStreamTarget
     {
         Authors.Read(unit);
         _groups.Read(unit);
+        _names.Read(unit);
         if (unit[0] == '#') _storage.ChangeMarks?.Load(unit);
         if (unit[0] != '#') Place = Place with { IsPassed = true };
         else if (ReplicationPlace.TryRead(unit, _history, out ReplicationPlace place)) Reached(place, namesId: unit.Count((byte)':') > 2);
@@ -264,6 +269,7 @@ internal sealed class AofLoad : IStreamTarget
         {
             Place = ReplicationPlace.Of(_snapshot!.Decoder.Facts);
             _groups.Present = _snapshot.Decoder.Facts.KeyGroups;
+            _names.Present = _snapshot.Decoder.Facts.NotesNames ? [] : null;
             Authors.BaseLoaded(_snapshot.Decoder);
             Apply(_snapshot.Decoder.Rest);
         }
@@ -277,8 +283,10 @@ internal sealed class AofLoad : IStreamTarget
         int zeros = bytes.Length - text.Length;
         if (text.Length > 0)
         {
+            _names.Enter(_file!);
             for (; _zeros > 0; _zeros -= Math.Min(_zeros, PieceBytes)) _commands.Receive(new byte[Math.Min(_zeros, PieceBytes)]);
             _commands.Receive(text);
+            _names.Leave();
         }
 
         _zeros += zeros;
@@ -339,7 +347,9 @@ internal sealed class AofLoad : IStreamTarget
 
     private void ApplyHeld()
     {
+        _names.Enter(_file!);
         _commands!.Release();
+        _names.Leave();
         if (_commands.Fault.Length == 0) End();
         else RefuseDamage();
     }

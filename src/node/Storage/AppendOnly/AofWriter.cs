@@ -55,6 +55,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private long _notedEnd;
     private ReplicationPlace _noted;
     private KeyGroups? _notedGroups;
+    private bool _hasNotedNames;
     private MonotonicMs _flushAt;
     private long _reservedTo;
     private int _largestAppend;
@@ -152,6 +153,9 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
 
     /// <summary>Whether it ignores what the running command propagates: a replica appends that command itself.</summary>
     public bool IsMuted { get; set; }
+
+    /// <summary>Whether its commands need the annotation of <see cref="LogNames"/>.</summary>
+    internal bool NotesNames { get; set; } = node.Names.NamesInFile.Count > 0;
 
     /// <summary>For tests that need a slow disk: how long each append is delayed.</summary>
     public long FlushDelayMs { get; set; }
@@ -397,7 +401,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         FileBytes = fileBytes;
         IsMarked = false;
         _selected = -1;
-        (_noted, _notedGroups) = (default, null);
+        (_noted, _notedGroups, _hasNotedNames) = (default, null, false);
         _syncedNotedAt = 0;
         _syncDue = node.Now.Monotonic + SyncEveryMs;
         IsShortOfSpace = false;
@@ -408,6 +412,12 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     {
         if (node.Options.AppendTimestamps && !IsInTransaction) Stamp();
         if (!ReferenceEquals(_notedGroups, node.KeySlots.Groups) && !IsInTransaction) NoteGroups();
+        if (NotesNames && !_hasNotedNames && !IsInTransaction)
+        {
+            Note(LogNames.NoteOf(node.Names));
+            _hasNotedNames = true;
+        }
+
         if (_depth > 0 && !IsInTransaction)
         {
             _transaction = OpenTransaction.ShortCommands;

@@ -41,6 +41,7 @@ internal sealed class BaseCommands : ISnapshotEncoder
             _commands.AddEncoded(Encoding.ASCII.GetBytes(time));
         }
 
+        _commands.AddEncoded(LogNames.EmptyNote);
         storage.BesideKeys.AddCommands(_commands);
         storage.AddDefinitions(_commands);
     }

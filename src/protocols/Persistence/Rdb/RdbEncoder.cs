@@ -86,6 +86,7 @@ public sealed class RdbEncoder
 
         foreach ((string name, byte[] record) in facts.Records) Aux(System.Text.Encoding.Latin1.GetBytes(name), record);
         Aux("aof-base"u8, facts.IsAofBase ? 1 : 0);
+        if (facts.IsAofBase) Aux("aof-notes-names"u8, 1);
         if (!facts.KeyGroups.IsEmpty) ModuleAux.WriteKeyGroups(_buffer, facts.KeyGroups);
     }
 

@@ -57,6 +57,9 @@ public sealed class RdbFacts
     /// <summary>Whether it is the base file of an append-only log (<c>aof-base</c>).</summary>
     public bool IsAofBase { get; set; }
 
+    /// <summary>Whether its writer notes in the log which names it has given to other commands (<c>aof-notes-names</c>).</summary>
+    public bool NotesNames { get; private set; }
+
     /// <summary>The records with a name, in their order.</summary>
     public List<byte[]> RecordsOf(string name) => [.. Records.Where(record => record.Name == name).Select(static record => record.Bytes)];
 
@@ -74,5 +77,6 @@ public sealed class RdbFacts
         else if (name.SequenceEqual("repl-stream-db"u8)) StreamDatabase = (int)Math.Clamp(number, -1, ushort.MaxValue);
         else if (name.SequenceEqual("repl-offset"u8)) ReplicationOffset = new ReplicationOffset(number);
         else if (name.SequenceEqual("aof-base"u8)) IsAofBase = number != 0;
+        else if (name.SequenceEqual("aof-notes-names"u8)) NotesNames = number != 0;
     }
 }
