@@ -61,6 +61,25 @@ public sealed class FailedReplayTests : IDisposable
         Assert.Matches(@"To finish, run the same command with --cluster-until \d+", output);
     }
 
+    [Theory]
+    [InlineData("XXX-5:30", "The data until 2001-03-01T14:03:00.000+05:30")]
+    [InlineData("Europe/Nowhere", "no rules for its time zone 'Europe/Nowhere'")]
+    public void A_local_time_is_never_taken_for_UTC(string zone, string expected)
+    {
+        CopyRecorded();
+        using var node = new ScriptedServer(static _ => null);
+        Assert.Contains(expected, Shell.Run("/usr/bin/env", [$"TZ={zone}", SourceTree.Hexad, "cli", "--cluster", "restore",
+            $"127.0.0.1:{node.Port}", History, "--cluster-until", "2001-03-01 14:03"]).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_directory_of_format_1_gets_its_identity_from_its_snapshots()
+    {
+        CopyRecorded();
+        Append($"SET {Key} a");
+        Assert.Matches(@"(?s)^hexad-history 2\nid \w+\n.*\ncluster \d+ \S+ \S+ \S+\n", File.ReadAllText($"{History}/history.txt"));
+    }
+
     private void CopyRecorded()
     {
         string recorded = Directory.GetDirectories(SourceTree.PathTo("tests/Releases.Tests"), "history", SearchOption.AllDirectories)

@@ -164,6 +164,20 @@ public sealed class RecoverTests : IDisposable
         Assert.Contains($"Way 1: Start {_dead.Address} first", Recover("no").Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("facts_backup_restorable_until_ms:99", "facts_backup_restorable_until_ms:100", "101-0")]
+    [InlineData("changes_backup_position:99-5", "changes_backup_position:100-7", "100-7")]
+    public void For_a_lost_shard_it_prints_the_position_at_which_the_continuous_backup_ends(string first, string second, string position)
+    {
+        ScriptedNode lost = new('d', "0-99") { IsCutOff = true }, one = new('e', "100-199"), other = new('f', "200-16383");
+        using var cluster = new ScriptedCluster(lost, one, other);
+        lost.Server.Dispose();
+        one.Replies["INFO everything"] = Bulk($"{first}\r\ndurability_mode:off\r\ndurability_state:off\r\n");
+        other.Replies["INFO everything"] = Bulk($"{second}\r\ndurability_mode:off\r\ndurability_state:off\r\n");
+        Assert.Contains($"FOLDER --cluster-only-slots 0-99 --cluster-only-missing --cluster-until {position}",
+            ScriptedCluster.Run(["recover", "--dry-run", "--patience", "0", one.Address]).Item2, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_shard_that_has_returned_empty_promises_no_keys_and_names_the_restore()
     {
