@@ -153,22 +153,25 @@ public sealed class RenamedWriteTests
         var scene = new LoggingCluster(change: Renaming("INCR=PLUS") + (static options => options.AppendFsync = AppendFsync.Always));
         Follower standby = new Follower(scene.Net, scene[0].Port).Pin();
         scene.Ask(0, "DECR b");
-        Replace("DECR", "PLUS");
+        foreach (byte[] file in scene[0].Disk.Values)
+            if (file.AsSpan().IndexOf("DECR"u8) is >= 0 and int at) "PLUS"u8.CopyTo(file.AsSpan(at));
+        // A start takes the checksums from the file.
+        Restart("INCR=PLUS");
         Assert.Equal(["incr", "b"], Assert.Single(scene.Read()).Call);
         Assert.Equal("INCR b", Follower.TextOf(Assert.Single(standby.PullAll()).Command));
-        Replace("PLUS", "WHAT");
+        scene.Ask(0, "BGREWRITEAOF");
+        scene.Net.Run(2000);
+        Restart("");
         Assert.Matches("^-.*unknown command", scene.Ask(2, $"XRANGE {LoggingCluster.Stream} - +"));
-        scene[0].Change = Renaming("DECR=WHAT");
-        scene[0].Kill();
-        scene[0].Boot();
-        scene.Cluster.Until(() => scene[0].Node.Calls!.Serves(0));
+        Restart("DECR=PLUS");
         Assert.Equal(["decr", "b"], Assert.Single(scene.Read()).Call);
 
-        void Replace(string name, string other)
+        void Restart(string renames)
         {
-            foreach (byte[] file in scene[0].Disk.Values)
-                if (file.AsSpan().IndexOf(Encoding.ASCII.GetBytes(name)) is >= 0 and int at)
-                    Encoding.ASCII.GetBytes(other).CopyTo(file, at);
+            scene[0].Change = (static options => options.RenamedCommands.Clear()) + Renaming(renames);
+            scene[0].Kill();
+            scene[0].Boot();
+            scene.Cluster.Until(() => scene[0].Node.Calls!.Serves(0));
         }
     }
 
