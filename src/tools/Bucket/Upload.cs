@@ -84,7 +84,9 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
         while (NextRange(file, pieces) is var (offset, end))
         {
             if (mayGoOn?.Invoke() == false) return false;
-            ReadOnlySpan<byte> bytes = ReadRange(file.Name, offset, (int)(end - offset));
+            Span<byte> bytes = ReadRange(file.Name, offset, (int)(end - offset));
+            foreach (Piece merged in pieces.Where(it => it.Offset >= offset))
+                Repair(file.Name, merged, bytes.Slice((int)(merged.Offset - offset), merged.Length));
             var piece = new Piece(offset, bytes.Length, objects.Keys.FirstId, objects.Keys.HashOf(objects.Keys.FirstId, bytes));
             string name = piece.NameIn(record.Id, file.Name);
             if (!_stored.Contains(name)) objects.Write(name, bytes, file.Compression);
@@ -153,7 +155,7 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
         Published = index?.Summary;
         foreach ((string file, Piece[] pieces) in index?.Files ?? [])
         {
-            _pieces[file] = [.. pieces.TakeWhile(piece => objects.Keys.Has(piece.KeyId) && _stored.Contains(piece.NameIn(record.Id, file)))];
+            _pieces[file] = [.. pieces.TakeWhile(it => objects.Keys.Has(it.KeyId) && _stored.Contains(it.NameIn(record.Id, file)))];
             if (_pieces[file].Count < pieces.Length) Published = null;
         }
 
@@ -161,7 +163,15 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
             warn($"Pieces of {Address} are missing, or their key is no longer in the key file. They are uploaded again.");
     }
 
-    private ReadOnlySpan<byte> ReadRange(string name, long offset, int length)
+    // A merge deletes the small pieces, which may be the only good copy of their bytes.
+    private void Repair(string file, Piece sent, Span<byte> bytes)
+    {
+        if (objects.Keys.HashOf(sent.KeyId, bytes) == sent.Hash) return;
+        warn($"{Path.Combine(directory, file)} has changed between bytes {sent.Offset} and {sent.End} since they were uploaded.");
+        objects.Read(sent.NameIn(record.Id, file))?.Bytes.CopyTo(bytes);
+    }
+
+    private Span<byte> ReadRange(string name, long offset, int length)
     {
         string path = Path.Combine(directory, name);
         if (_buffer.Length < length) _buffer = new byte[length];

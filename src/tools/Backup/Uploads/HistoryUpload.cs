@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Hexad.Bucket;
-using Hexad.Client;
 
 namespace Hexad.Backup;
 
@@ -28,23 +27,25 @@ public sealed class HistoryUpload(HistoryFolder folder, Upload upload)
         return false;
     }
 
-    /// <summary>Uploads all changes, and then pieces of snapshots for a time. Returns false if a snapshot is unfinished.</summary>
-    public bool Round(long snapshotMs)
+    /// <summary>Uploads all changes, and then pieces of snapshots while it may. Returns false if a snapshot is unfinished.</summary>
+    public bool Round(Func<bool> mayGoOn)
     {
         HistoryIndex index = folder.ReadIndex();
         upload.Prepare(index.Spans.Select(static span => span.Last + 1).DefaultIfEmpty().Max());
         LocalFile[] segments = [.. index.Spans.SelectMany(SegmentsOf)];
         foreach (LocalFile segment in segments) upload.Send(segment);
 
-        long deadline = Ambient.NowMs + snapshotMs;
         Dictionary<HistorySnapshot, LocalFile[]> files = SnapshotsOf(index).ToDictionary(static it => it, FilesOf);
-        HistorySnapshot[] unfinished =
-            [.. SnapshotsOf(index).Reverse().Where(it => !files[it].All(file => upload.Send(file, () => Ambient.NowMs < deadline)))];
+        // One that is begun goes before newer ones of its span. Otherwise a slow link would finish none.
+        IEnumerable<HistorySnapshot> queue = index.Spans.Reverse().SelectMany(span =>
+            span.Snapshots.Reverse().OrderByDescending(it => files[it].Any(file => upload.SentBytesOf(file.Name) > 0)));
+        HistorySnapshot[] unfinished = WithDependents(index, [.. queue.Where(it => !files[it].All(file => upload.Send(file, mayGoOn)))]);
         HistoryIndex whole = index.Without(unfinished);
         // Retention may have dropped the snapshot that the bucket needs until its successor has arrived.
         if (SummaryOf(whole) is { } summary && (unfinished.Length == 0 || summary.UntilMs >= (upload.Published?.UntilMs ?? 0)))
         {
-            upload.Publish(summary, [.. segments, .. SnapshotsOf(whole).SelectMany(it => files[it])], unfinished.SelectMany(it => files[it]));
+            LocalFile[] finished = [.. segments, .. SnapshotsOf(whole).SelectMany(it => files[it])];
+            upload.Publish(summary, finished, unfinished.SelectMany(it => files[it]));
             _published = whole;
         }
 
@@ -52,6 +53,15 @@ public sealed class HistoryUpload(HistoryFolder folder, Upload upload)
     }
 
     private static IEnumerable<HistorySnapshot> SnapshotsOf(HistoryIndex index) => index.Spans.SelectMany(static span => span.Snapshots);
+
+    // What follows a loss waits for the span before the loss. Without that span, "latest" would restore the emptied cluster unasked.
+    private static HistorySnapshot[] WithDependents(HistoryIndex index, HistorySnapshot[] unfinished)
+    {
+        HashSet<HistorySpan> ends = [.. index.Ends().Select(static end => end.Span),
+            .. index.Spans.Where(static span => span.Ending is SpanEnding.LostShard or SpanEnding.OtherCluster)];
+        return [.. index.Spans.SkipWhile(span => !ends.Contains(span) || span.Snapshots.Except(unfinished).Any())
+            .SelectMany(static span => span.Snapshots).Union(unfinished)];
+    }
 
     // Null if no time can be restored.
     private BackupSummary? SummaryOf(HistoryIndex index) => (
@@ -79,5 +89,6 @@ public sealed class HistoryUpload(HistoryFolder folder, Upload upload)
     }
 
     // The bucket keeps what the directory has lost.
-    private long? LengthOf(string name) => Enumerable.Max([folder.Files.LengthOf(Path.Combine(folder.Root, name)), upload.SentBytesOf(name)]);
+    private long? LengthOf(string name) =>
+        Enumerable.Max([folder.Files.LengthOf(Path.Combine(folder.Root, name)), upload.SentBytesOf(name)]);
 }

@@ -86,7 +86,10 @@ internal sealed class UploadDuty : Duty, IDisposable
             _upload.ListAgain();
         }
 
-        Outcome outcome = _history.Round(_everyMs) ? Outcome.Current : Outcome.SnapshotUnfinished;
+        // Snapshots get their time also when the changes have taken long.
+        long? deadline = null;
+        bool MayGoOn() => Ambient.NowMs < (deadline ??= Ambient.NowMs + _everyMs);
+        Outcome outcome = _history.Round(MayGoOn) ? Outcome.Current : Outcome.SnapshotUnfinished;
         _dueAt = outcome == Outcome.Current ? now + IdleMs : now;
         Recover("The upload goes on.");
         if (_upload.Published is null) return outcome;
