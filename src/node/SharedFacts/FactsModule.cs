@@ -139,6 +139,7 @@ public sealed class FactsModule : IModule
         _inheritance.Ask();
         _amendments.RetryRefused();
         _copy.Save();
+        _cluster.Machine.NoteSharedSettings(_node.Now, _node.SharesSettings || _copy.IsDamaged);
         _cluster.Machine.KeepsFacts = _changes.Settings.Era > 0 || !_standby.Role.Role.AcceptsWrites() || !Document.Entries.IsEmpty;
         _isActive = _cluster.Machine.KeepsFacts || _copy.Facts.MustBeInherited || Gate.IsClosed || HasPeerWithFacts();
         if (!_isActive) return;

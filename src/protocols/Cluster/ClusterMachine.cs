@@ -81,6 +81,9 @@ public sealed class ClusterMachine
     /// <summary>Whether this node announces <see cref="HexadFlags.KeepsFacts"/>.</summary>
     public bool KeepsFacts { get => _state.KeepsFacts; set => _state.KeepsFacts = value; }
 
+    /// <summary>Whether nodes.conf says that this node has shared settings. So it notices the loss of their file.</summary>
+    public bool SharesSettings => _state.SharesSettings;
+
     /// <summary>Whether the cluster works in this node's eyes.</summary>
     public bool IsHealthy => _state.Healthy;
 
@@ -355,6 +358,16 @@ public sealed class ClusterMachine
         TResult result = command(_operator);
         End();
         return result;
+    }
+
+    /// <summary>Sets <see cref="SharesSettings"/>.</summary>
+    public void NoteSharedSettings(StepTime time, bool areShared)
+    {
+        if (areShared == SharesSettings) return;
+        _state.Begin(time);
+        _state.SharesSettings = areShared;
+        _state.Save(sync: true);
+        End();
     }
 
     /// <summary>Sends a published message to the other nodes, or to those of this shard.</summary>

@@ -113,6 +113,8 @@ internal sealed class ClusterState
 
     public bool KeepsFacts { get; set; }
 
+    public bool SharesSettings { get; set; }
+
     /// <summary>Random at each start; with the sequence it orders this node's packets.</summary>
     public uint Incarnation { get; }
 

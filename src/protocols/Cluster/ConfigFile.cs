@@ -32,7 +32,7 @@ public enum ConfigFault
 ///     vars currentEpoch N [votedFor PRIMARY:REPLICA]... [pledged CLAIMANT:EPOCH:SLOTS]...
 ///          [giving TARGET:SLOTS] [taken SOURCE:EPOCH:SLOTS] [votersPromised EPOCH] [voters EPOCH:NODES[:NODES]]
 ///          [formerSlots SLOTS] [history ID] [durableSlots SLOTS] [generations RANGES] [endedGenerations RANGES]
-///          [singleShard LAYOUT] [zones ZONES] [keyGroups STATUS] lastVoteEpoch M
+///          [singleShard LAYOUT] [zones ZONES] [keyGroups STATUS] [settings shared] lastVoteEpoch M
 ///
 /// as the last line, with the votes whose result is not known (<see cref="Succession"/>,
 /// <see cref="Pledges"/>, <see cref="SlotTransfer"/>), the list of voters (<see cref="VoterChange"/>), and what the data files may be too
@@ -55,7 +55,7 @@ internal static class ConfigFile
             $"vars currentEpoch {state.CurrentEpoch}{UnsettledVotes(state)}{state.Pledges.Describe()}{state.Transfer.Describe()}" +
             $"{state.VoterChange.Describe()}{state.FormerSlots.Describe()}{history}{state.DurableSlots.Describe()}" +
             $"{state.SingleShard.Describe()}{ZoneText.Describe(state.Nodes)}{state.KeyGroups.DescribeVersion()}" +
-            $" lastVoteEpoch {state.LastVoteEpoch}\n";
+            $"{(state.SharesSettings ? " settings shared" : "")} lastVoteEpoch {state.LastVoteEpoch}\n";
     }
 
     private static string UnsettledVotes(ClusterState state)
@@ -138,6 +138,7 @@ internal static class ConfigFile
                 if (arguments[i] == "keyGroups" && !state.KeyGroups.TryLoad(arguments[i + 1])) return false;
                 if (arguments[i] == "zones" && !ZoneText.TryLoad(arguments[i + 1], state.Nodes)) return false;
                 if (arguments[i] == "history" && !TakeHistory(arguments[i + 1])) return false;
+                if (arguments[i] == "settings") state.SharesSettings = true;
                 if (arguments[i] is not ("currentEpoch" or "lastVoteEpoch")) continue;
                 if (!ulong.TryParse(arguments[i + 1], NumberStyles.None, CultureInfo.InvariantCulture, out ulong value)) return false;
                 if (arguments[i] == "currentEpoch") state.CurrentEpoch = value;

@@ -86,6 +86,18 @@ public sealed class InheritanceTests
     }
 
     [Fact]
+    public void Without_shared_settings_a_damaged_file_keeps_no_client_out_while_the_first_shard_is_lost()
+    {
+        Region region = Scenes.Logging();
+        region.Net.Run(1500);
+        region.Lose(region[0], region[2]);
+        region[2].Disk.Single(static file => file.Key.EndsWith(".facts")).Value[5] ^= 1;
+        region[2].Boot();
+        region.Net.Run(3000);
+        Assert.Equal("1", region.Info(region[2], "admits_clients", "facts"));
+    }
+
+    [Fact]
     public void A_cluster_without_facts_sends_no_call_and_writes_no_file_for_them()
     {
         var cluster = new ShardedCluster(isDurable: true);

@@ -29,6 +29,7 @@ public sealed class SharedSettingsTests
     [InlineData("")]
     [InlineData("the first shard is down")]
     [InlineData("its file is damaged")]
+    [InlineData("its file is gone")]
     public void A_user_that_is_deleted_while_a_node_is_down_never_logs_in_there_again(string trouble)
     {
         _region.Lose(_region[2]);
@@ -36,6 +37,7 @@ public sealed class SharedSettingsTests
         Assert.Equal(Ok, Ask(1, "CONFIG SET maxmemory-policy allkeys-lru"));
         if (trouble == "the first shard is down") _region[0].Kill();
         if (trouble == "its file is damaged") _region[2].Disk.Single(static file => file.Key.EndsWith(".facts")).Value[70] ^= 1;
+        if (trouble == "its file is gone") _region[2].Disk.Remove(_region[2].Disk.Keys.Single(static path => path.EndsWith(".facts")));
         Boot(2);
         Assert.StartsWith("-LOADING", Ask(2, "AUTH shop old"));
         string reply = "";

@@ -42,7 +42,7 @@ internal sealed class NodeCopy
 
     public bool IsEmpty => ReferenceEquals(Document, SharedDocument.Empty) && ReferenceEquals(Facts, ShardFacts.None);
 
-    /// <summary>Whether the file was unreadable at the start, and the node has yet to find out what it may have had.</summary>
+    /// <summary>Whether a file with shared settings was missing or unreadable at the start, and the node has yet to replace it.</summary>
     public bool IsDamaged { get; set; }
 
     private string Path => _cluster.ConfigPath + ".facts";
@@ -118,14 +118,18 @@ internal sealed class NodeCopy
     public void Open()
     {
         (FileWork read, _read) = (_read!, null);
-        if (read.Fault == FileFault.NotFound) return;
+        IsDamaged = _cluster.Machine.SharesSettings;
+        if (read.Fault == FileFault.NotFound && !IsDamaged) return;
         var fields = new FieldReader(read.Result);
         (string owner, var facts, var document) = (fields.Text(), ShardFacts.Read(ref fields), SharedDocument.Decode(fields.Bytes()));
         fields.Require(!fields.HasFailed && (long)Crc64.Of(read.Result.AsSpan(0, fields.Position)) == fields.Int64());
-        IsDamaged = !fields.IsComplete || document is null;
-        if (IsDamaged)
+        if (!fields.IsComplete || document is null)
             _cluster.Warn($"{Path} cannot be used ({(read.Error is [_, ..] error ? error : "damaged")}). Other nodes have its contents.");
-        else if (owner == $"{_calls.Myself.Id}") (Document, Facts) = _saved = (document!, facts);
+        else if (owner == $"{_calls.Myself.Id}")
+        {
+            (Document, Facts) = _saved = (document, facts);
+            IsDamaged = false;
+        }
     }
 
     private void Replace(SharedDocument document)
