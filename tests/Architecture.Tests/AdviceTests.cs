@@ -19,6 +19,7 @@ public sealed partial class AdviceTests
     private static readonly Dictionary<string, (int Lines, string Test)> Played = new()
     {
         ["Hexad/CheckAof.cs"] = (2, "Cutting_is_advised_only_for_damage"),
+        ["protocols/Control/Health/FactFindings.cs"] = (1, "Shrink_refuses_to_end_history_that_a_backup_needs"),
         ["protocols/Cluster/Ballot.cs"] = (1, NoAdvice),
         ["protocols/Cluster/Comeback.cs"] = (1, "A_primary_without_data_stops_waiting"),
         ["protocols/Cluster/Durable/DurableRefusals.cs"] = (1, "The_slots_of_a_lost_shard_go_to_the_others"),

@@ -19,6 +19,14 @@ public sealed class MembershipFindingTests : IDisposable
 
     public void Dispose() => _cluster.Dispose();
 
+    [Fact]
+    public void Equal_default_users_do_not_differ_because_requirepass_does()
+    {
+        (_a.Replies["CONFIG GET *"], _b.Replies["CONFIG GET *"]) = (ArrayOf("requirepass", ""), ArrayOf("requirepass", "x"));
+        _a.Replies["ACL LIST"] = _b.Replies["ACL LIST"] = ArrayOf("user default on #aa11");
+        Assert.Contains("(options: requirepass)", Run("copy-config", "--dry-run", _a.Address).Output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("-@all +@read", "-@all +strlen +get", true)]
     [InlineData("-@all +@read -get", "-@all -set +strlen", true)]

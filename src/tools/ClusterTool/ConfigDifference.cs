@@ -26,6 +26,11 @@ internal sealed record ConfigDifference(
         Listed("options", Options.Select(static option =>
             OptionComparison.IsSecret(option.Key) ? option.Key : $"{option.Key} {Invocation.Word(option.Value)}")));
 
+    /// <summary>The users to set after the options. A new requirepass replaces all passwords of the default user.</summary>
+    public IEnumerable<string> UsersToSet => Options.Any(static option => option.Key == "requirepass") ? Users.Union(DefaultUser) : Users;
+
+    private string[] DefaultUser { get; init; } = [];
+
     /// <summary>Null if a node does not show its users or options.</summary>
     public static ConfigDifference? Of(ClusterNode node, ClusterNode model, out string fault)
     {
@@ -36,12 +41,13 @@ internal sealed record ConfigDifference(
             .OrderBy(static wanted => wanted.Key, StringComparer.Ordinal)
             .ToLookup(static wanted => wanted.Value != OptionComparison.Hidden && OptionComparison.CanBeCopied(wanted.Key));
 
-        // A new requirepass replaces all passwords of the default user.
-        bool resetsDefault = byLiveness[true].Any(static option => option.Key == "requirepass");
         HashSet<string> present = [.. users.Select(node.MeaningOf)];
         return new ConfigDifference([.. byLiveness[true]], [.. byLiveness[false].Select(static option => option.Key)],
-            [.. wantedUsers.Where(line => !present.Contains(node.MeaningOf(line)) || (resetsDefault && NameIn(line) == "default"))],
-            [.. users.Select(NameIn).Except(wantedUsers.Select(NameIn))]);
+            [.. wantedUsers.Where(line => !present.Contains(node.MeaningOf(line)))],
+            [.. users.Select(NameIn).Except(wantedUsers.Select(NameIn))])
+        {
+            DefaultUser = [.. wantedUsers.Where(static line => NameIn(line) == "default")],
+        };
     }
 
     /// <summary>The name in a line of ACL LIST: <c>user name rule…</c>.</summary>

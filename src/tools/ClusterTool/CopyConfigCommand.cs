@@ -66,7 +66,8 @@ public sealed class CopyConfigCommand(ClusterRequest request, ClusterLog log)
         // With shared settings, one call cannot have both shared options and others.
         return (pairs.Length == 0
                 || pairs.Chunk(FactsCommands.SharesSettings(node) ? 2 : pairs.Length).All(some => node.Do(["CONFIG", "SET", .. some])))
-            && difference.Users.All(line => node.Do(["ACL", "SETUSER", ConfigDifference.NameIn(line), "reset", .. line.Split(' ')[2..]]))
+            && difference.UsersToSet.All(line =>
+                node.Do(["ACL", "SETUSER", ConfigDifference.NameIn(line), "reset", .. line.Split(' ')[2..]]))
             && (difference.SurplusUsers.Length == 0 || node.Do(["ACL", "DELUSER", .. difference.SurplusUsers]));
     }
 }

@@ -23,7 +23,8 @@ public static class NodeFindings
         CommandText anonymous = commands with { User = null, HasPassword = false };
         return Finding.Risk(FindingCode.LoginRefused, node.Address,
             $"Node {node.Host}:{node.Port} runs, but {(commands.HasPassword ? "refuses the" : "asks for a")} password.",
-            "It cannot be examined, and other nodes may not be able to log in either.",
+            "It cannot be examined, and other nodes may not be able to log in either. "
+            + "If it has replied LOADING, it only waits for the shared settings: follow that error instead.",
             $"Give it the login of {model}. Add the one that it has now (--user, --pass), if any, to the first of these commands:\n"
             + $"{anonymous.Node(node.Host, node.Port, change)}\n{commands.Tool($"copy-config {model}")}");
     }
