@@ -48,6 +48,14 @@ internal sealed partial class Advice(ClusterLife life)
         }
     }
 
+    /// <summary>Does what a text advises in words, apart from starting nodes and waiting.</summary>
+    public void FollowProse(string text)
+    {
+        if (!text.Contains("send FUNCTION LOAD REPLACE for each to the primary-port of the source")) return;
+        foreach (Reply library in life.Source.Machines.SelectMany(it => life.Call(it.Endpoint, "FUNCTION", "LIST", "WITHCODE").Elements))
+            life.Call(life.Source.Balancer, "FUNCTION", "LOAD", "REPLACE", library.Find("library_code")!.Text);
+    }
+
     // A rehearsal takes the latest of those that are offered, and a repair the last before the accident.
     private string? ChoosePosition(string[] arguments, string error)
     {

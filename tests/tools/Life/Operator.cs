@@ -67,6 +67,7 @@ internal sealed class Operator(ClusterLife life)
         Reply reply = life.Call(side.Balancer, command);
         life.Tell($"{side}> {string.Join(' ', command)}: {reply.Text}");
         if (!reply.IsError) return;
+        StartServices();
         Achieve(side, () => $"check {side.Any}");
         life.Insist(side.Balancer, command);
     }
@@ -91,10 +92,11 @@ internal sealed class Operator(ClusterLife life)
     /// <summary>Runs the commands in a text that apply, and those that they print in turn.</summary>
     public void Follow(Side side, string text, int depth = 3)
     {
+        _advice.FollowProse(text);
         foreach (string[] arguments in depth == 0 ? [] : _advice.CommandsIn(side, text))
         {
             Result result = RunAndAmend(arguments);
-            if (!result.IsOk || arguments.Contains("recover")) Follow(_advice.SideOf(arguments) ?? side, result.Output, depth - 1);
+            if (!result.IsOk || arguments is [.., "recover", _]) Follow(_advice.SideOf(arguments) ?? side, result.Output, depth - 1);
         }
     }
 

@@ -106,8 +106,8 @@ internal static class Upkeep
             ($"standby {source} {standby}", "yes"),
             ($"standby {source} {standby} --cluster-replace", "yes"),
             ($"standby {source} {source} --cluster-replace", "yes"),
-            ($"standby {standby} {source.Any.Host}:1 --cluster-replace --cluster-patience 3", "yes"),
-            ($"create {Membership.Shape(life, source.Machines)}", "yes"),
+            ($"standby {standby} {source.Machines[0].Host}:1 --cluster-replace --cluster-patience 3", "yes"),
+            ($"create {Membership.Shape(life, life.Machines)}", "yes"),
             ($"add-node {life.Dice.Of(standby.Machines)} {source.Any}", "yes"),
             ($"restore {source.Any} {folder} --cluster-until 1000000000 --cluster-replace", "yes"),
             ($"restore {standby.Any} {folder} --cluster-until latest --cluster-replace", "yes"),
@@ -118,7 +118,7 @@ internal static class Upkeep
             ($"switch {source} {standby}", "no"),
             ($"recover {source.Any}", "no"),
             ($"restore {source.Any} {folder} --cluster-until latest --cluster-replace --cluster-dry-run", "yes"),
-            ($"shrink {Membership.Shape(life, source.Machines[..2])} --cluster-dry-run", "yes"),
+            ($"shrink {Membership.Shape(life, [.. source.Machines.Take(4)])} --cluster-dry-run", "yes"),
         ];
         for (int left = 3; left > 0; left--)
         {
