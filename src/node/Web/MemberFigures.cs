@@ -28,7 +28,8 @@ internal static class MemberFigures
         return
         [
             ("open_slots", open.Describe(',')), ("stray_slots", stray.Describe(',')), ("bus_blocked", string.Join(',', blocked)),
-            .. Options.Zip([Hide(node.Options.RequirePass), Hide(node.Options.MasterAuth), machine.Myself.Zone]),
+            .. Options.Zip(
+                [Hide(node.SharesSettings ? null : node.Options.RequirePass), Hide(node.Options.MasterAuth), machine.Myself.Zone]),
         ];
     }
 
