@@ -30,7 +30,7 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
         long count = 0;
         foreach (Reply page in hasEnded ? stream.Between(start, "+") : stream.UntilNow(start))
         {
-            if (page.IsError) return Fail($"The list is not complete. Make a backup of {old} before you delete its data.");
+            if (page.IsError) return Fail($"The list is not complete, so {old} may have the only copy of further writes.");
             foreach (Reply entry in page.Elements) Print(entry);
             count += page.Elements.Count;
         }
