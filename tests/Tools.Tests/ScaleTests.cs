@@ -144,10 +144,10 @@ public sealed class ScaleTests : IDisposable
     [InlineData("CLIENT SETNAME hexad-scale")]
     public void No_step_is_taken_while_it_is_unknown_who_has_the_lock(string command)
     {
-        _nodes[0].Replies[command] = "-NOPERM no\r\n";
+        _nodes[0].Replies[command] = "-BUSY no\r\n";
         _nodes[0].Slots += $" [5->-{_nodes[1].Id}]";
         _nodes[0].OnChange = () => _nodes[0].Slots = "0-4095";
-        AssertUnchanged(1, "whether another run is changing the cluster: NOPERM", "scale", 4);
+        AssertUnchanged(1, "whether another run is changing the cluster: BUSY", "scale", 4);
         AssertUnchanged(0, "No node has to leave", "shrink", 4);
     }
 

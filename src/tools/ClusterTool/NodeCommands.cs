@@ -70,7 +70,12 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             () => CopyFunctions(map.Nodes[0], node));
         List<Step> steps = master is null ? [functions, join]
             : [join, NodeSteps.Replicate(joining, master, $">>> Configure node as replica of {master.Address}.")];
-        if (master is null && isDurable) steps.Add(NodeSteps.Durability(joining, "on", NewVotersMs));
+        if (master is null && isDurable)
+        {
+            steps.Add(NodeSteps.Durability(joining, "on", NewVotersMs,
+                $">>> Switching durability on for {node.Address}, so that it can get slots of the durable shards."));
+        }
+
         var run = new PlanRun(request, log) { Nodes = [.. map.Nodes, node], Perform = _ => isMember || AwaitReadmission(map, node) };
         int exitCode = run.Run(new Plan(steps));
         if (exitCode == 0 && !request.DryRun) log.Good("[OK] New node added correctly.");

@@ -66,6 +66,7 @@ public sealed class PlanRun(ClusterRequest request, ClusterLog log)
     private bool Run(Step step)
     {
         if (!(step is PlanStep own ? own.Run() : step.Orders.All(new StepRunner(request, log, Nodes, Perform).Run))) return false;
+        if (step.Inner is { } inner && !Do(inner)) return false;
         _progress?.Finish(step.Size);
         log.Report.DoneSteps++;
         if (step.Outcome is { } outcome) log.Good(outcome);

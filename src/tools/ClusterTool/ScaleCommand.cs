@@ -36,6 +36,8 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             // A run whose arguments do not fit must not displace an earlier one.
             decision = _reconciler.Next(survey, Ambient.NowMs, _reconciler.Unfit(survey) ?? turn.Precedence(round));
             if (_reconciler.Target is { } target) NoteOnce($"*** Goal: {target}");
+            if (decision is Step && turn.IsUnavailable)
+                NoteOnce("*** Without CLIENT SETNAME and CLIENT LIST, this run has no lock. Start no other run until it has ended.");
             if (decision is Step step && (turn.Doubt ?? Take(step, round)) is { } failure)
                 decision = _reconciler.Next(survey, Ambient.NowMs, failure);
             switch (decision)

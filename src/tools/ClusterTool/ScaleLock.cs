@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
+using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
@@ -18,8 +19,12 @@ internal sealed class ScaleLock(IReadOnlyList<Endpoint> listed, ClusterRequest r
     private ScaleOrder? _order;
     private string _fault = "";
 
+    /// <summary>Whether the user or the node lacks the commands of the lock. Then only the orders keep runs apart.</summary>
+    public bool IsUnavailable => _fault.StartsWith("NOPERM ", StringComparison.Ordinal)
+        || ForeignText.ErrorOf(_fault) is KnownError.UnknownCommand or KnownError.UnknownSubcommand;
+
     /// <summary>Null unless it is unknown who has the lock. A run may then find that nothing is to do, but takes no step.</summary>
-    public Wait? Doubt => _fault.Length == 0 || request.DryRun ? null
+    public Wait? Doubt => _fault.Length == 0 || request.DryRun || IsUnavailable ? null
         : new Wait(WaitReason.OtherRun, $"{listed[0]} does not show in CLIENT LIST whether another run is changing the cluster: {_fault}");
 
     /// <summary>Takes or keeps the lock, if it can.</summary>

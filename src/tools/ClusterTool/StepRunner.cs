@@ -11,7 +11,7 @@ internal sealed class StepRunner(ClusterRequest request, ClusterLog log, IReadOn
 {
     public bool Run(Order order)
     {
-        if (order.Kind == OrderKind.Await && order.Awaits!(Observe(order)) is null) return true;
+        if (order is { Kind: OrderKind.Await, PrintsDots: false } && order.Awaits!(Observe(order)) is null) return true;
         if (order.Announcement is { } announcement) log.Step(announcement);
         bool isAccepted = order.Kind switch
         {
@@ -42,16 +42,20 @@ internal sealed class StepRunner(ClusterRequest request, ClusterLog log, IReadOn
     private bool Await(Order order)
     {
         Wait? wait = null;
-        long best = long.MinValue;
-        while (Polling.Until(() => (wait = order.Awaits!(Observe(order))) is null || wait.Progress > best, order.TimeoutMs))
-        {
-            if (wait is null) return true;
-            best = wait.Progress;
-        }
-
-        log.Bad($"[ERR] {wait!.Text}");
+        (long best, long start, int dots) = (long.MinValue, Ambient.Timestamp, 0);
+        while (Polling.Until(HasAdvanced, order.TimeoutMs) && wait is not null) best = wait.Progress;
+        if (order.PrintsDots) log.Line("");
+        if (wait is null) return true;
+        log.Bad($"[ERR] {wait.Text}");
         foreach (NodeView node in wait.BlockedNodes) log.Bad($"   From this machine, {node.Host}:{node.BusPort} {Probe(node)}.");
         return false;
+
+        bool HasAdvanced()
+        {
+            for (; order.PrintsDots && dots + 1 < Ambient.Elapsed(start).TotalSeconds; dots++) log.Part(".");
+            wait = order.Awaits!(Observe(order));
+            return wait is null || wait.Progress > best;
+        }
     }
 
     private static string Probe(NodeView node)

@@ -17,6 +17,9 @@ public record Step(string Action, string Text, params IReadOnlyList<Order> Order
     /// <summary>What the operator has to know before it begins.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>The step of another command, which runs after the orders. Reports list and count both.</summary>
+    public Step? Inner { get; init; }
+
     /// <summary>What the operator reads when it is complete.</summary>
     public string? Outcome { get; init; }
 }

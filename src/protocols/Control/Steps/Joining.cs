@@ -63,7 +63,8 @@ public static class Joining
 
     private static Order[] MeetAndAwait(IEnumerable<ObservedNode> nodes, ObservedNode member) =>
     [
-        .. nodes.Select(node => Meet(node, member)), Order.Say("Waiting for the cluster to join\n"), Order.Await(null, Missing, TimeoutMs),
+        .. nodes.Select(node => Meet(node, member)), Order.Say("Waiting for the cluster to join"),
+        Order.Await(null, Missing, TimeoutMs) with { PrintsDots = true },
     ];
 
     private static Order Meet(ObservedNode node, ObservedNode member) => new(node.Address, [member.Address]) { Kind = OrderKind.Meet };

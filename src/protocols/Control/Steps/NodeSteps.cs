@@ -29,11 +29,11 @@ public static class NodeSteps
         });
 
     /// <summary>A new primary refuses until its replicas and enough voters have connected, so it is asked until the timeout.</summary>
-    public static Step Durability(ObservedNode primary, string mode, int timeoutMs) =>
+    public static Step Durability(ObservedNode primary, string mode, int timeoutMs, string? announcement = null) =>
         On(primary, "durability", $"Switch durability {mode} for the shard of {primary.Address}",
             new Order(primary.Address, ["CLUSTER", "DURABILITY", mode.ToUpperInvariant()])
             {
-                Announcement = $">>> Switching durability {mode} for the shard of {primary.Address}",
+                Announcement = announcement ?? $">>> Switching durability {mode} for the shard of {primary.Address}",
                 IsTransient = static _ => true,
                 Advice = "Shards that have been switched stay so. To go on, run the command again.",
                 TimeoutMs = timeoutMs,

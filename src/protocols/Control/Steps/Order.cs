@@ -71,6 +71,9 @@ public sealed record Order(string Address, IReadOnlyList<string> Arguments)
     /// <summary>Returns what is missing, or null when the order is complete. A sent command sees its node, other orders see all.</summary>
     public Func<ObservedCluster, Wait?>? Awaits { get; init; }
 
+    /// <summary>Whether the wait prints a line with a dot for each second.</summary>
+    public bool PrintsDots { get; init; }
+
     /// <summary>Limits the repetitions, and then the wait for completion.</summary>
     public int TimeoutMs { get; init; } = 10_000;
 

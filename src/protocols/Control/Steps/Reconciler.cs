@@ -2,10 +2,11 @@
 // To remove a machine, shrink lists all nodes but those of that machine:
 //
 //   Membership   finds the members that are not listed
-//   Join         waits until they respond, and all members agree
+//   Agree        waits until they respond, and all members agree
 //   Shape        waits until all are in sync, and takes the next move of ScalePlan: slots leave the shards that go, nodes that stay
 //                fill the other shards, and replicas replace the primaries that go
-//   Removal      resets each node that has neither slots nor replicas left, and has the others forget it
+//   Removal      takes each node that has neither slots nor replicas left: waits until no backup or standby needs its history,
+//                resets it, has the others forget it, and waits until they have replaced it as a voter
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -71,7 +72,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
         }
 
         Target = $"{Count(shards, "shard")} with {Count(replicas, "replica")} each";
-        return !survey.IsUnformed ? Join(survey) ?? Shape(survey, shards) : new Step("create", $"Create a cluster of {survey.Size} nodes",
+        return !survey.IsUnformed ? Agree(survey) ?? Shape(survey, shards) : new Step("create", $"Create a cluster of {survey.Size} nodes",
             new Order(survey.Listed[0].Address, []) { Kind = OrderKind.Create });
     }
 
@@ -106,7 +107,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
     }
 
     /// <summary>Makes all listed nodes members, and has the cluster forget those that they replace; null when that is done.</summary>
-    private Decision? Join(Membership survey)
+    private Decision? Agree(Membership survey)
     {
         if (survey.SilentLeaver is { } silent)
         {
@@ -133,9 +134,14 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
 
         if (survey.Disagreement() is { } disagreement) return new Wait(WaitReason.Disagreement, disagreement);
         if (survey.Replaced.Find(view => !survey.Cluster.Replicas[view.Id].Any()) is not { } former) return null;
-        Decision removal = new Removal(survey.Cluster, commands).OfAbsent(former, former.Name);
-        return removal with { Text = $"Remove the former node {former.Name} from the cluster" };
+        Decision removal = new Removal(survey.Cluster, commands).OfAbsent(former, former.Id);
+        return AsDelNode(removal, former.Id, $"the former node {former.Name}", survey);
     }
+
+    // Scripts parse the output of del-node within that of scale and shrink.
+    private static Decision AsDelNode(Decision removal, string id, string name, Membership survey) => removal is not Step step ? removal
+        : new Step(step.Action, $"Remove {name} from the cluster",
+            Order.Say($">>> Removing node {id} from cluster {survey.Reference!.Address}")) { Facts = step.Facts, Inner = step };
 
     private Decision Shape(Membership survey, int shards)
     {
@@ -144,13 +150,13 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
             survey.Size / shards);
         Move? move = plan.Next();
         // This does not wait for a rolling update, which may be waiting for this node.
-        if (move?.Kind == MoveKind.Assign) return StepFor(move, cluster);
+        if (move?.Kind == MoveKind.Assign) return StepFor(move, survey);
         if (survey.Lack(goal.When) is { } lack) return new Wait(WaitReason.Update, lack.Text);
         if (survey.Lag() is { } lag) return new Wait(WaitReason.NotInSync, lag);
         // Clients that are sent to a node by its name may still have its former address.
         if (survey.Newcomer(goal.UptimeSeconds) is { } newcomer) return new Wait(WaitReason.Update, newcomer);
         if (cluster.OpenSlots is [_, ..] open) return NodeSteps.Close(cluster.Nodes[0], open);
-        if (move is { Kind: not MoveKind.Balance }) return StepFor(move, cluster);
+        if (move is { Kind: not MoveKind.Balance }) return StepFor(move, survey);
 
         // Slots move only between shards of the same mode.
         string[] kept = [.. plan.Primaries.Select(static primary => primary.Id)];
@@ -161,13 +167,14 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
             : new Done($"The cluster has {survey.Size} nodes in {Count(shards, "shard")}, and all are in sync.");
     }
 
-    private Decision StepFor(Move move, ObservedCluster cluster)
+    private Decision StepFor(Move move, Membership survey)
     {
+        ObservedCluster cluster = survey.Cluster;
         ObservedNode node = cluster.Find(move.Node!.Id)!;
         var removal = new Removal(cluster, commands) { AcceptsGap = goal.AcceptsGap };
         return move.Kind switch
         {
-            MoveKind.Remove => removal.Of(node),
+            MoveKind.Remove => AsDelNode(removal.Of(node), node.Id, node.Address, survey),
             MoveKind.Detach => removal.AfterReaders(node, NodeSteps.Detach(node)),
             MoveKind.Promote => NodeSteps.Promote(node),
             _ => removal.AfterReaders(node, NodeSteps.Replicate(node, cluster.Find(move.PrimaryId)!)),
