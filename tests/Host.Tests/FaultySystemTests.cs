@@ -32,7 +32,7 @@ public sealed class FaultySystemTests : IDisposable
             struct stat about;
             int isFolder = fstat(fd, &about) == 0 && S_ISDIR(about.st_mode);
             if (access(isFolder ? FAULTS "/folders" : FAULTS "/files", F_OK) != 0) return 0;
-            errno = EIO;
+            errno = access(FAULTS "/stale", F_OK) == 0 ? ESTALE : EIO;
             return -1;
         }
 
@@ -116,15 +116,18 @@ public sealed class FaultySystemTests : IDisposable
         Assert.Equal("OK", server.Ask("SET", "b", "1"));
     }
 
-    [Fact]
-    public void A_snapshot_that_cannot_be_synced_replaces_no_backup()
+    [Theory]
+    [InlineData(false, "Input/output error")]
+    [InlineData(true, "Stale file handle")]
+    public void A_snapshot_that_cannot_be_synced_replaces_no_backup(bool isStale, string error)
     {
+        SetFault("stale", isStale);
         ServerProcess server = Start("native", "--repl-diskless-sync-delay", "0");
         string backup = Path.Combine(_folder, "backup.rdb");
         File.WriteAllText(backup, "earlier");
         SetFault("files", true);
         Outcome outcome = Shell.Run("env", [$"LD_PRELOAD={Library}", SourceTree.Hexad, "cli", "-p", $"{server.Port}", "--rdb", backup]);
-        Assert.Contains("Input/output error", outcome.Error);
+        Assert.Contains(error, outcome.Error);
         Assert.Equal((1, "earlier"), (outcome.Code, File.ReadAllText(backup)));
     }
 

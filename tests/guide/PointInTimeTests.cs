@@ -296,8 +296,9 @@ public sealed class PointInTimeTests : ContentsScene
         string[] expected = Describe(source, isImport: false), restore = ["restore", target[0].Address, History];
         Empty(source);
         Call(source, 0, "SET", "since", "the accident");
-        Now(source[0]);
+        long beforeLastFlush = StampOf(Now(source[0]));
         Empty(source);
+        backup.AwaitStored(History, beforeLastFlush + 1);
         backup.Stop();
         Assert.Contains("gives the data of the later snapshot", Succeed("backup-check", History, "--cluster-rehearse"));
         Assert.Equal("", Shell.Run("/usr/bin/find", [History, "-perm", "/077"]).Output);
@@ -374,6 +375,25 @@ public sealed class PointInTimeTests : ContentsScene
         Empty(nodes);
         Succeed([.. restore, "latest"]);
         Assert.Equal(["0 price 10"], Strings(nodes));
+    }
+
+    [Fact, Trait("length", "long")]
+    public void A_backup_goes_on_without_its_first_node_reports_its_end_and_brings_the_latest_users_back()
+    {
+        ServerProcess[] source = StartLogging(3, replicas: 2), target = StartLogging(3, replicas: 0);
+        Succeed("shared-settings", source[0].Address, "on");
+        using (var first = new Backup(source[2], History, "--cluster-with-settings")) first.Stop();
+        Call([source[0]], 0, "ACL", "SETUSER", "shop", "on", ">secret");
+        source[2].Kill();
+        Call([source[0]], 0, "SET", "price", "10");
+        long written = StampOf(Now(source[0]));
+        using var backup = new Backup(source[2], History, "--cluster-with-settings");
+        backup.Await("snapshot-00000002");
+        Patience.Until(() => CNumber.Integer(source[1].Field("facts_backup_restorable_until_ms", "INFO", "facts")) >= written,
+            "it reports");
+        Succeed("restore", target[0].Address, History, "--cluster-until", "latest", "--cluster-with-settings");
+        Assert.Equal(["0 price 10"], Strings(target));
+        Assert.All(target, static node => Assert.False(node.Call("ACL", "GETUSER", "shop").IsNull));
     }
 
     private static string[] Choices(Outcome refusal)
