@@ -165,7 +165,6 @@ public sealed class ChangeHistoryTests() : ChangeScene(new ClusterPlan { Backlog
         Rewrite(0, 3);
         Assert.Contains("log of changes", Scene.Ask(0, "CLUSTER", "DURABILITY", "OFF"));
         Assert.Contains("log of changes", Scene.Ask(3, "CONFIG", "SET", "appendonly", "no"));
-        Assert.Contains("log of changes", Scene.Ask(1, "CLUSTER", "KEY-GROUPS", "ADD", "q=q:"));
         Assert.Contains("not the primary", Scene.Ask(3, "CLUSTER", "CHANGES", "OFF"));
         Scene.Kill(3);
         for (int i = 0; i < 3; i++) Assert.Equal("OK", Scene.Ask(i, "CLUSTER", "CHANGES", "OFF"));

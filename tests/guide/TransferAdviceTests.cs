@@ -34,7 +34,8 @@ public sealed class TransferAdviceTests : TransferScene
         Limit(moreBytes: 2_000_000);
         Assert.Contains("do not fit", Fail(change));
         Assert.Contains("do not fit", Fail([.. change, "--cluster-dry-run"]));
-        Assert.DoesNotContain("--cluster backup", Fail(change[..^1]));
+        Assert.DoesNotContain("--cluster-move-keys", Fail(change[..^1]));
+        Assert.Contains("do not fit", Fail([.. change[..^1], "--cluster-move-keys"]));
         OnAll("CONFIG", "SET", "maxmemory", "0");
 
         Call([_nodes[1]], 0, "CLUSTER", "SETSLOT", "0", "IMPORTING", _nodes[0].Call("CLUSTER", "MYID").Text);
@@ -48,21 +49,27 @@ public sealed class TransferAdviceTests : TransferScene
     }
 
     [Fact]
-    public void Each_change_has_a_backup_of_its_own_and_the_way_back_revives_no_other_key()
+    public void A_refusal_prints_the_move_which_keeps_large_values_and_compaction_rules()
+    {
+        Fill("q:", 3, bytes: 1_500_000);
+        string[] series = ["q:raw{7}", "q:sums{7}"];
+        foreach (string key in series) Call(_nodes, 0, "TS.CREATE", key);
+        Call(_nodes, 0, ["TS.CREATERULE", .. series, "AGGREGATION", "sum", "10"]);
+        Play(Printed(Fail("key-groups", Address, "add", "q=q:")));
+        Assert.Contains("whole slot: 5 keys |", Succeed("key-groups", Address));
+        Play(Printed(Fail("key-groups", Address, "remove", "q")));
+        Assert.Equal((5, 1_500_000), (KeyCount, Call(_nodes, 0, "STRLEN", "q:1").Integer));
+        Call(_nodes, 0, "TS.MADD", series[0], "1", "4", series[0], "11", "5");
+        Assert.Equal("4", Call(_nodes, 0, "TS.GET", series[1]).Elements[1].Text);
+    }
+
+    [Fact]
+    public void A_move_that_cannot_copy_its_keys_is_called_off()
     {
         Fill("q:", 10);
-        Call(_nodes, 0, "SET", "other", "v");
-        string[] adding = Printed(Fail("key-groups", Address, "add", "q=q:"));
-        Play(adding[..2]);
-        Call(_nodes, 0, "DEL", "other");
-        Call(_nodes, 0, "SET", "q:0", "newer");
-        Assert.Contains("whole slot: 1 key |", Succeed("key-groups", Address));
-        string refusal = Fail("key-groups", Address, "remove", "q");
-        Assert.Contains("not needed, the second command is enough: --cluster-delete-keys", refusal);
-        string[] removing = Printed(refusal);
-        Assert.NotEqual(adding[0], removing[0]);
-        Play(removing[1], adding[3]);
-        Assert.Equal((10, 0), (KeyCount, Call(_nodes, 0, "EXISTS", "other").Integer));
+        Call([_nodes[1]], 0, "ACL", "SETUSER", "default", "-dump");
+        Assert.Contains("has been called off", Fail("key-groups", Address, "add", "q=q:", "--cluster-move-keys"));
+        Assert.Equal((10, 1), (KeyCount, Call(_nodes, 0, "EXISTS", "q:7").Integer));
     }
 
     [Fact]

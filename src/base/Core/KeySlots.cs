@@ -19,7 +19,19 @@ public sealed class KeySlots
     }
 
     /// <summary>The groups by which another node may place keys, as during a change; otherwise null.</summary>
-    public KeyGroups? Rival { get; set; }
+    public KeyGroups? Rival { get; set => (field, ClosedFor) = (value, value ?? Move?.Target); }
+
+    /// <summary>The change whose keys a tool is moving, or null.</summary>
+    public GroupMove? Move { get; set => (field, ClosedFor) = (value, Rival ?? value?.Target); }
+
+    /// <summary>The groups because of which some keys are closed; null if none are.</summary>
+    public KeyGroups? ClosedFor { get; private set; }
+
+    /// <summary>The groups of earlier writes in the log of changes.</summary>
+    public GroupHistory History { get; set; } = GroupHistory.Empty;
+
+    /// <summary>Whether the node uses new groups, and does not know their barrier yet.</summary>
+    public bool AwaitsBarrier { get; set; }
 
     public bool HasGroups => _groups is not null;
 
@@ -29,8 +41,15 @@ public sealed class KeySlots
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public SlotIndex Of(ReadOnlySpan<byte> key) => _groups is null ? SlotIndex.Of(key) : _groups.SlotOf(key);
 
-    /// <summary>Whether a key must not be used, since another node may give it another slot.</summary>
-    public bool IsClosed(ReadOnlySpan<byte> key) => Rival is not null && Rival.SlotOf(key) != Of(key);
+    /// <summary>Whether clients must not use a key.</summary>
+    public bool IsClosed(ReadOnlySpan<byte> key) => HasRivalSlot(key) || Move?.Closes(key) == true;
+
+    /// <summary>The slot of a logged write; null while the node cannot tell on which side of a barrier it lies.</summary>
+    public SlotIndex? OfLogged(ReadOnlySpan<byte> key, long stamp) =>
+        History.At(stamp)?.SlotOf(key) ?? (AwaitsBarrier && HasRivalSlot(key) ? null : Of(key));
+
+    /// <summary>Whether another node may give a key another slot.</summary>
+    public bool HasRivalSlot(ReadOnlySpan<byte> key) => Rival is not null && Rival.SlotOf(key) != Of(key);
 
     /// <summary>Finds the slot of all keys that match a glob-style pattern, if they must have the same.</summary>
     public bool TryOfPattern(ReadOnlySpan<byte> pattern, out SlotIndex slot) => Groups.TrySlotOfPattern(pattern, out slot);

@@ -69,6 +69,9 @@ public sealed class ChangesModule : IModule, IChangeLog
         calls.Handle(Descriptions.Topic, rpc => Descriptions.Answer(rpc, node, Settings, _primary.Clock));
         _exports = new CopyExports(node, serving, storage, calls, crossShard, _primary);
         Links = new LinkCalls(node, serving, calls, this);
+        var barriers = new GroupBarriers(node, serving, cluster, calls, this, _primary);
+        calls.Handle(GroupBarriers.Topic, barriers.Serve);
+        cluster.KeyGroups.Log = barriers;
         migrations.ContinueHistory = ContinueHistory;
         _marks.Switched += Switched;
         _marks.SnapshotBegins += () => ShardLog.EndStamp(_primary.Clock, _marks.Last, node.Now);
@@ -194,7 +197,7 @@ public sealed class ChangesModule : IModule, IChangeLog
 
     bool IChangeLog.IsCopied(in Arguments call) =>
         LogNotes.IsChange(_node.Names.FindLogged(call)) || LogNotes.LabelOf(call, out _) != Label.None
-        || LogNotes.IsLinkedKey(call, out _);
+        || LogNotes.IsLinkedKey(call, out _) || LogNotes.IsBarrier(call);
 
     void IChangeLog.LabelRemoval(int database, ReadOnlySpan<byte> key, bool isEviction)
     {

@@ -6,6 +6,7 @@
 //   PING expired=STAMP     the same                the next command removes what has expired; with 0, under the stamp of the mark
 //   PING evicted=STAMP     the same                or what is evicted
 //   PING linked=KEY        the same                the next write in the slot of this key changes it without naming it
+//   PING key-groups=LIST   the same                a GroupBarrier, which readers get as a change of slot 0
 //                          #CHANGES-NEXT:TOKEN     ends a file that the one with this token continues
 //                          #CHANGES-FILE:TOKEN     begins a file, and is followed by the last mark with the state
 using System;
@@ -82,6 +83,9 @@ internal static class LogNotes
         key = isLinked ? call[1][Linked.Length..] : [];
         return isLinked;
     }
+
+    public static bool IsBarrier(in Arguments call) =>
+        call.Count == 2 && call[0].SequenceEqual("PING"u8) && call[1].StartsWith(GroupBarrier.Prefix);
 
     public static Label LabelOf(in Arguments call, out long stamp)
     {

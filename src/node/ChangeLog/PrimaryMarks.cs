@@ -89,7 +89,7 @@ internal sealed class PrimaryMarks(
             ? "this node is not the primary of a durable shard, or its writes are paused"
         : marks.State.IsOn ? null
         : !node.Options.AppendOnly ? "it is the append-only file, so each node needs appendonly yes"
-        : cluster.Machine.KeyGroups.Active.Stage != GroupStage.Open ? "the key groups are being changed"
+        : cluster.KeyGroups.IsChanging && !wasChecked && !node.IsStandby ? "the key groups are being changed"
         : OlderNode(wasChecked) is { } older ? $"{older.Address}:{older.Port} is another server, or is older than version 0.5.0"
         : !replication.Primary.AllRead(Features.Changes) ? "a replica is another server, or an older Hexad"
         : null;

@@ -42,7 +42,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         bool single = row.Keys.Length <= 1 && first > 0 && row.LastKey == first && first < call.Count;
         if (!single) return Look(session, row, call);
         bool isServed = !firstKey.IsNone && view.Slots.IsMine(new SlotIndex((ushort)firstKey.Slot)) && view.IsHealthy;
-        if (!isServed || node.KeySlots.Rival is not null) return Look(session, row, call);
+        if (!isServed || node.KeySlots.ClosedFor is not null) return Look(session, row, call);
         if (_calls is not null) _calls[firstKey.Slot]++;
         return null;
     }
@@ -114,7 +114,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
             if (row.FirstKey == 0 && row.Keys.Length == 0 && ShowsOldData(session, row.Flags)) return NoPrimary;
             if (row.FirstKey == 0 && row.Keys.Length == 0) continue;
             if (!view.IsStarted) return Down;
-            if (Gather(row, call.Words, ref found) is { } error) return error;
+            if (Gather(session, row, call.Words, ref found) is { } error) return error;
         }
 
         TransactionSlot = found.Slot;
@@ -140,7 +140,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         // A script that may write belongs to the primary, like a write.
         var found = new FoundKeys((row.Flags & Flags.RunsScript) != 0 ? serving.ScriptFlags.FlagsOf(row, call) : row.Flags);
         if (ScriptPlacement.Of(session, row).Slot is { } placed) return LookAtSlot(session, found with { Slot = placed, HasKeys = true });
-        if (Gather(row, call, ref found) is { } error) return error;
+        if (Gather(session, row, call, ref found) is { } error) return error;
         if (found.Slot < 0) return ShowsOldData(session, found.Does) ? NoPrimary : null;
         if (view.Slots.IsWithheld(found.Slot)) return Undecided;
         string? refusal = Unhealthy(found);
@@ -157,9 +157,9 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         : Unhealthy(found) ?? (IsMoving(found) ? SlotIsSplit(found.Slot) : Elsewhere(session, found));
 
     /// <summary>Adds the keys of a call to what was found; an error when they cannot be served together, or by anybody.</summary>
-    private string? Gather(CommandRow row, Arguments call, ref FoundKeys found)
+    private string? Gather(Session session, CommandRow row, Arguments call, ref FoundKeys found)
     {
-        if (GroupedCalls.RefusalOf(row, call, node.KeySlots) is { } closed) return closed;
+        if (GroupedCalls.RefusalOf(row, call, node.KeySlots) is { } closed && !part.KeyGroups.IsMover(session)) return closed;
         var keys = new CallKeys(row, call);
         bool namesKeys = row.Keys.Length == 0 || (row.Keys[0].Flags & KeyFlags.NotKey) == 0;
         while (keys.MoveNext())

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Calls;
 using Hexad.ChangeLog;
@@ -13,7 +14,8 @@ namespace Hexad.Standby;
 
 /// <summary>A standby's primary: asks the source for copies and changes, stores them, and applies those that are due.</summary>
 internal sealed class Follower(
-    NodeState node, ServingModule serving, CallsModule calls, ShardStore store, SourceWrites writes, FirstCopy copy, Survey survey)
+    NodeState node, ServingModule serving, CallsModule calls, ShardStore store, SourceWrites writes, FirstCopy copy, Survey survey,
+    BarrierWait barrier)
 {
     private const int RetryMs = 5_000, UsualLagMs = 1_000, CountLifetimeMs = 2_000, LeadsPerTimeout = 20;
 
@@ -104,8 +106,9 @@ internal sealed class Follower(
             // Until then, a shard could still spread the definitions of search that it had before.
             if (survey.AreAllStandby && _watch.Room == Room.Enough) LinkTo(source).Copy(missing, copy.Add);
         }
-        else if (rules.NextPull(served, node.Options.StandbyWindowBytes) is { } pull && pull.Stored < Ceiling)
+        else if (rules.NextPull(served, node.Options.StandbyWindowBytes) is { } pull && pull.Stored < Ceiling && barrier.MayPull)
         {
+            LinkTo(source).FollowsBarriers = !calls.Nodes.Any(static it => it.HasVersion05Features && !it.HasVersion06Features);
             LinkTo(source).Pull(pull.Slots, pull.After, page =>
                 (_arrived, _heard, _logged) = ((pull, page), (page.SourceStamp, page.BytesBehind, node.Now.Monotonic), null));
         }
@@ -134,8 +137,8 @@ internal sealed class Follower(
     private void Store(StandbyShard rules, Pull pull, PulledPage page)
     {
         _arrived = null;
-        StoredChange[] changes =
-            [.. page.Changes.Select(static it => new StoredChange(new(it.Position.Stamp), it.Position.Slot, it.Database, it.Command))];
+        List<StoredChange> changes = barrier.Admit(
+            page.Changes.Select(static it => new StoredChange(new(it.Position.Stamp), it.Position.Slot, it.Database, it.Command)));
         foreach (StoredChange change in changes)
         {
             if (writes.WhyUnfit(change) is not { } reason) continue;
@@ -144,11 +147,11 @@ internal sealed class Follower(
         }
 
         _refusal = null;
-        ChangeStamp ceiling = Ceiling;
+        var ceiling = ChangeStamp.Min(Ceiling, barrier.Ceiling);
         if (page.End.Stamp <= ceiling) rules.Receive(pull, changes, page.End, store.Served);
         else if (pull.Stored < ceiling)
             rules.Receive(pull, changes.Where(change => change.Stamp <= ceiling), ChangePosition.EndOf(ceiling), store.Served);
-        if (changes.Length > 0) WatchCommit();
+        if (changes.Count > 0) WatchCommit();
     }
 
     private void Refuse(string reason)
@@ -229,6 +232,7 @@ internal sealed class Follower(
         ChangeStamp stored = store.State.StoredOf(store.Owned);
         if (stored == 0) return (Cause.Copying, survey.AreAllStandby ? "" : "Another shard has yet to become a standby");
         if (lagMs is >= 0 and <= UsualLagMs) return (Cause.None, "");
+        if (barrier.Detail is { } detail) return (Cause.OtherShard, detail);
         if (survey.Error is { } error) return (Cause.OtherShard, error);
         bool waitsForOthers = store.Rules is { HasDue: false } rules && rules.Limit < stored - UsualLagMs / 2;
         if (waitsForOthers || survey.HasFullShard) return (Cause.OtherShard, "Another shard of the standby is further behind");

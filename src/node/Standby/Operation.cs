@@ -63,6 +63,15 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
 
         Send(new Order(OrderKind.Report), view =>
         {
+            // A cluster that has the data of some stamp finds later groups in the log.
+            bool hasData = kind == OrderKind.FollowAfter || (kind == OrderKind.Follow && view.Source?.Era == it.Era
+                && view.Role is StandbyRole.Following or StandbyRole.Stopped);
+            if (!hasData && WhyOtherGroups(it) is { } mismatch)
+            {
+                Fail(mismatch);
+                return;
+            }
+
             // Version 0.5.0 begins a new copy only under a new number.
             long? reader = kind == OrderKind.Replace && OlderNode is not null ? null : view.Source?.Reader;
             var order = new Order(kind, new StandbySource(address.Address, address.Port, it.Identity, new(it.Era), it.MaxAgeMs, it.MaxBytes)
@@ -121,7 +130,9 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     public void Seal(StandbySource? successor)
     {
         var order = new Order(OrderKind.Seal, successor);
-        Check(order, view => Dismiss(view, () => AwaitLastStamp(order)));
+        if (!node.IsStandby && node.KeySlots.ClosedFor is not null)
+            Fail("ERR A change of the key groups is open. To finish: hexad cli --cluster key-groups HOST:PORT --cluster-move-keys");
+        else Check(order, view => Dismiss(view, () => AwaitLastStamp(order)));
     }
 
     public void Unseal() => CheckAndSend(new Order(OrderKind.Unseal), _ => Ok());
@@ -235,11 +246,14 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
         }
     }
 
+    private string? WhyOtherGroups(SourceDescription it) =>
+        it.IsRegrouping || node.KeySlots.Rival is not null ? "TRYAGAIN The key groups are being changed"
+        : it.KeyGroups.Equals(node.KeySlots.Groups) ? null : $"MISMATCH The source has other key groups: '{it.KeyGroups}'";
+
     private string? WhyUnlike(SourceDescription it) =>
         it is { Era: 0, IsStandby: true } ? "NOSOURCE That cluster is a standby itself"
         : it.Era == 0 ? "NOSOURCE The log of changes is off there. Switch it on with hexad cli --cluster changes"
         : it.IsSharded != node.Options.IsSharded ? "MISMATCH A source and its standby must both be sharded, or both be single shards"
-        : !it.KeyGroups.Equals(node.KeySlots.Groups) ? $"MISMATCH The source has other key groups: '{it.KeyGroups}'"
         : it.Databases > node.Databases.VisibleCount
             ? $"MISMATCH The source has {it.Databases} databases, and this node {node.Databases.VisibleCount}"
         : null;

@@ -54,10 +54,15 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
     {
         Arguments call = Parse(change.Command.Span);
         if (WhyUnfit(call, change.Database, out CommandRow row) is { } reason) return reason;
-        if (!node.Options.IsSharded || row.Has(Flushes)) return null;
-        var keys = new CallKeys(row, call);
-        int slot = keys.MoveNext() ? keys.SlotBy(node.KeySlots) : 0;
+        int slot = SlotOf(change, row, call);
         return slot == change.Slot ? null : $"The source has a key in hash slot {change.Slot} that belongs to slot {slot} here";
+    }
+
+    /// <summary>Whether the key of a change has another slot here.</summary>
+    public bool IsMisplaced(StoredChange change)
+    {
+        Arguments call = Parse(change.Command.Span);
+        return WhyUnfit(call, change.Database, out CommandRow row) is null && SlotOf(change, row, call) != change.Slot;
     }
 
     /// <summary>Runs the changes of one stamp. Returns the first error, or null.</summary>
@@ -112,6 +117,13 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
         string? fault = RunOwn(0, "FUNCTION"u8.ToArray(), "FLUSH"u8.ToArray());
         foreach (byte[] source in sources) fault ??= RunOwn(0, "FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), source);
         return fault;
+    }
+
+    private int SlotOf(StoredChange change, CommandRow row, in Arguments call)
+    {
+        if (!node.Options.IsSharded || row.Has(Flushes)) return change.Slot;
+        var keys = new CallKeys(row, call);
+        return keys.MoveNext() ? keys.SlotBy(node.KeySlots) : 0;
     }
 
     private Arguments Parse(ReadOnlySpan<byte> command)

@@ -61,7 +61,8 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         var libraries = new FunctionCopy(node, functions, _store, writes);
         _copy = new FirstCopy(storage, _store, writes);
         _survey = new Survey(node, calls, _store, libraries);
-        _follower = new Follower(node, serving, calls, _store, writes, _copy, _survey);
+        var barrier = new BarrierWait(node, cluster.KeyGroups, _store, writes, _survey);
+        _follower = new Follower(node, serving, calls, _store, writes, _copy, _survey, barrier);
         _orders = new Orders(node, serving, storage, changes, _store, writes, libraries, _follower);
         _handover = new SlotHandover(storage, changes, _store, writes, _survey);
         _checks = new NodeChecks(node, serving, functions, () => Users!());
@@ -272,6 +273,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
     private void Upkeep()
     {
         _upkeepAt = _node.Now.Monotonic + UpkeepMs;
+        if (State.Role == StandbyRole.Copying && !_node.IsLoading) _cluster.KeyGroups.ForgetMove();
         if (_node is { IsStandby: true, IsDurableMember: false } && _store.MayWrite)
         {
             // It has been started from the dump of such a shard.

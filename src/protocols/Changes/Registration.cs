@@ -35,6 +35,9 @@ public sealed record Registration(ReaderKind Kind, string Id, string Name, long 
     /// <summary>The Unix time of a backup's last upload; 0 if there was none.</summary>
     public long UploadedAtMs { get; init; }
 
+    /// <summary>Whether all nodes of a standby can follow a <see cref="GroupBarrier"/>.</summary>
+    public bool FollowsBarriers { get; init; }
+
     /// <summary>The position up to which it has all slots.</summary>
     public ChangePosition Position =>
         Stored.With(AllSlots).Ranges.Min(static range => range.Generation) is > 1 and var stamp ? ChangePosition.EndOf(stamp) : default;
@@ -52,12 +55,13 @@ public sealed record Registration(ReaderKind Kind, string Id, string Name, long 
         {
             RestorableUntilMs = fields.Number(),
             UploadedAtMs = fields.Number(),
+            FollowsBarriers = fields.Number() == 1,
         };
         return fields.HasFailed || !IsId(id) || name.AsSpan().ContainsAnyExceptInRange('!', '~') ? null : read;
     }
 
     public string Encode() => Encoding.Latin1.GetString(new FieldWriter().Number((int)Kind).Text(Id).Text(Name).Text($"{Stored}")
-        .Number(Era).Number(SeenAtMs).Number(RestorableUntilMs).Number(UploadedAtMs).ToArray());
+        .Number(Era).Number(SeenAtMs).Number(RestorableUntilMs).Number(UploadedAtMs).Number(FollowsBarriers ? 1 : 0).ToArray());
 
     /// <summary>This report, with the other slots of an earlier one: each shard of a standby reports its own.</summary>
     public Registration After(Registration? earlier) =>

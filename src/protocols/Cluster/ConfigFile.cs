@@ -135,7 +135,7 @@ internal static class ConfigFile
                 if (arguments[i] == "generations" && !state.DurableSlots.TryLoadGenerations(arguments[i + 1])) return false;
                 if (arguments[i] == "endedGenerations" && !state.DurableSlots.TryLoadEnded(arguments[i + 1])) return false;
                 if (arguments[i] == "singleShard" && !state.SingleShard.TryLoad(arguments[i + 1])) return false;
-                if (arguments[i] == "keyGroups" && !state.KeyGroups.TryLoad(arguments[i + 1])) return false;
+                if (!state.KeyGroups.TryLoad(arguments[i], arguments[i + 1])) return false;
                 if (arguments[i] == "zones" && !ZoneText.TryLoad(arguments[i + 1], state.Nodes)) return false;
                 if (arguments[i] == "history" && !TakeHistory(arguments[i + 1])) return false;
                 if (arguments[i] == "settings") state.SharesSettings = true;

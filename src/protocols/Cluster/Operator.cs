@@ -373,6 +373,13 @@ public sealed class Operator
         return null;
     }
 
+    /// <summary>Closes the keys that a tool is going to move; null opens them.</summary>
+    public string? SetKeyMove(GroupMove? move)
+    {
+        _state.KeyGroups.SetMove(move);
+        return null;
+    }
+
     /// <summary>That status is on disk: acts on it, and announces it.</summary>
     public string? ActivateKeyGroups()
     {

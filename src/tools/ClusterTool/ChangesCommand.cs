@@ -120,7 +120,7 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
         log.Line($"Each node keeps files that a rewrite has replaced for {TimeSpan.FromMilliseconds(ageMs).TotalHours:0.##} hours, "
             + $"and up to {bytes / (double)(1 << 20):0.##} MB.");
         log.Note("While the log is on, these are refused: " + (map.Nodes[0].IsSingleShard ? "" : "SWAPDB, ")
-            + "changes of the key groups, appendonly no, switching durability off, and replicas of older releases.");
+            + "appendonly no, switching durability off, and replicas of older releases.");
         return Apply(Steps(map.Nodes.Where(IsShard), "Switch the log of changes on", "ON", $"{era}", $"{ageMs}", $"{bytes}"),
             $"The log of changes is on. Its stream is __changes__:{era}");
     }

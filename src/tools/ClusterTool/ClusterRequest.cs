@@ -90,6 +90,9 @@ public sealed record ClusterRequest
     /// <summary>Whether key-groups deletes the keys that would get another slot, and restore those that only the cluster has.</summary>
     public bool DeleteKeys { get; init; }
 
+    /// <summary>Whether key-groups moves the keys that get another slot.</summary>
+    public bool MoveKeys { get; init; }
+
     /// <summary>Whether restore copies only the keys that have another slot in the cluster than in the backup.</summary>
     public bool OnlyRegrouped { get; init; }
 

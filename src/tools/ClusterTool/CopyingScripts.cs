@@ -30,7 +30,8 @@ public static class CopyingScripts
             if (!script.IsLarge) continue;
             log.Warn($"*** The script {script.Name} copies large values, and fails beyond cluster-transaction-max-bytes. "
                 + (script.Group is { } group
-                    ? $"A key group avoids that: {log.Commands.Tool($"key-groups {map.Nodes[0].Address} add {group}")}"
+                    ? "A key group avoids that: "
+                        + log.Commands.Tool($"key-groups {map.Nodes[0].Address} add {group} {log.Option("move-keys")}")
                     : "A common hash tag avoids that."));
         }
 

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Core;
@@ -15,6 +16,9 @@ public sealed class GroupState(InfoFields info)
     public long Version => info.Number("cluster_key_groups_version") ?? 0;
 
     public bool IsChanging => info.Number("cluster_key_groups_changing") == 1;
+
+    /// <summary>The move for which this node has closed keys, or null.</summary>
+    public GroupMove? Move => GroupMove.Parse(Encoding.ASCII.GetString(KeyGroup.Unescape(info["cluster_key_groups_move"] ?? "") ?? []));
 
     /// <summary>Why this node has called the last change off, or null.</summary>
     public string? CalledOff => info["cluster_key_groups_called_off"];

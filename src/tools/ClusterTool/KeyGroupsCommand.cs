@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Core;
@@ -15,19 +14,32 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
     // Each node rewrites its files, the replicas after their primaries.
     private const int ChangeTimeoutMs = 3_600_000;
 
-    // Whether the nodes have called the change off because of stored keys.
-    private bool _hasFoundKeys;
+    private bool _hasResumed;
 
     /// <summary>How long a node is asked again while it refuses: replicas may have yet to connect.</summary>
     public int PatienceMs { get; init; } = 5000;
+
+    /// <summary>Whether the nodes have called the change off because of stored keys.</summary>
+    internal bool HasFoundKeys { get; private set; }
 
     /// <summary>Runs the command; returns the exit code.</summary>
     public int Run(Endpoint endpoint, IReadOnlyList<string> words)
     {
         if (words is not ([] or ["add", _, ..] or ["remove", _]))
             return Fail($"Usage: {log.Commands.Tool("key-groups HOST:PORT [add known|NAME=PREFIX,PREFIX... | remove NAME]")}");
+        if (request is { MoveKeys: true, DeleteKeys: true })
+            return Fail($"Choose {log.Option("move-keys")} or {log.Option("delete-keys")}.");
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null) return 1;
+        if (words.Count > 0 || request.MoveKeys)
+        {
+            if (FinishMove(map) is { } finished && (finished != 0 || request.DryRun)) return finished;
+        }
+        else
+        {
+            OpenKeyMove.Warn(map, log);
+        }
+
         if (words.Count > 0 && Change(map, words[0], string.Join(';', words.Skip(1))) is var exitCode && (exitCode != 0 || request.DryRun))
             return exitCode;
         if (GroupState.Of(map.Nodes[0]) is not { } state || !GroupState.Show(map, log)) return 1;
@@ -40,9 +52,26 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
     /// <summary>The step of a plan that gives a cluster without keys these groups.</summary>
     public PlanStep Adding(ClusterMap map, KeyGroups groups) => Step(map, "add", groups.ToString(), groups);
 
+    /// <summary>Gives a cluster exactly these groups; false after an error, which is printed.</summary>
+    internal bool Set(ClusterMap map, KeyGroups target) => Agree(map, "set", $"{target}", target);
+
+    // Null if no move is open.
+    private int? FinishMove(ClusterMap map)
+    {
+        if (OpenKeyMove.Find(map) is not { } open) return null;
+        if (!IsReady(map)) return 1;
+        if (!request.MoveKeys) return Fail(OpenKeyMove.Advice(map, log));
+        if (AwaitEnd(map, leastVersion: 0) is not [var state, ..]) return 1;
+        _hasResumed = true;
+        return new KeyMove(map, state.Groups.Equals(open.Target) ? open : open with { Former = state.Groups }, this, request, log).Resume();
+    }
+
+    private bool IsReady(ClusterMap map) => StandbyGuard.IsWritable(map, log) && (map.Missing.FirstOrDefault() is not { } silent
+        || Fail($"Key groups change only while all nodes are up. {map.WhyMissing(silent, log.Commands)}") == 0);
+
     private int Change(ClusterMap map, string verb, string argument)
     {
-        bool wasChanging = GroupState.Of(map.Nodes[0]) is { IsChanging: true };
+        bool wasChanging = _hasResumed || GroupState.Of(map.Nodes[0]) is { IsChanging: true };
         if (AwaitEnd(map, leastVersion: 0) is not [var state, ..]) return 1;
         KeyGroups? target = state.Groups.Without(argument);
         if (verb == "add" && !state.Groups.TryAdd(argument, out target, out string? error)) return Fail($"{error}.");
@@ -52,22 +81,27 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
             return verb == "add" || wasChanging ? 0 : Fail($"The cluster has no key group {Invocation.Word(argument)}. It has: {names}.");
         }
 
-        if (!StandbyGuard.IsWritable(map, log)) return 1;
-        if (map.Missing.FirstOrDefault() is { } silent)
-            return Fail($"Key groups change only while all nodes are up. {map.WhyMissing(silent, log.Commands)}");
+        if (!IsReady(map)) return 1;
         if (map.Nodes.FirstOrDefault(static node => !node.Knows("CLUSTER|KEY-GROUPS")) is { } older)
             return Fail($"{older.Address} knows no key groups. All nodes need Hexad 0.5.0 or later.");
         PlanStep change = Step(map, verb, argument, target);
         var run = new PlanRun(request, log);
-        if ((request.DeleteKeys || request.DryRun) && !map.Nodes.All(node => Send(node, "check"))) return 1;
+        if ((request.DeleteKeys || request.MoveKeys || request.DryRun) && !map.Nodes.All(node => Send(node, "check"))) return 1;
         if (map.Nodes[0].IsSingleShard || map.IsUnformed) return run.Run(new Plan([change]));
         var keys = new Regrouping(map, state.Groups, target, log);
-        if (!request.DeleteKeys && !request.DryRun && run.Run(new Plan([change])) is var exitCode && !_hasFoundKeys) return exitCode;
+        if (request.MoveKeys)
+        {
+            if (!keys.CanCarryOver(request)) return 1;
+            if (keys.KeyCount == 0 && run.Run(new Plan([change])) is var unused && !HasFoundKeys) return unused;
+            return new KeyMove(map, new GroupMove(state.Groups, target), this, request, log).Begin(keys);
+        }
+
+        if (!request.DeleteKeys && !request.DryRun && run.Run(new Plan([change])) is var exitCode && !HasFoundKeys) return exitCode;
         if (!keys.CanCarryOver(request)) return 1;
         if (request.DeleteKeys) return DeleteAndChange(map, keys, change, target);
         if (request.DryRun && keys.KeyCount == 0) return run.Run(new Plan([change]));
         if (request.DryRun) Fail($"{keys.KeyCount} keys would get another slot.");
-        ShowRecipe(map.Nodes[0].Address, $"{verb} {Invocation.Word(argument)}", state.Version, target);
+        AdviseMove($"key-groups {map.Nodes[0].Address} {verb} {Invocation.Word(argument)}");
         return 1;
     }
 
@@ -106,11 +140,11 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         string[] reasons = [.. map.Nodes.Zip(states).Where(static each => each.Second.CalledOff is not null)
             .Select(static each => $"\n{each.First.Address}: {each.Second.CalledOff}")];
         log.Bad($"[ERR] The key groups stay as they are.{string.Concat(reasons)}");
-        _hasFoundKeys = states.Exists(static state => FaultCode.Of(state.CalledOff) is FaultCode.KeysExist);
+        HasFoundKeys = states.Exists(static state => FaultCode.Of(state.CalledOff) is FaultCode.KeysExist);
         return false;
     }
 
-    private bool Send(ClusterNode node, params string[] arguments)
+    internal bool Send(ClusterNode node, params string[] arguments)
     {
         (bool isAccepted, string fault) = (false, "");
         Polling.Until(() => (isAccepted = node.TryRequest(out _, out fault, ["CLUSTER", "KEY-GROUPS", .. arguments]))
@@ -118,20 +152,12 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         return isAccepted || Fail($"Node {node.Address}: {fault}") == 0;
     }
 
-    // The backup of an earlier change may be the only copy of some keys, so each gets a new folder.
-    private void ShowRecipe(string address, string change, long version, KeyGroups target)
+    private void AdviseMove(string command)
     {
-        string folder;
-        do folder = $"before-key-groups-{++version}";
-        while (Path.Exists(folder));
         string eviction = request.AllowEviction ? $" {log.Option("allow-eviction")}" : "";
-        log.Line("A stored key never changes its slot. Stop the programs that use these keys, and carry the keys over by a backup:\n"
-            + $"  {log.Commands.Tool($"backup {address} {folder}")}\n"
-            + $"  {log.Commands.Tool($"key-groups {address} {change} {log.Option("delete-keys")}{eviction}")}\n"
-            + $"  {log.Commands.Tool($"restore {address} {folder} {log.Option("only-regrouped")}")}\n"
-            + $"Keep that backup until the restore has succeeded. To go back, undo the change with {log.Option("delete-keys")}, and run:\n"
-            + $"  {WayBack(address, folder, target)}\n"
-            + $"If the keys are not needed, the second command is enough: {log.Option("delete-keys")} deletes them for good.");
+        log.Line("This moves these keys, while only their calls pause:\n"
+            + $"  {log.Commands.Tool($"{command} {log.Option("move-keys")}{eviction}")}\n"
+            + $"If they are not needed, {log.Option("delete-keys")} in its place deletes them for good.");
     }
 
     private string WayBack(string address, string folder, KeyGroups target) =>

@@ -5,7 +5,7 @@ using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>The keys that a change of the key groups would give another slot. They are deleted, and come back from a backup.</summary>
+/// <summary>The keys that a change of the key groups would give another slot.</summary>
 internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups target, ClusterLog log)
 {
     private const int NamedRules = 10;
@@ -17,15 +17,19 @@ internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups ta
     /// <summary>The number of keys that <see cref="CanCarryOver"/> has found.</summary>
     public long KeyCount { get; private set; }
 
+    /// <summary>Their memory.</summary>
+    public long Bytes { get; private set; }
+
     /// <summary>Whether a node may have deleted keys.</summary>
     public bool HasDeleted { get; private set; }
 
-    /// <summary>Whether a restore after the change would bring back everything. Prints the obstacles, and changes nothing.</summary>
+    /// <summary>Whether a move or a restore would keep everything. Prints the obstacles, and changes nothing.</summary>
     public bool CanCarryOver(ClusterRequest request)
     {
         if (!new ClusterCheck(map, log, request).CanTakeKeys(quiet: true))
-            return Refuse("A restore needs a cluster without these errors.");
-        if (!map.Masters.All(master => master.InEachDatabase(_ => Survey(master))) || map.Observe(log) is not { } cluster) return false;
+            return Refuse("Keys can change their slots only in a cluster without these errors.");
+        if (!map.Masters.All(master => master.InEachDatabase(_ => Survey(master, request.MoveKeys)))) return false;
+        if (map.Observe(log) is not { } cluster) return false;
         var memory = new ShardRoom(cluster, request.AllowEviction);
         if (_splitRules.Count > 0)
         {
@@ -50,7 +54,7 @@ internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups ta
 
     private bool Moves(byte[] key) => present.SlotOf(key) != target.SlotOf(key);
 
-    private bool Survey(ClusterNode master)
+    private bool Survey(ClusterNode master, bool keepsOriginals)
     {
         if (SeriesRule.SplitBy(target, master) is not { } rules) return false;
         _splitRules.AddRange(rules);
@@ -59,7 +63,8 @@ internal sealed class Regrouping(ClusterMap map, KeyGroups present, KeyGroups ta
             byte[][] keys = [.. page.Where(Moves)];
             if (SlotLoads.SizesOf(master, keys) is not { } sizes) return false;
             KeyCount += keys.Length;
-            _addedBytes[master] -= sizes.Sum();
+            Bytes += sizes.Sum();
+            if (!keepsOriginals) _addedBytes[master] -= sizes.Sum();
             foreach ((byte[] key, long bytes) in keys.Zip(sizes)) _addedBytes[_owners[target.SlotOf(key).Value]!] += bytes;
             return true;
         });

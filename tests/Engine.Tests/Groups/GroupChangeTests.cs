@@ -181,7 +181,7 @@ public sealed class GroupChangeTests
     [Fact]
     public void A_single_shard_gets_groups_with_its_keys_in_place_and_keeps_them_in_its_conversion()
     {
-        const string Script = "EVAL return(redis.call('get',ARGV[1])) 1 rq:queue";
+        const string Script = "EVAL redis.call('incr',KEYS[1])redis.call('del',KEYS[1])return(redis.call('get',ARGV[1])) 1 rq:queue";
         var scene = new ShardScene(change: static options => options.AppendOnly = true);
         Assert.Equal(Ok, scene.Ask(scene[0], $"SET {Stray} 1"));
         Assert.Equal("$1\r\n1\r\n", scene.Ask(ShardScene.Relayed(scene[0]), $"{Script} {Stray}"));

@@ -16,6 +16,7 @@ internal sealed class Choices
           --episodes N      of each life (default: 4)
           --operations A,B  draws only these
           --faults A,B      draws only these, or none
+          --group-keys N    the size of a key group that is moved (default: 30)
           --stories FOLDER  gets the story of each life that fails
           --verbose         prints the stories
           --log             in the simulator, also prints what the nodes log
@@ -37,6 +38,7 @@ internal sealed class Choices
                 case "--episodes": Episodes = Number(); break;
                 case "--operations": Operations = Named(Value(), Operation.All, static each => each.Name); break;
                 case "--faults": Faults = Value() is not "none" and var names ? Named(names, Faults, static each => each.Name) : []; break;
+                case "--group-keys": GroupKeys = Number(); break;
                 case "--stories": Stories = Path.GetFullPath(Value()); break;
                 case "--verbose": IsVerbose = true; break;
                 case "--log": IsVerbose = ShowsLog = true; break;
@@ -44,7 +46,7 @@ internal sealed class Choices
                 default: throw new FormatException(Usage);
             }
 
-            if (option is "--episodes" or "--operations" or "--faults") Drawing += $" {option} {arguments[at]}";
+            if (option is "--episodes" or "--operations" or "--faults" or "--group-keys") Drawing += $" {option} {arguments[at]}";
 
             string Value() => ++at < arguments.Length ? arguments[at] : throw new FormatException($"{option} needs a value.");
             int Number() =>
@@ -61,6 +63,8 @@ internal sealed class Choices
     public int Minutes { get; } = int.MaxValue;
 
     public int Episodes { get; } = 4;
+
+    public int GroupKeys { get; } = 30;
 
     public Operation[] Operations { get; } = Operation.All;
 

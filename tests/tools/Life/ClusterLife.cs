@@ -34,6 +34,8 @@ internal sealed class ClusterLife
 
     public Settings Settings { get; }
 
+    public int GroupKeys => _choices.GroupKeys;
+
     public Side Source { get; private set; }
 
     public Side Standby { get; private set; }

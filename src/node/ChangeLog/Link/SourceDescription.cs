@@ -26,6 +26,9 @@ public sealed record SourceDescription(
 {
     internal const int MaxTextBytes = 64 << 10;
 
+    /// <summary>The last argument of PULL from a standby that follows changes of the key groups.</summary>
+    internal const string Barriers = "BARRIERS";
+
     private const int MaxDatabases = 1 << 24;
 
     public SourcePin Pin => new(Identity, Era);
@@ -38,6 +41,12 @@ public sealed record SourceDescription(
 
     /// <summary>Whether this node takes the standby's name as the last argument of COPY. This line may be absent.</summary>
     internal bool RegistersCopies { get; init; }
+
+    /// <summary>Whether this node takes <see cref="Barriers"/>. This line may be absent.</summary>
+    internal bool HasBarriers { get; init; }
+
+    /// <summary>Whether its key groups are being changed. This line may be absent.</summary>
+    public bool IsRegrouping { get; init; }
 
     /// <summary>That of the link.</summary>
     internal long Version { get; init; } = LinkProtocol.Version;
@@ -56,6 +65,8 @@ public sealed record SourceDescription(
         {
             Version = Number("version"),
             RegistersCopies = lines.ContainsKey("registers_copies"),
+            HasBarriers = lines.ContainsKey("regrouping"),
+            IsRegrouping = lines.GetValueOrDefault("regrouping") == "1",
             IsStandby = lines.GetValueOrDefault("standby") == "1",
             MaxMemoryBytes = lines.ContainsKey("maxmemory") ? Number("maxmemory") : 0,
         };
@@ -72,5 +83,6 @@ public sealed record SourceDescription(
     internal byte[] Encode() => Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture,
         $"version:{Version}\r\nidentity:{Identity}\r\nera:{Era}\r\nsharded:{(IsSharded ? 1 : 0)}\r\nkey_groups:{KeyGroups}\r\n" +
         $"databases:{Databases}\r\nstamp:{Stamp}\r\nmax_age_ms:{MaxAgeMs}\r\nmax_bytes:{MaxBytes}\r\n" +
+        $"regrouping:{(IsRegrouping ? 1 : 0)}\r\n" +
         $"keys:{KeyCount}\r\nbytes:{Bytes}\r\nstandby:{(IsStandby ? 1 : 0)}\r\nmaxmemory:{MaxMemoryBytes}\r\nregisters_copies:1\r\n"));
 }

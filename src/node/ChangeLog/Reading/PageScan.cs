@@ -73,7 +73,7 @@ internal sealed class PageScan(NodeState node, LogFiles files, PageWriter writer
         CommandRow? row = node.Names.FindLogged(call);
         if (stamp <= 0) stamp = marked;
         if (row is null && Page.Concerns(stamp)) _fault = UnknownAt(offset);
-        else if (!LogNotes.IsChange(row)) TakeOther(row, call);
+        else if (!LogNotes.IsChange(row) && !LogNotes.IsBarrier(call)) TakeOther(row, call);
         else if (_database < node.Databases.VisibleCount && Page.Concerns(stamp))
             writer.Take(new FoundChange(row!, call, _database, cause, encoded, offset), stamp);
     }
@@ -137,7 +137,8 @@ internal sealed class PageScan(NodeState node, LogFiles files, PageWriter writer
 
         if (label == Label.Part) _partStamp = stamp;
         else if (label != Label.None) _removal = (label, stamp);
-        else if (LogNotes.IsLinkedKey(call, out ReadOnlySpan<byte> key)) writer.AddLinkedKey(key);
+        else if (LogNotes.IsLinkedKey(call, out ReadOnlySpan<byte> key))
+            writer.AddLinkedKey(key, _partStamp > 0 ? _partStamp : _mark!.Value.Stamp);
         else if (row?.Group == Group.Transactions) EndUnit();
         else if (row?.Has(Traits.SelectsDatabase) == true && NumberText.TryInt64(call[1], out long index)) _database = (int)index;
     }

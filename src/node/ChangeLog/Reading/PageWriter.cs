@@ -48,9 +48,9 @@ internal sealed class PageWriter(NodeState node, LargeChanges large, FetchReques
     /// <summary>Why the page cannot be served, or null.</summary>
     public string? Fault { get; private set; }
 
-    public void AddLinkedKey(ReadOnlySpan<byte> key)
+    public void AddLinkedKey(ReadOnlySpan<byte> key, long stamp)
     {
-        int slot = node.Options.IsSharded ? node.KeySlots.Of(key).Value : 0;
+        int slot = SlotOf(key, stamp);
         if (!_linked.TryGetValue(slot, out HashSet<string>? keys)) _linked[slot] = keys = [];
         keys.Add(Encoding.Latin1.GetString(key));
     }
@@ -68,10 +68,18 @@ internal sealed class PageWriter(NodeState node, LargeChanges large, FetchReques
         }
 
         var keys = new CallKeys(found.Row, found.Call);
-        int own = keys.MoveNext() && node.Options.IsSharded ? keys.SlotBy(node.KeySlots) : 0;
+        int own = keys.MoveNext() ? SlotOf(found.Call[keys.Position], stamp) : 0;
         HashSet<string>? linked = null;
         if (_linked.Count > 0 && found.Cause == Label.None) _linked.Remove(own, out linked);
         if (Page.TryPlace(stamp, own, out position)) Add(position, found, flushedSlot: null, linked);
+    }
+
+    private int SlotOf(ReadOnlySpan<byte> key, long stamp)
+    {
+        if (!node.Options.IsSharded) return 0;
+        if (node.KeySlots.OfLogged(key, stamp) is { } slot) return slot.Value;
+        Fault = "the key groups are being changed";
+        return 0;
     }
 
     private void Add(ChangePosition position, in FoundChange found, int? flushedSlot, HashSet<string>? linked = null)
@@ -116,7 +124,8 @@ internal sealed class PageWriter(NodeState node, LargeChanges large, FetchReques
         int other = OtherDatabaseOf(row, call), optionalCount = (flushedSlot is null ? 0 : 1) + (isCut ? 1 : 0) + (other > 0 ? 1 : 0);
         _entry.Clear();
         ChangeEntries.Begin(_entry, position, 3 + keyCount + (linked?.Count ?? 0) + argumentCount + optionalCount,
-            cause switch { Label.Expired => "expired"u8, Label.Evicted => "evicted"u8, _ => "write"u8 });
+            LogNotes.IsBarrier(call) ? "key-groups"u8
+            : cause switch { Label.Expired => "expired"u8, Label.Evicted => "evicted"u8, _ => "write"u8 });
         _entry.Add("db"u8);
         _entry.Add(found.Database);
         _entry.Add("command"u8);

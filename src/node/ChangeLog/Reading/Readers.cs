@@ -61,10 +61,10 @@ internal sealed class Readers(NodeState node)
         .Select(static it => new Reader(it.Kind, it.Name, Registration.AllSlots, it.Position, it.SeenAtMs, CopyMs)));
 
     /// <summary>A shard of a standby has stored some slots up to a position. The standby keeps its id in its data.</summary>
-    public void Register(string id, long era, SlotRanges slots, ChangePosition stored)
+    public void Register(string id, long era, SlotRanges slots, ChangePosition stored, bool followsBarriers = false)
     {
-        if (Registration.IsId(id))
-            Registry.TryNote(new Registration(ReaderKind.Standby, id, id, era, slots.WithGeneration(Math.Max(1, stored.WholeStamp)), Now));
+        var report = new Registration(ReaderKind.Standby, id, id, era, slots.WithGeneration(Math.Max(1, stored.WholeStamp)), Now);
+        if (Registration.IsId(id)) Registry.TryNote(report with { FollowsBarriers = followsBarriers });
     }
 
     /// <summary>A client asks for the changes after a position. The bytes behind it are known only when it gets its reply.</summary>

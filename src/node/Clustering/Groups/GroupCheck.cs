@@ -52,9 +52,7 @@ internal sealed class GroupCheck(NodeState node, ServingModule serving, StorageM
     {
         ClusterMachine machine = cluster.Machine;
         if (node.IsLoading) return "a node is loading its data";
-        if (node.IsStandby) return "a standby and its source must have the same key groups";
-        if ((node.Conditions & (uint)NodeConditions.LogsChanges) != 0)
-            return "the log of changes is on, whose positions name hash slots. Switch it off first, and on again afterwards";
+        if (cluster.KeyGroups.Log.WhyNoBarrier() is { } reason) return reason;
         if (machine.Layout is { Stage: not ShardStage.Lasting }) return "the single shard is being converted";
         if (cluster.Routing.Obstacle?.Invoke() is not null || machine.IsDecidingSlots || cluster.View.HasOpenMoves)
             return "hash slots are being moved";
@@ -109,7 +107,7 @@ internal sealed class GroupCheck(NodeState node, ServingModule serving, StorageM
             if (_place.Cursor == 0) _place.Database++;
             for (int i = 0; i < _keys.Count; i++)
             {
-                if (!node.KeySlots.IsClosed(_keys[i])) continue;
+                if (!node.KeySlots.HasRivalSlot(_keys[i])) continue;
                 string shown = KeyGroup.Escape(_keys[i][..Math.Min(_keys[i].Length, ShownKeyBytes)]);
                 Obstacle = FaultCode.Add($"there are keys that would get another hash slot, such as {shown}", FaultCode.KeysExist);
                 return;

@@ -28,6 +28,7 @@ public sealed class KeyGroupsModule : IModule
     private MonotonicMs _renewAt;
     private (long Version, string Why) _calledOff = (-1, "");
     private long _seenNews;
+    private Session? _mover;
 
     internal KeyGroupsModule(NodeState node, ServingModule serving, StorageModule storage, ClusterModule cluster)
     {
@@ -39,9 +40,12 @@ public sealed class KeyGroupsModule : IModule
     public MonotonicMs NextWake => _check is { IsSearching: true } ? _node.Now.Monotonic
         : IsChanging || Membership.NewsCount != _seenNews ? _node.Now.Monotonic + TickMs : new MonotonicMs(long.MaxValue);
 
+    /// <summary>The log of changes sets this when the node is built.</summary>
+    public IGroupLog Log { get; set; } = null!;
+
     private GroupMembership Membership => _cluster.Machine.KeyGroups;
 
-    private bool IsChanging => Membership.Stored.Stage != GroupStage.Open || !ReferenceEquals(Membership.Stored, Membership.Active);
+    public bool IsChanging => Membership.Stored.Stage != GroupStage.Open || !ReferenceEquals(Membership.Stored, Membership.Active);
 
     /// <inheritdoc/>
     public void Start()
@@ -63,7 +67,8 @@ public sealed class KeyGroupsModule : IModule
         _check = own.Stage == GroupStage.Closed ? _check ?? new GroupCheck(_node, _serving, _storage, _cluster) : null;
         _check?.Tick(_rules.MayCheck(own, others, primary: null),
             _rules.MayCheck(own, others, _cluster.Machine.Myself.Primary is { } primary ? StatusOf(primary) : null));
-        GroupStatus next = _rules.Next(own, others, DigestOf(members), _check?.Finding ?? GroupFinding.Pending);
+        long? barrier = _rules.MayEnd(own, others) ? BarrierOf(own) : null;
+        GroupStatus next = _rules.Next(own, others, DigestOf(members), _check?.Finding ?? GroupFinding.Pending, barrier);
         if (next == own) LookForNewer(own, others);
         else Step(own, next, _check?.Obstacle ?? (_rules.HasRival(own, others) ? "another change was begun at the same time" : null));
     }
@@ -72,6 +77,7 @@ public sealed class KeyGroupsModule : IModule
     public void AddInfo(InfoText text)
     {
         GroupStatus own = Membership.Active;
+        if (Membership.Move is { } move) text.Line("cluster_key_groups_move", KeyGroup.Escape(Encoding.ASCII.GetBytes($"{move}")));
         if (own == GroupStatus.Initial && !IsChanging) return;
         // The tools of 0.5.0 read only the usual text, from INFO cluster. Its commas can break a client's parser of plain INFO.
         string usual = own.InUse.ToString();
@@ -91,6 +97,29 @@ public sealed class KeyGroupsModule : IModule
         .Select(group => new GroupUse(group, _node.Databases.CountInSlot(group.Slot), _node.Databases.BytesInSlot(group.Slot),
             _cluster.Router.CallsIn(group.Slot)));
 
+    /// <summary>A standby begins the change that its source has made. Returns what is in the way, or null.</summary>
+    public string? FollowSource(KeyGroups target) => IsChanging ? null : GroupCheck.WhyNotNow(_node, _cluster)
+        ?? _cluster.Machine.Operate(_node.Now, op => op.StoreKeyGroups(GroupChange.Begin(Membership.Stored, target)));
+
+    /// <summary>The data of this node is being replaced, so no key of a move is left.</summary>
+    public void ForgetMove()
+    {
+        if (Membership.Move is not null) _cluster.Machine.Operate(_node.Now, static op => op.SetKeyMove(null));
+    }
+
+    /// <summary>Closes the keys of a move for all clients but one; null opens them. Returns the error, or null.</summary>
+    internal string? SetMove(Operator op, Session session, GroupMove? move)
+    {
+        if (_mover is { IsClosing: false } other && other != session)
+            return FaultCode.Add($"Another client is moving keys. If it hangs, send CLIENT KILL ID {other.Id} here", FaultCode.NotNow);
+        if (move is not null && !_node.Options.IsSharded) return "The keys of a single shard need no move";
+        _mover = move is null ? null : session;
+        return op.SetKeyMove(move);
+    }
+
+    /// <summary>Whether a client may use closed keys.</summary>
+    internal bool IsMover(Session session) => session == _mover && _node.KeySlots.Rival is null;
+
     /// <summary>Begins a change to these groups, unless the cluster has them or is getting them. Returns the error, or null.</summary>
     internal string? Begin(Operator op, KeyGroups target)
     {
@@ -103,6 +132,7 @@ public sealed class KeyGroupsModule : IModule
     /// <summary>The error with which this node would refuse to begin a change, or null.</summary>
     internal string? WhyNotNow()
     {
+        if (_node.IsStandby) return "A standby gets its key groups from its source";
         if (IsChanging) return "Another change of the key groups has not ended yet";
         return !(Membership.IsAlone && Membership.IsEmpty) && GroupCheck.WhyNotNow(_node, _cluster) is { } obstacle
             ? FaultCode.Add($"The key groups cannot be changed now: {obstacle}", FaultCode.NotNow) : null;
@@ -115,8 +145,13 @@ public sealed class KeyGroupsModule : IModule
         _node.KeySlots.Groups = status.InUse;
         _cluster.Router.CountCalls(!status.InUse.IsEmpty);
         if (isNew && _storage.Persistence.IsReady) (_renewal, _storage.GroupsOfFiles) = (null, null);
+        (_node.KeySlots.History, _node.KeySlots.AwaitsBarrier) = (Membership.History, status.Stage == GroupStage.Switched);
         Close(status.Rival);
     }
+
+    // The owner of slot 0 ends a change, and the others follow its version: a node without slots may not know that the log is on.
+    private long? BarrierOf(GroupStatus change) =>
+        _cluster.Machine.Slots.Owner(0) is { IsMyself: false } || _node.IsLoading ? null : Log.WriteBarrier(change);
 
     private static GroupStatus StatusOf(ClusterNode member) => member.KeyGroups ?? GroupStatus.Initial;
 
@@ -126,9 +161,9 @@ public sealed class KeyGroupsModule : IModule
     // A client that watches or caches a key would not hear from the key's new shard.
     private void Close(KeyGroups? rival)
     {
-        if (!_node.Options.IsSharded || Equals(rival, _node.KeySlots.Rival)) return;
-        _node.KeySlots.Rival = rival;
-        if (rival is null) return;
+        if (!_node.Options.IsSharded || (Equals(rival, _node.KeySlots.Rival) && Membership.Move == _node.KeySlots.Move)) return;
+        (_node.KeySlots.Rival, _node.KeySlots.Move) = (rival, Membership.Move);
+        if (_node.KeySlots.ClosedFor is null) return;
         _serving.Watches.EndThoseOfClosedKeys();
         if (_serving.IsTracking) _serving.Tracker.DatabaseChanged();
     }

@@ -83,13 +83,13 @@ internal sealed class KeyQueues
             kept.EndIfDue();
         }
 
-        if (!ReferenceEquals(_endedFor, _node.KeySlots.Rival)) EndThoseOfClosedKeys();
+        if (!ReferenceEquals(_endedFor, _node.KeySlots.ClosedFor)) EndThoseOfClosedKeys();
     }
 
     // Such a key may come to another shard, which would know of no place.
     private void EndThoseOfClosedKeys()
     {
-        _endedFor = _node.KeySlots.Rival;
+        _endedFor = _node.KeySlots.ClosedFor;
         foreach (long id in _asked.Keys.ToArray())
         {
             if (!_asked.TryGetValue(id, out Asked asked) || !_node.KeySlots.IsClosed(asked.Key)) continue;

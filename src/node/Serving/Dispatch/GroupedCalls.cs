@@ -15,7 +15,7 @@ public static class GroupedCalls
     /// <summary>The error for a call with a key that is closed, or null.</summary>
     public static string? RefusalOf(CommandRow row, in Arguments call, KeySlots slots)
     {
-        if (slots.Rival is null) return null;
+        if (slots.ClosedFor is null) return null;
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
             if ((keys.Flags & KeyFlags.NotKey) == 0 && slots.IsClosed(call[keys.Position])) return Closed;
         return null;
@@ -56,7 +56,7 @@ public static class GroupedCalls
     public static string Advice(KeyGroup? group) =>
         group is not null
             ? $". The key group {group} would keep all such keys in one slot, and so on one shard: "
-                + $"hexad cli --cluster key-groups HOST:PORT add {group}"
+                + $"hexad cli --cluster key-groups HOST:PORT add {group} --cluster-move-keys"
             : "";
 
     private static bool StaysIn(int slot, CommandRow row, in Arguments call, KeySlots slots)

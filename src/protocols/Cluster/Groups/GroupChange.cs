@@ -61,11 +61,12 @@ public sealed class GroupChange
     /// <param name="others">What it has last heard from each node that it knows.</param>
     /// <param name="members">A digest of these nodes and itself.</param>
     /// <param name="finding">The result of its check.</param>
-    public GroupStatus Next(GroupStatus own, IReadOnlyList<GroupStatus> others, ulong members, GroupFinding finding)
+    /// <param name="barrier">The stamp with which it may end the change; 0 without a log, and null while it has to wait.</param>
+    public GroupStatus Next(GroupStatus own, IReadOnlyList<GroupStatus> others, ulong members, GroupFinding finding, long? barrier = 0)
     {
         if (others.FirstOrDefault(other => other.Version > own.Version && MayFollow(own, other.Groups)) is { } newer)
-            return GroupStatus.Settled(newer.Version, newer.Groups);
-        GroupStatus calledOff = GroupStatus.Settled(own.Version + 1, own.Groups);
+            return GroupStatus.Settled(newer.Version, newer.Groups, newer.Barrier);
+        GroupStatus calledOff = GroupStatus.Settled(own.Version + 1, own.Groups, own.Barrier);
         switch (own.Stage)
         {
             case GroupStage.Open:
@@ -78,10 +79,13 @@ public sealed class GroupChange
             case GroupStage.Clean:
                 return own with { Stage = MaySwitch(own, others, members) ? GroupStage.Switched : GroupStage.Clean, Members = members };
             default:
-                return others.All(other => other.HasReached(GroupStage.Switched, own)) || Broken == GroupRule.OpenWhenAllHaveSwitched
-                    ? GroupStatus.Settled(own.Version + 1, own.Target) : own;
+                return MayEnd(own, others) && barrier is { } stamp ? GroupStatus.Settled(own.Version + 1, own.Target, stamp) : own;
         }
     }
+
+    /// <summary>Whether all nodes have switched, so that the barrier may be written.</summary>
+    public bool MayEnd(GroupStatus own, IReadOnlyList<GroupStatus> others) => own.Stage == GroupStage.Switched
+        && (others.All(other => other.HasReached(GroupStage.Switched, own)) || Broken == GroupRule.OpenWhenAllHaveSwitched);
 
     /// <summary>Whether another node has closed for another change of the same version.</summary>
     public bool HasRival(GroupStatus own, IReadOnlyList<GroupStatus> others) => Broken != GroupRule.RivalChangeIsCalledOff

@@ -21,6 +21,11 @@ public sealed class GroupMembership
     /// <summary>The status that this node acts on, and announces.</summary>
     public GroupStatus Active { get; private set; } = GroupStatus.Initial;
 
+    /// <summary>The change whose keys are closed until a tool has moved them, or null.</summary>
+    public GroupMove? Move { get; private set; }
+
+    public GroupHistory History { get; private set; } = GroupHistory.Empty;
+
     public bool IsOnDisk => _state.Outbox.SavedVersion >= _storedIn;
 
     /// <summary>Grows when another node announces a new status.</summary>
@@ -41,7 +46,9 @@ public sealed class GroupMembership
     }
 
     /// <summary>Why keys must not come to this node from another shard now, or null.</summary>
-    public string? WhyFrozen => Stored.Stage == GroupStage.Open && Active.Stage == GroupStage.Open ? null
+    public string? WhyFrozen => Move is not null
+        ? "Keys are being moved for a change of the key groups. To finish: hexad cli --cluster key-groups HOST:PORT --cluster-move-keys"
+        : Stored.Stage == GroupStage.Open && Active.Stage == GroupStage.Open ? null
         : "The key groups of the cluster are being changed. Try again later; if a node is lost for good, forget it first";
 
     /// <summary>Why slots cannot pass between this node and another, or null.</summary>
@@ -50,8 +57,16 @@ public sealed class GroupMembership
 
     internal void Store(GroupStatus status)
     {
+        if (!status.Groups.Equals(Stored.Groups)) History = History.After(status.Barrier, Stored.Groups);
         (Stored, _storedIn) = (status, _state.Outbox.Version + 1);
         _state.Save(sync: true);
+    }
+
+    internal void SetMove(GroupMove? move)
+    {
+        Move = move;
+        _state.Save(sync: true);
+        Use(Active);
     }
 
     internal void Activate()
@@ -65,14 +80,31 @@ public sealed class GroupMembership
     {
         Invariant.That(status.Stage == GroupStage.Open);
         Store(status);
+        (Move, History) = (null, GroupHistory.Empty);
         Activate();
     }
 
     /// <summary>The line of nodes.conf. Releases that know no groups refuse it, and print it.</summary>
     internal string DescribeLine() => Stored.IsPlain ? "" : $"{LineName} {Stored} Remove all key groups before a downgrade\n";
 
-    /// <summary>The variable of nodes.conf that is left when all groups have been removed.</summary>
-    internal string DescribeVersion() => Stored is { IsPlain: true, Version: > 0 } ? $" keyGroups {Stored}" : "";
+    /// <summary>The variables of nodes.conf. The first is left when all groups have been removed.</summary>
+    internal string DescribeVersion() => (Stored is { IsPlain: true, Version: > 0 } ? $" keyGroups {Stored}" : "")
+        + (History == GroupHistory.Empty ? "" : $" formerKeyGroups {History}") + (Move is null ? "" : $" keyMove {Move}");
+
+    /// <summary>Takes any variable of nodes.conf; false if it is one of the key groups, and damaged.</summary>
+    internal bool TryLoad(string name, string text)
+    {
+        switch (name)
+        {
+            case "keyGroups": return TryLoad(text);
+            case "keyMove" when GroupMove.Parse(text) is { } move: Move = move; break;
+            case "formerKeyGroups" when GroupHistory.Parse(text) is { } history: History = history; break;
+            default: return name is not ("keyMove" or "formerKeyGroups");
+        }
+
+        Use(Active);
+        return true;
+    }
 
     internal bool TryLoad(string text)
     {

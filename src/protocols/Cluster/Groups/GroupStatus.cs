@@ -25,7 +25,7 @@ public enum GroupStage
 /// <param name="Groups">The groups of this version.</param>
 /// <param name="Stage">How far the next change is.</param>
 /// <param name="Target">The groups after that change; none without one.</param>
-/// <param name="Members">While it is clean: a digest of the nodes that it knows.</param>
+/// <param name="Members">While it is clean: a digest of the nodes that it knows. Before that: <see cref="Barrier"/>.</param>
 public sealed record GroupStatus(long Version, KeyGroups Groups, GroupStage Stage, KeyGroups Target, ulong Members = 0)
 {
     /// <summary>That of a new node, and of one that knows no groups.</summary>
@@ -40,7 +40,14 @@ public sealed record GroupStatus(long Version, KeyGroups Groups, GroupStage Stag
     /// <summary>Whether a node that knows no groups would place all keys alike.</summary>
     public bool IsPlain => Stage == GroupStage.Open && Groups.IsEmpty;
 
-    public static GroupStatus Settled(long version, KeyGroups groups) => new(version, groups, GroupStage.Open, KeyGroups.None);
+    /// <summary>
+    /// The stamp in the log of changes above which <see cref="Groups"/> hold, or 0. All nodes have it before one is clean again, so it
+    /// shares a field with the digest, and version 0.5.0 can read the status.
+    /// </summary>
+    public long Barrier => Stage <= GroupStage.Closed ? (long)(Members & long.MaxValue) : 0;
+
+    public static GroupStatus Settled(long version, KeyGroups groups, long barrier = 0) =>
+        new(version, groups, GroupStage.Open, KeyGroups.None, (ulong)barrier);
 
     /// <summary>Reads what <see cref="ToString"/> writes; null if it is damaged.</summary>
     public static GroupStatus? Parse(string text) =>

@@ -64,7 +64,7 @@ internal sealed class Rehearsal(HistoryFolder history, ClusterLog log)
         replay.Fill();
         ulong[] digests = new ulong[Layout.SlotCount];
         bool isRead = replay.ForEachLoaded((dump, server) => (!dump.HasDefinitions || AddDefinitions(server, digests))
-            && SearchDefinitions.DropFrom(server) && AddKeys(server, DumpFacts.KeyGroupsOf(dump.Fetch()), digests));
+            && SearchDefinitions.DropFrom(server) && AddKeys(server, replay.Groups ?? DumpFacts.KeyGroupsOf(dump.Fetch()), digests));
         return isRead && replay.FailedDumps.Count == 0 ? digests
             : throw new InvalidDataException($"Not all changes after {history.FolderOf(snapshot)} can be replayed.");
     }

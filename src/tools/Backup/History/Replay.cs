@@ -2,9 +2,11 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
+using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Backup;
@@ -28,6 +30,9 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
 
     /// <summary>The snapshots of these dumps, the newest first.</summary>
     public List<HistorySnapshot> Snapshots { get; } = [];
+
+    /// <summary>The key groups of the last barrier that <see cref="Fill"/> has read; null if those of the dumps still hold.</summary>
+    public KeyGroups? Groups { get; private set; }
 
     /// <summary>The slots that have a dump.</summary>
     public SlotSet Covered { get; } = new();
@@ -90,6 +95,13 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
 
             foreach (SavedChange change in history.Read(span, Snapshots[^1].Start, Stamp))
             {
+                if (GroupBarrier.GroupsIn(change.Command) is { } groups)
+                {
+                    Groups = groups;
+                    foreach ((_, ShardReplay each) in shards) each.Regroup(groups);
+                    continue;
+                }
+
                 (ShardReplay? replay, long stamp) = shardOfSlot[change.Slot == SavedChange.AllSlots ? 0 : change.Slot];
                 if (replay is null || change.Stamp <= stamp) continue;
                 replay.Add(change);

@@ -8,6 +8,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Text;
+using Hexad.Core;
 using Hexad.Wire.Bus;
 
 namespace Hexad.Backup;
@@ -39,6 +40,14 @@ public sealed class ShardReplay(Stream file, SlotSet slots)
         int database = Flush.DatabaseOf(change) ?? AllDatabases;
         if (!flushed.TryGetValue(database, out SlotSet? set)) flushed[database] = set = new SlotSet();
         set.Add(change.Slot);
+    }
+
+    /// <summary>Later flushes of slots mean the slots by these groups.</summary>
+    public void Regroup(KeyGroups groups)
+    {
+        EndStamp();
+        _last = default;
+        file.Write(Encoding.ASCII.GetBytes($"#GROUPS:{groups}\r\n"));
     }
 
     /// <summary>Writes what has waited for the end of its stamp. It also follows the last change.</summary>

@@ -58,7 +58,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (request.OnlyDefinitions) return RestoreDefinitions(map, path, dumps.FindAll(static dump => dump.HasDefinitions));
         DumpLoader load = (dump, action) => WithLoaded(map, dump, action);
         if (request.Pattern is not null) return new PatternRestore(request, map, log, load, Finish).Run(path, dumps, isComplete);
-        KeyGroups saved = dumps.Count == 0 ? KeyGroups.None : DumpFacts.KeyGroupsOf(dumps[0].Fetch());
+        KeyGroups saved = dumps.Count == 0 ? KeyGroups.None : GroupsOf(dumps[0]);
         if (GroupState.Of(map.Nodes[0]) is not { } cluster || Adoption(map, cluster, saved) is not { } adoption) return 1;
         KeyGroups groups = adoption.Length > 0 ? saved : cluster.Groups;
         if (request.OnlySlots is not null && !AreSlotsOfSource && !groups.Equals(saved))
@@ -70,6 +70,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 
         return RestoreKeys(map, new Source(path, dumps, isComplete), adoption, slots, groups);
     }
+
+    private KeyGroups GroupsOf(BackupDump dump) => _replay?.Groups ?? DumpFacts.KeyGroupsOf(dump.Fetch());
 
     private int RestoreKeys(ClusterMap map, Source source, PlanStep[] adoption, SlotSet slots, KeyGroups groups)
     {
@@ -89,7 +91,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         IEnumerable<PlanStep> steps = source.Dumps.Select(dump => new PlanStep("restore",
             $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {map.Masters.Count()} masters", () =>
             {
-                import.IsWanted = Selection(slots, DumpFacts.KeyGroupsOf(dump.Fetch()), groups);
+                import.IsWanted = Selection(slots, GroupsOf(dump), groups);
                 return Restore(map, dump, import, shared, state);
             })
         {
@@ -118,6 +120,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         }
 
         state.Delete();
+        if (request is { OnlyMissing: false, OnlySlots: null }) OpenKeyMove.CloseKeys(map, log);
+        OpenKeyMove.Warn(map, log);
         if (shared.HasLeftOut)
         {
             log.Warn("*** If these definitions were not dropped on purpose, as after a flush of all shards, this creates them:\n"
@@ -177,7 +181,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (isNew && map.Nodes.All(static node => node.Knows("CLUSTER|KEY-GROUPS")))
             return [new KeyGroupsCommand(request, log).Adding(map, saved)];
         log.Warn($"*** The cluster lacks the key groups '{lacking}' of the backup, and places all keys without them. If programs need "
-            + $"them, this adds them:\n{log.Commands.Tool($"key-groups {map.Nodes[0].Address} add {Invocation.Word(lacking)}")}");
+            + "them, this adds them:\n"
+            + log.Commands.Tool($"key-groups {map.Nodes[0].Address} add {Invocation.Word(lacking)} {log.Option("move-keys")}"));
         return [];
     }
 

@@ -20,6 +20,7 @@ public static class ClusterOptions
         "slave" => request with { Slave = true },
         "durable" => request with { Durable = true },
         "key-groups" => request with { KeyGroups = $"{request.KeyGroups};{KeyGroups.KnownWord}" },
+        "move-keys" => request with { MoveKeys = true },
         "delete-keys" => request with { DeleteKeys = true },
         "only-regrouped" => request with { OnlyRegrouped = true },
         "before-update" => request with { BeforeUpdate = true },

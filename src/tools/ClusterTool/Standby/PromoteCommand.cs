@@ -31,13 +31,29 @@ public sealed class PromoteCommand(ClusterRequest request, ClusterLog log)
         else if (request.Fence) steps.Add(StandbySteps.Fence($"{side}", status, request.Via ?? $"{side}"));
         foreach (Step step in steps) log.Line(step.Text);
         var plan = new Plan(steps) { Question = "Do that? (type 'yes' to accept): ", IsShown = true };
-        int exitCode = new PlanRun(request, log) { Perform = side.Perform }.Run(plan);
+        int exitCode = new PlanRun(request, log) { Perform = order => Perform(side, order) }.Run(plan);
         if (exitCode != 0 || request.DryRun) return exitCode;
         return side.Status() is { } now ? Conclude(side, now) : 1;
     }
 
+    // Clients must not take parked keys for missing ones. The last changes that a promotion applies can begin or end a move.
+    private void CloseMovingKeys(Side side, bool warns)
+    {
+        using ClusterMap? map = request.DryRun ? null : ClusterMap.Load(side.Endpoint, ClusterLog.Quiet(), request.Credentials);
+        if (map is null) return;
+        OpenKeyMove.CloseKeys(map, log);
+        if (warns) OpenKeyMove.Warn(map, log);
+    }
+
+    private bool Perform(Side side, Order order)
+    {
+        CloseMovingKeys(side, warns: false);
+        return side.Perform(order);
+    }
+
     private int Conclude(Side side, StandbyStatus status)
     {
+        CloseMovingKeys(side, warns: true);
         log.Report.Results.Add(status.Facts);
         log.Good($"[OK] {log.Commands.Role($"{side}", status)}");
         if (status.State == StandbyState.Promoted)

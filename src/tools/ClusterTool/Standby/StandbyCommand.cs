@@ -146,9 +146,10 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         ? InfoText.Databases(info.Text).Sum(database => InfoText.KeyCount(info.Text, database, "keys")) : -1;
 
     private static bool Empty(ClusterMap map, Side side, StandbyStatus status) =>
-        side.Order(out _, status.IsSealed ? "UNSEAL" : "RESET") && map.Masters.All(static master => master.Do("FLUSHALL", "ASYNC"));
+        side.Order(out _, status.IsSealed ? "UNSEAL" : "RESET") && map.Masters.All(static master => master.Do("FLUSHALL", "ASYNC"))
+        && OpenKeyMove.OpenKeys(map);
 
-    // The log of an empty cluster is in the way of this change, and a standby has none anyway.
+    // With version 0.5.0 the log is in the way of this change, and a standby has none anyway.
     private bool Regroup(Side side, KeyGroups own, KeyGroups wanted)
     {
         ClusterRequest inner = request with { Yes = true, DeleteKeys = false };

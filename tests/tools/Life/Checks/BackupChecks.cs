@@ -31,6 +31,7 @@ internal static class BackupChecks
         life.Insist(machine.Endpoint, "FLUSHALL");
         life.Insist(machine.Endpoint, "FUNCTION", "FLUSH");
         Result restore = life.Operator.TypeAndAmend($"restore {machine} {arguments}");
+        KeyMoves.Finish(life, restore);
         return (restore, restore.IsOk ? Contents.Of(life, machine.Endpoint) : null);
     }
 

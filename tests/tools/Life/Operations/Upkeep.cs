@@ -61,7 +61,7 @@ internal static class Upkeep
             () => life.Source.Info("changes", "changes_max_age_ms") == $"{days * 86_400_000L}" ? null : "the log has its old limits");
     }
 
-    /// <summary>That needs the log switched off and on.</summary>
+    /// <summary>While the log is off, as version 0.5.0 needed it.</summary>
     public static void AddKeyGroup(ClusterLife life)
     {
         (Side side, string name) = (life.Source, $"group{life.Episode.Number}");

@@ -30,6 +30,9 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
     /// <summary>The name under which the source lists this reader: the same for all primaries of a standby, and without spaces.</summary>
     public string Name { get; init; } = "hexad-standby";
 
+    /// <summary>Whether the next pulls say that the standby can follow a change of the key groups.</summary>
+    public bool FollowsBarriers { get; set; }
+
     /// <summary>The source that may answer pulls and copies.</summary>
     public SourcePin? Pin
     {
@@ -137,6 +140,8 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
             if (_request is FenceRequest) _connection.Fence(_request.Words);
             else if (_request is PiecesRequest && source.RegistersCopies)
                 _connection.Ask([.. _request.Words, Name], _request.MaxReplyBytes);
+            else if (FollowsBarriers && source.HasBarriers && _request.Words is ["PULL", ..] pull)
+                _connection.Ask([.. pull, SourceDescription.Barriers], _request.MaxReplyBytes);
             else _connection.Ask(_request.Words, _request.MaxReplyBytes);
         }
     }

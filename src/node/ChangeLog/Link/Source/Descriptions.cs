@@ -42,7 +42,8 @@ internal static class Descriptions
         var description = new SourceDescription(
             settings.Identity, settings.Era, node.Options.IsSharded, node.KeySlots.Groups, node.Databases.VisibleCount,
             clock.Read(node.Now), settings.MaxAgeMs, settings.MaxBytes, keys, bytes);
-        rpc.Respond((description with { IsStandby = node.IsStandby, MaxMemoryBytes = share }).Encode());
+        bool isRegrouping = node.KeySlots.Rival is not null;
+        rpc.Respond((description with { IsRegrouping = isRegrouping, IsStandby = node.IsStandby, MaxMemoryBytes = share }).Encode());
     }
 
     /// <summary>Null if a part is malformed. The first one is that of slot 0.</summary>
@@ -54,6 +55,7 @@ internal static class Descriptions
             Version = LinkProtocol.Version,
             Era = Array.Exists(parts, static part => part.Era == 0) ? 0 : parts.Max(static part => part.Era),
             IsStandby = Array.Exists(parts, static part => part.IsStandby),
+            IsRegrouping = Array.Exists(parts, static part => part.IsRegrouping),
             Stamp = parts.Max(static part => part.Stamp),
             KeyCount = parts.Sum(static part => part.KeyCount),
             Bytes = parts.Sum(static part => part.Bytes),

@@ -60,7 +60,7 @@ internal sealed class LinkCalls
 
     public void Begin(ref CommandContext command, Session session)
     {
-        string[] words = new string[Math.Min(command.Count - 2, 8)];
+        string[] words = new string[Math.Min(command.Count - 2, 9)];
         for (int i = 0; i < words.Length; i++)
             words[i] = command[i + 2].Length <= MaxWordBytes ? Encoding.Latin1.GetString(command[i + 2]) : "?";
         words[1] = words[1].ToUpperInvariant();
@@ -105,8 +105,8 @@ internal sealed class LinkCalls
         {
             ["DESCRIBE"] => Describe(call, SlotRanges.Empty),
             ["DESCRIBE", var text] when SlotRanges.TryParse(text, out SlotRanges? slots) => Describe(call, slots),
-            ["PULL", var era, var slots, var stamp, var number, var name] =>
-                Pull(call, NumberOf(era), SlotsOf(slots), NumberOf(stamp), NumberOf(number), name),
+            ["PULL", var era, var slots, var stamp, var number, var name, .. ([] or [SourceDescription.Barriers]) and var abilities] =>
+                Pull(call, NumberOf(era), SlotsOf(slots), NumberOf(stamp), NumberOf(number), name, abilities.Length > 0),
             ["PART", var member, var ticket, var offset] => Part(call, member, NumberOf(ticket), NumberOf(offset)),
             ["COPY", var era, var slots, var id, var token, .. { Length: <= 1 } name] =>
                 Copy(call, NumberOf(era), SlotsOf(slots), NumberOf(id), NumberOf(token), name.FirstOrDefault("")),
@@ -130,7 +130,7 @@ internal sealed class LinkCalls
         return null;
     }
 
-    private string? Pull(Call call, long? era, SlotRanges? slots, long? stamp, long? number, string name)
+    private string? Pull(Call call, long? era, SlotRanges? slots, long? stamp, long? number, string name, bool followsBarriers)
     {
         if (era is not > 0 || slots is null || stamp is null || number is null) return Syntax;
         var after = new ChangePosition(stamp.Value, number.Value);
@@ -138,7 +138,7 @@ internal sealed class LinkCalls
         if (after > ChangePosition.EndOf(after.Stamp) || !isName) return Syntax;
         call.Session.Name = Encoding.ASCII.GetBytes(name);
         if (era == _changes.Settings.Era) _changes.Readers.Note(call.Session, ReaderKind.Standby, slots, after);
-        _changes.Readers.Register(name, era.Value, slots, after);
+        _changes.Readers.Register(name, era.Value, slots, after, followsBarriers);
         call.Read = new ChangeRead(_node, _calls, _budget, call.Session, StreamCall.OfPull(era.Value, slots, after), result =>
         {
             if (result.Error is null && era == _changes.Settings.Era)

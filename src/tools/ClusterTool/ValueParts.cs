@@ -4,12 +4,11 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
-using Hexad.ClusterTool;
 
-namespace Hexad.Backup;
+namespace Hexad.ClusterTool;
 
 /// <summary>Sends a large payload with RESTORE-PART, since a node closes the connection at an argument above its limit.</summary>
-internal static class ValueParts
+public static class ValueParts
 {
     /// <summary>The least <c>proto-max-bulk-len</c>: every node takes a payload up to this size in one RESTORE.</summary>
     public const int WholeBytes = 1 << 20;

@@ -1,0 +1,48 @@
+using System.Linq;
+using Hexad.Client;
+using Hexad.Core;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>The record of a <see cref="KeyMove"/> that has not ended. It is a key, so backups and standbys have it too.</summary>
+public static class OpenKeyMove
+{
+    // No prefix has a brace, so no group has the hash tag "{".
+    private const string Key = "{{}key-groups-move";
+
+    private static readonly int Slot = SlotIndex.Of("{"u8).Value;
+
+    /// <summary>After a restore or for a promotion: closes the keys of a move that the data is in the middle of.</summary>
+    public static void CloseKeys(ClusterMap map, ClusterLog log)
+    {
+        if (Stored(map) is not { } move) return;
+        foreach (ClusterNode node in map.Nodes)
+        {
+            if (!node.TryRequest(out _, out string fault, "CLUSTER", "KEY-GROUPS", "CLOSE", $"{move}"))
+                log.Warn($"[WARNING] At {node.Address}, clients may miss keys that are being moved: {fault}");
+        }
+    }
+
+    /// <summary>Prints the command that finishes a move, if one is open.</summary>
+    public static void Warn(ClusterMap map, ClusterLog log)
+    {
+        if (Find(map) is not null) log.Warn($"[WARNING] {Advice(map, log)}");
+    }
+
+    internal static string Advice(ClusterMap map, ClusterLog log) => "A move of keys to other key groups has not ended. This finishes it:\n"
+        + $"  {log.Commands.Tool($"key-groups {map.Nodes[0].Address} {log.Option("move-keys")}")}";
+
+    /// <summary>The nodes still know a move whose record has been flushed or evicted.</summary>
+    internal static GroupMove? Find(ClusterMap map) =>
+        map.Nodes.Select(static node => GroupState.Of(node)?.Move).FirstOrDefault(static move => move is not null) ?? Stored(map);
+
+    internal static bool Store(ClusterMap map, GroupMove move) => Stored(map) == move || map.Owners()[Slot]!.Do("SET", Key, $"{move}");
+
+    internal static bool Delete(ClusterMap map) => map.Owners()[Slot]!.Do("DEL", Key);
+
+    internal static bool OpenKeys(ClusterMap map) => map.Nodes.All(static node =>
+        GroupState.Of(node) is { } state && (state.Move is null || node.Do("CLUSTER", "KEY-GROUPS", "OPEN")));
+
+    private static GroupMove? Stored(ClusterMap map) =>
+        map.Owners()[Slot] is { } owner && owner.TryRequest(out Reply record, out _, "GET", Key) ? GroupMove.Parse(record.Text) : null;
+}

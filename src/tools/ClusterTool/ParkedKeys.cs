@@ -1,0 +1,128 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Client;
+using Hexad.Core;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// The keys of a <see cref="KeyMove"/>. A parked one is named <c>{{NUMBER}moving:KEY</c>. Its hash tag begins with a brace, so it is in no
+/// group, and the number gives it the new slot of the key. The methods return false after an error, which is printed.
+/// </summary>
+internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
+{
+    private const string Infix = "}moving:";
+    private const int BatchBytes = 8 << 20;
+
+    private readonly ClusterNode?[] _owners = map.Owners();
+    private readonly byte[]?[] _prefixOfSlot = new byte[SlotIndex.Count][];
+    private readonly List<(ClusterNode Source, int Database, byte[][] Keys)> _copied = [];
+    private int _nextNumber;
+
+    /// <summary>Copies all originals. None is deleted before, since that would end the compaction rules of others.</summary>
+    public bool Copy() => ForOriginals((source, database, keys) =>
+    {
+        if (SlotLoads.SizesOf(source, keys) is not { } sizes) return false;
+        _copied.Add((source, database, keys));
+        long bytes = 0;
+        return keys.Zip(sizes).GroupBy(it => (bytes += it.Second) / BatchBytes, static it => it.First)
+            .All(batch => Copy(source, database, [.. batch]));
+    });
+
+    /// <summary>Deletes those that this run has copied.</summary>
+    public bool DeleteOriginals() => _copied.TrueForAll(static it => it.Source.InDatabase(it.Database, () => Delete(it.Source, it.Keys)));
+
+    /// <summary>Deletes the copies whose originals exist. Also false if others are left.</summary>
+    public bool DeleteCopies() => ForOriginals((source, database, keys) => keys.GroupBy(TargetOf)
+        .All(some => At(some.Key, source, database, () => Delete(some.Key, some.Select(ParkedName))))) && ForParked(static (_, _) => false);
+
+    /// <summary>A key can exist again if the keys were not closed, as after a restore into a running cluster. Then it is newer.</summary>
+    public bool PutBack() => ForParked((node, names) =>
+    {
+        // A key may have expired since the scan.
+        byte[][][] renames = Array.ConvertAll(names, static name => Command("RENAMENX", name, OriginalName(name)));
+        if (node.CallAll(renames, static error => error.StartsWith("ERR no such key"u8)) is not { } replies) return false;
+        byte[][] outdated = [.. names.Where((_, i) => replies[i] is { IsError: false, Integer: 0 })];
+        if (outdated is [var first, ..])
+            log.Warn($"*** {outdated.Length} keys exist again and keep their values, such as {QuotedText.Quote(OriginalName(first))}.");
+        return Delete(node, outdated);
+    });
+
+    private static byte[] Bytes(string text) => Encoding.ASCII.GetBytes(text);
+
+    private static byte[][] Command(string name, params byte[][] arguments) => [Bytes(name), .. arguments];
+
+    private static byte[] OriginalName(byte[] parked) => parked[(Array.IndexOf(parked, (byte)'}') + Infix.Length)..];
+
+    private static bool Delete(ClusterNode node, IEnumerable<byte[]> keys) =>
+        node.CallAll([.. keys.Select(static key => Command("UNLINK", key))]) is not null;
+
+    // The source has the database selected already, and must keep it.
+    private static bool At(ClusterNode target, ClusterNode source, int database, Func<bool> action) =>
+        target == source ? action() : target.InDatabase(database, action);
+
+    private bool Copy(ClusterNode source, int database, byte[][] keys)
+    {
+        if (source.CallAll([.. keys.SelectMany(static key => (byte[][][])[Command("PEXPIRETIME", key), Command("DUMP", key)])])
+            is not { } replies) return false;
+        return Enumerable.Range(0, keys.Length).Where(i => !replies[(2 * i) + 1].IsNull)
+            .GroupBy(i => TargetOf(keys[i]), i => Command("RESTORE", ParkedName(keys[i]), Bytes($"{Math.Max(0, replies[2 * i].Integer)}"),
+                replies[(2 * i) + 1].Bytes, Bytes("REPLACE"), Bytes("ABSTTL")))
+            .All(some => At(some.Key, source, database, () => Restore(some.Key, some)));
+    }
+
+    private bool Restore(ClusterNode target, IEnumerable<byte[][]> commands)
+    {
+        ILookup<bool, byte[][]> isLarge = commands.ToLookup(static command => command[3].Length > ValueParts.WholeBytes);
+        return target.CallAll([.. isLarge[false]]) is not null
+            && isLarge[true].All(command => ValueParts.Restore(target, command, static _ => false, log) is not null);
+    }
+
+    private ClusterNode TargetOf(byte[] key) => _owners[move.Target.SlotOf(key).Value]!;
+
+    private byte[] ParkedName(byte[] key)
+    {
+        int slot = move.Target.SlotOf(key).Value;
+        while (_prefixOfSlot[slot] is null)
+        {
+            byte[] prefix = Bytes($"{{{{{_nextNumber++}{Infix}");
+            _prefixOfSlot[SlotIndex.Of(prefix).Value] ??= prefix;
+        }
+
+        return [.. _prefixOfSlot[slot]!, .. key];
+    }
+
+    private bool ForOriginals(Func<ClusterNode, int, byte[][], bool> take)
+    {
+        static IEnumerable<KeyGroup> Only(KeyGroups one, KeyGroups other) => one.All.Where(it => $"{other.Find(it.Name)}" != $"{it}");
+        string[] prefixes = [.. Only(move.Former, move.Target).Concat(Only(move.Target, move.Former))
+            .SelectMany(static group => group.PrefixText.Split(',')).Distinct()];
+        // The prefix can also be in a hash tag. Without an escape, it has no character that a pattern treats specially.
+        return Scan(prefixes is [{ Length: > 0 } only] && !only.Contains('%') ? $"*{only}*" : "*", key => move.Moves(key), take);
+    }
+
+    private bool ForParked(Func<ClusterNode, byte[][], bool> take) =>
+        Scan($"{{{{*{Infix}*", name => name.AsSpan().SequenceEqual(ParkedName(OriginalName(name))), (node, _, names) => take(node, names));
+
+    // Full batches, since each write of a durable shard waits for its replicas.
+    private bool Scan(string pattern, Func<byte[], bool> isWanted, Func<ClusterNode, int, byte[][], bool> take) =>
+        map.Masters.Where(static node => node.Slots.Count > 0).All(node => node.InEachDatabase(database =>
+        {
+            const int BatchKeys = 2000;
+            List<byte[]> keys = [];
+            return KeyScan.Run(node, page =>
+            {
+                keys.AddRange(page.Where(isWanted));
+                return keys.Count < BatchKeys || Flush();
+            }, "MATCH", pattern, "COUNT", $"{BatchKeys}") && Flush();
+
+            bool Flush()
+            {
+                byte[][] batch = [.. keys];
+                keys.Clear();
+                return batch.Length == 0 || take(node, database, batch);
+            }
+        }));
+}

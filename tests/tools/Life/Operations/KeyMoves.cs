@@ -1,0 +1,156 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text.RegularExpressions;
+using Hexad.Client;
+
+namespace Hexad.Life;
+
+/// <summary>Changes of the key groups that move keys. The checks of the episode find a gap in the backup or in the stream.</summary>
+internal static partial class KeyMoves
+{
+    private const string Deadline = "4102444800000", Flag = "--cluster-move-keys";
+    private const int OthersPerKey = 10;
+
+    private static readonly string[] Steps = ["Close", "Copy", "Delete", "Changing", "Give", "Open"];
+
+    /// <summary>Keys that the application is writing join a group, and leave it again.</summary>
+    public static void MoveUsedKeys(ClusterLife life)
+    {
+        Side side = life.Source;
+        foreach (string prefixes in (string[])["text:,doc:,events:,scripted:", "unused:"])
+            life.Operator.Achieve(side, () => $"key-groups {side.Any} add used={prefixes} {Flag}");
+    }
+
+    /// <summary>Tells for how long a group among ten times as many other keys is closed.</summary>
+    public static void MoveManyKeys(ClusterLife life)
+    {
+        if (Prepare(life) is not { } name) return;
+        Send(life, life.Source.Balancer, Enumerable.Range(0, OthersPerKey * life.GroupKeys).Select(static i => $"SET other:{i} {i}"));
+        Compare(life, life.Standby.Balancer, name);
+        string copied = CopiedSlots(life);
+        Result result = life.Operator.Type($"key-groups {life.Source.Any} add {name}={name}: {Flag}");
+        ClusterLife.Require(result.IsOk, Rule.NoDeadEnd, $"the move fails: {result.Error}");
+        life.Tell($"The move of {life.GroupKeys} keys: {Pause().Match(result.Output).Value}");
+        CompareSides(life, name);
+        ClusterLife.Require(CopiedSlots(life) == copied, Rule.NoDestruction, "the standby has made a new copy");
+    }
+
+    /// <summary>At each step, the tool is killed, and sometimes a node. A restore to that time has all keys, too.</summary>
+    public static void KillKeyMove(ClusterLife life)
+    {
+        if (Prepare(life) is not { } name) return;
+        foreach ((int index, string step) in Steps.Index())
+        {
+            string change = $"add {name}={name}{(index % 2 == 0 ? ":" : "-unused:")}";
+            KillAt(life, change, step);
+            long killedMs = Ambient.UnixMs;
+            if (life.Dice.OneIn(2)) life.Dice.Of(life.Machines).Send(NodeSignal.Kill);
+            life.Operator.Mend();
+            life.Operator.Achieve(life.Source, () => $"key-groups {life.Source.Any} {change} {Flag}");
+            CompareSides(life, name);
+            if (!life.Episode.HasFaults) Restore(life, name, killedMs);
+        }
+    }
+
+    public static void PromoteInKeyMove(ClusterLife life)
+    {
+        if (Prepare(life) is not { } name) return;
+        (Side old, Side heir) = (life.Source, life.Standby);
+        life.Writer.Stop();
+        life.Insist(old.Balancer, "SET", "last", name);
+        HealthChecks.Eventually(life, () => life.Call(heir.Balancer, "GET", "last").Text == name ? null : "the standby does not follow");
+        KillAt(life, $"add {name}={name}:", life.Dice.Of(Steps));
+        Ambient.Sleep(life.Dice.Between(1, 1000));
+        Finish(life, life.Operator.Achieve(heir, () => $"promote {heir}"));
+        Compare(life, heir.Balancer, name);
+        life.ExchangeRoles();
+        life.Episode.Note(Events.HistoryEnded);
+        life.Operator.Achieve(old, () => $"standby {old} {heir} --cluster-replace");
+        CompareSides(life, name);
+    }
+
+    // Returns the name of the group, whose keys exist now; null for a single shard, which moves none.
+    private static string? Prepare(ClusterLife life)
+    {
+        if (life.Settings.IsSingleShard) return null;
+        life.Operator.Mend();
+        string name = $"moved{life.Episode.Number}";
+        Send(life, life.Source.Balancer, Enumerable.Range(0, life.GroupKeys).Select(i => $"SET {name}:{i} {i}"));
+        Send(life, life.Source.Balancer, ["SELECT 1", $"SET tagged{{{name}:x}} v PXAT {Deadline}"]);
+        Ambient.Sleep(1000);
+        return name;
+    }
+
+    private static void KillAt(ClusterLife life, string change, string step)
+    {
+        ITool tool = life.World.StartTool(
+            [.. life.Operator.Login("operator"), "--cluster", .. Advice.Split($"key-groups {life.Source.Any} {change} {Flag}")], "yes\n");
+        bool HasBegun() => tool.Output.Contains($">>> {step}", StringComparison.Ordinal);
+        while (tool.ExitCode is null && !HasBegun()) tool.WaitForExit(1);
+        tool.WaitForExit(life.Dice.Between(1, 30));
+        tool.Kill();
+        life.Tell($"key-groups {change} is killed\n{tool.Output}");
+        ClusterLife.Require(HasBegun(), Rule.NoDeadEnd, $"the move ends before the step {step}\n{tool.Output}");
+    }
+
+    private static void Restore(ClusterLife life, string name, long untilMs)
+    {
+        Machine machine = life.Rehearsal.Machines[0];
+        life.Insist(machine.Endpoint, "FLUSHALL");
+        life.Insist(machine.Endpoint, "FUNCTION", "FLUSH");
+        Finish(life, life.Operator.Achieve(life.Rehearsal, () => $"restore {machine} {life.Backup.Folder} --cluster-until {untilMs}"));
+        Compare(life, machine.Endpoint, name);
+    }
+
+    /// <summary>Runs the command for an open move, if another command has printed one.</summary>
+    public static void Finish(ClusterLife life, Result result)
+    {
+        if (Finishing().Match(result.Output) is not { Success: true, Value: var command }) return;
+        Result finished = life.Operator.Type(command);
+        ClusterLife.Require(finished.IsOk, Rule.NoDeadEnd, $"{command} fails: {finished.Error}");
+    }
+
+    private static string CopiedSlots(ClusterLife life) => string.Join(' ', life.Standby.Machines
+        .Select(machine => InfoText.Field(life.Insist(machine.Endpoint, "INFO", "standby").Text, "standby_total_copied_slots")));
+
+    private static void CompareSides(ClusterLife life, string name)
+    {
+        string SlotAt(Side side) => life.Insist(side.Machines[0].Endpoint, "CLUSTER", "KEYSLOT", $"{name}:0").Text;
+        Compare(life, life.Source.Balancer, name);
+        HealthChecks.Eventually(life, () => SlotAt(life.Source) == SlotAt(life.Standby) ? null : "the standby has other key groups");
+        Compare(life, life.Standby.Balancer, name);
+    }
+
+    private static void Compare(ClusterLife life, Endpoint endpoint, string name) => HealthChecks.Eventually(life, () =>
+    {
+        IEnumerable<int> all = Enumerable.Range(0, life.GroupKeys);
+        List<string> found =
+        [
+            .. Send(life, endpoint, all.Select(i => $"GET {name}:{i}")),
+            .. Send(life, endpoint, ["KEYS {{*", "SELECT 1", "KEYS {{*", $"PEXPIRETIME tagged{{{name}:x}}"]),
+        ];
+        return found.SequenceEqual([.. all.Select(static i => $"{i}"), "OK", Deadline]) ? null
+            : $"{endpoint} lacks moved keys, or has parked ones: {string.Join(' ', found.TakeLast(20))}";
+    });
+
+    private static List<string> Send(ClusterLife life, Endpoint endpoint, IEnumerable<string> commands)
+    {
+        using var caller = new Caller(life.World, "operator");
+        List<string> words = [];
+        foreach (string[][] batch in commands.Select(static command => command.Split(' ')).Chunk(2000))
+        {
+            Reply replies = Reply.Null();
+            HealthChecks.Eventually(life, () => (replies = caller.Pipeline(endpoint, batch)).IsError ? replies.Text : null);
+            words.AddRange(Caller.Words(replies));
+        }
+
+        return words;
+    }
+
+    [GeneratedRegex(@"closed for \d+ ms")]
+    private static partial Regex Pause();
+
+    [GeneratedRegex(@"key-groups \S+ --cluster-move-keys")]
+    private static partial Regex Finishing();
+}
