@@ -72,8 +72,9 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             : [join, NodeSteps.Replicate(joining, master, $">>> Configure node as replica of {master.Address}.")];
         if (master is null && isDurable)
         {
-            steps.Add(NodeSteps.Durability(joining, "on", NewVotersMs,
-                $">>> Switching durability on for {node.Address}, so that it can get slots of the durable shards."));
+            Step durability = NodeSteps.Durability(joining, "on", NewVotersMs,
+                $">>> Switching durability on for {node.Address}, so that it can get slots of the durable shards.");
+            steps.Add(durability with { Text = $"Switch durability on for {node.Address}" });
         }
 
         var run = new PlanRun(request, log) { Nodes = [.. map.Nodes, node], Perform = _ => isMember || AwaitReadmission(map, node) };
