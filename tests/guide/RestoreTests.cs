@@ -62,6 +62,22 @@ public sealed class RestoreTests : IDisposable
     }
 
     [Fact]
+    public void A_temporary_index_is_created_after_the_last_key_so_that_it_cannot_expire_meanwhile()
+    {
+        string backup = BackUp(() => Assert.Equal("OK", Ask(0, "FT.CREATE", "brief", "TEMPORARY", "600", "SCHEMA", "t", "TEXT")));
+        OnAll("FLUSHALL");
+        Patience.Until(() => Count("FT._LIST") == 0, "the index is gone");
+        using var node = Connection.Open(new Endpoint("127.0.0.1", _port), new ConnectOptions { ReplyTimeoutMs = Patience.UsualMs });
+        node.Call("MONITOR");
+        Assert.Equal(0, Tool("restore", Address, backup).Code);
+        Assert.Equal(1, Count("FT._LIST"));
+        bool hasKeys = false;
+        for (string line = ""; !line.Contains("\"FT.CREATE\"", StringComparison.Ordinal); line = node.Read().Text)
+            hasKeys |= line.Contains("] \"RESTORE\"", StringComparison.Ordinal);
+        Assert.True(hasKeys);
+    }
+
+    [Fact]
     public void A_restore_of_one_shard_revives_no_index_and_no_library_unless_the_cluster_has_no_keys()
     {
         string backup = BackUp(() =>

@@ -13,6 +13,7 @@ namespace Hexad.Backup;
 public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 {
     private readonly PlanRun _run = new(request, log);
+    private readonly List<byte[][]> _postponed = [];
 
     /// <summary>
     /// import host:port --from source — moves or copies all keys of another server to the cluster; returns the exit code.
@@ -53,7 +54,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         };
         string route = $"keys from {source.Address} to {map.Masters.Count()} masters";
         string text = request.Copy ? $"Copy {size.Integer} {route}" : $"Move {size.Integer} {route}, and delete them from the source";
-        var step = new PlanStep("import", text, () => Transfer(source, import, state))
+        var step = new PlanStep("import", text, () => Transfer(source, import, state) && SearchDefinitions.CreatePostponed(map, _postponed))
         {
             Facts = [("from", source.Address), ("keys", size.Integer)],
             Size = size.Integer,
@@ -107,8 +108,11 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
     // A TEMPORARY index would take the keys that the cluster has already along when it expires.
     private bool CopyDefinitions(ClusterNode source, ClusterMap map) =>
-        new SearchDefinitions(request, map, log) { CreatesNoTemporary = map.Masters.Any(static master => master.CountKeys() != 0) }
-            .CopyFrom(source);
+        new SearchDefinitions(request, map, log)
+        {
+            CreatesNoTemporary = map.Masters.Any(static master => master.CountKeys() != 0),
+            Postponed = _postponed,
+        }.CopyFrom(source);
 
     // Prints them, as an error or as a warning. A move that has come to its end has seen none on the nodes that got its keys.
     private bool AcceptsEvictions(long count, bool hasFailed)

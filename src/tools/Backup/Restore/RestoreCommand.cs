@@ -92,7 +92,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {map.Masters.Count()} masters", () =>
             {
                 import.IsWanted = Selection(slots, GroupsOf(dump), groups);
-                return Restore(map, dump, import, shared, state);
+                return Restore(map, dump, import, shared, state) && (dump != source.Dumps[^1] || shared.CreateTemporary());
             })
         {
             Facts = [("file", dump.File), ("keys", dump.Keys)],

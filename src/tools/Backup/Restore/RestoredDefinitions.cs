@@ -21,6 +21,7 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
 {
     private readonly bool _hasKeys = map.Masters.Any(static master => master.CountKeys() != 0);
     private readonly HashSet<string> _warnings = [];
+    private readonly List<byte[][]> _postponed = [];
 
     /// <summary>Whether definitions have been left out that <c>only-definitions</c> would create.</summary>
     public bool HasLeftOut { get; private set; }
@@ -45,6 +46,7 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
         {
             CreatesNothing = ChangesNothing,
             CreatesNoTemporary = _hasKeys,
+            Postponed = request.OnlyDefinitions ? null : _postponed,
             Warn = WarnOnce,
         };
         if (!search.MoveFrom(dump)) return false;
@@ -53,6 +55,9 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
         return dump.Ask(out Reply libraries, "FUNCTION", "LIST", "WITHCODE")
             && libraries.Elements.OrderBy(library => RivalOf(library) is not null).All(library => Copy(dump, library));
     }
+
+    /// <summary>Follows the last key; false after an error, which is printed.</summary>
+    public bool CreateTemporary() => SearchDefinitions.CreatePostponed(map, _postponed);
 
     private static IReadOnlyList<Reply> LibrariesOn(ClusterNode master) =>
         master.TryRequest(out Reply list, out _, "FUNCTION", "LIST") ? list.Elements : [];

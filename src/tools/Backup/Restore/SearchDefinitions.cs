@@ -12,6 +12,7 @@ namespace Hexad.Backup;
 
 /// <summary>
 /// Copies indexes, aliases, synonyms and dictionaries to a cluster. That is done before the keys, which are then indexed as they arrive.
+/// TEMPORARY indexes can wait for the last key: nobody queries them meanwhile, so they could expire and take their keys along.
 /// </summary>
 internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, ClusterLog log)
 {
@@ -22,6 +23,9 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
 
     /// <summary>The same for TEMPORARY indexes, with their aliases and synonyms.</summary>
     public bool CreatesNoTemporary { get; init; }
+
+    /// <summary>Takes the commands for TEMPORARY indexes, for <see cref="CreatePostponed"/>; null to send them at once.</summary>
+    public List<byte[][]>? Postponed { get; init; }
 
     /// <summary>Takes the warnings about definitions that are not created, in place of the log.</summary>
     public Action<string>? Warn { get; init; }
@@ -36,7 +40,11 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
     /// <summary>Takes them from a temporary server, and drops its indexes, which it need not build.</summary>
     public bool MoveFrom(ClusterNode dump) => dump.Ask(out Reply commands, List) && DropFrom(dump) && Create(commands);
 
-    /// <summary>Only drops them.</summary>
+    /// <summary>Sends what has been postponed; false after an error, which is printed.</summary>
+    public static bool CreatePostponed(ClusterMap map, List<byte[][]> commands) =>
+        map.Masters.First(static master => master.Slots.Count > 0).CallAll(commands, IsKept) is not null;
+
+    /// <summary>Only drops the indexes of a temporary server.</summary>
     public static bool DropFrom(ClusterNode dump) => dump.Ask(out Reply names, "FT._LIST")
         && dump.CallAll([.. names.Elements.Select(static name => new[] { "FT.DROPINDEX"u8.ToArray(), name.Bytes })]) is not null;
 
@@ -84,6 +92,13 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
     private static bool IsTemporary(Reply creation) =>
         creation.Elements.Skip(2).Select(static word => word.Text).TakeWhile(static word => word != "SCHEMA").Contains("TEMPORARY");
 
+    private static byte[][] WithInitialScan(Reply command)
+    {
+        int at = command.Elements[0].Text != "FT.CREATE" ? -1
+            : command.Elements.Select(static it => it.Text).TakeWhile(static it => it != "SCHEMA").ToList().LastIndexOf("SKIPINITIALSCAN");
+        return [.. Words(command).Where((_, i) => i != at || i < 2)];
+    }
+
     private static bool AreEqual(byte[][] a, byte[][] b) =>
         a.Length == b.Length && a.Zip(b).All(static pair => pair.First.AsSpan().SequenceEqual(pair.Second));
 
@@ -119,17 +134,18 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
         foreach (string name in differing)
             warn($"*** The cluster has another index named {QuotedText.Quote(Encoding.Latin1.GetBytes(name))}, which stays as it is.");
         WarnOfAliases(list, existing, target, warn);
-        HashSet<string> temporary = [.. Creations(list).Where(command => CreatesNoTemporary && IsTemporary(command)).Select(IndexOf)];
+        HashSet<string> temporary = [.. Creations(list).Where(IsTemporary).Select(IndexOf)];
         List<byte[][]> commands = [], present = [.. existing.Elements.Select(Words)];
         foreach (Reply command in list.Elements)
         {
             bool isOfIndex = command.Elements[0].Text != "FT.DICTADD";
             if (isOfIndex && differing.Contains(IndexOf(command))) continue;
             byte[][] words = Words(command);
-            bool isTemporary = isOfIndex && temporary.Contains(IndexOf(command));
+            bool expires = isOfIndex && temporary.Contains(IndexOf(command)), isTemporary = expires && CreatesNoTemporary;
             if (!CreatesNothing && !isTemporary)
             {
-                commands.Add(words);
+                if (expires && Postponed is not null) Postponed.Add(WithInitialScan(command));
+                else commands.Add(words);
             }
             else if (!present.Exists(other => AreEqual(other, words)))
             {
