@@ -9,6 +9,7 @@
 //   PING key-groups=LIST   the same                a GroupBarrier, which readers get as a change of slot 0
 //                          #CHANGES-NEXT:TOKEN     ends a file that the one with this token continues
 //                          #CHANGES-FILE:TOKEN     begins a file, and is followed by the last mark with the state
+//                          #CHANGES-SUM:BLOCK      the offset, length and checksum of an earlier Block of this file
 using System;
 using System.Buffers;
 using System.Buffers.Text;

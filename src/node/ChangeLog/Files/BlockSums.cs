@@ -1,5 +1,7 @@
 using System;
+using System.Buffers.Text;
 using System.Collections.Generic;
+using System.Text;
 using Hexad.Core;
 using Hexad.Wire;
 
@@ -9,6 +11,27 @@ namespace Hexad.ChangeLog;
 internal readonly record struct Block(long Offset, int Length, ulong Crc)
 {
     public long End => Offset + Length;
+
+    private static ReadOnlySpan<byte> Prefix => "#CHANGES-SUM:"u8;
+
+    /// <summary>Reads what <see cref="ToLine"/> returns; null for any other annotation.</summary>
+    public static Block? OfLine(ReadOnlySpan<byte> line)
+    {
+        if (!line.StartsWith(Prefix)) return null;
+        line = line[Prefix.Length..];
+        return TryTake(ref line, out ulong offset) && TryTake(ref line, out ulong length) && TryTake(ref line, out ulong crc)
+            && offset <= long.MaxValue / 2 && length is > 0 and <= BlockSums.BlockBytes ? new Block((long)offset, (int)length, crc) : null;
+    }
+
+    /// <summary>An annotation for a later place in the same file.</summary>
+    public byte[] ToLine() => [.. Prefix, .. Encoding.ASCII.GetBytes($"{Offset:x}:{Length:x}:{Crc:x16}\r\n")];
+
+    private static bool TryTake(ref ReadOnlySpan<byte> line, out ulong number)
+    {
+        if (!Utf8Parser.TryParse(line, out number, out int digits, 'x') || digits == line.Length) return false;
+        line = line[(digits + 1)..];
+        return true;
+    }
 }
 
 /// <summary>The checksums of a file, from the bytes that the writer had in memory, or else from its first scan.</summary>
@@ -26,9 +49,9 @@ internal sealed class BlockSums
     {
         for (int at = offset >= End ? _blocks.Count - 1 : IndexOf(offset); !bytes.IsEmpty;)
         {
-            if (at < 0 || _blocks[at].End != offset || _blocks[at].Length == BlockBytes) _blocks.Insert(++at, new Block(offset, 0, 0));
+            if (at < 0 || _blocks[at].End != offset || offset % BlockBytes == 0) _blocks.Insert(++at, new Block(offset, 0, 0));
             Block block = _blocks[at];
-            int length = Math.Min(bytes.Length, BlockBytes - block.Length);
+            int length = Math.Min(bytes.Length, BlockBytes - (int)(offset % BlockBytes));
             _blocks[at] = new Block(block.Offset, block.Length + length, Crc64.Continue(block.Crc, bytes[..length]));
             bytes = bytes[length..];
             offset += length;

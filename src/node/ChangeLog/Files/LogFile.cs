@@ -49,6 +49,12 @@ internal sealed class LogFile(string name)
 
     public BlockSums Sums { get; } = new();
 
+    /// <summary>The offset from which the checksums of this process's appends are not noted in the file yet.</summary>
+    public long SumsNotedTo { get; set; }
+
+    /// <summary>Whether it was damaged before <see cref="Sums"/> were computed, so that they must not be stored.</summary>
+    public bool HasFalseSums { get; set; }
+
     /// <summary>Those that scans have passed, by their offsets.</summary>
     public Dictionary<long, Section> Sections { get; } = [];
 

@@ -6,6 +6,7 @@
 //
 // So a node without the log, and any other server, deletes them as it does all history. An index also has the checksums. A file that
 // has none, or has grown since, is scanned. The writer begins another file at a sixteenth of the size, so history goes in small parts.
+// The file in use has no index on disk, so it notes its checksums in annotations, with which a scan compares it.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -87,6 +88,7 @@ internal sealed class LogFiles(NodeState node, StorageModule storage, StampClock
     {
         if (!Writer.IsOpen || Writer.IsGivenUp) return;
         if (_written is null || _writtenPath != Writer.Path) Attach();
+        if (mark is { } next) NoteSums(_written!, mayBeLast: next.Closed >= next.Written);
         Writer.NoteStart(line);
         _written!.Unwritten.Enqueue((Writer.End, mark, line));
     }
@@ -165,7 +167,7 @@ internal sealed class LogFiles(NodeState node, StorageModule storage, StampClock
         foreach (LogFile file in kept)
         {
             long ageMs = Now.Value - file.EndedAt.Value;
-            bool isDue = ageMs > settings.MaxAgeMs || bytes > settings.MaxBytes || HasPurged(file, settings);
+            bool isDue = ageMs > settings.MaxAgeMs || ExceedsSize(file, bytes, settings) || HasPurged(file, settings);
             if (file.States.Count > 0 && (!isDue || ageMs is >= 0 and < LeastAgeMs)) break;
             bytes -= file.Bytes;
             Drop(file);
@@ -218,6 +220,18 @@ internal sealed class LogFiles(NodeState node, StorageModule storage, StampClock
     private static bool HasPurged(LogFile file, LogSettings settings) =>
         settings.Purged > 0 && file.States.Count > 0 && (file.Token.Length == 0 || file.States[0].Stamp <= settings.Purged);
 
+    // Without automatic rewrites a file has any length, and the latest changes would go with it.
+    private bool ExceedsSize(LogFile oldest, long keptBytes, LogSettings settings) => keptBytes > settings.MaxBytes
+        && (node.Options.AutoRewritePercent > 0 || _files.Sum(static file => file.Bytes) - oldest.Bytes >= settings.MaxBytes);
+
+    // They go with a mark, and so cause no append of their own. An incomplete block is noted when the file may come to rest.
+    private void NoteSums(LogFile file, bool mayBeLast)
+    {
+        if (file.Stage != IndexStage.Following || file.IsLost) return;
+        if (!mayBeLast && file.Sums.End / BlockSums.BlockBytes <= file.SumsNotedTo / BlockSums.BlockBytes) return;
+        for (; file.Sums.At(file.SumsNotedTo) is { } block; file.SumsNotedTo = block.End) Writer.Note(block.ToLine());
+    }
+
     private Coverage NewCoverage()
     {
         var coverage = new Coverage();
@@ -244,7 +258,7 @@ internal sealed class LogFiles(NodeState node, StorageModule storage, StampClock
         Forget(name);
         // An earlier process may have ended this file, and been killed before the next one came into use.
         DeleteIndex(name);
-        _files.Add(_written = new LogFile(name) { Stage = IndexStage.Following, IsWrittenHere = true });
+        _files.Add(_written = new LogFile(name) { Stage = IndexStage.Following, IsWrittenHere = true, SumsNotedTo = Writer.FileBytes });
         if (Writer.FileBytes > 0) Scan(_written, Writer.FileBytes);
     }
 
@@ -293,6 +307,7 @@ internal sealed class LogFiles(NodeState node, StorageModule storage, StampClock
             (file.Bytes, file.Stage) = (start.Size, IndexStage.Complete);
             if (file.IsWrittenHere) node.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.Close, Path = PathOf(file) });
             // Without the index, the next start scans the file.
+            if (file.HasFalseSums) return;
             node.Host.Submit(new FileWork
             {
                 Worker = Worker.Changes,
@@ -334,14 +349,35 @@ internal sealed class LogFiles(NodeState node, StorageModule storage, StampClock
     private void DeleteIndex(string name) =>
         node.Host.Submit(new FileWork { Worker = Worker.Changes, Verb = FileVerb.Delete, Path = Directory.PathOf(name) + IndexSuffix });
 
-    private void Read(string path, int maxBytes, Action<FileWork> then) => node.Host.Submit(new FileWork
+    private void Read(string path, int maxBytes, Action<FileWork> then, long offset = 0) => node.Host.Submit(new FileWork
     {
         Worker = Worker.Changes,
         Verb = FileVerb.Read,
         Path = path,
+        Offset = offset,
         MaxBytes = maxBytes,
         WhenDone = work => then((FileWork)work),
     });
+
+    // Reads the noted blocks again that the scan has not confirmed: those at the end of each process's appends, and damaged ones.
+    private void Verify(LogFile file, Queue<Block> noted, ScanFault? fault)
+    {
+        if (!noted.TryDequeue(out Block block)) Scanned(file, fault);
+        else Read(PathOf(file), block.Length, Compare, block.Offset);
+
+        void Compare(FileWork read)
+        {
+            if (read.Fault != FileFault.None || Crc64.Of(read.Result) != block.Crc)
+            {
+                noted.Clear();
+                file.HasFalseSums = true;
+                Lose(file, read.Fault != FileFault.None ? $"{read.Path}: {read.Error}"
+                    : $"{read.Path} has a wrong checksum between bytes {block.Offset} and {block.End}. Data loaded from it may be wrong.");
+            }
+
+            Verify(file, noted, fault);
+        }
+    }
 
     // An older file covers what precedes the fault. The present one would go on behind it.
     private void Scanned(LogFile file, ScanFault? fault)
@@ -354,9 +390,15 @@ internal sealed class LogFiles(NodeState node, StorageModule storage, StampClock
 
     private sealed class Indexer(LogFiles files, LogFile file) : IScanTarget
     {
+        private readonly Dictionary<long, Block> _noted = [];
+
         public bool WantsMore { get; private set; } = true;
 
-        public void TakeLine(ReadOnlySpan<byte> line, long offset) => file.Add(line);
+        public void TakeLine(ReadOnlySpan<byte> line, long offset)
+        {
+            if (Block.OfLine(line) is { } block) _noted[block.Offset] = block;
+            else file.Add(line);
+        }
 
         public void TakeCommand(in Arguments call, ReadOnlySpan<byte> encoded, long offset)
         {
@@ -368,6 +410,7 @@ internal sealed class LogFiles(NodeState node, StorageModule storage, StampClock
             WantsMore = files._files.Contains(file);
         }
 
-        public void End(ScanFault? fault) => files.Scanned(file, fault);
+        public void End(ScanFault? fault) =>
+            files.Verify(file, new Queue<Block>(_noted.Values.Where(block => file.Sums.At(block.Offset) != block)), fault);
     }
 }
