@@ -128,7 +128,7 @@ public sealed class ChangesModule : IModule, IChangeLog
     /// <inheritdoc/>
     public void Tick()
     {
-        _primary.Clock.Observe(_node.Now);
+        _primary.Clock.Observe(_node.Now, _cluster.Machine.Nodes.Clocks.CorrectionAt(_node.Now));
         Links.Tick();
         _exports.Tick();
         if (Reads.Count > 0) Reads.Tick();

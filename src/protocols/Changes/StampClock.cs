@@ -30,8 +30,18 @@ public sealed class StampClock(ChangeRule disabled = ChangeRule.None)
         now.Monotonic.Value + _offsetMs is { } steady && Math.Abs(now.Wall.Value - steady) > MaxStepMs ? new UnixMs(steady) : now.Wall;
 
     /// <summary>Compares the two clocks. The node calls this at each tick.</summary>
-    public void Observe(StepTime now)
+    /// <param name="now">The node's clocks.</param>
+    /// <param name="correction">The time of most other nodes, if the wall clock is far ahead of it.</param>
+    public void Observe(StepTime now, UnixMs? correction = null)
     {
+        if (correction is { } time)
+        {
+            // The clock from before a step is more exact.
+            if (TimeAt(now) == now.Wall || TimeAt(now).Value < time.Value) _offsetMs = time.Value - now.Monotonic.Value;
+            _steadyAt = now.Monotonic;
+            return;
+        }
+
         long stepMs = now.Wall.Value - TimeAt(now).Value;
         bool isConfirmed = stepMs > 0 && now.Wall.Value - Last < Math.Min(MaxStepMs, stepMs / 2);
         if (stepMs != 0 && !isConfirmed && now.Monotonic - _steadyAt < ProbationMs) return;

@@ -56,6 +56,9 @@ public sealed class ClusterNode
     public MonotonicMs PingSent { get; internal set; }
     public MonotonicMs PongReceived { get; internal set; }
 
+    /// <summary>A lower bound of its wall clock minus our monotonic one: see <see cref="PeerClocks"/>.</summary>
+    internal long? ClockOffsetMs { get; set; }
+
     /// <summary>How far its replication stream has come, as it last said.</summary>
     public ReplicationOffset Offset { get; internal set; }
 

@@ -22,6 +22,8 @@ internal sealed class GossipReader(ClusterState state, FailureDetector failures,
         {
             GossipEntry entry = packet.Gossip(i, withAddress: false);
             if (entry.Node.IsNone) continue;
+            bool isHealthy = (entry.Flags & (NodeFlags.Suspected | NodeFlags.Failed)) == 0 && entry.PongReceivedSeconds > 0;
+            if (isHealthy && sender is { IsMyself: false }) state.Nodes.Clocks.Hear(state, sender, entry.PongReceivedSeconds * 1000L);
             if (state.Nodes.Find(entry.Node) is { } node)
             {
                 if (node.IsMyself) continue;

@@ -24,6 +24,9 @@ public sealed class NodeTable
     /// <summary>How many nodes are known.</summary>
     public int Count => _all.Count;
 
+    /// <summary>What is known of their clocks.</summary>
+    public PeerClocks Clocks { get; } = new();
+
     /// <summary>The node with this id; null if unknown.</summary>
     public ClusterNode? Find(NodeId id) => id.IsNone ? null : _byId.GetValueOrDefault(id);
 

@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Text;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Options;
 using Hexad.Serving.Seam;
 using Xunit;
 
@@ -72,6 +73,50 @@ public sealed class HistoryFileTests
         Assert.Equal("append", Assert.Single(scene.Read()).Call[0]);
         Restart(scene);
         Assert.Contains("amount=10000", scene.Ask(0, "GET b"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(100_000)]
+    public void A_bit_that_flips_in_the_file_in_use_is_noticed_after_each_restart(int laterBytes)
+    {
+        var scene = new LoggingCluster();
+        string start = scene.Now();
+        scene.Ask(0, "SET b 1");
+        Restart(scene);
+        scene.Ask(0, $"SET b amount=1000{new string('0', laterBytes)}");
+        scene.Net.Run(100);
+        Restart(scene);
+        Assert.Equal(2, scene.Read(start).Count);
+        Flip(scene[0]);
+        for (int i = 0; i < 2; i++)
+        {
+            Restart(scene);
+            Assert.StartsWith("-CHANGESLOST", Range(scene, start), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    [Trait("length", "long")]
+    public void Without_automatic_rewrites_a_large_file_stays_until_later_ones_fill_the_limit()
+    {
+        var scene = new LoggingCluster();
+        scene.SwitchOn(maxBytes: 1 << 20);
+        Assert.Equal(ShardedCluster.Ok, scene.Ask(0, "CONFIG SET auto-aof-rewrite-percentage 0"));
+        Fill();
+        string position = scene.Now();
+        scene.Ask(0, "SET b 1");
+        Rewrite(scene);
+        scene.Net.Run(31_000);
+        Assert.Single(scene.Read(position));
+        Fill();
+        Assert.DoesNotContain(First, scene[0].Disk.Keys);
+
+        void Fill()
+        {
+            for (int i = 0; i < 22; i++) scene.Ask(0, $"SET b {new string('v', 50_000)}");
+            scene.Net.Run(1000);
+        }
     }
 
     [Fact]
@@ -145,6 +190,7 @@ public sealed class HistoryFileTests
     [Theory]
     [InlineData(0, 86_400_000, 3_000)]
     [InlineData(0, -86_400_000, 3_000)]
+    [InlineData(0, 86_400_000, 62_000)]
     [InlineData(3, 86_400_000, 62_000)]
     [Trait("length", "long")]
     public void A_jump_of_one_clock_changes_no_stamp_and_deletes_no_history(int node, long jumpMs, int durationMs)
@@ -162,6 +208,24 @@ public sealed class HistoryFileTests
         }
 
         Assert.Equal(3, scene.Read().Count);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_primary_that_starts_with_its_clock_far_ahead_takes_the_time_of_the_others(int restarted)
+    {
+        var scene = new LoggingCluster(change: static options => options.AppendFsync = AppendFsync.Always);
+        scene.Ask(0, "INCR b");
+        for (int i = 0; i < restarted; i++) scene[i].Kill();
+        scene[0].ClockAheadMs = 86_400_000;
+        for (int i = 0; i < restarted; i++) scene[i].Boot();
+        if (restarted == 1) scene.Now();
+        scene.Net.Run(3000);
+        scene.Cluster.OwnerOf(0);
+        long time = scene.Net.Time.Wall.Value;
+        Assert.Equal(":2\r\n", scene.Ask(0, "INCR b"));
+        Assert.InRange(scene.Read()[^1].Stamp, time - 2000, time + 10);
     }
 
     [Fact]
