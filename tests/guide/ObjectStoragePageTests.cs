@@ -40,7 +40,8 @@ public sealed class ObjectStoragePageTests : PageScene
 
             sleep 3
             hexad trib backup 127.0.0.1:6379 once --upload s3://backups/shop --key-file backup.key --max-age 1s
-            hexad trib backup-check s3://backups/shop --key-file backup.key
+            refused 'in its last snapshot' backup-check s3://backups/shop --key-file backup.key
+            grep -c ' 2 keys' said # prints 1
             """);
     }
 }

@@ -163,12 +163,12 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !StandbyGuard.MayBackUp(map, log)) return 1;
-        if (request.DryRun) return OrdinaryUpload.Run(request, log, folder, () => Backup(map, folder));
+        if (request.DryRun) return OrdinaryUpload.Run(request, log, folder, map.Identity, () => Backup(map, folder));
         FileStream? folderLock = null;
         if (!Change(folder, () => folderLock = BackupFolder.TryLock(folder))) return 1;
         using (folderLock)
         {
-            if (folderLock is not null) return OrdinaryUpload.Run(request, log, folder, () => Backup(map, folder));
+            if (folderLock is not null) return OrdinaryUpload.Run(request, log, folder, map.Identity, () => Backup(map, folder));
         }
 
         log.Bad($"[ERR] Another backup is being written to {folder}. Nothing was changed. Wait for its end, or use another folder.");

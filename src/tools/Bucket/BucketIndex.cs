@@ -27,7 +27,8 @@ public sealed record Piece(long Offset, int Length, string KeyId, string Hash)
 /// <param name="FromMs">The earliest time that can be restored.</param>
 /// <param name="UntilMs">The latest one.</param>
 /// <param name="Keys">The number of keys in the latest snapshot.</param>
-public sealed record BackupSummary(string ManifestName, string Manifest, long FromMs, long UntilMs, long Keys);
+/// <param name="Cluster">A text that differs between the backups of two clusters.</param>
+public sealed record BackupSummary(string ManifestName, string Manifest, long FromMs, long UntilMs, long Keys, string Cluster);
 
 /// <summary>The root of a copy.</summary>
 /// <param name="Token">A random text, by which a directory recognizes the index that it has written last.</param>

@@ -121,7 +121,7 @@ public sealed class S3Store : IObjectStore
                 DeleteObjectsException { Response.DeleteErrors: [var first, ..] } => $"{first.Code}: {first.Message}",
                 AmazonServiceException { ErrorCode: { Length: > 0 } code } => $"{code}: {e.Message}",
                 HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-                    $"{e.GetBaseException().Message}. The certificate of a private authority is named in SSL_CERT_FILE",
+                    $"{e.GetBaseException().Message}. The certificate of a private authority is named in AWS_CA_BUNDLE",
                 _ => e.Message,
             };
             throw new IOException($"Could not {action}: {cause.ReplaceLineEndings(" ").TrimEnd('.')}.", e);

@@ -119,17 +119,24 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
         if (unused.Length > 0) WarnOfFailure(() => objects.Store.Delete(unused));
     }
 
-    /// <summary>Deletes the other backups below the prefix that have ended more than an age before this one.</summary>
+    /// <summary>
+    /// Deletes the other backups below the prefix that have ended more than an age before this one. The last backup of each cluster stays,
+    /// since this one may be of an empty cluster that has taken its place.
+    /// </summary>
     public void DeleteOthers(long ageMs) => WarnOfFailure(() =>
     {
         if (Published is null) return;
         long horizon = Math.Min(Ambient.UnixMs, Published.UntilMs) - ageMs;
-        foreach (string id in BucketCopy.IdsIn(objects.Store).Where(id => id != record.Id)) WarnOfFailure(() => DeleteIfOlder(id, horizon));
+        Dictionary<string, BackupSummary?> all = [];
+        foreach (string id in BucketCopy.IdsIn(objects.Store)) WarnOfFailure(() => all[id] = BucketCopy.Open(objects, id)?.Summary);
+        foreach ((string id, BackupSummary? summary) in all.Where(it => it.Key != record.Id))
+            if (summary is null || (summary.UntilMs < horizon && HasSuccessor(summary))) WarnOfFailure(() => DeleteIfOlder(id, horizon));
+
+        bool HasSuccessor(BackupSummary old) => all.Values.Any(it => it?.Cluster == old.Cluster && it.UntilMs > old.UntilMs);
     });
 
     private void DeleteIfOlder(string id, long horizon)
     {
-        if (BucketCopy.Open(objects, id)?.Summary.UntilMs >= horizon) return;
         IReadOnlyList<ListedObject> listed = objects.Store.List(id);
         if (listed.Count == 0 || listed.Any(it => it.ModifiedMs >= horizon)) return;
         // Without its index, a half-deleted backup is offered to no restore.

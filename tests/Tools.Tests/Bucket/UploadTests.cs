@@ -165,6 +165,17 @@ public sealed class UploadTests : IDisposable
         Assert.Equal([Open(recent).Id, Open(newest).Id], _store.ListFolders());
     }
 
+    [Fact]
+    public void The_last_backup_of_a_lost_cluster_outlives_any_age()
+    {
+        Upload lost = Start(record: null), successor = Start();
+        Round(Start(record: null), 10);
+        Round(lost, 10);
+        Round(successor, 80, cluster: "second");
+        successor.DeleteOthers(ageMs: 1);
+        Assert.Equal([Open(lost).Id, Open(successor).Id], _store.ListFolders());
+    }
+
     [Theory]
     [InlineData("utf-8", $"# 2026\r\n\r\n  {Key}  # current\r\n")]
     [InlineData("utf-16", $"{Key}\r\n")]
@@ -198,7 +209,7 @@ public sealed class UploadTests : IDisposable
     private Upload Start(string? keys = Key, string? record = "record") =>
         new(Objects(keys), _folder, new UploadRecord(record is null ? null : PathOf(record)), _warnings.Add);
 
-    private void Round(Upload upload, int newBytes, bool grows = true)
+    private void Round(Upload upload, int newBytes, bool grows = true, string cluster = "first")
     {
         byte[] bytes = new byte[newBytes];
         _random.NextBytes(bytes.AsSpan(0, Math.Min(newBytes, 100)));
@@ -206,7 +217,7 @@ public sealed class UploadTests : IDisposable
         var file = new LocalFile("log", new FileInfo(PathOf("log")).Length, Compression.Brotli, grows);
         upload.Prepare(file.Length);
         upload.Send(file);
-        upload.Publish(new BackupSummary("manifest", "", 0, file.Length, 0), [file], []);
+        upload.Publish(new BackupSummary("manifest", "", 0, file.Length, 0, cluster), [file], []);
     }
 
     private BucketCopy Open(Upload upload, string? keys = Key) => BucketCopy.Open(Objects(keys), BucketCopy.Split(upload.Address).Id!)!;

@@ -69,7 +69,8 @@ public sealed class HistoryUpload(HistoryFolder folder, Upload upload)
         from snapshot in span.Snapshots.Reverse()
         where snapshot.Stamp <= span.Last && folder.FaultOf(span, snapshot) is null
         select new BackupSummary(HistoryFolder.IndexName, $"{index}", index.Covering.First().First + 1, span.Last + 1,
-            folder.DumpsOf(snapshot).Sum(static dump => dump.Keys))).FirstOrDefault();
+            folder.DumpsOf(snapshot).Sum(static dump => dump.Keys),
+            string.Join(' ', index.Spans.Select(it => $"{(object?)it.Origin?.Identity ?? index.Id}").Distinct()))).FirstOrDefault();
 
     private IEnumerable<LocalFile> SegmentsOf(HistorySpan span) =>
         from path in folder.Segments(span.Snapshots[0].Start.Segment, span.End.Segment)

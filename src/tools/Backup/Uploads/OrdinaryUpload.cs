@@ -12,7 +12,7 @@ namespace Hexad.Backup;
 internal static class OrdinaryUpload
 {
     /// <summary>Takes the backup, uploads it if the request says so, and returns the exit code.</summary>
-    public static int Run(ClusterRequest request, ClusterLog log, string folder, Func<int> takeBackup)
+    public static int Run(ClusterRequest request, ClusterLog log, string folder, string cluster, Func<int> takeBackup)
     {
         if (request.Bucket.Address is not { } address) return takeBackup();
         long? ageMs = request.MaxAge is null ? null : TimeText.DurationMsOf(request.MaxAge);
@@ -26,7 +26,7 @@ internal static class OrdinaryUpload
             if (exitCode != 0 || request.DryRun) return exitCode;
             var upload = new Upload(objects, folder, new UploadRecord(null), text => log.Warn($"*** {text}"));
             log.Step($">>> Uploading it to {upload.Address}");
-            Send(upload, new BackupFolder(folder), takenMs);
+            Send(upload, new BackupFolder(folder), takenMs, cluster);
             if (ageMs is { } age) upload.DeleteOthers(age);
             log.Good($"[OK] The bucket has the backup: {upload.Address}");
             log.Report.Results.Add([("uploaded", upload.Address)]);
@@ -38,7 +38,7 @@ internal static class OrdinaryUpload
         }
     }
 
-    private static void Send(Upload upload, BackupFolder backup, long takenMs)
+    private static void Send(Upload upload, BackupFolder backup, long takenMs, string cluster)
     {
         List<BackupDump> dumps = backup.Read(out string fault) ?? throw new InvalidDataException(fault);
         LocalFile[] files = [.. dumps.Select(static dump => new FileInfo(dump.File))
@@ -46,6 +46,6 @@ internal static class OrdinaryUpload
         upload.Prepare(takenMs);
         foreach (LocalFile file in files) upload.Send(file);
         (string name, string text) = (Path.GetFileName(backup.Manifest), File.ReadAllText(backup.Manifest));
-        upload.Publish(new BackupSummary(name, text, takenMs, takenMs, dumps.Sum(static dump => dump.Keys)), files, []);
+        upload.Publish(new BackupSummary(name, text, takenMs, takenMs, dumps.Sum(static dump => dump.Keys), cluster), files, []);
     }
 }
