@@ -77,7 +77,7 @@ internal sealed class StandbyWorld
         SealSource();
         for (int key = 0; key < 2 * ChangeWorld.Slots; key++)
         {
-            int[] writes = [.. WritesOf(key, write => write.Stamp <= Math.Min(promised[key / 2], newest))];
+            int[] writes = [.. WritesOf(key, write => write.Stamp <= Math.Min(promised[key / 2], Math.Max(oldest, newest)))];
             Require(_owners[key / 2].Keys[key].Take(writes.Length).SequenceEqual(writes), "a slot has less than the operator was told");
         }
 

@@ -138,6 +138,20 @@ public sealed class RoleChangeTests
     }
 
     [Fact]
+    public void A_fence_that_is_refused_ends_when_the_old_side_has_become_a_standby()
+    {
+        TwoRegions scene = new TwoRegions(1, 1).Follow();
+        (Region old, Region next) = (scene.Source, scene.Standby);
+        NumberOf(next.Run("CLUSTER STANDBY PROMOTE"));
+        next[0].Node.State.Options.StandbyUser = "link";
+        Assert.Equal((Ok, Ok), (old.Run("ACL SETUSER link on nopass %R~* +xchanges"), next.Run("CLUSTER STANDBY FENCE west 1")));
+        scene.Net.Run(200);
+        Assert.Equal(("1", Ok), (next.Info(next[0], "fence_pending"), old.Run($"CLUSTER STANDBY FOLLOW {next.Address} FORCE")));
+        scene.Net.Run(2500);
+        Assert.Equal("0", next.Info(next[0], "fence_pending"));
+    }
+
+    [Fact]
     public void Only_a_later_promotion_of_the_same_data_seals_a_cluster()
     {
         TwoRegions scene = new TwoRegions(1, 1).Follow();
@@ -173,10 +187,11 @@ public sealed class RoleChangeTests
         source.Run("MSET a 1 b 1");
         if (lacksCopy)
         {
-            source.Run("MSET a 2 b 2");
             standby[1].Node.State.Options.StandbyPasswordFile = "missing";
             Assert.Equal(Ok, standby.Run($"CLUSTER STANDBY FOLLOW {source.Address}"));
             standby.AwaitStatus("copied-slots", "8192");
+            source.Run("MSET a 2 b 2");
+            scene.Net.Run(1000);
         }
         else
         {

@@ -62,10 +62,16 @@ public sealed class StandbyView(IReadOnlyList<ShardReport> reports, StandbyRule 
     /// The stamps of a promotion without a cut. Each slot that has been copied gets all changes up to the oldest, and those up to the
     /// newest that its shard has.
     /// </summary>
-    public (ChangeStamp Oldest, ChangeStamp Newest) Span =>
-        (reports.Select(it => StampOf(it, Source)).Where(static stamp => stamp > 0)
-            .DefaultIfEmpty(new ChangeStamp(Source?.Era.Value ?? 0)).Min(),
-            ChangeStamp.Max(PromotedAt, reports.Max(static it => it.Reached)));
+    public (ChangeStamp Oldest, ChangeStamp Newest) Span
+    {
+        get
+        {
+            // While one shard lacks its copy, the others store changes and apply none.
+            ChangeStamp stored = reports.Select(it => StampOf(it, Source)).Where(static stamp => stamp > 0).DefaultIfEmpty().Min();
+            var applied = ChangeStamp.Max(PromotedAt, reports.Max(static it => it.Reached));
+            return (stored.IsNone ? new ChangeStamp(Source?.Era.Value ?? 0) : stored, ChangeStamp.Max(stored, applied));
+        }
+    }
 
     private ShardReport? Promoted => reports.FirstOrDefault(static it => it.Role == StandbyRole.Promoted);
 

@@ -104,13 +104,12 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
         {
             case (ConnectionStage.LoggingIn, LinkReplyKind.Status): Greet(); break;
             case (ConnectionStage.LoggingIn, LinkReplyKind.Error): Fail(SourceProblem.OfLogin(Address, reply!.Text)); break;
-            case (ConnectionStage.Fencing, LinkReplyKind.Error): Fail(SourceProblem.OfFence(Address, reply!.Text)); break;
+            case (ConnectionStage.Fencing, LinkReplyKind.Error): TakeRefusedFence(reply!.Text); break;
             case (_, LinkReplyKind.Error): Fail(SourceProblem.OfError(Address, reply!.Text)); break;
             case (_, LinkReplyKind.Status) when reply!.Text == LinkProtocol.Wait: SendRequest([LinkProtocol.Wait], _maxReplyBytes); break;
             case (ConnectionStage.Greeting, LinkReplyKind.Bulk): TakeGreeting(reply!.Body.Span); break;
             case (ConnectionStage.Asking, LinkReplyKind.Bulk) or (ConnectionStage.Fencing, LinkReplyKind.Status):
-                Stage = ConnectionStage.Idle;
-                owner.Replied(reply!.Body);
+                Deliver(reply!.Body);
                 break;
             default: Fail(SourceProblem.Malformed(Address)); break;
         }
@@ -126,6 +125,19 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
         _link = null;
         if (Stage is ConnectionStage.Idle or ConnectionStage.Closed) Close();
         else Fail(SourceProblem.OfLink(Address, fault));
+    }
+
+    private void Deliver(ReadOnlyMemory<byte> reply)
+    {
+        Stage = ConnectionStage.Idle;
+        owner.Replied(reply);
+    }
+
+    // A cluster that lacks the command or denies it needs no seal any more once it has become a standby.
+    private void TakeRefusedFence(string error)
+    {
+        if (Source is { IsStandby: true, Era: 0 } && error.Split(' ')[0] is "ERR" or "NOPERM") Deliver(default);
+        else Fail(SourceProblem.OfFence(Address, error));
     }
 
     private void TakePassword(FileWork read)
