@@ -30,6 +30,20 @@ public enum StandbyState
     Mixed,
 }
 
+/// <summary>What has begun the present stream of a promoted cluster.</summary>
+public enum StreamOrigin
+{
+    /// <summary>Its log is off.</summary>
+    Unknown,
+
+    /// <summary>A promotion with exactly the data that the source had at one time.</summary>
+    Promotion,
+    ForcedPromotion,
+
+    /// <summary>A takeover or a restore since the promotion.</summary>
+    LaterEvent,
+}
+
 /// <summary>The reply to CLUSTER STANDBY STATUS.</summary>
 /// <param name="State">The state of all shards.</param>
 /// <param name="IsWritable">Whether any shard accepts writes.</param>
@@ -99,6 +113,19 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
         ("state", State.ToString().ToLowerInvariant()), ("writable", IsWritable), ("source", Source), ("stamp", Stamp), ("lag_ms", LagMs),
         ("lag_bytes", LagBytes), ("cause", Cause), ("detail", Detail),
     ];
+
+    /// <summary>A stream is named after its era, which a promotion computes from its stamp. A forced one takes the next era.</summary>
+    public StreamOrigin OriginOf(string? ownStream)
+    {
+        static long? EraOf(string? stream) => InfoFields.NumberIn(stream?.Split(':')[^1]);
+        if (EraOf(ownStream) is not { } era || EraOf(SourceStream) is not { } eraOfSource) return StreamOrigin.Unknown;
+        return (era - Math.Max(Stamp, eraOfSource + 1)) switch
+        {
+            0 => StreamOrigin.Promotion,
+            1 => StreamOrigin.ForcedPromotion,
+            _ => StreamOrigin.LaterEvent,
+        };
+    }
 
     /// <summary>The same from INFO of the primaries, for an observer that sends no command. Null if none of them has reported.</summary>
     public static StandbyStatus? Of(ObservedCluster cluster)

@@ -39,6 +39,13 @@ public sealed record SwitchPlan(SwitchStage Stage, string Refusal = "")
         if (to.Status.State == StandbyState.Promoted && !from.Status.IsWritable)
         {
             if (from.Status.IsStandby && from.Reads(to)) return new(SwitchStage.Done);
+            if (from.Status.IsSealed && to.Reads(from) && MayDiffer(from, to))
+            {
+                return Refuse($"{from.Address} may have data that {to.Address} lacks, so it can follow only after a new copy. List its "
+                    + $"writes: {commands.Tool($"lost {to.Address} {from.Address}")}. Then delete its keys and make it the standby: "
+                    + commands.Tool($"standby {from.Address} {to.Address} {commands.Option("replace")}"));
+            }
+
             // Shards that follow already have no log. The nodes refuse to follow any other cluster without a copy.
             if (to.Reads(from) || from.Status.State == StandbyState.Mixed) return new(SwitchStage.Follow);
         }
@@ -67,6 +74,9 @@ public sealed record SwitchPlan(SwitchStage Stage, string Refusal = "")
 
         return new(from.Status.State is StandbyState.None or StandbyState.Promoted ? SwitchStage.Begin : SwitchStage.Seal);
     }
+
+    private static bool MayDiffer(SwitchSide old, SwitchSide promoted) => old.Status.Stamp > promoted.Status.Stamp
+        || promoted.Status.OriginOf(promoted.Stream) is StreamOrigin.ForcedPromotion or StreamOrigin.LaterEvent;
 
     private static SwitchPlan Refuse(string text) => new(SwitchStage.Refused, text);
 }

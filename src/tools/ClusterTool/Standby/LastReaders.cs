@@ -49,13 +49,17 @@ internal sealed class LastReaders(Side side, ClusterRequest request, ClusterLog 
 
     private bool HasChangesAfter(string stream, string? position) => side.Stream(stream).Between($"({position}", "+", pageCount: 1).Any();
 
-    private IEnumerable<InfoFields> Behind(InfoFields changes)
+    // Another standby needs a new copy in any case.
+    private IEnumerable<InfoFields> Behind(InfoFields changes) =>
+        ReadersIn(changes).Where(reader => reader["kind"] != "standby" && HasChangesAfter(changes["changes_stream"]!, reader["position"]));
+
+    // INFO lists only the slowest readers, and has fields of its own for the backup.
+    private static List<InfoFields> ReadersIn(InfoFields changes)
     {
-        for (int i = 0; changes[$"changes_reader{i}"] is { } line; i++)
-        {
-            var reader = new InfoFields(line.Replace(',', '\n').Replace('=', ':'));
-            // Another standby needs a new copy in any case.
-            if (reader["kind"] != "standby" && HasChangesAfter(changes["changes_stream"]!, reader["position"])) yield return reader;
-        }
+        List<InfoFields> readers = [];
+        while (changes[$"changes_reader{readers.Count}"] is { } line) readers.Add(new(line.Replace(',', '\n').Replace('=', ':')));
+        if (changes["changes_backup_position"] is { } at && !readers.Exists(it => (it["kind"], it["position"]) == ("backup", at)))
+            readers.Add(new($"kind:backup\nname:hexad-backup\nposition:{at}\nidle_ms:{changes["changes_backup_idle_ms"]}"));
+        return readers;
     }
 }

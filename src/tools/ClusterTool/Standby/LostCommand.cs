@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
@@ -14,9 +15,10 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
         using Side side = new(promoted, request, log), old = new(former, request, log);
         if (side.Open() is not { } status) return 1;
         if (status.State != StandbyState.Promoted) return Fail($"{side} is no promoted standby. {log.Commands.Role($"{side}", status)}");
-        if (old.Open() is not { } oldStatus || old.Changes() is not { } changes) return 1;
+        if (old.Open() is not { } oldStatus || old.Changes() is not { } changes || side.Changes() is not { } own) return 1;
         // The old side may have come back by a takeover, which has ended the era.
-        bool hasEnded = InfoText.Field(changes, "changes_stream") != status.SourceStream;
+        string? present = InfoText.Field(changes, "changes_stream");
+        bool hasEnded = present != status.SourceStream;
         ChangeStream stream = old.Stream($"{status.SourceStream}:arguments{(hasEnded ? ":ended" : "")}");
         string start = $"{status.Stamp + 1}";
         if (hasEnded && (InfoText.Field(changes, "changes_enabled") != "1"
@@ -28,7 +30,9 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
 
         log.Step($">>> The changes of {old} after {TimeText.Of(status.Stamp)}: time, database and command");
         long count = 0;
-        foreach (Reply page in hasEnded ? stream.Between(start, "+") : stream.UntilNow(start))
+        IEnumerable<Reply> pages = !hasEnded ? stream.UntilNow(start)
+            : stream.Between(start, "+").Concat(old.Stream($"{present}:arguments").UntilNow("-"));
+        foreach (Reply page in pages)
         {
             if (page.IsError) return Fail($"The list is not complete, so {old} may have the only copy of further writes.");
             foreach (Reply entry in page.Elements) Print(entry);
@@ -36,8 +40,14 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
         }
 
         if (oldStatus.IsWritable) log.Warn($"[WARNING] {old} still accepts writes, so the list can grow.");
-        if (hasEnded) log.Line("Its stream has a new name, as after a takeover. The last writes before that may be missing here.");
-        log.Good($"[OK] {old} has {count} changes that {side} lacks.");
+        string backUp = $"Make a backup of {old} before you delete its data.";
+        if (hasEnded) log.Line($"Its stream has a new name, as after a takeover. Writes from before that may be missing here. {backUp}");
+        StreamOrigin origin = status.OriginOf(InfoText.Field(own, "changes_stream"));
+        if (origin == StreamOrigin.LaterEvent)
+            log.Warn($"[WARNING] {side} has begun a new stream since, as after a takeover, and may lack earlier writes too. {backUp}");
+        if (origin == StreamOrigin.ForcedPromotion)
+            log.Warn($"[WARNING] {side} was promoted by force. It may have some of these {count} changes, and lack older keys. {backUp}");
+        else log.Good($"[OK] {old} has {count} changes that {side} lacks.");
         log.Line($"To make it the standby, which deletes all its data: "
             + log.Commands.Tool($"standby {old} {side} {log.Option("replace")}"));
         return 0;

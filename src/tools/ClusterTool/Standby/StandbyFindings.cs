@@ -35,7 +35,11 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
     }
 
     private static InfoFields Info(ClusterNode of) =>
-        new(of.TryRequest(out Reply info, out _, "INFO", "standby", "changes") ? info.Text : "");
+        new(of.TryRequest(out Reply info, out _, "INFO", "standby", "changes", "facts") ? info.Text : "");
+
+    // A takeover gives it a new stream. The promoted cluster has the same identity, and may have got the address.
+    private static bool IsFormerSource(InfoFields other, InfoFields own) => other["changes_stream"] == own["standby_source_stream"]
+        || (other["facts_identity"] == own["standby_source_identity"] && other["changes_stream"] != own["changes_stream"]);
 
     // Version 0.5.0 lists none.
     private static InfoFields[] NodesOf(ClusterNode of) =>
@@ -51,7 +55,7 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
             yield break;
         string address = request.From ?? own["standby_source"]!;
         using ClusterNode? old = Connect(address, ClusterLog.Quiet());
-        if (old is null || Info(old)["changes_stream"] != own["standby_source_stream"] || StandbyGuard.RefusesWrites(old)) yield break;
+        if (old is null || !IsFormerSource(Info(old), own) || StandbyGuard.RefusesWrites(old)) yield break;
         yield return Finding.Risk(FindingCode.TwoSidesWrite, "", $"This cluster was promoted, and its former source {address} is open too.",
             "Each side gets writes that the other lacks.",
             $"unless that was a rehearsal, seal the old side: {log.Commands.Tool($"promote {node.Address} {log.Option("fence")}")}");
