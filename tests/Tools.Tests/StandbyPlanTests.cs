@@ -92,6 +92,7 @@ public sealed class StandbyPlanTests
             Yes = true,
         }).Output;
         Assert.True(node.Server.Asked.Contains("FLUSHALL ASYNC"), output);
+        Assert.Contains("will accept writes until it follows", output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -114,7 +114,9 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
             log.Warn($"[WARNING] Until the new copy has ended, {side} cannot be promoted, and the source has the only copy of the data.");
             string text = $"Delete the {counts.Sum()} keys of {side}";
             // Key groups change only in an empty cluster that accepts writes, and version 0.5.0 replaces only the data of a standby.
-            steps.Add(groups.Equals(own.Groups) && (status.IsStandby || canForce)
+            bool staysClosed = groups.Equals(own.Groups) && (status.IsStandby || canForce);
+            if (!staysClosed) log.Warn($"[WARNING] {side} will accept writes until it follows, and lose them. Keep all clients away.");
+            steps.Add(staysClosed
                 ? new Step("empty", text, StandbySteps.Follow($"{side}", $"{address}", status.IsStandby ? "REPLACE" : "FORCE"))
                 : new PlanStep("empty", text, () => Empty(map, side, status)));
         }
