@@ -48,7 +48,7 @@ public sealed partial class AdviceTests
         ["protocols/Control/Health/ResourceFindings.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["tools/ClusterTool/DurabilityCommand.cs"] = (1, "Removing_the_nodes_that_the_tools_name"),
         ["protocols/Control/Steps/Removal.cs"] = (1, "Removing_the_nodes_that_the_tools_name"),
-        ["tools/ClusterTool/KeyGroupsCommand.cs"] = (1, "Each_change_has_a_backup_of_its_own"),
+        ["tools/ClusterTool/KeyGroupsCommand.cs"] = (1, "A_refusal_prints_the_move"),
         ["tools/ClusterTool/NodeCommands.cs"] = (1, NoAdvice),
         ["protocols/Control/Recovery/DurableIncident.cs"] = (2, "The_keys_of_a_lost_shard_come_back"),
         ["protocols/Control/Recovery/NodeIncidents.cs"] = (3, "A_stopped_shard_serves_again_and_a_node_with_damaged"),
