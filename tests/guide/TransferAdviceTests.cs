@@ -64,6 +64,23 @@ public sealed class TransferAdviceTests : TransferScene
     }
 
     [Fact]
+    public void The_backup_of_an_open_move_takes_no_pattern_and_its_restore_prints_the_rest()
+    {
+        Fill("q:", 10);
+        OnAll("ACL", "SETUSER", "default", "-renamenx");
+        string interrupted = Fail("key-groups", Address, "add", "q=q:", "--cluster-move-keys");
+        OnAll("ACL", "SETUSER", "default", "+renamenx");
+        Succeed("backup", Address, Backup);
+        Play(Printed(interrupted));
+        Assert.Contains("had other names", Fail("restore", Address, Backup, "--cluster-pattern", "q:*", "--cluster-delete-keys"));
+        Assert.Equal(10, KeyCount);
+        OnAll("FLUSHALL");
+        Succeed("key-groups", Address, "add", "r=r:");
+        Play(Printed(Succeed("restore", Address, Backup)));
+        Assert.Equal((10, 1), (KeyCount, Call(_nodes, 0, "EXISTS", "q:7").Integer));
+    }
+
+    [Fact]
     public void A_move_that_cannot_copy_its_keys_is_called_off()
     {
         Fill("q:", 10);

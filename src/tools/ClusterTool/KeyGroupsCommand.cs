@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.ClusterTool;
@@ -59,11 +60,18 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
     private int? FinishMove(ClusterMap map)
     {
         if (OpenKeyMove.Find(map) is not { } open) return null;
+        // A promotion has closed the keys, and has been given up. The source finishes the move.
+        if (request is { MoveKeys: true, DryRun: false } && StandbyGuard.StateOf(StandbyGuard.Witness(map)) == StandbyState.Following)
+            return OpenKeyMove.OpenKeys(map) ? 0 : 1;
         if (!IsReady(map)) return 1;
         if (!request.MoveKeys) return Fail(OpenKeyMove.Advice(map, log));
         if (AwaitEnd(map, leastVersion: 0) is not [var state, ..]) return 1;
         _hasResumed = true;
-        return new KeyMove(map, state.Groups.Equals(open.Target) ? open : open with { Former = state.Groups }, this, request, log).Resume();
+        if (state.Groups.Equals(open.Target) || state.Groups.Equals(open.Former))
+            return new KeyMove(map, open, this, request, log).Resume(question: null);
+        // The move has come from the backup of another cluster or time.
+        return new KeyMove(map, open with { Former = state.Groups }, this, request, log)
+            .Resume($"These replace the present key groups '{state.Groups}'. Go on? (type 'yes' to accept): ");
     }
 
     private bool IsReady(ClusterMap map) => StandbyGuard.IsWritable(map, log) && (map.Missing.FirstOrDefault() is not { } silent

@@ -35,10 +35,10 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
     }
 
     /// <summary>The same for a move that is open.</summary>
-    public int Resume()
+    public int Resume(string? question)
     {
         log.Note($"*** The move of keys to the key groups '{move.Target}' has not ended. This run finishes it.");
-        return new ClusterCheck(map, log, request).CanTakeKeys(quiet: true) ? Run(question: null) : 1;
+        return new ClusterCheck(map, log, request).CanTakeKeys(quiet: true) ? Run(question) : 1;
     }
 
     private int Run(string? question)
@@ -47,7 +47,7 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
         int exitCode = new PlanRun(request, log).Run(new Plan(
         [
             Step("close-keys", "Close the keys that get another slot", Close),
-            Step("park-keys", "Copy them to other names in their new slots", () => _hasTarget || Park()),
+            Step("park-keys", "Copy them to other names in their new slots", () => _hasTarget || map.Nodes[0].IsSingleShard || Park()),
             Step("delete-keys", "Delete the originals", () => Sync() && _keys.DeleteOriginals()),
             new PlanStep("key-groups", $"Change the key groups to '{move.Target}'", Change),
             Step("rename-keys", "Give the keys their names back", _keys.PutBack),

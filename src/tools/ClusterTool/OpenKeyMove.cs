@@ -29,6 +29,10 @@ public static class OpenKeyMove
         if (Find(map) is not null) log.Warn($"[WARNING] {Advice(map, log)}");
     }
 
+    /// <summary>Whether a pattern can choose among the keys of a loaded backup; prints the refusal otherwise.</summary>
+    public static bool HasUsualNames(ClusterNode dump, ClusterLog log) => dump.Ask(out Reply count, "EXISTS", Key) && (count.Integer == 0
+        || log.Fail("At that time, keys had other names for a change of the key groups. Choose an earlier or a later one.") == 0);
+
     internal static string Advice(ClusterMap map, ClusterLog log) => "A move of keys to other key groups has not ended. This finishes it:\n"
         + $"  {log.Commands.Tool($"key-groups {map.Nodes[0].Address} {log.Option("move-keys")}")}";
 

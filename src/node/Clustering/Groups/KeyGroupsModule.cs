@@ -112,7 +112,6 @@ public sealed class KeyGroupsModule : IModule
     {
         if (_mover is { IsClosing: false } other && other != session)
             return FaultCode.Add($"Another client is moving keys. If it hangs, send CLIENT KILL ID {other.Id} here", FaultCode.NotNow);
-        if (move is not null && !_node.Options.IsSharded) return "The keys of a single shard need no move";
         _mover = move is null ? null : session;
         return op.SetKeyMove(move);
     }

@@ -56,7 +56,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
         if (!PlanSettings(map, _replay is null ? dumps.FirstOrDefault()?.Settings : _replay.Settings)) return 1;
         if (request.OnlyDefinitions) return RestoreDefinitions(map, path, dumps.FindAll(static dump => dump.HasDefinitions));
-        DumpLoader load = (dump, action) => WithLoaded(map, dump, action);
+        DumpLoader load = (dump, action) =>
+            WithLoaded(map, dump, (source, databases) => OpenKeyMove.HasUsualNames(source, log) && action(source, databases));
         if (request.Pattern is not null) return new PatternRestore(request, map, log, load, Finish).Run(path, dumps, isComplete);
         KeyGroups saved = dumps.Count == 0 ? KeyGroups.None : GroupsOf(dumps[0]);
         if (GroupState.Of(map.Nodes[0]) is not { } cluster || Adoption(map, cluster, saved) is not { } adoption) return 1;
