@@ -51,14 +51,15 @@ public sealed class TransferAdviceTests : TransferScene
     [Fact]
     public void A_refusal_prints_the_move_which_keeps_large_values_and_compaction_rules()
     {
-        Fill("q:", 3, bytes: 1_500_000);
+        Fill("q:", 2);
+        FillList(_nodes, "q:backlog", megabytes: 2);
         string[] series = ["q:raw{7}", "q:sums{7}"];
         foreach (string key in series) Call(_nodes, 0, "TS.CREATE", key);
         Call(_nodes, 0, ["TS.CREATERULE", .. series, "AGGREGATION", "sum", "10"]);
         Play(Printed(Fail("key-groups", Address, "add", "q=q:")));
         Assert.Contains("whole slot: 5 keys |", Succeed("key-groups", Address));
         Play(Printed(Fail("key-groups", Address, "remove", "q")));
-        Assert.Equal((5, 1_500_000), (KeyCount, Call(_nodes, 0, "STRLEN", "q:1").Integer));
+        Assert.Equal((5, 32), (KeyCount, Call(_nodes, 0, "LLEN", "q:backlog").Integer));
         Call(_nodes, 0, "TS.MADD", series[0], "1", "4", series[0], "11", "5");
         Assert.Equal("4", Call(_nodes, 0, "TS.GET", series[1]).Elements[1].Text);
     }

@@ -40,6 +40,8 @@ internal sealed class GroupBarriers(
         if (!changes.IsOn && !node.IsStandby) return null;
         if (calls.Nodes.FirstOrDefault(static it => it.HasVersion05Features && !it.HasVersion06Features) is { } older)
             return $"with a log of changes, all nodes need Hexad 0.6.0. Upgrade {older.Address}:{older.Port}";
+        if (calls.OwnerOf(0) is { } owner && calls.IsDeniedBy(owner))
+            return $"the nodes refuse calls from each other. {CallAccess.Advice}";
         Registration[] registered = [.. changes.Readers.Registry.All];
         if (Array.Find(registered, it => it.Kind == ReaderKind.Standby && it.Era == changes.Settings.Era
             && (!it.FollowsBarriers || it.Position == default)) is { } standby)

@@ -111,7 +111,11 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
     }
 
     // No failover, restore or promotion may have a later write of the move without an earlier one, whatever the clocks say.
-    private bool Sync() => map.Masters.All(IsReplicated) && map.Nodes[0].Do("CLUSTER", "KEY-GROUPS", "SYNC");
+    private bool Sync() => map.Masters.All(IsReplicated) && SyncStamps(StandbyGuard.Witness(map));
+
+    // The nodes of a cluster without the log may have no login for calls to each other.
+    private static bool SyncStamps(ClusterNode primary) => primary.Ask(out Reply info, "INFO", "changes")
+        && (InfoText.Field(info.Text, "changes_stream") is null || primary.Do("CLUSTER", "KEY-GROUPS", "SYNC"));
 
     private bool IsReplicated(ClusterNode primary) => primary.Slots.Count == 0 || primary.ReplicaCount == 0
         || (primary.Ask(out Reply count, "WAIT", $"{primary.ReplicaCount}", $"{request.TimeoutMs}")

@@ -14,7 +14,7 @@ namespace Hexad.ClusterTool;
 internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
 {
     private const string Infix = "}moving:";
-    private const int BatchBytes = 8 << 20;
+    private const int BatchBytes = 8 << 20, SeriesAtOnce = 64;
 
     private readonly ClusterNode?[] _owners = map.Owners();
     private readonly byte[]?[] _prefixOfSlot = new byte[SlotIndex.Count][];
@@ -39,8 +39,12 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
         .All(some => At(some.Key, source, database, () => Delete(some.Key, some.Select(ParkedName))))) && ForParked(static (_, _) => false);
 
     /// <summary>A key can exist again if the keys were not closed, as after a restore into a running cluster. Then it is newer.</summary>
-    public bool PutBack() => ForParked((node, names) =>
+    public bool PutBack() => ForParked((node, all) =>
     {
+        if (node.CallAll(Array.ConvertAll(all, static name => Command("TYPE", name))) is not { } types) return false;
+        ILookup<bool, byte[]> isSeries = all.Zip(types).ToLookup(static it => it.Second.Text == "TSDB-TYPE", static it => it.First);
+        if (!isSeries[true].Chunk(SeriesAtOnce).All(some => RestoreSeries(node, some))) return false;
+        byte[][] names = [.. isSeries[false]];
         // A key may have expired since the scan.
         byte[][][] renames = Array.ConvertAll(names, static name => Command("RENAMENX", name, OriginalName(name)));
         if (node.CallAll(renames, static error => error.StartsWith("ERR no such key"u8)) is not { } replies) return false;
@@ -63,21 +67,27 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
     private static bool At(ClusterNode target, ClusterNode source, int database, Func<bool> action) =>
         target == source ? action() : target.InDatabase(database, action);
 
-    private bool Copy(ClusterNode source, int database, byte[][] keys)
-    {
-        if (source.CallAll([.. keys.SelectMany(static key => (byte[][][])[Command("PEXPIRETIME", key), Command("DUMP", key)])])
-            is not { } replies) return false;
-        return Enumerable.Range(0, keys.Length).Where(i => !replies[(2 * i) + 1].IsNull)
-            .GroupBy(i => TargetOf(keys[i]), i => Command("RESTORE", ParkedName(keys[i]), Bytes($"{Math.Max(0, replies[2 * i].Integer)}"),
-                replies[(2 * i) + 1].Bytes, Bytes("REPLACE"), Bytes("ABSTTL")))
+    // The commands that create those of the keys that still exist under other names; null after an error.
+    private static IEnumerable<byte[][]>? Dump(ClusterNode source, byte[][] keys, Func<byte[], byte[]> nameOf) =>
+        source.CallAll([.. keys.SelectMany(static key => (byte[][][])[Command("PEXPIRETIME", key), Command("DUMP", key)])])
+            ?.Chunk(2).Zip(keys, static (replies, key) => (Key: key, Deadline: Math.Max(0, replies[0].Integer), Payload: replies[1]))
+            .Where(static it => !it.Payload.IsNull)
+            .Select(it => Command("RESTORE", nameOf(it.Key), Bytes($"{it.Deadline}"), it.Payload.Bytes, Bytes("ABSTTL")));
+
+    private bool Copy(ClusterNode source, int database, byte[][] keys) => Dump(source, keys, ParkedName) is { } commands
+        && commands.GroupBy(command => TargetOf(command[1]), static command => (byte[][])[.. command, Bytes("REPLACE")])
             .All(some => At(some.Key, source, database, () => Restore(some.Key, some)));
-    }
+
+    // RENAME would remove their compaction rules, which are not in force under parked names.
+    private bool RestoreSeries(ClusterNode node, byte[][] names) =>
+        Dump(node, names, OriginalName) is { } commands && Restore(node, commands) && Delete(node, names);
 
     private bool Restore(ClusterNode target, IEnumerable<byte[][]> commands)
     {
+        static bool Exists(Reply error) => error.StartsWith("BUSYKEY"u8);
         ILookup<bool, byte[][]> isLarge = commands.ToLookup(static command => command[3].Length > ValueParts.WholeBytes);
-        return target.CallAll([.. isLarge[false]]) is not null
-            && isLarge[true].All(command => ValueParts.Restore(target, command, static _ => false, log) is not null);
+        return target.CallAll([.. isLarge[false]], Exists) is not null
+            && isLarge[true].All(command => ValueParts.Restore(target, command, Exists, log) is not null);
     }
 
     private ClusterNode TargetOf(byte[] key) => _owners[move.Target.SlotOf(key).Value]!;
