@@ -10,7 +10,7 @@ namespace Hexad.Life;
 internal static partial class KeyMoves
 {
     private const string Deadline = "4102444800000", Flag = "--cluster-move-keys";
-    private const int OthersPerKey = 10;
+    private const int OthersPerKey = 10, KeysPerCall = 1000;
 
     private static readonly string[] Steps = ["Close", "Copy", "Delete", "Changing", "Give", "Open"];
 
@@ -26,7 +26,8 @@ internal static partial class KeyMoves
     public static void MoveManyKeys(ClusterLife life)
     {
         if (Prepare(life) is not { } name) return;
-        Send(life, life.Source.Balancer, Enumerable.Range(0, OthersPerKey * life.GroupKeys).Select(static i => $"SET other:{i} {i}"));
+        Send(life, life.Source.Balancer, Enumerable.Range(0, OthersPerKey * life.GroupKeys).Chunk(KeysPerCall)
+            .Select(static some => "MSET " + string.Join(' ', some.Select(i => $"other{{{some[0]}}}{i} {i}"))));
         Compare(life, life.Standby.Balancer, name);
         string copied = CopiedSlots(life);
         Result result = life.Operator.Type($"key-groups {life.Source.Any} add {name}={name}: {Flag}");
@@ -76,7 +77,8 @@ internal static partial class KeyMoves
         if (life.Settings.IsSingleShard) return null;
         life.Operator.Mend();
         string name = $"moved{life.Episode.Number}";
-        Send(life, life.Source.Balancer, Enumerable.Range(0, life.GroupKeys).Select(i => $"SET {name}:{i} {i}"));
+        Send(life, life.Source.Balancer, Enumerable.Range(0, life.GroupKeys).Chunk(KeysPerCall)
+            .Select(some => "MSET " + string.Join(' ', some.Select(i => $"{name}:{i} {i}"))));
         Send(life, life.Source.Balancer, ["SELECT 1", $"SET tagged{{{name}:x}} v PXAT {Deadline}"]);
         Ambient.Sleep(1000);
         return name;
@@ -127,7 +129,7 @@ internal static partial class KeyMoves
         IEnumerable<int> all = Enumerable.Range(0, life.GroupKeys);
         List<string> found =
         [
-            .. Send(life, endpoint, all.Select(i => $"GET {name}:{i}")),
+            .. Send(life, endpoint, all.Chunk(KeysPerCall).Select(some => "MGET " + string.Join(' ', some.Select(i => $"{name}:{i}")))),
             .. Send(life, endpoint, ["KEYS {{*", "SELECT 1", "KEYS {{*", $"PEXPIRETIME tagged{{{name}:x}}"]),
         ];
         return found.SequenceEqual([.. all.Select(static i => $"{i}"), "OK", Deadline]) ? null
@@ -138,7 +140,7 @@ internal static partial class KeyMoves
     {
         using var caller = new Caller(life.World, "operator");
         List<string> words = [];
-        foreach (string[][] batch in commands.Select(static command => command.Split(' ')).Chunk(2000))
+        foreach (string[][] batch in commands.Select(static command => command.Split(' ')).Chunk(5))
         {
             Reply replies = Reply.Null();
             HealthChecks.Eventually(life, () => (replies = caller.Pipeline(endpoint, batch)).IsError ? replies.Text : null);
