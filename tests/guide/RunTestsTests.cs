@@ -79,7 +79,7 @@ public sealed class RunTestsTests : IDisposable
         string calls = Calls("run --rest; grep libraries prepared; grep last-release prepared");
         Assert.Matches("Wire on .* -trait length=long ", calls);
         Assert.Contains("Host on out/hexad: -noColor -trait- needs=packages -result-xml", calls);
-        Assert.Contains("Aspire on : -noColor -trait- needs=packages -result-xml", calls);
+        Assert.Contains("Aspire on out/hexad: -noColor -trait- needs=packages -result-xml", calls);
         Assert.DoesNotContain("Architecture", calls);
         Assert.Matches(@"^build tests/Wire\S+\nWire on .* -trait length=long .*\n$", Calls("run --rest Wire"));
     }
