@@ -1,4 +1,5 @@
 using System;
+using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using Hexad.Client;
@@ -79,6 +80,31 @@ public sealed class TransferAdviceTests : TransferScene
         Succeed("key-groups", Address, "add", "r=r:");
         Play(Printed(Succeed("restore", Address, Backup)));
         Assert.Equal((10, 1), (KeyCount, Call(_nodes, 0, "EXISTS", "q:7").Integer));
+    }
+
+    [Fact]
+    public void A_move_stays_open_if_a_slot_has_taken_parked_keys_to_a_new_shard()
+    {
+        ServerProcess added = Start([SourceTree.Hexad, "server"], "--cluster-enabled", "yes", "--cluster-databases", "2");
+        Succeed("add-node", added.Address, Address);
+        ServerProcess[] all = [.. _nodes, added];
+        Patience.Until(() => all.All(static node => node.Field("cluster_known_nodes", "CLUSTER", "INFO") == "4"
+            && node.Field("cluster_state", "CLUSTER", "INFO") == "ok"), "the node has joined");
+        // The least number with the slot of "q:".
+        string parked = "{{15678}moving:q:1", slot = added.Call("CLUSTER", "KEYSLOT", parked).Text;
+        Call(_nodes, 0, "SET", parked, "v");
+        // As from the backup of another cluster, so that the tool waits for an answer.
+        Call(_nodes, 0, "SET", "{{}key-groups-move", "q=other:|q=q:");
+
+        using Process tool = Shell.Start(SourceTree.Hexad, ["cli", "--cluster", "key-groups", Address, "--cluster-move-keys"]);
+        while (tool.StandardOutput.ReadLine()?.Contains("slots covered", StringComparison.Ordinal) == false) continue;
+        Call([added], 0, "CLUSTER", "MIGRATION", "IMPORT", slot, slot);
+        Patience.Until(() => added.Call("GET", parked).Text == "v", "the slot has moved");
+        tool.StandardInput.WriteLine("yes");
+        tool.StandardInput.Close();
+        Assert.Contains("may not have their names back", tool.StandardOutput.ReadToEnd());
+        Succeed("key-groups", Address, "--cluster-move-keys");
+        Assert.Equal("v", added.Call("GET", "q:1").Text);
     }
 
     [Fact]

@@ -5,6 +5,7 @@
 // Each step looks at what is left to do, so a repetition takes the same steps. Only one connection of each node may use the closed keys,
 // which keeps a second run out.
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Core;
@@ -104,10 +105,21 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
 
     private bool Open()
     {
-        if (!Sync() || !OpenKeyMove.Delete(map) || !Sync() || !OpenKeyMove.OpenKeys(map)) return false;
+        if (!HasMissedNoKey() || !Sync() || !OpenKeyMove.Delete(map) || !Sync() || !OpenKeyMove.OpenKeys(map)) return false;
         log.Line($"This run has kept the keys closed for {(long)Ambient.Elapsed(_closedAt!.Value).TotalMilliseconds} ms.");
         _closedAt = null;
         return true;
+    }
+
+    // Slots stand still only while the groups change. At other times, one can take parked keys to a node where no scan finds them.
+    private bool HasMissedNoKey()
+    {
+        static IEnumerable<string?> OwnersIn(ClusterMap cluster) => cluster.Owners().Select(static owner => owner?.Id);
+        using ClusterMap? now = ClusterMap.Load(map.Nodes[0].Endpoint, log, request.Credentials);
+        if (now is null) return false;
+        bool isAsBefore = OwnersIn(now).SequenceEqual(OwnersIn(map)) && now.Masters.All(static it => it.View.Importing.Count == 0);
+        return isAsBefore || (!now.Owners().Contains(null) && new ParkedKeys(now, move, log).AreAllGone())
+            || log.Fail("Hash slots have changed their nodes meanwhile, so some keys may not have their names back.") == 0;
     }
 
     // No failover, restore or promotion may have a later write of the move without an earlier one, whatever the clocks say.

@@ -36,7 +36,10 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
 
     /// <summary>Deletes the copies whose originals exist. Also false if others are left.</summary>
     public bool DeleteCopies() => ForOriginals((source, database, keys) => keys.GroupBy(TargetOf)
-        .All(some => At(some.Key, source, database, () => Delete(some.Key, some.Select(ParkedName))))) && ForParked(static (_, _) => false);
+        .All(some => At(some.Key, source, database, () => Delete(some.Key, some.Select(ParkedName))))) && AreAllGone();
+
+    /// <summary>Whether no key has a parked name.</summary>
+    public bool AreAllGone() => ForParked(static (_, _) => false);
 
     /// <summary>A key can exist again if the keys were not closed, as after a restore into a running cluster. Then it is newer.</summary>
     public bool PutBack() => ForParked((node, all) =>
@@ -118,7 +121,7 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
 
     // Full batches, since each write of a durable shard waits for its replicas.
     private bool Scan(string pattern, Func<byte[], bool> isWanted, Func<ClusterNode, int, byte[][], bool> take) =>
-        map.Masters.Where(static node => node.Slots.Count > 0).All(node => node.InEachDatabase(database =>
+        map.Masters.Where(static node => node.Slots.Count + node.View.Importing.Count > 0).All(node => node.InEachDatabase(database =>
         {
             const int BatchKeys = 2000;
             List<byte[]> keys = [];
