@@ -468,6 +468,15 @@ public sealed class Database
         return ScanAll(cursor, ref collector);
     }
 
+    /// <summary>Up to <see cref="BlockFetch.MaxCount"/> steps of SCAN. In a database without slots, their cache misses overlap.</summary>
+    public ulong ScanSteps(ulong cursor, int steps, KeyBuffer keys)
+    {
+        if (!HasSlots) _all.Tables.FetchScan(Set.Table(0), cursor, steps);
+        do cursor = Scan(cursor, keys);
+        while (cursor != 0 && --steps > 0);
+        return cursor;
+    }
+
     /// <summary>In cluster mode one step of SCAN within one slot; otherwise as <see cref="Scan(ulong, KeyBuffer)"/>.</summary>
     public ulong Scan(ulong cursor, SlotIndex slot, KeyBuffer keys) => Scan(cursor, Set.TableCount == 1 ? 0 : slot.Value, keys);
 

@@ -25,6 +25,8 @@ public sealed class ReplyReader
     private const int LongStringBytes = 64 * 1024;
     private const int ManyElements = 1000;
 
+    private static readonly Reply Ok = Reply.Scalar(ReplyKind.Status, "OK");
+
     private readonly Stack<OpenAggregate> _open = new();
     private byte[] _buffer = new byte[16 * 1024];
     private int _start;
@@ -161,7 +163,7 @@ public sealed class ReplyReader
         ReadOnlySpan<byte> rest = pending[1..lineEnd];
         switch (pending[0])
         {
-            case (byte)'+': item = Reply.Scalar(ReplyKind.Status, rest.ToArray()); break;
+            case (byte)'+': item = rest.SequenceEqual("OK"u8) ? Ok : Reply.Scalar(ReplyKind.Status, rest.ToArray()); break;
             case (byte)'-': item = Reply.Scalar(ReplyKind.Error, rest.ToArray()); break;
             case (byte)':': item = Reply.Number(Number(rest)); break;
             case (byte)',': item = Reply.Scalar(ReplyKind.Double, rest.ToArray()); break;

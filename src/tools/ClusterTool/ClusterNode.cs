@@ -296,9 +296,9 @@ public sealed class ClusterNode : IDisposable
     });
 
     /// <summary>The first half of that, so that several nodes can work at once.</summary>
-    public bool SendAll(List<byte[][]> commands) => Exchange(null, _ =>
+    public bool SendAll(ReadOnlyMemory<byte> encoded) => Exchange(null, _ =>
     {
-        commands.ForEach(Connection.Write);
+        Connection.Raw(encoded.Span);
         Connection.Flush();
     }) is not null;
 

@@ -38,9 +38,11 @@ public sealed class ImportModeTests
     public void A_scan_has_expired_keys_with_their_payloads_and_large_values_without()
     {
         _client.Run("SET a 5 PXAT 7");
-        Assert.Equal($"*4\r\n:0\r\n$1\r\na\r\n:7\r\n{_client.Run("DUMP a")}", _client.Run("DEBUG DUMP-SCAN 0 10"));
+        const string Head = "\u0007\0\0\0\0\0\0\0\u0001\0\0\0";
+        string payload = _client.Run("DUMP a")["$13\r\n".Length..];
+        Assert.Equal($"*2\r\n:0\r\n$30\r\n{Head}\u000d\0\0\0a{payload}", _client.Run("DEBUG DUMP-SCAN 0 10"));
         _client.Run("SETRANGE a 300000 x");
-        Assert.EndsWith(":7\r\n$-1\r\n", _client.Run("DEBUG DUMP-SCAN 0 10"), StringComparison.Ordinal);
+        Assert.EndsWith($"{Head}\0\0\0\0a\r\n", _client.Run("DEBUG DUMP-SCAN 0 10"), StringComparison.Ordinal);
         Assert.StartsWith("-ERR", _client.Run("DEBUG DUMP-SCAN x 10"), StringComparison.Ordinal);
         Assert.StartsWith("*", _client.Run("DEBUG DUMP-SCAN -1 -1"), StringComparison.Ordinal);
         _client.Run("TS.CREATE t");

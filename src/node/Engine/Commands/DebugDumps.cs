@@ -1,4 +1,6 @@
 using System;
+using System.Buffers;
+using System.Collections.Generic;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
@@ -11,7 +13,10 @@ namespace Hexad.Engine;
 /// <summary>The subcommands of DEBUG with which a restore reads its temporary server.</summary>
 internal static class DebugDumps
 {
-    private const int MaxCount = 100_000, MaxValueBytes = 256 << 10, MaxReplyBytes = 16 << 20;
+    private const int MaxCount = 100_000, MaxValueBytes = 256 << 10, MaxReplyBytes = 16 << 20, KeysPerStep = 8;
+
+    // Below the size of large objects, which only a full collection frees.
+    private const int StringBytes = 32 << 10;
 
     /// <summary>DUMP-CONTENTS: saves the restore a pass over all keys for each thing that the dataset lacks.</summary>
     public static void Contents(ref CommandContext call)
@@ -24,35 +29,39 @@ internal static class DebugDumps
     }
 
     /// <summary>
-    /// DUMP-SCAN cursor count: SCAN, PEXPIRETIME and DUMP in one call. The reply is the next cursor, and then each key, its deadline or
-    /// null, and its payload. That is null for a large value, or when the reply is full.
+    /// DUMP-SCAN cursor count: SCAN, PEXPIRETIME and DUMP in one call. The reply is the next cursor, and then strings with any number
+    /// of <see cref="DumpedKey"/>. A payload is left out for a large value, or when the reply is full.
     /// </summary>
     public static void Scan(ref CommandContext call, StorageModule storage)
     {
         if (!call.TryLong(2, out long start) || !call.TryLong(3, out long count)) return;
         var keys = new KeyBuffer();
-        ulong cursor = (ulong)start;
-        do cursor = call.Db.Scan(cursor, keys);
-        while (cursor != 0 && keys.Count < Math.Min(count, MaxCount));
-
-        call.Reply.Array(1 + (3 * keys.Count));
-        call.Reply.Integer((long)cursor);
-        long bytes = 0;
-        for (int i = 0; i < keys.Count; i++)
+        var last = new ArrayBufferWriter<byte>();
+        List<byte[]> full = [];
+        (ulong cursor, int left, long bytes) = ((ulong)start, (int)Math.Clamp(count, 1, MaxCount), 0);
+        using DumpPayload writer = storage.Persistence.PayloadWriter();
+        do
         {
-            EntryRef entry = call.Db.PeekRaw(keys[i]);
-            call.Reply.Bulk(keys[i]);
-            if (entry.TryGetExpiry(out UnixMs deadline)) call.Reply.Integer(deadline.Value);
-            else call.Reply.Null();
-            long size = call.Db.MemoryUsage(entry);
-            if (size > MaxValueBytes || (bytes += size) > MaxReplyBytes)
+            // A few keys at a time, which are still in the cache when they are read.
+            keys.Clear();
+            cursor = call.Db.ScanSteps(cursor, Math.Clamp(left / KeysPerStep, 1, BlockFetch.MaxCount), keys);
+            for (int i = 0; i < keys.Count; i++)
             {
-                call.Reply.Null();
-                continue;
+                EntryRef entry = call.Db.PeekRaw(keys[i]);
+                long size = call.Db.MemoryUsage(entry);
+                bool fits = size <= MaxValueBytes && (bytes += size) <= MaxReplyBytes;
+                ReadOnlySpan<byte> payload = fits ? ValueCapture.Dump(call.Db.Collections, entry, writer) : default;
+                new DumpedKey(keys[i], entry.TryGetExpiry(out UnixMs deadline) ? deadline.Value : -1, payload).WriteTo(last);
+                if (last.WrittenCount < StringBytes) continue;
+                full.Add(last.WrittenSpan.ToArray());
+                last.ResetWrittenCount();
             }
-
-            using DumpPayload payload = storage.Persistence.PayloadWriter();
-            DumpReply.Write(ref call, entry, payload);
         }
+        while (cursor != 0 && (left -= keys.Count) > 0 && bytes < MaxReplyBytes);
+
+        call.Reply.Array(full.Count + 2);
+        call.Reply.Integer((long)cursor);
+        foreach (byte[] each in full) call.Reply.Bulk(each);
+        call.Reply.Bulk(last.WrittenSpan);
     }
 }

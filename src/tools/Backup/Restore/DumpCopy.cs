@@ -10,14 +10,17 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Persistence.Rdb;
 
 namespace Hexad.Backup;
 
-internal sealed class DumpCopy(KeyImport import, ClusterNode source, int database)
+internal sealed class DumpCopy(KeyImport import, ClusterNode source, int database, bool replaces)
 {
     private const int FirstPageKeys = 10, MaxPageKeys = 8192, PageBytes = 4 << 20;
 
-    private Dictionary<ClusterNode, List<byte[][]>> _sent = [];
+    // The primaries whose replies to their batch of _sent have not been read.
+    private readonly List<ClusterNode> _awaited = [];
+    private Dictionary<ClusterNode, RestoreBatch> _sent = [], _next = [];
     private int _pageKeys = FirstPageKeys;
 
     /// <summary>Copies the selected database; false after an error, which is printed.</summary>
@@ -35,48 +38,69 @@ internal sealed class DumpCopy(KeyImport import, ClusterNode source, int databas
             if (source.ReceiveAll(1) is not [{ Elements: var page }]) return false;
             cursor = page[0].Text;
             // Large values take the connections for themselves.
-            List<byte[]> large = [];
-            for (int i = 1; i < page.Count; i += 3)
-                if (IsLarge(page[i + 2]) && import.IsWanted(page[i].Bytes)) large.Add(page[i].Bytes);
-            if (large.Count > 0 && !(Settle() && import.Transfer(source, database, sendsParts: true, [.. large]))) return false;
+            byte[][] large = LargeKeysOf(page);
+            if (large.Length > 0 && !(Settle() && import.Transfer(source, database, sendsParts: true, large))) return false;
             if (cursor != "0" && !Request(cursor)) return false;
-            Dictionary<ClusterNode, List<byte[][]>> next = Sort(page);
-            if (!Settle() || !Send(next)) return false;
-            import.Advance((page.Count / 3) - large.Count);
+            int count = Sort(page);
+            if (!Settle() || !Send()) return false;
+            import.Advance(count - large.Length);
         }
 
         return true;
     }
 
-    private static bool IsLarge(Reply payload) => payload.IsNull || payload.Bytes.Length > ValueParts.WholeBytes;
+    private static bool IsLarge(in DumpedKey key) => key.Payload.Length is 0 or > ValueParts.WholeBytes;
+
+    private static void ForEach(IReadOnlyList<Reply> page, Action<DumpedKey> take)
+    {
+        foreach (Reply keys in page.Skip(1))
+        {
+            for (ReadOnlySpan<byte> rest = keys.Bytes; !rest.IsEmpty;)
+            {
+                var key = DumpedKey.Read(rest);
+                take(key);
+                rest = rest[key.Length..];
+            }
+        }
+    }
 
     private bool Request(string cursor) => source.TrySend(["DEBUG", "DUMP-SCAN", cursor, $"{_pageKeys}"]);
 
-    private Dictionary<ClusterNode, List<byte[][]>> Sort(IReadOnlyList<Reply> page)
+    private byte[][] LargeKeysOf(IReadOnlyList<Reply> page)
     {
-        Dictionary<ClusterNode, List<byte[][]>> batches = [];
-        long bytes = 1;
-        for (int i = 1; i < page.Count; i += 3)
+        List<byte[]> large = [];
+        ForEach(page, key =>
         {
-            (byte[] key, Reply deadline, Reply payload) = (page[i].Bytes, page[i + 1], page[i + 2]);
-            bytes += key.Length + payload.Bytes.Length;
-            if (IsLarge(payload) || !import.IsWanted(key)) continue;
-            if (import.CommandFor(key, deadline.IsNull ? -1 : deadline.Integer, payload.Bytes) is not { } restore) continue;
-            ClusterNode owner = import.OwnerOf(key);
-            if (!batches.TryGetValue(owner, out List<byte[][]>? batch)) batches[owner] = batch = [];
-            batch.Add(restore);
-        }
-
-        _pageKeys = (int)Math.Clamp(page.Count / 3L * PageBytes / bytes, FirstPageKeys, Math.Min(2 * _pageKeys, MaxPageKeys));
-        return batches;
+            if (IsLarge(key) && import.IsWanted(key.Name)) large.Add(key.Name.ToArray());
+        });
+        return [.. large];
     }
 
-    private bool Send(Dictionary<ClusterNode, List<byte[][]>> batches)
+    // Returns the number of keys in the page.
+    private int Sort(IReadOnlyList<Reply> page)
     {
-        foreach ((ClusterNode target, List<byte[][]> commands) in batches)
+        foreach (RestoreBatch batch in _next.Values) batch.Clear();
+        int count = 0;
+        ForEach(page, key =>
         {
-            if ((database != 0 && !target.Do("SELECT", $"{database}")) || !target.SendAll(commands)) return false;
-            _sent[target] = commands;
+            count++;
+            if (IsLarge(key) || !import.IsWanted(key.Name) || import.HasExpired(key.DeadlineMs)) return;
+            ClusterNode owner = import.OwnerOf(key.Name);
+            if (!_next.TryGetValue(owner, out RestoreBatch? batch)) _next[owner] = batch = new RestoreBatch(replaces);
+            batch.Add(key);
+        });
+        long bytes = page.Sum(static part => (long)part.Bytes.Length);
+        _pageKeys = (int)Math.Clamp((long)count * PageBytes / bytes, FirstPageKeys, Math.Min(2 * _pageKeys, MaxPageKeys));
+        return count;
+    }
+
+    private bool Send()
+    {
+        (_sent, _next) = (_next, _sent);
+        foreach ((ClusterNode target, RestoreBatch batch) in _sent.Where(static it => it.Value.Count > 0))
+        {
+            if ((database != 0 && !target.Do("SELECT", $"{database}")) || !target.SendAll(batch.Bytes)) return false;
+            _awaited.Add(target);
         }
 
         return true;
@@ -85,8 +109,9 @@ internal sealed class DumpCopy(KeyImport import, ClusterNode source, int databas
     // Reads the replies of all primaries, also after an error of one: they are asked more afterwards.
     private bool Settle()
     {
-        (Dictionary<ClusterNode, List<byte[][]>> sent, _sent) = (_sent, []);
-        return sent.Count(batch => batch.Key.ReceiveAll(batch.Value.Count, import.IsAccepted) is { } replies
-            && import.Count(batch.Key, batch.Value, replies) && (database == 0 || batch.Key.Do("SELECT", "0"))) == sent.Count;
+        ClusterNode[] targets = [.. _awaited];
+        _awaited.Clear();
+        return targets.Count(target => target.ReceiveAll(_sent[target].Count, import.IsAccepted) is { } replies
+            && import.Count(target, replies, _sent[target].ValueAt) && (database == 0 || target.Do("SELECT", "0"))) == targets.Length;
     }
 }

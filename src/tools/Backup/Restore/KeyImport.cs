@@ -44,7 +44,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     public long ExpiredCount { get; private set; }
 
     /// <summary>Whether a key is transferred.</summary>
-    public Func<byte[], bool> IsWanted { get; set; } = static _ => true;
+    public Func<ReadOnlySpan<byte>, bool> IsWanted { get; set; } = static _ => true;
 
     /// <summary>Whether the import failed because a node is at its maxmemory.</summary>
     public bool IsOutOfMemory { get; private set; }
@@ -88,11 +88,11 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     {
         bool sendsParts = source.TryRequest(out Reply known, out _, "COMMAND", "INFO", "RESTORE-PART")
             && known.Elements is [{ IsNull: false }];
-        return WarnOfSplitRules(source) && (IsOfDump ? new DumpCopy(this, source, database).Run()
-            : KeyScan.Run(source, page => Transfer(source, database, sendsParts, [.. page.Where(IsWanted)])));
+        return WarnOfSplitRules(source) && (IsOfDump ? new DumpCopy(this, source, database, request.Replace).Run()
+            : KeyScan.Run(source, page => Transfer(source, database, sendsParts, [.. page.Where(key => IsWanted(key))])));
     }
 
-    internal ClusterNode OwnerOf(byte[] key) => _owners[_groups.SlotOf(key).Value]!;
+    internal ClusterNode OwnerOf(ReadOnlySpan<byte> key) => _owners[_groups.SlotOf(key).Value]!;
 
     /// <summary>Transfers keys of any size, a few at a time.</summary>
     internal bool Transfer(ClusterNode source, int database, bool sendsParts, byte[][] keys) =>
@@ -101,7 +101,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
             .All(values => Transfer(new Route(source, values.Key, database, sendsParts), values));
 
     /// <summary>The RESTORE for a key with a reply of PEXPIRETIME or PTTL; null if it has expired.</summary>
-    internal byte[][]? CommandFor(byte[] key, long expiryMs, byte[] payload)
+    private byte[][]? CommandFor(byte[] key, long expiryMs, byte[] payload)
     {
         if (HasExpired(expiryMs)) return null;
         byte[][] command = expiryMs < 0 ? [Restore, key, Forever, payload]
@@ -110,20 +110,21 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     }
 
     /// <summary>Counts the replies to such commands, while their database is selected; false after an error, which is printed.</summary>
-    internal bool Count(ClusterNode target, List<byte[][]> commands, List<Reply> replies)
+    internal bool Count(ClusterNode target, List<Reply> replies, Func<int, (byte[] Key, byte[] Payload)> valueAt)
     {
-        if (request.OnlyMissing && !Compare(target, [.. commands.Where((_, i) => IsExisting(replies[i]))])) return false;
+        IEnumerable<int> existing = Enumerable.Range(0, replies.Count).Where(i => IsExisting(replies[i]));
+        if (request.OnlyMissing && !Compare(target, [.. existing.Select(valueAt)])) return false;
         List<Reply> refusals = replies.FindAll(IsFull);
         KeptCount += replies.Count(IsExisting);
-        KeyCount += commands.Count - refusals.Count;
+        KeyCount += replies.Count - refusals.Count;
         if (refusals.Count == 0) return true;
         IsOutOfMemory = true;
         log.Bad($"Node {target.Address} replied with error:\n{refusals[0].Text}");
         return false;
     }
 
-    // To RESTORE, 0 means that a key never expires.
-    private bool HasExpired(long expiryMs)
+    /// <summary>Also counts such a key. To RESTORE, 0 would mean that it never expires.</summary>
+    internal bool HasExpired(long expiryMs)
     {
         bool hasExpired = expiryMs is 0 or -2 || _clock?.HasPassed(expiryMs) == true;
         if (hasExpired) ExpiredCount++;
@@ -217,8 +218,8 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         // The key may have expired before either question.
         List<byte[][]> commands = [.. keys.Zip(values.Chunk(2)).Where(static it => !it.Second[0].IsNull)
             .Select(it => CommandFor(it.First, it.Second[1].Integer, it.Second[0].Bytes)).OfType<byte[][]>()];
-        if (!target.InDatabase(route.Database, () => RestoreAll(target, commands) is { } replies && Count(target, commands, replies)))
-            return false;
+        if (!target.InDatabase(route.Database, () => RestoreAll(target, commands) is { } replies
+            && Count(target, replies, i => (commands[i][1], commands[i][3])))) return false;
         Report(target, keys);
         return true;
     }
@@ -237,13 +238,13 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     }
 
     // The arguments of each RESTORE that has found its key.
-    private bool Compare(ClusterNode target, List<byte[][]> refused)
+    private bool Compare(ClusterNode target, List<(byte[] Key, byte[] Payload)> refused)
     {
-        List<byte[][]> dumps = refused.ConvertAll(static restore => (byte[][])[Dump, restore[1]]);
+        List<byte[][]> dumps = refused.ConvertAll(static restore => (byte[][])[Dump, restore.Key]);
         // A value that is too large for DUMP differs from one that was not.
         if (target.CallAll(dumps, static error => error.StartsWith("ERR "u8)) is not { } present) return false;
         for (int i = 0; i < refused.Count; i++)
-            if (!present[i].IsNull && !ValueOf(present[i].Bytes).SequenceEqual(ValueOf(refused[i][3]))) NoteDifference(refused[i][1]);
+            if (!present[i].IsNull && !ValueOf(present[i].Bytes).SequenceEqual(ValueOf(refused[i].Payload))) NoteDifference(refused[i].Key);
         return true;
     }
 

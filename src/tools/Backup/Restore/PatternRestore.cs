@@ -192,7 +192,7 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
 
     private readonly record struct Key(int Database, string Name)
     {
-        public Key(int database, byte[] bytes)
+        public Key(int database, ReadOnlySpan<byte> bytes)
             : this(database, Encoding.Latin1.GetString(bytes))
         {
         }

@@ -105,10 +105,10 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             ? new ChangesCommand(request, log).NewEra(map) : [];
         string? question = newEra.Length > 0 && map.Masters.Any(HasStandby)
             ? "The standby will stop, and need a new copy. Go on? (type 'yes' to accept): " : null;
-        // The number of keys after a replay is known only when its file is loaded.
+        // The number of keys after a replay, or without a manifest, is known only when a file is loaded.
         int exitCode = _run.Run(new Plan([.. adoption, .. steps, .. newEra, .. _settingsSteps])
         {
-            Unit = _replay is null ? "keys" : null,
+            Unit = _replay is null && !IsOfOneNode(path) ? "keys" : null,
             Question = question,
         });
         if (request.DryRun) return exitCode;
@@ -159,8 +159,9 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         return false;
     }
 
-    private Func<byte[], bool> Selection(SlotSet slots, KeyGroups saved, KeyGroups groups)
+    private Func<ReadOnlySpan<byte>, bool> Selection(SlotSet slots, KeyGroups saved, KeyGroups groups)
     {
+        if (request is { OnlySlots: null, OnlyRegrouped: false }) return static _ => true;
         KeyGroups placing = AreSlotsOfSource ? saved : groups, changed = request.RegroupedBy is { } text ? KeyGroups.Parse(text) : groups;
         return key => slots.Has(placing.SlotOf(key).Value) && (!request.OnlyRegrouped || saved.SlotOf(key) != changed.SlotOf(key));
     }
