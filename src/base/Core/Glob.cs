@@ -28,6 +28,24 @@ public static class Glob
         return length;
     }
 
+    /// <summary>An equivalent pattern whose start has no needless quoting: <c>[{]a\}*</c> becomes <c>{a}*</c>.</summary>
+    public static ReadOnlySpan<byte> Unquote(ReadOnlySpan<byte> pattern)
+    {
+        if (QuotedLength(pattern[LiteralLength(pattern)..]) == 0) return pattern;
+        Span<byte> result = new byte[pattern.Length];
+        int length = 0;
+        while (!pattern.IsEmpty)
+        {
+            int quoted = QuotedLength(pattern);
+            if (quoted == 0 && !IsLiteral(pattern[0])) break;
+            result[length++] = pattern[quoted == 0 ? 0 : 1];
+            pattern = pattern[Math.Max(quoted, 1)..];
+        }
+
+        pattern.CopyTo(result[length..]);
+        return result[..(length + pattern.Length)];
+    }
+
     /// <summary>Whether the whole of <paramref name="text"/> matches <paramref name="pattern"/>.</summary>
     public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text, bool ignoreCase = false)
     {
@@ -64,6 +82,14 @@ public static class Glob
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool IsLiteral(byte b) => b is not ((byte)'*' or (byte)'?' or (byte)'[' or (byte)'\\');
+
+    // The length of \x or [x] at the start, if x alone means the same. Otherwise 0.
+    private static int QuotedLength(ReadOnlySpan<byte> pattern) => pattern switch
+    {
+        [(byte)'\\', var b, ..] when IsLiteral(b) => 2,
+        [(byte)'[', not ((byte)'^' or (byte)']') and var b, (byte)']', ..] when IsLiteral(b) => 3,
+        _ => 0,
+    };
 
     // Moves p to the next element of the pattern. If the byte does not match, p is undefined.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

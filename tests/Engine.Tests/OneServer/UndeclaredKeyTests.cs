@@ -213,8 +213,20 @@ public sealed class UndeclaredKeyTests
         Assert.Equal(":2000001 :4", cluster.Talk(cluster.Port(1), $"SETRANGE rq:q 2000000 x; {Receive}"));
     }
 
+    [Fact]
+    public void A_quoted_byte_of_a_pattern_counts_as_that_byte()
+    {
+        ShardedCluster cluster = GroupScene.Start();
+        cluster.Talk("MSET {a}1 x {a}2 x rq:j1 x rq:j2 x");
+        foreach (string pattern in (string[])["[{]a[}]*", @"\{a\}?", "r[q]:j[12]"]) Assert.Equal(":2", cluster.Talk($"{Keys} 0 {pattern}"));
+        foreach (string pattern in (string[])["[{x]a}*", "{[^]}*", "[{]a*[}]", "rq:[{]*"])
+            Assert.StartsWith("-CROSSSLOT", cluster.Talk($"{Keys} 0 {pattern}"), StringComparison.Ordinal);
+    }
+
     [Theory, Trait("length", "long")]
     [InlineData($"{Keys} 1 RATE:* RATE:*", "RATE=RATE")]
+    [InlineData($"{Keys} 0 x[+]salt*", "x=x+sal")]
+    [InlineData($"{Keys} 0 salt[}}]xy*", "sal=sal")]
     [InlineData($"{Keys} 0 rq:*", "rq=rq")]
     [InlineData($"{Keys} 2 CONFIG 17 zc:k:*", "zc=zc:")]
     [InlineData("EVAL return(#redis.call('SCAN',0,'MATCH','wp:*')) 0", "wp=wp")]

@@ -25,8 +25,10 @@ public static class GroupedCalls
     public static int SlotOfPattern(CommandRow row, in Arguments call, KeySlots slots) =>
         PatternOf(row, call) is { IsEmpty: false } pattern && slots.TryOfPattern(pattern, out SlotIndex slot) ? slot.Value : -1;
 
-    /// <summary>The pattern of KEYS or SCAN; empty for another call.</summary>
-    public static ReadOnlySpan<byte> PatternOf(CommandRow row, Arguments call)
+    /// <summary>The pattern of KEYS or SCAN, without needless quoting; empty for another call.</summary>
+    public static ReadOnlySpan<byte> PatternOf(CommandRow row, Arguments call) => Glob.Unquote(RawPatternOf(row, call));
+
+    private static ReadOnlySpan<byte> RawPatternOf(CommandRow row, Arguments call)
     {
         if (!row.Has(Traits.ListsKeys | Traits.ScansKeys) || row.Keys.Length > 0) return default;
         int at = row.Has(Traits.ListsKeys) ? 1 : 0;
@@ -48,7 +50,7 @@ public static class GroupedCalls
 
     /// <summary>A sentence that names the group which would have some keys and those of a call; empty if there is none.</summary>
     public static string Advice(IEnumerable<byte[]> keys, CommandRow row, in Arguments call, KeySlots slots) =>
-        PatternOf(row, call) is { IsEmpty: false } pattern ? Advice(slots.Groups.Suggest([.. keys], pattern.ToArray()))
+        RawPatternOf(row, call) is { IsEmpty: false } pattern ? Advice(Suggest(slots.Groups, [.. keys], pattern))
         : row.Keys.Length == 0 || (row.Keys[0].Flags & KeyFlags.NotKey) != 0 ? ""
         : Advice(slots.Groups.Suggest([.. keys, .. ScriptSlots.KeysOf(row, call)]));
 
@@ -58,6 +60,10 @@ public static class GroupedCalls
             ? $". The key group {group} would keep all such keys in one slot, and so on one shard: "
                 + $"hexad cli --cluster key-groups HOST:PORT add {group} --cluster-move-keys"
             : "";
+
+    // A quoted byte may be a brace, which no prefix can have. Then the prefix ends before the quoting.
+    private static KeyGroup? Suggest(KeyGroups groups, byte[][] keys, ReadOnlySpan<byte> pattern) =>
+        groups.Suggest(keys, Glob.Unquote(pattern).ToArray()) ?? groups.Suggest(keys, pattern.ToArray());
 
     private static bool StaysIn(int slot, CommandRow row, in Arguments call, KeySlots slots)
     {
