@@ -9,14 +9,18 @@ namespace Hexad.Compat.Tests.Monitoring;
 /// <summary>What <c>create</c> and <c>doctor</c> say about real servers.</summary>
 public sealed class DoctorTests
 {
-    [Fact]
-    public void Servers_with_their_own_defaults_have_no_options_that_differ()
+    // Valkey takes the internal secret of Redis 8 for an address, which garbles its CLUSTER NODES. So they get separate clusters.
+    [Theory]
+    [InlineData("valkey")]
+    [InlineData("redis-8")]
+    public void Servers_with_their_own_defaults_have_no_options_that_differ(string without)
     {
         Assert.SkipUnless(OtherVersions.All.All(OtherVersions.IsInstalled), OtherVersions.HowToInstall);
         string[][] programs =
         [
             [SourceTree.Hexad, "server"], [SourceTree.Hexad, "server", "--always-show-logo", "yes"],
-            .. OtherVersions.All.Select(static version => (string[])[$"{OtherVersions.Programs(version)}/redis-server"]),
+            .. OtherVersions.All.Where(version => !version.StartsWith(without, StringComparison.Ordinal))
+                .Select(static version => (string[])[$"{OtherVersions.Programs(version)}/redis-server"]),
         ];
         int port = FreePorts.Take(programs.Length);
         using var cluster = new ProcessCluster();
