@@ -63,7 +63,7 @@ public sealed class PrometheusTests
 
     [Theory]
     [InlineData("standby", "4 rules found")]
-    [InlineData("changes", "2 rules found")]
+    [InlineData("changes", "4 rules found")]
     public void Promtool_accepts_the_alert_rules(string name, string found)
     {
         Assert.SkipWhen(Promtool is null, "There is no promtool here (scripts/prepare test)");
