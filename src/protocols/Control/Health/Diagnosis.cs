@@ -165,7 +165,8 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         foreach (ObservedNode empty in masters.Where(static node => node.Self.Slots.Count == 0 && !node.HasLostSlots))
         {
             yield return Finding.Risk(FindingCode.EmptyPrimary, empty.Address, $"Master {empty.Address} has no slots.", "It does no work.",
-                $"{commands.Tool($"rebalance {cluster.Any} {Option("use-empty-masters")}")}");
+                $"{commands.Tool($"rebalance {cluster.Any} {Option("use-empty-masters")}")}"
+                + ". If you are shrinking the cluster, finish that with del-node instead");
         }
 
         masters.RemoveAll(static node => !node.Serves);

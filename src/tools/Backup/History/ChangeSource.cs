@@ -86,9 +86,9 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     {
         string stream = $"__changes__:{era}{(IsBackup ? ":arguments" : "")}{(hasEnded ? ":ended" : "")}";
         Reply reply = new ChangeStream(stream, words => Request(words)).Read(after, blockMs);
-        // While the log is off, release 0.5.0 takes the name for that of a key which does not exist.
-        if ((reply.IsError ? reply.StartsWith("MOVED "u8) || reply.StartsWith("ERR "u8) : reply.Elements.Count == 0) && AskForEra() > era)
-            throw new StreamRefusal("CHANGESLOST The stream of changes has a new name");
+        // While the log is off, release 0.5.0 takes the name for that of a key which does not exist. Nor does +xchanges count then.
+        bool mayBeOff = reply.IsError ? reply.Text.Split(' ')[0] is "MOVED" or "ERR" or "NOPERM" : reply.Elements.Count == 0;
+        if (mayBeOff && AskForEra() > era) throw new StreamRefusal("CHANGESLOST The stream of changes has a new name");
         if (reply.IsError) throw new StreamRefusal(reply.Text);
         ChangePosition? position = null;
         foreach (Reply entry in reply.Elements)
