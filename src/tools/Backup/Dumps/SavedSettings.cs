@@ -1,3 +1,5 @@
+using System.Linq;
+using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
 
@@ -26,8 +28,28 @@ internal static class SavedSettings
         return null;
     }
 
-    /// <summary>The step that replaces those of a cluster. It comes last, since the tool's own user may be gone then.</summary>
-    public static PlanStep Import(ClusterNode node, byte[] settings) =>
-        new("settings", "Replace the users and the shared options with those of the backup",
-            () => node.CallAll([["CLUSTER"u8.ToArray(), "SETTINGS"u8.ToArray(), "IMPORT"u8.ToArray(), settings]]) is not null);
+    /// <summary>The step that replaces those of a cluster. It comes last, since the tool's own user may have other rights then.</summary>
+    public static PlanStep Import(ClusterNode node, byte[] settings, ClusterLog log) =>
+        new("settings", "Replace the users and the shared options with those of the backup", () =>
+        {
+            if (!node.Ask(out Reply users, "ACL", "LIST") || !node.Ask(out Reply own, "ACL", "WHOAMI")
+                || !node.Ask(out Reply option, "CONFIG", "GET", "masteruser")) return false;
+            string ofNodes = option.Elements is [_, { Bytes.Length: > 0 } name] ? TextOf(name) : "default";
+            var restored = RestoredUsers.Of(settings, users.Elements.Select(TextOf), [ofNodes, TextOf(own)]);
+            if (node.CallAll([["CLUSTER"u8.ToArray(), "SETTINGS"u8.ToArray(), "IMPORT"u8.ToArray(), restored.Settings]]) is null)
+                return false;
+            log.Line("The cluster has the users and options of the backup, and shares them.");
+            if (restored.Kept.Count > 0)
+                log.Note($"*** The users of the nodes and of this command also keep their passwords: {string.Join(", ", restored.Kept)}.");
+            if (restored.LockedOut.Count > 0)
+            {
+                log.Warn($"*** These users had passwords that no longer work: {string.Join(", ", restored.LockedOut)}. "
+                    + "If a backup service or another client needs one, add it again with ACL SETUSER.");
+            }
+
+            return true;
+        });
+
+    // As in the shared document, each byte is a character.
+    private static string TextOf(Reply reply) => Encoding.Latin1.GetString(reply.Bytes);
 }

@@ -137,13 +137,15 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     {
         if (!request.WithSettings)
         {
-            if (settings is not null) log.Line($"Its users and options are restored only with {log.Option("with-settings")}.");
+            if (settings is not null)
+                log.Line($"Its users and options are restored only with {log.Option("with-settings")}. "
+                    + $"Together with {log.Option("only-definitions")}, that also works afterwards.");
             else if (request.Pattern is null) log.Line("Users and options are not in this backup.");
             return true;
         }
 
         if (settings is null) log.Bad($"[ERR] {SavedSettings.NoteOfAbsence(log)} Nothing was changed.");
-        else if (map.Nodes[0].Do(SavedSettings.Question)) _settingsSteps = [SavedSettings.Import(map.Nodes[0], settings)];
+        else if (map.Nodes[0].Do(SavedSettings.Question)) _settingsSteps = [SavedSettings.Import(map.Nodes[0], settings, log)];
         return _settingsSteps.Length > 0;
     }
 
@@ -310,7 +312,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         log.Bad($"[ERR] The restore is partial: {count} keys have arrived"
             + (evicted > 0 ? $", and the cluster has evicted {evicted} keys meanwhile. " : ". ")
             + (import.IsOutOfMemory ? "Raise maxmemory or add shards." : "Mend the error above.")
-            + $" Then this copies the rest:\n{Repetition(address, path, request.Replace ? "replace" : "only-missing")}");
+            + $" Then this copies the rest:\n{Repetition(address, path, request.Replace ? "replace" : "only-missing")}"
+            + (request.WithSettings ? $" {log.Option("with-settings")}" : ""));
     }
 
     private void AdviseAfterLoss(ClusterMap map)
