@@ -93,6 +93,7 @@ public sealed class StandbyPlanTests
         }).Output;
         Assert.True(node.Server.Asked.Contains("FLUSHALL ASYNC"), output);
         Assert.Contains("will accept writes until it follows", output, StringComparison.Ordinal);
+        Assert.Contains("CLUSTER STANDBY SEAL", node.Server.Asked.SkipWhile(static line => line != "CLUSTER STANDBY FOLLOW 127.0.0.1 1"));
     }
 
     [Fact]

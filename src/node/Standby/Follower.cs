@@ -15,7 +15,7 @@ namespace Hexad.Standby;
 /// <summary>A standby's primary: asks the source for copies and changes, stores them, and applies those that are due.</summary>
 internal sealed class Follower(
     NodeState node, ServingModule serving, CallsModule calls, ShardStore store, SourceWrites writes, FirstCopy copy, Survey survey,
-    BarrierWait barrier)
+    BarrierWait barrier, GroupAdoption adoption)
 {
     private const int RetryMs = 5_000, UsualLagMs = 1_000, CountLifetimeMs = 2_000, LeadsPerTimeout = 20;
 
@@ -104,7 +104,9 @@ internal sealed class Follower(
         if (!missing.IsEmpty)
         {
             // Until then, a shard could still spread the definitions of search that it had before.
-            if (survey.AreAllStandby && _watch.Room == Room.Enough) LinkTo(source).Copy(missing, copy.Add);
+            if (!survey.AreAllStandby || _watch.Room != Room.Enough) return;
+            if (adoption.MayCopy) LinkTo(source).Copy(missing, copy.Add);
+            else adoption.Advance(LinkTo(source));
         }
         else if (rules.NextPull(served, node.Options.StandbyWindowBytes) is { } pull && pull.Stored < Ceiling && barrier.MayPull)
         {
@@ -132,6 +134,7 @@ internal sealed class Follower(
         _link.Dispose();
         (_link, _arrived) = (null, null);
         copy.Abandon();
+        adoption.Restart();
     }
 
     private void Store(StandbyShard rules, Pull pull, PulledPage page)
@@ -210,6 +213,7 @@ internal sealed class Follower(
     private (Cause, string)? Halt() =>
         store.State.Fault is { } fault ? (Cause.Diverged, $"{fault}. To copy again, send CLUSTER STANDBY RESET and make it a standby anew")
         : store.State.Role == StandbyRole.Stopped ? (Cause.Stopped, "It has been stopped for a promotion")
+        : adoption.NeedsNewCopy ? (Cause.ChangesLost, "A shard lacks its copy, and the source has changed its key groups meanwhile")
         : _refusal is { } refusal ? (Cause.Unsupported, refusal.Text)
         : IsShortOfMemory ? (Cause.OutOfMemory, "The source has more data than fits. Raise maxmemory, or move slots to another shard")
         : store.HasDiskFailed ? (Cause.Disk, "This node cannot write to its disk")
@@ -230,7 +234,7 @@ internal sealed class Follower(
     private (Cause, string) Delay(long lagMs)
     {
         ChangeStamp stored = store.State.StoredOf(store.Owned);
-        if (stored == 0) return (Cause.Copying, survey.AreAllStandby ? "" : "Another shard has yet to become a standby");
+        if (stored == 0) return (Cause.Copying, survey.AreAllStandby ? adoption.Detail : "Another shard has yet to become a standby");
         if (lagMs is >= 0 and <= UsualLagMs) return (Cause.None, "");
         if (barrier.Detail is { } detail) return (Cause.OtherShard, detail);
         if (survey.Error is { } error) return (Cause.OtherShard, error);

@@ -63,10 +63,10 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
 
         Send(new Order(OrderKind.Report), view =>
         {
-            // A cluster that has the data of some stamp finds later groups in the log.
-            bool hasData = kind == OrderKind.FollowAfter || (kind == OrderKind.Follow && view.Source?.Era == it.Era
-                && view.Role is StandbyRole.Following or StandbyRole.Stopped);
-            if (!hasData && WhyOtherGroups(it) is { } mismatch)
+            // A cluster that has the data of some stamp finds later groups in the log, and one that copies takes them by itself.
+            bool goesOn = kind == OrderKind.FollowAfter || (kind == OrderKind.Follow && view.Source?.Era == it.Era
+                && view.Role?.IsStandby() == true);
+            if (!goesOn && WhyOtherGroups(it) is { } mismatch)
             {
                 Fail(mismatch);
                 return;
@@ -248,7 +248,11 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
 
     private string? WhyOtherGroups(SourceDescription it) =>
         it.IsRegrouping || node.KeySlots.Rival is not null ? "TRYAGAIN The key groups are being changed"
-        : it.KeyGroups.Equals(node.KeySlots.Groups) ? null : $"MISMATCH The source has other key groups: '{it.KeyGroups}'";
+        : it.KeyGroups.Equals(node.KeySlots.Groups) ? null
+        : calls.Nodes.FirstOrDefault(static peer => !peer.InHandshake && (peer.IsMissing || !peer.HasVersion06Features)) is { } unfit
+            ? $"MISMATCH The source has other key groups: '{it.KeyGroups}'. Taking them needs all nodes, but "
+                + $"{unfit.Address}:{unfit.Port} does not answer, or is older than Hexad 0.6.0"
+        : null;
 
     private string? WhyUnlike(SourceDescription it) =>
         it is { Era: 0, IsStandby: true } ? "NOSOURCE That cluster is a standby itself"

@@ -117,6 +117,7 @@ internal sealed class Orders(
                 rules.Follow(order.Source!);
                 break;
             case OrderKind.Replace or OrderKind.Discard when State.Role == StandbyRole.Copying && State.Source == order.Source:
+                if (State.Stored.Slots.IsEmpty) follower.Restart();
                 break;
             case OrderKind.Follow or OrderKind.Replace or OrderKind.Discard:
                 follower.Restart();

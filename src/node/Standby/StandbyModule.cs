@@ -62,7 +62,8 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         _copy = new FirstCopy(storage, _store, writes);
         _survey = new Survey(node, calls, _store, libraries);
         var barrier = new BarrierWait(node, cluster.KeyGroups, _store, writes, _survey);
-        _follower = new Follower(node, serving, calls, _store, writes, _copy, _survey, barrier);
+        var adoption = new GroupAdoption(node, cluster.KeyGroups, _store, _survey);
+        _follower = new Follower(node, serving, calls, _store, writes, _copy, _survey, barrier, adoption);
         _orders = new Orders(node, serving, storage, changes, _store, writes, libraries, _follower);
         _handover = new SlotHandover(storage, changes, _store, writes, _survey);
         _checks = new NodeChecks(node, serving, functions, () => Users!());

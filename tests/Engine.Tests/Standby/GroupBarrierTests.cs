@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Hexad.ChangeRules;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Options;
 using Xunit;
@@ -33,6 +34,59 @@ public sealed class GroupBarrierTests
         Assert.Equal(Ok, scene.Source.Run("SET q:3 g"));
         scene.AssertEqual();
         Assert.Equal(16384, scene.CopiedSlots());
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(0)]
+    public void A_sealed_side_takes_the_groups_of_its_new_source_and_never_accepts_a_write(int shards)
+    {
+        TwoRegions scene = new TwoRegions(shards, shards, change: static options => options.AppendFsync = AppendFsync.Always).Follow();
+        (Region old, Region next) = (scene.Source, scene.Standby);
+        NumberOf(next.Run("CLUSTER STANDBY PROMOTE"));
+        Assert.Equal(Ok, old.Run("MSET q:1 lost q:2 lost"));
+        NumberOf(old.Run("CLUSTER STANDBY SEAL"));
+        Change(next, "ADD q=q:");
+        Assert.Equal(Ok, next.Run("MSET q:1 a q:3 b q:4 c other d"));
+
+        old[2].Kill();
+        old.Until(() => old[0].Node.Calls!.Nodes.Any(static it => it.IsMissing));
+        Assert.Contains("needs all nodes", old.Run($"CLUSTER STANDBY FOLLOW {next.Address} FORCE"), StringComparison.Ordinal);
+        Assert.Equal(2, old.Data().Length);
+        old[2].Boot();
+        old.Until(() => !old[0].Node.Calls!.Nodes.Any(static it => it.IsMissing));
+
+        Assert.Equal(Ok, old.Run($"CLUSTER STANDBY FOLLOW {next.Address} FORCE"));
+        old.Until(() => NetScene.Machine(old[0]).KeyGroups.Active.Rival is not null);
+        Assert.Equal(Ok, old.Run($"CLUSTER STANDBY FOLLOW {next.Address}"));
+        old.Hosts.ForEach(static host => host.Kill());
+        old.Hosts.ForEach(static host => host.Boot());
+        old.Until(() =>
+        {
+            Assert.All(old.Primaries, static host => Assert.True(host.Node.State.IsStandby));
+            return old.Hosts.Sum(static host => host.Node.Standby!.TotalCopiedSlots) == 16384;
+        });
+        old.AwaitStatus("state", "following");
+        Assert.Equal(next.Data(), old.Data());
+        Assert.All(old.Hosts, static host => Assert.Equal("q=q:", $"{host.Node.State.KeySlots.Groups}"));
+    }
+
+    [Fact]
+    public void A_shard_that_has_lost_its_copy_behind_a_change_asks_for_a_new_copy_which_brings_the_groups()
+    {
+        TwoRegions scene = new TwoRegions(2, 2).Follow();
+        scene.Net.Run(2500);
+        NumberOf(scene.Standby.Run("CLUSTER STANDBY STOP"));
+        Change(scene.Source, "ADD q=q:");
+        Assert.Equal(Ok, scene.Source.Run("MSET q:1 a q:2 b"));
+        Hexad.Standby.StandbyModule shard = scene.Standby[0].Node.Standby!;
+        Transition role = shard.Role;
+        Assert.True(shard.TryInherit(new Transition(StandbyRole.None)) && shard.TryInherit(role));
+        scene.Net.Run(7000);
+        Assert.Equal("changes-lost", scene.Standby.Info(scene.Standby[0], "cause"));
+        Assert.Equal(Ok, scene.Standby.Run($"CLUSTER STANDBY FOLLOW {scene.Source.Address} REPLACE"));
+        Assert.Equal("copying", scene.Standby.Status("cause"));
+        scene.AssertEqual();
     }
 
     [Fact]

@@ -15,6 +15,9 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
 {
     private const int LookEveryMs = 100;
 
+    // Whether a side of version 0.5.0 has been told to accept writes, so that it can be emptied.
+    private bool _hasOpened;
+
     /// <summary>
     /// The same for a program that runs at each upgrade. It leaves a cluster alone that has changed its role since, or follows that
     /// address already, since the source may be lost.
@@ -73,6 +76,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         ];
         foreach (Step step in steps) log.Line(step.Text);
         int exitCode = new PlanRun(request, log) { Perform = side.Perform }.Run(plan with { Steps = steps, IsShown = true });
+        if (exitCode != 0 && _hasOpened) Close(side);
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (side.Status() is not { } now) return 1;
         log.Report.Results.Add(now.Facts);
@@ -109,20 +113,27 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
             log.Warn($"[WARNING] {side} was promoted in place of this source. All that clients have written to it since will be lost.");
         if (!KeyGroups.TryParse(source.Find("key-groups")?.Text ?? "", out KeyGroups? groups, out string? error))
             return Refuse($"{error}.");
+        // Version 0.5.0 changes its key groups only while it is empty and accepts writes, and replaces only the data of a standby.
+        bool mustRegroup = !canForce && !groups.Equals(own.Groups);
+        if (mustRegroup && map.Missing.FirstOrDefault() is { } silent) return Refuse(map.WhyMissing(silent, log.Commands));
+        if (!groups.Equals(own.Groups) && canForce) log.Note($"*** {side} will take the key groups of its source: '{groups}'.");
         if (mustEmpty)
         {
             log.Warn($"[WARNING] Until the new copy has ended, {side} cannot be promoted, and the source has the only copy of the data.");
             string text = $"Delete the {counts.Sum()} keys of {side}";
-            // Key groups change only in an empty cluster that accepts writes, and version 0.5.0 replaces only the data of a standby.
-            bool staysClosed = groups.Equals(own.Groups) && (status.IsStandby || canForce);
-            if (!staysClosed) log.Warn($"[WARNING] {side} will accept writes until it follows, and lose them. Keep all clients away.");
+            bool staysClosed = !mustRegroup && (status.IsStandby || canForce);
+            if (!staysClosed)
+            {
+                log.Warn($"[WARNING] {side} will accept writes until it follows, and lose them. Keep all clients away, or upgrade all its "
+                    + "nodes to Hexad 0.6.0 first.");
+            }
+
             steps.Add(staysClosed
                 ? new Step("empty", text, StandbySteps.Follow($"{side}", $"{address}", status.IsStandby ? "REPLACE" : "FORCE"))
                 : new PlanStep("empty", text, () => Empty(map, side, status)));
         }
 
-        if (!groups.Equals(own.Groups))
-            steps.Add(new PlanStep("key-groups", $"Give it the key groups '{groups}'", () => Regroup(side, own.Groups, groups)));
+        if (mustRegroup) steps.Add(new PlanStep("key-groups", $"Give it the key groups '{groups}'", () => Regroup(side, own.Groups, groups)));
         return new Plan(steps) { Question = mustEmpty ? $"Delete all data of {side}? (type 'yes' to accept): " : null };
     }
 
@@ -147,9 +158,22 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     private static long KeyCount(ClusterNode master) => master.Ask(out Reply info, "INFO", "keyspace")
         ? InfoText.Databases(info.Text).Sum(database => InfoText.KeyCount(info.Text, database, "keys")) : -1;
 
-    private static bool Empty(ClusterMap map, Side side, StandbyStatus status) =>
-        side.Order(out _, status.IsSealed ? "UNSEAL" : "RESET") && map.Masters.All(static master => master.Do("FLUSHALL", "ASYNC"))
-        && OpenKeyMove.OpenKeys(map);
+    private bool Empty(ClusterMap map, Side side, StandbyStatus status)
+    {
+        _hasOpened = true;
+        return side.Order(out _, status.IsSealed ? "UNSEAL" : "RESET") && map.Masters.All(static master => master.Do("FLUSHALL", "ASYNC"))
+            && OpenKeyMove.OpenKeys(map);
+    }
+
+    // An emptied side must not stay open after a failure. A seal needs the log of changes.
+    private void Close(Side side)
+    {
+        if (side.Status() is { IsWritable: false }) return;
+        bool hasLog = side.Changes() is { } changes && (InfoText.Field(changes, "changes_enabled") != "0"
+            || new ChangesCommand(request with { Yes = true }, ClusterLog.Quiet()).Run(side.Endpoint, ["on"]) == 0);
+        log.Bad(hasLog && side.Order(out _, "SEAL") ? $"[ERR] {side} refuses writes, but is no standby yet. Run this command again."
+            : $"[ERR] {side} may still accept writes. Keep all clients away, and run this command again.");
+    }
 
     // With version 0.5.0 the log is in the way of this change, and a standby has none anyway.
     private bool Regroup(Side side, KeyGroups own, KeyGroups wanted)
