@@ -105,6 +105,8 @@ resources:
 maxmemoryPercent: 75
 # For caches: slots are moved also to a shard that has to evict keys for them. Otherwise a shrink fails if the keys do not fit.
 allowEviction: false
+# Pods are removed although a backup or standby needs changes that only they have. Otherwise a shrink waits for it, and then fails.
+acceptGap: false
 
 # Kubernetes does not let an upgrade change these.
 storage:

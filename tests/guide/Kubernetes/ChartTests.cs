@@ -31,7 +31,7 @@ public sealed partial class ChartTests
         "podLabels.team=x", "podAnnotations.a=b", "nodeSelector.disk=ssd", "tolerations[0].operator=Exists", "priorityClassName=high",
         "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchFields[0].key=metadata.name",
         "clusterDomain=cluster.local", "config.save={900 1,60 100}", "config.lazyfree-lazy-expire=true",
-        "allowEviction=true", "auth.users.monitor=+ping", "resources.limits.memory=0.25Gi", "resources.limits.cpu=1",
+        "allowEviction=true", "acceptGap=true", "auth.users.monitor=+ping", "resources.limits.memory=0.25Gi", "resources.limits.cpu=1",
         "image.repository=registry.example:5000/hexad", "topologySpreadConstraints[0].topologyKey=rack", "dnsCacheSeconds=5",
         @"keyGroups={known,shop=a:\,b:}", "changes.enabled=true", "changes.maxSize=5gb", "backup.enabled=true", "backup.maxAge=30d",
         "backup.upload.address=s3://backups/shop", "backup.upload.secret=bucket",
@@ -129,7 +129,7 @@ public sealed partial class ChartTests
         string folder = pod.Containers[0].VolumeMounts.Single(static mount => mount.Name == "standby").MountPath;
         Assert.Contains($"-user standby\nstandby-password-file {folder}/{secret.Items[0].Path}\nstandby-tls yes",
             objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"]);
-        Assert.Contains("--user standby on >$(PASSWORD_0) %R~* +xchanges", string.Join(' ', pod.Containers[0].Args));
+        Assert.Contains("--user standby on >$(PASSWORD_0) %R~* +xchanges +cluster|fence", string.Join(' ', pod.Containers[0].Args));
         V1SecretKeySelector password = pod.Containers[0].Env.Single(static each => each.Name == "PASSWORD_0").ValueFrom.SecretKeyRef;
         Assert.Equal((password.Name, password.Key), (secret.SecretName, secret.Items[0].Key));
         Assert.Contains("--standby-of east:6379", string.Join(' ', Chart.Job(objects).Spec.Template.Spec.Containers[0].Args));
@@ -278,6 +278,7 @@ public sealed partial class ChartTests
         Assert.Contains("--follow", Arguments(job));
         Assert.Contains("cluster-single-shard=yes", Arguments(upgrade[1]));
         Assert.All([job, upgrade[1]], static mover => Assert.Contains("--allow-eviction", Arguments(mover)));
+        Assert.All([job, upgrade[1]], static mover => Assert.Contains("--accept-gap", Arguments(mover)));
         Assert.Equal(objects.OfType<V1ConfigMap>().Single().Data["hexad.conf"], check.Spec.Template.GetAnnotation("hexad.conf") + "\n");
         Assert.Equal(["server", "--check-config"], Arguments(check).Take(2));
         Assert.Contains("--user monitor on >$(PASSWORD_0) +ping +info --user shop", string.Join(' ', Arguments(check)));

@@ -27,6 +27,9 @@ template:
           {{- if .Values.allowEviction }}
           - --allow-eviction
           {{- end }}
+          {{- if .Values.acceptGap }}
+          - --accept-gap
+          {{- end }}
           {{- if .Values.tls.secret }}
           - --tls
           - --cacert

@@ -115,7 +115,9 @@ standby-tls yes
   {{- $users = set $users "monitor" (print (get $users "monitor") " +info") -}}
 {{- end -}}
 {{- if and (include "hexad.standby" .) .Values.auth.secret -}}
-  {{- $users = set $users "standby" (print (get $users "standby") " %R~* +xchanges") -}}
+  {{- /* Version 0.5 does not start with a rule for a command that it lacks. */ -}}
+  {{- $fence := ternary "" " +cluster|fence" (regexMatch "^v?0\\.5\\b" (toString .Values.image.tag)) -}}
+  {{- $users = set $users "standby" (print (get $users "standby") " %R~* +xchanges" $fence) -}}
 {{- end -}}
 {{ toJson $users }}
 {{- end -}}
