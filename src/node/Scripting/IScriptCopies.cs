@@ -12,6 +12,9 @@ public interface IScriptCopies
     /// <summary>Why the run has ended and will be dropped; null while it may go on.</summary>
     string? Refusal { get; }
 
+    /// <summary>What math.random has drawn at this point of an earlier run, or else the fresh number.</summary>
+    double RepeatRandom(double fresh);
+
     /// <summary>A script begins, with this SHA-1 or function name.</summary>
     void Begin(string name);
 

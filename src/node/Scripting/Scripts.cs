@@ -304,7 +304,9 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
             {
                 Arguments = arguments,
             };
+            sandbox.State.Random.Replace = copies.RepeatRandom;
             Run(call.Reply, onCopies, function, values, copies);
+            sandbox.State.Random.Replace = null;
             return;
         }
 

@@ -143,12 +143,22 @@ public sealed class UndeclaredKeyTests
     }
 
     [Fact]
+    public void A_script_may_name_its_keys_at_random_and_gets_others_in_the_next_call()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        foreach (string key in (string[])["math.random(1e9)", "math.random(1e9)", "'{'..math.random(1e9)..'}'"])
+            Assert.Equal(":2", cluster.Talk($"EVAL return(redis.call('INCR',{key})+redis.call('INCR','b'..math.random(1e9))) 0"));
+        Assert.Equal(":6", cluster.Talk("DBSIZE"));
+    }
+
+    [Fact]
     public void Past_a_limit_nothing_has_run()
     {
         ShardedCluster cluster = PortScene.Start();
         Assert.Matches("^-CROSSSLOT .* 16 times .*'job:16'. Nothing has run", cluster.Talk($"{Count} 0 {Jobs(17)}"));
-        foreach (string key in (string[])["math.random(1e9)", "'{'..math.random(1e9)..'}'"])
-            Assert.Matches("^-CROSSSLOT .*other undeclared keys each time", cluster.Talk($"EVAL redis.call('INCR',{key}) 0"));
+        // Only the first 1,024 random numbers are repeated.
+        const string Late = "string.gsub(string.rep('9',1024),'.',math.random)redis.call('INCR',math.random(1e9))";
+        Assert.Matches("^-CROSSSLOT .*other undeclared keys each time", cluster.Talk($"EVAL {Late} 0"));
         Assert.Equal(":0 :16", cluster.Talk($"DBSIZE; {Count} 0 {Jobs(16)}"));
         Assert.Equal(":2", cluster.Talk($"{Count} 1 a {new string('%', 40_000)} "));
     }

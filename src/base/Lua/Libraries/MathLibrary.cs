@@ -100,13 +100,17 @@ public sealed class ScriptRandom
 
     private ulong _state = Start;
 
+    /// <summary>Gives another number for each that is drawn, until a seed is chosen; usually null.</summary>
+    public Func<double, double>? Replace { get; set; }
+
     /// <summary>Starts the sequence of a seed.</summary>
-    public void Seed(int seed) => _state = ((ulong)(uint)seed << 16) | 0x330E;
+    public void Seed(int seed) => (_state, Replace) = (((ulong)(uint)seed << 16) | 0x330E, null);
 
     /// <summary>A fraction from 0 up to, not including, 1.</summary>
     public double Next()
     {
         _state = ((Factor * _state) + Summand) & Bits;
-        return (_state >> 17) % int.MaxValue / (double)int.MaxValue;
+        double fresh = (_state >> 17) % int.MaxValue / (double)int.MaxValue;
+        return Replace?.Invoke(fresh) ?? fresh;
     }
 }

@@ -71,6 +71,8 @@ internal sealed class CopyPlan
 
     public CopiedKeys Keys { get; }
 
+    public RecordedRandom Random { get; } = new();
+
     public CopyPurpose Purpose { get; init; }
 
     /// <summary>If the transaction has ended without running its script: the slot in which that starts again.</summary>
@@ -215,6 +217,7 @@ internal sealed class CopyPlan
     private Plan RunOnLoaded(Progress progress)
     {
         Keys.BeginRun();
+        Random.Rewind();
         CopyRun run = _module.Run(this, progress.Known, new CopyTimes(TimeOf(progress), progress.TimeBySlot), progress.CpuNs);
         WasKilled = run.WasKilled;
         if (run.NextSlot is { } slot) return LeaveTo(slot);

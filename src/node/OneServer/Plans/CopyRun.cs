@@ -74,6 +74,8 @@ internal sealed class CopyRun(
     /// <summary>The copies may grow, but their node does not count them for <c>maxmemory</c>.</summary>
     public long MaxBytes => 2 * scratch.Options.ClusterTransactionMaxBytes;
 
+    double IScriptCopies.RepeatRandom(double fresh) => plan.Random.Next(fresh);
+
     /// <summary>Runs all calls, unless one of them ends the run.</summary>
     public void RunAll(Scripts scripts, long earlierCpuNs)
     {
