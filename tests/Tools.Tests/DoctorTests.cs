@@ -60,7 +60,8 @@ public sealed class DoctorTests : IDisposable
         _a.Replies["INFO transactions"] = Bulk(
             "copying_script_a:calls=1,bytes=200000,max_bytes=200000,prefix=\r\ncopying_advice_a:q q:|j:\r\n"
             + "copying_script_b:calls=1,bytes=900000,max_bytes=900000,prefix=b:\r\ncopying_advice_b:outdated\r\n");
-        Assert.EndsWith("add q=q:,j:", Assert.Single(Lines(Examine(), "copies large values")), StringComparison.Ordinal);
+        Assert.EndsWith("add q=q:,j: --cluster-move-keys", Assert.Single(Lines(Examine(), "copies large values")),
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -130,7 +130,7 @@ public sealed class ScriptsOnCopiesTests
         const string Repeat = "for\ti=1,9\tdo\tredis.call";
         ShardedCluster cluster = PortScene.Start(change: static o => o.ClusterTransactionMaxBytes = 1 << 20);
         cluster.Talk("SETRANGE big:1 600000 x; SETRANGE big:2 600000 x");
-        Assert.Matches("^-ERR .* may copy at most 1048576 bytes.*Nothing has run.*add big=big:$",
+        Assert.Matches("^-ERR .* may copy at most 1048576 bytes.*Nothing has run.*add big=big: --cluster-move-keys$",
             cluster.Talk("EVAL return(1) 2 big:1 big:2"));
         Assert.Equal(":600002 :600002", cluster.Talk("EVAL return(redis.call('APPEND',KEYS[1],'y')) 2 big:1 a; STRLEN big:1"));
         string[] greedy =
