@@ -176,7 +176,8 @@ public sealed class DurableMoveTests : IDisposable
         {
             Step.Staged => () => Occupant(target).Place(Key) == KeyPlace.Hidden,
             Step.Stopped => () => _scene[source].View!.Slots.IsWithheld(Slot),
-            Step.Receiving => () => HasStored(target, to),
+            // The other voters can decide the record before the target's own file has it.
+            Step.Receiving => () => Enumerable.Range(0, _scene.Cluster.Seats.Count).Any(seat => HasStored(seat, to)),
             Step.GaveProposed => () => HasStored(source, from),
             Step.Gave => () => !Owns(source),
             _ => () => Owns(target),
