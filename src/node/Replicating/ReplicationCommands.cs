@@ -88,7 +88,7 @@ public static class ReplicationCommands
     [Command("PSYNC", arity: -3, Flags.Admin | Flags.NoScript | Flags.NoAsyncLoading | Flags.NoMulti, Group.Server, since: "2.8.0",
         syntax: "replicationid offset:integer",
         Summary = "Starts replication from an offset, or with a full synchronization. Sent by replicas.",
-        Traits = Traits.NeedsOrdinaryPort)]
+        Traits = Traits.ServesRecovery | Traits.NeedsOrdinaryPort)]
     public static void PartialSync(ref CommandContext call, Session session, NodeState node, ReplicationModule replication)
     {
         if (call.Count > 3 && Ascii.EqualsIgnoreCase(call[3], "FAILOVER") && !MayTakeOver(ref call, session, node, replication)) return;
@@ -118,7 +118,7 @@ public static class ReplicationCommands
         since: "3.0.0",
         Doc = DocFlags.SysCmd,
         Summary = "Exchanges settings and replication offsets between a replica and its primary.", Complexity = "O(1)",
-        Traits = Traits.ControlsLog)]
+        Traits = Traits.ServesRecovery | Traits.ControlsLog)]
     public static void Configure(
         ref CommandContext call, Session session, NodeState node, ServingModule serving, ReplicationModule replication)
     {
@@ -145,7 +145,7 @@ public static class ReplicationCommands
     [Command("ROLE", arity: 1, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.Fast, Group.Server, since: "2.8.12",
         Categories = Acl.Admin | Acl.Dangerous,
         Summary = "Returns the replication role of this server, with its primary or its replicas.", Complexity = "O(1)",
-        Traits = Traits.ReportsRole)]
+        Traits = Traits.ServesRecovery | Traits.ReportsRole)]
     public static void Role(ref CommandContext call, Session session, NodeState node, ReplicationModule replication)
     {
         if (replication.IsReplica)

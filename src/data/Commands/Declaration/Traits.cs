@@ -177,4 +177,7 @@ public enum Traits : ulong
 
     /// <summary>Returns when or how often a key has been used.</summary>
     ShowsAccesses = 1L << 59,
+
+    /// <summary>Replicas or the tool need it to bring a shard back, so it runs before the shared users are confirmed.</summary>
+    ServesRecovery = 1L << 60,
 }

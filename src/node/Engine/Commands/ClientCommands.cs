@@ -98,7 +98,8 @@ internal static class ClientCommands
     [Command("CLIENT|SETNAME", arity: 3, Flags.NoScript | Flags.Loading | Flags.Stale, Group.Connection, since: "2.6.9",
         syntax: "connection-name",
         Summary = "Sets the name of this connection.",
-        Complexity = "O(1)", Tips = "request_policy:all_nodes response_policy:all_succeeded")]
+        Complexity = "O(1)", Tips = "request_policy:all_nodes response_policy:all_succeeded",
+        Traits = Traits.ServesRecovery)]
     internal static void SetName(ref CommandContext call, Session session)
     {
         if (NameError("Client names"u8, call[2]) is { } error)

@@ -24,7 +24,8 @@ internal static class ConfigCommands
         syntax: "parameter+",
         Summary = "Returns the configuration parameters that match the given patterns, with their values.",
         Complexity = "O(N) where N is the number of patterns.",
-        History = ["7.0.0|Accepts several patterns."])]
+        History = ["7.0.0|Accepts several patterns."],
+        Traits = Traits.ServesRecovery)]
     internal static void Get(ref CommandContext call, Session session, Node node)
     {
         List<(string Name, OptionRow Row)> found = [];

@@ -19,7 +19,7 @@ internal static class ServerCommands
         Summary = "Returns the state and the statistics of the server, grouped into sections.",
         Complexity = "O(1)", Categories = Acl.Dangerous,
         Tips = "nondeterministic_output request_policy:all_shards response_policy:special",
-        History = ["7.0.0|Accepts several `section` arguments."], Traits = Traits.ReportsFigures)]
+        History = ["7.0.0|Accepts several `section` arguments."], Traits = Traits.ServesRecovery | Traits.ReportsFigures)]
     internal static void Info(ref CommandContext call, Session session, Node node) =>
         call.Reply.Verbatim(node.Info.Reply(call, session), "txt"u8);
 

@@ -76,8 +76,8 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
     }
 
     // What replicas and the tool need to bring the shard of slot 0 back.
-    private static bool IsForRecovery(Session session, CommandRow row) => session.Port is null && (row.Group == Group.Cluster
-        || row.FullName is "ping" or "info" or "role" or "replconf" or "psync" or "config|get" or "client|setname");
+    private static bool IsForRecovery(Session session, CommandRow row) =>
+        session.Port is null && (row.Group == Group.Cluster || row.Has(Traits.ServesRecovery));
 
     // The MULTI and EXEC around forwarded calls are those of the client's node, which has checked the client's own.
     private static bool IsFrameOfNode(Session session, CommandRow row) =>
