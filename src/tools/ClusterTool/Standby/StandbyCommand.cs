@@ -133,7 +133,8 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
                 : new PlanStep("empty", text, () => Empty(map, side, status)));
         }
 
-        if (mustRegroup) steps.Add(new PlanStep("key-groups", $"Give it the key groups '{groups}'", () => Regroup(side, own.Groups, groups)));
+        if (mustRegroup)
+            steps.Add(new PlanStep("key-groups", $"Give it the key groups '{groups}'", () => Regroup(side, own.Groups, groups)));
         return new Plan(steps) { Question = mustEmpty ? $"Delete all data of {side}? (type 'yes' to accept): " : null };
     }
 
