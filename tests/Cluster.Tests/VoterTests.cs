@@ -52,6 +52,42 @@ public sealed class VoterTests
         Assert.True(network.RunUntil(() => Scene.Serves(network.Nodes[0]), 10_000) >= 0);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_list_without_a_majority_ends_once_all_silent_voters_are_forgotten(bool restarts)
+    {
+        TestNetwork network = Scene.Cluster(1, 4);
+        AwaitVoters(network, 5);
+        TestNode primary = network.Nodes[0];
+        string[] lost = [.. network.Nodes.Skip(1).Select(static node => node.Id.ToString())];
+        foreach (TestNode node in network.Nodes.Skip(1)) node.Crash();
+        foreach (string id in lost)
+        {
+            network.Run(40_000);
+            Assert.False(MayServe(primary));
+            Assert.Null(primary.Do(op => op.Forget(id)));
+            if (!restarts) continue;
+            network.Run(50);
+            primary.Crash();
+            primary.Boot();
+        }
+
+        Assert.True(network.RunUntil(() => MayServe(primary), 40_000) >= 0);
+    }
+
+    [Fact]
+    public void A_takeover_gives_up_no_voter_that_replies()
+    {
+        TestNetwork network = Scene.Cluster(1, 2);
+        AwaitVoters(network, 3);
+        Assert.Null(network.Nodes[1].Do(op => op.Failover(force: true, takeover: true)));
+        network.Run(2_000);
+        network.Isolate(network.Nodes[1]);
+        network.Run(40_000);
+        Assert.False(MayServe(network.Nodes[1]));
+    }
+
     [Fact]
     public void Without_a_third_node_the_primary_goes_on_alone_and_its_replica_does_not_replace_it()
     {

@@ -196,6 +196,35 @@ public sealed class RecoveryTests
         Assert.Equal("kept", scene.Ask(2, "GET", "foo"));
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    [InlineData(2, true)]
+    public void Elections_work_again_after_most_of_their_voters_were_lost(int shards, bool isDurable)
+    {
+        using var scene = new DurableScene(new ClusterPlan { Primaries = shards, ReplicasEach = 2 }, switchesOn: isDurable);
+        int[] seats = [.. Enumerable.Range(0, 3 * shards)];
+        string[] ids = [.. seats.Select(scene.Id)];
+        string[] Voters(int seat) => ObservedNode.Of("", scene.Ask(seat, "CLUSTER", "INFO"), scene.Ask(seat, "CLUSTER", "NODES"))!.Voters;
+        scene.Await(() => seats.All(seat => Voters(seat).Length == (2 * shards) + 1), 60 * Second, "the list");
+        int[] lost = shards == 1 ? [0, 1] : [.. seats.GroupBy(seat => scene.Ask(seat, "CLUSTER", "MYSHARDID"))
+            .First(shard => shard.All(seat => Voters(0).Contains(ids[seat])))];
+        int[] left = [.. seats.Except(lost)];
+        scene.World.RunFor(Second);
+        scene.Kill(lost);
+        scene.World.RunFor(Second);
+        Recover(scene);
+        scene.Await(() => Voters(left[0]).Length == (shards == 1 ? 0 : 3), 60 * Second, "another list");
+        if (isDurable) Assert.Equal("OK", scene.Ask(left[0], "CLUSTER", "DURABILITY", "OFF"));
+        scene.World.RunFor(6 * Second);
+        Assert.Equal("OK", scene.Ask(left[0], "SET", Key, "new"));
+        if (shards == 1) return;
+        scene.World.RunFor(Second);
+        scene.Kill(left[0]);
+        scene.AwaitValue("new", 10 * Second, left[1..]);
+    }
+
     [Fact]
     public void A_replica_that_may_not_fail_over_is_elected_without_a_takeover()
     {

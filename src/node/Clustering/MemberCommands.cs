@@ -44,7 +44,11 @@ internal sealed class MemberCommands(NodeState node, ClusterModule cluster)
         if (Shard is not { } shard)
             cluster.Operate(ref call, session, op => op.Failover(kind != FailoverKind.Planned, kind == FailoverKind.Takeover));
         else if (shard.Failover(kind) is { } error) call.Reply.Error("ERR " + error);
-        else call.Reply.Ok();
+        else
+        {
+            if (kind == FailoverKind.Takeover) cluster.Routing.GiveUpSilentMembers();
+            call.Reply.Ok();
+        }
     }
 
     public void Replicate(ref CommandContext call, Session session, string id)

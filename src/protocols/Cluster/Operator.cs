@@ -56,6 +56,7 @@ public sealed class Operator
         if (!_state.Myself.IsPrimary) return "Only a primary can take slots over";
         if (_state.Refusals.WhyNotAdded(slots, takesOver: true) is { } refusal) return refusal;
         if (_state.SingleShard.WhyNotAdded(slots.Count) is { } partial) return partial;
+        _state.VoterChange.Lost.GiveUpOwners(slots);
         _state.SingleShard.Founded();
         _state.Myself.ConfigEpoch = ++_state.CurrentEpoch;
         _state.Slots.Take(slots, _state.Myself, _state.CurrentEpoch);
@@ -246,6 +247,7 @@ public sealed class Operator
         {
             _state.Notice("Taking over the master (user request).", EventKind.Change);
             _state.ManualFailover.Reset();
+            _state.VoterChange.Lost.GiveUpShard(me);
             BumpEpoch();
             _election.ReplacePrimary();
         }

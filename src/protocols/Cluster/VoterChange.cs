@@ -37,6 +37,9 @@ internal sealed class VoterChange(ClusterState state, Ballot ballot, Lease lease
     private MonotonicMs _lookAt;
     private long _storedWith;
 
+    /// <summary>The voters that an operator has given up.</summary>
+    public LostVoters Lost { get; } = new(state);
+
     private Electorate Voters => state.Voters;
 
     /// <summary>Checks whether another list is needed, and asks for it.</summary>
@@ -46,6 +49,7 @@ internal sealed class VoterChange(ClusterState state, Ballot ballot, Lease lease
         _lookAt = state.Now + LookMs;
         // A request without a majority by now has failed.
         _epoch = 0;
+        if (Lost.ConfirmLostMajority()) DropList();
         if (Rank() is not { } rank)
         {
             _wantedSince = default;
@@ -157,7 +161,7 @@ internal sealed class VoterChange(ClusterState state, Ballot ballot, Lease lease
             bool isOurs = node.IsMyself || node.Badge is not null;
             if (node.ServesSlots && !isOurs) return [];
             primaries += node.ServesSlots ? 1 : 0;
-            if (isOurs && !node.InHandshake && !node.IsFailed && !node.IsSuspected && node.HasAddress) living.Add(node);
+            if (isOurs && !node.InHandshake && !node.IsFailed && !node.IsSuspected && node.HasAddress && !Lost.Has(node)) living.Add(node);
         }
 
         var chosen = new List<ClusterNode>();
@@ -187,6 +191,15 @@ internal sealed class VoterChange(ClusterState state, Ballot ballot, Lease lease
         node.Location.Crowding(chosen.ConvertAll(static other => other.Location));
 
     private bool Loses(NodeId[] wanted) => Array.Exists(_newest.Members, id => Array.IndexOf(wanted, id) < 0);
+
+    // Primaries that do this at the same time get the same voters. The next list then needs a majority of them.
+    private void DropList()
+    {
+        state.Notice("Most voters have been taken over or forgotten, so their list ends", EventKind.Change);
+        state.CurrentEpoch = state.Rules.NextEpoch(Math.Max(state.CurrentEpoch, _newest.Version));
+        Store(new VoterList(state.CurrentEpoch, [], null));
+        state.Packets.BroadcastPong();
+    }
 
     private void Ask()
     {

@@ -108,8 +108,15 @@ public sealed class ShardRouting(ClusterMachine machine, Func<StepTime> clock) :
     {
         if (Role != MemberRole.Leading) done("Slots are added to a durable shard at its primary, while that serves");
         else if (_state.Refusals.WhyNotAdded(slots, takesOver) is { } refusal) done(refusal);
-        else Shards!.AddSlots(_state.DurableSlots.WithNextGeneration(slots, takesOver), done);
+        else
+        {
+            if (takesOver) Step(() => _state.VoterChange.Lost.GiveUpOwners(slots));
+            Shards!.AddSlots(_state.DurableSlots.WithNextGeneration(slots, takesOver), done);
+        }
     }
+
+    /// <summary>This member has accepted CLUSTER FAILOVER TAKEOVER.</summary>
+    public void GiveUpSilentMembers() => Step(() => _state.VoterChange.Lost.GiveUpShard(_state.Myself));
 
     private Peer PeerOf(ClusterNode node) => new(
         node.Id, $"{node.Address}:{(node.Port != 0 ? node.Port : node.TlsPort)}", node.Machine, node.Primary?.Id ?? default,
