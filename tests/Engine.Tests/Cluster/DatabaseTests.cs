@@ -255,22 +255,29 @@ public sealed class DatabaseTests
     }
 
     /// <summary>A dump that was written while slots came is read by a node with another number of databases.</summary>
-    [Fact]
-    public void Keys_on_their_way_stay_hidden_when_there_are_more_databases_after_a_restart()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Keys_on_their_way_stay_hidden_when_there_are_more_databases_after_a_restart(bool moveEnds)
     {
         for (int i = 0; i < 50; i++) _here.Call("SET", $"{{a}}{i}", new string('v', 200_000));
         _there.Run("SET key 1");
         _there.Run($"CLUSTER MIGRATION IMPORT {Slot} {Slot}");
         Assert.True(_net.RunUntil(() => _other.Node.State.Databases.IncomingCount > 0, 1_000) >= 0);
         _there.Run("SAVE");
+        if (!moveEnds) _owner.Kill();
         _net.Run(100);
-        long before = _other.Node.State.Databases[0].KeyCount;
+        Assert.Equal(moveEnds ? 50 : 0, _other.Node.State.Databases[0].KeyCount);
+        if (!moveEnds) _owner.Boot();
         _other.Kill();
         _other.Change = options => options.ClusterDatabases = 16;
         _other.Boot();
         Assert.True(_net.RunUntil(() => _other.Listens && NetScene.Machine(_other).IsHealthy, 20_000) >= 0);
+        NetClient client = _other.Connect();
+        Assert.True(_net.RunUntil(() => client.Run("DBSIZE").StartsWith(':'), 1_000) >= 0);
         Assert.Equal(16, _other.Node.State.Databases.VisibleCount);
-        Assert.Equal(before, _other.Node.State.Databases.KeyCount);
+        Assert.Equal(moveEnds ? 50 : 0, _other.Node.State.Databases.KeyCount);
+        Assert.Equal(moveEnds ? 50 : 0, _other.Node.State.Databases[0].KeyCount);
     }
 
     private static long[] Counts(NetHost host)
