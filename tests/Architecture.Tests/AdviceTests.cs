@@ -65,8 +65,8 @@ public sealed partial class AdviceTests
         ["tools/ClusterTool/SlotMover.cs"] = (2, "With_replace_fix_and_reshard_keep_the_values"),
         ["tools/ClusterTool/Standby/StandbyCommand.cs"] = (2, "A_cluster_gives_up_its_keys_for_a_new_copy"),
         ["protocols/Control/Health/StandbyText.cs"] = (2, "A_cluster_gives_up_its_keys_for_a_new_copy"),
-        ["protocols/Control/Planning/SwitchPlan.cs"] = (1, "A_cluster_gives_up_its_keys_for_a_new_copy"),
-        ["tools/ClusterTool/Standby/LostCommand.cs"] = (1, "A_cluster_gives_up_its_keys_for_a_new_copy"),
+        ["protocols/Control/Planning/SwitchPlan.cs"] = (1, "The_old_side_becomes_the_standby_after_it_has_listed"),
+        ["tools/ClusterTool/Standby/LostCommand.cs"] = (1, "The_old_side_becomes_the_standby_after_it_has_listed"),
         ["tools/Backup/TransferCommands.cs"] = (3, "An_import_overwrites_a_key_of_the_cluster_only"),
         ["tools/Up/PairHints.cs"] = (1, "Up_prints_the_present_roles_and_the_way_out"),
     };
