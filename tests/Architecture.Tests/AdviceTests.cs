@@ -56,7 +56,6 @@ public sealed partial class AdviceTests
         ["tools/ClusterTool/ReshardCommands.cs"] = (1, "The_file_of_an_interrupted_plan_is_named"),
         // The fourth is no advice, but a question before an overwrite that the operator has asked for.
         ["tools/Backup/Restore/RestoreCommand.cs"] = (4, "The_missing_keys_of_a_lost_shard_come_back"),
-        ["tools/Backup/History/PruneCommand.cs"] = (1, "The_backup_of_a_lost_cluster_outlasts"),
         ["tools/Backup/Restore/RestoredDefinitions.cs"] = (2, "A_restore_prints_the_commands_that_take_an_alias"),
         // The second is no advice, but the title of a step.
         ["protocols/Control/Steps/Reconciler.cs"] = (2, "At_the_limit_of_memory_keys_can_be_deleted"),
