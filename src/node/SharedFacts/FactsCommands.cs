@@ -49,7 +49,7 @@ public static class FactsCommands
             case ("OFF", 3): facts!.Settings.SwitchOff(session); break;
             case ("EXPORT", 3) when !serving.State.SharesSettings: call.Reply.Null(); break;
             case ("EXPORT", 3): call.Reply.Bulk(SharedDocument.Empty.With(SettingsIn(facts!.Document)).Encode()); break;
-            case ("IMPORT", 4) when call[3].Length <= 2 * SharedDocument.MaxBytes && SharedDocument.Decode(call[3]) is { } exported:
+            case ("IMPORT", 4) when call[3].Length <= 2 * SharedDocument.MaxBytes && DecodeExport(call[3]) is { } exported:
                 facts!.Settings.SwitchOn(session, SettingsIn(exported), replacesShared: true);
                 break;
             case ("IMPORT", 4): call.Reply.Error("ERR The payload is damaged, or is not from CLUSTER SETTINGS EXPORT"u8); break;
@@ -64,6 +64,10 @@ public static class FactsCommands
             default: call.Reply.Error(ErrorReplies.Syntax); break;
         }
     }
+
+    // A command-line client prints a newline after the payload, whose checksum may end with that byte too.
+    private static SharedDocument? DecodeExport(ReadOnlySpan<byte> payload) =>
+        SharedDocument.Decode(payload) ?? (payload is [.. var bare, (byte)'\n'] ? SharedDocument.Decode(bare) : null);
 
     // The right to manage the cluster must not give that to manage its users.
     private static string? WhyNot(Session session, NodeState node, string action)

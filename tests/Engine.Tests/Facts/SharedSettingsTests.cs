@@ -163,6 +163,7 @@ public sealed class SharedSettingsTests
         Boot(2);
         Assert.Equal(Ok, Ask(2, "AUTH shop old"));
         _region.Net.Run(2000);
+        Assert.Equal(Ok, _region.Call(_region[1].Connect(), "CLUSTER", "SETTINGS", "IMPORT", exported + "\n"));
         Assert.Equal(Ok, _region.Call(_region[1].Connect(), "CLUSTER", "SETTINGS", "IMPORT", exported));
         Assert.Equal(Ok, Ask(2, "AUTH shop new"));
 
