@@ -56,6 +56,7 @@ public sealed class FindingTests
         ("BackupBehind", Backup(restorable: 879_999, uploaded: 0)),
         ("BackupNotUploaded", Backup(restorable: 880_000, uploaded: 1)),
         ("BackupNotUploaded", Backup(restorable: 880_000, uploaded: 699_999)),
+        ("BackupLacksSettings", [.. Backup(restorable: 880_000, uploaded: 0), "1 facts_backups_lacking_settings:1"]),
         ("NoBackup", [Durable, Logged, "1 changes_warnings:no-backup"]),
         ("ReaderAtRisk BackupIdle", [Durable, Logged, "1 changes_warnings:reader-at-risk,no-backup", "1 changes_backup_position:5-0",
             "1 changes_backup_idle_ms:200000", "1 changes_readers_at_risk:2", "1 changes_slowest_lag_ms:61900",
@@ -98,6 +99,16 @@ public sealed class FindingTests
     public void A_certificate_matters_more_as_its_end_comes_closer(int seconds, Severity? severity) => Assert.Equal(severity,
         new ClusterState(["12 tls_server_cert_serial:1F", $"12 tls_server_cert_expires_in_seconds:{seconds}"]).Findings(1, 2)
             .SingleOrDefault()?.Severity);
+
+    [Theory]
+    [InlineData("id", "promote a:1 --cluster-fence")]
+    [InlineData("stamp", "promote a:1")]
+    public void A_takeover_is_advised_with_a_fence_if_the_release_has_one(string known, string command)
+    {
+        StandbyStatus status = StandbyStatus.Of(name =>
+            name == "state" ? "following" : name == "cause" ? "source-unreachable" : name == known ? "7" : null)!;
+        Assert.Matches($"{command}$", StandbyText.Trouble("a:1", status, CommandText.Plain)!.Remedy);
+    }
 
     private static string[] Backup(int restorable, int uploaded) =>
     [

@@ -59,7 +59,7 @@ public static class ChangeCommands
     [Command("XCHANGES", arity: -4, Usual, Group.Server, since: "8.4.0",
         syntax: "call:(read:{[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS stream:{name id}} " +
             "| LINK link:{version:integer request+} " +
-            "| STORED stored:{backup-id stream position restorable-until-ms:integer uploaded-at-ms:integer})",
+            "| STORED stored:{backup-id stream position restorable-until-ms:integer uploaded-at-ms:integer [NOSETTINGS]})",
         Tips = "nondeterministic_output",
         Summary = "Returns the changes of all shards after a position, as XREAD does for the stream of changes.",
         Complexity = "O(N+M) where N is the number of changes that are returned, and M that of the shards.")]
@@ -94,7 +94,8 @@ public static class ChangeCommands
 
     private static void NoteStored(ref CommandContext call, Session session, NodeState node, ChangesModule changes)
     {
-        if (call.Count != 7 || Encoding.Latin1.GetString(call[3]).Split(':') is not [_, var number, ..]
+        bool lacksSettings = call.Count == 8 && call.IsKeyword(7, "NOSETTINGS"u8);
+        if ((call.Count != 7 && !lacksSettings) || Encoding.Latin1.GetString(call[3]).Split(':') is not [_, var number, ..]
             || !long.TryParse(number, out long era) || era <= 0
             || ChangePosition.Parse(Encoding.Latin1.GetString(call[4])) is not { Stamp: <= ChangesModule.MaxStamp } position)
         {
@@ -108,6 +109,7 @@ public static class ChangeCommands
         {
             RestorableUntilMs = long.Clamp(restorableMs, 0, ChangesModule.MaxStamp),
             UploadedAtMs = long.Clamp(uploadedMs, 0, ChangesModule.MaxStamp),
+            LacksSettings = lacksSettings,
         };
         if (!Registration.IsId(report.Id)) call.Reply.Error($"ERR An id has 1 to {Registration.MaxIdLength} letters, digits or ._:-");
         else if (changes.Readers.Registry.TryNote(report)) call.Reply.Ok();

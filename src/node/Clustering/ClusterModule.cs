@@ -56,6 +56,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         Router = new SlotRouter(node, serving, this, View);
         KeyGroups = new KeyGroupsModule(node, serving, storage, this);
         Machine.Slots.Released = pubSub.DropSlot;
+        node.AddressForTool = () => IsStarted ? Machine.Myself.AddressForTool : "HOST:PORT";
     }
 
     /// <summary>The atomic migrations of slots.</summary>

@@ -386,7 +386,7 @@ public class ScriptRun(
                 if (Arguments.Keys[i].AsString is { } declared) keys.Add(declared.Span.ToArray());
         }
 
-        return GroupedCalls.Advice(keys, row, call, node.KeySlots);
+        return GroupedCalls.Advice(keys, row, call, node);
     }
 
     private bool Holds(NodeConditions condition) => (node.Conditions & (uint)condition) != 0;

@@ -92,6 +92,9 @@ public sealed class NodeState
     /// <summary>Whether the cluster keeps the users and the shared options of this node.</summary>
     public bool SharesSettings { get; set; }
 
+    /// <summary>This node's address in a command that an error advises.</summary>
+    public Func<string> AddressForTool { get; set; } = static () => "HOST:PORT";
+
     /// <inheritdoc cref="NodeConditions.Standby"/>
     public bool IsStandby => (Conditions & (uint)NodeConditions.Standby) != 0;
 

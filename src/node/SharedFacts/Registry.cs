@@ -128,6 +128,7 @@ internal sealed class Registry(NodeState node, CallsModule calls, NodeCopy copy,
         {
             text.Line("facts_backup_restorable_until_ms", backup.RestorableUntilMs);
             text.Line("facts_backup_uploaded_at_ms", backup.UploadedAtMs);
+            text.Line("facts_backups_lacking_settings", All.Count(static it => it.LacksSettings));
         }
 
         foreach ((int index, Registration it) in All.Index())

@@ -131,7 +131,8 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     {
         var order = new Order(OrderKind.Seal, successor);
         if (!node.IsStandby && node.KeySlots.ClosedFor is not null)
-            Fail("ERR A change of the key groups is open. To finish: hexad cli --cluster key-groups HOST:PORT --cluster-move-keys");
+            Fail("ERR A change of the key groups is open. To finish: "
+                + $"hexad cli --cluster key-groups {node.AddressForTool()} --cluster-move-keys");
         else Check(order, view => Dismiss(view, () => AwaitLastStamp(order)));
     }
 

@@ -35,6 +35,9 @@ public sealed record Registration(ReaderKind Kind, string Id, string Name, long 
     /// <summary>The Unix time of a backup's last upload; 0 if there was none.</summary>
     public long UploadedAtMs { get; init; }
 
+    /// <summary>Whether a backup fails to save the shared settings that it was asked for.</summary>
+    public bool LacksSettings { get; init; }
+
     /// <summary>Whether all nodes of a standby can follow a <see cref="GroupBarrier"/>.</summary>
     public bool FollowsBarriers { get; init; }
 
@@ -56,12 +59,14 @@ public sealed record Registration(ReaderKind Kind, string Id, string Name, long 
             RestorableUntilMs = fields.Number(),
             UploadedAtMs = fields.Number(),
             FollowsBarriers = fields.Number() == 1,
+            LacksSettings = !fields.IsComplete && fields.Number() == 1,
         };
         return fields.HasFailed || !IsId(id) || name.AsSpan().ContainsAnyExceptInRange('!', '~') ? null : read;
     }
 
     public string Encode() => Encoding.Latin1.GetString(new FieldWriter().Number((int)Kind).Text(Id).Text(Name).Text($"{Stored}")
-        .Number(Era).Number(SeenAtMs).Number(RestorableUntilMs).Number(UploadedAtMs).Number(FollowsBarriers ? 1 : 0).ToArray());
+        .Number(Era).Number(SeenAtMs).Number(RestorableUntilMs).Number(UploadedAtMs).Number(FollowsBarriers ? 1 : 0)
+        .Number(LacksSettings ? 1 : 0).ToArray());
 
     /// <summary>This report, with the other slots of an earlier one: each shard of a standby reports its own.</summary>
     public Registration After(Registration? earlier) =>

@@ -210,6 +210,9 @@ public sealed class ClusterNode
     /// <summary>Its port for clients, or for nodes, with or without TLS.</summary>
     public int ClusterPort(bool tls) => tls ? TlsPort : Port;
 
+    /// <summary>Its address in a command that an error advises. A node that has met no other does not know its host.</summary>
+    public string AddressForTool => $"{(Address.Length > 0 ? Address : "HOST")}:{(Port != 0 ? Port : TlsPort)}";
+
     /// <summary>Whether it has said that it follows a replication history, and has applied it up to an offset.</summary>
     public bool HasReached(ReplicationId history, ReplicationOffset offset) =>
         Is(HexadFlags.InSync) && Offset >= offset && Badge?.History == PacketBuilder.HistoryOf(history);

@@ -30,6 +30,18 @@ public sealed class RegistryTests
     }
 
     [Fact]
+    public void Other_nodes_show_whether_a_backup_lacks_its_settings()
+    {
+        Region region = Scenes.Logging(replicas: 0);
+        foreach (string lack in (string[])[" NOSETTINGS", ""])
+        {
+            Assert.Equal(Ok, region.Ask(region[1], $"XCHANGES STORED b1 __changes__:7 {region.Net.Time.Wall.Value}-0 5 6{lack}"));
+            region.Net.Run(3000);
+            Assert.Equal(lack.Length > 0 ? "1" : "0", region.Info(region[2], "backups_lacking_settings", "facts"));
+        }
+    }
+
+    [Fact]
     public void A_node_is_needed_while_only_it_has_changes_that_a_backup_has_not_stored()
     {
         Region region = Scenes.Logging(replicas: 1);

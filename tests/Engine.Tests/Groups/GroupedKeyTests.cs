@@ -37,7 +37,7 @@ public sealed class GroupedKeyTests
         string error = cluster.Talk(Empty);
         Assert.StartsWith("-CROSSSLOT", error, StringComparison.Ordinal);
         Assert.Contains("What the script has written before stays", error, StringComparison.Ordinal);
-        Assert.Contains("key-groups HOST:PORT add rq=rq:", error, StringComparison.Ordinal);
+        Assert.Matches(@"key-groups [\d.]+:\d+ add rq=rq:", error);
         Assert.Contains("has written nothing", cluster.Talk("EVAL redis.call('dbsize') 1 a"), StringComparison.Ordinal);
         cluster.Change($"ADD {Rq}");
         Assert.Equal(":1 :1", cluster.Talk($"RPUSH rq:queue 1; {Empty}"));

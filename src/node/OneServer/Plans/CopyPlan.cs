@@ -105,7 +105,7 @@ internal sealed class CopyPlan
 
     /// <summary>A sentence that names the group in which a script could make this call; empty if there is none.</summary>
     public string AdviceFor(CommandRow row, in Arguments call) => !CanReachGroup ? ""
-        : GroupedCalls.Advice(Keys.ForGroup(isRedirected: Purpose != CopyPurpose.Transaction), row, call, Slots);
+        : GroupedCalls.Advice(Keys.ForGroup(isRedirected: Purpose != CopyPurpose.Transaction), row, call, _module.Node);
 
     private static bool IsNumber(byte[] name) => !name.AsSpan().ContainsAnyExceptInRange((byte)'0', (byte)'9');
 
@@ -167,7 +167,7 @@ internal sealed class CopyPlan
         KeyGroup? group = Purpose == CopyPurpose.DeclaredKeys && Keys.AdditionCount == 0
             ? SuggestGroup() ?? Slots.Groups.Suggest(Array.FindAll(Keys.ForGroup(isRedirected: false), static key => !IsNumber(key)))
             : SuggestGroup();
-        return Plan.Refusal(CopyErrors.TooLarge(bytes, MaxBytes) + GroupedCalls.Advice(group));
+        return Plan.Refusal(CopyErrors.TooLarge(bytes, MaxBytes) + GroupedCalls.Advice(group, _module.Node));
     }
 
     private Plan BeginAgainWith(MissingKeys missing)
@@ -175,7 +175,8 @@ internal sealed class CopyPlan
         string? excess = Keys.UsedAdditionCount >= ScriptRedirect.MaxRuns ? CopyErrors.TooManyRuns(missing.First)
             : Keys.AdditionCount >= MaxAdditions ? CopyErrors.KeysKeepChanging : null;
         Keys.Add(missing.Names, missing.Database, _module.MayWrite(missing.Script));
-        return excess is null ? Plan.Release(Begin(hasOlderNodes: false)) : Plan.Refusal(excess + GroupedCalls.Advice(SuggestGroup()));
+        return excess is null ? Plan.Release(Begin(hasOlderNodes: false))
+            : Plan.Refusal(excess + GroupedCalls.Advice(SuggestGroup(), _module.Node));
     }
 
     private Plan Fetched(Progress progress, List<KeyCopy> large, byte[][] values)

@@ -33,6 +33,8 @@ internal sealed class ScriptsOnCopies
 
     public ScratchKeyspace Scratch => _port.Scratch;
 
+    public NodeState Node => _node;
+
     public UnixMs Now => _node.Now.Wall;
 
     /// <summary>Whether a script has recently begun on copies, and started again in one slot.</summary>

@@ -49,16 +49,16 @@ public static class GroupedCalls
     }
 
     /// <summary>A sentence that names the group which would have some keys and those of a call; empty if there is none.</summary>
-    public static string Advice(IEnumerable<byte[]> keys, CommandRow row, in Arguments call, KeySlots slots) =>
-        RawPatternOf(row, call) is { IsEmpty: false } pattern ? Advice(Suggest(slots.Groups, [.. keys], pattern))
+    public static string Advice(IEnumerable<byte[]> keys, CommandRow row, in Arguments call, NodeState node) =>
+        RawPatternOf(row, call) is { IsEmpty: false } pattern ? Advice(Suggest(node.KeySlots.Groups, [.. keys], pattern), node)
         : row.Keys.Length == 0 || (row.Keys[0].Flags & KeyFlags.NotKey) != 0 ? ""
-        : Advice(slots.Groups.Suggest([.. keys, .. ScriptSlots.KeysOf(row, call)]));
+        : Advice(node.KeySlots.Groups.Suggest([.. keys, .. ScriptSlots.KeysOf(row, call)]), node);
 
     /// <summary>The same for a group that has been found, or null.</summary>
-    public static string Advice(KeyGroup? group) =>
+    public static string Advice(KeyGroup? group, NodeState node) =>
         group is not null
             ? $". The key group {group} would keep all such keys in one slot, and so on one shard: "
-                + $"hexad cli --cluster key-groups HOST:PORT add {group} --cluster-move-keys"
+                + $"hexad cli --cluster key-groups {node.AddressForTool()} add {group} --cluster-move-keys"
             : "";
 
     // A quoted byte may be a brace, which no prefix can have. Then the prefix ends before the quoting.

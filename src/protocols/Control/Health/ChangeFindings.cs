@@ -77,6 +77,13 @@ public static class ChangeFindings
                 commands.Tool($"backup {node.Address} FOLDER {commands.Option("continuous")}"));
         }
 
+        if (info.Number("facts_backups_lacking_settings") > 0)
+        {
+            yield return Finding.Risk(FindingCode.BackupLacksSettings, "", "A continuous backup cannot save the users and options.",
+                "A restore would bring back old ones, or none.",
+                "see its output. The cluster has to share its settings, and the backup's user needs +cluster|settings +acl|list");
+        }
+
         // It is 0 without a bucket, and 1 before the first upload.
         if (info.Number("facts_backup_uploaded_at_ms") is > 0 and var uploaded && restorable - uploaded > UploadToleranceMs)
         {

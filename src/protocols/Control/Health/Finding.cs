@@ -18,7 +18,7 @@ public enum Severity
 /// <summary>The kinds of findings. Scripts and alerts match their names, so those never change.</summary>
 public enum FindingCode
 {
-    BackupBehind, BackupNotUploaded,
+    BackupBehind, BackupNotUploaded, BackupLacksSettings,
     BackupIdle, BusBlocked, CannotStore, CertificateExpires, ClocksDiffer, CountedAsFailed, EmptyPrimary, FailedReplay, FewVoters,
     ForeignReplica, GroupsChanging, GroupsDiffer, KeptData, Loading, LogNotStored, LogOff, LoginRefused, LongScript, MachineAbsent,
     MemoryFull, MixedVersions, NoBackup, NoMajority, NoMasterauth, NoPersistence, NoPrimary, NoReplica, NoZone, NodeAbsent, NodesDown,

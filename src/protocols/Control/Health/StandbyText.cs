@@ -33,6 +33,10 @@ public static class StandbyText
         : status.Stamp == 0 ? "It cannot be promoted before its first copy has caught up, unless you accept that it lacks keys."
         : $"A promotion would lose what the source has written after {commands.Time(status.Stamp)}.";
 
+    /// <summary>The command that promotes a standby whose source is lost.</summary>
+    public static string Takeover(this CommandText commands, string address, StandbyStatus status) =>
+        commands.Tool($"promote {address}{(status.CanFence ? $" {commands.Option("fence")}" : "")}");
+
     /// <summary>Why a cluster neither accepts writes nor keeps up with a source; null if it does one of these.</summary>
     public static Finding? Trouble(string address, StandbyStatus status, CommandText commands)
     {
@@ -70,7 +74,7 @@ public static class StandbyText
     private static (string Why, string Remedy) Cause(string address, StandbyStatus status, CommandText commands)
     {
         string follow = commands.Tool($"standby {address} {commands.Word(status.Source)}");
-        string ifLost = $". If the source is lost for good: {commands.Tool($"promote {address}")}";
+        string ifLost = $". If the source is lost for good: {commands.Takeover(address, status)}";
         string anew = "it may have the only copy of some writes, so make a backup of it first. Then delete its keys and copy again: "
             + commands.Tool($"standby {address} {commands.Word(status.Source)} {commands.Option("replace")}");
         return status.Cause switch

@@ -2,6 +2,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Backup;
 
@@ -15,15 +16,15 @@ internal static class SavedSettings
         $"Users and options are not in this backup. If the cluster shares them, backup saves them with {log.Option("with-settings")}.";
 
     /// <summary>Why the reply to <see cref="Question"/> does not have them; null if it does.</summary>
-    public static string? FaultOf(Reply reply, ClusterLog log, string address) => reply.IsError
+    public static string? FaultOf(Reply reply, CommandText commands, string address) => reply.IsError
         ? $"The shared settings cannot be read: {reply.Text}"
-        : reply.IsNull ? $"The cluster shares no settings. To switch that on: {log.Commands.Tool($"shared-settings {address} on")}" : null;
+        : reply.IsNull ? $"The cluster shares no settings. To switch that on: {commands.Tool($"shared-settings {address} on")}" : null;
 
     /// <summary>Reads them; null after an error, which is printed.</summary>
     public static byte[]? Export(ClusterNode node, ClusterLog log)
     {
         if (!node.Ask(out Reply reply, Question)) return null;
-        if (FaultOf(reply, log, node.Address) is not { } fault) return reply.Bytes;
+        if (FaultOf(reply, log.Commands, node.Address) is not { } fault) return reply.Bytes;
         log.Bad($"[ERR] Nothing was changed. {fault}");
         return null;
     }

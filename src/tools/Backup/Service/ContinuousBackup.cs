@@ -77,7 +77,8 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
 
     private int Serve(SharedWriter history, RetentionDuty retention)
     {
-        ChangeSource Source() => new(endpoint, request.Credentials, log.Commands) { IsBackup = true, Remembered = () => history.Members };
+        ChangeSource Source() =>
+            new(endpoint, request.Credentials, _log.AdminCommands) { IsBackup = true, Remembered = () => history.Members };
         using ChangeSource ofReading = Source(), ofSnapshots = Source(), ofHealth = Source();
         var reading = new ReadingDuty(history, ofReading, new ReadRefusals(request.PatienceSeconds * 1000L), _log);
         Duty[] duties = [reading, new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value), _log), retention];

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Concurrent;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Backup;
 
@@ -13,6 +14,9 @@ internal sealed class ServiceLog(ClusterLog log)
 
     /// <summary>For the texts of commands and options.</summary>
     public ClusterLog Output => log;
+
+    /// <summary>For commands to which the backup's own user has no right.</summary>
+    public CommandText AdminCommands => log.Commands.User is null ? log.Commands : log.Commands with { User = "ADMIN" };
 
     public void Line(string text) => Add(log.Line, text);
 

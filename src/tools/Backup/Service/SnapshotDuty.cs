@@ -15,9 +15,14 @@ internal sealed class SnapshotDuty(
 
     private long _compareAt, _lastBytes;
     private bool _isOutdated;
+    private volatile bool _lacksSettings;
+    private byte[]? _savedSettings;
 
     // Those of the asked node before the last snapshot. A replica may have others than all primaries.
     private string? _options;
+
+    /// <summary>Whether it was asked for the shared settings, and has failed to save the present ones.</summary>
+    public bool LacksSettings => _lacksSettings;
 
     protected override int Step()
     {
@@ -32,6 +37,7 @@ internal sealed class SnapshotDuty(
         {
             // Reading may go on meanwhile, on a connection that is older than a new password.
             if (schedule.IsDue(span, _lastBytes, _isOutdated, Ambient.NowMs)) Trouble($"No snapshot can begin: {e.Message}");
+            if (request.WithSettings && e is StreamRefusal { Code: RefusalCode.Login }) _lacksSettings = true;
             source.Drop();
             return RetryMs;
         }
@@ -41,11 +47,15 @@ internal sealed class SnapshotDuty(
     {
         _compareAt = Ambient.NowMs + CompareEveryMs;
         List<BackupDump> dumps = history.Folder.DumpsOf(last);
-        _lastBytes = history.Folder.BytesOf(last);
+        (_lastBytes, _savedSettings) = (history.Folder.BytesOf(last), dumps[0].Settings);
+        byte[]? settings = AskForSettings();
+        if (settings is not null && !IsUnsaved(settings)) _lacksSettings = false;
         _isOutdated = (dumps[0].Options is not null && AskForOptions() is { } options && options != _options
                 && !dumps.Exists(dump => dump.Options == options))
-            || (AskForSettings() is { } settings && !settings.AsSpan().SequenceEqual(dumps[0].Settings));
+            || IsUnsaved(settings);
     }
+
+    private bool IsUnsaved(byte[]? settings) => settings is not null && !settings.AsSpan().SequenceEqual(_savedSettings);
 
     private string? AskForOptions() => source.Request(ReplayOptions.Question) is { IsError: false } reply ? ReplayOptions.In(reply) : null;
 
@@ -54,7 +64,8 @@ internal sealed class SnapshotDuty(
     {
         if (!request.WithSettings) return null;
         Reply reply = source.Request(SavedSettings.Question);
-        if (SavedSettings.FaultOf(reply, Log.Output, $"{source.Node}") is not { } fault) return reply.Bytes;
+        if (SavedSettings.FaultOf(reply, Log.AdminCommands, $"{source.Node}") is not { } fault) return reply.Bytes;
+        _lacksSettings = true;
         Trouble($"Users and options are not in the backup. {fault}");
         return null;
     }
@@ -66,7 +77,7 @@ internal sealed class SnapshotDuty(
         try
         {
             if (!history.Use(writer => writer.Span?.Era == span.Era && writer.BeginSnapshot())) return;
-            long stamp = StampedSnapshot.Take(request, Log.Output.Commands, source.Node, draft, span.Era, settings);
+            long stamp = StampedSnapshot.Take(request, Log.AdminCommands, source.Node, draft, span.Era, settings);
             if (!history.Use(writer => writer.TryAddSnapshot(stamp))) throw new IOException("The reading of changes was interrupted.");
             (_options, _compareAt, _isOutdated) = (options, 0, false);
             if (settings is not null || !request.WithSettings) Recover("Snapshots succeed again.");
@@ -75,6 +86,7 @@ internal sealed class SnapshotDuty(
         }
         catch (Exception e) when (HistoryFolder.IsFault(e))
         {
+            if (IsUnsaved(settings)) _lacksSettings = true;
             Log.Note($"A snapshot has failed. The next one begins in {schedule.Fail(span, Ambient.NowMs) / 1000} s.\n{e.Message}");
             source.Drop();
             // It may have filled the disk.

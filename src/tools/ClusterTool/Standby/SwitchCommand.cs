@@ -55,7 +55,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
             if (status is { IsStandby: true, Stamp: > 0 })
             {
                 log.Line($"{log.Commands.Loss(status)} If that source is the cluster of {from}, and its shard is lost for good, keep all "
-                    + $"clients away from it, and run: {log.Commands.Tool($"promote {to}")}");
+                    + $"clients away from it, and run: {log.Commands.Takeover($"{to}", status)}");
             }
         }
 
