@@ -13,6 +13,10 @@ public sealed class LifeTests
     public void A_simulated_life_breaks_no_rule_and_repeats_from_its_seed() => AssertClean("--simulated", "--twice");
 
     [Fact, Trait("length", "long")]
+    public void Doctor_reports_a_backup_until_it_can_save_the_settings() =>
+        AssertClean("--simulated", "--operations", "BackUpSettings", "--faults", "none");
+
+    [Fact, Trait("length", "long")]
     public void A_life_of_real_processes_breaks_no_rule()
     {
         Finished probe = Shell.Run("/bin/sh",

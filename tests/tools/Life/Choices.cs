@@ -36,7 +36,7 @@ internal sealed class Choices
                 case "--lives": Lives = Number(); break;
                 case "--minutes": (Minutes, Lives) = (Number(), int.MaxValue); break;
                 case "--episodes": Episodes = Number(); break;
-                case "--operations": Operations = Named(Value(), Operation.All, static each => each.Name); break;
+                case "--operations": Operations = Named(Value(), Operation.Known, static each => each.Name); break;
                 case "--faults": Faults = Value() is not "none" and var names ? Named(names, Faults, static each => each.Name) : []; break;
                 case "--group-keys": GroupKeys = Number(); break;
                 case "--stories": Stories = Path.GetFullPath(Value()); break;

@@ -22,12 +22,12 @@ internal sealed class BackupService(ClusterLife life)
     public string Output => _tool?.Output ?? "";
 
     /// <summary>Ends the service, and sets one up with a new directory.</summary>
-    public void BeginAnew()
+    public void BeginAnew(string options = "")
     {
         Stop(isKill: false);
         (_folders, BeganIn) = (_folders + 1, life.Episode);
         _command = $"--cluster backup {life.Source.Any} {Folder} --cluster-continuous "
-            + $"--cluster-snapshot-every {life.Dice.Of("10s", "30s", "24h")}";
+            + $"--cluster-snapshot-every {life.Dice.Of("10s", "30s", "24h")}{options}";
         Stop(isKill: true);
         Start();
     }

@@ -35,5 +35,8 @@ internal sealed record Operation(int Weight, Action<ClusterLife> Run)
         new(3, Regions.Promote),
     ];
 
+    /// <summary>With those that are played only if they are named.</summary>
+    public static readonly Operation[] Known = [.. All, new(1, Upkeep.BackUpSettings)];
+
     public string Name => Run.Method.Name;
 }

@@ -89,6 +89,22 @@ internal static class Upkeep
             ClusterLife.Require(life.Call(machine.Endpoint, "AUTH", "guest", "guest").IsError, Rule.NoFalseOk, "a deleted user logs in");
     }
 
+    /// <summary>The backup is asked for settings that it may not read, and that are not shared. This expects no faults.</summary>
+    public static void BackUpSettings(ClusterLife life)
+    {
+        Side side = life.Source;
+        bool IsReported() => life.Operator.Type($"doctor {side.Any}").Output.Contains("cannot save the users");
+        life.Operator.Achieve(side, () => $"shared-settings {side.Any} off");
+        life.Backup.BeginAnew(" --cluster-with-settings");
+        ClusterLife.Eventually(Rule.NoFalseOk, 30_000, () => IsReported() ? null : "doctor overlooks a backup without its settings");
+        foreach (Side each in (Side[])[side, life.Standby])
+            life.Operator.Insist(each, "ACL", "SETUSER", "backup", "+cluster|settings", "+acl|list");
+        ClusterLife.Eventually(Rule.NoDeadEnd, 30_000, () =>
+            life.Backup.Output.Contains("--user ADMIN --pass PASSWORD --cluster shared-settings") ? null : life.Backup.Output);
+        life.Operator.Achieve(side, () => $"shared-settings {side.Any} on");
+        ClusterLife.Eventually(Rule.NoDeadEnd, 120_000, () => IsReported() ? "the backup still lacks its settings" : null);
+    }
+
     /// <summary>For all shards, or for one.</summary>
     public static void LoadLibrary(ClusterLife life)
     {
