@@ -251,7 +251,7 @@ public sealed class UndeclaredKeyTests
         ShardedCluster cluster = GroupScene.Start();
         string error = cluster.Talk(call);
         Assert.StartsWith("-CROSSSLOT", error, StringComparison.Ordinal);
-        Assert.Equal(group, Regex.Match(error, @"HOST:PORT add (\S+)").Groups[1].Value);
+        Assert.Equal(group, Regex.Match(error, @"key-groups [\d.]+:\d+ add (\S+)").Groups[1].Value);
         if (group.Length == 0) return;
         cluster.Talk("FLUSHALL");
         cluster.Change($"ADD {group}");
