@@ -81,10 +81,11 @@ public sealed partial class ChartTests
         V1PersistentVolumeClaim claim = objects.OfType<V1PersistentVolumeClaim>().Single();
         Assert.Equal(("slow", "keep"), (claim.Spec.StorageClassName, claim.GetAnnotation("helm.sh/resource-policy")));
         V1PodTemplateSpec pod = objects.OfType<V1Deployment>().Single().Spec.Template;
-        Assert.Equal(("hexad-backup", claim.Name()), (pod.Metadata.Labels["app"], pod.Spec.Volumes[0].PersistentVolumeClaim.ClaimName));
+        V1Volume kept = pod.Spec.Volumes.Single(static volume => volume.Name == "backup");
+        Assert.Equal(("hexad-backup", claim.Name()), (pod.Metadata.Labels["app"], kept.PersistentVolumeClaim.ClaimName));
         V1Container backup = pod.Spec.Containers.Single();
-        Assert.Matches("^trib backup --continuous --max-age 30d --snapshot-every 24h --tls .* hexad-0.hexad:6379 /backup$",
-            string.Join(' ', backup.Args));
+        Assert.Matches("^trib backup --continuous --max-age 30d --snapshot-every 24h --upload s3://backups/shop "
+            + "--key-file /etc/hexad-upload/backup.key --tls .* hexad-0.hexad:6379 /backup$", string.Join(' ', backup.Args));
         Assert.Contains(backup.Env, static variable => variable.Name == "REDISCLI_AUTH");
         Assert.Equal(pod.Spec.Volumes.Select(static volume => volume.Name), backup.VolumeMounts.Select(static mount => mount.Name));
         Assert.Empty(Chart.Render("changes=null", "backup=null").OfType<V1Deployment>());
