@@ -161,6 +161,13 @@ public class ScriptRun(
         }
 
         if (!HasEffect(row!)) return Dispatch(row!, arguments);
+        if (LacksKeys(row!, arguments))
+        {
+            ReadOnlySpan<byte> reply = Dispatch(row!, arguments);
+            if (!reply.StartsWith("-"u8)) (MayRestart, HasWritten) = (false, true);
+            return reply;
+        }
+
         if (TryHoldMessage(row!, arguments))
             return Encoding.Latin1.GetBytes($":{serving.Messages.CountOnAllNodes(arguments[1], isSharded: false)}\r\n");
         MayRestart = false;
@@ -254,9 +261,13 @@ public class ScriptRun(
         if (request.IsReadOnly && (row.Flags & (Flags.Write | Flags.MayReplicate)) != 0)
             return "ERR Write commands are not allowed from read-only scripts.";
         if (Admit(row, call) is { } refusal) return refusal;
-        HasWritten |= (row.Flags & Flags.Write) != 0;
+        HasWritten |= (row.Flags & Flags.Write) != 0 && !LacksKeys(row, call);
         return null;
     }
+
+    // A write whose keys cannot be found, as with a wrong numkeys, fails. It must not keep a script without a slot from starting again.
+    private bool LacksKeys(CommandRow row, in Arguments call) => _slot < 0 && MayRestart && Placement.MayRedirect
+        && ScriptRestart.IsPossibleFor(caller) && row.Keys.Length > 0 && !new CallKeys(row, call).MoveNext();
 
     private bool TryHoldMessage(CommandRow row, in Arguments call)
     {

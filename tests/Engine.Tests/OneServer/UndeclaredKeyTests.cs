@@ -38,6 +38,16 @@ public sealed class UndeclaredKeyTests
     }
 
     [Theory]
+    [InlineData("a b")]
+    [InlineData("{a}1 {a}2")]
+    public void A_write_that_fails_for_lack_of_keys_lets_the_script_start_again(string keys)
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1);
+        string call = $"EVAL redis.pcall('ZMPOP','x','z','MIN')redis.call('PUBLISH','news',1){Source} 0 {keys}";
+        for (int node = 0; node < 6; node++) Assert.Equal($":{2 * (node + 1)}", cluster.Talk(cluster.Port(node), call));
+    }
+
+    [Theory]
     [InlineData("1 a d", "d")]
     [InlineData("1 a {d}1", "{d}1")]
     [InlineData("1 a c", "c")]
