@@ -2,6 +2,7 @@ using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Tasks;
+using System.Runtime.Versioning;
 using Hexad.Serving.Seam;
 using Xunit;
 using SocketAddress = Hexad.Host.Sockets.SocketAddress;
@@ -9,6 +10,7 @@ using SocketAddress = Hexad.Host.Sockets.SocketAddress;
 namespace Hexad.Host.Tests;
 
 /// <summary>A link to a name with several addresses.</summary>
+[SupportedOSPlatform("linux")]
 public sealed class SeveralAddressesTests
 {
     [Theory]
