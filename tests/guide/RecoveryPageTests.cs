@@ -242,7 +242,7 @@ public sealed class RecoveryPageTests : PageScene
         hexad cli --cluster restore 127.0.0.1:6379 history --cluster-before-flush | grep 'needs a cluster without keys'
         """, Step("Someone has deleted data", 2), """
         test $(count 30) = 29 -a $(count 1 newer) = 1 -a $(hexad cli -c get user:1) = Ada
-        await 'has a gap' cat log
+        if grep 'has a gap' log; then exit 1; fi
         """);
 
     [Fact]
