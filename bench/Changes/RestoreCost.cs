@@ -26,7 +26,10 @@ internal static class RestoreCost
         cluster.SwitchLogOn();
         long start = Stopwatch.GetTimestamp();
         using Process tool = Process.Start(new ProcessStartInfo(server[0],
-            ["cli", "--cluster", "restore", cluster.First.Address, dump]) { RedirectStandardOutput = true })!;
+            ["cli", "--cluster", "restore", cluster.First.Address, dump])
+        {
+            RedirectStandardOutput = true,
+        })!;
         string output = tool.StandardOutput.ReadToEnd();
         double seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
         bool isWhole = output.Contains($"[OK] Restored {keys} keys", StringComparison.Ordinal);

@@ -1,8 +1,8 @@
 using System.Linq;
 using System.Net;
 using System.Net.Sockets;
-using System.Threading.Tasks;
 using System.Runtime.Versioning;
+using System.Threading.Tasks;
 using Hexad.Serving.Seam;
 using Xunit;
 using SocketAddress = Hexad.Host.Sockets.SocketAddress;

@@ -60,7 +60,10 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             Size = size.Integer,
         };
         var definitions = new PlanStep("definitions", $"Create the search indexes of {source.Address} that the cluster lacks",
-            () => CopyDefinitions(source, map)) { Facts = [("from", source.Address)] };
+            () => CopyDefinitions(source, map))
+        {
+            Facts = [("from", source.Address)],
+        };
         int exitCode = _run.Run(new Plan(SearchDefinitions.AreOn(source) ? [definitions, step] : [step]) { Unit = "keys" });
         if (!request.DryRun && !AcceptsEvictions(evictions.Count(), hasFailed: exitCode != 0)) return 1;
         if (exitCode != 0) return exitCode;

@@ -141,7 +141,11 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
     // Scripts parse the output of del-node within that of scale and shrink.
     private static Decision AsDelNode(Decision removal, string id, string name, Membership survey) => removal is not Step step ? removal
         : new Step(step.Action, $"Remove {name} from the cluster",
-            Order.Say($">>> Removing node {id} from cluster {survey.Reference!.Address}")) { Facts = step.Facts, Inner = step };
+            Order.Say($">>> Removing node {id} from cluster {survey.Reference!.Address}"))
+        {
+            Facts = step.Facts,
+            Inner = step,
+        };
 
     private Decision Shape(Membership survey, int shards)
     {

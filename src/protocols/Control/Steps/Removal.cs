@@ -21,7 +21,8 @@ public sealed class Removal(ObservedCluster cluster, CommandText commands)
             // The reset comes first: once one node has forgotten it, all do, and a repeated run would not find it.
             Order.Say(">>> Sending CLUSTER RESET SOFT to the deleted node."), new Order(leaving.Address, ["CLUSTER", "RESET", "SOFT"]),
             Order.Say(">>> Sending CLUSTER FORGET messages to the cluster..."), .. Forget(leaving.Id), .. AwaitNewVoters(leaving.Id),
-        ]) with { Warnings = [.. Warnings(leaving)], Outcome = Removed(leaving.Address) };
+        ]) with
+        { Warnings = [.. Warnings(leaving)], Outcome = Removed(leaving.Address) };
 
     /// <summary>The same for a node that is gone.</summary>
     public Decision OfAbsent(NodeView gone, string name) => gone.Slots.Count > 0
@@ -31,7 +32,8 @@ public sealed class Removal(ObservedCluster cluster, CommandText commands)
         [
             Order.Say(">>> The node cannot be reached. Sending CLUSTER FORGET messages to the cluster..."),
             .. Forget(gone.Id), .. AwaitNewVoters(gone.Id),
-        ]) { Facts = [("id", gone.Id)], Outcome = Removed(name) };
+        ])
+        { Facts = [("id", gone.Id)], Outcome = Removed(name) };
 
     /// <summary>Gives the replicas of a primary that leaves to the other primaries.</summary>
     public IEnumerable<Step> MoveReplicas(ObservedNode leaving)
