@@ -48,6 +48,7 @@ public sealed class NodeLoop : IHost, IDisposable
     private NodePhase _phase;
     private bool _mayHaveFinishedWork;
     private int _depth;
+    private long _pumps;
     private int? _exitCode;
     private long _exitAtMs;
     private long _readAtNs, _idleNs;
@@ -132,6 +133,7 @@ public sealed class NodeLoop : IHost, IDisposable
     {
         if (_depth + 1 >= MaxDepth) return;
         _depth++;
+        _pumps++;
         _links!.Flush(isIterationOver: false);
         _links.Serve(_ready[0], _now, _depth);
         _links.Wait(_ready[_depth], 0);
@@ -229,8 +231,10 @@ public sealed class NodeLoop : IHost, IDisposable
     private void EndIteration()
     {
         _node!.EndBatch(_now);
-        // What is done at once is reported before the output is sent, which may have waited for it.
-        while (_mayHaveFinishedWork)
+        // What is done at once is reported before the output is sent, which may have waited for it. A long script ends that: it lets
+        // in the calls of further scripts, so the iteration would last as long as they come, and no timer would run.
+        long pumps = _pumps;
+        while (_mayHaveFinishedWork && _pumps == pumps)
         {
             DeliverFinishedWork();
             _node.EndBatch(_now);
