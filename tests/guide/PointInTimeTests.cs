@@ -252,11 +252,9 @@ public sealed class PointInTimeTests : ContentsScene
         using var last = new Backup(source[0], History);
         string[] expected = Whole(Primaries());
         string huge = Convert.ToBase64String(RandomNumberGenerator.GetBytes(75 << 20));
-        Patience.Until(() => Primaries().Any(primary =>
-        {
-            using var connection = Connection.Open(primary.Endpoint);
-            return !connection.Call("SET", "huge", huge).IsError;
-        }), "100 MB are committed");
+        // As the page of limits advises for such a write: a busy machine would replace the primary at each attempt.
+        foreach (ServerProcess node in source) Call([node], 0, "CONFIG", "SET", "cluster-durable-timeout", "60000");
+        Call([.. Primaries().Where(static primary => !primary.Call("EXISTS", "huge").StartsWith("MOVED "u8))], 0, "SET", "huge", huge);
         Empty(Primaries());
         last.AwaitStored(History, StampOf(Now(source[1])));
         Assert.DoesNotContain("new span", last.Stop());
