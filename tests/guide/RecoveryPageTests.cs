@@ -328,6 +328,7 @@ public sealed class RecoveryPageTests : PageScene
             for shard in 670 671 672; do for n in 1 2 3; do start $shard$n; done; done
             hexad cli --cluster create 127.0.0.1:6701 127.0.0.1:6711 127.0.0.1:6721 --cluster-yes
             for shard in 670 671 672; do for n in 2 3; do
+              hexad cli -p $shard$n config set cluster-allow-replica-migration no  # or it moves to a shard that has no replica yet
               hexad cli --cluster add-node 127.0.0.1:$shard$n 127.0.0.1:6701 --cluster-slave --cluster-master-id 127.0.0.1:${shard}1
             done; done
             at='-p 6701'
