@@ -1,0 +1,150 @@
+// The directory that "hexad init" or "hexad join" has made. Only its owner can read it.
+//
+//   machine.conf                  the settings; written last, so a directory without it is no machine
+//   secrets/                      the same on all machines: passwords, keys and the certificate authority
+//   machine.crt, machine.key      the certificate of this machine, from that authority
+//   ca.crt                        the authorities that clients and nodes trust
+//   common.conf                   the options of all nodes, which follow from the files above
+//   node-1/, node-2/, ...         the configuration, data and log of each node
+//   pid, service.log
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+
+using Hexad.Tls;
+
+namespace Hexad.Client;
+
+/// <summary>The files, addresses and login of one machine. Members that read a file throw <see cref="IOException"/>.</summary>
+public sealed class MachineDirectory(string path)
+{
+    /// <summary>The environment variable that names the directory.</summary>
+    public const string Variable = "HEXAD_DIR";
+
+    /// <summary>The directory of the package's service.</summary>
+    public const string PackagePath = "/var/lib/hexad/machine";
+
+    /// <summary>The user of the nodes and the tools. Applications are the default user.</summary>
+    public const string User = "hexad";
+
+    private MachineSettings? _settings;
+    private ClientTls? _tls;
+
+    public string Root { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+
+    public string SettingsFile => PathOf("machine.conf");
+
+    public string SecretsFolder => PathOf("secrets");
+
+    public string TrustFile => PathOf("ca.crt");
+
+    public string CertificateFile => PathOf("machine.crt");
+
+    public string KeyFile => PathOf("machine.key");
+
+    public string CommonConfigFile => PathOf("common.conf");
+
+    public string PidFile => PathOf("pid");
+
+    public string LogFile => PathOf("service.log");
+
+    /// <summary>Whether it is the directory of a machine, and this user may read it.</summary>
+    public bool Exists => File.Exists(SettingsFile);
+
+    /// <summary>The settings, which are read once. Setting them writes nothing.</summary>
+    public MachineSettings Settings
+    {
+        get => _settings ??= MachineSettings.Parse(File.ReadAllText(SettingsFile), SettingsFile);
+        set => _settings = value;
+    }
+
+    /// <summary>The ordinary ports of this machine's nodes.</summary>
+    public IReadOnlyList<Endpoint> Nodes => Settings.NodesAt(Settings.Address);
+
+    /// <summary>The port for applications.</summary>
+    public Endpoint ClientPort => new(Settings.Address, Settings.Port);
+
+    /// <summary>The current login for all nodes, with TLS. Do not keep it for long: the password can be rotated.</summary>
+    public Credentials Login => new(User, Secret(MachineSecrets.NodePassword))
+    {
+        Tls = _tls ??= new ClientTls(new TlsContextOptions { AuthorityFile = TrustFile }, null) { Typed = "" },
+    };
+
+    /// <summary>TLS for the services of machines, which trusts only the cluster's own authority.</summary>
+    public ClientTls ServiceTls =>
+        field ??= new ClientTls(new TlsContextOptions { AuthorityFile = SecretFile(MachineSecrets.Authority) }, null);
+
+    /// <summary>The directory of <c>--dir</c>, or else of <see cref="Variable"/>, or else of the package. It need not exist.</summary>
+    public static MachineDirectory Choose(string? flag) =>
+        new(flag ?? (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } named ? named : PackagePath));
+
+    public string PathOf(string name) => Path.Join(Root, name);
+
+    /// <summary>The directory of a node, counted from 0.</summary>
+    public string NodeFolder(int index) => PathOf($"node-{index + 1}");
+
+    public string SecretFile(string name) => Path.Join(SecretsFolder, name);
+
+    /// <summary>The text of a secret, without its last line break.</summary>
+    public string Secret(string name) => File.ReadAllText(SecretFile(name)).TrimEnd('\n');
+
+    /// <summary>Like <see cref="Secret"/>; null if there is none.</summary>
+    public string? FindSecret(string name) => File.Exists(SecretFile(name)) ? Secret(name) : null;
+
+    /// <summary>All secrets by their names.</summary>
+    public Dictionary<string, string> ReadSecrets() =>
+        Directory.GetFiles(SecretsFolder).Select(static file => Path.GetFileName(file)).Where(MachineSecrets.IsName)
+            .ToDictionary(static name => name, Secret);
+
+    /// <summary>Stores a secret on this machine alone. An empty text deletes it.</summary>
+    public void WriteSecret(string name, string text)
+    {
+        if (text.Length == 0) File.Delete(SecretFile(name));
+        else Write(SecretFile(name), text.TrimEnd('\n') + "\n");
+    }
+
+    /// <summary>Replaces a file atomically and durably, unless it has this text. Only its owner can read it.</summary>
+    public static void Write(string file, string text)
+    {
+        if (File.Exists(file) && File.ReadAllText(file) == text) return;
+        string staged = file + "~";
+        File.Delete(staged);
+        using (FileStream stream = PrivateFiles.Create(staged))
+        {
+            stream.Write(Encoding.UTF8.GetBytes(text));
+            PosixSync.Flush(stream);
+        }
+
+        File.Move(staged, file, overwrite: true);
+        PosixSync.FlushFolder(Path.GetDirectoryName(file)!);
+    }
+}
+
+/// <summary>The names of the files in <see cref="MachineDirectory.SecretsFolder"/>.</summary>
+public static class MachineSecrets
+{
+    /// <summary>The password of applications.</summary>
+    public const string Password = "password";
+
+    /// <summary>The password of <see cref="MachineDirectory.User"/>.</summary>
+    public const string NodePassword = "node-password";
+
+    public const string BusSecret = "bus-secret";
+
+    /// <summary>Signs tokens, and admits machines to each other's service. No node knows it.</summary>
+    public const string ServiceKey = "service-key";
+
+    /// <summary>The certificate of the cluster's authority; two while it is being replaced.</summary>
+    public const string Authority = "ca.crt";
+
+    public const string AuthorityKey = "ca.key";
+
+    /// <summary>The authority of the operator's own certificates, if there are any.</summary>
+    public const string OwnAuthority = "own-ca.crt";
+
+    /// <summary>Whether a secret may have this name.</summary>
+    public static bool IsName(string name) =>
+        name is [not '.', ..] and { Length: <= 64 } && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.');
+}

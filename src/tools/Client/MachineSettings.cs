@@ -1,0 +1,126 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+
+namespace Hexad.Client;
+
+/// <summary>What <c>hexad init</c> and <c>hexad join</c> were asked for. A machine that joins inherits all but its own names.</summary>
+public sealed record MachineSettings
+{
+    public const int DefaultPort = 6379;
+
+    /// <summary>The distance of the bus ports from the nodes' ports, and of the service's port from that of the clients.</summary>
+    public const int BusOffset = 10_000;
+
+    private const int DefaultMetricsPort = 9121;
+
+    /// <summary>A random name that distinguishes the cluster from others.</summary>
+    public required string Cluster { get; init; }
+
+    /// <summary>The IP address of this machine, which is also its name.</summary>
+    public required string Address { get; init; }
+
+    /// <summary>The address of the machine that forms the cluster. It has no special role afterwards.</summary>
+    public required string Founder { get; init; }
+
+    /// <summary>Further names and addresses for the certificate.</summary>
+    public IReadOnlyList<string> HostNames { get; init; } = [];
+
+    /// <summary>The availability zone; empty for none.</summary>
+    public string Zone { get; init; } = "";
+
+    /// <summary>The operator's own certificate for this machine; empty for none.</summary>
+    public string OwnCertificateFile { get; init; } = "";
+
+    public string OwnKeyFile { get; init; } = "";
+
+    /// <summary>The port for applications. All other ports follow from it.</summary>
+    public int Port { get; init; } = DefaultPort;
+
+    public int NodeCount { get; init; } = 3;
+
+    public long NodeMemoryBytes { get; init; }
+
+    /// <summary>The replicas of each shard when the cluster is formed. From then on, the cluster stores its goal.</summary>
+    public int ReplicaCount { get; init; } = 1;
+
+    public bool HasSpares { get; init; } = true;
+
+    public long LostAfterMs { get; init; } = 600_000;
+
+    public bool IsCache { get; init; }
+
+    public bool RequiresClientTls { get; init; } = true;
+
+    /// <summary>The name of the cluster whose standby this one becomes when it is formed; empty for none.</summary>
+    public string StandbyOf { get; init; } = "";
+
+    /// <summary>The metrics port of the first node.</summary>
+    public int MetricsPort => Port - DefaultPort + DefaultMetricsPort;
+
+    /// <summary>The ordinary ports of a machine's nodes.</summary>
+    public IReadOnlyList<Endpoint> NodesAt(string address) =>
+        [.. Enumerable.Range(Port + 1, NodeCount).Select(port => new Endpoint(address, port))];
+
+    /// <summary>The port at which a machine's service answers other machines.</summary>
+    public Endpoint ServiceAt(string address) => new(address, Port + BusOffset);
+
+    /// <summary>The text of the file: a name and a value on each line.</summary>
+    public string Format() => string.Create(CultureInfo.InvariantCulture, $"""
+        cluster {Cluster}
+        address {Address}
+        founder {Founder}
+        host-names {string.Join(' ', HostNames)}
+        zone {Zone}
+        cert {OwnCertificateFile}
+        key {OwnKeyFile}
+        port {Port}
+        nodes {NodeCount}
+        node-memory {NodeMemoryBytes}
+        replicas {ReplicaCount}
+        spares {(HasSpares ? "yes" : "no")}
+        lost-after {LostAfterMs}
+        cache {(IsCache ? "yes" : "no")}
+        client-tls {(RequiresClientTls ? "yes" : "no")}
+        standby-of {StandbyOf}
+
+        """);
+
+    /// <summary>Reads the text of <see cref="Format"/>. Lines of later versions are ignored.</summary>
+    /// <exception cref="IOException">A line is missing or invalid. The message names <paramref name="source"/>.</exception>
+    public static MachineSettings Parse(string text, string source)
+    {
+        var values = new Dictionary<string, string>();
+        foreach (string[] line in text.Split('\n').Select(static line => line.Split(' ', 2, StringSplitOptions.TrimEntries)))
+            values[line[0]] = line.Length == 2 ? line[1] : "";
+
+        IOException Invalid(string name) => new($"{source}: the line '{name}' is missing or invalid.");
+        string Text(string name) => values.GetValueOrDefault(name) ?? throw Invalid(name);
+        bool Flag(string name) => Text(name) switch { "yes" => true, "no" => false, _ => throw Invalid(name) };
+        long Number(string name, long max) =>
+            long.TryParse(Text(name), CultureInfo.InvariantCulture, out long number) && number >= 1 && number <= max
+                ? number : throw Invalid(name);
+
+        return new MachineSettings
+        {
+            Cluster = Text("cluster"),
+            Address = System.Net.IPAddress.TryParse(Text("address"), out _) ? Text("address") : throw Invalid("address"),
+            Founder = Text("founder"),
+            HostNames = Text("host-names").Split(' ', StringSplitOptions.RemoveEmptyEntries),
+            Zone = Text("zone"),
+            OwnCertificateFile = Text("cert"),
+            OwnKeyFile = Text("key"),
+            Port = (int)Number("port", ushort.MaxValue - BusOffset),
+            NodeCount = (int)Number("nodes", byte.MaxValue),
+            NodeMemoryBytes = Number("node-memory", long.MaxValue),
+            ReplicaCount = (int)Number("replicas", byte.MaxValue),
+            HasSpares = Flag("spares"),
+            LostAfterMs = Number("lost-after", long.MaxValue),
+            IsCache = Flag("cache"),
+            RequiresClientTls = Flag("client-tls"),
+            StandbyOf = Text("standby-of"),
+        };
+    }
+}

@@ -1,0 +1,63 @@
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary>Calls the services of machines. <c>ServiceRequests</c> answers them.</summary>
+internal static class Peers
+{
+    /// <summary>
+    /// Stores secrets on all machines of the cluster, and applies them to their nodes. An empty text deletes a secret. It changes nothing
+    /// unless all machines answer at first, and can be repeated.
+    /// </summary>
+    public static void Share(MachineDirectory machine, IReadOnlyDictionary<string, string> secrets) =>
+        Share(machine, Of(machine), secrets);
+
+    /// <summary>Like the other overload, for the services of <see cref="Of"/> or <see cref="OfAllRegions"/>.</summary>
+    public static void Share(MachineDirectory machine, IReadOnlyList<Endpoint> services, IReadOnlyDictionary<string, string> secrets)
+    {
+        foreach (Endpoint service in services) Call(machine, service, "PING");
+        string[] pairs = [.. secrets.SelectMany(static secret => new[] { secret.Key, secret.Value })];
+        foreach (Endpoint service in services) Call(machine, service, "STORE", pairs);
+    }
+
+    /// <summary>The services of this cluster's machines, with this machine's first.</summary>
+    public static List<Endpoint> Of(MachineDirectory machine) => Endpoints(CallOwn(machine, "MACHINES"));
+
+    /// <summary>The same with those of its standbys or its source, which have the same passwords and authority.</summary>
+    public static List<Endpoint> OfAllRegions(MachineDirectory machine) => Endpoints(CallOwn(machine, "ALL-MACHINES"));
+
+    public static string[] CallOwn(MachineDirectory machine, string request, params string[] arguments) =>
+        Call(machine, machine.Settings.ServiceAt(machine.Settings.Address), request, arguments);
+
+    /// <summary>Sends a request as a machine of the cluster.</summary>
+    public static string[] Call(MachineDirectory machine, Endpoint service, string request, params string[] arguments)
+    {
+        try
+        {
+            return Send(service, machine.ServiceTls, [request, machine.Secret(MachineSecrets.ServiceKey), .. arguments]);
+        }
+        catch (ConnectionException e)
+        {
+            throw new MachineException($"The service of the machine {service.Host} does not answer at port {service.Port}: {e.Message}. "
+                + "Start it there with 'hexad service start'.");
+        }
+    }
+
+    /// <summary>Sends a request; a refusal is a <see cref="MachineException"/>.</summary>
+    public static string[] Send(Endpoint service, ClientTls tls, params string[] request)
+    {
+        using Connection connection =
+            Connection.Open(service, new ConnectOptions { ConnectTimeoutMs = 3000, ReplyTimeoutMs = 20_000, Tls = tls });
+        Reply reply = connection.Call(request);
+        return reply.IsError ? throw new MachineException(reply.Text) : [.. reply.Elements.Select(static element => element.Text)];
+    }
+
+    public static List<Endpoint> Endpoints(IEnumerable<string> texts) =>
+    [
+        .. texts.Select(static text =>
+            Endpoint.TryParse(text, out Endpoint endpoint) ? endpoint : throw new MachineException($"'{text}' is no address with a port.")),
+    ];
+}
