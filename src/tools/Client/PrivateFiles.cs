@@ -22,6 +22,20 @@ public static class PrivateFiles
         return new FileStream(path, options);
     }
 
+    /// <summary>Writes a file so that readers, also after a power failure, find either all of the old content or all of the new.</summary>
+    public static void Replace(string path, ReadOnlySpan<byte> content)
+    {
+        string draft = path + ".new";
+        using (FileStream file = Create(draft))
+        {
+            file.Write(content);
+            PosixSync.Flush(file);
+        }
+
+        File.Move(draft, path, overwrite: true);
+        PosixSync.FlushFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
+    }
+
     /// <summary>Creates a directory unless it exists.</summary>
     public static DirectoryInfo CreateFolder(string path) =>
         OperatingSystem.IsWindows() ? Directory.CreateDirectory(path) : Directory.CreateDirectory(path, Owner | UnixFileMode.UserExecute);
