@@ -156,6 +156,11 @@ public sealed class ArgumentParser
             case "-h": _options.Host = value; break;
             case "-p": TakePort(CNumber.Integer(value)); break;
             case "-t": TakeTimeout(value); break;
+            case "--wait": TakeWait(value); break;
+            case "--wait-for":
+                _options.AwaitedText = value;
+                _options.Waiting ??= new Waiting(Waiting.DefaultSeconds);
+                break;
             case "-s": _options.SocketPath = value; break;
             case "-a" or "--pass": _options.Password = value; break;
             case "--user": _options.User = value; break;
@@ -329,6 +334,12 @@ public sealed class ArgumentParser
         else End(ParseOutcome.Wrong("Invalid connection timeout for -t.\n"));
     }
 
+    private void TakeWait(string text)
+    {
+        if (int.TryParse(text, out int seconds) && seconds >= 0) _options.Waiting = new Waiting(seconds);
+        else End(ParseOutcome.Wrong("Option --wait takes a number of seconds.\n"));
+    }
+
     private void TakeRdb(CliMode mode, string file)
     {
         TakeMode(mode);
@@ -348,6 +359,8 @@ public sealed class ArgumentParser
     {
         if (_options.SocketPath is not null && _options.FollowRedirections)
             return ParseOutcome.Wrong("Options -c and -s are mutually exclusive.\n");
+        if (_options.AwaitedText is not null && (_options.Mode != CliMode.Commands || _at == _arguments.Length))
+            return ParseOutcome.Wrong("Option --wait-for needs a command for the server, such as INFO.\n");
         if (_resp2 && _resp3) return ParseOutcome.Wrong("Options -2 and -3 are mutually exclusive.\n");
         if (_options.Password is not null && !_options.NoPasswordWarning) _warnings.Append(PasswordWarning);
         if (_rdb && _functionsRdb) return ParseOutcome.Wrong("Option --functions-rdb and --rdb are mutually exclusive.\n");

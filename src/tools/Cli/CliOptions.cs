@@ -56,6 +56,12 @@ public sealed record CliOptions
     /// <summary>The timeout for connecting, in milliseconds. 0 means that of the system.</summary>
     public int ConnectTimeoutMs { get; set; }
 
+    /// <summary>The wait for a server or a cluster that is not ready; null for none.</summary>
+    public Waiting? Waiting { get; set; }
+
+    /// <summary>The command is repeated until its output contains this text.</summary>
+    public string? AwaitedText { get; set; }
+
     /// <summary>Whether IPv6 addresses of a host name come before those of IPv4.</summary>
     public bool PrefersIpv6 { get; set; }
 

@@ -59,6 +59,7 @@ public static class CliProgram
 
         if (options.AskPassword) options.Password = AskPassword(console, "Please input password: ");
         byte[][] command = rawArgs[options.CommandStart..];
+        if (options.Mode != CliMode.Cluster) options.Waiting?.ForServer(options.Endpoint, options);
         return options.Mode switch
         {
             CliMode.Cluster => RunCluster(options, console),
@@ -147,6 +148,7 @@ public static class CliProgram
             : PlainArguments(options, command, console);
         if (arguments is null) return 1;
         if (Is(arguments[0], "help") || Is(arguments[0], "?")) return PrintHelp(session, arguments, console, help);
+        if (options.AwaitedText is { } text) return options.Waiting!.ForText(text, arguments, options, console);
         if (!session.Connect(quiet: options.ScriptFile is null) && options.ScriptFile is not null) return 1;
         SendResult result = session.Issue(arguments, options.Repeat);
         if (!session.IsSubscribed) return result == SendResult.Answered ? 0 : 1;
@@ -245,6 +247,7 @@ public static class CliProgram
             request = request with { Arguments = replaced };
         }
 
+        options.Waiting?.ForCluster(request, options);
         return ClusterCommands.Run(request, console, CommandLineForm.RedisCli);
     }
 

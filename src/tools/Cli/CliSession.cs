@@ -125,12 +125,15 @@ public sealed class CliSession : IDisposable
         string name = Encoding.Latin1.GetString(arguments[0]).ToLowerInvariant();
         while (true)
         {
-            if ((_redirected || _connection is null) && !Connect(quiet: false))
+            bool waits = MayWait;
+            if ((_redirected || _connection is null) && !Connect(quiet: waits))
             {
                 _redirected = false;
                 // The node that the user named may know which one has replaced this one.
                 if (_options.FollowRedirections) (_host, _port) = (_options.Host, _options.Port);
-                return SendResult.Failed;
+                if (!waits || _connection is not null) return SendResult.Failed;
+                _options.Waiting!.Pause();
+                continue;
             }
 
             _redirected = false;
@@ -230,6 +233,9 @@ public sealed class CliSession : IDisposable
     public void Dispose() => _connection?.Dispose();
 
     private Action<Reply> PushHandler => _showPushes ? PrintPush : static _ => { };
+
+    // A refused command aborts an open transaction, so it is not repeated there.
+    private bool MayWait => !_transaction.IsOpen && _options.Waiting is { HasTime: true };
 
     private void Drop()
     {
@@ -336,7 +342,7 @@ public sealed class CliSession : IDisposable
                 case "sync" or "psync": return FollowReplication();
             }
 
-            Reply? reply = ReadAnswer(words, verbatim);
+            Reply? reply = ReadAnswer(arguments, words, verbatim);
             if (reply is null) return SendResult.Answered;
             if (reply.IsError && !Interactive && _options.FailOnError && !_redirected) return SendResult.ErrorReply;
             if (!reply.IsError || words[0] is "exec" or "auth") Note(words, reply);
@@ -353,7 +359,7 @@ public sealed class CliSession : IDisposable
     /// Reads and prints up to the reply to a command; null if the server has shut down as requested. While there are subscriptions, there
     /// may be messages before it. The reply to commands that change subscriptions is a message for each channel.
     /// </summary>
-    private Reply? ReadAnswer(string[] words, bool verbatim)
+    private Reply? ReadAnswer(byte[][] arguments, string[] words, bool verbatim)
     {
         bool subscribes = words[0] is "subscribe" or "psubscribe" or "ssubscribe";
         bool changes = subscribes || words[0] is "unsubscribe" or "punsubscribe" or "sunsubscribe";
@@ -361,7 +367,7 @@ public sealed class CliSession : IDisposable
         if (changes) _connection!.OnPush = null;
         while (true)
         {
-            Reply? reply = ReadReply(verbatim);
+            Reply? reply = ReadReply(verbatim, arguments);
             if (reply is null || (!IsSubscribed && confirmations == 0)) return reply;
             if (!IsMessage(reply))
             {
@@ -386,12 +392,20 @@ public sealed class CliSession : IDisposable
         && (kind.Text.EndsWith("message", StringComparison.Ordinal) || kind.Text.EndsWith("subscribe", StringComparison.Ordinal));
 
     /// <summary>Reads and prints a reply; null if the server has shut down as requested.</summary>
-    private Reply? ReadReply(bool verbatim)
+    /// <param name="verbatim">Whether the reply is a report.</param>
+    /// <param name="command">What --wait sends again after a temporary refusal.</param>
+    private Reply? ReadReply(bool verbatim, byte[][]? command = null)
     {
         Reply reply;
         try
         {
             reply = _connection!.ReadArriving();
+            while (command is not null && reply.IsError && MayWait && Waiting.IsTemporary(reply.Text))
+            {
+                _options.Waiting!.Pause();
+                _connection.Write(command);
+                reply = _connection.ReadArriving();
+            }
         }
         catch (ConnectionException) when (_stopping)
         {

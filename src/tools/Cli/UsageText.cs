@@ -33,6 +33,9 @@ internal static class UsageText
           -c                     Cluster mode: follow MOVED and ASK redirections.
         {TlsArguments.Help(indent: 2, width: 27)}
         Commands and input
+          --wait <sec>           Wait up to this long for a server that is starting or a cluster that is down.
+                                 With --cluster check, doctor, lag or backup-check: wait until it passes.
+          --wait-for <text>      Repeat the command until its reply has this text, for --wait or 60 seconds.
           -r <count>             Run the command this many times (-1: until interrupted).
           -i <seconds>           Interval between repetitions, such as 0.1. --scan and --stat wait this long after each
                                  step; --bigkeys, --memkeys, --keystats and --hotkeys after every 100 SCAN commands.
