@@ -69,12 +69,17 @@ public static class FactsCommands
     private static SharedDocument? DecodeExport(ReadOnlySpan<byte> payload) =>
         SharedDocument.Decode(payload) ?? (payload is [.. var bare, (byte)'\n'] ? SharedDocument.Decode(bare) : null);
 
-    // The right to manage the cluster must not give that to manage its users.
     private static string? WhyNot(Session session, NodeState node, string action)
     {
         if ((session.Flags & SessionFlags.Unconfirmed) != 0) return Refusals.IsUnconfirmed;
         if (action == "LOCAL") return session.Port is null ? null : "ERR CLUSTER SETTINGS LOCAL is for the ordinary port of a node";
-        string[] needed = action == "EXPORT" ? ["acl|list", "config|get"] : ["acl|setuser", "config|set"];
+        return WhyNoRightToUsers(session, node, isRead: action == "EXPORT");
+    }
+
+    // The right to manage the cluster must not give that to manage its users.
+    internal static string? WhyNoRightToUsers(Session session, NodeState node, bool isRead)
+    {
+        string[] needed = isRead ? ["acl|list", "config|get"] : ["acl|setuser", "config|set"];
         return session.User is User user
             && !needed.All(it => user.Rights.AllowsCommand(node.Commands.FindFull(Encoding.ASCII.GetBytes(it))!))
             ? $"NOPERM This also needs the rights +{needed[0]} and +{needed[1]}" : null;

@@ -5,6 +5,7 @@
 //   user:NAME      the rules of a user
 //   option:NAME    the value of an option
 //   holders        the nodes whose copies count for a quorum
+//   tool:NAME      what a tool has stored with CLUSTER FACTS
 //
 // A node keeps entries that it does not know. Each version is written whole, so a change costs O(size).
 using System;
@@ -43,6 +44,8 @@ public sealed record SharedDocument(DocumentVersion Version, ImmutableSortedDict
 {
     /// <summary>The limit of all names and values together.</summary>
     public const int MaxBytes = 1 << 20;
+
+    public const string ToolPrefix = "tool:";
 
     public static SharedDocument Empty { get; } = new(default, ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
 

@@ -1,0 +1,96 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Calls;
+using Hexad.Clustering;
+using Hexad.Commands;
+using Hexad.Durability;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.SharedFacts;
+
+/// <summary>CLUSTER FACTS: the entries that tools keep in the shared document.</summary>
+public static class EntryCommand
+{
+    [Command("CLUSTER|FACTS", arity: -3, Flags.Admin | Flags.Stale | Flags.Loading | Flags.NoScript | Flags.NoMulti, Group.Cluster,
+        since: "8.4.0", syntax: "action:(GET | COPY | AMEND) [argument+]",
+        Summary = "Returns the entries that tools have stored for the whole cluster, or changes them if they have the expected values.",
+        Complexity = "O(N) where N is the size of all entries and shared settings.")]
+    public static void Facts(
+        ref CommandContext call, Session session, ServingModule serving, ClusterModule? cluster, CallsModule? calls, FactsModule? facts)
+    {
+        var arguments = new string[call.Count - 3];
+        long bytes = 0;
+        for (int i = 3; i < call.Count; i++)
+        {
+            serving.Dispatcher.Hide(i);
+            bytes += call[i].Length;
+        }
+
+        if (!ClusterCommands.IsReady(ref call, cluster, out _)) return;
+        if (bytes > 2 * SharedDocument.MaxBytes)
+        {
+            call.Reply.Error(DocumentOwner.TooLarge);
+            return;
+        }
+
+        for (int i = 3; i < call.Count; i++) arguments[i - 3] = Encoding.Latin1.GetString(call[i]);
+        bool isLocal = call.IsKeyword(2, "COPY"u8), isRead = (isLocal || call.IsKeyword(2, "GET"u8)) && arguments.Length <= 1;
+        string prefix = SharedDocument.ToolPrefix + arguments.FirstOrDefault();
+        Amendment? amendment = isRead ? new Amendment() : call.IsKeyword(2, "AMEND"u8) ? Parse(arguments) : null;
+        if (amendment is null) call.Reply.Error(ErrorReplies.Syntax);
+        else if (WhyNot(session, serving.State, isRead ? [prefix] : [.. amendment.Values.Keys, .. amendment.IfValues.Keys], isRead)
+            is { } refusal) call.Reply.Error(refusal);
+        else if (isLocal) List(call.Reply, facts!.Document, prefix);
+        else
+        {
+            session.Wait();
+            calls!.Soon(() => facts!.Amend(amendment, amended => session.EndWait(reply =>
+            {
+                if (isRead) List(reply, amended.Document, prefix);
+                else reply.Integer(amended.HasFitted ? 1 : 0);
+            }), error => session.EndWait(reply => reply.Error(error))));
+        }
+    }
+
+    /// <summary>Why a client may not use these entries, or null. All but the manager's may have secrets that give any right.</summary>
+    public static string? WhyNot(Session session, NodeState node, IEnumerable<string> entries, bool isRead) =>
+        (session.Flags & SessionFlags.Unconfirmed) != 0 ? Refusals.IsUnconfirmed
+        : entries.All(static name => name.StartsWith(SharedDocument.ToolPrefix + "manager", StringComparison.Ordinal)) ? null
+        : FactsCommands.WhyNoRightToUsers(session, node, isRead);
+
+    // (SET name value | DEL name | IF name value | IFNOT name)+
+    private static Amendment? Parse(string[] arguments)
+    {
+        var amendment = new Amendment();
+        for (int i = 0; i < arguments.Length;)
+        {
+            (Dictionary<string, string?>? entries, int count) = arguments[i].ToUpperInvariant() switch
+            {
+                "SET" => (amendment.Values, 3),
+                "DEL" => (amendment.Values, 2),
+                "IF" => (amendment.IfValues, 3),
+                "IFNOT" => (amendment.IfValues, 2),
+                _ => (null, 0),
+            };
+            if (entries is null || i + count > arguments.Length
+                || !entries.TryAdd(SharedDocument.ToolPrefix + arguments[i + 1], count == 3 ? arguments[i + 2] : null)) return null;
+            i += count;
+        }
+
+        return arguments.Length > 0 ? amendment : null;
+    }
+
+    private static void List(ReplyWriter reply, SharedDocument document, string prefix)
+    {
+        (string Name, string Value)[] entries = [.. document.Under(prefix)];
+        reply.Map(entries.Length);
+        foreach ((string rest, string value) in entries)
+        {
+            reply.Bulk(Encoding.Latin1.GetBytes(prefix[SharedDocument.ToolPrefix.Length..] + rest));
+            reply.Bulk(Encoding.Latin1.GetBytes(value));
+        }
+    }
+}
