@@ -40,10 +40,10 @@ public sealed record SourceDescription(
     public long MaxMemoryBytes { get; init; }
 
     /// <summary>Whether this node takes the standby's name as the last argument of COPY. This line may be absent.</summary>
-    internal bool RegistersCopies { get; init; }
+    internal bool RegistersCopies { get; init; } = true;
 
     /// <summary>Whether this node takes <see cref="Barriers"/>. This line may be absent.</summary>
-    internal bool HasBarriers { get; init; }
+    internal bool HasBarriers { get; init; } = true;
 
     /// <summary>Whether its key groups are being changed. This line may be absent.</summary>
     public bool IsRegrouping { get; init; }
@@ -83,6 +83,6 @@ public sealed record SourceDescription(
     internal byte[] Encode() => Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture,
         $"version:{Version}\r\nidentity:{Identity}\r\nera:{Era}\r\nsharded:{(IsSharded ? 1 : 0)}\r\nkey_groups:{KeyGroups}\r\n" +
         $"databases:{Databases}\r\nstamp:{Stamp}\r\nmax_age_ms:{MaxAgeMs}\r\nmax_bytes:{MaxBytes}\r\n" +
-        $"regrouping:{(IsRegrouping ? 1 : 0)}\r\n" +
-        $"keys:{KeyCount}\r\nbytes:{Bytes}\r\nstandby:{(IsStandby ? 1 : 0)}\r\nmaxmemory:{MaxMemoryBytes}\r\nregisters_copies:1\r\n"));
+        $"keys:{KeyCount}\r\nbytes:{Bytes}\r\nstandby:{(IsStandby ? 1 : 0)}\r\nmaxmemory:{MaxMemoryBytes}\r\n")
+        + (HasBarriers ? $"regrouping:{(IsRegrouping ? 1 : 0)}\r\n" : "") + (RegistersCopies ? "registers_copies:1\r\n" : ""));
 }
