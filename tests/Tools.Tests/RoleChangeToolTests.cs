@@ -89,6 +89,8 @@ public sealed class RoleChangeToolTests
             ["INFO", ..] => Bulk($"standby_state:sealed\r\nchanges_enabled:1\r\nchanges_stream:{stream}\r\n"),
             ["XREAD", ..] => $"*1\r\n*2\r\n{Bulk(stream)}*1\r\n{Entry(9)}",
             ["XRANGE", _, "(9-1", _, "COUNT", _] => lastPage,
+            ["XRANGE", "first:arguments:ended", "(7-1", _, "COUNT", _] => "*0\r\n",
+            ["XRANGE", "second:arguments", "-", _, "COUNT", _] => $"*1\r\n{Entry(8)}",
             ["XRANGE", _, var start, _, "COUNT", _] => $"*1\r\n{Entry(start == "6" ? 6 : start[1] - '0' + 1)}",
             ["XRANGE", ..] => "-ERR The range is too long for one reply\r\n",
             _ => null,
