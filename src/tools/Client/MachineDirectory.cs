@@ -2,9 +2,8 @@
 //
 //   machine.conf                  the settings; written last, so a directory without it is no machine
 //   secrets/                      the same on all machines: passwords, keys and the certificate authority
-//   machine.crt, machine.key      the certificate of this machine, from that authority
-//   ca.crt                        the authorities that clients and nodes trust
-//   common.conf                   the options of all nodes, which follow from the files above
+//   machine.pem, ca.crt, ...      see MachineCertificates
+//   common.conf                   the options of all nodes, which the operator may edit
 //   node-1/, node-2/, ...         the configuration, data and log of each node
 //   pid, service.log
 using System;
@@ -40,9 +39,7 @@ public sealed class MachineDirectory(string path)
 
     public string TrustFile => PathOf("ca.crt");
 
-    public string CertificateFile => PathOf("machine.crt");
-
-    public string KeyFile => PathOf("machine.key");
+    public MachineCertificates Certificates => new(this);
 
     public string CommonConfigFile => PathOf("common.conf");
 
@@ -63,8 +60,8 @@ public sealed class MachineDirectory(string path)
     /// <summary>The ordinary ports of this machine's nodes.</summary>
     public IReadOnlyList<Endpoint> Nodes => Settings.NodesAt(Settings.Address);
 
-    /// <summary>The port for applications.</summary>
-    public Endpoint ClientPort => new(Settings.Address, Settings.Port);
+    /// <summary>The port for applications, with TLS.</summary>
+    public Endpoint ClientPort => new(Settings.Address, Settings.TlsPort);
 
     /// <summary>The current login for all nodes, with TLS. Do not keep it for long: the password can be rotated.</summary>
     public Credentials Login => new(User, Secret(MachineSecrets.NodePassword))
@@ -74,7 +71,7 @@ public sealed class MachineDirectory(string path)
 
     /// <summary>TLS for the services of machines, which trusts only the cluster's own authority.</summary>
     public ClientTls ServiceTls =>
-        field ??= new ClientTls(new TlsContextOptions { AuthorityFile = SecretFile(MachineSecrets.Authority) }, null);
+        field ??= new ClientTls(new TlsContextOptions { AuthorityFile = Certificates.Files.AuthorityFile }, null);
 
     /// <summary>The directory of <c>--dir</c>, or else of <see cref="Variable"/>, or else of the package. It need not exist.</summary>
     public static MachineDirectory Choose(string? flag) =>
@@ -93,6 +90,13 @@ public sealed class MachineDirectory(string path)
     /// <summary>Like <see cref="Secret"/>; null if there is none.</summary>
     public string? FindSecret(string name) => File.Exists(SecretFile(name)) ? Secret(name) : null;
 
+    /// <summary>The value of a secret, followed by the others that count while it is rotated.</summary>
+    public string[] AcceptedSecrets(string name) =>
+    [
+        .. new[] { Secret(name), FindSecret(MachineSecrets.Next(name)), FindSecret(MachineSecrets.Former(name)) }
+            .OfType<string>().Distinct(),
+    ];
+
     /// <summary>All secrets by their names.</summary>
     public Dictionary<string, string> ReadSecrets() =>
         Directory.GetFiles(SecretsFolder).Select(static file => Path.GetFileName(file)).Where(MachineSecrets.IsName)
@@ -101,24 +105,21 @@ public sealed class MachineDirectory(string path)
     /// <summary>Stores a secret on this machine alone. An empty text deletes it.</summary>
     public void WriteSecret(string name, string text)
     {
-        if (text.Length == 0) File.Delete(SecretFile(name));
-        else Write(SecretFile(name), text.TrimEnd('\n') + "\n");
+        if (text.Length > 0) Write(SecretFile(name), text.TrimEnd('\n') + "\n");
+        else Delete(SecretFile(name));
+    }
+
+    /// <summary>Deletes a file durably, if it exists.</summary>
+    public static void Delete(string file)
+    {
+        File.Delete(file);
+        PosixSync.FlushFolder(Path.GetDirectoryName(file)!);
     }
 
     /// <summary>Replaces a file atomically and durably, unless it has this text. Only its owner can read it.</summary>
     public static void Write(string file, string text)
     {
-        if (File.Exists(file) && File.ReadAllText(file) == text) return;
-        string staged = file + "~";
-        File.Delete(staged);
-        using (FileStream stream = PrivateFiles.Create(staged))
-        {
-            stream.Write(Encoding.UTF8.GetBytes(text));
-            PosixSync.Flush(stream);
-        }
-
-        File.Move(staged, file, overwrite: true);
-        PosixSync.FlushFolder(Path.GetDirectoryName(file)!);
+        if (!File.Exists(file) || File.ReadAllText(file) != text) PrivateFiles.Replace(file, Encoding.UTF8.GetBytes(text));
     }
 }
 
@@ -136,13 +137,17 @@ public static class MachineSecrets
     /// <summary>Signs tokens, and admits machines to each other's service. No node knows it.</summary>
     public const string ServiceKey = "service-key";
 
-    /// <summary>The certificate of the cluster's authority; two while it is being replaced.</summary>
-    public const string Authority = "ca.crt";
-
-    public const string AuthorityKey = "ca.key";
+    /// <summary>The certificate and key of the authority that signs.</summary>
+    public const string Authority = "authority";
 
     /// <summary>The authority of the operator's own certificates, if there are any.</summary>
     public const string OwnAuthority = "own-ca.crt";
+
+    /// <summary>During a rotation: the value that is accepted already, and will be used once all machines have it.</summary>
+    public static string Next(string name) => "next-" + name;
+
+    /// <summary>During a rotation: the value that is no longer used, and still accepted.</summary>
+    public static string Former(string name) => "former-" + name;
 
     /// <summary>Whether a secret may have this name.</summary>
     public static bool IsName(string name) =>

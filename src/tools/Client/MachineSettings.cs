@@ -22,19 +22,11 @@ public sealed record MachineSettings
     /// <summary>The IP address of this machine, which is also its name.</summary>
     public required string Address { get; init; }
 
-    /// <summary>The address of the machine that forms the cluster. It has no special role afterwards.</summary>
-    public required string Founder { get; init; }
-
     /// <summary>Further names and addresses for the certificate.</summary>
     public IReadOnlyList<string> HostNames { get; init; } = [];
 
     /// <summary>The availability zone; empty for none.</summary>
     public string Zone { get; init; } = "";
-
-    /// <summary>The operator's own certificate for this machine; empty for none.</summary>
-    public string OwnCertificateFile { get; init; } = "";
-
-    public string OwnKeyFile { get; init; } = "";
 
     /// <summary>The port for applications. All other ports follow from it.</summary>
     public int Port { get; init; } = DefaultPort;
@@ -57,6 +49,9 @@ public sealed record MachineSettings
     /// <summary>The name of the cluster whose standby this one becomes when it is formed; empty for none.</summary>
     public string StandbyOf { get; init; } = "";
 
+    /// <summary>The port for applications with TLS.</summary>
+    public int TlsPort => RequiresClientTls ? Port : Port - 1;
+
     /// <summary>The metrics port of the first node.</summary>
     public int MetricsPort => Port - DefaultPort + DefaultMetricsPort;
 
@@ -71,11 +66,8 @@ public sealed record MachineSettings
     public string Format() => string.Create(CultureInfo.InvariantCulture, $"""
         cluster {Cluster}
         address {Address}
-        founder {Founder}
         host-names {string.Join(' ', HostNames)}
         zone {Zone}
-        cert {OwnCertificateFile}
-        key {OwnKeyFile}
         port {Port}
         nodes {NodeCount}
         node-memory {NodeMemoryBytes}
@@ -107,11 +99,8 @@ public sealed record MachineSettings
         {
             Cluster = Text("cluster"),
             Address = System.Net.IPAddress.TryParse(Text("address"), out _) ? Text("address") : throw Invalid("address"),
-            Founder = Text("founder"),
             HostNames = Text("host-names").Split(' ', StringSplitOptions.RemoveEmptyEntries),
             Zone = Text("zone"),
-            OwnCertificateFile = Text("cert"),
-            OwnKeyFile = Text("key"),
             Port = (int)Number("port", ushort.MaxValue - BusOffset),
             NodeCount = (int)Number("nodes", byte.MaxValue),
             NodeMemoryBytes = Number("node-memory", long.MaxValue),

@@ -13,5 +13,5 @@ public sealed class MachineException(string message) : Exception(message)
 {
     /// <summary>Whether the cause of an exception is outside the program, so that its message is all that the operator needs.</summary>
     public static bool IsExpected(Exception e) => e is MachineException or ConnectionException or IOException
-        or UnauthorizedAccessException or SocketException or TlsException or CryptographicException;
+        or UnauthorizedAccessException or SocketException or TlsException or CryptographicException or FactsException;
 }

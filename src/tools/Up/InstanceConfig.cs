@@ -9,7 +9,7 @@ using Hexad.Core;
 namespace Hexad.Up;
 
 /// <summary>Reads and changes the paths in the text of a configuration file.</summary>
-internal static class InstanceConfig
+public static class InstanceConfig
 {
     private static readonly char Slash = System.IO.Path.DirectorySeparatorChar;
 

@@ -1,68 +1,74 @@
 using System;
-using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
+using System.Threading;
 
 namespace Hexad.Client;
 
 /// <summary>
-/// The certificates of a machine that has the key of its cluster's authority. A key shares a file with its certificate, so that one
-/// rename replaces both.
+/// The certificates of a machine, which follow from its secrets and its names.
 /// <code>
-/// ca.crt          the authorities that nodes and clients trust: two while one replaces the other
-/// authority.pem   the authority that signs, with its key
-/// machine.pem     the machine's certificate, with its key
+/// machine.pem        the machine's certificate with its key, so that one rename replaces both
+/// cluster-ca.crt     the cluster's authority: two while one replaces the other
+/// own.crt, own.key   the operator's own certificate, if there is one; the nodes then present it
+/// ca.crt             what nodes and clients trust: the cluster's authority, and that of the operator
 /// </code>
 /// </summary>
-public sealed class MachineCertificates(string folder)
+public sealed class MachineCertificates(MachineDirectory machine)
 {
     // After a third of the lifetime, so that a renewal can fail for months without harm.
     private static readonly TimeSpan RenewalAge = TimeSpan.FromDays(CertificateAuthority.CertificateDays / 3);
+    private static readonly Lock Renewal = new();
 
-    public TlsFiles Files => new(PathOf("machine.pem"), PathOf("machine.pem"), PathOf("ca.crt"));
+    /// <summary>The files from the cluster's authority, which the services use with each other.</summary>
+    public TlsFiles Files => new(machine.PathOf("machine.pem"), machine.PathOf("machine.pem"), machine.PathOf("cluster-ca.crt"));
 
-    /// <summary>False if the user provides the certificates.</summary>
-    public bool HasAuthority => File.Exists(SignerFile);
+    /// <summary>Whether the operator provides the certificates of the nodes.</summary>
+    public bool AreOwn => File.Exists(machine.SecretFile(MachineSecrets.OwnAuthority));
 
-    public CertificateAuthority Authority => CertificateAuthority.Parse(File.ReadAllText(SignerFile));
+    /// <summary>The files of the nodes.</summary>
+    public TlsFiles NodeFiles => AreOwn
+        ? new(machine.PathOf("own.crt"), machine.PathOf("own.key"), machine.TrustFile) : Files with { AuthorityFile = machine.TrustFile };
 
-    private string SignerFile => PathOf("authority.pem");
+    public CertificateAuthority Authority => CertificateAuthority.Parse(machine.Secret(MachineSecrets.Authority));
 
-    /// <summary>Writes all files. The certificate also has the names of the loopback interface.</summary>
-    public void Install(CertificateAuthority authority, IEnumerable<string> names, DateTimeOffset now)
-    {
-        string issued = authority.Issue(names.Union(["localhost", "127.0.0.1", "::1"]), now);
-        PrivateFiles.CreateFolder(folder);
-        Adopt(authority, authority.CertificatePem);
-        PrivateFiles.Replace(Files.CertificateFile, Encoding.ASCII.GetBytes(issued));
-    }
-
-    /// <summary>Sets the certificates that are trusted, and the authority that signs at the next <see cref="Renew"/>.</summary>
-    public void Adopt(CertificateAuthority signer, string trustedPem)
-    {
-        PrivateFiles.Replace(Files.AuthorityFile, Encoding.ASCII.GetBytes(trustedPem));
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(Files.AuthorityFile,
-                UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
-        }
-
-        PrivateFiles.Replace(SignerFile, Encoding.ASCII.GetBytes(signer.Pem));
-    }
-
-    /// <summary>Replaces a certificate that is old, not valid yet or from another authority, and returns whether it has.</summary>
+    /// <summary>
+    /// Writes the trusted authorities. Replaces a certificate that is missing, old, not valid yet, for other names or from another
+    /// authority, and returns whether it has.
+    /// </summary>
     public bool Renew(DateTimeOffset now)
     {
-        if (!HasAuthority) return false;
-        CertificateAuthority authority = Authority;
-        using var current = X509Certificate2.CreateFromPem(File.ReadAllText(Files.CertificateFile));
-        TimeSpan age = now - new DateTimeOffset(current.NotBefore);
-        if (current.Issuer == authority.Name && age >= TimeSpan.Zero && age < RenewalAge) return false;
-        PrivateFiles.Replace(Files.CertificateFile, Encoding.ASCII.GetBytes(authority.Issue(TlsFiles.NamesOf(current), now)));
-        return true;
+        lock (Renewal)
+        {
+            string trusted = string.Concat(
+                machine.AcceptedSecrets(MachineSecrets.Authority).Select(CertificateIn).Distinct().Order(StringComparer.Ordinal));
+            MachineDirectory.Write(Files.AuthorityFile, trusted);
+            MachineDirectory.Write(machine.TrustFile, AreOwn ? $"{machine.Secret(MachineSecrets.OwnAuthority)}\n{trusted}" : trusted);
+
+            CertificateAuthority authority = Authority;
+            string[] names = [.. machine.Settings.HostNames.Prepend(machine.Settings.Address)
+                .Select(static name => IPAddress.TryParse(name, out IPAddress? address) ? address.ToString() : name)
+                .Union(["localhost", "127.0.0.1", "::1"])];
+            if (IsCurrent(authority, names, now)) return false;
+            MachineDirectory.Write(Files.CertificateFile, authority.Issue(names, now));
+            return true;
+        }
     }
 
-    private string PathOf(string name) => Path.GetFullPath(Path.Combine(folder, name));
+    private static string CertificateIn(string pem)
+    {
+        using var certificate = X509Certificate2.CreateFromPem(pem);
+        return certificate.ExportCertificatePem() + "\n";
+    }
+
+    private bool IsCurrent(CertificateAuthority authority, string[] names, DateTimeOffset now)
+    {
+        if (!File.Exists(Files.CertificateFile)) return false;
+        using var current = X509Certificate2.CreateFromPem(File.ReadAllText(Files.CertificateFile));
+        TimeSpan age = now - new DateTimeOffset(current.NotBefore);
+        return current.Issuer == authority.Name && age >= TimeSpan.Zero && age < RenewalAge
+            && TlsFiles.NamesOf(current).ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(names);
+    }
 }

@@ -1,0 +1,134 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Core;
+
+namespace Hexad.Machines;
+
+/// <summary>An option of a command. <paramref name="Value"/> names its value in the help, and is empty if it takes none.</summary>
+internal sealed record Flag(string Name, string Value, string Help);
+
+/// <summary>A command such as <c>hexad init</c>. Each takes <c>--dir</c> and <c>--help</c>, and at most one argument.</summary>
+/// <param name="Name">The word after <c>hexad</c>.</param>
+/// <param name="Argument">Its argument in the help; empty if it takes none.</param>
+/// <param name="Summary">What it does.</param>
+/// <param name="Flags">Its other options.</param>
+/// <param name="Body">Returns the exit code. The message of an expected exception is printed.</param>
+internal sealed record MachineCommand(string Name, string Argument, string Summary, Flag[] Flags, Func<CommandLine, int> Body)
+{
+    private static readonly Flag Folder = new("--dir", "DIRECTORY",
+        $"The machine's directory (default: ${MachineDirectory.Variable}, or {MachineDirectory.PackagePath})");
+
+    public Flag[] AllFlags => [Folder, .. Flags];
+
+    public int Run(string[] arguments, ToolConsole console)
+    {
+        try
+        {
+            if (!arguments.Any(static word => word is "--help" or "-h")) return Body(new CommandLine(this, arguments, console));
+            console.WriteLine($"Usage: hexad {$"{Name} {Argument}".TrimEnd()} [option]…\n\n{Summary}\n");
+            foreach (Flag flag in AllFlags) console.WriteLine($"  {$"{flag.Name} {flag.Value}",-25} {flag.Help}");
+            return 0;
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            console.WriteError($"hexad {Name}: {e.Message}\n");
+            return 1;
+        }
+        finally
+        {
+            console.Flush();
+        }
+    }
+}
+
+/// <summary>The arguments of a <see cref="MachineCommand"/>. Invalid ones cause a <see cref="MachineException"/>.</summary>
+internal sealed class CommandLine
+{
+    private readonly List<(string Name, string Value)> _flags = [];
+
+    public CommandLine(MachineCommand command, string[] arguments, ToolConsole console)
+    {
+        Console = console;
+        string help = $"See 'hexad {command.Name} --help'.";
+        for (int i = 0; i < arguments.Length; i++)
+        {
+            if (!arguments[i].StartsWith('-'))
+            {
+                if (Argument is not null || command.Argument.Length == 0) throw new MachineException($"Too many arguments. {help}");
+                Argument = arguments[i];
+                continue;
+            }
+
+            string[] parts = arguments[i].Split('=', 2);
+            Flag flag = Array.Find(command.AllFlags, flag => flag.Name == parts[0]) ?? throw new MachineException(
+                $"Unknown option {parts[0]}. {Misspelling.Question(parts[0], command.AllFlags.Select(static flag => flag.Name)) ?? help}");
+            bool takesValue = flag.Value.Length > 0;
+            string value = parts.Length == 2 ? parts[1] : takesValue ? arguments.ElementAtOrDefault(++i) ?? "" : "";
+            if (!takesValue && parts.Length == 2) throw new MachineException($"{flag.Name} takes no value.");
+            if (takesValue && (value is "" or ['-', '-', ..] || value.Any(char.IsControl) || !LosslessUtf8.IsValid(value)))
+                throw new MachineException($"{flag.Name} needs a value: {flag.Value}.");
+            _flags.Add((flag.Name, value));
+        }
+
+        Directory = MachineDirectory.Choose(Value("--dir"));
+    }
+
+    public ToolConsole Console { get; }
+
+    public string? Argument { get; }
+
+    /// <summary>The directory, which need not exist.</summary>
+    public MachineDirectory Directory { get; }
+
+    /// <summary>The directory, which must be that of a machine.</summary>
+    public MachineDirectory Machine
+    {
+        get
+        {
+            try
+            {
+                _ = Directory.Settings;
+                return Directory;
+            }
+            catch (UnauthorizedAccessException)
+            {
+                throw new MachineException($"This user may not read {Directory.Root}. Use sudo.");
+            }
+            catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+            {
+                throw new MachineException($"{Directory.Root} is not the directory of a machine. Run 'hexad init' or 'hexad join', or "
+                    + $"name the directory with --dir or {MachineDirectory.Variable}.");
+            }
+        }
+    }
+
+    public bool Has(string flag) => Value(flag) is not null;
+
+    public string? Value(string flag) => Values(flag).LastOrDefault();
+
+    public string[] Values(string flag) => [.. _flags.Where(given => given.Name == flag).Select(static given => given.Value)];
+
+    public int? Number(string flag, int min, int max) => Value(flag) is not { } text ? null
+        : int.TryParse(text, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max ? number
+        : throw new MachineException($"{flag} needs a number from {min} to {max}, not '{text}'.");
+
+    public long? DurationMs(string flag) => Value(flag) is not { } text ? null
+        : TimeText.DurationMsOf(text) is >= 1000 and long ms ? ms
+        : throw new MachineException($"{flag} needs a duration such as 30s, 10m or 2h, not '{text}'.");
+
+    /// <summary>Another command for the same directory, as the operator has to type it.</summary>
+    public string Typed(string words) =>
+        $"{Invocation.Command} {words}" + (Value("--dir") is { } folder ? $" --dir {Invocation.Word(folder)}" : "");
+
+    /// <summary>Prints a line at once.</summary>
+    public void Print(string line)
+    {
+        Console.WriteLine(line);
+        Console.Flush();
+    }
+}
