@@ -5,6 +5,8 @@ namespace Hexad.Calls;
 /// <summary>The errors that clients get for calls without a result.</summary>
 public static class CallErrors
 {
+    public const string NoCluster = "CLUSTERDOWN This node belongs to no cluster: it has not joined one, or has been removed";
+
     public const string OlderOwner =
         "CROSSSLOT A script can use keys that it has not declared only when their shard has version 0.6.0. Nothing has run";
 

@@ -10,8 +10,6 @@ internal static class PortErrors
     public const string SortPattern = "CROSSSLOT The patterns of SORT must name keys in the slot of its other keys" + Hint;
     public const string LinkedKeys = "CROSSSLOT A key that is linked to others cannot leave their slot" + Hint;
 
-    public const string NoCluster = "CLUSTERDOWN This node belongs to no cluster: it has not joined one, or has been removed";
-
     public const string LocksNodesOut =
         "ERR Nothing was changed, since the nodes could no longer call each other. " + CallAccess.Advice
         + ". CONFIG SET can set requirepass and masterauth together";

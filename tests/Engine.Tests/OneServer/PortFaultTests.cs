@@ -100,7 +100,7 @@ public sealed class PortFaultTests
     {
         (_, NetHost host, _) = NetScene.Fresh(static options => options.PrimaryPort = 9001);
         NetClient client = host.ConnectTo(9001, "127.0.0.1");
-        foreach (string call in (string[])["GET a", "MSET a 1 b 2", "DBSIZE", "BLPOP a 0"])
+        foreach (string call in (string[])["GET a", "MSET a 1 b 2", "DBSIZE", "BLPOP a 0", "XCHANGES LINK 1 DESCRIBE"])
             Assert.StartsWith("-CLUSTERDOWN This node belongs to no cluster", client.Run(call), StringComparison.Ordinal);
         Assert.Equal("+PONG\r\n", client.Run("PING"));
     }

@@ -6,6 +6,7 @@
 //
 // So the requests of a connection take effect in their order. ClientCalls keeps that order among those that are forwarded. One with keys in
 // several slots, such as MSET a 1 b 2, becomes a Plan, which CrossShardModule runs as a transaction.
+using Hexad.Calls;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
@@ -180,7 +181,7 @@ internal sealed class PortClient : IPortClient
     {
         Route.None or Route.Refused => PortErrors.NeedsOrdinaryPort(row),
         Route.Hidden => _session.SeesCluster ? null : PortErrors.ClusterHidden,
-        not (Route.Here or Route.Channels) when _port.Calls.IsAlone && (row.Flags & DataFlags.Uses) != 0 => PortErrors.NoCluster,
+        not (Route.Here or Route.Channels) when _port.Calls.IsAlone && (row.Flags & DataFlags.Uses) != 0 => CallErrors.NoCluster,
         _ => CommandRouting.RefusalOf(row, route, call, slot, _session.Db.KeySlots)
             ?? (slot == CommandRouting.SeveralSlots ? ExceededLimit(row, route, call) : null),
     };

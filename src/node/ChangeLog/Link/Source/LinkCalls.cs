@@ -98,6 +98,8 @@ internal sealed class LinkCalls
         if (NumberOf(words[0]) is not { } version) return Syntax;
         if (version < LinkProtocol.Version || (version > LinkProtocol.Version && words[1] != "DESCRIBE"))
             return $"{LinkProtocol.OtherVersion} This node has version {LinkProtocol.Version} of the link";
+        // A load balancer may still lead here, and the standby should try another node at once.
+        if (_calls.IsAlone) return CallErrors.NoCluster;
         if (words is [_, LinkProtocol.Wait]) return _open.ContainsKey(session) ? null : "TRYAGAIN No request is open";
         if (_open.Count == MaxCount) return $"TRYAGAIN This node has {MaxCount} requests of standbys already";
         var call = new Call(session);
