@@ -104,7 +104,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             && new ReshardCommands(rebalance, log).Rebalance(source.Endpoint) == 0;
     }
 
-    private static bool CopyFunctions(ClusterNode from, ClusterNode to) => !from.Knows("function")
+    internal static bool CopyFunctions(ClusterNode from, ClusterNode to) => !from.Knows("function")
         || (from.Ask(out Reply dump, "FUNCTION", "DUMP")
             && to.CallAll([["FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), dump.Bytes, "FLUSH"u8.ToArray()]]) is not null);
 

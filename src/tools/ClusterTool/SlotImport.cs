@@ -166,7 +166,7 @@ internal sealed class SlotImport(ClusterMap map, ClusterLog log, ClusterRequest 
         node.TryRequest(out Reply tasks, out _, ["CLUSTER", "MIGRATION", "STATUS", .. which])
         && tasks.Elements.Any(static task => !IsOver(task.Find("state")?.Text ?? ""));
 
-    private static bool IsOver(string state) => state is "completed" or "failed" or "canceled";
+    internal static bool IsOver(string state) => state is "completed" or "failed" or "canceled";
 
     /// <summary>
     /// The other nodes hear of the new owner over the bus, and the source drops its keys when that is on its disk. The next command should

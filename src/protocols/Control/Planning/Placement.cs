@@ -100,7 +100,7 @@ public sealed class Placement(IReadOnlyList<Copy> copies)
         }
     }
 
-    private IEnumerable<Copy> Successors(Copy primary) =>
+    internal IEnumerable<Copy> Successors(Copy primary) =>
         _shards[primary.Id].Where(static copy => copy is { PrimaryId: not null, Priority: < int.MaxValue });
 
     private int SizeOf(Copy member) => _shards[member.Shard].Count();

@@ -7,7 +7,7 @@ namespace Hexad.Control;
 public sealed class ShardRoom(ObservedCluster cluster, bool allowsEviction)
 {
     // The rest is for the error of the estimate, and for writes in the meantime.
-    private const int FullestPercent = 95;
+    internal const int FullestPercent = 95;
     private const double Megabyte = 1 << 20;
 
     public string? Lack(string primaryId, double addedBytes)
@@ -24,6 +24,22 @@ public sealed class ShardRoom(ObservedCluster cluster, bool allowsEviction)
     /// <summary>A source whose <see cref="ObservedNode.SlotBytes"/> are unknown counts with all its keys.</summary>
     public string? Lack(RebalancePlan plan) => plan.Moves.GroupBy(static move => move.TargetId)
         .Select(moves => Lack(moves.Key, moves.Sum(move => Bytes(move, cluster.Find(move.SourceId)!)))).OfType<string>().FirstOrDefault();
+
+    /// <summary>For a new copy. A node as large as the primary has room for its data, even that of a full cache.</summary>
+    public static string? LackForCopy(ObservedNode spare, ObservedNode primary) =>
+        Limit(spare) > 0 && (Limit(primary) == 0 || Limit(spare) < Limit(primary))
+            && primary.UsedBytes > Limit(spare) / 100 * FullestPercent
+            ? $"the data of {primary.Address} is more than {FullestPercent}% of the maxmemory of {spare.Address}"
+            : LackOfDisk(spare, primary.Info.Number("used_memory_dataset") ?? 0);
+
+    /// <summary>The same for the disks of the members of a shard that receives slots.</summary>
+    public string? LackOfDisk(BalancingMove move) => cluster.Replicas[move.TargetId].Append(cluster.Find(move.TargetId)!)
+        .Select(node => LackOfDisk(node, Bytes(move, cluster.Find(move.SourceId)!))).OfType<string>().FirstOrDefault();
+
+    // A rewrite stores all data once more, before it deletes the old files.
+    private static string? LackOfDisk(ObservedNode node, double addedBytes) =>
+        node.Info.Number("disk_free_bytes") < (2 * addedBytes) + (node.Info.Number("used_memory_dataset") ?? 0)
+            ? $"the disk of {node.Address} has too little free space for the data and a rewrite of it" : null;
 
     // The samples only give the share of the slots: the source knows its total exactly.
     private static double Bytes(BalancingMove move, ObservedNode source) => (source.Info.Number("used_memory_dataset") ?? 0)

@@ -27,6 +27,7 @@ public record Step(string Action, string Text, params IReadOnlyList<Order> Order
 public enum WaitReason
 {
     SilentNode, MissingAnswer, Joining, Disagreement, NotInSync, Failover, Voters, LostData, Update, OtherRun, FailedStep,
+    NoSpare, NoRoom, Returned, Readers, Snapshot, NewGoal,
 }
 
 /// <summary>Nothing can be done until the cluster has changed.</summary>
@@ -41,6 +42,9 @@ public sealed record Wait(WaitReason Reason, string Text) : Decision(Text)
 
 /// <summary>The next observation has to include <see cref="ObservedNode.SlotBytes"/>, which is too costly for each one.</summary>
 public sealed record NeedsSlotBytes() : Decision("Measure the memory of the slots");
+
+/// <summary>The manager stores another goal, as when a machine has been drained.</summary>
+public sealed record GoalChange(ClusterGoal Goal, string Text) : Decision(Text);
 
 /// <summary>The goal holds.</summary>
 public sealed record Done(string Text) : Decision(Text);

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -25,10 +26,22 @@ public static class Joining
     ]);
 
     /// <summary>The cluster ignores the id of a node that it has removed, and may hold records about it.</summary>
-    public static Step WithNewIds(ObservedNode[] nodes, ObservedNode member) => new("join",
+    public static Step WithNewIds(ObservedNode[] nodes, ObservedNode member) =>
+        OfSeveral(nodes, member, node => [new(node.Address, ["CLUSTER", "RESET", "HARD"]), Meet(node, member)]);
+
+    /// <summary>Empty nodes of a managed cluster. Without a reset, the step is harmless if it comes late.</summary>
+    public static Step OfSpares(ObservedNode[] nodes, ObservedNode member) => OfSeveral(nodes, member, node => [Meet(node, member)]);
+
+    /// <summary>Why a node cannot join in that way; null if it can. One that knows a member is halfway in.</summary>
+    public static string? WhyNoSpare(ObservedNode node, ObservedCluster cluster) =>
+        node is { Keys: 0, Self: { IsSlave: false, Slots.Count: 0 }, IsSingleShard: false, Durability: not null }
+            && (node.IsAlone || cluster.Nodes.Any(member => Membership.Knows(node, member))) ? NodeFit.OfNewMember(node, cluster.Nodes)
+        : $"Node {node.Address} has keys or slots, is in another cluster, or cannot be durable. Start Hexad there with an empty directory.";
+
+    private static Step OfSeveral(ObservedNode[] nodes, ObservedNode member, Func<ObservedNode, Order[]> orders) => new("join",
         $"Join {Diagnosis.Addresses(nodes)} to the cluster",
     [
-        .. nodes.SelectMany(node => (Order[])[new(node.Address, ["CLUSTER", "RESET", "HARD"]), Meet(node, member)]),
+        .. nodes.SelectMany(orders),
         Order.Await(null, now => now.Nodes.Where(node => nodes.Any(joining => joining.Address == node.Address))
             .All(node => now.Find(member.Id)?.ViewOf(node.Id) is not null) ? null : new Wait(WaitReason.Joining,
                 $"The new nodes do not reach {member.Address} on the cluster bus, or have another secret."), TimeoutMs),

@@ -30,6 +30,9 @@ public enum OrderKind
     /// <summary>Moves slots to the node: the id of their source, their numbers.</summary>
     Import,
 
+    /// <summary>The same for the manager: the id of their source, the command that begins the move.</summary>
+    FencedImport,
+
     /// <summary>Moves all slots to some primaries, in equal shares: their ids.</summary>
     Balance,
 

@@ -102,7 +102,8 @@ public sealed class Removal(ObservedCluster cluster, CommandText commands)
     private bool IsNeededIn(IReadOnlyList<string> voters, ObservedNode leaving) =>
         voters.Contains(leaving.Id) && voters.Count(id => id != leaving.Id && cluster.Responds(id)) <= voters.Count / 2;
 
-    private Order[] AwaitReaders(ObservedNode leaving) => AcceptsGap || !leaving.LogsChanges || leaving.Info["facts_version"] is null ? [] :
+    internal Order[] AwaitReaders(ObservedNode leaving) =>
+        AcceptsGap || !leaving.LogsChanges || leaving.Info["facts_version"] is null ? [] :
     [
         new Order(leaving.Address, ["CLUSTER", "READERS", "CHECK"])
         {

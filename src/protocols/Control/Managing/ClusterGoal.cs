@@ -1,0 +1,131 @@
+// The goal of a managed cluster, as it is stored in the shared document:
+//
+//   replicas 1
+//   spares yes
+//   delay 600000
+//   paused 0
+//   machine NAME Active HOST:PORT HOST:PORT ...
+//
+// It has no number of shards. That is the number which the cluster has, except while a machine joins or is drained.
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>What an operator has asked of a machine. Silence changes none of these states.</summary>
+public enum MachineState
+{
+    /// <summary>It has yet to get its share of the data.</summary>
+    Joining,
+    Active,
+
+    /// <summary>Its data moves to the others. Then its nodes are reset, and it leaves the goal.</summary>
+    Draining,
+
+    /// <summary>It is gone for good. Its nodes are forgotten, and then it leaves the goal.</summary>
+    Lost,
+}
+
+/// <summary>A machine, with <c>host:port</c> of each of its nodes. IPv6 addresses have no brackets.</summary>
+public sealed record ManagedMachine(string Name, IReadOnlyList<string> Addresses)
+{
+    public MachineState State { get; init; } = MachineState.Active;
+
+    public bool Stays => State is MachineState.Joining or MachineState.Active;
+}
+
+/// <summary>What the manager keeps true.</summary>
+public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
+{
+    public const string Prefix = "manager:", Entry = Prefix + "goal";
+    public const int FewestMachines = 3, MaxNodes = 300;
+
+    /// <summary>For each shard.</summary>
+    public int Replicas { get; init; } = 1;
+
+    /// <summary>Whether the cluster grows only so far that the nodes of one machine are left over.</summary>
+    public bool KeepsSpares { get; init; } = true;
+
+    /// <summary>How long a node may be silent before its copy is replaced.</summary>
+    public long DelayMs { get; init; } = 600_000;
+
+    public long PausedUntilUnixMs { get; init; }
+
+    public IEnumerable<string> Addresses => Machines.SelectMany(static machine => machine.Addresses);
+
+    /// <summary>Why this goal cannot be stored; null if it can.</summary>
+    public string? Fault =>
+        Machines.Any(static machine => machine.Name.Length == 0 || machine.Addresses.Count == 0) ? "A machine needs a name and a node."
+        : Machines.DistinctBy(static machine => machine.Name).Count() < Machines.Count ? "Two machines have the same name."
+        : Addresses.CountBy(static address => address).FirstOrDefault(static same => same.Value > 1).Key is { } twice
+            ? $"Node {twice} is listed twice."
+        : Addresses.Count() > MaxNodes ? $"A managed cluster has at most {MaxNodes} nodes."
+        : Replicas is < 0 or >= MaxNodes ? "The number of replicas is out of range."
+        : DelayMs < 1000 ? "The delay must be a second or more." : null;
+
+    /// <summary>The memory for distinct data, if it is spread evenly.</summary>
+    public static long BytesThatFit(int shardCount, long maxMemory) => maxMemory / 100 * ShardRoom.FullestPercent * shardCount;
+
+    /// <summary>Null if the text is no goal. Lines that later releases add are skipped.</summary>
+    public static ClusterGoal? Parse(string? text)
+    {
+        ClusterGoal? goal = new([]);
+        foreach (string line in (text ?? "").Split('\n'))
+        {
+            goal = line.Split(' ') switch
+            {
+                ["replicas", var count] => goal with { Replicas = int.TryParse(count, out int replicas) ? replicas : -1 },
+                ["spares", var keeps] => goal with { KeepsSpares = keeps == "yes" },
+                ["delay", var ms] => goal with { DelayMs = InfoFields.NumberIn(ms) ?? 0 },
+                ["paused", var until] => goal with { PausedUntilUnixMs = InfoFields.NumberIn(until) ?? 0 },
+                ["machine", var name, var word, .. var addresses] => Enum.TryParse(word, out MachineState state) && Enum.IsDefined(state)
+                    ? goal.With(new ManagedMachine(Uri.UnescapeDataString(name), addresses) { State = state }) : null,
+                _ => goal,
+            };
+            if (goal is null || goal.Machines.Count > MaxNodes) return null;
+        }
+
+        return goal is { Machines.Count: > 0, Fault: null } ? goal : null;
+    }
+
+    public string Encode() => string.Create(CultureInfo.InvariantCulture,
+            $"replicas {Replicas}\nspares {(KeepsSpares ? "yes" : "no")}\ndelay {DelayMs}\npaused {PausedUntilUnixMs}")
+        + string.Concat(Machines.Select(static machine =>
+            $"\nmachine {Uri.EscapeDataString(machine.Name)} {machine.State} {string.Join(' ', machine.Addresses)}"));
+
+    /// <summary>The number of shards for which these machines have nodes.</summary>
+    public int ShardsFor(IEnumerable<ManagedMachine> machines)
+    {
+        int[] sizes = [0, .. machines.Select(static machine => machine.Addresses.Count)];
+        return Math.Max(1, (sizes.Sum() - (KeepsSpares ? sizes.Max() : 0)) / (Replicas + 1));
+    }
+
+    public bool IsPaused(long unixMs) => unixMs < PausedUntilUnixMs;
+
+    public bool Has(MachineState state) => Machines.Any(machine => machine.State == state);
+
+    public ManagedMachine? Find(string name) => Machines.FirstOrDefault(machine => machine.Name == name);
+
+    public ManagedMachine? MachineOf(ObservedNode node) =>
+        Machines.FirstOrDefault(machine => machine.Addresses.Contains(node.Address)) ?? MachineOf(node.Self);
+
+    public ManagedMachine? MachineOf(NodeView view) => Machines.FirstOrDefault(machine => machine.Addresses.Any(view.IsAt));
+
+    /// <summary>Adds a machine, or replaces the one with its name.</summary>
+    public ClusterGoal With(ManagedMachine machine) => this with
+    {
+        Machines = Find(machine.Name) is { } old ? [.. Machines.Select(each => each == old ? machine : each)] : [.. Machines, machine],
+    };
+
+    public ClusterGoal WithNode(string machine, string address) =>
+        With(Find(machine) is { } old ? old with { Addresses = [.. old.Addresses, address] } : new ManagedMachine(machine, [address]));
+
+    /// <summary>Removes nodes, and the machines that have no others.</summary>
+    public ClusterGoal Without(IEnumerable<string> addresses) => this with
+    {
+        Machines = [.. Machines.Select(machine => machine with { Addresses = [.. machine.Addresses.Except(addresses)] })
+            .Where(static machine => machine.Addresses.Count > 0)],
+    };
+}

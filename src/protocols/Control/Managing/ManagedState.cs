@@ -1,0 +1,49 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>A managed cluster at one time.</summary>
+public sealed record ManagedState(ClusterGoal Goal, ManagerStatus Status, ObservedCluster Cluster)
+{
+    public int ShardCount => Cluster.Nodes.Take(1).SelectMany(static node => node.Views).Count(static view => view.Slots.Count > 0);
+
+    /// <summary>How much distinct data fits; 0 if no node has a <c>maxmemory</c>.</summary>
+    public long CapacityBytes => CapacityOf(ShardCount);
+
+    /// <summary>What counts against it, on the primaries that respond.</summary>
+    public long UsedBytes => Cluster.Nodes.Where(static node => node.Serves).Sum(static node => node.UsedBytes ?? 0);
+
+    /// <summary>The members on a machine that respond.</summary>
+    public IEnumerable<ObservedNode> NodesOf(ManagedMachine machine) =>
+        Cluster.Nodes.Where(node => machine.Addresses.Contains(node.Address));
+
+    /// <summary>Why a machine cannot be drained, or declared lost; null if it can.</summary>
+    public string? WhyStays(ManagedMachine machine, bool isLost, CommandText commands)
+    {
+        ManagedMachine[] others = [.. Goal.Machines.Where(other => other.Stays && other.Name != machine.Name)];
+        if (others.Length < ClusterGoal.FewestMachines)
+            return $"Without {machine.Name}, fewer than {ClusterGoal.FewestMachines} machines would be left. Let another one join first.";
+        if (isLost)
+        {
+            NodeView[] views = [.. Cluster.Missing.Where(view => machine.Addresses.Any(view.IsAt))];
+            if (IsWhole(machine)) return $"{machine.Name} responds, so it is not lost. Drain it in the ordinary way.";
+            return Cluster.WhoHears(views.Select(static view => view.Id)) ?? (views.All(static view => view.Slots.Count == 0) ? null
+                : $"{machine.Name} has slots that no replica has taken over. Start it again, or see what else helps: "
+                    + commands.Tool($"recover {Cluster.Any}"));
+        }
+
+        if (others.Prepend(machine).FirstOrDefault(each => !IsWhole(each)) is { } silent)
+            return $"Not all nodes of {silent.Name} respond. Bring them back, or drain {silent.Name} as lost.";
+        if (others.Sum(static other => other.Addresses.Count) <= Goal.Replicas)
+            return $"Without {machine.Name}, too few nodes would be left for {Goal.Replicas} replicas. Let another machine join first.";
+        long room = CapacityOf(Goal.ShardsFor(others));
+        return room >= CapacityBytes || UsedBytes <= room ? null
+            : $"The cluster uses {UsedBytes >> 20} MB, and without {machine.Name} only {room >> 20} MB fit. Let another one join first.";
+    }
+
+    private bool IsWhole(ManagedMachine machine) => NodesOf(machine).Count() == machine.Addresses.Count;
+
+    private long CapacityOf(int shardCount) => ClusterGoal.BytesThatFit(shardCount,
+        Cluster.Nodes.Select(static node => node.Info.Number("maxmemory")).Where(static limit => limit > 0).Min() ?? 0);
+}

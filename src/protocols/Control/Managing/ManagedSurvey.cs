@@ -1,0 +1,54 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>Matches the nodes of an observation with the machines of the goal.</summary>
+internal sealed class ManagedSurvey
+{
+    private readonly Membership _membership;
+
+    public ManagedSurvey(ClusterGoal goal, Membership membership)
+    {
+        (Goal, _membership) = (goal, membership);
+        HashSet<string> arriving = [.. Outsiders.Select(static node => node.Id)];
+        Silent = [.. Cluster.Nodes.SelectMany(static node => node.Views).Where(view => !Cluster.Responds(view.Id))
+            .OrderBy(view => goal.MachineOf(view) is null).DistinctBy(static view => view.Id).Where(view => !arriving.Contains(view.Id))];
+        IsAccountedFor = goal.Machines.Where(static machine => machine.State == MachineState.Active)
+            .SelectMany(static machine => machine.Addresses).All(address => Responds(address) || Silent.Any(view => view.IsAt(address)));
+    }
+
+    public ClusterGoal Goal { get; }
+
+    public ObservedCluster Cluster => _membership.Cluster;
+
+    /// <summary>The members that do not respond.</summary>
+    public NodeView[] Silent { get; }
+
+    /// <summary>The nodes that are to become members.</summary>
+    public IEnumerable<ObservedNode> Outsiders => _membership.Outsiders.Where(Stays);
+
+    /// <summary>Members that an operator has added during a pause.</summary>
+    public IEnumerable<NodeView> Unlisted => IsAccountedFor ? _membership.Unlisted : [];
+
+    // If not, a member without a listed address may be the node of a silent one.
+    private bool IsAccountedFor { get; }
+
+    public bool Stays(ObservedNode node) => Goal.MachineOf(node) is not { Stays: false };
+
+    /// <summary>Whether a silent member will never return: an operator says so, or another node has its address.</summary>
+    public bool IsGone(NodeView view) => Goal.MachineOf(view) is { } machine
+        ? machine.State == MachineState.Lost || machine.Addresses.Where(view.IsAt).Any(Responds)
+        : view.Has("noaddr") && IsAccountedFor;
+
+    public IEnumerable<ObservedNode> NodesOf(ManagedMachine machine) => Cluster.Nodes.Where(node => Goal.MachineOf(node) == machine);
+
+    /// <summary>Whether a node is in a shard that serves, or has no data. All others are left to the elections and to recover.</summary>
+    public bool IsPlaced(ObservedNode node) => !node.HasLostSlots
+        && ((Cluster.Find(node.Self.MasterId) ?? node) is { Serves: true } primary
+            ? !primary.IsMember || primary.Durability!.State == "primary"
+            : node.ShardSlots.Count == 0 && node.ViewOf(node.Self.MasterId ?? "") is not { Slots.Count: > 0 }
+                && node.Durability is not { FollowsDurable: true });
+
+    private bool Responds(string address) => _membership.Listed.Exists(node => node.Address == address);
+}

@@ -1,0 +1,45 @@
+using System;
+using System.Collections.Generic;
+
+namespace Hexad.Control;
+
+/// <summary>
+/// The decisions of one manager, from the time at which it has become active. It remembers the health of the nodes and its attempts, and no
+/// plan. <see cref="ManagerRound"/> has the rules.
+/// </summary>
+public sealed class Manager(IEnumerable<string> lostIds, CommandText commands)
+{
+    private const int FirstBackoffMs = 500, LongestBackoffMs = 60_000;
+
+    private readonly NodeHealth _health = new(lostIds);
+
+    // By the text of the step.
+    private readonly Dictionary<string, (long EndedMs, long BackoffMs, Wait Outcome)> _attempts = [];
+
+    public IReadOnlyList<string> LostIds => [.. _health.With(Condition.Lost)];
+
+    /// <summary>Never <see cref="Refused"/>. The caller commits the value of the fence before it takes a step.</summary>
+    public Decision Next(ClusterGoal goal, Membership membership, Fence fence, long nowMs)
+    {
+        var survey = new ManagedSurvey(goal, membership);
+        _health.Observe(survey, nowMs);
+        foreach ((string text, (long endedMs, _, _)) in _attempts)
+            if (nowMs - endedMs > 2 * LongestBackoffMs) _attempts.Remove(text);
+        Decision decision = new ManagerRound(survey, _health, fence, UnlessBackingOff, commands).Decide();
+        if (decision is Done) _attempts.Clear();
+        return decision;
+
+        Decision UnlessBackingOff(Step step) =>
+            _attempts.TryGetValue(step.Text, out var last) && nowMs < last.EndedMs + last.BackoffMs ? last.Outcome : step;
+    }
+
+    /// <summary>Notes an attempt. One that has succeeded backs off too, in case it has had no effect.</summary>
+    public void Attempted(Step step, (Order Order, string Error)? failure, long nowMs)
+    {
+        Wait outcome = failure is not var (order, error) ? new Wait(WaitReason.Disagreement, $"this step has no effect yet: {step.Text}")
+            : new Wait(order.Arguments is [_, "READERS", ..] ? WaitReason.Readers : WaitReason.FailedStep,
+                $"this step has failed, and will be repeated: {step.Text}. {error}");
+        long backoffMs = Math.Clamp(2 * _attempts.GetValueOrDefault(step.Text).BackoffMs, FirstBackoffMs, LongestBackoffMs);
+        _attempts[step.Text] = (nowMs, backoffMs, outcome);
+    }
+}

@@ -1,0 +1,219 @@
+// One decision of the manager. ScalePlan finds the moves, and this class decides which of them may begin:
+//
+//   Repairs      each shard that lacks a copy, whatever the state of the others
+//   Members      new nodes join, and those that are gone for good are forgotten
+//   Reshape      only if all nodes but the lost ones are well: drains, joins, surplus copies, spreading, primaries
+//
+// The first step of this list is taken. If there is none, the first reason to wait is reported.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Control;
+
+internal sealed class ManagerRound(
+    ManagedSurvey survey, NodeHealth health, Fence fence, Func<Step, Decision> unlessBackingOff, CommandText commands)
+{
+    private const int SlotsAtOnce = 512;
+
+    private readonly ClusterGoal _goal = survey.Goal;
+    private readonly ObservedCluster _cluster = survey.Cluster;
+    private readonly FencedSteps _steps = new(survey.Cluster, fence, survey.Goal.Replicas + 1, commands);
+
+    // A primary that cannot store is still the source for a new copy.
+    private readonly ObservedNode[] _placed =
+        [.. survey.Cluster.Nodes.Where(node => survey.IsPlaced(node) && (node.Serves || health[node.Id] != Condition.Lost))];
+
+    private int ShardSize => _goal.Replicas + 1;
+
+    private int ShardCount => _placed.Count(static node => node.Serves);
+
+    public Decision Decide()
+    {
+        Decision[] repairs = [.. Repairs()], urgent = [.. repairs, .. Members()];
+        if (Array.Find(urgent, static decision => decision is not Wait) is { } step) return step;
+        Decision rest = Outage() ?? repairs.FirstOrDefault() ?? Unrest() ?? Reshape();
+        return rest is Done ? urgent.FirstOrDefault() ?? Unfinished() ?? rest : rest;
+    }
+
+    private IEnumerable<Decision> Repairs()
+    {
+        // A copy on a draining machine still protects its shard. The members of a shard that has no slots yet are spares here.
+        var plan = new ScalePlan([.. _placed.Where(node => survey.Stays(node) || PrimaryOf(node).Serves).Select(Copy.Of)],
+            ShardCount, ShardSize);
+        foreach (Copy copy in plan.Incomplete)
+        {
+            ObservedNode primary = _cluster.Find(copy.Id)!;
+            if (health.PossibleCopies(primary) < ShardSize) yield return Repair(primary, plan.Repairs(copy));
+        }
+    }
+
+    private Decision Repair(ObservedNode primary, IEnumerable<Move> ways)
+    {
+        // The cause may be the primary, which would use up all spares.
+        if (_cluster.Replicas[primary.Id].Count(replica => health[replica.Id] == Condition.Lost) > _goal.Replicas)
+            return new Wait(WaitReason.FailedStep, $"the replicas of {primary.Address} cannot store or catch up. Their logs say why");
+        Wait? first = null;
+        foreach (Move move in ways)
+        {
+            Decision decision = Begin(move);
+            // A copy that is under way ends soon, so it is no reason for a worse place.
+            if (decision is not Wait wait) return Occupation(move) ?? decision;
+            first ??= wait;
+        }
+
+        return first ?? new Wait(WaitReason.NoSpare,
+            $"the shard of {primary.Address} lacks a copy, and no spare is left. Let another machine join");
+    }
+
+    private IEnumerable<Decision> Members()
+    {
+        List<ObservedNode> empty = [];
+        foreach (ObservedNode node in survey.Outsiders)
+        {
+            if (Joining.WhyNoSpare(node, _cluster) is { } reason) yield return new Wait(WaitReason.Joining, reason);
+            else empty.Add(node);
+        }
+
+        if (empty.Count > 0 && _placed.MinBy(node => health[node.Id]) is { } member)
+            yield return unlessBackingOff(Joining.OfSpares([.. empty], member));
+        // While slots are not served, a node that is gone may be what recover needs to know of.
+        foreach (NodeView view in survey.Silent.Where(view => survey.IsGone(view) && Outage() is null))
+            yield return unlessBackingOff(_steps.Forget(view));
+        foreach (ManagedMachine machine in _goal.Machines.Where(machine => !machine.Stays && !survey.NodesOf(machine).Any()))
+        {
+            if (!survey.Silent.Any(view => _goal.MachineOf(view) == machine))
+                yield return new GoalChange(_goal.Without(machine.Addresses), $"Machine {machine.Name} has left the cluster");
+        }
+
+        foreach (NodeView view in survey.Unlisted.Where(static view => view.Host.Length > 0))
+        {
+            ClusterGoal goal = _goal.WithNode(_cluster.Find(view.Id)?.Location.Machine ?? view.Host, view.Name);
+            if (goal.Fault is null) yield return new GoalChange(goal, $"Manage the member {view.Name} too");
+        }
+    }
+
+    private Wait? Outage() => _placed.Sum(static node => node.Self.Slots.Count) >= Layout.SlotCount ? null
+        : new Wait(WaitReason.LostData, "a shard has no primary that responds. If none is elected, start its nodes, or see what else "
+            + $"helps: {commands.Tool($"recover {_cluster.Any}")}");
+
+    /// <summary>Why nothing but repairs may begin; null if the cluster is at rest.</summary>
+    private Wait? Unrest()
+    {
+        if (health.With(Condition.Failing).Select(_cluster.Name).Order(StringComparer.Ordinal).ToArray() is [_, ..] failing)
+        {
+            return new Wait(WaitReason.SilentNode, $"these nodes are silent or failing: {string.Join(", ", failing)}. After "
+                + $"{_goal.DelayMs / 1000} s, their copies are replaced");
+        }
+
+        ObservedNode[] living = [.. _cluster.Nodes.Where(node => node.Serves || (health[node.Id] != Condition.Lost && !IsLeftOver(node)))];
+        if (living.DistinctBy(static node => node.Version).ToArray() is [var one, var other, ..])
+            return new Wait(WaitReason.Update, $"{one.Address} has version {one.Version}, and {other.Address} has {other.Version}");
+        var members = new Membership([.. living.Select(static node => node.Address)], living);
+        if (members.Lag() is { } lag) return new Wait(WaitReason.NotInSync, lag);
+        if (living.Except(_placed.Intersect(members.Members)).FirstOrDefault() is { } unsettled)
+            return new Wait(WaitReason.Disagreement, $"{unsettled.Address} has yet to take its place");
+        return members.Disagreement() is { } disagreement ? new Wait(WaitReason.Disagreement, disagreement) : null;
+    }
+
+    private Decision Reshape()
+    {
+        ManagedMachine[] staying = [.. _goal.Machines.Where(static machine => machine.Stays)];
+        (bool drains, bool joins) = (_goal.Has(MachineState.Draining), _goal.Has(MachineState.Joining));
+        int shards = drains ? Math.Min(ShardCount, _goal.ShardsFor(staying)) : ShardCount;
+        if (joins) shards = Math.Max(shards, _goal.ShardsFor(staying.Where(IsWhole)));
+        // The empty nodes of a draining machine go last, since its clients are connected to all of them.
+        Copy[] copies = [.. _placed.Where(node => !IsLeftOver(node) && (survey.Stays(node) || node.Serves || node.Self.IsSlave))
+            .Select(node => Copy.Of(node) with { Stays = survey.Stays(node) })];
+        var plan = new ScalePlan(copies, shards, ShardSize) { EvensSlots = drains || joins, KeepsCopies = true };
+        if (plan.MissingNodes > 0)
+            return new Wait(WaitReason.NoSpare, $"{shards} shards need {plan.MissingNodes} more nodes. Let another machine join");
+        Move? move = plan.Next();
+        string[] kept = [.. plan.Primaries.Select(static primary => primary.Id)];
+        // Slots move only between shards of the same mode.
+        if (Array.Find(_placed, node => (node.Serves || (move?.Kind == MoveKind.Balance && kept.Contains(node.Id)))
+            && node.Durability is not { IsOn: true }) is { } plain)
+            return unlessBackingOff(NodeSteps.Durability(plain, "on", timeoutMs: 0));
+        if (move?.Kind is MoveKind.Balance or MoveKind.Promote && Snapshot() is { } snapshot) return snapshot;
+        if (move?.Kind == MoveKind.Balance) return Balance(kept);
+        if (copies.All(static copy => copy.Stays) && Departure() is { } departure) return departure;
+        if (move is not null) return Begin(move);
+        return Array.Find(staying, machine => machine.State == MachineState.Joining && IsWhole(machine)) is { } joined
+            ? new GoalChange(_goal.With(joined with { State = MachineState.Active }), $"Machine {joined.Name} has its share")
+            : new Done($"Each shard has all its copies. Shards: {shards}, spares: {copies.Length - (shards * ShardSize)}");
+    }
+
+    private Wait? Unfinished() => _goal.Machines.FirstOrDefault(static machine => machine.State != MachineState.Active) is not { } open
+        ? null : new Wait(WaitReason.SilentNode, $"machine {open.Name} is to {(open.Stays ? "join" : "leave")}, but not all its nodes "
+            + "are well. Start or repair it, or drain it as lost");
+
+    /// <summary>Removes a node of a machine that has no copy left. A replica among them is a lost one, which no plan has.</summary>
+    private Decision? Departure()
+    {
+        if (_cluster.Nodes.FirstOrDefault(node => !survey.Stays(node) && survey.IsPlaced(node) && !_cluster.Replicas[node.Id].Any())
+            is not { } leaving) return null;
+        if (leaving.Self.IsSlave) return unlessBackingOff(_steps.Of(new Move(MoveKind.Detach, Copy.Of(leaving))));
+        return new Removal(_cluster, commands).Of(leaving) is Refused refusal ? new Wait(WaitReason.Voters, refusal.Text)
+            : unlessBackingOff(_steps.Remove(leaving));
+    }
+
+    private Decision Balance(string[] kept)
+    {
+        var plan = RebalancePlan.Make([.. _placed.Where(node => node.Serves || kept.Contains(node.Id))
+            .Select(node => new SlotHolder(node.Id, node.Self.Slots, kept.Contains(node.Id) ? 1 : 0))], Reconciler.ThresholdPercent);
+        BalancingMove part = plan.Moves[0] with { Slots = [.. plan.Moves[0].Slots.Take(SlotsAtOnce)] };
+        if (Doubt(MembersOf(part.TargetId)) is { } doubt) return doubt;
+        var room = new ShardRoom(new ObservedCluster(_placed), allowsEviction: false);
+        if ((room.Lack(plan) ?? room.LackOfDisk(part)) is not { } lack) return unlessBackingOff(_steps.Import(part));
+        return plan.Moves.Any(move => _cluster.Find(move.SourceId)!.SlotBytes is null) ? new NeedsSlotBytes()
+            : new Wait(WaitReason.NoRoom, $"slots cannot move: {lack}");
+    }
+
+    /// <summary>The step for a move of a node, or why it may not begin.</summary>
+    private Decision Begin(Move move)
+    {
+        ObservedNode node = _cluster.Find(move.Node!.Id)!;
+        bool gains = move.Kind is not (MoveKind.Detach or MoveKind.Remove);
+        bool leavesData = move.Kind != MoveKind.Promote && PrimaryOf(node).Serves;
+        if (Doubt(MembersOf(move.Node.Shard).Where(member => member.Id == node.Id ? gains : leavesData)) is { } doubt) return doubt;
+        if (_cluster.Find(move.PrimaryId) is { } primary)
+        {
+            if (!survey.Stays(node)) return new Wait(WaitReason.NoSpare, $"only {node.Address} could take a copy, and it is to leave");
+            if (ReleaseOf(node) < ReleaseOf(primary))
+                return new Wait(WaitReason.Update, $"the spare {node.Address} has an older version than {primary.Address}. Upgrade it");
+            if (ShardRoom.LackForCopy(node, primary) is { } lack) return new Wait(WaitReason.NoRoom, lack);
+        }
+
+        return unlessBackingOff(_steps.Of(move));
+    }
+
+    private Wait? Doubt(IEnumerable<ObservedNode> nodes) =>
+        nodes.FirstOrDefault(node => health[node.Id] != Condition.Healthy) is not { } one ? null
+        : health[one.Id] != Condition.Returned ? new Wait(WaitReason.SilentNode, $"{one.Address} is failing")
+        : new Wait(WaitReason.Returned, $"{one.Address} has returned, and has not been healthy for long enough yet");
+
+    /// <summary>Each machine takes part in one copy at a time, and a shard gives up a member only when the others are in sync.</summary>
+    private Wait? Occupation(Move move)
+    {
+        string[] machines = [move.Node!.Location.Machine, _cluster.Find(move.PrimaryId)!.Location.Machine];
+        return Array.Find(_placed, node => health[node.Id] != Condition.Failing && NodeHealth.IsCatchingUp(node, _cluster)
+            && (machines.Contains(node.Location.Machine) || machines.Contains(PrimaryOf(node).Location.Machine)
+                || node.Self.MasterId == move.Node.Shard)) is { } copying
+            ? new Wait(WaitReason.NotInSync, $"{copying.Address} does not have all data of its primary") : null;
+    }
+
+    private Wait? Snapshot() => Array.Find(_placed, static node => node.Serves && node.Info["rdb_bgsave_in_progress"] == "1") is { } busy
+        ? new Wait(WaitReason.Snapshot, $"{busy.Address} takes a snapshot, which may be for a backup") : null;
+
+    // The member of a shard that has no slots, and no primary either.
+    private static bool IsLeftOver(ObservedNode node) => node.HasLostSlots || node is { HasStopped: true, ShardSlots.Count: 0 };
+
+    private static Version? ReleaseOf(ObservedNode node) => Version.TryParse(node.Version.Split('-')[0], out Version? it) ? it : null;
+
+    private bool IsWhole(ManagedMachine machine) =>
+        machine.Addresses.All(address => _placed.Any(node => node.Address == address && !IsLeftOver(node)));
+
+    private IEnumerable<ObservedNode> MembersOf(string primaryId) => _placed.Where(node => (node.Self.MasterId ?? node.Id) == primaryId);
+
+    private ObservedNode PrimaryOf(ObservedNode node) => _cluster.Find(node.Self.MasterId) ?? node;
+}

@@ -1,0 +1,115 @@
+// What one manager has seen of the nodes, by its own clock:
+//
+//   Healthy ─ silent, cannot store, or does not catch up ─▶ Failing ─ for the delay ─▶ Lost
+//   Failing ─ well again ─▶ Returned ─ for a minute, or the delay if that is less ─▶ Healthy     (a restart counts the same)
+//   Lost    ─ well again ─▶ Returned ─ for the delay ─▶ Healthy
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Control;
+
+internal enum Condition
+{
+    Healthy,
+
+    /// <summary>It still counts as a copy.</summary>
+    Failing,
+    Lost,
+
+    /// <summary>It counts as a copy, but gets nothing new, and no other copy is dropped in its favour.</summary>
+    Returned,
+}
+
+internal sealed class NodeHealth(IEnumerable<string> lostIds)
+{
+    private const int ShortProbationMs = 60_000, StallMs = 60_000;
+
+    private Dictionary<string, History> _nodes =
+        lostIds.Distinct().ToDictionary(static id => id, static _ => new History { Condition = Condition.Lost });
+
+    public Condition this[string id] => _nodes.GetValueOrDefault(id)?.Condition ?? Condition.Healthy;
+
+    public IEnumerable<string> With(Condition condition) => _nodes.Keys.Where(id => this[id] == condition).Order(StringComparer.Ordinal);
+
+    /// <summary>
+    /// The nodes that are not lost, and may have a copy of this primary's shard. Gossip does not show the shard of a replaced primary, so a
+    /// node that this manager has never observed counts for all shards.
+    /// </summary>
+    public int PossibleCopies(ObservedNode primary) =>
+        _nodes.Values.Count(node => node.Condition != Condition.Lost && (node.Shard is null || node.Shard == ShardOf(primary)));
+
+    public static bool IsCatchingUp(ObservedNode node, ObservedCluster cluster) =>
+        cluster.Find(node.Self.MasterId) is { Durability.State: "primary" } && node.Durability?.State != "in-sync";
+
+    public void Observe(ManagedSurvey survey, long nowMs)
+    {
+        ObservedCluster cluster = survey.Cluster;
+        long delayMs = survey.Goal.DelayMs;
+        _nodes = cluster.Nodes.Select(static node => node.Id).Concat(survey.Silent.Select(static view => view.Id))
+            .ToDictionary(static id => id, id => _nodes.GetValueOrDefault(id) ?? new History());
+        foreach (NodeView view in survey.Silent)
+        {
+            // A node that only refuses the manager is a copy like any other.
+            bool isCopy = cluster.Nodes.Any(node => node.Durability?.InSync.Contains(view.Id) == true && node.Hears(view.Id));
+            _nodes[view.Id].Fail(nowMs, survey.IsGone(view) ? 0 : isCopy ? long.MaxValue : delayMs);
+        }
+
+        foreach (ObservedNode node in cluster.Nodes)
+        {
+            History history = _nodes[node.Id];
+            history.Shard = ShardOf(node.IsMember ? node : cluster.Find(node.Self.MasterId) ?? node);
+            bool isCutOff = 2 * cluster.Nodes.Count(other => other.ViewOf(node.Id) is { } view && (view.IsGone || view.Has("fail?")))
+                > cluster.Nodes.Count;
+            history.Follow(node, IsCatchingUp(node, cluster), nowMs);
+            if (node.Storage.CannotStore || isCutOff || nowMs - history.ProgressMs > StallMs) history.Fail(nowMs, delayMs);
+            else history.Recover(nowMs, delayMs);
+        }
+    }
+
+    private static string ShardOf(ObservedNode node) => node.IsMember ? node.Durability!.Shard : node.Id;
+
+    private sealed class History
+    {
+        private long _sinceMs, _probationMs, _mostBytes = -1;
+        private string? _runId;
+
+        public Condition Condition { get; set; }
+
+        public string? Shard { get; set; }
+
+        /// <summary>When it was last in sync, or had more data than ever on the way there.</summary>
+        public long ProgressMs { get; private set; }
+
+        public void Follow(ObservedNode node, bool isCatchingUp, long nowMs)
+        {
+            if (_runId is not null && _runId != node.Info["run_id"])
+            {
+                Fail(nowMs, long.MaxValue);
+                _mostBytes = -1;
+            }
+
+            _runId = node.Info["run_id"];
+            long bytes = node.ReplicationOffset + (node.Info.Number("master_sync_read_bytes") ?? 0)
+                + (node.Info.Number("loading_loaded_bytes") ?? 0);
+            if (!isCatchingUp || node.IsLoading || bytes > _mostBytes) (ProgressMs, _mostBytes) = (nowMs, isCatchingUp ? bytes : -1);
+        }
+
+        public void Fail(long nowMs, long delayMs)
+        {
+            if (Condition is Condition.Healthy or Condition.Returned) (Condition, _sinceMs) = (Condition.Failing, nowMs);
+            if (nowMs - _sinceMs >= delayMs) Condition = Condition.Lost;
+        }
+
+        public void Recover(long nowMs, long delayMs)
+        {
+            if (Condition is Condition.Failing or Condition.Lost)
+            {
+                _probationMs = Condition == Condition.Lost ? long.MaxValue : Math.Max(_probationMs, ShortProbationMs);
+                (Condition, _sinceMs) = (Condition.Returned, nowMs);
+            }
+
+            if (nowMs - _sinceMs >= Math.Min(_probationMs, delayMs)) (Condition, _probationMs) = (Condition.Healthy, 0);
+        }
+    }
+}

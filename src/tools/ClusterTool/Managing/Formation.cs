@@ -1,0 +1,69 @@
+using System.Linq;
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Core;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>Creates a managed cluster: <c>scale</c> makes its shards, and the other nodes join as spares.</summary>
+internal sealed class Formation(ClusterGoal goal, Credentials credentials, ClusterLog log)
+{
+    private const int FewestNodes = 3, JoinMs = 30_000, PauseMs = 200;
+
+    private readonly int _copyCount = goal.ShardsFor(goal.Machines) * (goal.Replicas + 1);
+    private readonly ClusterRequest _request = new() { Command = "scale", Credentials = credentials, Yes = true };
+
+    public Endpoint First => EndpointOf(goal.Addresses.First());
+
+    /// <summary>Fewer copies than a cluster has voters begin as one shard of three, which the manager then reshapes.</summary>
+    public ClusterGoal Goal => goal with
+    {
+        Machines = [.. goal.Machines
+            .Select(machine => machine with { State = _copyCount < FewestNodes ? MachineState.Joining : MachineState.Active })],
+    };
+
+    /// <summary>An address that is not valid leads to no node.</summary>
+    public static Endpoint EndpointOf(string address) => Endpoint.TryParse(address, out Endpoint endpoint) ? endpoint : new(address, 0);
+
+    public bool CreateShards(bool logsChanges)
+    {
+        (int count, int replicas) = _copyCount < FewestNodes ? (FewestNodes, FewestNodes - 1) : (_copyCount, goal.Replicas);
+        ClusterRequest scale = _request with
+        {
+            Arguments = [.. goal.Machines.SelectMany(static machine => machine.Addresses.Index()).OrderBy(static node => node.Index)
+                .Take(count).Select(static node => node.Item)],
+            Replicas = replicas,
+            Durable = true,
+            LogsChanges = logsChanges,
+            KeyGroups = KeyGroups.KnownWord,
+        };
+        return new ChangesCommand(scale, log).After(new ScaleCommand(scale, log).Run) == 0
+            && new FactsCommands(_request with { Command = "shared-settings" }, log).ShareSettings(First, "on") == 0;
+    }
+
+    /// <summary>The manager would do that too. But clients of a shared port reach every node, so all must be members first.</summary>
+    public bool JoinSpares()
+    {
+        using var watch = new NodeWatch(() => credentials);
+        string? missing = null;
+        return Polling.Until(() => (missing = Join(watch)) is null, JoinMs, PauseMs)
+            || log.Fail($"Not all nodes have joined: {missing}") == 0;
+    }
+
+    private string? Join(NodeWatch watch)
+    {
+        Membership survey = watch.Survey(goal.Addresses);
+        if (goal.Addresses.Except(survey.Listed.Select(static node => node.Address)).FirstOrDefault() is { } silent)
+            return $"{silent} does not respond.";
+        if (survey.Reference is not { } member) return "none of them is in a cluster.";
+        if (survey.Outsiders.ToArray() is not [_, ..] spares)
+        {
+            return survey.Disagreement() ?? survey.Members.Where(static node => node.IsDown || node.Info["facts_shared_settings"] != "1")
+                .Select(static node => $"{node.Address} serves no clients yet.").FirstOrDefault();
+        }
+
+        if (spares.Select(node => Joining.WhyNoSpare(node, survey.Cluster)).OfType<string>().FirstOrDefault() is { } reason) return reason;
+        bool haveMet = Joining.OfSpares(spares, member).Orders.All(new StepRunner(_request, log, watch.Nodes, perform: null).Run);
+        return $"{spares[0].Address} {(haveMet ? "is still joining" : "cannot join")}.";
+    }
+}

@@ -1,0 +1,192 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>
+/// Reads and changes the goal of a managed cluster, which the <see cref="ManageLoop"/> then pursues. Each call can be repeated. False or
+/// null means an error, which is printed.
+/// </summary>
+public sealed class ManagedCluster(Endpoint member, Credentials credentials, ClusterLog log)
+{
+    private const int RetryMs = 250;
+
+    // The node that the caller has named may be drained meanwhile.
+    private Endpoint[] _members = [member];
+
+    /// <summary>For how long a change is repeated while the shard of slot 0 commits nothing.</summary>
+    public int PatienceMs { get; init; } = 15_000;
+
+    /// <summary>Makes a cluster of empty nodes, with durable shards, the known key groups, shared settings and this goal.</summary>
+    public bool Form(ClusterGoal goal, bool logsChanges = true)
+    {
+        if (goal.Machines.Count < ClusterGoal.FewestMachines) return Refuse($"A cluster needs {ClusterGoal.FewestMachines} machines.");
+        if (goal.Fault is { } fault) return Refuse(fault);
+        var formation = new Formation(goal, credentials, log);
+        _members = [formation.First];
+        return (Peek(out _) is not null || (formation.CreateShards(logsChanges) && Change(present => present ?? formation.Goal)))
+            && formation.JoinSpares();
+    }
+
+    /// <summary>Adds a machine with empty nodes. For one that the goal has, it takes a drain back, or accepts its new nodes.</summary>
+    public bool Add(ManagedMachine machine) => Amend(goal => goal.With(machine with
+    {
+        Addresses = [.. (goal.Find(machine.Name)?.Addresses ?? []).Union(machine.Addresses)],
+        State = MachineState.Joining,
+    }));
+
+    /// <summary>Begins to take a machine out. That is finished when the goal has it no more.</summary>
+    public bool Drain(string name, bool isLost) => Amend(goal =>
+    {
+        MachineState wanted = isLost ? MachineState.Lost : MachineState.Draining;
+        ManagedMachine? machine = goal.Find(name);
+        if (machine?.State == wanted) return goal;
+        if (Read() is not { } state) return null;
+        string? refusal = machine is not null ? (state with { Goal = goal }).WhyStays(machine, isLost, log.Commands)
+            : $"The cluster has no machine {name}. It has {string.Join(", ", goal.Machines.Select(static each => each.Name))}.";
+        if (refusal is null) return goal.With(machine! with { State = wanted });
+        log.Fail(refusal);
+        return null;
+    });
+
+    /// <summary>No step begins for this time. Copies and moves of slots that are under way go on.</summary>
+    public bool Pause(long ms) => Amend(goal => goal with { PausedUntilUnixMs = Ambient.UnixMs + ms });
+
+    public bool Resume() => Amend(static goal => goal with { PausedUntilUnixMs = 0 });
+
+    /// <summary>Deletes the goal. The nodes stay as they are.</summary>
+    public bool SwitchOff() => Commit(static facts => facts.TryAmend(Unchanged([]), new Dictionary<string, string?>()));
+
+    /// <summary>Observes the cluster. That works without a quorum too, from a node's own copy of the goal.</summary>
+    public ManagedState? Read()
+    {
+        using var watch = new NodeWatch(() => credentials);
+        ManagedState? state = Read(watch, out string fault);
+        if (state is null) log.Fail(fault);
+        return state;
+    }
+
+    /// <summary>Prints what the manager does until a condition holds. It fails after this time without progress.</summary>
+    public bool Await(Func<ManagedState, bool> isDone, int patienceMs)
+    {
+        using var watch = new NodeWatch(() => credentials);
+        HashSet<string> printed = [];
+        for (long progressMs = Ambient.NowMs; ; Ambient.Sleep(2 * RetryMs))
+        {
+            ManagedState? state = Read(watch, out string fault);
+            if (state is not null && isDone(state)) return true;
+            string text = state is null ? fault : $"{state.Status.Phase}: {state.Status.Text}";
+            bool isNew = printed.Add(text);
+            if (isNew) log.Step($">>> {text}");
+            if (isNew || state?.Cluster.Nodes.Any(static node => node.IsLoading || node.Info["master_sync_in_progress"] == "1") == true)
+                progressMs = Ambient.NowMs;
+            if (Ambient.NowMs - progressMs > patienceMs)
+                return Refuse($"No progress for {patienceMs / 1000} s. {text}\nThe manager goes on by itself when it can.");
+        }
+    }
+
+    internal static ClusterFacts FactsOf(ClusterNode node) => new(command =>
+        node.TryRequest(out Reply reply, out string fault, command) || reply.IsError ? reply
+            : throw new FactsException($"TRYAGAIN {node.Address}: {fault}"));
+
+    /// <summary>The condition that the manager's entries still have these values.</summary>
+    internal static Dictionary<string, string?> Unchanged(Dictionary<string, string> entries) =>
+        ((string[])[ClusterGoal.Entry, ManagerStatus.Entry, ManagerStatus.StepEntry])
+            .ToDictionary(static name => name, name => entries.GetValueOrDefault(name));
+
+    /// <summary>Goal and status, from the first node that has them. Prints nothing.</summary>
+    internal (ClusterGoal Goal, ManagerStatus Status)? Peek(out string fault)
+    {
+        var quiet = ClusterLog.Quiet();
+        foreach (Endpoint endpoint in _members)
+        {
+            using ClusterNode? node = ClusterNode.LoadAny(endpoint, quiet, credentials);
+            if (node is null) continue;
+            ClusterFacts facts = FactsOf(node);
+            if ((TryRead(facts.Read, quiet) ?? TryRead(facts.ReadCopy, quiet)) is not { } entries) continue;
+            if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal)
+            {
+                quiet.Bad(NotManaged);
+                continue;
+            }
+
+            (_members, fault) = ([.. goal.Addresses.Select(Formation.EndpointOf).Prepend(endpoint).Distinct()], "");
+            return (goal, ManagerStatus.Shown(goal, entries.GetValueOrDefault(ManagerStatus.Entry), Ambient.UnixMs, log.Commands));
+        }
+
+        fault = quiet.Report.Errors[^1];
+        return null;
+    }
+
+    /// <summary>Commits a function of the goal, which prints its refusal and returns null. It voids a step that has not begun.</summary>
+    internal bool Change(Func<ClusterGoal?, ClusterGoal?> change) => Commit(facts =>
+    {
+        Dictionary<string, string> entries = facts.Read(ClusterGoal.Prefix);
+        string? present = entries.GetValueOrDefault(ClusterGoal.Entry);
+        if (change(ClusterGoal.Parse(present)) is not { } goal) return false;
+        if (goal.Fault is { } fault) return Refuse(fault);
+        ManagerStatus status = ManagerStatus.Of(new Wait(WaitReason.NewGoal, "no manager has seen the new goal yet"), Ambient.UnixMs)
+            with { LostIds = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry))?.LostIds ?? [] };
+        Dictionary<string, string?> values =
+            new() { [ClusterGoal.Entry] = goal.Encode(), [ManagerStatus.Entry] = status.Encode(), [ManagerStatus.StepEntry] = null };
+        return goal.Encode() == present || facts.TryAmend(values, new Dictionary<string, string?> { [ClusterGoal.Entry] = present })
+            ? true : null;
+    });
+
+    /// <summary>The same for a goal that exists.</summary>
+    internal bool Amend(Func<ClusterGoal, ClusterGoal?> change) => Change(goal =>
+    {
+        if (goal is null) log.Fail(NotManaged);
+        return goal is null ? null : change(goal);
+    });
+
+    private string NotManaged => $"The cluster is not managed. To switch that on: {log.Commands.Tool($"manage {member} on")}";
+
+    private static Dictionary<string, string>? TryRead(Func<string, Dictionary<string, string>> read, ClusterLog quiet)
+    {
+        try
+        {
+            return read(ClusterGoal.Prefix);
+        }
+        catch (FactsException refusal)
+        {
+            quiet.Bad(refusal.Message);
+            return null;
+        }
+    }
+
+    private ManagedState? Read(NodeWatch watch, out string fault)
+    {
+        if (Peek(out fault) is not var (goal, status)) return null;
+        ObservedCluster cluster = watch.Survey(goal.Addresses).Cluster;
+        if (cluster.Nodes.Count > 0) return new ManagedState(goal, status, cluster);
+        fault = $"No member responds at these addresses: {string.Join(", ", goal.Addresses)}.";
+        return null;
+    }
+
+    // An attempt returns null if another change has come first.
+    private bool Commit(Func<ClusterFacts, bool?> attempt)
+    {
+        for (long startMs = Ambient.NowMs; ; Ambient.Sleep(RetryMs))
+        {
+            using ClusterNode? node = ClusterNode.LoadAny(_members[0], log, credentials);
+            if (node is null) return false;
+            try
+            {
+                if (attempt(FactsOf(node)) is { } isDone) return isDone;
+            }
+            catch (FactsException refusal)
+            {
+                if (!refusal.IsTransient) return Refuse($"Node {node.Address}: {refusal.Message}");
+                if (Ambient.NowMs - startMs < PatienceMs) continue;
+                return Refuse($"The shard of slot 0 has not confirmed the change, which may still take effect: {refusal.Message}\n"
+                    + $"To see why: {log.Commands.Tool($"doctor {node.Address}")}");
+            }
+        }
+    }
+
+    private bool Refuse(string text) => log.Fail(text) == 0;
+}
