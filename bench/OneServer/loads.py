@@ -6,6 +6,7 @@ import selectors
 import subprocess
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
 from servers import connect, encode
@@ -40,12 +41,21 @@ def random_key() -> str:
     return f"key{random.randrange(KEYS):012}"
 
 
-def commands(port: int, line: str, calls: int, depth: int = 1, clients: int = CLIENTS) -> Load:
+def commands(port: int, line: str, calls: int, depth: int = 1, clients: int = CLIENTS, keys: int = KEYS) -> Load:
     """By redis-benchmark."""
     def run() -> Result:
-        command = f"redis-benchmark -p {port} -c {clients} -P {depth} -n {calls} -r {KEYS} --csv {line}".split()
+        command = f"redis-benchmark -p {port} -c {clients} -P {depth} -n {calls} -r {keys} --csv {line}".split()
         row = subprocess.run(command, capture_output=True, text=True, timeout=120, check=True).stdout.replace('"', "").split(",")
         return Result(calls, calls / float(row[-7]), float(row[-4]) * 1000, float(row[-2]) * 1000, float(row[-1]) * 1000)
+    return run
+
+
+def together(loads: list[Load]) -> Load:
+    """All at once. The times are those of the slowest."""
+    def run() -> Result:
+        with ThreadPoolExecutor(len(loads)) as pool:
+            calls, *times = zip(*pool.map(lambda load: load(), loads))
+        return Result(sum(calls), *map(max, times))
     return run
 
 

@@ -1,6 +1,10 @@
 #!/usr/bin/env python3
-"""What primary-port of three shards costs. It prints a table for each part:
+"""What primary-port costs. It prints a table for each part, and the first three take about a minute each:
 
+  synced   three durable shards with appendfsync always and the change log, against one Redis with a replica and the same fsync
+  queue    BullMQ on three machines from hexad init and join, against that Redis; needs Node.js, and npm ci in tests/tools/Applications
+  shards   pipelines on 3 and on 12 durable shards without a disk, against one twemproxy for each shard, before Redis with replicas
+  release  three durable shards without a disk, against those of the program that --release names
   durable  six durable nodes without a disk, against Redis, and against Redis with a replica and WAIT after each batch
   scripts  a script that moves money between two of their shards, against the same commands in MULTI
   proxy    three asynchronous nodes, against their ordinary port, and against twemproxy (Debian's nutcracker) before three Redis servers
@@ -14,29 +18,34 @@ over the rounds. The latency is measured under load, and by redis-benchmark only
 import argparse
 import contextlib
 import hashlib
+import pathlib
 import signal
 import statistics
 import sys
+from collections.abc import Iterator
 
 sys.dont_write_bytecode = True
 
 import servers
-from loads import CLIENTS, KEYS, Load, Result, batches, commands, pipeline_of_sets, random_key, shard_of, writes_beside
-from servers import Servers, ask, encode
+from loads import CLIENTS, KEYS, Load, Result, batches, commands, pipeline_of_sets, random_key, shard_of, together, writes_beside
+from servers import HOST, RANGE, SYNCED, Servers, ask, encode, output_of
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("hexad")
 parser.add_argument("--peer", default="redis-server")
 parser.add_argument("--proxy", default="/usr/sbin/nutcracker")
-parser.add_argument("--port", type=int, default=21000, help="the first of 50 ports")
-parser.add_argument("--parts", default="durable,memory,scripts,proxy,delay,hung")
+parser.add_argument("--port", type=int, default=21000, help="the first of 1,000 ports")
+parser.add_argument("--release", help="another program hexad")
+parser.add_argument("--parts", default="synced,queue,shards")
+parser.add_argument("--shards", type=int, nargs="+", default=[3, 12], choices=range(3, RANGE // 2 + 1), metavar="COUNT")
+parser.add_argument("--keys", type=int, default=KEYS, help="of the part shards; with fewer, more writes meet a lock")
 parser.add_argument("--rounds", type=int, help="5, or 3 with --short")
 parser.add_argument("--calls", type=int, help="of an unpipelined run; 20000, or 10000 with --short")
 parser.add_argument("--cases", default="", help="only those whose name contains this")
 parser.add_argument("--short", action="store_true", help="only the cases that have a target, and briefly")
 options = parser.parse_args()
 ROUNDS, CALLS = options.rounds or (3 if options.short else 5), options.calls or (10000 if options.short else 20000)
-DIRECT, PEERS = options.port, options.port + 40
+DIRECT, PEERS = options.port, options.port + 5 * RANGE
 LOCAL, REMOTE, ANY = "{b}__rand_int__", "{a}__rand_int__", "key__rand_int__"
 Side = tuple[Servers, Load]
 Measurement = tuple[float, Result]
@@ -50,6 +59,15 @@ def head(*titles: str) -> None:
     print()
     row(*titles)
     print("|---" * len(titles) + "|")
+
+
+@contextlib.contextmanager
+def recorded(marker: str, *titles: str) -> Iterator[None]:
+    """A table between the markers that it has in docs/reference/performance.md."""
+    print(f"\n<!-- table: {marker} -->", end="")
+    head(*titles)
+    yield
+    print("<!-- end -->", flush=True)
 
 
 def measure(*sides: Side) -> list[list[Measurement]]:
@@ -71,12 +89,90 @@ def set_order(ours: Servers, order: str) -> None:
     assert ask(ours.port, "CONFIG", "SET", "primary-port-order", order) == "OK"
 
 
-def fill(ours: Servers, others: list[Servers], *keys: str) -> None:
+def fill(ours: Servers, others: list[Servers], *keys: str, calls: int = 3 * KEYS) -> None:
     set_order(ours, "relaxed")
     for group in ours, *others:
         for key in keys:
-            commands(group.port, f"SET {key} value", 3 * KEYS, 64)()
+            commands(group.port, f"SET {key} value", calls, 64)()
     set_order(ours, "strict")
+
+
+def rates_row(name: str, ours: list[float], theirs: list[float]) -> None:
+    row(name, f"{statistics.median(ours):,.0f}", f"{statistics.median(theirs):,.0f}", f"{ratio(ours, theirs):.2f}")
+
+
+def synced(stack: contextlib.ExitStack) -> None:
+    groups = (servers.hexad(stack, options.hexad, DIRECT, durable=True, synced=True),
+              servers.redis(stack, options.peer, PEERS, with_replica=True, more=SYNCED))
+    with recorded("synced", "calls a second", "Hexad", "Redis", "Hexad / Redis"):
+        for who, clients, requests in ("one client", 1, CALLS // 100), ("48 clients", 48, CALLS // 10):
+            for what, line, depth, calls in (("SET", f"SET {ANY} value", 1, 3 * requests),
+                                             ("MSET of 10", "MSET" + f" {ANY} value" * 10, 1, requests),
+                                             ("SET by 16", f"SET {ANY} value", 16, 16 * requests),
+                                             ("GET", f"GET {ANY}", 1, 5 * requests)):
+                if options.cases in (name := f"{who}: {what}"):
+                    sides = measure(*((group, commands(group.port, line, calls, depth, clients)) for group in groups))
+                    rates_row(name, *([result.calls / result.seconds for _, result in side] for side in sides))
+
+
+def queue(stack: contextlib.ExitStack) -> None:
+    machine = servers.machines(stack, options.hexad, DIRECT)
+    servers.redis(stack, options.peer, PEERS, with_replica=True, more=SYNCED)
+    client = pathlib.Path(__file__).resolve().parents[2] / "tests/tools/Applications/backlog.js"
+    jobs = 500 * max(1, CALLS // 2000)
+    ours, theirs = [], []
+    for _ in range(ROUNDS):
+        ours.append(jobs / float(output_of("node", client, "round", HOST, DIRECT, "bull", jobs, machine)))
+        theirs.append(jobs / float(output_of("node", client, "round", HOST, PEERS, "bull", jobs)))
+    with recorded("queue", "jobs a second", "Hexad", "Redis", "Hexad / Redis"):
+        rates_row("BullMQ: added, and then completed", ours, theirs)
+
+
+def shards(_: contextlib.ExitStack) -> None:
+    with recorded("shards", "µs of CPU for a call", "shards", "strict order", "relaxed order", "twemproxy", "strict / twemproxy"):
+        for count in options.shards:
+            with contextlib.ExitStack() as stack:
+                pipelines_on(stack, count)
+
+
+def pipelines_on(stack: contextlib.ExitStack, count: int) -> None:
+    ours = servers.hexad(stack, options.hexad, DIRECT, durable=True, shards=count)
+    theirs = servers.twemproxy(stack, options.proxy, options.peer, PEERS, shards=count, proxies=count, with_replicas=True)
+    fill(ours, [theirs], ANY, calls=KEYS)
+
+    def side(group: Servers, line: str, order: str = "", calls: int = 4 * CALLS) -> Side:
+        def run() -> Result:
+            if order:
+                set_order(ours, order)
+            each = 256 * max(1, calls // count // 256)
+            return together([commands(group.port + i, line, each, 16, 16, options.keys) for i in range(count)])()
+        return group, run
+
+    for name, line in ("GET by 16", f"GET {ANY}"), ("SET by 16", f"SET {ANY} value"):
+        if options.cases not in name:
+            continue
+        # This opens the connections between the servers.
+        for _, load in side(ours, line, "strict", calls=0), side(theirs, line, calls=0):
+            load()
+        sides = measure(side(ours, line, "strict"), side(ours, line, "relaxed"), side(theirs, line))
+        times = [[cpu for cpu, _ in rounds] for rounds in sides]
+        row(name, count, *(f"{statistics.median(each):.1f}" for each in times), f"{ratio(times[0], times[2]):.2f}")
+
+
+def release(stack: contextlib.ExitStack) -> None:
+    ours, before = servers.hexad(stack, options.hexad, DIRECT, durable=True), servers.hexad(stack, options.release, PEERS, durable=True)
+    head("call", "against", "µs of CPU", "latency, 50 / 99 %", "its µs", "its latency", "ratio of CPU")
+    for verb, rest in ("SET", f" {ANY} value"), ("GET", f" {ANY}"):
+        for name, order, line, calls, depth, clients in (
+                (f"{verb} by 16, relaxed", "relaxed", verb + rest, 5 * CALLS, 16, CLIENTS),
+                (f"{verb} by 16", "strict", verb + rest, 5 * CALLS, 16, CLIENTS),
+                (verb, "strict", verb + rest, CALLS, 1, CLIENTS),
+                (f"M{verb} of 10", "strict", f"M{verb}" + rest * 10, CALLS // 2, 1, CLIENTS),
+                (f"M{verb} of 2", "strict", f"M{verb}" + rest * 2, CALLS // 2, 1, CLIENTS),
+                (f"M{verb} of 10, one client", "strict", f"M{verb}" + rest * 10, CALLS // 20, 1, 1)):
+            set_order(before, order)
+            compare(name, order, (ours, commands(ours.port, line, calls, depth, clients)),
+                    "the release", (before, commands(before.port, line, calls, depth, clients)))
 
 
 def durable(stack: contextlib.ExitStack) -> None:
@@ -182,7 +278,7 @@ def delay(stack: contextlib.ExitStack) -> None:
     ours = servers.hexad(stack, options.hexad, DIRECT, durable=True, round_trip_ms=1)
     head("a round trip of 1 ms between nodes", "ms, median", "ms, longest", "target")
     for name, port, request, lines, count, target in (
-            ("PING through the delay, for comparison", DIRECT + 30, lambda _: encode("PING"), 1, 100, ""),
+            ("PING through the delay, for comparison", DIRECT + 3 * RANGE, lambda _: encode("PING"), 1, 100, ""),
             ("a pipeline of 1,000 SETs", ours.port, lambda _: pipeline_of_sets(1000), 1000, 2 * ROUNDS + 1, "≤ 25")):
         result = batches(port, request, lines, count, clients=1)()
         row(name, f"{result.median_us / 1000:.1f}", f"{result.longest_us / 1000:.1f}", target)
@@ -231,7 +327,12 @@ def hung(stack: contextlib.ExitStack) -> None:
 
 
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-for part in durable, memory, scripts, proxy, delay, hung:
-    if part.__name__ in options.parts.split(","):
-        with contextlib.ExitStack() as started:
-            part(started)
+PARTS = {part.__name__: part for part in (synced, queue, shards, release, durable, memory, scripts, proxy, delay, hung)}
+chosen = options.parts.split(",")
+if not set(chosen) <= PARTS.keys():
+    parser.error(f"--parts takes some of {','.join(PARTS)}")
+if "release" in chosen and not options.release:
+    parser.error("the part release needs --release")
+for part in chosen:
+    with contextlib.ExitStack() as started:
+        PARTS[part](started)

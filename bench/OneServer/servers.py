@@ -10,9 +10,13 @@ import socket
 import subprocess
 import tempfile
 import time
+from collections.abc import Sequence
 
 HOST = "127.0.0.1"
 COMMON = ["--bind", HOST, "--save", "", "--dir", "FOLDER"]
+SYNCED = ["--appendonly", "yes", "--appendfsync", "always"]
+# The distance between the ranges of ports, and so the largest number of nodes.
+RANGE = 100
 
 
 def encode(*words: object) -> bytes:
@@ -44,6 +48,10 @@ def await_reply(port: int, expected: str, *words: object) -> None:
     raise SystemExit(f"Port {port} does not reply {expected} to {words}: {reply}")
 
 
+def output_of(*command: object) -> str:
+    return subprocess.run(list(map(str, command)), stdout=subprocess.PIPE, text=True, timeout=120, check=True).stdout
+
+
 class Servers:
     """Processes whose CPU time counts together, and the port that takes the load."""
 
@@ -70,51 +78,66 @@ class Servers:
         return nanoseconds / 1000
 
 
-def hexad(stack: contextlib.ExitStack, program: str, first: int, durable: bool, round_trip_ms: float = 0) -> Servers:
-    """Three shards on 40 ports: the ordinary ones, those of the bus, primary-port, and those of the delay."""
-    count = 6 if durable else 3
-    servers = Servers(stack, "Hexad", first + 20)
-    announced = first + 30 if round_trip_ms else first
+def hexad(stack: contextlib.ExitStack, program: str, first: int, durable: bool, round_trip_ms: float = 0, shards: int = 3,
+          synced: bool = False) -> Servers:
+    """A cluster on four ranges of ports: those of the nodes, the bus, primary-port, and the delay. The primaries come first."""
+    count = 2 * shards if durable else shards
+    servers = Servers(stack, "Hexad", first + 2 * RANGE)
+    announced = first + 3 * RANGE if round_trip_ms else first
     if round_trip_ms:
         targets = {announced + i: first + i for i in range(count)}
         process = multiprocessing.get_context("fork").Process(target=delay, args=(targets, round_trip_ms / 2000), daemon=True)
         process.start()
         stack.callback(process.kill)
     for i in range(count):
-        servers.start(program, "server", "--port", first + i, "--cluster-port", first + 10 + i, "--primary-port", servers.port + i,
-                      "--cluster-enabled", "yes", "--cluster-require-full-coverage", "no", *COMMON,
+        servers.start(program, "server", "--port", first + i, "--cluster-port", first + RANGE + i, "--primary-port", servers.port + i,
+                      "--cluster-enabled", "yes", "--cluster-require-full-coverage", "no", *COMMON, *(SYNCED if synced else []),
                       *(["--cluster-announce-port", announced + i, "--replica-announce-port", announced + i] if round_trip_ms else []))
     for i in range(count):
         await_reply(announced + i, "PONG", "PING")
-    subprocess.run([program, "cli", "--cluster", "create", *(f"{HOST}:{announced + i}" for i in range(count)), "--cluster-yes",
-                    *(["--cluster-replicas", "1", "--cluster-durable"] if durable else [])],
-                   stdout=subprocess.DEVNULL, timeout=90, check=True)
+    output_of(program, "cli", "--cluster", "create", *(f"{HOST}:{announced + i}" for i in range(count)), "--cluster-yes",
+              *(["--cluster-replicas", "1", "--cluster-durable"] if durable else []))
+    if synced:
+        output_of(program, "cli", "--cluster", "changes", f"{HOST}:{first}", "on")
     for key in "abc":
         await_reply(servers.port, "OK", "SET", key, 1)
     return servers
 
 
-def redis(stack: contextlib.ExitStack, program: str, first: int, with_replica: bool = False) -> Servers:
-    servers = Servers(stack, "Redis with a replica and WAIT" if with_replica else "Redis", first)
-    servers.start(program, "--port", first, "--repl-diskless-sync-delay", 0, *COMMON)
+def machines(stack: contextlib.ExitStack, program: str, port: int) -> pathlib.Path:
+    """Three machines as init and join set them up, each on a loopback address. Returns the directory of the first."""
+    root = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
+    for number in "123":
+        verb = ["init", "--port", port] if number == "1" else ["join", output_of(program, "token", "--dir", root / "1").strip()]
+        stack.callback(subprocess.run, [program, "service", "stop", "--dir", root / number], stdout=subprocess.DEVNULL, timeout=90)
+        output_of(program, *verb, "--dir", root / number, "--address", f"127.0.0.{number}")
+    return root / "1"
+
+
+def redis(stack: contextlib.ExitStack, program: str, first: int, with_replica: bool = False, more: Sequence[object] = ()) -> Servers:
+    servers = Servers(stack, "Redis", first)
+    servers.start(program, "--port", first, "--repl-diskless-sync-delay", 0, *COMMON, *more)
     await_reply(first, "PONG", "PING")
     if with_replica:
-        servers.start(program, "--port", first + 1, "--replicaof", HOST, first, *COMMON)
+        servers.start(program, "--port", first + 1, "--replicaof", HOST, first, *COMMON, *more)
         await_reply(first, "state=online", "INFO", "replication")
     return servers
 
 
-def twemproxy(stack: contextlib.ExitStack, program: str, peer: str, first: int) -> Servers:
-    """Before three Redis servers, on five ports."""
-    servers = Servers(stack, "twemproxy", first + 3)
-    for i in range(3):
-        servers.processes += redis(stack, peer, first + i).processes
-    config = stack.enter_context(tempfile.NamedTemporaryFile("w"))
-    config.write(f'pool:\n  listen: {HOST}:{servers.port}\n  redis: true\n  hash: murmur\n  hash_tag: "{{}}"\n  servers:\n')
-    config.writelines(f"    - {HOST}:{first + i}:1\n" for i in range(3))
-    config.flush()
-    servers.start(program, "-c", config.name, "-a", HOST, "-s", first + 4, "-o", "FOLDER/log")
-    await_reply(servers.port, "OK", "SET", "a", 1)
+def twemproxy(stack: contextlib.ExitStack, program: str, peer: str, first: int, shards: int = 3, proxies: int = 1,
+              with_replicas: bool = False) -> Servers:
+    """On three ranges of ports: those of Redis, the proxies, and their statistics."""
+    servers = Servers(stack, "twemproxy", first + RANGE)
+    primaries = range(first, first + 2 * shards, 2)
+    for port in primaries:
+        servers.processes += redis(stack, peer, port, with_replicas).processes
+    for port in range(servers.port, servers.port + proxies):
+        config = stack.enter_context(tempfile.NamedTemporaryFile("w"))
+        config.write(f'pool:\n  listen: {HOST}:{port}\n  redis: true\n  hash: murmur\n  hash_tag: "{{}}"\n  servers:\n')
+        config.writelines(f"    - {HOST}:{primary}:1\n" for primary in primaries)
+        config.flush()
+        servers.start(program, "-c", config.name, "-a", HOST, "-s", port + RANGE, "-o", "FOLDER/log")
+        await_reply(port, "OK", "SET", "a", 1)
     return servers
 
 

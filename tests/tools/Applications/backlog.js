@@ -1,10 +1,13 @@
-// BullMQ with its default settings, as backlog.py uses it: backlog.js add|work|round HOST PORT PREFIX JOBS.
+// BullMQ with its default settings, as backlog.py uses it: backlog.js add|work|round HOST PORT PREFIX JOBS [DIRECTORY].
+// With the directory of a machine, it uses TLS and the password.
 'use strict';
 const fs = require('node:fs');
 const { Queue, Worker } = require('bullmq');
 
-const [role, host, port, prefix, jobs] = process.argv.slice(2);
-const options = { connection: { host, port: Number(port) }, prefix };
+const [role, host, port, prefix, jobs, machine] = process.argv.slice(2);
+const read = name => fs.readFileSync(`${machine}/${name}`, 'utf8').trim();
+const login = machine ? { password: read('secrets/password'), tls: { ca: read('ca.crt') } } : {};
+const options = { connection: { host, port: Number(port), ...login }, prefix };
 const BULK = 500, OPEN_BULKS = 4, CONCURRENCY = 100;
 const report = fault => console.error(String(fault).split('\n')[0]);
 const print = line => fs.writeSync(1, `${line}\n`);
