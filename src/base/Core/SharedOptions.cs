@@ -18,7 +18,7 @@ public static class SharedOptions
     ];
 
     /// <summary>Those that begin like one of these, but decide what the clients of every node can rely on.</summary>
-    private static readonly string[] Exceptions = ["primary-port-order", "primary-port-unknown-outcome"];
+    private static readonly string[] Exceptions = ["primary-port-order", "primary-port-unknown-outcome", "primary-port-tls-only"];
 
     /// <summary>Parts of second names of other options.</summary>
     private static readonly string[] SecondNames =

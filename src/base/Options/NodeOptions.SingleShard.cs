@@ -33,6 +33,15 @@ public sealed partial class NodeOptions
             + "the clients over them. A node then listens there only while it is in a cluster. Never give two clusters the same one.")]
     public partial bool PrimaryPortShared { get; set; }
 
+    [Option("primary-port-plain", 0, Max = 65535,
+        Help = "Hexad only. A second port like primary-port of a sharded cluster, but always without TLS, so that clients can move to "
+            + "TLS one by one. 0 means none.")]
+    public partial int PrimaryPortPlain { get; set; }
+
+    [Option("primary-port-tls-only", false, Live = true,
+        Help = "Hexad only. Whether primary-port-plain refuses new connections, with an error that names primary-port.")]
+    public partial bool PrimaryPortTlsOnly { get; set; }
+
     [Option("redelivery-window", 0, Live = true, Max = 3_600_000, Sample = "# redelivery-window 5000",
         Help = "Hexad only. Milliseconds for which a shard remembers the last element that each client has taken with BLPOP or "
             + "BRPOP, and puts it back at a failover. A job then runs twice rather than never. In a sharded cluster, this holds for the "
@@ -61,12 +70,15 @@ public sealed partial class NodeOptions
     public bool IsSharded => ClusterEnabled && !ClusterSingleShard;
 
     /// <summary>Whether other nodes cannot count on reaching this one at its address and its <c>primary-port</c>.</summary>
-    public bool HasPrimaryPortApart => PrimaryPortShared || !string.IsNullOrEmpty(PrimaryPortBind);
+    public bool HasPrimaryPortApart => PrimaryPortShared || PrimaryPortPlain != 0 || !string.IsNullOrEmpty(PrimaryPortBind);
 
     private string? SingleShardContradiction =>
         ClusterSingleShard && !ClusterEnabled ? "cluster-single-shard needs cluster-enabled yes"
         : !ClusterEnabled && PrimaryPort != 0 ? "primary-port needs cluster-enabled yes"
         : !ClusterSingleShard && SentinelPort != 0 ? "sentinel-port needs cluster-single-shard yes"
-        : ClusterSingleShard && HasPrimaryPortApart ? "a single shard cannot have primary-port-shared or primary-port-bind"
+        : ClusterSingleShard && HasPrimaryPortApart
+            ? "a single shard cannot have primary-port-shared, primary-port-bind or primary-port-plain"
+        : PrimaryPortPlain != 0 && (PrimaryPort == 0 || PrimaryPort == PrimaryPortPlain)
+            ? "primary-port-plain needs a primary-port with another number"
         : null;
 }

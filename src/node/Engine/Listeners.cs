@@ -192,10 +192,10 @@ internal sealed class Listeners(NodeState node) : IModule
 
     private IEnumerable<Place> PrimaryPlaces()
     {
-        if (node.Options.PrimaryPort == 0) return [];
         IEnumerable<string> addresses = node.Options.PrimaryPortBind is [_, ..] own ? [own] : node.Options.Bind.Addresses;
-        return addresses.Select(address => new Place(LinkKind.Client, new Endpoint(address.TrimStart('-'), node.Options.PrimaryPort),
-            IsOptional: address.StartsWith('-'), UsesTlsOnOtherPorts, LeadsToPrimary: true));
+        IEnumerable<Place> At(int port, bool usesTls) => port == 0 ? [] : addresses.Select(address => new Place(LinkKind.Client,
+            new Endpoint(address.TrimStart('-'), port), IsOptional: address.StartsWith('-'), usesTls, LeadsToPrimary: true));
+        return At(node.Options.PrimaryPort, UsesTlsOnOtherPorts).Concat(At(node.Options.PrimaryPortPlain, usesTls: false));
     }
 
     private void Listen(Place place)

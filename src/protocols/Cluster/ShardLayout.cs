@@ -221,7 +221,8 @@ internal sealed class SingleShardRules(ClusterState state)
         if (state.Options.ClusterDatabases != Layout!.Databases)
             return $"This node has the databases of a single shard, and needs cluster-databases {Layout.Databases}.";
         if (state.Options.HasPrimaryPortApart)
-            return "This node cannot have primary-port-shared or primary-port-bind before all members of its single shard are converted.";
+            return "This node cannot have primary-port-shared, primary-port-bind or primary-port-plain before all members of its single "
+                + "shard are converted.";
         if (state.Nodes.Count == 1) FinishConversion();
         else Enter(ShardStage.Converted);
         return null;

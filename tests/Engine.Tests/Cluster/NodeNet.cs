@@ -548,6 +548,8 @@ public sealed class NetClient(NodeNet net, NetHost host, Link link)
 
     public bool IsClosed => host.Closed.Contains(link);
 
+    public bool UsesTls => link.UsesTls;
+
     public bool IsRead => !host.Unread.Contains(link);
 
     public bool IsBeingAnswered => link.Owner!.IsAnswering;

@@ -22,6 +22,25 @@ public sealed class SharedPortTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Clients_move_from_the_plain_port_to_TLS_and_then_new_ones_are_refused_there(bool isShared)
+    {
+        var cluster = new ShardedCluster(change: options =>
+        {
+            (options.TlsPort, options.TlsReplication) = (options.Port + 100, true);
+            (options.PrimaryPort, options.PrimaryPortPlain, options.PrimaryPortShared) = (6378, 6379, isShared);
+        });
+        NetClient plain = cluster[0].ConnectTo(6379, "127.0.0.1"), secure = cluster[0].ConnectTo(6378, "127.0.0.1");
+        Assert.Equal((false, true), (plain.UsesTls, secure.UsesTls));
+        Assert.Equal("+OK\r\n", cluster.Ask(plain, "MSET a 1 b 2"));
+        Assert.Equal("+OK\r\n", cluster.Ask(secure, "CONFIG SET primary-port-tls-only yes"));
+        Assert.Equal("-DENIED Connect with TLS, to port 6378\r\n", cluster[1].ConnectTo(6379, "127.0.0.1").Read());
+        Assert.Equal(":2\r\n", cluster.Ask(cluster[1].ConnectTo(6378, "127.0.0.1"), "EXISTS a b"));
+        Assert.Equal(":2\r\n", cluster.Ask(plain, "EXISTS a b"));
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(7)]
     [InlineData(12)]

@@ -110,7 +110,9 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     public void Accept(Link link)
     {
         node.Statistics.ConnectionsReceived++;
-        if (HasRoomFor(link, 1)) Admit(link);
+        if (node.Options.PrimaryPortTlsOnly && link.Listener is { LeadsToPrimary: true } at && at.At.Port == node.Options.PrimaryPortPlain)
+            Reject(link, LosslessUtf8.GetBytes($"-DENIED Connect with TLS, to port {node.Options.PrimaryPort}\r\n"));
+        else if (HasRoomFor(link, 1)) Admit(link);
         else if (TakesSurplus?.Invoke(link) != true) Reject(link);
     }
 
@@ -118,10 +120,12 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     public Func<Link, bool>? TakesSurplus { get; set; }
 
     /// <summary>Closes a connection beyond <c>maxclients</c>.</summary>
-    public void Reject(Link link)
+    public void Reject(Link link) => Reject(link, "-ERR max number of clients reached\r\n"u8);
+
+    private void Reject(Link link, ReadOnlySpan<byte> error)
     {
         node.Statistics.ConnectionsRejected++;
-        link.Output.Write("-ERR max number of clients reached\r\n"u8);
+        link.Output.Write(error);
         link.Owner = Gone.Instance;
         serving.Commit.SendReply(link);
         link.Close(node.Host, CloseMode.AfterFlush);
