@@ -28,7 +28,15 @@ public sealed record Piece(long Offset, int Length, string KeyId, string Hash)
 /// <param name="UntilMs">The latest one.</param>
 /// <param name="Keys">The number of keys in the latest snapshot.</param>
 /// <param name="Cluster">A text that differs between the backups of two clusters.</param>
-public sealed record BackupSummary(string ManifestName, string Manifest, long FromMs, long UntilMs, long Keys, string Cluster);
+/// <param name="Link">Its place among the backups that a cluster runs itself; null for others.</param>
+public sealed record BackupSummary(
+    string ManifestName, string Manifest, long FromMs, long UntilMs, long Keys, string Cluster, ChainLink? Link = null);
+
+/// <summary>
+/// Names the predecessors of a continuous backup: those of its chain with a lower number. A number and not an id, since the direct
+/// predecessor may have been lost before its first upload.
+/// </summary>
+public sealed record ChainLink(string Chain, long Number);
 
 /// <summary>The root of a copy.</summary>
 /// <param name="Token">A random text, by which a directory recognizes the index that it has written last.</param>

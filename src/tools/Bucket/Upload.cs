@@ -121,7 +121,7 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
 
     /// <summary>
     /// Deletes the other backups below the prefix that have ended more than an age before this one. The last backup of each cluster stays,
-    /// since this one may be of an empty cluster that has taken its place.
+    /// since this one may be of an empty cluster that has taken its place. The link of a chain deletes no backup outside it.
     /// </summary>
     public void DeleteOthers(long ageMs) => WarnOfFailure(() =>
     {
@@ -132,7 +132,8 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
         foreach ((string id, BackupSummary? summary) in all.Where(it => it.Key != record.Id))
             if (summary is null || (summary.UntilMs < horizon && HasSuccessor(summary))) WarnOfFailure(() => DeleteIfOlder(id, horizon));
 
-        bool HasSuccessor(BackupSummary old) => all.Values.Any(it => it?.Cluster == old.Cluster && it.UntilMs > old.UntilMs);
+        bool HasSuccessor(BackupSummary old) => (Published.Link is null || Published.Link.Chain == old.Link?.Chain)
+            && all.Values.Any(it => it?.Cluster == old.Cluster && it.UntilMs > old.UntilMs);
     });
 
     private void DeleteIfOlder(string id, long horizon)

@@ -1,3 +1,5 @@
+using System;
+
 namespace Hexad.ClusterTool;
 
 /// <summary>The options for object storage.</summary>
@@ -10,6 +12,12 @@ public sealed record BucketOptions
     public string? Every { get; init; }
 
     public string? KeyFile { get; init; }
+
+    /// <summary>Returns the variables of AWS, in place of the environment.</summary>
+    public Func<string, string?>? Variables { get; init; }
+
+    /// <summary>The chain of backups that is read, if the prefix has several; null to ask the user.</summary>
+    public string? Chain { get; init; }
 
     public bool IsUnencrypted { get; init; }
 

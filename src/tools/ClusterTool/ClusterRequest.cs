@@ -69,6 +69,9 @@ public sealed record ClusterRequest
     /// <summary>The time to which restore goes back, as it was typed.</summary>
     public string? Until { get; init; }
 
+    /// <summary>Whether restore takes the latest data of a continuous backup if it is given no time.</summary>
+    public bool DefaultsToLatest { get; init; }
+
     /// <summary>Whether restore goes back to just before the last flush.</summary>
     public bool BeforeFlush { get; init; }
 

@@ -61,8 +61,8 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     /// <summary>The nodes to try after the first one.</summary>
     public Func<IReadOnlyList<ClusterMember>> Remembered { get; init; } = static () => [];
 
-    /// <summary>Whether it reads the arguments of the commands too, and tells the nodes that it is a backup.</summary>
-    public bool IsBackup { get; init; }
+    /// <summary>The client's name, if it is a backup. It then reads the arguments of the commands too.</summary>
+    public string? BackupName { get; init; }
 
     /// <summary>The present era; null while the log is off.</summary>
     public long? FindEra() =>
@@ -84,7 +84,7 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     /// <summary>Adds the next changes to a list, and returns the position that they reach; null if there is nothing new.</summary>
     public ChangePosition? Read(long era, string after, int blockMs, List<SavedChange> changes, bool hasEnded = false)
     {
-        string stream = $"__changes__:{era}{(IsBackup ? ":arguments" : "")}{(hasEnded ? ":ended" : "")}";
+        string stream = $"__changes__:{era}{(BackupName is null ? "" : ":arguments")}{(hasEnded ? ":ended" : "")}";
         Reply reply = new ChangeStream(stream, words => Request(words)).Read(after, blockMs);
         // While the log is off, release 0.5.0 takes the name for that of a key which does not exist. Nor does +xchanges count then.
         bool mayBeOff = reply.IsError ? reply.Text.Split(' ')[0] is "MOVED" or "ERR" or "NOPERM" : reply.Elements.Count == 0;
@@ -192,8 +192,7 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
         Node = nodes[_turn %= nodes.Length];
         _connection = Open();
         if (credentials.Authenticate(_connection) is { } refusal) throw new StreamRefusal($"{refusal}");
-        // The nodes know a backup by this name.
-        if (IsBackup) Call("CLIENT", "SETNAME", $"hexad-backup:{Environment.MachineName.Replace(' ', '-')}");
+        if (BackupName is { } name) Call("CLIENT", "SETNAME", name);
         _runId = RunIdOf(_connection);
         LearnMembers(_connection);
         // Only the address of the command line may lead to another cluster.

@@ -128,6 +128,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
 
     private long Choose(HistoryIndex index)
     {
+        if (request is { DefaultsToLatest: true, Until: null, BeforeFlush: false }) return Latest(index);
         if (request.BeforeFlush == request.Until is not null)
             throw Uncovered(index, $"A continuous backup needs either {log.Option("until")} TIME or {log.Option("before-flush")}.");
         if (request.Until is not { } text) return LastFlush(index).Stamp - 1;

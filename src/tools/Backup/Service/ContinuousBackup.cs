@@ -8,26 +8,50 @@
 //
 // The rules are pure. The duties share only the SharedWriter, and the first thread prints their lines.
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
+using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
 
-internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, Endpoint endpoint, HistoryFolder folder)
+public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, Endpoint endpoint, HistoryFolder folder)
 {
+    /// <summary>The nodes know a backup by this start of its client's name.</summary>
+    public const string NamePrefix = "hexad-backup:";
+
     private const int PrintEveryMs = 100, StopMs = 5_000, LastReportMs = 1000;
 
+    private readonly List<Task> _threads = [];
     private readonly ServiceLog _log = new(log);
     private readonly long? _everyMs = TimeText.DurationMsOf(request.SnapshotEvery ?? "24h");
     private readonly long? _ageMs = TimeText.DurationMsOf(request.MaxAge ?? "7d");
 
+    /// <summary>Its place in a chain, if the cluster runs it itself.</summary>
+    public ChainLink? Link { get; init; }
+
+    /// <summary>The name under which the cluster lists it, after <see cref="NamePrefix"/>.</summary>
+    public string Name { get; init; } = Environment.MachineName.Replace(' ', '-');
+
     /// <summary>Runs until SIGTERM or SIGINT; returns the exit code.</summary>
     public int Run()
+    {
+        using var stop = new CancellationTokenSource();
+        using IDisposable interrupt = Ambient.OnSignal(PosixSignal.SIGINT, stop.Cancel);
+        using IDisposable terminate = Ambient.OnSignal(PosixSignal.SIGTERM, stop.Cancel);
+        return Run(stop.Token);
+    }
+
+    /// <summary>Waits for the threads that a run has left behind, which must end before this process uses the directory again.</summary>
+    public void AwaitThreads() => _threads.ForEach(static thread => Ambient.Wait(thread));
+
+    /// <summary>Runs until the token is canceled; returns the exit code.</summary>
+    public int Run(CancellationToken stopping)
     {
         log.Console.OutlivesOutput = true;
         if (Fault() is { } fault) return Fail(fault);
@@ -44,7 +68,7 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
             HistoryFolder.Delete(folder.Draft);
             using var history = new SharedWriter(folder, _log);
             if (history.Span is { } span) log.Line($"Going on behind position {span.End.Position}.");
-            return Serve(history, new RetentionDuty(history, ageMs, request.MinSnapshots ?? earlier.MinSnapshots, _log));
+            return Serve(history, new RetentionDuty(history, ageMs, request.MinSnapshots ?? earlier.MinSnapshots, _log), stopping);
         }
         catch (Exception e) when (HistoryFolder.IsFault(e))
         {
@@ -57,7 +81,7 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
         : $"{ms / TimeSpan.MillisecondsPerSecond}s";
 
     // Lets a duty end its step and do some last work. One that waits for a node is left behind after the timeout.
-    private static bool Finish(Task duty, int timeoutMs, Action lastWork)
+    private bool Finish(Task duty, int timeoutMs, Action lastWork)
     {
         Task<bool> end = Ambient.Start(() =>
         {
@@ -65,6 +89,7 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
             lastWork();
             return true;
         });
+        _threads.Add(end);
         return Ambient.Wait(end, timeoutMs) && Ambient.ResultOf(end);
     }
 
@@ -75,22 +100,21 @@ internal sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, E
         : File.Exists(new BackupFolder(folder.Root).Manifest) ? $"{folder.Root} has an ordinary backup. Use another directory."
         : null;
 
-    private int Serve(SharedWriter history, RetentionDuty retention)
+    private int Serve(SharedWriter history, RetentionDuty retention, CancellationToken stopping)
     {
         ChangeSource Source() =>
-            new(endpoint, request.Credentials, _log.AdminCommands) { IsBackup = true, Remembered = () => history.Members };
+            new(endpoint, request.Credentials, _log.AdminCommands) { BackupName = NamePrefix + Name, Remembered = () => history.Members };
         using ChangeSource ofReading = Source(), ofSnapshots = Source(), ofHealth = Source();
         var reading = new ReadingDuty(history, ofReading, new ReadRefusals(request.PatienceSeconds * 1000L), _log);
         Duty[] duties = [reading, new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value), _log), retention];
-        using UploadDuty? upload = request.Bucket.Address is { } address ? new(address, request, folder, _log) : null;
+        using UploadDuty? upload = request.Bucket.Address is { } address ? new(address, request, folder, Link, _log) : null;
         if (upload is not null) duties = [.. duties, upload];
         var health = new HealthDuty(history, ofHealth, duties, _log);
 
-        using var stop = new CancellationTokenSource();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         CancellationToken stopped = stop.Token;
-        using IDisposable interrupt = Ambient.OnSignal(PosixSignal.SIGINT, stop.Cancel);
-        using IDisposable terminate = Ambient.OnSignal(PosixSignal.SIGTERM, stop.Cancel);
         Task<string?>[] running = [.. duties.Append(health).Select(duty => Ambient.Start(() => duty.Run(stopped)))];
+        _threads.AddRange(running);
         while (!stopped.IsCancellationRequested && !running.Any(static duty => duty.IsCompleted))
         {
             Ambient.SleepUnlessCanceled(PrintEveryMs, stopped);

@@ -20,7 +20,8 @@ internal static class BucketAccess
         }
 
         KeyRing keys = options.KeyFile is { } file ? KeyRing.Read(file) : KeyRing.None;
-        return new Envelope(new S3Store(address, new S3Settings(Environment.GetEnvironmentVariable, options.UsesInstanceRole)), keys);
+        var settings = new S3Settings(options.Variables ?? Environment.GetEnvironmentVariable, options.UsesInstanceRole);
+        return new Envelope(new S3Store(address, settings), keys);
     }
 
     /// <summary>Why a backup cannot be written with these options; null if it can.</summary>

@@ -10,7 +10,7 @@ namespace Hexad.Backup;
 /// Chooses what the bucket gets of a continuous backup. A large snapshot takes many rounds, and enters the bucket's history.txt only when
 /// it is whole. Meanwhile the new changes continue the snapshot before it.
 /// </summary>
-public sealed class HistoryUpload(HistoryFolder folder, Upload upload)
+public sealed class HistoryUpload(HistoryFolder folder, Upload upload, ChainLink? link = null)
 {
     private HistoryIndex? _published;
 
@@ -70,7 +70,7 @@ public sealed class HistoryUpload(HistoryFolder folder, Upload upload)
         where snapshot.Stamp <= span.Last && folder.FaultOf(span, snapshot) is null
         select new BackupSummary(HistoryFolder.IndexName, $"{index}", index.Covering.First().First + 1, span.Last + 1,
             folder.DumpsOf(snapshot).Sum(static dump => dump.Keys),
-            string.Join(' ', index.Spans.Select(it => $"{(object?)it.Origin?.Identity ?? index.Id}").Distinct()))).FirstOrDefault();
+            string.Join(' ', index.Spans.Select(it => $"{(object?)it.Origin?.Identity ?? index.Id}").Distinct()), link)).FirstOrDefault();
 
     private IEnumerable<LocalFile> SegmentsOf(HistorySpan span) =>
         from path in folder.Segments(span.Snapshots[0].Start.Segment, span.End.Segment)

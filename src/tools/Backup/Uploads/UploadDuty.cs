@@ -24,12 +24,12 @@ internal sealed class UploadDuty : Duty, IDisposable
     private string? _announced;
 
     /// <exception cref="IOException">An option, a variable or the key file is wrong.</exception>
-    public UploadDuty(string address, ClusterRequest request, HistoryFolder folder, ServiceLog log) : base(log)
+    public UploadDuty(string address, ClusterRequest request, HistoryFolder folder, ChainLink? link, ServiceLog log) : base(log)
     {
         Envelope objects = BucketAccess.Open(address, request.Bucket, log.Output);
         _store = objects.Store;
         _upload = new Upload(objects, folder.Root, new UploadRecord(Path.Combine(folder.Root, "upload.txt")), log.Note);
-        _history = new HistoryUpload(folder, _upload);
+        _history = new HistoryUpload(folder, _upload, link);
         _everyMs = TimeText.DurationMsOf(request.Bucket.Every ?? "5s")!.Value;
         _ageMs = request.MaxAge is null ? null : TimeText.DurationMsOf(request.MaxAge);
     }
