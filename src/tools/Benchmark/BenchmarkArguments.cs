@@ -13,9 +13,12 @@ public sealed class BenchmarkArguments
 {
     private const int MaxThreads = 500;
     private readonly TlsArguments _tls = new();
+    private string? _host;
+    private int? _port;
+    private ClientTls? _machineTls;
 
-    public string Host { get; private set; } = "127.0.0.1";
-    public int Port { get; private set; } = 6379;
+    public string Host { get => _host ?? "127.0.0.1"; private set => _host = value; }
+    public int Port { get => _port ?? 6379; private set => _port = value; }
     public string? SocketPath { get; private set; }
     public string? User { get; private set; }
     public string? Password { get; private set; }
@@ -43,7 +46,7 @@ public sealed class BenchmarkArguments
     public List<byte[]> Command { get; } = [];
 
     /// <summary>The TLS options; null: without TLS.</summary>
-    public ClientTls? Tls => _tls.Result;
+    public ClientTls? Tls => _machineTls ?? _tls.Result;
 
     /// <summary>User, password and TLS options.</summary>
     public Credentials Credentials => new(User, Password) { Tls = Tls };
@@ -89,7 +92,17 @@ public sealed class BenchmarkArguments
         if (parsed.Command.Count > 0 && parsed.Tests.Count > 0) parsed.Warnings.Add("WARNING: Option -t is ignored.");
         if (parsed.Command.Count == 0 && parsed.Message is null) parsed.CheckTests(program);
         if (parsed._tls.Warning is { } warning) parsed.Warnings.Add(warning);
+        if (!parsed._tls.HasOptions && parsed.SocketPath is null && MachineAccess.Find(environment, parsed.Warnings.Add) is { } machine)
+            parsed.UseMachine(machine, program);
         return parsed;
+    }
+
+    private void UseMachine(MachineAccess machine, string program)
+    {
+        if (machine.Resolve(program, _host, _port) is not { } server) return;
+        (Host, Port) = (server.Host, Cluster && _port is null ? machine.Node.Port : server.Port);
+        Credentials login = machine.Complete(Credentials);
+        (User, Password, _machineTls) = (login.User, login.Password, login.Tls);
     }
 
     /// <summary>As Redis, the known tests run in spite of unknown ones: scripts may name those of other versions.</summary>
@@ -166,8 +179,8 @@ public sealed class BenchmarkArguments
     private bool Uri(string text)
     {
         if (RedisUri.Parse(text, out RedisUri uri) is { } fault) return Fail(fault);
-        Host = uri.Host ?? Host;
-        Port = uri.Port ?? Port;
+        _host = uri.Host ?? _host;
+        _port = uri.Port ?? _port;
         User = uri.User ?? User;
         Password = uri.Password ?? Password;
         Database = uri.Database ?? Database;

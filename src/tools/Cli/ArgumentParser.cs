@@ -36,6 +36,8 @@ public sealed class ArgumentParser
     private readonly StringBuilder _warnings = new();
     private int _at;
     private ParseOutcome? _end;
+    private string? _host;
+    private int? _port;
     private bool _resp2;
     private bool _resp3;
     private bool _resp3Preferred;
@@ -153,7 +155,7 @@ public sealed class ArgumentParser
         string value = _arguments[_at + 1];
         switch (name)
         {
-            case "-h": _options.Host = value; break;
+            case "-h": _host = value; break;
             case "-p": TakePort(CNumber.Integer(value)); break;
             case "-t": TakeTimeout(value); break;
             case "--wait": TakeWait(value); break;
@@ -308,7 +310,7 @@ public sealed class ArgumentParser
     private void TakePort(long port)
     {
         if (port is < 0 or > 65535) End(ParseOutcome.Wrong("Invalid server port.\n"));
-        else _options.Port = (int)port;
+        else _port = (int)port;
     }
 
     private void TakeUri(string text)
@@ -319,8 +321,8 @@ public sealed class ArgumentParser
             return;
         }
 
-        _options.Host = uri.Host ?? _options.Host;
-        _options.Port = uri.Port ?? _options.Port;
+        _host = uri.Host ?? _host;
+        _port = uri.Port ?? _port;
         _options.User = uri.User ?? _options.User;
         _options.Password = uri.Password ?? _options.Password;
         _options.Database = uri.Database ?? _options.Database;
@@ -390,7 +392,27 @@ public sealed class ArgumentParser
             };
         }
 
+        (_options.Host, _options.Port) = (_host ?? _options.Host, _port ?? _options.Port);
+        if (!_tls.HasOptions && _options.SocketPath is null
+            && MachineAccess.Find(environment, line => _warnings.Append(line).Append('\n')) is { } machine) UseMachine(machine);
         return new ParseOutcome(_options, 0, _warnings.ToString());
+    }
+
+    private void UseMachine(MachineAccess machine)
+    {
+        Credentials login = machine.Complete(new Credentials(_options.User, _options.AskPassword ? AskedPassword : _options.Password));
+        if (_options.Cluster is { } request)
+        {
+            if (ClusterCommands.ForMachine(request, machine, addsAddress: _host is null && _port is null) is not { } own) return;
+            _options.Cluster = own with { Credentials = login };
+        }
+        else
+        {
+            if (machine.Resolve(_program, _host, _port) is not { } server) return;
+            (_options.Host, _options.Port) = (server.Host, server.Port);
+        }
+
+        (_options.User, _options.Password, _options.Tls, _options.Machine) = (login.User, login.Password, login.Tls, login.Machine);
     }
 
     private bool End(ParseOutcome outcome)

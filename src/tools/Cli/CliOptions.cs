@@ -164,6 +164,9 @@ public sealed record CliOptions
     /// <summary>The TLS options; null: without TLS.</summary>
     public ClientTls? Tls { get; set; }
 
+    /// <summary>The machine from whose directory the login is; null if the user has given it.</summary>
+    public MachineAccess? Machine { get; set; }
+
     /// <summary>The address of the server.</summary>
     public Endpoint Endpoint => new(Host, Port, SocketPath);
 
@@ -171,5 +174,5 @@ public sealed record CliOptions
     public ConnectOptions ConnectOptions => new() { ConnectTimeoutMs = ConnectTimeoutMs, PrefersIpv6 = PrefersIpv6, Tls = Tls };
 
     /// <summary>User, password and TLS options.</summary>
-    public Credentials Credentials => new(Password is null ? null : User, Password) { Tls = Tls };
+    public Credentials Credentials => new(Password is null ? null : User, Password) { Tls = Tls, Machine = Machine };
 }

@@ -92,6 +92,12 @@ public sealed class CliSession : IDisposable
         _host = host;
         _port = port;
         _settings.Login = null;
+        if (_options.Machine is { } machine)
+        {
+            Credentials login = machine.Has(new Endpoint(host, port)) ? machine.Complete(Credentials.None) : Credentials.None;
+            (_options.User, _options.Password, _options.Tls) = (login.User, login.Password, login.Tls);
+        }
+
         return Connect(quiet: false);
     }
 

@@ -6,6 +6,9 @@ public sealed record Credentials(string? User, string? Password)
     /// <summary>The TLS options; null: without TLS.</summary>
     public ClientTls? Tls { get; init; }
 
+    /// <summary>The machine from whose directory they are; null if the user has given them.</summary>
+    public MachineAccess? Machine { get; init; }
+
     /// <summary>No user and no password.</summary>
     public static readonly Credentials None = new(null, null);
 

@@ -27,6 +27,9 @@ public sealed class TlsArguments
     /// <summary>Whether the tool connects with TLS.</summary>
     public bool IsOn { get; set; }
 
+    /// <summary>Whether there are options besides <c>--tls</c>.</summary>
+    public bool HasOptions => _typed.Length > 0;
+
     /// <summary>How it does that; null: without TLS. Call it when all arguments have been taken.</summary>
     public ClientTls? Result => !IsOn ? null : _result ??= new ClientTls(
         _options with { TrustsSystem = _options.AuthorityFile is null && _options.AuthorityFolder is null }, _serverName)

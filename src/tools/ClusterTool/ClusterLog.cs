@@ -38,8 +38,8 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
         Word = Invocation.Word,
         Time = TimeText.Of,
         Tls = login?.Tls?.Typed ?? "",
-        User = login?.User,
-        HasPassword = login?.Password is not null,
+        User = login is { Machine: null } ? login.User : null,
+        HasPassword = login is { Machine: null, Password: not null },
     };
 
     /// <summary>An option of the tool, as the user writes it.</summary>

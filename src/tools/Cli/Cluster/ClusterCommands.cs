@@ -147,6 +147,19 @@ public static class ClusterCommands
     /// <summary>Whether there is a command with this name.</summary>
     public static bool Has(string name) => Rows.Any(row => row.Name == name);
 
+    /// <summary>The request, with a node of the machine if it has no address; null if it is for another cluster.</summary>
+    public static ClusterRequest? ForMachine(ClusterRequest request, MachineAccess machine, bool addsAddress = true)
+    {
+        string syntax = Rows.FirstOrDefault(row => row.Name == request.Command)?.Arguments ?? "";
+        bool takesOne = syntax == AnyNode || syntax.Split(' ') is ["host:port"] or ["host:port", not "source_host:port", ..];
+        IEnumerable<string> texts = syntax == AnyNode && request.Arguments is [var host, var port, ..] ? [$"{host}:{port}"]
+            : takesOne ? request.Arguments.Take(1) : request.Arguments;
+        Endpoint[] servers = [.. texts.Select(static text => Endpoint.TryParse(text, out Endpoint at) ? at : null).OfType<Endpoint>()];
+        if (servers.Length > 0) return machine.Covers(servers) ? request : null;
+        return takesOne && addsAddress && (syntax != AnyNode || request.Arguments.Count == 0)
+            ? request with { Arguments = [$"{machine.Node}", .. request.Arguments] } : null;
+    }
+
     /// <summary>Runs a command; returns the exit code.</summary>
     public static int Run(ClusterRequest request, ToolConsole console, CommandLineForm form)
     {

@@ -59,8 +59,10 @@ public static class TribArguments
             }
         }
 
-        message = tls.Warning ?? "";
-        return request with
+        string? warning = tls.Warning;
+        MachineAccess? machine = tls.HasOptions ? null : MachineAccess.Find(environment, line => warning = line);
+        message = warning ?? "";
+        request = request with
         {
             Arguments = plain,
             FormerNodeCount = CNumber.Int32(environment("HEXAD_FORMER_NODES") ?? "0"),
@@ -68,6 +70,8 @@ public static class TribArguments
             Credentials = new Credentials(password is null ? null : user, password) { Tls = tls.Result },
             FromCredentials = request.FromCredentials with { Tls = tls.Result },
         };
+        return machine is not null && ClusterCommands.ForMachine(request, machine) is { } own
+            ? own with { Credentials = machine.Complete(new Credentials(user, password)) } : request;
     }
 
     private static string Hint(string option) => OptionHint.Line(option, ClusterCommands.Help(CommandLineForm.RedisTrib));

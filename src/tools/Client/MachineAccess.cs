@@ -1,0 +1,91 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Net;
+
+namespace Hexad.Client;
+
+/// <summary>
+/// The address, TLS and login that a tool takes from a machine's directory. They apply only to the addresses of that machine's cluster, so
+/// a command line for any other server does what it does elsewhere, and sends no secret.
+/// </summary>
+public sealed class MachineAccess
+{
+    private const int ProofTimeoutMs = 3000;
+
+    private readonly MachineDirectory _machine;
+    private readonly MachineSettings _settings;
+    private readonly Credentials _login;
+    private readonly string[] _hosts;
+    private readonly bool _isNamed;
+
+    private MachineAccess(MachineDirectory machine, bool isNamed)
+    {
+        (_machine, _settings, _isNamed) = (machine, machine.Settings, isNamed);
+        _login = machine.Login with { Machine = this };
+        _hosts = [_settings.Address, .. _settings.HostNames, .. MembersOf(machine)];
+    }
+
+    /// <summary>The ordinary port of a node on this machine.</summary>
+    public Endpoint Node => _machine.Nodes[0];
+
+    /// <summary>The file in which the service lists the addresses of all machines, from when this one is among them.</summary>
+    public static string MembersFile(MachineDirectory machine) => machine.PathOf("members");
+
+    public static string[] MembersOf(MachineDirectory machine) =>
+        File.Exists(MembersFile(machine)) ? File.ReadAllLines(MembersFile(machine)) : [];
+
+    /// <summary>Null if this is no such machine, or if the user may not read its directory.</summary>
+    public static MachineAccess? Find(Func<string, string?> environment, Action<string> warn)
+    {
+        string? named = environment(MachineDirectory.Variable) is { Length: > 0 } path ? path : null;
+        var machine = new MachineDirectory(named ?? MachineDirectory.PackagePath);
+        try
+        {
+            return named is not null || machine.Exists ? new MachineAccess(machine, isNamed: named is not null) : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            warn($"Warning: The address and login of the machine in {machine.Root} are not used: {e.Message}");
+            return null;
+        }
+    }
+
+    /// <summary>The port of this cluster that a command line means, with null for what it leaves out; null for another server.</summary>
+    public Endpoint? Resolve(string program, string? host, int? port)
+    {
+        // Scripts for a Redis beside this cluster call redis-cli without a port.
+        bool isOtherName = Path.GetFileName(program).Split('-')[0] is "redis" or "valkey";
+        if (port is null && isOtherName && !_isNamed && _settings.Port != MachineSettings.DefaultPort) return null;
+        var meant = new Endpoint(host ?? _settings.Address, port ?? _settings.TlsPort);
+        return Has(meant) ? meant : null;
+    }
+
+    /// <summary>Whether this is a TLS port of the cluster.</summary>
+    public bool Has(Endpoint server) =>
+        (server.Port == _settings.TlsPort || _machine.Nodes.Any(node => node.Port == server.Port))
+        && _hosts.Contains(IPAddress.TryParse(server.Host, out IPAddress? ip) ? $"{ip}" : server.Host, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Whether a command for these servers may have the login. Besides this cluster, it may name that of another region.</summary>
+    public bool Covers(IReadOnlyCollection<Endpoint> servers) =>
+        // The cluster's authority signs no strangers, so TLS keeps the login from them. That of the operator may sign any.
+        servers.Any(Has) && (!_machine.Certificates.AreOwn || servers.All(server => Has(server) || ProvesMembership(server)));
+
+    /// <summary>Adds TLS, and the machine's login unless the user has given one.</summary>
+    public Credentials Complete(Credentials typed) => typed is { User: null, Password: null } ? _login : typed with { Tls = _login.Tls };
+
+    private bool ProvesMembership(Endpoint server)
+    {
+        try
+        {
+            var options = new ConnectOptions { ConnectTimeoutMs = ProofTimeoutMs, ReplyTimeoutMs = ProofTimeoutMs };
+            Connection.Open(_settings.ServiceAt(server.Host), options with { Tls = _machine.ServiceTls }).Dispose();
+            return Has(server with { Host = _settings.Address });
+        }
+        catch (ConnectionException)
+        {
+            return false;
+        }
+    }
+}
