@@ -33,7 +33,7 @@ public sealed class DocumentExplorationTests
         int walks = 150 * (int.TryParse(Environment.GetEnvironmentVariable("HEXAD_EXPLORE"), out int factor) ? factor : 1);
         SortedSet<string> seen = [];
         for (int seed = 0; seed < walks; seed++) Assert.Equal((seed, null), (seed, new Walk(seed, Without.Nothing, seen).Run()));
-        Assert.Equal(["admitted by peers", "confirmed", "confirmed with two lists", "recovered", "removed"], seen);
+        Assert.Equal(["admitted by peers", "confirmed", "confirmed with two lists", "recovered", "removed", "vote given up"], seen);
     }
 
     [Theory]
@@ -47,6 +47,20 @@ public sealed class DocumentExplorationTests
     [InlineData(Without.RemovedDoNotCount)]
     public void Each_rule_is_needed(Without rule) =>
         Assert.Contains(Enumerable.Range(0, 3000), seed => new Walk(seed, rule, []).Run() is not null);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Two_of_four_machines_confirm_a_change_only_if_the_first_lost_one_has_given_up_its_vote(bool wasSilent)
+    {
+        Holder[] all = [.. Enumerable.Range(0, 4).Select(static n => new Holder(Exploration.Ids.Node(n), $"{n}"))];
+        NodeId[] ids = Array.ConvertAll(all, static holder => holder.Node);
+        var holders = new Holders([.. all], []);
+        while (holders.Next(all, ids[1..].ToHashSet(), ids[..(wasSilent ? 1 : 0)].ToHashSet()) is { } next) holders = next;
+        Assert.Null(holders.Next(all, ids[2..].ToHashSet(), ids[..2].ToHashSet()));
+        Assert.Equal(wasSilent, holders.Confirm(ids[2..].ToHashSet(), ids));
+        Assert.Equal(wasSilent, !holders.Admit(ids[..2].ToHashSet()));
+    }
 
     [Fact]
     public void A_document_that_is_cut_or_has_a_flipped_bit_is_refused()
@@ -162,7 +176,10 @@ public sealed class DocumentExplorationTests
         private void ChangeList()
         {
             IEnumerable<Member> counted = rule == Without.RemovedDoNotCount ? _members.Concat(_removed) : _members;
-            if (Holders.Of(_committed).Next([.. counted.Select(static node => node.Holder)], With(_listSince)) is not { } next) return;
+            HashSet<NodeId> silent = [.. _members.Where(static node => !node.IsUp).Select(static node => node.Id)];
+            Holder[] members = [.. counted.Select(static node => node.Holder)];
+            if (Holders.Of(_committed).Next(members, With(_listSince), silent) is not { } next) return;
+            if (next.Current.Except(members).Any() && !next.Former.IsEmpty) seen.Add("vote given up");
             Write(Holders.Entry, (rule == Without.JointLists ? next with { Former = [] } : next).Encode());
             _listSince = _committed.Version;
         }

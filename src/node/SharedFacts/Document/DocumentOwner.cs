@@ -56,7 +56,8 @@ internal sealed class DocumentOwner(
         Gather();
         if (!MayWrite || !SettingEntries.AreShared(Latest)) return;
         Holder[] members = [.. calls.Members().Select(static member => new Holder(member.Id, member.Machine))];
-        if (Holders.Of(Latest).Next(members, _withHolders) is { } next) Write(new() { [Holders.Entry] = next.Encode() });
+        HashSet<NodeId> silent = [.. calls.Members().Where(static member => member.IsMissing).Select(static member => member.Id)];
+        if (Holders.Of(Latest).Next(members, _withHolders, silent) is { } next) Write(new() { [Holders.Entry] = next.Encode() });
     }
 
     /// <summary>Takes the report of a node. It has a higher version if this node knew of no document at a recovery.</summary>

@@ -6,6 +6,8 @@
 // So the two always have a node in common. The list is an entry of the document, and changes by joint consensus:
 //
 //   {old} ─▶ {new, old}: both count ─ a majority of each has stored that ─▶ {new}
+//
+// A silent machine gives up its vote in that way while three others have one. So four machines survive two losses, one after the other.
 using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
@@ -26,6 +28,10 @@ public sealed record Holders(ImmutableArray<Holder> Current, ImmutableArray<Hold
 
     // Any number of nodes up to 16 divides it.
     private const long Vote = 720_720;
+    private const int FewestVotes = 3;
+
+    // In place of the machine of a holder.
+    private const string NoVote = "-";
 
     /// <summary>Without a valid entry there are none, which makes both quorums the strictest.</summary>
     public static Holders Of(SharedDocument document)
@@ -52,19 +58,20 @@ public sealed record Holders(ImmutableArray<Holder> Current, ImmutableArray<Hold
     /// The next step toward the members of the cluster, or null. <paramref name="stored"/> have a version with this list. A node that an
     /// operator has removed answers no comparison any more, so the step needs a majority only of the others.
     /// </summary>
-    public Holders? Next(IReadOnlyCollection<Holder> members, IReadOnlySet<NodeId> stored)
+    public Holders? Next(IReadOnlyCollection<Holder> members, IReadOnlySet<NodeId> stored, IReadOnlySet<NodeId> silent)
     {
         HashSet<NodeId> remaining = [.. members.Select(static it => it.Node)], listed = [.. Current.Select(static it => it.Node)];
         if (!HaveMajorities(stored, remaining.Contains)) return null;
         if (!Former.IsEmpty) return new Holders(Current, []);
         if (Current.IsEmpty && !remaining.All(stored.Contains)) return null;
-        ImmutableArray<Holder> wanted =
-            [.. members.Where(it => listed.Contains(it.Node) || stored.Contains(it.Node)).OrderBy(static it => it.Node)];
+        ImmutableArray<Holder> wanted = WithoutSilentVotes(
+            [.. members.Where(it => listed.Contains(it.Node) || stored.Contains(it.Node)).OrderBy(static it => it.Node)], silent);
         return wanted.IsEmpty || wanted.SequenceEqual(Current) ? null : new Holders(wanted, Current);
     }
 
     private static long VotesOf(ImmutableArray<Holder> list, Func<NodeId, bool> counts) =>
-        list.GroupBy(static holder => holder.Machine).Sum(machine => Vote / machine.Count() * machine.Count(it => counts(it.Node)));
+        list.Where(static holder => holder.Machine != NoVote).GroupBy(static holder => holder.Machine)
+            .Sum(machine => Vote / machine.Count() * machine.Count(it => counts(it.Node)));
 
     private static ImmutableArray<Holder> Read(ref FieldReader fields)
     {
@@ -80,6 +87,14 @@ public sealed record Holders(ImmutableArray<Holder> Current, ImmutableArray<Hold
 
     private static FieldWriter Write(FieldWriter fields, ImmutableArray<Holder> list) =>
         list.Aggregate(fields.Number(list.Length), static (written, holder) => written.Text($"{holder.Node}").Utf8Text(holder.Machine));
+
+    private ImmutableArray<Holder> WithoutSilentVotes(Holder[] holders, IReadOnlySet<NodeId> silent)
+    {
+        HashSet<string> voting = [.. holders.Where(it => !silent.Contains(it.Node)).Select(static it => it.Machine)];
+        foreach (Holder holder in holders.Intersect(Current).Concat(holders))
+            if (voting.Count < FewestVotes) voting.Add(holder.Machine);
+        return [.. holders.Select(it => voting.Contains(it.Machine) ? it : it with { Machine = NoVote })];
+    }
 
     private bool HaveMajorities(IReadOnlySet<NodeId> stored, Func<NodeId, bool> counts)
     {
