@@ -280,11 +280,27 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     public void Operate(ref CommandContext call, Session session, Func<Operator, string?> command)
     {
         long before = Machine.SyncVersion;
-        string? error = Machine.Operate(_node.Now, command);
-        Operated?.Invoke();
+        string? error = Operate(command);
         if (error is not null) call.Reply.Error("ERR " + error);
         else if (Machine.SyncVersion == before || !call.MayBlock) call.Reply.Ok();
         else AnswerWhenSaved(session, Machine.SyncVersion, s => _serving.Dispatcher.ReplyTo(s).Ok());
+    }
+
+    /// <summary>The same for a session that waits already.</summary>
+    public void OperateAfterWait(Session session, Func<Operator, string?> command)
+    {
+        long before = Machine.SyncVersion;
+        if (Operate(command) is { } error) session.EndWait(reply => reply.Error("ERR " + error));
+        else if (Machine.SyncVersion == before) session.EndWait(static reply => reply.Ok());
+        else _awaitingSave.Add((Machine.SyncVersion, s => _serving.Dispatcher.ReplyTo(s).Ok(), session));
+    }
+
+    /// <summary>The same without a reply. Returns the error, or null.</summary>
+    public string? Operate(Func<Operator, string?> command)
+    {
+        string? error = Machine.Operate(_node.Now, command);
+        Operated?.Invoke();
+        return error;
     }
 
     /// <summary>
@@ -296,14 +312,11 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         session.Wait();
         Sources.CountInOtherDatabases(source, slot, left =>
         {
-            long before = Machine.SyncVersion;
             string? error = left > 0
                 ? $"Slot {slot} stays with {source.Address}:{source.Port}, which still has {left} keys of it in other databases than 0. "
                     + Operator.OtherDatabasesAdvice
-                : Moves.WhyNoSetSlot(slot) ?? Machine.Operate(_node.Now, command);
-            if (error is not null) session.EndWait(reply => reply.Error("ERR " + error));
-            else if (Machine.SyncVersion == before) session.EndWait(static reply => reply.Ok());
-            else _awaitingSave.Add((Machine.SyncVersion, s => _serving.Dispatcher.ReplyTo(s).Ok(), session));
+                : Moves.WhyNoSetSlot(slot);
+            OperateAfterWait(session, op => error ?? command(op));
         });
     }
 
@@ -473,7 +486,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     public void DropSlots(IReadOnlyList<SlotIndex> slots) => _effects.DropSlots(slots);
 
     /// <summary>Removes the definitions of search, which belong to the cluster that this node leaves.</summary>
-    internal void ForgetDefinitions() => _storage.Indexes.Reset();
+    public void ForgetDefinitions() => _storage.Indexes.Reset();
 
     /// <summary>The first few ranges of ascending slots, as <c>0-5460 7000 …</c>.</summary>
     private static string Ranges(List<int> slots)

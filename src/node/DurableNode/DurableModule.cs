@@ -150,6 +150,8 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
         Machine!.Leading!.Slots.ToSet().Count, primary, cluster.Routing.Find(primary)?.Endpoint ?? "address unknown",
         silentMs < 0 ? null : silentMs));
 
+    void IShardHost.BecomeSpare() => cluster.Operate(static op => op.Detach());
+
     void IShardHost.Notice(string line, EventKind kind) => cluster.Notice(line, kind);
 
     void IShardHost.Warn(string line, EventKind kind) => cluster.Warn(line, kind);

@@ -328,7 +328,8 @@ public static class SlotMigrationCommands
         return slots.Count > 0;
     }
 
-    private static bool TryRanges(ref CommandContext call, int from, int end, out SlotSet slots)
+    /// <summary>Reads pairs of a first and a last slot. False after an error reply.</summary>
+    public static bool TryRanges(ref CommandContext call, int from, int end, out SlotSet slots)
     {
         slots = new SlotSet();
         if (end <= from || (end - from) % 2 != 0)

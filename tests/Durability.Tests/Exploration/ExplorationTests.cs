@@ -5,8 +5,8 @@ using Xunit;
 namespace Hexad.Durability.Tests.Exploration;
 
 /// <summary>
-/// HEXAD_EXPLORE=n takes n times as many random walks, and HEXAD_EXPLORE_BOUNDS=nodes,members,terms,changes,writes,restarts,late visits all
-/// states within these bounds instead of the usual ones.
+/// HEXAD_EXPLORE=n takes n times as many random walks, and HEXAD_EXPLORE_BOUNDS=nodes,members,terms,changes,writes,restarts,late[,releases]
+/// visits all states within these bounds instead of the usual ones.
 /// </summary>
 public sealed class ExplorationTests(ITestOutputHelper output)
 {
@@ -17,7 +17,7 @@ public sealed class ExplorationTests(ITestOutputHelper output)
         long.Parse(Environment.GetEnvironmentVariable("HEXAD_EXPLORE") ?? "1", CultureInfo.InvariantCulture);
 
     public static TheoryData<string> SmallBounds => Environment.GetEnvironmentVariable("HEXAD_EXPLORE_BOUNDS") is { } bounds ? [bounds]
-        : ["3,2,1,2,0,0,0", "3,2,1,0,1,1,0", "3,2,1,0,1,0,1"];
+        : ["3,2,1,2,0,0,0", "3,2,1,0,1,1,0", "3,2,1,0,1,0,1", "3,2,1,1,0,0,0,1"];
 
     public static TheoryData<string> Rules => [.. Enum.GetNames<Rule>()[1..]];
 
@@ -26,7 +26,7 @@ public sealed class ExplorationTests(ITestOutputHelper output)
     public void No_state_of_a_shard_within_small_bounds_breaks_a_promise(string bounds)
     {
         int[] n = Array.ConvertAll(bounds.Split(','), static count => int.Parse(count, CultureInfo.InvariantCulture));
-        AssertSafe(Explorer.All(new ShardWorld(new Bounds(n[0], n[1], n[2], n[3], n[4], n[5], n[6]))), "states");
+        AssertSafe(Explorer.All(new ShardWorld(new Bounds(n[0], n[1], n[2], n[3], n[4], n[5], n[6], n.Length > 7 ? n[7] : 0))), "states");
     }
 
     [Fact, Trait("length", "long")]
@@ -38,10 +38,23 @@ public sealed class ExplorationTests(ITestOutputHelper output)
         AssertSafe(Explorer.All(new MoveWorld(terms: 2, attempts: 2, writes: 1)), "states");
 
     [Fact]
+    public void No_state_of_two_managers_breaks_a_promise() => AssertSafe(Explorer.All(new ManagerWorld(Scale > 1 ? 6 : 3)), "states");
+
+    [Theory]
+    [InlineData(StepCheck.CompareAndSet)]
+    [InlineData(StepCheck.Confirmation)]
+    [InlineData(StepCheck.SameRecord)]
+    [InlineData(StepCheck.OnlySpares)]
+    [InlineData(StepCheck.NoOpenMove)]
+    public void Without_any_one_check_two_managers_break_a_promise(StepCheck check) =>
+        Assert.NotNull(Explorer.All(new ManagerWorld(plans: 3, check)).Violation);
+
+    [Fact]
     public void No_random_walk_beyond_these_bounds_breaks_a_promise()
     {
         AssertSafe(Explorer.Walk(new ShardWorld(Three), 2000 * Scale), "walks");
         AssertSafe(Explorer.Walk(new ShardWorld(Five), 2000 * Scale), "walks");
+        AssertSafe(Explorer.Walk(new ShardWorld(Three with { Releases = 3 }), 300 * Scale), "walks");
         AssertSafe(Explorer.Walk(new MoveWorld(terms: 5, attempts: 5, writes: 5), 500 * Scale), "walks");
     }
 
@@ -53,6 +66,7 @@ public sealed class ExplorationTests(ITestOutputHelper output)
         Rule rule = Enum.Parse<Rule>(name);
         Finding finding = rule switch
         {
+            >= Rule.EnoughCopies => Explorer.Walk(new ShardWorld(Three with { Releases = 2, Restarts = 0 }, rule), MaxWalks),
             >= Rule.StagedFirst => Explorer.All(new MoveWorld(terms: 1, attempts: 1, writes: 1, rule)),
             Rule.OwnTermFirst => Explorer.Walk(Explorer.After(new ShardWorld(Three, rule),
                 "1 stands, 0 promises, 10 saves, 0 answers, 2 promises, 12 saves, 2 answers, 1 claims, 1 restarts"), MaxWalks),

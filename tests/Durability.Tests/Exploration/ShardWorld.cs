@@ -14,7 +14,9 @@ namespace Hexad.Durability.Tests.Exploration;
 /// <param name="Writes">Writes of clients.</param>
 /// <param name="Restarts">Restarts, with or without data.</param>
 /// <param name="Late">Answers and confirmations that stay in the network, to arrive at any time and any number of times.</param>
-internal readonly record struct Bounds(int Nodes, int Members, int Terms, int Changes, int Writes, int Restarts, int Late);
+/// <param name="Releases">Replicas that a manager wants to empty. It wants to keep all members but one.</param>
+internal readonly record struct Bounds(
+    int Nodes, int Members, int Terms, int Changes, int Writes, int Restarts, int Late, int Releases = 0);
 
 /// <summary>
 /// One shard without any policy: each member stands, proposes and gives up at any time. Every request that was ever sent stays available to
@@ -31,6 +33,7 @@ internal sealed class ShardWorld : IWorld<ShardWorld>
     private ImmutableArray<(ShardRecord Record, int StoredBy)> _records = [];
     private ImmutableArray<string> _streams = [];
     private ImmutableArray<Message> _late = [];
+    private ImmutableArray<Release> _releases = [];
     private string _answered = "";
     private MonotonicMs _now = new(TickMs);
 
@@ -90,6 +93,8 @@ internal sealed class ShardWorld : IWorld<ShardWorld>
             if (!term.IsNone && voter.MayAnnounce(term) && !_asked.Contains(term)) _asked = _asked.Add(term);
             if (_nodes[n].Tenure is not { } tenure) continue;
             Announce(tenure.Proposed);
+            foreach ((Member member, _) in tenure.Releases)
+                if (tenure.DecidedReleaseOf(member) is { } release && !_releases.Contains(release)) _releases = _releases.Add(release);
             if (!tenure.Commit.CoversMarker) continue;
             string committed = _nodes[n].Log[..(int)tenure.Commit.Committed.Value];
             if (Has(committed, _answered)) _answered = committed;
@@ -104,7 +109,8 @@ internal sealed class ShardWorld : IWorld<ShardWorld>
 
     public ulong Fingerprint()
     {
-        ulong sum = 0;
+        ulong sum = (ulong)_left.Releases;
+        foreach (Release release in _releases) sum += new Digest(4).And(release.Member).And(release.Stamp).Value;
         foreach (Term term in _asked) sum += new Digest(1).And(term).Value;
         foreach ((ShardRecord record, int storedBy) in _records) sum += new Digest(2).And(record).And(storedBy).Value;
         foreach (Message late in _late)
@@ -172,6 +178,8 @@ internal sealed class ShardWorld : IWorld<ShardWorld>
             return;
         }
 
+        foreach (Release release in _releases)
+            if (release.Frees(MemberOf(n), PositionOf(n), _without)) steps.Add(new("empties itself", n, 0.03, w => w.Empty(n)));
         for (int p = 0; p < _left.Members; p++)
         {
             int primary = p;
@@ -192,6 +200,12 @@ internal sealed class ShardWorld : IWorld<ShardWorld>
         if (tenure.MayBegin(_now, _nodes[n].GrantedUntil)) steps.Add(new("begins", n, 2, w => w.Begin(n)));
         if (tenure.Commit.HasBegun && _left.Writes > 0) steps.Add(new("writes", n, 0.3, w => w.Write(n)));
         if (tenure.Commit.HasBegun && tenure.Commit.Own.Value < _nodes[n].Log.Length) steps.Add(new("syncs", n, 2, w => w.Sync(n)));
+        for (int r = 0; r < _left.Members && _left.Releases > 0 && tenure.Commit.HasBegun; r++)
+        {
+            Member replica = MemberOf(r);
+            steps.Add(new("releases", n, 0.1, w => w.Release(w._nodes[n].Tenure!, replica)));
+        }
+
         if (_left.Changes == 0 || !tenure.CanChange) return;
         foreach (Member member in tenure.Proposed.InSync)
             if (member.Node != tenure.Term.Node) steps.Add(new("removes", n, 0.1, w => w.Change(n, t => t.TryRemove(member))));
@@ -288,6 +302,19 @@ internal sealed class ShardWorld : IWorld<ShardWorld>
     private void Change(int n, Func<Tenure, bool> tryChange)
     {
         if (tryChange(_nodes[n].Tenure!)) _left = _left with { Changes = _left.Changes - 1 };
+    }
+
+    private void Release(Tenure tenure, Member replica)
+    {
+        if (!tenure.TryRelease(replica, _left.Members - 1)) return;
+        _left = _left with { Releases = _left.Releases - 1 };
+        if (tenure.Proposed.InSync.Length < _left.Members - 1) Violation = "a release takes the shard below its copies";
+    }
+
+    private void Empty(int n)
+    {
+        if (MayBeElected(n)) Violation = "a copy is emptied on which the shard may count";
+        (_nodes[n].Log, _nodes[n].Life, _nodes[n].Link) = ("", _nodes[n].Life + 1, default);
     }
 
     private void Connect(int n, int primary)

@@ -22,6 +22,7 @@ public sealed class EntryTests
         _region.Lose(_region[0]);
         Assert.Equal(Entry, Ask(2, "GET a"));
 
+        Assert.Equal(Ok, _region.Ask(_region[2], "CONFIG SET cluster-call-timeout 2000"));
         _region.Lose(_region[1]);
         Assert.StartsWith("-TRYAGAIN", Ask(2, "AMEND SET ab 3"));
         Assert.StartsWith("-TRYAGAIN", Ask(2, "GET a"));

@@ -38,6 +38,9 @@ public interface IShardHost
     /// <summary>This node has replaced a primary that it had not heard for this long; negative after a hand-over.</summary>
     void Replaced(NodeId primary, long silentMs);
 
+    /// <summary>This replica has left the shard that has released it. It is to become a primary without slots and data.</summary>
+    void BecomeSpare();
+
     void Notice(string line, EventKind kind = EventKind.Detail);
 
     void Warn(string line, EventKind kind = EventKind.Detail);

@@ -6,6 +6,7 @@
 //   Tenure       the primary of a term changes the record, one decided change at a time
 //   CommitRule   how far the stream is confirmed by all that may become the primary, and the read lease
 //   MoveRule     slots pass between two shards
+//   Release      when a replica may drop its data
 using System;
 
 namespace Hexad.Durability;
@@ -72,4 +73,16 @@ internal enum Rule
 
     /// <summary>The source forgets a move only after a later record of the target than the one that had it.</summary>
     SettledFirst = 1 << 18,
+
+    /// <summary>A replica is released only if enough other members stay in the set.</summary>
+    EnoughCopies = 1 << 19,
+
+    /// <summary>A replica learns of its release when that record is decided.</summary>
+    DecidedRelease = 1 << 20,
+
+    /// <summary>A released life does not enter the set again in that term.</summary>
+    Barred = 1 << 21,
+
+    /// <summary>A release is void for a replica that has data of a later term.</summary>
+    ReleaseTerm = 1 << 22,
 }

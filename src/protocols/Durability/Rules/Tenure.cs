@@ -36,6 +36,9 @@ internal sealed class Tenure
 
     public CommitRule Commit { get; private set; }
 
+    /// <summary>The lives that this term has barred from the set.</summary>
+    public ImmutableArray<Release> Releases { get; private set; } = [];
+
     public bool IsSettled => ReferenceEquals(Decided, Proposed);
 
     public bool CanChange => (IsSettled || (_without & Rule.ClaimFirst) != 0) && Proposed.Mode != ShardMode.Off;
@@ -64,11 +67,27 @@ internal sealed class Tenure
     public bool Names(Member member) => Proposed.IsInSync(member) || Decided?.IsInSync(member) == true;
 
     public bool TryAdd(Member replica) =>
-        Proposed.LifeOf(replica.Node).IsNone && Commit.HasCaughtUp(replica)
+        Proposed.LifeOf(replica.Node).IsNone && Commit.HasCaughtUp(replica) && (!Bars(replica) || (_without & Rule.Barred) != 0)
         && TryPropose(Proposed with { InSync = Proposed.InSync.Add(replica) });
 
     public bool TryRemove(Member replica) =>
         replica.Node != Term.Node && Proposed.IsInSync(replica) && TryPropose(Proposed with { InSync = Proposed.InSync.Remove(replica) });
+
+    /// <summary>Proposes a record without a replica, and bars it, if at least <paramref name="copies"/> members stay.</summary>
+    public bool TryRelease(Member replica, int copies)
+    {
+        ImmutableArray<Member> staying = Proposed.InSync.RemoveAll(member => member.Node == replica.Node);
+        if (replica.Node == Term.Node || Proposed.Mode != ShardMode.On || (staying.Length < copies && (_without & Rule.EnoughCopies) == 0)
+            || !TryPropose(Proposed with { InSync = staying })) return false;
+        Releases = Releases.Add(new Release(replica, Proposed.Stamp));
+        return true;
+    }
+
+    public bool Bars(Member replica) => ReleaseOf(replica) is not null;
+
+    /// <summary>The release that a replica may learn of; null if there is none.</summary>
+    public Release? DecidedReleaseOf(Member replica) =>
+        ReleaseOf(replica) is { } release && (release.Stamp <= Decided?.Stamp || (_without & Rule.DecidedRelease) != 0) ? release : null;
 
     /// <summary>Any two majorities of the old and the new voters must have a node in common.</summary>
     public bool TrySetVoters(ImmutableArray<NodeId> voters)
@@ -95,6 +114,13 @@ internal sealed class Tenure
         var copy = (Tenure)MemberwiseClone();
         copy.Commit = Commit.Copy();
         return copy;
+    }
+
+    private Release? ReleaseOf(Member replica)
+    {
+        foreach (Release release in Releases)
+            if (release.Member == replica) return release;
+        return null;
     }
 
     private bool TryPropose(ShardRecord changed)

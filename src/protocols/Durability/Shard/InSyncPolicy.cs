@@ -109,7 +109,8 @@ internal sealed class InSyncPolicy(
         Replica replica = Of(node);
         replica.Lag.Update(progress.Offset, data.Position.Offset, _lagNow);
         long pendingMs = replica.Lag.PendingMs(_lagNow);
-        bool isLeaving = routing.Find(node) is not { IsGone: false } || beats.Find(node)?.Answer?.Has(MessageTraits.Stopping) == true;
+        bool isLeaving = routing.Find(node) is not { IsGone: false } || beats.Find(node)?.Answer?.Has(MessageTraits.Stopping) == true
+            || tenure.Bars(progress.Member);
         if (isLeaving || (progress.IsAwaited && pendingMs >= host.TimeoutMs / 2))
         {
             Dismiss(node, replica, !isLeaving);

@@ -170,6 +170,21 @@ internal sealed class Leadership : ITermCommit
         return true;
     }
 
+    /// <summary>Proposes to release a replica. Returns why not, or null. Only copies that answer and can store count.</summary>
+    public string? Release(NodeId replica, int copies)
+    {
+        if (Beats.Recent(replica, _host.TimeoutMs / 2) is not { Life.IsNone: false } answer || replica == _local.Myself)
+            return $"{_local.Name(replica)} is no replica of this shard that answers and has loaded its data";
+        int staying = Tenure.Proposed.InSync.Count(member => member.Node != replica && _routing.Find(member.Node) is { IsGone: false }
+            && Beats.Recent(member.Node, _host.TimeoutMs / 2) is { } own && own.Life == member.Life
+            && !own.Has(MessageTraits.CannotStore | MessageTraits.Stopping));
+        if (staying < copies) return $"Fewer than {copies} healthy copies would stay in sync";
+        if (IsHandingOver || !IsCurrent || !Tenure.TryRelease(new Member(replica, answer.Life), copies))
+            return "The shard is changing its primary or its record";
+        _host.Notice($"Releasing {_local.Name(replica)} from the shard.", EventKind.Change);
+        return null;
+    }
+
     /// <summary>Whether a promise to a later term keeps a node from storing records, and no claim has followed it.</summary>
     public bool IsOutbid()
     {

@@ -25,6 +25,7 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     private MonotonicMs _lostAt = ports.Host.Now;
     private string? _stopReason;
     private MessageTraits _reported;
+    private Release? _release;
 
     public ShardState State => state;
 
@@ -42,6 +43,9 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
     public bool IsFollowing => !_followed.IsNone && state.Leader == _followed.Node && !witness.IsLeaderLost(state);
 
     public bool IsInSync => Serving is not null || (IsFollowing && _isInDecidedSet && _data.IsLoaded && Record.IsInSync(Me));
+
+    /// <summary>Whether this replica is to drop its data. One that has lost its primary keeps it, as a last resort.</summary>
+    public bool IsReleased => _release is { } release && IsFollowing && _data.IsLoaded && release.Frees(Me, _data.Position);
 
     /// <summary>Whether a hand-over has begun, and no successor has been heard yet.</summary>
     public bool IsHandingOver => Leadership?.IsHandingOver == true || _handedOver is not null;
@@ -115,6 +119,11 @@ internal sealed class Membership(ShardState state, Witness witness, LocalNode lo
                 break;
             case MessageKind.Stored:
                 Leadership?.Beats.Answered(sender, message);
+                if (Serving?.Tenure.DecidedReleaseOf(new Member(sender, message.Life)) is { } release)
+                    local.Send(sender, new(MessageKind.Released, state.Shard) { Stamp = release.Stamp, ReleasedLife = message.Life });
+                break;
+            case MessageKind.Released when message.Stamp.Term.Node == sender:
+                _release = new Release(new Member(local.Myself, message.ReleasedLife), message.Stamp);
                 break;
             case MessageKind.Report or MessageKind.Promise:
                 Succession?.Answered(sender, message);

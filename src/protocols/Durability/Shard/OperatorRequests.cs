@@ -22,6 +22,9 @@ internal sealed class OperatorRequests(LocalNode local, IShardHost host)
         record => record is not null && slots.Without(record.Slots).IsEmpty,
         tenure => tenure.TrySetSlots(tenure.Proposed.Slots.With(slots), tenure.Proposed.Moves));
 
+    public void AwaitDecision(Stamp proposed, Action<string?> done) =>
+        Add(done, record => record?.Term == proposed.Term && record.Stamp >= proposed, static _ => { });
+
     public void Step(Membership? member)
     {
         foreach (Request request in _open.ToArray())

@@ -8,6 +8,9 @@ namespace Hexad.Durability;
 /// <summary>The lines of INFO durability from which a tool decides how a shard in trouble goes on.</summary>
 internal static class RecoveryFacts
 {
+    /// <summary>No other record of any shard has this name.</summary>
+    public static string NameOf(ShardRecord record) => $"{record.Shard}/{record.Stamp}".Replace(':', '/');
+
     public static IEnumerable<(string Name, string Value)> Of(RecordFile file, Witness witness, Membership? member, ShardPorts ports)
     {
         NodeId[] heard = [.. file.Shards
@@ -18,6 +21,7 @@ internal static class RecoveryFacts
         ShardRecord record = member.Record;
         Term data = ports.Data.Position.Term;
         SlotRanges slots = ports.Routing.WithoutOutdated(record.Slots);
+        yield return ("durability_record", NameOf(record));
         yield return ("durability_slots", slots.ToSet().Describe(','));
         yield return ("durability_slots_taken", record.Slots.Without(slots).ToSet().Describe(','));
         yield return ("durability_data_takeover_time", data.TakeoverTime.ToString(CultureInfo.InvariantCulture));

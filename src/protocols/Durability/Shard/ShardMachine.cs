@@ -231,6 +231,20 @@ public sealed class ShardMachine : IShardDecisions
         return null;
     }
 
+    /// <summary>Whether <c>durability_record</c> of INFO still has this value, and no change is open.</summary>
+    public bool HasRecord(string name) =>
+        _member is null ? name == "none" : name == RecoveryFacts.NameOf(_member.Record) && _member.Leadership?.Tenure.IsSettled != false;
+
+    /// <summary>Makes a replica a spare. Returns an error, or later calls <paramref name="done"/> with null or an error.</summary>
+    public string? Release(NodeId replica, int copies, Action<string?> done)
+    {
+        if (_member?.Serving is not { } serving) return NoPrimary;
+        if (serving.Release(replica, copies) is { } refusal) return refusal;
+        _requests.AwaitDecision(serving.Tenure.Proposed.Stamp, done);
+        _tickAt = default;
+        return null;
+    }
+
     public void AddSlots(SlotRanges slots, Action<string?> done)
     {
         if (_member?.Serving is not { } serving) done(NoPrimary);
@@ -371,6 +385,7 @@ public sealed class ShardMachine : IShardDecisions
     {
         EnterOrLeave();
         _member?.Step();
+        if (_member is { IsReleased: true } && TryLeave() is null) _host.BecomeSpare();
         if (_member is { State.Last: null } member && member.Leadership?.LastRecord() is { } last) _file.Finish(member.State, last);
         if (_requests.IsEmpty) return;
         _requests.Step(_member);

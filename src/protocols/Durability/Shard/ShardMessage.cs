@@ -47,6 +47,9 @@ internal enum MessageKind
 
     /// <summary>From the target of a move: the outcome is decided.</summary>
     Settled,
+
+    /// <summary>From a primary: the decided record with this stamp has released a life of the receiver.</summary>
+    Released,
 }
 
 /// <summary>What the sender of a message says about itself or its request.</summary>
@@ -93,11 +96,12 @@ internal enum MessageTraits
 }
 
 /// <summary>
-/// A message, as three lines of text. A node ignores kinds and traits that it does not know, and further lines.
+/// A message, as three or four lines of text. A node ignores kinds and traits that it does not know, and further lines.
 ///
 ///     kind shard traits term stamp life position [committed-write]
 ///     record, or nothing
 ///     move, or nothing
+///     [released life]
 /// </summary>
 internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
 {
@@ -120,20 +124,24 @@ internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
 
     public Move? Move { get; init; }
 
+    public Life ReleasedLife { get; init; }
+
     /// <summary>Whether the sender would stand, and can store.</summary>
     public bool IsAble => Has(MessageTraits.Eligible | MessageTraits.LastResort) && !Has(MessageTraits.CannotStore);
 
     private string CommittedField =>
         CommittedWrite.Value == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $" {CommittedWrite.Value}");
 
+    private string ReleasedLine => ReleasedLife.IsNone ? "" : $"\n{ReleasedLife}";
+
     public static bool TryParse(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out ShardMessage? message)
     {
         message = null;
         ShardRecord? record = null;
         Move? move = null;
-        if (Encoding.Latin1.GetString(bytes).Split('\n') is not [var head, var second, var third, ..]
+        if (Encoding.Latin1.GetString(bytes).Split('\n') is not [var head, var second, var third, .. var more]
             || head.Split(' ') is not { Length: >= 7 } fields
-            || !Fields.TryCount(fields[0], out long kind) || kind > (long)MessageKind.Settled
+            || !Fields.TryCount(fields[0], out long kind) || kind > (long)MessageKind.Released
             || !ShardId.TryParse(fields[1], out ShardId shard) || shard.IsNone || !Fields.TryCount(fields[2], out long traits)
             || !Term.TryParse(fields[3], out Term term) || !Stamp.TryParse(fields[4], out Stamp stamp)
             || !Life.TryParse(fields[5], out Life life) || !Position.TryParse(fields[6], out Position position)
@@ -149,6 +157,7 @@ internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
             CommittedWrite = fields.Length > 7 && Fields.TryCount(fields[7], out long write) ? new ReplicationOffset(write) : default,
             Record = record,
             Move = move,
+            ReleasedLife = more is [var fourth, ..] && Life.TryParse(fourth, out Life released) ? released : default,
         };
         return true;
     }
@@ -156,5 +165,5 @@ internal sealed record ShardMessage(MessageKind Kind, ShardId Shard)
     public bool Has(MessageTraits trait) => (Traits & trait) != 0;
 
     public byte[] ToBytes() => Encoding.Latin1.GetBytes(string.Create(CultureInfo.InvariantCulture,
-        $"{(int)Kind} {Shard} {(int)Traits} {Term} {Stamp} {Life} {Position}{CommittedField}\n{Record}\n{Move}"));
+        $"{(int)Kind} {Shard} {(int)Traits} {Term} {Stamp} {Life} {Position}{CommittedField}\n{Record}\n{Move}{ReleasedLine}"));
 }
