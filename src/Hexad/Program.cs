@@ -11,6 +11,7 @@ using Hexad.ClusterTool;
 using Hexad.Core;
 using Hexad.Engine;
 using Hexad.Host.Process;
+using Hexad.Machines;
 using Hexad.Options;
 using Hexad.Up;
 
@@ -25,6 +26,12 @@ internal static class Program
 {
     private const string Usage = """
         Usage: hexad PROGRAM [argument…]
+
+          init [option]…                     Sets up the first machine of a cluster
+          join TOKEN [option]…               Sets up a further machine
+          token                              Prints a new token for join
+          service start|stop|restart         Controls the service of this machine
+          rotate password|authority|secrets  Replaces a secret on all machines
 
           server [CONF]… [--option value]…   Runs one node per configuration file (redis-server)
           cli [option]… [command]…           Sends commands to a server, interactively or one at a time (redis-cli)
@@ -83,6 +90,8 @@ internal static class Program
         }
     }
 
+    private static readonly MachinePrograms OfMachine = new(static arguments => ServerProgram.Run("hexad service", arguments));
+
     private static readonly IReadOnlyList<SubProgram> Programs =
     [
         new("server", ["redis-server"], ServerProgram.Run),
@@ -95,6 +104,8 @@ internal static class Program
         new("up", [], RunLocalCluster),
         new("down", [], RunLocalCluster),
         new("kubernetes-zone", [], FirstProcess.EndsOnSigterm(KubernetesZone.Run)),
+        .. OfMachine.Names.Select(static name => new SubProgram(
+            name, [], FirstProcess.EndsOnSigterm((_, arguments) => OfMachine.Run(name, arguments, ToolConsole.OfProcess())))),
     ];
 
     private static int RunLocalCluster(string name, string[] arguments) => UpProgram.Run(name, arguments, PrintVersion);

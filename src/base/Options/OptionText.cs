@@ -8,7 +8,7 @@ using Hexad.Core;
 namespace Hexad.Options;
 
 /// <summary>Called by the generated part of <see cref="NodeOptions"/>.</summary>
-internal static class OptionText
+public static class OptionText
 {
     public static string? Set(ReadOnlySpan<string> arguments, OptionRow row, ref bool value)
     {

@@ -151,5 +151,6 @@ public static class MachineSecrets
 
     /// <summary>Whether a secret may have this name.</summary>
     public static bool IsName(string name) =>
-        name is [not '.', ..] and { Length: <= 64 } && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.');
+        name is [not '.', ..] and { Length: <= 64 } && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.')
+        && !name.EndsWith(".new", StringComparison.Ordinal);
 }

@@ -27,7 +27,7 @@ internal static class Peers
     public static List<Endpoint> Of(MachineDirectory machine) => Endpoints(CallOwn(machine, "MACHINES"));
 
     /// <summary>The same with those of its standbys or its source, which have the same passwords and authority.</summary>
-    public static List<Endpoint> OfAllRegions(MachineDirectory machine) => Endpoints(CallOwn(machine, "ALL-MACHINES"));
+    public static List<Endpoint> OfAllRegions(MachineDirectory machine) => new Regions(machine).AllServices();
 
     public static string[] CallOwn(MachineDirectory machine, string request, params string[] arguments) =>
         Call(machine, machine.Settings.ServiceAt(machine.Settings.Address), request, arguments);
@@ -42,8 +42,29 @@ internal static class Peers
         catch (ConnectionException e)
         {
             throw new MachineException($"The service of the machine {service.Host} does not answer at port {service.Port}: {e.Message}. "
-                + "Start it there with 'hexad service start'.");
+                + "Start it there with 'hexad service start'."
+                + (service.Host == machine.Settings.Address ? "" : $" If it is gone for good, run 'hexad drain {service.Host} --lost'."));
         }
+    }
+
+    /// <summary>Sends a request to the first service that takes it. If none does, the error is that of the first.</summary>
+    public static (Endpoint Service, string[] Reply) CallAny(
+        MachineDirectory machine, IEnumerable<Endpoint> services, string request, params string[] arguments)
+    {
+        MachineException? first = null;
+        foreach (Endpoint service in services)
+        {
+            try
+            {
+                return (service, Call(machine, service, request, arguments));
+            }
+            catch (MachineException e)
+            {
+                first ??= e;
+            }
+        }
+
+        throw first ?? new MachineException("This machine knows no other.");
     }
 
     /// <summary>Sends a request; a refusal is a <see cref="MachineException"/>.</summary>

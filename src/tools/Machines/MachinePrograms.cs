@@ -1,0 +1,101 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary>The commands that set a machine up and run it.</summary>
+/// <param name="runServer">The program <c>hexad server</c>.</param>
+public sealed class MachinePrograms(Func<string[], int> runServer)
+{
+    public IEnumerable<string> Names => Commands.Select(static command => command.Name);
+
+    private MachineCommand[] Commands =>
+    [
+        new("init", "", "Sets up the first machine of a cluster, and starts its service. The cluster serves once two more have joined.",
+            InitCommand.Flags, line => SetUp(line, new InitCommand(line).SetUp, new InitCommand(line).Report)),
+        new("join", "TOKEN", "Sets up a further machine, and starts its service. 'hexad init' and 'hexad token' print a token.",
+            JoinCommand.Flags, line => SetUp(line, new JoinCommand(line).SetUp, new JoinCommand(line).Report)),
+        new("token", "", "Prints a new token for 'hexad join'. It gives its holder all secrets of the cluster.",
+            [new("--valid", "DURATION", "How long it can be used (default: 1d)")], PrintToken),
+        new("service", "start|stop|restart|run|wait", """
+            Controls the service of this machine: its nodes, and the duties that keep the cluster whole.
+              start     Starts it, with systemd or in the background.
+              stop      Hands the primaries over to other machines, and stops it.
+              restart   Both, and waits until its nodes have caught up. Then the next machine can restart.
+              run       Runs it in this process.
+              wait      Waits until its nodes have caught up.
+            """, [], ControlService),
+        RotateCommand.Command,
+    ];
+
+    /// <summary>Runs the command with one of the <see cref="Names"/>; returns the exit code.</summary>
+    public int Run(string name, string[] arguments, ToolConsole console) =>
+        Commands.Single(command => command.Name == name).Run(arguments, console);
+
+    private static int PrintToken(CommandLine line)
+    {
+        long expiration = Ambient.UnixMs + (line.DurationMs("--valid") ?? JoinToken.DefaultLifetimeMs);
+        line.Print($"{JoinToken.Issue(line.Machine, Peers.Of(line.Machine), expiration)}");
+        return 0;
+    }
+
+    private int SetUp(CommandLine line, Action write, Action<MembershipState> report)
+    {
+        var control = new ServiceControl(line.Directory);
+        NewMachine.Attempt(() =>
+        {
+            if (line.Has("--foreground") && control.UsesSystemd)
+                throw new MachineException($"systemd runs the service of {line.Directory.Root}. With --foreground, add --dir.");
+            write();
+        });
+        if (line.Has("--foreground")) return new MachineService(line.Machine, runServer).Run(whenStarted: ReportAside);
+        control.Start();
+        report(control.AwaitMembership(line.Print));
+        if (!control.UsesSystemd)
+            line.Print($"\nThe service runs in the background. After a reboot, start it with '{line.Typed("service start")}'.");
+        return 0;
+
+        void ReportAside()
+        {
+            try
+            {
+                report(control.AwaitMembership(line.Print));
+            }
+            catch (Exception e) when (MachineException.IsExpected(e))
+            {
+                line.Print(e.Message);
+            }
+        }
+    }
+
+    private int ControlService(CommandLine line)
+    {
+        if (line.Argument is not ("start" or "stop" or "restart" or "run" or "wait" or "duties"))
+            throw new MachineException("Name what to do: start, stop, restart, run or wait.");
+        var control = new ServiceControl(line.Machine);
+        switch (line.Argument)
+        {
+            case "run":
+                return new MachineService(line.Machine, runServer).Run();
+            case "duties":
+                using (var duties = new DutyProcess(line.Machine, line.Console)) return duties.Run();
+            case "stop":
+                control.Stop();
+                return 0;
+            case "start":
+                control.Start();
+                control.AwaitMembership(line.Print);
+                return 0;
+            case "restart":
+                control.Stop();
+                control.Start();
+                break;
+        }
+
+        return control.AwaitNodes() ? 0 : throw new MachineException(
+            $"The service runs, but its nodes have not caught up. Stop no other machine, and see '{line.Typed("status")}'.");
+    }
+}

@@ -1,0 +1,66 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad rotate</c> replaces a secret on all machines of all regions, while they serve.</summary>
+internal static class RotateCommand
+{
+    public static readonly MachineCommand Command = new("rotate", "password|authority|secrets", """
+        Replaces a secret on all machines, also those of a second region. If it is interrupted, run it again.
+          password    The password of applications. The old one works until --finish.
+          authority   The certificate authority. The old one signs until --finish.
+          secrets     Those between nodes and between machines. All tokens become invalid.
+        """,
+        [
+            new("--finish", "", "Takes the old password or authority away, once all clients have the new one"),
+            new("--forget-other-regions", "", "Leaves out the other regions from now on, since they are gone for good"),
+        ],
+        Run);
+
+    private static int Run(CommandLine line)
+    {
+        if (line.Argument is not ((MachineSecrets.Password or MachineSecrets.Authority or "secrets") and string name))
+            throw new MachineException("Name what to replace: password, authority or secrets.");
+        MachineDirectory machine = line.Machine;
+        if (MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
+        if (line.Has("--forget-other-regions")) new Regions(machine).Forget();
+        // The list is read for each round, since a machine may have joined.
+        var rotation = new Rotation(machine, secrets => Peers.Share(machine, InOrder(Peers.OfAllRegions(machine)), secrets));
+        string finish = line.Typed($"rotate {name} --finish");
+        if (name == "secrets")
+        {
+            foreach (string secret in Rotation.Internal)
+            {
+                rotation.Offer(secret);
+                rotation.Finish(secret);
+            }
+
+            line.Print("The secrets between nodes and between machines are new, and all earlier tokens are invalid.");
+        }
+        else if (line.Has("--finish"))
+        {
+            bool hasBegun = rotation.HasBegun(name);
+            rotation.Finish(name);
+            line.Print(hasBegun ? $"Only the new {name} is accepted now."
+                : $"There is only one {name}. To replace it, run '{line.Typed($"rotate {name}")}'.");
+        }
+        else if (name == MachineSecrets.Password)
+        {
+            rotation.Switch(name);
+            line.Print($"{ClientAccess.Describe(machine)}\nGive all clients this new password. Then run '{finish}'.");
+        }
+        else
+        {
+            rotation.Offer(name);
+            line.Print($"{machine.TrustFile} now has the old and the new authority. Give it to all clients. Then run '{finish}'.");
+        }
+
+        return 0;
+    }
+
+    private static List<Endpoint> InOrder(List<Endpoint> services) => [.. services.OrderBy(static at => $"{at}", StringComparer.Ordinal)];
+}

@@ -1,0 +1,65 @@
+// A secret is replaced in three rounds. Each reaches all machines before the next begins, so any two machines always accept each other.
+//
+//   round   used   also accepted
+//   1       old    new, as "next"
+//   2       new    old, as "former"
+//   3       new
+//
+// A machine's own files show how far an interrupted rotation has come, and any machine can go on with it.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary>Replaces secrets on running machines.</summary>
+/// <param name="machine">This machine.</param>
+/// <param name="share">Stores secrets on all machines, in the order of the dictionary.</param>
+internal sealed class Rotation(MachineDirectory machine, Action<OrderedDictionary<string, string>> share)
+{
+    /// <summary>The secrets that no client knows.</summary>
+    public static readonly string[] Internal = [MachineSecrets.NodePassword, MachineSecrets.BusSecret, MachineSecrets.ServiceKey];
+
+    public static string NewValue(string name) => name == MachineSecrets.Authority
+        ? CertificateAuthority.Create(Ambient.Time.GetUtcNow()).Pem.TrimEnd('\n') : Convert.ToHexStringLower(Ambient.RandomBytes(20));
+
+    public bool HasBegun(string name) => machine.AcceptedSecrets(name).Length > 1;
+
+    /// <summary>Round 1.</summary>
+    public void Offer(string name)
+    {
+        if (HasBegun(name)) share(new() { [MachineSecrets.Next(name)] = NewOf(name) });
+        else share(new() { [MachineSecrets.Former(name)] = "", [MachineSecrets.Next(name)] = NewValue(name) });
+    }
+
+    /// <summary>Rounds 1 and 2.</summary>
+    public void Switch(string name)
+    {
+        Offer(name);
+        share(new()
+        {
+            [MachineSecrets.Former(name)] = machine.FindSecret(MachineSecrets.Former(name)) ?? machine.Secret(name),
+            [name] = NewOf(name),
+            [MachineSecrets.Next(name)] = "",
+        });
+    }
+
+    /// <summary>Round 3, after what an interruption may have left of the others.</summary>
+    public void Finish(string name)
+    {
+        if (HasBegun(name)) Switch(name);
+        share(new() { [MachineSecrets.Former(name)] = "" });
+    }
+
+    /// <summary>Refuses the first round of a second rotation. All go through the machines in one order, so the first decides.</summary>
+    public static void RequireNoOther(MachineDirectory machine, IEnumerable<KeyValuePair<string, string>> secrets)
+    {
+        if (secrets.Any(secret => secret.Key.StartsWith(MachineSecrets.Next(""), StringComparison.Ordinal) && secret.Value.Length > 0
+            && machine.FindSecret(secret.Key) is { } offered && offered != secret.Value.TrimEnd('\n')))
+            throw new MachineException($"Another rotation has begun. To finish it, run this command on {machine.Settings.Address}.");
+    }
+
+    private string NewOf(string name) => machine.FindSecret(MachineSecrets.Next(name)) ?? machine.Secret(name);
+}

@@ -1,0 +1,102 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary>Calls the nodes of this machine.</summary>
+internal sealed class LocalNodes(MachineDirectory machine)
+{
+    private static readonly ConnectOptions Timeouts = new() { ConnectTimeoutMs = 3000, ReplyTimeoutMs = 10_000 };
+
+    /// <summary>The facts of the cluster, through any node that runs.</summary>
+    public ClusterFacts Facts => new(command => Send(machine.Nodes.FirstOrDefault(Answers) ?? machine.Nodes[0], command));
+
+    /// <summary>Whether a node has met another.</summary>
+    public bool HaveMet => ClusterInfos().Any(static info => InfoText.Number(info, "cluster_known_nodes") > 1);
+
+    /// <summary>Whether all nodes know a cluster with slots, and so listen for clients.</summary>
+    public bool KnowSlots => ClusterInfos().All(static info => InfoText.Number(info, "cluster_slots_assigned") > 0);
+
+    /// <summary>The reply of a node. An error is a <see cref="MachineException"/>.</summary>
+    public Reply Call(Endpoint node, params string[] command) => Send(node, command) is var reply && reply.IsError
+        ? throw new MachineException($"The node {node} refuses {command[0]}: {reply.Text}") : reply;
+
+    /// <summary>Makes the running nodes use the secrets with these names, as they are in the files.</summary>
+    public void Apply(ICollection<string> changed)
+    {
+        bool Has(string name) => changed.Intersect([name, MachineSecrets.Next(name), MachineSecrets.Former(name)]).Any();
+        var configs = new NodeConfigs(machine);
+        configs.WriteSecrets();
+        machine.Certificates.Renew(Ambient.Time.GetUtcNow());
+        foreach (Endpoint node in machine.Nodes)
+        {
+            if (Has(MachineSecrets.Password)) SetPasswords(node, "default", MachineSecrets.Password);
+            if (Has(MachineSecrets.NodePassword)) SetPasswords(node, MachineDirectory.User, MachineSecrets.NodePassword);
+            if (Has(MachineSecrets.NodePassword) || Has(MachineSecrets.BusSecret))
+                Call(node, ["CONFIG", "SET", .. configs.SecretOptions().SelectMany(static option => new[] { option.Name, option.Value })]);
+            if (Has(MachineSecrets.Authority)) Call(node, "CONFIG", "SET", "tls-ca-cert-file", machine.TrustFile);
+        }
+    }
+
+    /// <summary>Whether a node has the data of its shard and admits clients. One whose metrics port is off counts as ready.</summary>
+    public bool IsReady(int index)
+    {
+        if (!Answers(machine.Nodes[index])) return false;
+        try
+        {
+            using var web = Connection.Open(new Endpoint(machine.Settings.Address, machine.Settings.MetricsPort + index), Timeouts);
+            web.Raw("GET /health/ready HTTP/1.0\r\n\r\n"u8);
+            web.Flush();
+            return web.ReadRaw("HTTP/1.1 200".Length).EndsWith(" 200"u8);
+        }
+        catch (ConnectionException e)
+        {
+            return e.IsAbsent;
+        }
+    }
+
+    /// <summary>Whether a node loads its files or a copy of its primary, which takes as long as it takes.</summary>
+    public bool IsLoading(Endpoint node) => InfoOf(node) is { } info
+        && InfoText.Number(info, "loading") + InfoText.Number(info, "master_sync_in_progress") > 0;
+
+    // Passwords that the operator has added stay until the rotation ends.
+    private void SetPasswords(Endpoint node, string user, string secret)
+    {
+        string[] rules = [.. machine.AcceptedSecrets(secret).Select(static password => ">" + password)];
+        Call(node, ["ACL", "SETUSER", user, .. rules.Length == 1 ? rules.Prepend("resetpass") : rules]);
+    }
+
+    private IEnumerable<string> ClusterInfos() => machine.Nodes.Select(node => Call(node, "CLUSTER", "INFO").Text);
+
+    public bool Answers(Endpoint node) => InfoOf(node) is not null;
+
+    private string? InfoOf(Endpoint node)
+    {
+        try
+        {
+            return Call(node, "INFO", "persistence", "replication").Text;
+        }
+        catch (MachineException)
+        {
+            return null;
+        }
+    }
+
+    private Reply Send(Endpoint node, string[] command)
+    {
+        try
+        {
+            Credentials login = machine.Login;
+            using var connection = Connection.Open(node, Timeouts with { Tls = login.Tls });
+            return login.Authenticate(connection) is { } refusal
+                ? Reply.Scalar(ReplyKind.Error, refusal) : connection.CallAsOperator(command, out _);
+        }
+        catch (ConnectionException e)
+        {
+            throw new MachineException($"The node {node} does not answer: {e.Message}.");
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using System;
+using System.ComponentModel;
+using System.Diagnostics;
+using System.IO;
+using System.Threading;
+
+using Hexad.Client;
+using Hexad.Up;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// The first process of a machine's service. It is the server of all nodes, with its signals and its notifications of systemd, and it
+/// keeps a <see cref="DutyProcess"/> running.
+/// </summary>
+/// <param name="machine">The machine.</param>
+/// <param name="runServer">The program <c>hexad server</c>.</param>
+internal sealed class MachineService(MachineDirectory machine, Func<string[], int> runServer)
+{
+    /// <summary>The exit code with which the duties stop the whole service.</summary>
+    public const int StopCode = 3;
+
+    private const int RestartPauseMs = 1000, LockAttempts = 20;
+
+    /// <summary>Whether the service of a directory runs. Unlike a pid file, its lock cannot outlive it.</summary>
+    public static bool IsRunning(MachineDirectory machine)
+    {
+        if (!HasRun(machine)) return false;
+        using FileStream? free = TryLock(machine, FileMode.Open, FileShare.Read);
+        return free is null;
+    }
+
+    public static bool HasRun(MachineDirectory machine) => File.Exists(LockFileOf(machine));
+
+    /// <summary>The command line of <c>hexad service</c>. It names the program by the path that an upgrade replaces.</summary>
+    public static (string Program, string[] Arguments) CommandFor(MachineDirectory machine, string verb) =>
+        (Invocation.Server.Program, [.. Invocation.Server.Leading[..^1], "service", verb, "--dir", machine.Root]);
+
+    /// <summary>Runs until a signal; returns the exit code. <paramref name="whenStarted"/> runs on another thread.</summary>
+    public int Run(Action? whenStarted = null)
+    {
+        using FileStream held = Lock();
+        File.WriteAllText(machine.PidFile, $"{Environment.ProcessId}\n");
+        machine.Certificates.Renew(Ambient.Time.GetUtcNow());
+        var configs = new NodeConfigs(machine);
+        configs.Write();
+        using var stopping = new CancellationTokenSource();
+        var duties = new Thread(() => KeepDuties(stopping.Token));
+        duties.Start();
+        if (whenStarted is not null) new Thread(() => whenStarted()) { IsBackground = true }.Start();
+        int code = runServer(configs.ServerArguments);
+        stopping.Cancel();
+        duties.Join();
+        File.Delete(machine.PidFile);
+        return code;
+    }
+
+    private static string LockFileOf(MachineDirectory machine) => machine.PathOf("lock");
+
+    private static FileStream? TryLock(MachineDirectory machine, FileMode mode, FileShare share)
+    {
+        try
+        {
+            return new FileStream(LockFileOf(machine), mode, FileAccess.Read, share);
+        }
+        catch (IOException) when (File.Exists(LockFileOf(machine)))
+        {
+            return null;
+        }
+    }
+
+    // A tool that asks whether the service runs holds the lock for a moment.
+    private FileStream Lock()
+    {
+        for (int attempt = 0; attempt < LockAttempts; attempt++, Ambient.Sleep(10))
+            if (TryLock(machine, FileMode.OpenOrCreate, FileShare.None) is { } held) return held;
+        throw new MachineException($"The service of {machine.Root} is running already.");
+    }
+
+    private void KeepDuties(CancellationToken stopping)
+    {
+        (string program, string[] arguments) = CommandFor(machine, "duties");
+        for (; !stopping.IsCancellationRequested; Ambient.SleepUnlessCanceled(RestartPauseMs, stopping))
+        {
+            string failure;
+            try
+            {
+                using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardInput = true })!;
+                using StreamWriter input = process.StandardInput;
+                using (stopping.Register(input.Close)) process.WaitForExit();
+                if (stopping.IsCancellationRequested || (process.ExitCode == StopCode && LinuxSignals.Terminate(Environment.ProcessId)))
+                    return;
+                failure = $"exit code {process.ExitCode}";
+            }
+            catch (Win32Exception e)
+            {
+                failure = e.Message;
+            }
+
+            ToolConsole console = ToolConsole.OfProcess();
+            console.OutlivesOutput = true;
+            console.WriteLine($"The duties of the service have failed ({failure}), and are started again.");
+            console.Flush();
+        }
+    }
+}

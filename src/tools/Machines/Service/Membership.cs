@@ -1,0 +1,186 @@
+// How a machine enters its cluster. "hexad init" and "hexad join" only leave a file, so the service can go on after any interruption.
+//
+//   the first machine, with the file "founding"     Waiting ─▶ Forming ─▶ Member
+//   each other one, with the file "joining"         (the phase of the first) ─▶ Joining ─▶ Member
+//
+// Newcomers announce themselves again and again, so the first machine stores nothing about them until it has two.
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+internal enum MembershipPhase
+{
+    Starting,
+
+    /// <summary>There are fewer than three machines.</summary>
+    Waiting,
+    Forming,
+
+    /// <summary>The cluster has accepted the machine, and its manager has yet to meet the nodes.</summary>
+    Joining,
+
+    /// <summary>The last attempt has failed, and another follows.</summary>
+    Failing,
+    Member,
+}
+
+/// <summary>A phase, with a sentence for operators and clients.</summary>
+internal sealed record MembershipState(MembershipPhase Phase, string Text)
+{
+    public static readonly MembershipState Member = new(MembershipPhase.Member, "The cluster is set up.");
+
+    /// <summary>Asks the service of this machine.</summary>
+    public static MembershipState Of(MachineDirectory machine) => Parse(Peers.CallOwn(machine, "STATE"));
+
+    public static MembershipState Parse(string[] reply) =>
+        reply is [var word, var text, ..] && Enum.TryParse(word, out MembershipPhase phase)
+            ? new MembershipState(phase, text) : throw new MachineException("A machine of another version has an unknown state.");
+
+    public string[] Encode() => [$"{Phase}", Text];
+}
+
+/// <summary>Takes a machine into its cluster. One thread calls <see cref="Advance"/>; all other members are for any thread.</summary>
+internal sealed class Membership(MachineDirectory machine)
+{
+    // The services of: the first three machines, once they are known; those that a newcomer asks; the source of a standby.
+    private const string FoundingFile = "founding", JoiningFile = "joining", SourceFile = "source";
+    private const int AnnouncementMs = 3000;
+
+    private readonly LocalNodes _nodes = new(machine);
+    private readonly ConcurrentDictionary<Endpoint, long> _announcedAtMs = new();
+    private volatile MembershipState _state = File.Exists(machine.PathOf(FoundingFile)) || File.Exists(machine.PathOf(JoiningFile))
+        ? new(MembershipPhase.Starting, "The machine is starting.") : MembershipState.Member;
+
+    public MembershipState State => _state;
+
+    private Endpoint Self => machine.Settings.ServiceAt(machine.Settings.Address);
+
+    private IEnumerable<Endpoint> Newcomers =>
+        _announcedAtMs.Where(static last => Ambient.NowMs - last.Value < AnnouncementMs).Select(static last => last.Key);
+
+    public static void MarkFounder(MachineDirectory machine, IEnumerable<Endpoint> source)
+    {
+        Write(machine, SourceFile, source);
+        Write(machine, FoundingFile, []);
+    }
+
+    public static void MarkNewcomer(MachineDirectory machine, IEnumerable<Endpoint> contacts) => Write(machine, JoiningFile, contacts);
+
+    public static ClusterGoal GoalOf(MachineSettings settings, IEnumerable<string> addresses) =>
+        new([.. addresses.Select(address => MachineAt(settings, address))])
+        {
+            Replicas = settings.ReplicaCount,
+            KeepsSpares = settings.HasSpares,
+            DelayMs = settings.LostAfterMs,
+        };
+
+    /// <summary>The services of the machines in the cluster's goal, with this machine's first.</summary>
+    public static List<Endpoint> ServicesIn(MachineDirectory machine, Dictionary<string, string> facts)
+    {
+        ClusterGoal goal = ClusterGoal.Parse(facts.GetValueOrDefault(ClusterGoal.Entry))
+            ?? throw new MachineException($"{machine.Settings.Address} has no list of the cluster's machines. See 'hexad status' there.");
+        return [.. goal.Machines.Where(static other => other.State != MachineState.Lost).Select(static other => other.Name)
+            .Prepend(machine.Settings.Address).Distinct().Select(machine.Settings.ServiceAt)];
+    }
+
+    /// <summary>The services of all machines that this one knows, with its own first.</summary>
+    public List<Endpoint> Services() => State.Phase == MembershipPhase.Member
+        ? ServicesIn(machine, _nodes.Facts.ReadCopy(ClusterGoal.Entry)) : [.. Newcomers.Prepend(Self).Union(Read(JoiningFile))];
+
+    /// <summary>Notes a newcomer, and returns the state of the cluster.</summary>
+    public MembershipState Announce(string address)
+    {
+        if (File.Exists(machine.PathOf(JoiningFile))) throw new MachineException($"{Self.Host} is still joining too.");
+        if (State.Phase != MembershipPhase.Member) _announcedAtMs[machine.Settings.ServiceAt(address)] = Ambient.NowMs;
+        return State.Phase == MembershipPhase.Waiting ? StateWith(1 + Newcomers.Count()) : State;
+    }
+
+    /// <summary>Takes the next step, if there is one.</summary>
+    public void Advance(ClusterLog log)
+    {
+        if (State.Phase == MembershipPhase.Member) return;
+        try
+        {
+            if (File.Exists(machine.PathOf(FoundingFile))) Found(log);
+            else Join(log);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            _state = new MembershipState(MembershipPhase.Failing, e.Message);
+            throw;
+        }
+    }
+
+    private static ManagedMachine MachineAt(MachineSettings settings, string address) =>
+        new(address, [.. settings.NodesAt(address).Select(static node => $"{node.Host}:{node.Port}")]);
+
+    private static MembershipState StateWith(int machineCount) => (ClusterGoal.FewestMachines - machineCount) switch
+    {
+        <= 0 => new(MembershipPhase.Forming, "The cluster is being formed."),
+        1 => new(MembershipPhase.Waiting, "The cluster waits for 'hexad join' on 1 more machine."),
+        int missing => new(MembershipPhase.Waiting, $"The cluster waits for 'hexad join' on {missing} more machines."),
+    };
+
+    private void Found(ClusterLog log)
+    {
+        // Until the nodes have met, a machine that has died can be replaced.
+        List<Endpoint> founders = Read(FoundingFile) is [_, ..] chosen && _nodes.HaveMet
+            ? chosen : [.. Newcomers.Prepend(Self).Take(ClusterGoal.FewestMachines)];
+        _state = StateWith(founders.Count);
+        if (_state.Phase == MembershipPhase.Waiting) return;
+        Write(machine, FoundingFile, founders);
+        MachineSettings settings = machine.Settings;
+        ClusterGoal goal = GoalOf(settings, founders.Select(static service => service.Host).Order(StringComparer.Ordinal));
+        List<Endpoint> source = Read(SourceFile);
+        Require(new ManagedCluster(machine.Nodes[0], machine.Login, log).Form(goal, !settings.IsCache && source.Count == 0), log);
+        if (source.Count > 0)
+        {
+            _state = new MembershipState(MembershipPhase.Forming, "The standby copies the data of its source.");
+            Require(new Regions(machine).BecomeStandby(source, log), log);
+        }
+
+        MachineDirectory.Delete(machine.PathOf(FoundingFile));
+        _state = MembershipState.Member;
+        MachineDirectory.Delete(machine.PathOf(SourceFile));
+    }
+
+    private void Join(ClusterLog log)
+    {
+        if (State.Phase != MembershipPhase.Joining)
+        {
+            (Endpoint contact, string[] reply) = Peers.CallAny(machine, Read(JoiningFile).Except([Self]), "ANNOUNCE", Self.Host);
+            if (MembershipState.Parse(reply) is { Phase: not MembershipPhase.Member } unformed)
+            {
+                _state = unformed;
+                return;
+            }
+
+            var cluster = new ManagedCluster(machine.Settings.NodesAt(contact.Host)[0], machine.Login, log);
+            if (!_nodes.HaveMet) Require(cluster.Add(MachineAt(machine.Settings, Self.Host)), log);
+            _state = new MembershipState(MembershipPhase.Joining, "The cluster's manager has yet to add the nodes of this machine.");
+        }
+
+        if (!_nodes.KnowSlots || _nodes.Facts.ReadCopy(ClusterGoal.Entry).Count == 0) return;
+        MachineDirectory.Delete(machine.PathOf(JoiningFile));
+        _state = MembershipState.Member;
+    }
+
+    private static void Require(bool hasSucceeded, ClusterLog log)
+    {
+        if (!hasSucceeded) throw new MachineException(string.Join(' ', log.Report.Errors));
+    }
+
+    private static void Write(MachineDirectory machine, string name, IEnumerable<Endpoint> services) =>
+        MachineDirectory.Write(machine.PathOf(name), string.Concat(services.Select(static service => $"{service}\n")));
+
+    private List<Endpoint> Read(string name) =>
+        File.Exists(machine.PathOf(name)) ? Peers.Endpoints(File.ReadAllLines(machine.PathOf(name))) : [];
+}

@@ -1,0 +1,99 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// A cluster and the standbys that were made with its token. They have the same secrets, so that clients and tools work with either. Each
+/// has the machines of the others among its facts: for a rotation, and to follow another machine when one dies.
+/// </summary>
+internal sealed class Regions(MachineDirectory machine)
+{
+    private const string Prefix = "region:";
+    private readonly LocalNodes _nodes = new(machine);
+
+    /// <summary>Makes the new cluster a standby, with the users and options of its source. False after an error, which is logged.</summary>
+    public bool BecomeStandby(List<Endpoint> source, ClusterLog log)
+    {
+        Endpoint entrance = Exchange(source, []).Entrance;
+        return Standby(log).Ensure(machine.Nodes[0], entrance) == 0;
+    }
+
+    /// <summary>Keeps the lists of machines current, and lets a standby follow a machine that answers.</summary>
+    public void Maintain(ClusterLog log)
+    {
+        foreach (List<Endpoint> region in Others(_nodes.Facts.ReadCopy(Prefix)).Values)
+        {
+            Endpoint entrance = Exchange(region, []).Entrance;
+            Reply reply = _nodes.Call(machine.Nodes[0], "CLUSTER", "STANDBY", "STATUS");
+            if (StandbyStatus.Of(name => reply.Find(name)?.Text) is { IsStandby: true, LagMs: null or > 10_000 } status
+                && Endpoint.TryParse(status.Source, out Endpoint source) && source != entrance && !_nodes.Answers(source))
+                _ = Standby(log).Run(machine.Nodes[0], entrance);
+        }
+    }
+
+    /// <summary>The services of the machines of all regions. It fails unless each region answers.</summary>
+    public List<Endpoint> AllServices()
+    {
+        Dictionary<string, List<Endpoint>> known = Others(_nodes.Facts.Read(Prefix));
+        List<Endpoint> all = OwnServices();
+        List<string> asked = [machine.Settings.Cluster];
+        while (known.Keys.Except(asked).FirstOrDefault() is { } cluster)
+        {
+            asked.Add(cluster);
+            try
+            {
+                all.AddRange(Exchange(known[cluster], known).Services);
+            }
+            catch (MachineException e)
+            {
+                throw new MachineException($"{e.Message} If that whole region is gone for good, add --forget-other-regions.");
+            }
+        }
+
+        return all;
+    }
+
+    public void Forget()
+    {
+        foreach (string entry in _nodes.Facts.Read(Prefix).Keys) _nodes.Facts.Update(entry, static _ => null);
+    }
+
+    /// <summary>Stores the machines of another region. Returns this one's name, machines and entrance, and the regions that it knows.</summary>
+    public string[] Answer(string cluster, string services)
+    {
+        Store(cluster, services);
+        string host = machine.Certificates.AreOwn ? ClientAccess.HostOf(machine) : machine.Settings.Address;
+        return [machine.Settings.Cluster, string.Join(' ', OwnServices()), $"{machine.ClientPort with { Host = host }}",
+            .. _nodes.Facts.Read(Prefix).Select(static region => $"{region.Key[Prefix.Length..]} {region.Value}")];
+    }
+
+    private static Dictionary<string, List<Endpoint>> Others(Dictionary<string, string> facts) =>
+        facts.ToDictionary(static region => region.Key[Prefix.Length..], static region => Peers.Endpoints(region.Value.Split(' ')));
+
+    private (List<Endpoint> Services, Endpoint Entrance) Exchange(List<Endpoint> region, Dictionary<string, List<Endpoint>> known)
+    {
+        if (Peers.CallAny(machine, region, "REGION", machine.Settings.Cluster, string.Join(' ', OwnServices())).Reply
+            is not [var cluster, var services, var entrance, .. var further])
+            throw new MachineException("The other region has sent an unknown reply.");
+        Store(cluster, services);
+        foreach (string[] words in further.Select(static text => text.Split(' '))) known.TryAdd(words[0], Peers.Endpoints(words[1..]));
+        return (Peers.Endpoints(services.Split(' ')), Peers.Endpoints([entrance])[0]);
+    }
+
+    private void Store(string cluster, string services)
+    {
+        string sorted = string.Join(' ', Peers.Endpoints(services.Split(' ').Order(StringComparer.Ordinal)));
+        if (_nodes.Facts.Get(Prefix + cluster) != sorted) _nodes.Facts.Update(Prefix + cluster, _ => sorted);
+    }
+
+    private List<Endpoint> OwnServices() => Membership.ServicesIn(machine, _nodes.Facts.Read(ClusterGoal.Entry));
+
+    private StandbyCommand Standby(ClusterLog log) =>
+        new(new ClusterRequest { Command = "standby", Credentials = machine.Login, Yes = true }, log);
+}

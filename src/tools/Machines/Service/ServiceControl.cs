@@ -1,0 +1,149 @@
+using System;
+using System.ComponentModel;
+using System.Diagnostics;
+using System.IO;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Up;
+
+namespace Hexad.Machines;
+
+/// <summary>Starts and stops a machine's service: with the package's unit of systemd, or else as a process in the background.</summary>
+internal sealed class ServiceControl(MachineDirectory machine)
+{
+    private const string Unit = "hexad.service";
+    private const int LookEveryMs = 100, ReadyMs = 30_000, JoinMs = 60_000, StopMs = 600_000;
+
+    public bool UsesSystemd => machine.Root == MachineDirectory.PackagePath && Directory.Exists("/run/systemd/system")
+        && Execute("systemctl", "cat", Unit) == 0;
+
+    private string Log => UsesSystemd ? "'journalctl -u hexad'" : machine.LogFile;
+
+    /// <summary>The port of the single server that the unit runs until now, or 0. It fails if that server may be in use.</summary>
+    public int PortOfUnusedServer()
+    {
+        if (!UsesSystemd || Execute("systemctl", "is-active", Unit) != 0) return 0;
+        string why;
+        try
+        {
+            using var server = Connection.Open(
+                new Endpoint("127.0.0.1", MachineSettings.DefaultPort), new ConnectOptions { ReplyTimeoutMs = 5000 });
+            string info = server.Call("INFO").Text;
+            if (InfoText.Field(info, "cluster_enabled") == "0" && InfoText.Databases(info).Count == 0) return MachineSettings.DefaultPort;
+            why = "it has keys, a password or a cluster";
+        }
+        catch (ConnectionException e)
+        {
+            why = $"port {MachineSettings.DefaultPort}: {e.Message}";
+        }
+
+        throw new MachineException($"{Unit} runs a server that may be in use ({why}). To go on, run 'systemctl stop hexad'. "
+            + "Its files stay, but the cluster does not get its keys.");
+    }
+
+    /// <summary>Starts the service unless it runs.</summary>
+    public void Start()
+    {
+        if (MachineService.IsRunning(machine)) return;
+        if (UsesSystemd)
+        {
+            // Root has written a new directory. Once the service has run, it could lead root to other files.
+            if (!MachineService.HasRun(machine)) Require("chown", "-RhP", $"--reference={Path.GetDirectoryName(machine.Root)}", machine.Root);
+            Require("systemctl", "enable", "--quiet", Unit);
+            Require("systemctl", "restart", Unit);
+            return;
+        }
+
+        (string program, string[] arguments) = MachineService.CommandFor(machine, "run");
+        if (File.Exists(machine.LogFile)) File.Move(machine.LogFile, machine.LogFile + ".1", overwrite: true);
+        int pid = ServerProcess.Start(program, arguments, machine.LogFile, out string fault)
+            ?? throw new MachineException($"Cannot start the service: {fault}");
+        while (ServerProcess.IsAlive(pid) && !MachineService.IsRunning(machine)) Ambient.Sleep(LookEveryMs / 5);
+    }
+
+    /// <summary>Stops the service, whose primaries hand over first.</summary>
+    public void Stop()
+    {
+        if (UsesSystemd) Require("systemctl", "stop", Unit);
+        if (!MachineService.IsRunning(machine)) return;
+        if (!int.TryParse(File.ReadAllText(machine.PidFile), out int pid) || pid <= 0 || !LinuxSignals.Terminate(pid))
+            throw new MachineException($"Cannot stop the process of {machine.PidFile}.");
+        for (long start = Ambient.NowMs; MachineService.IsRunning(machine); Ambient.Sleep(LookEveryMs))
+            if (Ambient.NowMs - start > StopMs) throw new MachineException($"The service has not stopped. See {machine.NodeFolder(0)}.");
+    }
+
+    /// <summary>Waits until the nodes have caught up with their shards, so that the next machine can stop; false if they do not.</summary>
+    public bool AwaitNodes()
+    {
+        var nodes = new LocalNodes(machine);
+        for (long since = Ambient.NowMs; !Enumerable.Range(0, machine.Nodes.Count).All(nodes.IsReady); Pause())
+        {
+            if (Ambient.NowMs - since < ReadyMs) continue;
+            if (!machine.Nodes.Any(nodes.IsLoading)) return false;
+            since = Ambient.NowMs;
+        }
+
+        return true;
+    }
+
+    /// <summary>Waits until the machine is a member of its cluster, or only other machines are missing.</summary>
+    public MembershipState AwaitMembership(Action<string> progress)
+    {
+        (MembershipState? before, long waitedMs) = (null, 0);
+        while (true)
+        {
+            long start = Ambient.NowMs;
+            MembershipState state = State();
+            if (state.Phase is MembershipPhase.Waiting or MembershipPhase.Member
+                && MachinePorts.IsOpen(new Endpoint(machine.Settings.Address, machine.Settings.Port)))
+                return state;
+            if (state.Phase == MembershipPhase.Forming && state != before) progress((before = state).Text);
+            if (waitedMs > JoinMs && !machine.Nodes.Any(new LocalNodes(machine).IsLoading))
+                throw new MachineException($"This machine does not serve yet. {state.Text}\nIts service keeps trying: see {Log}.");
+            Pause();
+            // The first copy of a standby can take hours.
+            if (state.Phase != MembershipPhase.Forming) waitedMs += Ambient.NowMs - start;
+        }
+    }
+
+    private static int Execute(string program, params string[] arguments)
+    {
+        try
+        {
+            using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
+            _ = process.StandardOutput.ReadToEnd();
+            process.WaitForExit();
+            return process.ExitCode;
+        }
+        catch (Win32Exception e)
+        {
+            throw new MachineException(e.Message);
+        }
+    }
+
+    private static void Require(string program, params string[] arguments)
+    {
+        if (Execute(program, arguments) != 0) throw new MachineException($"'{program} {string.Join(' ', arguments)}' has failed.");
+    }
+
+    private MembershipState State()
+    {
+        try
+        {
+            return MembershipState.Of(machine);
+        }
+        catch (MachineException e)
+        {
+            return new MembershipState(MembershipPhase.Starting, e.Message);
+        }
+    }
+
+    private void Pause()
+    {
+        Ambient.Sleep(LookEveryMs);
+        if (MachineService.IsRunning(machine)) return;
+        throw new MachineException($"The service has ended. See {Log}."
+            + (File.Exists(machine.LogFile) ? "\n" + string.Join('\n', File.ReadLines(machine.LogFile).TakeLast(5)) : ""));
+    }
+}

@@ -1,0 +1,84 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Threading;
+
+using Hexad.Client;
+using Hexad.Core;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// Answers other machines and the tools, over TLS. HELLO is for anybody, JOIN needs a token, and all other requests have the service key
+/// as their first argument. So the secrets never pass through a node, and no user of the database can get them.
+/// </summary>
+internal sealed class ServiceRequests(MachineDirectory machine, Membership membership)
+{
+    private readonly Lock _secrets = new();
+
+    /// <summary>Reads names and values that take turns.</summary>
+    public static List<KeyValuePair<string, string>> SecretsIn(string[] words) =>
+    [
+        .. words.Chunk(2).Select(static pair => pair is [var name, var text] && MachineSecrets.IsName(name)
+            ? KeyValuePair.Create(name, text) : throw new MachineException("A secret has no value, or an invalid name.")),
+    ];
+
+    public Reply Answer(string[] request)
+    {
+        try
+        {
+            string[] reply = request switch
+            {
+                ["HELLO", ..] => [File.ReadAllText(machine.Certificates.Files.AuthorityFile), Versions.Hexad, $"{Ambient.UnixMs}"],
+                ["JOIN", var token] => Invite(JoinToken.Parse(token)),
+                [var name, var key, .. var arguments] when IsServiceKey(key) => AnswerMachine(name, arguments),
+                _ => throw new MachineException($"The service of {machine.Settings.Address} has other secrets than its caller."),
+            };
+            return Reply.Aggregate(ReplyKind.Array, [.. reply.Select(static text => Reply.Scalar(ReplyKind.Bulk, text))]);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            return Reply.Scalar(ReplyKind.Error, e.Message);
+        }
+    }
+
+    private bool IsServiceKey(string key)
+    {
+        lock (_secrets) return machine.AcceptedSecrets(MachineSecrets.ServiceKey).Any(own => JoinToken.AreSameSecret(own, key));
+    }
+
+    private string[] AnswerMachine(string name, string[] arguments) => (name, arguments) switch
+    {
+        ("PING", []) => [],
+        ("STATE", []) => membership.State.Encode(),
+        ("MACHINES", []) => [.. membership.Services().Select(static service => $"{service}")],
+        ("ANNOUNCE", [var address]) when JoinToken.IsAddress(address) => membership.Announce(address).Encode(),
+        ("PROBE", [var address]) when JoinToken.IsAddress(address) => MachinePorts.ClosedAt(machine.Settings, address),
+        ("REGION", [var cluster, var services]) => membership.State is { Phase: not MembershipPhase.Member } state
+            ? throw new MachineException($"The other region is not set up: {state.Text}") : new Regions(machine).Answer(cluster, services),
+        ("STORE", _) => Store(SecretsIn(arguments)),
+        _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, which does not know this request."),
+    };
+
+    private string[] Invite(JoinToken token)
+    {
+        token.Verify(machine, Ambient.UnixMs);
+        string services = string.Join(' ', membership.Services());
+        lock (_secrets)
+        {
+            return [machine.Settings.Format(), services, .. machine.ReadSecrets().SelectMany(static it => new[] { it.Key, it.Value })];
+        }
+    }
+
+    private string[] Store(List<KeyValuePair<string, string>> secrets)
+    {
+        lock (_secrets)
+        {
+            Rotation.RequireNoOther(machine, secrets);
+            foreach ((string name, string text) in secrets) machine.WriteSecret(name, text);
+            new LocalNodes(machine).Apply([.. secrets.Select(static secret => secret.Key)]);
+            return [];
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Options;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad init</c> sets the first machine of a cluster up.</summary>
+internal sealed class InitCommand(CommandLine line)
+{
+    private const int MaxNodeCount = 32, MaxPort = 55_000;
+    private const long MinNodeBytes = 32L << 20, MaxNodeBytes = 1L << 50;
+
+    public static readonly Flag[] Flags =
+    [
+        .. NewMachine.Flags,
+        new("--cacert", "FILE", "The authority of your own certificates"),
+        new("--no-client-tls", "", "Clients connect without TLS; with it, they use the port below"),
+        new("--port", "PORT", "The port for clients, with which all others move (default: 6379)"),
+        new("--cache", "", "Evicts keys when memory is full, and keeps no log of changes"),
+        new("--backup", "DIRECTORY|URL", "Keeps a continuous backup there, or in s3://BUCKET/PREFIX"),
+        new("--standby-of", "TOKEN|FILE", "Makes this cluster the standby of the one that has printed the token"),
+        new("--nodes", "COUNT", "Nodes on each machine (default: 3)"),
+        new("--node-memory", "SIZE", "maxmemory of each node (default: together 75 % of this machine's memory)"),
+        new("--replicas", "1|2", "Replicas of each shard (default: 1)"),
+        new("--no-spares", "", "Uses all nodes for data, so that lost copies wait for a new machine"),
+        new("--lost-after", "DURATION", "Silence after which a machine's copies are rebuilt (default: 10m)"),
+    ];
+
+    private readonly NewMachine _new = new(line);
+
+    private MachineDirectory Machine => line.Directory;
+
+    /// <summary>Writes the directory, or checks the one of an earlier run.</summary>
+    public void SetUp()
+    {
+        JoinToken? token = line.Value("--standby-of") is { } text ? JoinToken.Parse(File.Exists(text) ? File.ReadAllText(text) : text) : null;
+        if (Machine.Exists)
+        {
+            _new.RequireSame(WithOptions(Machine.Settings with { StandbyOf = token?.Cluster ?? Machine.Settings.StandbyOf }));
+            return;
+        }
+
+        _new.RequireUnusedDirectory();
+        Invitation? source = token is null ? null : Invitation.Fetch(token);
+        MachineSettings settings = WithOptions(Defaults(source));
+        if (settings.IsCache && (source is not null || line.Has("--backup")))
+            throw new MachineException("A cache keeps no log of changes, which a backup and a standby need.");
+        if (settings.HasSpares && settings.NodeCount * (ClusterGoal.FewestMachines - 1) <= settings.ReplicaCount)
+            throw new MachineException("Three machines would have no spare node. Raise --nodes, or add --no-spares.");
+        _new.Reserve(settings).Dispose();
+        _new.Write(settings, SecretsFor(source), () =>
+        {
+            Membership.MarkFounder(Machine, source?.Services ?? []);
+        });
+    }
+
+    /// <summary>What the operator needs next, once the service runs.</summary>
+    public void Report(MembershipState state)
+    {
+        MachineSettings settings = Machine.Settings;
+        line.Print($"{settings.Address} runs {settings.NodeCount} nodes of {NewMachine.Size(settings.NodeMemoryBytes)}. {state.Text}");
+        if (state.Phase == MembershipPhase.Waiting)
+        {
+            ClusterGoal goal = Membership.GoalOf(settings, Enumerable.Repeat(settings.Address, ClusterGoal.FewestMachines));
+            long bytes = ClusterGoal.BytesThatFit(goal.ShardsFor(goal.Machines), settings.NodeMemoryBytes);
+            line.Print($"Three machines will hold {NewMachine.Size(bytes)} of data, in {settings.ReplicaCount + 1} copies.");
+        }
+
+        line.Print($"""
+
+            Open the ports {MachinePorts.Ranges(settings)} between the machines, and {settings.Port} for clients.
+            Then run this on each other machine. It is valid for a day, and '{line.Typed("token")}' prints a new token.
+              hexad join {JoinToken.Issue(Machine, Peers.Of(Machine), Ambient.UnixMs + JoinToken.DefaultLifetimeMs)}
+
+            {ClientAccess.Describe(Machine)}
+            """);
+    }
+
+    // A standby is like its source, so that it can take its place.
+    private MachineSettings Defaults(Invitation? source)
+    {
+        (string cluster, string address) = (Convert.ToHexStringLower(Ambient.RandomBytes(4)), line.Value("--address")
+            ?? (source is null ? MachinePorts.OnlyAddress() : MachinePorts.AddressTowards(source.Services[0])));
+        if (source is not null)
+            return source.Settings with { Cluster = cluster, Address = address, Zone = "", StandbyOf = source.Settings.Cluster };
+        var settings = new MachineSettings { Cluster = cluster, Address = address };
+        long megabytes = (NewMachine.MemoryBytes >> 20) * 3 / 4 / (line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount);
+        return settings with { NodeMemoryBytes = Math.Max(MinNodeBytes, megabytes << 20) };
+    }
+
+    private MachineSettings WithOptions(MachineSettings settings) => _new.WithOwnOptions(settings) with
+    {
+        Port = line.Number("--port", 1025, MaxPort) ?? settings.Port,
+        NodeCount = line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount,
+        NodeMemoryBytes = line.Value("--node-memory") is { } size ? NodeBytesOf(size) : settings.NodeMemoryBytes,
+        ReplicaCount = line.Number("--replicas", 1, ClusterGoal.FewestMachines - 1) ?? settings.ReplicaCount,
+        LostAfterMs = line.DurationMs("--lost-after") ?? settings.LostAfterMs,
+        HasSpares = settings.HasSpares && !line.Has("--no-spares"),
+        IsCache = settings.IsCache || line.Has("--cache"),
+        RequiresClientTls = settings.RequiresClientTls && !line.Has("--no-client-tls"),
+    };
+
+    private static long NodeBytesOf(string text) =>
+        OptionText.TryMemory(text, out ulong bytes) && bytes is >= MinNodeBytes and <= MaxNodeBytes ? (long)bytes
+            : throw new MachineException($"--node-memory needs a size of at least 32mb, such as 4gb, not '{text}'.");
+
+    private Dictionary<string, string> SecretsFor(Invitation? source)
+    {
+        if (source is not null)
+        {
+            return line.Has("--cacert") ? throw new MachineException("A standby has the authorities of its source. Leave --cacert out.")
+                : source.Secrets;
+        }
+
+        Dictionary<string, string> secrets = Rotation.Internal.Append(MachineSecrets.Password).Append(MachineSecrets.Authority)
+            .ToDictionary(static name => name, Rotation.NewValue);
+        if (line.Value("--cacert") is { } file) secrets[MachineSecrets.OwnAuthority] = File.ReadAllText(file) + "\n";
+        return secrets;
+    }
+}

@@ -1,0 +1,61 @@
+using System.IO;
+
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad join</c> sets a further machine up. Its service then enters the cluster (<see cref="Membership"/>).</summary>
+internal sealed class JoinCommand(CommandLine line)
+{
+    public static readonly Flag[] Flags =
+        [new("--token-file", "FILE", "Reads the token from a file, which hides it from the list of processes"), .. NewMachine.Flags];
+
+    private readonly NewMachine _new = new(line);
+
+    private MachineDirectory Machine => line.Directory;
+
+    /// <summary>Writes the directory, or checks the one of an earlier run, for which the token may have expired.</summary>
+    public void SetUp()
+    {
+        JoinToken token = JoinToken.Parse((line.Argument, line.Value("--token-file")) switch
+        {
+            ({ } text, null) => text,
+            (null, { } file) => File.ReadAllText(file),
+            _ => throw new MachineException($"Give either a token or --token-file. {JoinToken.Advice}"),
+        });
+        if (Machine.Exists)
+        {
+            if (Machine.Settings.Cluster != token.Cluster)
+            {
+                throw new MachineException($"{Machine.Root} belongs to another cluster. If that can do without this machine, run "
+                    + $"'{line.Typed("service stop")}' and move the directory away.");
+            }
+
+            _new.RequireSame(_new.WithOwnOptions(Machine.Settings));
+            return;
+        }
+
+        _new.RequireUnusedDirectory();
+        Invitation invitation = Invitation.Fetch(token);
+        // The operator's own certificates need not have the names of the other machines.
+        bool hasOwnNames = invitation.Secrets.ContainsKey(MachineSecrets.OwnAuthority) && line.Has("--host-name");
+        MachineSettings settings = _new.WithOwnOptions(invitation.Settings with
+        {
+            Address = MachinePorts.AddressTowards(invitation.Services[0]),
+            HostNames = hasOwnNames ? [] : invitation.Settings.HostNames,
+            Zone = "",
+        });
+        if (invitation.Settings.Zone.Length > 0 && settings.Zone.Length == 0)
+            throw new MachineException($"The machines of this cluster have zones, such as {invitation.Settings.Zone}. Add --zone.");
+        using (MachinePorts ports = _new.Reserve(settings))
+        {
+            foreach (string silent in ports.CheckWith(invitation))
+                line.Print($"Warning: The machine {silent} does not answer. If it runs, open {MachinePorts.Ranges(settings)} there.");
+        }
+
+        _new.Write(settings, invitation.Secrets, () => Membership.MarkNewcomer(Machine, invitation.Services));
+    }
+
+    public void Report(MembershipState state) => line.Print($"{Machine.Settings.Address} has joined. {state.Text}"
+        + (state.Phase == MembershipPhase.Member ? $" '{line.Typed("status")}' shows its machines and shards." : ""));
+}

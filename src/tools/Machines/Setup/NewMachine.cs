@@ -1,0 +1,164 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Net;
+
+using Hexad.Client;
+using Hexad.Core;
+
+namespace Hexad.Machines;
+
+/// <summary>What <c>init</c> and <c>join</c> have in common: the machine's own options, the checks, and writing the directory.</summary>
+internal sealed class NewMachine(CommandLine line)
+{
+    /// <summary>A directory with this file and without settings has nothing of value.</summary>
+    public const string IncompleteMark = "machine.incomplete";
+
+    // The default takes 75 %. The difference admits machines whose kernels keep more for themselves.
+    private const int MaxMemoryPercent = 85;
+
+    public static readonly Flag[] Flags =
+    [
+        new("--address", "IP", "The address at which clients and other machines reach this one"),
+        new("--host-name", "NAME", "A further name or address for the certificate; can be repeated"),
+        new("--zone", "NAME", "The availability zone, over which copies are spread"),
+        new("--cert", "FILE", "Your own certificate for this machine"),
+        new("--key", "FILE", "Its private key"),
+        new("--foreground", "", "Runs the service in this process, until Ctrl-C"),
+    ];
+
+    public static long MemoryBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    private MachineDirectory Machine => line.Directory;
+
+    public static string Size(long bytes) => bytes >= 1L << 30 ? $"{bytes / (double)(1L << 30):0.#} GB" : $"{bytes >> 20} MB";
+
+    /// <summary>Runs the checks and the writing, and adds to a failure that it has left nothing behind.</summary>
+    public static void Attempt(Action setUp)
+    {
+        try
+        {
+            if (!Platform.IsNative) throw new MachineException("A machine needs Linux. For development, use 'hexad up'.");
+            setUp();
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            string advice = e is UnauthorizedAccessException ? " Use sudo, or a directory of your own with --dir." : "";
+            throw new MachineException($"{e.Message}{advice}\nNothing was changed.");
+        }
+    }
+
+    /// <summary>The settings with this machine's options applied.</summary>
+    public MachineSettings WithOwnOptions(MachineSettings settings)
+    {
+        if (line.Value("--address") is { } text)
+        {
+            if (!IPAddress.TryParse(text, out IPAddress? address) || address.GetAddressBytes().All(static part => part == 0))
+                throw new MachineException($"--address needs one IP address of this machine, not '{text}'. For a name, add --host-name.");
+            settings = settings with { Address = address.ToString() };
+        }
+
+        string[] names = line.Values("--host-name");
+        if (names.FirstOrDefault(static name => !CertificateAuthority.IsName(name)) is { } invalid)
+            throw new MachineException($"--host-name needs a host name or an IP address, not '{invalid}'.");
+        string zone = line.Value("--zone") ?? settings.Zone;
+        if (zone.Length > 63 || !zone.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
+            throw new MachineException("--zone needs up to 63 letters, digits, dots, hyphens and underscores.");
+        return settings with { HostNames = [.. settings.HostNames.Union(names)], Zone = zone };
+    }
+
+    /// <summary>A repeated command must not ask for anything else than the first.</summary>
+    public void RequireSame(MachineSettings wanted)
+    {
+        if (Machine.Settings.Format().Split('\n').Except(wanted.Format().Split('\n')).FirstOrDefault() is { } present)
+            throw new MachineException($"This machine is set up already, and {Machine.SettingsFile} has '{present.TrimEnd()}'.");
+        if (line.Value("--cert") is not { } given) return;
+        TlsFiles files = Machine.Certificates.NodeFiles;
+        if (File.ReadAllText(given) == File.ReadAllText(files.CertificateFile)) return;
+        throw new MachineException("This machine is set up already, with another certificate."
+            + (Machine.Certificates.AreOwn ? $" To renew it, overwrite {files.CertificateFile} and {files.KeyFile}." : ""));
+    }
+
+    public void RequireUnusedDirectory()
+    {
+        if (Machine.Root.AsSpan().ContainsAny("*?[\\"))
+            throw new MachineException($"The path {Machine.Root} has one of the characters * ? [ \\. Name another with --dir.");
+        bool isUsed = Machine.Exists || File.Exists(Machine.Root)
+            || (Directory.Exists(Machine.Root) && Entries().Length > 0 && !File.Exists(Machine.PathOf(IncompleteMark)));
+        if (isUsed) throw new MachineException($"{Machine.Root} is not an empty directory. Move it away, or name another with --dir.");
+    }
+
+    /// <summary>Checks the memory and the ports, and holds these.</summary>
+    public MachinePorts Reserve(MachineSettings settings)
+    {
+        long neededBytes = settings.NodeMemoryBytes * settings.NodeCount / MaxMemoryPercent * 100;
+        if (neededBytes > MemoryBytes)
+        {
+            throw new MachineException($"This machine is too small: {settings.NodeCount} nodes of {Size(settings.NodeMemoryBytes)} "
+                + $"need {Size(neededBytes)} of memory, and it has {Size(MemoryBytes)}.");
+        }
+
+        return new MachinePorts(settings, new ServiceControl(Machine).PortOfUnusedServer());
+    }
+
+    /// <summary>Writes the directory, all or nothing. <paramref name="addFiles"/> runs before the settings make it valid.</summary>
+    public void Write(MachineSettings settings, Dictionary<string, string> secrets, Action addFiles)
+    {
+        RequireUnusedDirectory();
+        bool existed = Directory.Exists(Machine.Root);
+        PrivateFiles.CreateFolder(Machine.Root);
+        string mark = Machine.PathOf(IncompleteMark);
+        // Its lock keeps a second command out.
+        using var held = new FileStream(mark, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+        RequireUnusedDirectory();
+        try
+        {
+            Clear();
+            Machine.Settings = settings;
+            PrivateFiles.CreateFolder(Machine.SecretsFolder);
+            foreach ((string name, string text) in secrets) Machine.WriteSecret(name, text);
+            Machine.Certificates.Renew(Ambient.Time.GetUtcNow());
+            CopyOwnCertificate();
+            new NodeConfigs(Machine).Write();
+            addFiles();
+            MachineDirectory.Write(Machine.SettingsFile, settings.Format());
+            MachineDirectory.Delete(mark);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            Clear();
+            File.Delete(mark);
+            if (!existed) Directory.Delete(Machine.Root);
+            throw;
+        }
+    }
+
+    private void CopyOwnCertificate()
+    {
+        bool areOwn = Machine.Certificates.AreOwn;
+        if (line.Has("--cert") != areOwn || line.Has("--key") != areOwn)
+        {
+            throw new MachineException(areOwn ? "This cluster uses your own certificates, so each machine needs --cert and --key."
+                : "--cert and --key are for a cluster whose 'hexad init' has got --cacert.");
+        }
+
+        if (!areOwn) return;
+        var given = new TlsFiles(line.Value("--cert")!, line.Value("--key")!, line.Value("--cacert") ?? Machine.TrustFile);
+        if (given.WhyUnfit([ClientAccess.HostOf(Machine)], Ambient.Time.GetUtcNow()) is { } fault) throw new MachineException(fault);
+        MachineDirectory.Write(Machine.Certificates.NodeFiles.CertificateFile, File.ReadAllText(given.CertificateFile));
+        MachineDirectory.Write(Machine.Certificates.NodeFiles.KeyFile, File.ReadAllText(given.KeyFile));
+    }
+
+    private FileSystemInfo[] Entries() => Array.FindAll(
+        new DirectoryInfo(Machine.Root).GetFileSystemInfos(), static entry => entry.Name is not ("lost+found" or IncompleteMark));
+
+    private void Clear()
+    {
+        foreach (FileSystemInfo entry in Entries())
+        {
+            if (entry is DirectoryInfo folder) folder.Delete(recursive: true);
+            else entry.Delete();
+        }
+    }
+}

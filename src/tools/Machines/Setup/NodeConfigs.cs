@@ -1,0 +1,101 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Up;
+
+namespace Hexad.Machines;
+
+/// <summary>The configuration files of a machine's nodes. Only the one with the secrets is overwritten; the others can be edited.</summary>
+internal sealed class NodeConfigs(MachineDirectory machine)
+{
+    private MachineSettings Settings => machine.Settings;
+
+    // The dot keeps it from being copied to other machines.
+    private string SecretsFile => machine.SecretFile(".nodes.conf");
+
+    /// <summary>The arguments of the server. The secrets come last, so that they win over old ones that CONFIG REWRITE has saved.</summary>
+    public string[] ServerArguments => [.. Enumerable.Range(0, Settings.NodeCount).Select(FileOf), "--include", SecretsFile];
+
+    /// <summary>The options that follow from the secrets. Regions share those, and so the bus's has the name of the cluster.</summary>
+    public IEnumerable<(string Name, string Value)> SecretOptions()
+    {
+        string[] bus = [.. machine.AcceptedSecrets(MachineSecrets.BusSecret).Select(secret => $"{secret}-{Settings.Cluster}"), ""];
+        return [("masterauth", machine.Secret(MachineSecrets.NodePassword)), ("cluster-bus-secret", bus[0]),
+            ("cluster-bus-accepted-secret", bus[1])];
+    }
+
+    /// <summary>Writes the files that are missing, and corrects the paths of a directory that has been moved.</summary>
+    public void Write()
+    {
+        int[] nodes = [.. Enumerable.Range(0, Settings.NodeCount)];
+        string formerRoot = nodes.Where(index => File.Exists(FileOf(index)))
+            .Select(index => InstanceConfig.RootOf(File.ReadAllText(FileOf(index)), Path.GetFileName(machine.NodeFolder(index)), "pid"))
+            .FirstOrDefault(root => root is not null && root != machine.Root) ?? machine.Root;
+        void Ensure(string file, string text) =>
+            MachineDirectory.Write(file, File.Exists(file) ? InstanceConfig.Move(File.ReadAllText(file), formerRoot, machine.Root) : text);
+
+        WriteSecrets();
+        Ensure(machine.CommonConfigFile, Common());
+        foreach (int index in nodes)
+        {
+            PrivateFiles.CreateFolder(machine.NodeFolder(index));
+            Ensure(FileOf(index), $"""
+                include {InstanceConfig.Quote(machine.CommonConfigFile)}
+                dir {InstanceConfig.Quote(machine.NodeFolder(index))}
+                tls-port {machine.Nodes[index].Port}
+                metrics-port {Settings.MetricsPort + index}
+
+                """);
+        }
+    }
+
+    public void WriteSecrets() => MachineDirectory.Write(SecretsFile, $"""
+        user default on {Passwords(MachineSecrets.Password)} ~* &* +@all
+        user {MachineDirectory.User} on {Passwords(MachineSecrets.NodePassword)} ~* &* +@all
+        masteruser {MachineDirectory.User}
+        standby-user {MachineDirectory.User}
+        standby-password-file {InstanceConfig.Quote(machine.SecretFile(MachineSecrets.NodePassword))}
+        {string.Concat(SecretOptions().Select(static option => $"{option.Name} \"{option.Value}\"\n"))}
+        """);
+
+    private string Passwords(string secret) => string.Join(' ', machine.AcceptedSecrets(secret).Select(static value => ">" + value));
+
+    private string FileOf(int index) => Path.Join(machine.NodeFolder(index), "node.conf");
+
+    private string Common() => $"""
+        # The options of all nodes of this machine. After a change, run "hexad service restart".
+        # The cluster itself stores the users and most options: change those with ACL SETUSER and CONFIG SET.
+        bind {Settings.Address}
+        logfile node.log
+        supervised auto
+        hide-secrets-from-config-get yes
+
+        port 0
+        tls-cluster yes
+        tls-replication yes
+        tls-auth-clients no
+        standby-tls yes
+        {machine.Certificates.NodeFiles.Config}
+        cluster-enabled yes
+        cluster-databases 16
+        cluster-node-timeout 5000
+        cluster-allow-replica-migration no
+        cluster-machine {Settings.Address}
+        cluster-announce-ip {Settings.Address}
+        availability-zone "{Settings.Zone}"
+
+        appendonly yes
+        appendfsync always
+        save ""
+        maxmemory {Settings.NodeMemoryBytes}
+
+        primary-port {Settings.TlsPort}
+        primary-port-shared yes
+
+        """
+        + (Settings.RequiresClientTls ? "" : $"primary-port-plain {Settings.Port}\n")
+        + (Settings.IsCache ? "maxmemory-policy allkeys-lru\nprimary-port-order relaxed\n"
+            : "maxmemory-policy noeviction\nprimary-port-unknown-outcome close\nredelivery-window 5000\n");
+}
