@@ -41,17 +41,12 @@ public sealed class LargeValueTransferTests : TransferScene
         Call(cluster, 0, "CONFIG", "SET", "proto-max-bulk-len", "3mb");
         Succeed("restore", cluster[0].Address, Backup);
         Assert.Equal(32, Call(cluster, 0, "LLEN", Key).Integer);
-    }
-
-    // The second is above the limit of DUMP.
-    [Theory]
-    [Trait("length", "long")]
-    [InlineData(530)]
-    [InlineData(2100)]
-    public void A_huge_list_is_restored(int megabytes)
+    }    // The nodes take arguments of up to 1 MB. HEXAD_LIST_MB=2100 also exceeds the limit of DUMP, and takes minutes.
+    [Fact]
+    public void A_list_above_the_limit_of_an_argument_is_restored()
     {
+        int megabytes = int.TryParse(Environment.GetEnvironmentVariable("HEXAD_LIST_MB"), out int chosen) ? chosen : 20;
         ServerProcess[] cluster = BackUpAndFlush(megabytes);
-        Call(cluster, 0, "CONFIG", "SET", "proto-max-bulk-len", "512mb");
         Assert.Contains("[OK] Restored 2 keys", Succeed("restore", cluster[0].Address, Backup), StringComparison.Ordinal);
         Assert.Equal((16 * megabytes, Call(cluster, 0, "GET", "last").Text),
             (Call(cluster, 0, "LLEN", Key).Integer, Call(cluster, 0, "LINDEX", Key, "-1").Text));

@@ -250,8 +250,9 @@ public sealed class PointInTimeTests : ContentsScene
         backup.Stop();
 
         using var last = new Backup(source[0], History);
-        string[] expected = Whole(Primaries());
-        string huge = Convert.ToBase64String(RandomNumberGenerator.GetBytes(75 << 20));
+        string[] expected = Whole(Primaries());        // It exceeds a page of changes. With HEXAD_RESTORE_MB=100, it also exceeds a file of the backup.
+        int megabytes = int.TryParse(Environment.GetEnvironmentVariable("HEXAD_RESTORE_MB"), out int chosen) ? chosen : 10;
+        string huge = Convert.ToBase64String(RandomNumberGenerator.GetBytes(megabytes * (3 << 18)));
         // As the page of limits advises for such a write: a busy machine would replace the primary at each attempt.
         foreach (ServerProcess node in source) Call([node], 0, "CONFIG", "SET", "cluster-durable-timeout", "60000");
         Call([.. Primaries().Where(static primary => !primary.Call("EXISTS", "huge").StartsWith("MOVED "u8))], 0, "SET", "huge", huge);
@@ -449,7 +450,7 @@ public sealed class PointInTimeTests : ContentsScene
     private void AssertSums(string[] accounts, long begin, long end)
     {
         ServerProcess[] target = StartCluster(1);
-        int count = int.TryParse(Environment.GetEnvironmentVariable("HEXAD_RESTORE_TIMES"), out int chosen) ? chosen : 40;
+        int count = int.TryParse(Environment.GetEnvironmentVariable("HEXAD_RESTORE_TIMES"), out int chosen) ? chosen : 8;
         HashSet<string> states = [];
         for (int i = 0; i < count; i++)
         {

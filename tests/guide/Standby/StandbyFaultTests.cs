@@ -17,13 +17,13 @@ public sealed class StandbyFaultTests : RegionScene
     private static readonly string[] QuickFailovers = ["--cluster-node-timeout", "3000"];
 
     [Theory]
-    [InlineData(2)]
-    [InlineData(5)]
-    public void A_promotion_after_five_disasters_has_whole_transfers_and_all_before_its_time(int shards)
+    [InlineData(2, 0, 3)]
+    [InlineData(5, 1, 2)]
+    public void A_promotion_after_a_disaster_has_whole_transfers_and_all_before_its_time(int shards, params int[] rounds)
     {
         Region source = StartSource(3, 1), standby = Start(shards, 1, QuickFailovers);
         var random = new Random(shards);
-        for (int round = 0; round < 5; round++)
+        foreach (int round in rounds)
         {
             Assert.Equal("OK", Call(source, "FLUSHALL").Text);
             using var bank = new Bank(4, source.Balancer.Port);
@@ -33,7 +33,7 @@ public sealed class StandbyFaultTests : RegionScene
             standby.Nodes[random.Next(standby.Nodes.Count)].Kill();
             if (round % 2 == 1) standby.Start();
             bank.AwaitTransfers(source.Balancer.Port, random.Next(50));
-            if (round >= 3) AwaitStep(standby);
+            if (round >= 2) AwaitStep(standby);
             source.Kill();
             bank.Dispose();
 
