@@ -65,7 +65,8 @@ public sealed partial class TidyTests
     [Fact]
     public void Tests_that_the_documentation_names_exist()
     {
-        Match[] named = [.. Repository.Files("*.md", "docs").SelectMany(file => NamedTest().Matches(Repository.Read(file)))];
+        Match[] named = [.. Repository.Files("*.md", "docs").Append("tests/README.md")
+            .SelectMany(file => NamedTest().Matches(Repository.Read(file)))];
         Assert.NotEmpty(named);
         Assert.Empty(named.Where(static test => !Sources.Any(file => file.EndsWith($"/{test.Groups[1]}.cs", StringComparison.Ordinal)
             && Repository.Read(file).Contains($" {test.Groups[2]}(", StringComparison.Ordinal))).Select(static test => test.Value));

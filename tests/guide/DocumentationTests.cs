@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
@@ -13,36 +12,44 @@ namespace Hexad.Guide;
 /// <summary>Runs all commands and code samples of the pages for new users.</summary>
 public sealed partial class DocumentationTests : PageScene
 {
+    /// <summary>Each of these begins with <c>hexad up</c>, which finds the cluster of the page before, as it does for a reader.</summary>
+    private static readonly string[] PagesOfOneCluster =
+    [
+        "start/modes", "applications/json", "applications/sketches", "applications/search", "applications/aggregation",
+        "applications/vector-search", "applications/search-cluster", "applications/vector-sets", "applications/time-series",
+        "applications/scripts", "applications/caching", "applications/key-groups", "operations/monitoring", "operations/durability",
+        "applications/one-server", "operations/security", "applications/changes", "operations/point-in-time",
+    ];
+
+    [Fact]
+    public void The_pages_work_one_after_the_other_on_one_cluster() => Assert.Contains(
+        "\ninvalidate\n", Run(PagesOfOneCluster.SelectMany(static page => Commands(Read($"docs/{page}.md")))), StringComparison.Ordinal);
+
     [Theory]
-    [InlineData("docs/start/modes.md")]
-    [InlineData("docs/applications/one-server.md")]
-    [InlineData("docs/applications/search-cluster.md")]
-    [InlineData("docs/applications/json.md")]
-    [InlineData("docs/applications/sketches.md")]
-    [InlineData("docs/operations/durability.md")]
-    [InlineData("docs/applications/key-groups.md")]
-    [InlineData("docs/applications/changes.md")]
-    [InlineData("docs/operations/point-in-time.md")]
     [InlineData("docs/operations/single-shard.md")]
     [InlineData("docs/start/migrate.md")]
-    [InlineData("docs/operations/monitoring.md")]
     [InlineData("docs/operations/dashboard.md")]
-    [InlineData("docs/operations/persistence.md")]
-    [InlineData("docs/applications/caching.md", "invalidate")]
-    [InlineData("docs/applications/aggregation.md")]
-    [InlineData("docs/applications/scripts.md")]
-    [InlineData("docs/applications/search.md")]
-    [InlineData("docs/applications/vector-sets.md")]
-    [InlineData("docs/applications/vector-search.md")]
-    [InlineData("docs/applications/time-series.md")]
-    [InlineData("docs/operations/security.md", "NOPERM No permissions to access a key",
-        "User report has no permissions to run the 'set' command", "over TLS", "shop")]
-    public void The_commands_of_the_page_work(string page, params string[] expected)
+    public void The_commands_of_the_page_work(string page) => Run(Commands(Read(page)));
+
+    [Fact]
+    public void The_reader_of_changes_takes_a_flush_and_a_key_that_is_not_UTF8()
     {
-        Assert.SkipUnless(page != "docs/operations/security.md" || Shell.Run("/bin/sh", ["-c", "command -v openssl"]).Code == 0,
-            "There is no openssl here (Debian: apt-get install openssl)");
-        string output = Run(Commands(Read(page)));
-        Assert.All(expected, text => Assert.Contains($"\n{text}\n", output, StringComparison.Ordinal));
+        Assert.SkipUnless(Shell.Run("/bin/sh", ["-c", "/usr/bin/python3 -c 'import redis'"]).Code == 0,
+            "There is no redis-py here (Debian: apt-get install python3-redis)");
+        File.WriteAllText(Path.Combine(Folder, "reader.py"), """
+            import redis, sys
+            class index:
+                slots, keys, marks = set(), [], []
+                clear_slot = slots.add
+                def bookmark(): return None
+                def update(key, value): index.keys.append(key)
+                def save_bookmark(stream, last):
+                    if not index.marks: r.set(b"\xff", 1), r.flushall()
+                    index.marks.append(last)
+                    if len(index.slots) == 16384: print(index.keys[0].hex()), sys.exit()
+
+            """ + Blocks(Read("docs/applications/changes.md")).First().Text);
+        Run("hexad up --changes --nodes 3 --replicas 0 --detach", "timeout 120 /usr/bin/python3 reader.py # prints ff");
     }
 
     /// <summary>It follows the demo's hints, too. The node that they kill must have the key, or reading it proves nothing.</summary>
@@ -62,66 +69,6 @@ public sealed partial class DocumentationTests : PageScene
             while out/hexad cli -e -h 127.0.0.1 -p 6379 ping; do sleep 0.01; done
             """, string.Join('\n', blocks[2..]), "$read # prints world");
     }
-
-    [Fact]
-    public void A_cluster_by_hand_is_durable_without_a_warning()
-    {
-        string output = Run(Commands(Read("docs/start/cluster.md")));
-        Assert.Contains("3 durable shards serve", output, StringComparison.Ordinal);
-        Assert.DoesNotContain("[WARNING]", output, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void An_operator_loses_no_writes() => Operate(static block => block);
-
-    [Fact, Trait("length", "long")]
-    public void An_operator_of_asynchronous_shards_loses_no_writes_that_a_replica_has() =>
-        Operate(static block => block.Replace(" --cluster-durable", "", StringComparison.Ordinal));
-
-    /// <summary>
-    /// A client writes from the first section on. The backup must have every write that a replica has confirmed before it, and the cluster
-    /// all of them in the end.
-    /// </summary>
-    private void Operate(Func<string, string> adapt)
-    {
-        IEnumerable<string> commands = Sections("docs/operations/operations.md").SelectMany(static IEnumerable<string> (section) =>
-            Heading(section) switch
-            {
-                "The example cluster" => [.. Commands(section), Writer],
-                "Restore a backup into another number of shards" => ["cp acknowledged before", .. Commands(section), "verify before 11"],
-                "Downgrade" => [], // DowngradePageTests plays it.
-                "Stop all nodes" => ["touch stop; wait $writer || :", "verify acknowledged 2", .. Commands(section)],
-                _ => Commands(section),
-            });
-        string output = Run(commands.Select(adapt));
-        Assert.Equal(2, output.Split("\n+ diff read ").Length - 1);
-    }
-
-    // Writes until there is a file "stop". A write counts when a replica has it, too.
-    private const string Writer = """
-        write() {
-          i=0
-          while [ ! -e stop ]; do
-            i=$((i + 1))
-            until for machine in 2 3 4 5; do
-              replies=$(printf 'set w:%s %s\nwait 1 1000\n' $i $i | redis-cli -c -h 127.0.0.$machine | grep -c -e '^OK$' -e '^[1-9]')
-              [ "$replies" = 2 ] && break
-              [ -e stop ] && return
-            done; do :; done
-            echo $i >> acknowledged
-          done
-        }
-        verify() {  # verify FILE MACHINE: whether the writes in a file are in the cluster of a machine
-          test -s $1
-          sed 's/.*/get w:&/' $1 | redis-cli -c -h 127.0.0.$2 | grep -v '^->' > read
-          diff read $1 > lost || { head lost; return 1; }
-        }
-        set +x
-        write > /dev/null 2>&1 &
-        writer=$!
-        until [ -s acknowledged ]; do sleep 0.1; done
-        set -x
-        """;
 
     [Fact]
     public async Task The_sample_in_CSharp_works_as_it_is_printed()

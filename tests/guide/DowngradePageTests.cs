@@ -4,10 +4,11 @@ using Xunit;
 
 namespace Hexad.Guide;
 
-/// <summary>Follows the downgrade of docs/operations/operations.md, on a cluster that has used what older releases lack.</summary>
+/// <summary>Follows the downgrade of docs/operations/upgrades.md, on a cluster that has used what older releases lack.</summary>
 public sealed class DowngradePageTests : PageScene
 {
-    private const string Page = "docs/operations/operations.md";
+    private const string Page = "docs/operations/upgrades.md";
+    private const string EachNode = "for node in $(ls hexad-cluster | grep ^127); do host=${node%-*} port=${node#*-};";
 
     public static TheoryData<string> Releases => [.. EarlierReleases.Versions];
 
@@ -16,22 +17,23 @@ public sealed class DowngradePageTests : PageScene
     public void No_file_has_anything_newer_and_the_older_release_serves_all_keys(string version)
     {
         string? program = EarlierReleases.Program(version);
-        Assert.SkipWhen(program is null, EarlierReleases.HowToBuild);
-        string example = Commands(Section(Page, "The example cluster"))[0];
-        string start = example[..(example.IndexOf("\n}\n", StringComparison.Ordinal) + 3)];
-        string[] recipe = Commands(Section(Page, "Downgrade"));
-        string older = $"'{program}'";
-        Run(example.Replace("--cluster-enabled yes", "--cluster-enabled yes --primary-port 6380", StringComparison.Ordinal), """
-            newer() { grep -rli synctxn node-*/appendonlydir | cut -d/ -f1 | sort -u | wc -l; }
-            hexad cli --cluster changes 127.0.0.1:6379 on --cluster-yes
-            for n in 1 2 3; do hexad cli -e -p 6380 mset $(seq 100 | sed "s/.*/k& v$n/"); done
-            newer # prints 6
-            """, start, recipe[0], "newer # prints 0",
-            start.Replace("hexad server", $"{older} server", StringComparison.Ordinal), recipe[1], $"""
-            for machine in 1 2 3 4 5 6; do
-              hexad cli -h 127.0.0.$machine info server | grep -F hexad_version:{version}
-            done
+        Assert.SkipWhen(program is null, EarlierReleases.HowToBuild);        string restart = OnEachNode("Upgrade nodes by hand");
+        Run("""
+            hexad up --changes --nodes 4 --detach
+            newer() { grep -rli synctxn hexad-cluster/*/appendonlydir | cut -d/ -f2 | sort -u | wc -l; }
+            for n in 1 2 3; do for first in 1 2; do hexad cli -e -h 127.1.0.1 mset $(seq $first 100 | sed "s/.*/k& v$n/"); done; done
+            newer # prints 4
+            hexad cli --cluster changes 127.0.0.1:6379 off --cluster-yes
+            sed -i /^primary-port/d hexad-cluster/*/redis-*.conf
+            """, restart, $"{EachNode} while hexad cli -h $host -p $port cluster transactions list | grep .; do sleep 0.1; done; done",
+            OnEachNode("Downgrade"), "newer # prints 0",
+            restart.Replace("hexad server", $"'{program}' server", StringComparison.Ordinal), $"""
+            hexad cli --cluster call 127.0.0.1:6379 info server | grep -cF hexad_version:{version} # prints 4
             seq 100 | sed 's/.*/get k&/' | hexad cli -c | grep -c '^v3$' # prints 100
             """);
     }
+
+    // The page shows the commands for the first node.
+    private static string OnEachNode(string heading) => EachNode + Commands(Section(Page, heading))[0]
+        .Replace("127.0.0.1", "$host", StringComparison.Ordinal).Replace("6379", "$port", StringComparison.Ordinal) + "done";
 }

@@ -65,7 +65,7 @@ public sealed partial class LinkTests
     private static IEnumerable<string> AllPages() => Directory.GetFiles(SourceTree.Root, "*.md")
         .Concat(Directory.GetFiles(SourceTree.PathTo("docs"), "*.md", SearchOption.AllDirectories))
         .Select(file => Path.GetRelativePath(SourceTree.Root, file))
-        .Concat(["bench/README.md", "src/Aspire/README.md", "src/Embedded/README.md"]);
+        .Concat(["bench/README.md", "tests/README.md", "src/Aspire/README.md", "src/Embedded/README.md"]);
 
     private static string Prose(string file) => InlineCode().Replace(WithoutBlocks(file), "");
 

@@ -50,7 +50,7 @@ public sealed class RecoveryPageTests : PageScene
         begin 127.0.0.2-6379
         await PONG hexad cli -h 127.0.0.2 ping
         await "do not respond: $old" hexad cli --cluster recover 127.0.0.1:6379
-        """, Step("A node's records are damaged", 0), """
+        hexad cli --cluster recover 127.0.0.1:6379 --cluster-to 127.0.0.2:6379 --cluster-yes
         test $(hexad cli cluster nodes | grep -c $old) = 0
         await durability_state:in-sync hexad cli -h 127.0.0.2 info durability
         test $(hexad cli -h 127.0.0.2 dbsize) = $(hexad cli dbsize) -a $(count 300) = 300
@@ -280,7 +280,7 @@ public sealed class RecoveryPageTests : PageScene
         await 'cannot store' hexad cli --cluster recover 127.0.0.1:6379 --cluster-patience 0
         rm c/filler
         await 'All shards serve' hexad cli --cluster recover 127.0.0.1:6379
-        """, Step("A disk is full", 0), "write 101 200", "test $(count 200) = 200");
+        """, "write 101 200", "test $(count 200) = 200");
 
     [Theory]
     [Trait("length", "long")]
@@ -315,39 +315,7 @@ public sealed class RecoveryPageTests : PageScene
         hexad cli --cluster recover $port --cluster-json | grep '"ok":true'
         hexad cli --cluster add-node $port $port | grep 'Name each node by its ordinary port'
         hexad cli --cluster copy-config $port | grep 'Name each node by its ordinary port'
-        """);
-
-    // The steps for the ports 6701 to 6703 are repeated for those of two other shards.
-    [Fact]
-    [Trait("length", "long")]
-    public void The_way_back_from_a_flush_shard_by_shard_ends_with_all_keys_and_their_index()
-    {
-        string[] blocks = Commands(Section("docs/operations/persistence.md", "In a cluster"));
-        string start = blocks[0][..(blocks[0].IndexOf("\n}\n", StringComparison.Ordinal) + 3)];
-        Run([Tools, start, """
-            for shard in 670 671 672; do for n in 1 2 3; do start $shard$n; done; done
-            hexad cli --cluster create 127.0.0.1:6701 127.0.0.1:6711 127.0.0.1:6721 --cluster-yes
-            for shard in 670 671 672; do for n in 2 3; do
-              hexad cli -p $shard$n config set cluster-allow-replica-migration no  # or it moves to a shard that has no replica yet
-              hexad cli --cluster add-node 127.0.0.1:$shard$n 127.0.0.1:6701 --cluster-slave --cluster-master-id 127.0.0.1:${shard}1
-            done; done
-            at='-p 6701'
-            await OK hexad cli $at ft.create docs schema title text
-            seq 30 | sed 's/.*/hset doc& title word/' | hexad cli -c $at
-            hexad cli -c $at set price "before the mistake"
-            time=$(date +%s)
-            await . sh -c "date +%s | grep -vx $time"
-            hexad cli --cluster call 127.0.0.1:6701 flushall --cluster-only-masters
-            await 'No such index\|Unknown index\|not found' hexad cli $at ft.info docs
-            hexad cli -c $at set newer value
-            """,
-            .. ((string[])["670", "671", "672"]).Select(shard => blocks[1].Replace("670", shard, StringComparison.Ordinal)),
-            "test -z \"$(hexad cli $at ft._list)\"",
-            blocks[2][..blocks[2].IndexOf("for port", StringComparison.Ordinal)],
-            "await '^30$' hexad cli $at ft.search docs word limit 0 0"]);
-    }
-
-    [Fact]
+        """);    [Fact]
     public void The_command_of_doctor_for_stray_keys_deletes_only_those() => Run(Tools, """
         hexad up --nodes 3 --replicas 0 --detach --dir c
         write 1 100

@@ -66,10 +66,7 @@ public sealed partial class DocumentedUserTests : IDisposable
 
     private void Start(string? nodeRules)
     {
-        string page = File.ReadAllText(SourceTree.PathTo("docs/operations/security.md"));
-        string client = ClientRules().Match(page).Groups[1].Value;
-        List<string> users =
-            [.. UserWithPassword().Matches(page).Select(user => user.Value.Replace("$client", client, StringComparison.Ordinal))];
+        string page = File.ReadAllText(SourceTree.PathTo("docs/operations/security.md"));        List<string> users = [.. UserWithPassword().Matches(page).Select(static user => user.Value)];
         Assert.Equal(["admin", "node", "shop", "monitor", "viewer", "report"], users.Select(static user => user.Split(' ')[1]));
         // The page has the same rules for nodes that log in with their certificates.
         Assert.Contains($"\n{users[1].Replace(" >node-password", "", StringComparison.Ordinal)}\n", page, StringComparison.Ordinal);
@@ -222,7 +219,4 @@ public sealed partial class DocumentedUserTests : IDisposable
 
     [GeneratedRegex("user [a-z]+ on >[^\"\n]+")]
     private static partial Regex UserWithPassword();
-
-    [GeneratedRegex("^client='(.*)'$", RegexOptions.Multiline)]
-    private static partial Regex ClientRules();
 }
