@@ -37,6 +37,7 @@ public sealed class FactsModule : IModule
     private readonly DocumentOwner _owner;
     private readonly Amendments _amendments;
     private readonly Inheritance _inheritance;
+    private readonly ManagerInfo _manager;
     private MonotonicMs _upkeepAt = new(long.MaxValue), _exchangeAt;
     private int _openExchanges;
     private bool _isActive;
@@ -51,6 +52,7 @@ public sealed class FactsModule : IModule
         _owner = new DocumentOwner(node, serving, cluster, calls, stream, _copy);
         _amendments = new Amendments(node, calls, _copy);
         _inheritance = new Inheritance(node, cluster, calls, changes, standby, _copy);
+        _manager = new ManagerInfo(node, _copy);
         Registry = new Registry(node, calls, _copy, _amendments);
         OwnSettings = new NodeSettings(node, users, calls, optionsChanged);
         Gate = new StartGate(users, cluster, calls, _amendments, _copy);
@@ -170,6 +172,7 @@ public sealed class FactsModule : IModule
         text.Line("facts_admits_clients", !Gate.IsClosed);
         text.Line("facts_inheriting", (_node.Conditions & (uint)NodeConditions.Inheriting) != 0);
         Registry.AddInfo(text);
+        _manager.AddTo(text);
     }
 
     /// <summary>CLUSTER READERS CHECK, with the readers that the cluster has now.</summary>

@@ -48,7 +48,7 @@ public sealed class Waiting(int seconds)
     /// <summary>Waits until a check passes, or for the nodes that any other cluster command connects to first.</summary>
     public void ForCluster(ClusterRequest request, CliOptions options)
     {
-        if (request.Command is "check" or "doctor" or "lag" or "backup-check")
+        if (request.Command is "check" or "doctor" or "lag" or "backup-check" || request is { Command: "manage", Arguments: [_, "status"] })
         {
             var silent = new ToolConsole(Stream.Null, Stream.Null, Stream.Null);
             while (HasTime && ClusterCommands.Run(request, silent, CommandLineForm.RedisCli) != 0) Pause();

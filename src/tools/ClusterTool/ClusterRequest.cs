@@ -129,6 +129,12 @@ public sealed record ClusterRequest
     /// <summary>Whether scale and shrink move slots to a node that has to evict keys for them.</summary>
     public bool AllowEviction { get; init; }
 
+    /// <summary>For how long the manager waits for a silent node, as it was typed.</summary>
+    public string? Delay { get; init; }
+
+    /// <summary>Whether the manager leaves the nodes of one machine spare; null for as before.</summary>
+    public bool? KeepsSpares { get; init; }
+
     /// <summary>Whether the added node becomes a replica.</summary>
     public bool Slave { get; init; }
 

@@ -37,6 +37,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
 
         foreach (Finding note in all.Except(findings)) log.Warn(note.ToLine());
         if (new OutageForecast(cluster, log.Commands).SingleZone is { } zone) log.Note(zone);
+        if (cluster.Manager is { Phase: ManagerPhase.Idle } idle) log.Line($"The manager has nothing to do. {idle.Text}.");
         if (findings.Count == 0) log.Good($"[OK] Nothing is wrong with the {map.Nodes.Count} nodes.");
         return findings.Count == 0 ? 0 : 1;
     }

@@ -31,12 +31,12 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         var shards = new ShardHealth(cluster, commands);
         var outages = new OutageForecast(cluster, commands) { ListsMoves = ListsMoves };
         Finding[] risks = [.. shards.Risks(), .. FewVoters(), .. Replicas(), .. HaveAllReported ? outages.Findings() : [], .. Primaries()];
-        return Sorted([
+        return Sorted(new ManagerFindings(cluster, commands).Amend([
             .. shards.Losses(), .. shards.Faults(), .. OfStandby ?? Standby(), .. absences.Of(risks), .. BusPorts(), .. Slots(), .. Down(),
             .. OldKeys(), .. risks.Where(risk => !absences.Explains(risk)), .. Load(), .. SideFindings.OfFence(cluster, commands),
             .. new ResourceFindings(cluster, commands).Of(isCluster: true), .. new DifferenceFindings(cluster, commands).All(),
             .. ChangeFindings.Of([.. cluster.Reported], commands), .. FactFindings.Of([.. cluster.Reported], commands),
-        ]);
+        ]));
     }
 
     /// <summary>The same for a single server that is in no cluster.</summary>
@@ -115,7 +115,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
     private IEnumerable<Finding> FewVoters()
     {
         // Each durable shard has other voters. Absent nodes have a finding of their own.
-        if (cluster.Missing.Count > 0 || cluster.Reported.All(static node => node.IsMember)) yield break;
+        if (cluster.Missing.Count > 0 || cluster.Reported.Except(cluster.Spares).All(static node => node.IsMember)) yield break;
         IReadOnlyList<string> listed = cluster.Voters;
         List<ObservedNode> voters = [.. Nodes.Where(static node => node.Serves)];
         if (listed.Count > 0) voters = [.. Nodes.Where(node => listed.Contains(node.Self.Id))];
@@ -161,7 +161,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
 
     private IEnumerable<Finding> Load()
     {
-        List<ObservedNode> masters = [.. cluster.Reported.Where(static node => !node.Self.IsSlave)];
+        List<ObservedNode> masters = [.. cluster.Reported.Except(cluster.Spares).Where(static node => !node.Self.IsSlave)];
         foreach (ObservedNode empty in masters.Where(static node => node.Self.Slots.Count == 0 && !node.HasLostSlots))
         {
             yield return Finding.Risk(FindingCode.EmptyPrimary, empty.Address, $"Master {empty.Address} has no slots.", "It does no work.",

@@ -26,6 +26,7 @@ public enum FindingCode
     ReplicaDisconnected, ShardLost, ShardReturned, ShardStopped, SidesDiffer, StampsAhead, StandbyBehind, StandbyStopped, StrayKeys,
     SwitchUnfinished, ThreadSaturated, TooManyThreads, UncoveredSlots, UnevenKeys, UnevenMemory, UnevenPrimaries, UserDiffers,
     AwaitsFacts, ReaderSilent,
+    ManagerAbsent, ManagerPaused, ManagerWaits, ManagerWorks,
     TwoSidesWrite,
     NodeRemoved,
 }

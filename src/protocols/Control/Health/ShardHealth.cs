@@ -8,7 +8,7 @@ namespace Hexad.Control;
 public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
 {
     // A replica may not have heard of the latest record yet, and a replaced primary not of its successor.
-    private readonly List<(ObservedNode Node, DurabilityStatus Status)> _shards = [.. cluster.Nodes
+    private readonly List<(ObservedNode Node, DurabilityStatus Status)> _shards = [.. cluster.Nodes.Except(cluster.Spares)
         .Where(static node => node.Durability is { IsMember: true })
         .Select(static node => (Node: node, Status: node.Durability!))
         .GroupBy(static member => member.Status.Shard)
@@ -112,7 +112,7 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
                 "Set appendonly yes and appendfsync always on all nodes.");
         }
 
-        string[] plain = [.. cluster.Reported.Where(static node => node is { Self.IsSlave: false, IsMember: false })
+        string[] plain = [.. cluster.Reported.Except(cluster.Spares).Where(static node => node is { Self.IsSlave: false, IsMember: false })
             .Select(static node => node.Address)];
         if (Count == 0 || plain.Length == 0) yield break;
         yield return Finding.Risk(FindingCode.NotDurable, string.Join(", ", plain),

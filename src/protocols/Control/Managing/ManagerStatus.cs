@@ -33,9 +33,17 @@ public sealed record ManagerStatus(ManagerPhase Phase, string Code, string Text,
     /// <summary>The nodes that have been silent for the delay. A successor does not wait for them again.</summary>
     public IReadOnlyList<string> LostIds { get; init; } = [];
 
+    /// <summary>What each node shows.</summary>
+    public (string Name, string Value)[] InfoLines =>
+        [("facts_manager_phase", $"{Phase}".ToLowerInvariant()), ("facts_manager_code", Code), ("facts_manager_text", Text)];
+
+    /// <summary>Reads those lines; null if the cluster is not managed.</summary>
+    public static ManagerStatus? In(InfoFields info) => Enum.TryParse(info["facts_manager_phase"], ignoreCase: true, out ManagerPhase phase)
+        ? new ManagerStatus(phase, info["facts_manager_code"] ?? "", info["facts_manager_text"] ?? "", UnixMs: 0) : null;
+
     /// <summary>Null if the text is no status.</summary>
-    public static ManagerStatus? Parse(string? text) => text?.Split('\n') is [var word, var code, var time, var lost, var line, ..]
-        && Enum.TryParse(word, out ManagerPhase phase) && InfoFields.NumberIn(time) is { } unixMs
+    public static ManagerStatus? Parse(string? text) => text?.Split('\r', '\n') is [var word, var code, var time, var lost, var line, ..]
+        && Enum.TryParse(word, out ManagerPhase phase) && InfoFields.NumberIn(time) is >= 0 and long unixMs
             ? new ManagerStatus(phase, code, line, unixMs) { LostIds = lost.Split(',', StringSplitOptions.RemoveEmptyEntries) } : null;
 
     public string Encode() => string.Create(CultureInfo.InvariantCulture,

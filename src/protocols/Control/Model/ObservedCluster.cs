@@ -70,6 +70,14 @@ public sealed class ObservedCluster
     public int[] OpenSlots => [.. Nodes.Where(static node => !node.Self.IsSlave)
         .SelectMany(static node => node.Self.Migrating.Concat(node.Self.Importing)).Select(static open => open.Slot).Distinct().Order()];
 
+    /// <summary>The step or reason of the cluster's manager; null if it has none.</summary>
+    public ManagerStatus? Manager => Nodes.OrderByDescending(static node => node.Self.Slots.Has(0))
+        .Where(static node => node.HasReported).Select(static node => ManagerStatus.In(node.Info)).FirstOrDefault();
+
+    /// <summary>The nodes without data, if a manager keeps them for repairs.</summary>
+    public IReadOnlyList<ObservedNode> Spares =>
+        field ??= Manager is null ? [] : [.. Nodes.Where(static node => node.ShardSlots.Count == 0 && !node.HasLostSlots)];
+
     /// <summary>The address that commands for the whole cluster name.</summary>
     public string Any => Nodes[0].Address;
 

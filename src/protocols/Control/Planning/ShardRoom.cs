@@ -38,7 +38,7 @@ public sealed class ShardRoom(ObservedCluster cluster, bool allowsEviction)
 
     // A rewrite stores all data once more, before it deletes the old files.
     private static string? LackOfDisk(ObservedNode node, double addedBytes) =>
-        node.Info.Number("disk_free_bytes") < (2 * addedBytes) + (node.Info.Number("used_memory_dataset") ?? 0)
+        node.Info.Number("facts_disk_free_bytes") < (2 * addedBytes) + (node.Info.Number("used_memory_dataset") ?? 0)
             ? $"the disk of {node.Address} has too little free space for the data and a rewrite of it" : null;
 
     // The samples only give the share of the slots: the source knows its total exactly.

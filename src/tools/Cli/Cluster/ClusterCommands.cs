@@ -75,6 +75,12 @@ public static class ClusterCommands
             KeptReplicas, Patience, Require, Uptime, Eviction, Gap,
             ("before-update", "Also waits until the nodes can be restarted one by one, from the last to the first"),
             ("reshape", "Does the work of scale if all these nodes respond, also if none has to leave")),
+        new("manage", -1, $"host:port [{ManageCommand.Actions}]",
+            "Runs or directs the manager of a durable cluster, which replaces lost copies and gives each machine its share.",
+            ("replicas <arg>", "With on: the number of replicas for each master (default: as it is)"),
+            ("delay <arg>", "With on: how long a node may be silent before its copy is replaced (default: 10m)"),
+            ("no-spares", "With on: uses all nodes for shards when a machine joins or leaves"),
+            ("spares", "With on: leaves the nodes of one machine spare then (default)")),
         new("call", -2, "host:port command arg arg .. arg", "Sends a command to all nodes, and fails if one replies with an error.",
             ("only-masters", "Sends it only to masters"), ("only-replicas", "Sends it only to replicas")),
         new("set-timeout", 2, "host:port milliseconds", "Sets cluster-node-timeout on all nodes."),
@@ -192,7 +198,8 @@ public static class ClusterCommands
             return 1;
         }
 
-        if (KeyGroups.TryParse(request.KeyGroups, out _, out string? error)) return Dispatch(request, log);
+        if (KeyGroups.TryParse(request.KeyGroups, out _, out string? error))
+            return ManagerGuard.Run(request, log, () => Dispatch(request, log));
         log.Refuse($"[ERR] {error}.");
         return 1;
     }
@@ -237,7 +244,7 @@ public static class ClusterCommands
             case "add-node" or "standby" or "switch" or "lost":
                 return TryEndpoint([arguments[0]], log, out Endpoint one) && TryEndpoint([arguments[1]], log, out Endpoint other)
                     ? OnPair(request, log, one, other) : 1;
-            case "shared-settings" or "readers":
+            case "shared-settings" or "readers" or "manage":
             case "del-node" or "call" or "set-timeout" or "durability" or "changes" or "key-groups" or "backup" or "restore":
                 if (TryEndpoint([arguments[0]], log, out Endpoint first)) return OnNode(request, log, first);
                 if (arguments.Any(static argument => Endpoint.TryParse(argument, out _)))
@@ -264,6 +271,7 @@ public static class ClusterCommands
         "key-groups" => new KeyGroupsCommand(request, log).Run(node, [.. request.Arguments.Skip(1)]),
         "shared-settings" => new FactsCommands(request, log).ShareSettings(node, request.Arguments[1]),
         "readers" => new FactsCommands(request, log).Readers(node, [.. request.Arguments.Skip(1)]),
+        "manage" => new ManageCommand(request, log, node).Run([.. request.Arguments.Skip(1)]),
         "durability" => new DurabilityCommand(request, log).Run(node, request.Arguments[1]),
         "changes" => new ChangesCommand(request, log).Run(node, [.. request.Arguments.Skip(1)]),
         "backup" => new TransferCommands(request, log).Backup(node, request.Arguments[1]),

@@ -97,27 +97,24 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         ((string[])[ClusterGoal.Entry, ManagerStatus.Entry, ManagerStatus.StepEntry])
             .ToDictionary(static name => name, name => entries.GetValueOrDefault(name));
 
-    /// <summary>Goal and status, from the first node that has them. Prints nothing.</summary>
-    internal (ClusterGoal Goal, ManagerStatus Status)? Peek(out string fault)
+    /// <summary>Goal and status, from the first node that has them. Prints nothing. Null without a fault: not managed.</summary>
+    internal (ClusterGoal Goal, ManagerStatus Status)? Peek(out string? fault)
     {
         var quiet = ClusterLog.Quiet();
+        bool hasAnswer = false;
         foreach (Endpoint endpoint in _members)
         {
             using ClusterNode? node = ClusterNode.LoadAny(endpoint, quiet, credentials);
             if (node is null) continue;
             ClusterFacts facts = FactsOf(node);
             if ((TryRead(facts.Read, quiet) ?? TryRead(facts.ReadCopy, quiet)) is not { } entries) continue;
-            if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal)
-            {
-                quiet.Bad(NotManaged);
-                continue;
-            }
-
-            (_members, fault) = ([.. goal.Addresses.Select(Formation.EndpointOf).Prepend(endpoint).Distinct()], "");
+            hasAnswer = true;
+            if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal) continue;
+            (_members, fault) = ([.. goal.Addresses.Select(Formation.EndpointOf).Prepend(endpoint).Distinct()], null);
             return (goal, ManagerStatus.Shown(goal, entries.GetValueOrDefault(ManagerStatus.Entry), Ambient.UnixMs, log.Commands));
         }
 
-        fault = quiet.Report.Errors[^1];
+        fault = hasAnswer ? null : quiet.Report.Errors[^1];
         return null;
     }
 
@@ -160,7 +157,9 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
 
     private ManagedState? Read(NodeWatch watch, out string fault)
     {
-        if (Peek(out fault) is not var (goal, status)) return null;
+        (ClusterGoal, ManagerStatus)? entries = Peek(out string? error);
+        fault = error ?? NotManaged;
+        if (entries is not var (goal, status)) return null;
         ObservedCluster cluster = watch.Survey(goal.Addresses).Cluster;
         if (cluster.Nodes.Count > 0) return new ManagedState(goal, status, cluster);
         fault = $"No member responds at these addresses: {string.Join(", ", goal.Addresses)}.";

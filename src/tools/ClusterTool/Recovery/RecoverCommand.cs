@@ -20,6 +20,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private readonly HashSet<string> _shown = [];
     private readonly List<Order> _sent = [];
     private readonly List<string> _afterwards = [];
+    private readonly RecoveryPause _pause = new(request.Credentials, log);
     private Endpoint _first = endpoint;
     private string? _spare = request.To;
     private ClusterPoll _poll = null!;
@@ -125,6 +126,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         else if (!Question.IsAccepted(log, $"{stopped}{(stopped.Length > 0 ? "Are they stopped, and shall" : "Shall")} this command go on? "
             + "(type 'yes' to accept): ")) return log.Fail("Nothing was changed.");
 
+        _pause.Begin(_poll.Nodes);
         // While the operator was thinking, a node may have come back with more data, or the empty one may have joined.
         if (!Look() || !_plan.IsCoveredBy(confirmed) || Obstacle() is not null)
         {
@@ -159,6 +161,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
         if (_plan.WithStaleRoutes.Count > 0)
             log.Warn($"[WARNING] These nodes still send clients to a former owner: {string.Join(", ", _plan.WithStaleRoutes)}.");
+        _pause.End(_poll.Nodes);
         bool hasKept = _plan.Incidents.Any(static incident => incident.Kind is IncidentKind.KeptFile or IncidentKind.OpenTransaction);
         log.Good(_sent.Count > 0 ? "[OK] All shards serve again."
             : "[OK] All shards serve." + (hasKept ? "" : " There is nothing to recover."));

@@ -1,0 +1,47 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>What the manager of a cluster does, and what it takes off the operator's hands.</summary>
+internal sealed class ManagerFindings(ObservedCluster cluster, CommandText commands)
+{
+    /// <summary>Adds the state of the manager to the findings, and replaces the remedies that it would refuse or undo.</summary>
+    public IEnumerable<Finding> Amend(IEnumerable<Finding> findings) => cluster.Manager is not { } status ? findings
+        : findings.Select(found => found with { Remedy = RemedyOf(found) }).Concat(Of(status));
+
+    private string RemedyOf(Finding found) => found.Code switch
+    {
+        FindingCode.OneCopy or FindingCode.NoReplica or FindingCode.UnevenPrimaries =>
+            $"Wait for the manager. It shows its goal, and what it lacks: {Manage("status")}",
+        FindingCode.OutageRisk when cluster.Manager!.Phase != ManagerPhase.Idle => $"Wait for the manager: {Manage("status")}",
+        FindingCode.MachineAbsent or FindingCode.NodeAbsent when found.Severity == Severity.Risk =>
+            "Start it again. The manager replaces its copies after the delay. If its machine is gone for good, let another one join, "
+            + $"and then: {Manage("drain MACHINE lost")}",
+        FindingCode.OutageRisk or FindingCode.UnevenKeys or FindingCode.UnevenMemory => $"{Manage("pause 1h")}. Then: {found.Remedy}",
+        _ => found.Remedy,
+    };
+
+    private Finding[] Of(ManagerStatus status) => status.Phase switch
+    {
+        ManagerPhase.Working => [Finding.Note(FindingCode.ManagerWorks, "", "The manager takes a step.", Sentence(status), "Wait.")],
+        ManagerPhase.Waiting =>
+        [
+            new Finding(status.Code is "no-spare" or "no-room" or "failed-step" ? Severity.Risk : Severity.Note, FindingCode.ManagerWaits,
+                "", $"The manager waits: {Sentence(status)}", "It goes on by itself when it can.", "Remove that cause if it lasts."),
+        ],
+        ManagerPhase.Paused =>
+            [Finding.Note(FindingCode.ManagerPaused, "", "The manager replaces no lost copies.", Sentence(status), Manage("resume"))],
+        ManagerPhase.Absent =>
+        [
+            Finding.Risk(FindingCode.ManagerAbsent, "", Sentence(status), "Lost copies are not replaced.",
+                "Start the service on each machine, or run this there with its nodes: "
+                + commands.Tool("manage HOST:PORT run HOST:PORT ...")),
+        ],
+        _ => [],
+    };
+
+    private static string Sentence(ManagerStatus status) => status.Text.TrimEnd('.') + ".";
+
+    private string Manage(string action) => commands.Tool($"manage {cluster.Any} {action}");
+}
