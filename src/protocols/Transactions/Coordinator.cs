@@ -154,6 +154,6 @@ internal sealed class Coordinator(OpenParts parts, IShardData data, IShardLinks 
         (part.Request, part.Results) = (null, []);
         if (!data.CanWrite) return;
         parts.Remove(part);
-        data.Store(new RecordChange(part.Id, null));
+        data.Forget(part.Id);
     }
 }

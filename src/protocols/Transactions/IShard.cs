@@ -31,6 +31,9 @@ public interface IShardData
 
     /// <summary>Propagates the change of a record.</summary>
     void Store(RecordChange change);
+
+    /// <summary>Propagates the deletion of a decision. Nobody waits for that, so it may be replicated with later writes.</summary>
+    void Forget(PartId id) => Store(new RecordChange(id, null));
 }
 
 /// <summary>The messages of a primary. Nothing comes back within a call, or after the end of its term.</summary>
