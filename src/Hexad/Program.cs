@@ -29,6 +29,10 @@ internal static class Program
 
           init [option]…                     Sets up the first machine of a cluster
           join TOKEN [option]…               Sets up a further machine
+          status [--wait SECONDS]            Shows machines, shards, the backup, and what is wrong
+          drain MACHINE [--lost]             Takes a machine out
+          backup DIRECTORY|URL|off           Lets the cluster keep a continuous backup
+          restore [DIRECTORY|URL]            Copies the data of a backup into the cluster
           token                              Prints a new token for join
           service start|stop|restart         Controls the service of this machine
           rotate password|authority|secrets  Replaces a secret on all machines

@@ -54,11 +54,13 @@ internal sealed class ClusterState
     }
 
     /// <summary>The findings of an observer that has the INFO of these nodes.</summary>
-    public List<Finding> Findings(params int[] reported) => new Diagnosis(
-        new ObservedCluster(Enumerable.Range(1, 6).Except(_gone).Select(node => Observe(node, reported.Contains(node))))
+    public List<Finding> Findings(params int[] reported) => new Diagnosis(Observe(reported), CommandText.Plain).Findings();
+
+    public ObservedCluster Observe(params int[] reported) =>
+        new(Enumerable.Range(1, 6).Except(_gone).Select(node => Observe(node, reported.Contains(node))))
         {
             Absences = _gone.Where(node => _busy.Contains(Id(node))).ToDictionary(Address, static _ => Absence.LongScript),
-        }, CommandText.Plain).Findings();
+        };
 
     private ObservedNode Observe(int node, bool hasReported) =>
         new(Address(node), Views(node)[node - 1], Views(node).Where(static view => !view.IsMyself), hasReported ? Info(node) : "")

@@ -55,9 +55,9 @@ public sealed class MachineAccess
     /// <summary>The port of this cluster that a command line means, with null for what it leaves out; null for another server.</summary>
     public Endpoint? Resolve(string program, string? host, int? port)
     {
-        // Scripts for a Redis beside this cluster call redis-cli without a port.
-        bool isOtherName = Path.GetFileName(program).Split('-')[0] is "redis" or "valkey";
-        if (port is null && isOtherName && !_isNamed && _settings.Port != MachineSettings.DefaultPort) return null;
+        // Scripts for a Redis beside this cluster rely on the defaults of redis-cli.
+        if (!_isNamed && Path.GetFileName(program).Split('-')[0] is "redis" or "valkey")
+            (host, port) = (host ?? "127.0.0.1", port ?? MachineSettings.DefaultPort);
         var meant = new Endpoint(host ?? _settings.Address, port ?? _settings.TlsPort);
         return Has(meant) ? meant : null;
     }

@@ -14,18 +14,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
     public int Run(Endpoint endpoint)
     {
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
-        if (map?.Observe(log, "*") is not { } cluster) return 1;
-        List<ObservedNode> nodes = [];
-        foreach (ObservedNode node in cluster.Nodes)
-        {
-            if (Examine(map.Find(node.Id)!, node) is not { } examined) return 1;
-            nodes.Add(examined);
-        }
-
-        cluster = new ObservedCluster(nodes) { Absences = map.Absences };
-        if (!GroupState.Show(map, log)) return 1;
-        List<Finding> ofStandby = new StandbyFindings(StandbyGuard.Witness(map), request, log).Show(compares: true);
-        List<Finding> all = new Diagnosis(cluster, log.Commands) { OfStandby = ofStandby }.Findings();
+        if (map is null || Diagnose(map) is not var (cluster, all)) return 1;
         List<Finding> findings = all.FindAll(static found => found.Severity > Severity.Note);
         CopyingScripts.Show(map, log);
         foreach (Finding found in findings)
@@ -40,6 +29,23 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         if (cluster.Manager is { Phase: ManagerPhase.Idle } idle) log.Line($"The manager has nothing to do. {idle.Text}.");
         if (findings.Count == 0) log.Good($"[OK] Nothing is wrong with the {map.Nodes.Count} nodes.");
         return findings.Count == 0 ? 0 : 1;
+    }
+
+    /// <summary>Observes a cluster, and finds what is wrong; null after an error, which is printed.</summary>
+    public (ObservedCluster Cluster, List<Finding> Findings)? Diagnose(ClusterMap map)
+    {
+        if (map.Observe(log, "*") is not { } cluster) return null;
+        List<ObservedNode> nodes = [];
+        foreach (ObservedNode node in cluster.Nodes)
+        {
+            if (Examine(map.Find(node.Id)!, node) is not { } examined) return null;
+            nodes.Add(examined);
+        }
+
+        cluster = new ObservedCluster(nodes) { Absences = map.Absences };
+        if (!GroupState.Show(map, log)) return null;
+        List<Finding> ofStandby = new StandbyFindings(StandbyGuard.Witness(map), request, log).Show(compares: true);
+        return (cluster, new Diagnosis(cluster, log.Commands) { OfStandby = ofStandby }.Findings());
     }
 
     /// <summary>Adds what only this command asks for; null after an error, which is printed.</summary>

@@ -5,6 +5,8 @@ using System.IO;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Machines;
@@ -106,6 +108,12 @@ internal sealed class CommandLine
             }
         }
     }
+
+    /// <summary>Commands of the other tools for the same directory.</summary>
+    public CommandText Commands => ClusterLog.CommandsFor() with
+    {
+        Program = name => (Value("--dir") is { } dir ? $"{MachineDirectory.Variable}={Invocation.Word(dir)} " : "") + Invocation.Of(name),
+    };
 
     public bool Has(string flag) => Value(flag) is not null;
 

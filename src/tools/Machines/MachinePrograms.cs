@@ -28,7 +28,7 @@ public sealed class MachinePrograms(Func<string[], int> runServer)
               run       Runs it in this process.
               wait      Waits until its nodes have caught up.
             """, [], ControlService),
-        RotateCommand.Command,
+        RotateCommand.Command, StatusCommand.Command, DrainCommand.Command, BackupCommands.Backup, BackupCommands.Restore,
     ];
 
     /// <summary>Runs the command with one of the <see cref="Names"/>; returns the exit code.</summary>

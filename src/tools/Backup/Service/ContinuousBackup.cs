@@ -31,6 +31,10 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
     private readonly ServiceLog _log = new(log);
     private readonly long? _everyMs = TimeText.DurationMsOf(request.SnapshotEvery ?? "24h");
     private readonly long? _ageMs = TimeText.DurationMsOf(request.MaxAge ?? "7d");
+    private volatile string? _trouble;
+
+    /// <summary>Something that fails at present, or has ended it; null for nothing. Any thread may ask.</summary>
+    public string? Trouble => _trouble;
 
     /// <summary>Its place in a chain, if the cluster runs it itself.</summary>
     public ChainLink? Link { get; init; }
@@ -119,6 +123,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
         {
             Ambient.SleepUnlessCanceled(PrintEveryMs, stopped);
             _log.Print();
+            _trouble = duties.SelectMany(static duty => duty.Troubles).Min(StringComparer.Ordinal);
         }
 
         stop.Cancel();
@@ -138,6 +143,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
 
     private int Fail(string text)
     {
+        _trouble = text;
         _log.Print();
         log.Bad($"[ERR] {text}");
         return 1;

@@ -53,6 +53,9 @@ internal abstract class Duty(ServiceLog log)
         if (_troubles.Count < MaxTroubles && _troubles.TryAdd(cause ?? text, text)) log.Note($"{text}\nThe backup keeps trying.");
     }
 
+    /// <summary>Like <see cref="Trouble"/>, for a failure that the caller prints.</summary>
+    protected void NoteTrouble(string cause, string text) => _troubles[cause] = text;
+
     /// <summary>Ends the troubles, and prints a line if there were any.</summary>
     protected void Recover(string text)
     {

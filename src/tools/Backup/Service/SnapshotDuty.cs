@@ -88,6 +88,7 @@ internal sealed class SnapshotDuty(
         {
             if (IsUnsaved(settings)) _lacksSettings = true;
             Log.Note($"A snapshot has failed. The next one begins in {schedule.Fail(span, Ambient.NowMs) / 1000} s.\n{e.Message}");
+            NoteTrouble("snapshot", $"A snapshot has failed. {e.Message}");
             source.Drop();
             // It may have filled the disk.
             HistoryFolder.Delete(draft);

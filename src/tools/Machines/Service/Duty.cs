@@ -12,7 +12,11 @@ namespace Hexad.Machines;
 /// <param name="Name">Its name in the log.</param>
 /// <param name="PauseMs">The time between the end of a run and the next.</param>
 /// <param name="Run">One run.</param>
-internal sealed record Duty(string Name, int PauseMs, Action<DutyContext> Run);
+internal sealed record Duty(string Name, int PauseMs, Action<DutyContext> Run)
+{
+    /// <summary>What it keeps between its runs, and its thread disposes of when the service ends.</summary>
+    public IDisposable? Resources { get; init; }
+}
 
 /// <summary>What a duty works with.</summary>
 /// <param name="Machine">The directory of the machine.</param>

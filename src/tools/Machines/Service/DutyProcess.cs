@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
@@ -20,6 +21,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly Membership _membership = new(machine);
+    private readonly ConcurrentDictionary<string, string> _failures = [];
     private readonly Lock _lock = new();
     private (DateTime WriteTime, TlsContext Context)? _tls;
 
@@ -55,6 +57,8 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new("set-up", Timeout.Infinite, EnterCluster),
             new("clients", Timeout.Infinite, AnswerEarlyClients),
             new("manager", FailurePauseMs, context => manager.Run(context.Stopping)),
+            new BackupDuty(machine, ConsoleOf("backup")).Duty,
+            new RetirementDuty(machine).Duty,
             new("regions", 5000, context =>
             {
                 if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member)
@@ -76,17 +80,21 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     private void Repeat(Duty duty)
     {
         var context = new DutyContext(machine, ConsoleOf(duty.Name), static () => Environment.Exit(MachineService.StopCode), _stopping.Token);
+        using IDisposable? resources = duty.Resources;
         for (string? failure = null; !context.Stopping.IsCancellationRequested;)
         {
             try
             {
+                // A duty that runs for good has recovered once it is running.
+                if (duty.Resources is null) _failures.TryRemove(duty.Name, out _);
                 duty.Run(context);
+                _failures.TryRemove(duty.Name, out _);
                 failure = null;
             }
             catch (Exception e) when (MachineException.IsExpected(e))
             {
                 if (e.Message != failure && !context.Stopping.IsCancellationRequested) context.Log(e.Message);
-                failure = e.Message;
+                _failures[duty.Name] = failure = e.Message;
             }
 
             Ambient.SleepUnlessCanceled(failure is null ? duty.PauseMs : Math.Max(duty.PauseMs, FailurePauseMs), context.Stopping);
@@ -95,7 +103,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private void AnswerMachines(DutyContext context)
     {
-        var requests = new ServiceRequests(machine, _membership);
+        var requests = new ServiceRequests(machine, _membership, _failures);
         _ = CurrentTls();
         using var listener = new RequestListener(machine.Settings.ServiceAt(machine.Settings.Address), CurrentTls, requests.Answer);
         context.Stopping.WaitHandle.WaitOne();

@@ -13,7 +13,7 @@ namespace Hexad.Machines;
 /// Answers other machines and the tools, over TLS. HELLO is for anybody, JOIN needs a token, and all other requests have the service key
 /// as their first argument. So the secrets never pass through a node, and no user of the database can get them.
 /// </summary>
-internal sealed class ServiceRequests(MachineDirectory machine, Membership membership)
+internal sealed class ServiceRequests(MachineDirectory machine, Membership membership, IReadOnlyDictionary<string, string> failures)
 {
     private readonly Lock _secrets = new();
 
@@ -57,9 +57,17 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("PROBE", [var address]) when JoinToken.IsAddress(address) => MachinePorts.ClosedAt(machine.Settings, address),
         ("REGION", [var cluster, var services]) => membership.State is { Phase: not MembershipPhase.Member } state
             ? throw new MachineException($"The other region is not set up: {state.Text}") : new Regions(machine).Answer(cluster, services),
+        ("FAILURES", []) => [.. failures.Select(static duty => $"{duty.Key}: {duty.Value}")],
+        ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
         ("STORE", _) => Store(SecretsIn(arguments)),
         _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, which does not know this request."),
     };
+
+    private string[] CheckFolder(string path)
+    {
+        BackupTarget.CheckFolder(machine, path);
+        return [];
+    }
 
     private string[] Invite(JoinToken token)
     {

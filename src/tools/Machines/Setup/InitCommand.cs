@@ -42,6 +42,8 @@ internal sealed class InitCommand(CommandLine line)
         if (Machine.Exists)
         {
             _new.RequireSame(WithOptions(Machine.Settings with { StandbyOf = token?.Cluster ?? Machine.Settings.StandbyOf }));
+            if (line.Value("--backup") is { } wanted && BackupTarget.FirstOf(Machine)?.Target != BackupTarget.Normalize(wanted))
+                throw new MachineException($"This machine is set up already. Use: {line.Typed($"backup {Invocation.Word(wanted)}")}");
             return;
         }
 
@@ -56,6 +58,8 @@ internal sealed class InitCommand(CommandLine line)
         _new.Write(settings, SecretsFor(source), () =>
         {
             Membership.MarkFounder(Machine, source?.Services ?? []);
+            if (line.Value("--backup") is not { } target) return;
+            foreach ((string name, string secret) in BackupTarget.ForInit(Machine, target)) Machine.WriteSecret(name, secret);
         });
     }
 
@@ -79,6 +83,7 @@ internal sealed class InitCommand(CommandLine line)
 
             {ClientAccess.Describe(Machine)}
             """);
+        if (BackupTarget.FirstOf(Machine) is { IsBucket: true }) line.Print($"\n{BackupTarget.KeyNotice(Machine)}");
     }
 
     // A standby is like its source, so that it can take its place.

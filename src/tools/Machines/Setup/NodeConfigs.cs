@@ -62,7 +62,7 @@ internal sealed class NodeConfigs(MachineDirectory machine)
 
     private string Passwords(string secret) => string.Join(' ', machine.AcceptedSecrets(secret).Select(static value => ">" + value));
 
-    private string FileOf(int index) => Path.Join(machine.NodeFolder(index), "node.conf");
+    public string FileOf(int index) => Path.Join(machine.NodeFolder(index), "node.conf");
 
     private string Common() => $"""
         # The options of all nodes of this machine. After a change, run "hexad service restart".
@@ -81,6 +81,7 @@ internal sealed class NodeConfigs(MachineDirectory machine)
         cluster-enabled yes
         cluster-databases 16
         cluster-node-timeout 5000
+        cluster-require-full-coverage no
         cluster-allow-replica-migration no
         cluster-machine {Settings.Address}
         cluster-announce-ip {Settings.Address}
@@ -97,5 +98,5 @@ internal sealed class NodeConfigs(MachineDirectory machine)
         """
         + (Settings.RequiresClientTls ? "" : $"primary-port-plain {Settings.Port}\n")
         + (Settings.IsCache ? "maxmemory-policy allkeys-lru\nprimary-port-order relaxed\n"
-            : "maxmemory-policy noeviction\nprimary-port-unknown-outcome close\nredelivery-window 5000\n");
+            : "maxmemory-policy noeviction\nprimary-port-unknown-outcome close\nredelivery-window 10000\n");
 }

@@ -1,0 +1,127 @@
+// Every machine follows the BackupAssignment:
+//
+//   it names this machine              run the continuous backup, also while the shared document cannot be read
+//   it names a machine that is gone    take a backup to a bucket over, by compare-and-set
+//   the new backup has registered      remove the readers before it; once it can be restored, delete their local files
+//
+// A machine that is cut off may write on beside its successor. Each has its own copy in the bucket, and a restore reads both.
+using System;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+
+using Hexad.Backup;
+using Hexad.Bucket;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>A machine's part in the cluster's own backup.</summary>
+/// <param name="machine">The machine.</param>
+/// <param name="console">For the thread of the continuous backup.</param>
+internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) : IDisposable
+{
+    private const int RestartAfterMs = 10_000;
+
+    private readonly NodeSession _node = new(machine, machine.Nodes);
+    private readonly BackupWatch _watch = new(machine.Settings.Address);
+    private Writer? _writer;
+
+    public Duty Duty => new("backup", 1000, Run) { Resources = this };
+
+    /// <summary>Has a directory for each assignment to a bucket, from which that is uploaded.</summary>
+    public static string SpoolOf(MachineDirectory machine) => machine.PathOf("backup");
+
+    public void Dispose()
+    {
+        StopWriter();
+        _node.Dispose();
+    }
+
+    private void Run(DutyContext context)
+    {
+        ClusterGoal? goal = _node.KnownGoal();
+        string? text = _node.Known(BackupAssignment.Entry);
+        BackupAssignment? assignment = BackupAssignment.Parse(text);
+        Follow(assignment is { IsOn: true } && assignment.Machine == machine.Settings.Address ? assignment : null);
+        if (assignment is null)
+        {
+            if (goal is not null && BackupTarget.FirstOf(machine) is { } first)
+                _node.Facts.TrySet(BackupAssignment.Entry, null, first.Encode());
+            return;
+        }
+
+        RegisteredReader[] readers = _node.Readers();
+        if (goal is not null && _watch.Successor(assignment, goal, readers, Answers, Ambient.NowMs) is { } next)
+        {
+            if (_node.Facts.TrySet(BackupAssignment.Entry, text, next.Encode()))
+                context.Log($"This machine takes the backup over from {assignment.Machine}.");
+            return;
+        }
+
+        if (assignment.Machine == machine.Settings.Address)
+            foreach (RegisteredReader former in assignment.ReplacedIn(readers)) _node.Call("CLUSTER", "READERS", "REMOVE", former.Id);
+        if (assignment.RestorableUntilMs(readers) is not null) DeleteSpoolsBefore(assignment.Number);
+        // A standby has no log of changes, so its backup waits for a promotion.
+        if (_writer?.Backup.Trouble is { } trouble && !_node.IsStandby()) throw new MachineException(trouble);
+    }
+
+    private bool Answers(string address) => ServiceHealth.Of(machine, address).Answers;
+
+    private void Follow(BackupAssignment? own)
+    {
+        string secrets = own is null ? "" : BackupTarget.SecretsOf(machine);
+        if (_writer is { Thread.IsCompleted: false } && _writer.Assignment == own && _writer.Secrets == secrets) return;
+        StopWriter();
+        if (own is null) return;
+        ContinuousBackup backup = BackupFor(own);
+        var stop = new CancellationTokenSource();
+        _writer = new Writer(own, secrets, backup, stop, Ambient.Start(() =>
+        {
+            int exitCode = backup.Run(stop.Token);
+            backup.AwaitThreads();
+            Ambient.SleepUnlessCanceled(RestartAfterMs, stop.Token);
+            return exitCode;
+        }));
+    }
+
+    private void StopWriter()
+    {
+        if (_writer is not { } writer) return;
+        _writer = null;
+        using CancellationTokenSource stop = writer.Stop;
+        stop.Cancel();
+        Ambient.ResultOf(writer.Thread);
+    }
+
+    private ContinuousBackup BackupFor(BackupAssignment own)
+    {
+        var request = new ClusterRequest { Command = "backup", Credentials = machine.Login, WithSettings = true, MaxAge = own.MaxAge };
+        if (own.IsBucket)
+        {
+            BucketOptions options = BackupTarget.StoredOptions(machine)
+                ?? throw new MachineException($"This machine lacks the login of the bucket. Run: hexad backup {own.Target}");
+            request = request with { Bucket = options with { Address = own.Target } };
+        }
+
+        var folder = new HistoryFolder(own.IsBucket ? Path.Join(SpoolOf(machine), $"{own.Number}") : own.Target);
+        return new ContinuousBackup(request, new ClusterLog(console, CommandText.Plain), machine.Nodes[0], folder)
+        {
+            Name = own.ReaderName,
+            Link = new ChainLink(machine.Settings.Cluster, own.Number),
+        };
+    }
+
+    private void DeleteSpoolsBefore(long number)
+    {
+        if (!Directory.Exists(SpoolOf(machine))) return;
+        foreach (string old in Directory.GetDirectories(SpoolOf(machine)).Where(it => InfoFields.NumberIn(Path.GetFileName(it)) < number))
+            Directory.Delete(old, recursive: true);
+    }
+
+    private sealed record Writer(
+        BackupAssignment Assignment, string Secrets, ContinuousBackup Backup, CancellationTokenSource Stop, Task<int> Thread);
+}

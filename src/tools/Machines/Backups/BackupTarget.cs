@@ -1,0 +1,143 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+
+using Hexad.Backup;
+using Hexad.Bucket;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Machines;
+
+/// <summary>Checks the place of the cluster's own backup, and keeps the key and login of a bucket among the machines' secrets.</summary>
+internal static class BackupTarget
+{
+    /// <summary>The name of the cluster and the assignment that <c>init</c> was asked for, until there is a shared document.</summary>
+    public const string FirstSecret = "first-backup";
+
+    private const string KeySecret = "backup.key", LoginSecret = "bucket-login", AuthoritySecret = "bucket-ca.crt";
+    private const string BundleVariable = "AWS_CA_BUNDLE", InstanceRole = "instance-role";
+    private const int KeyBytes = 32;
+
+    private static readonly string[] Variables =
+    [
+        "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_REGION", "AWS_DEFAULT_REGION", "AWS_ENDPOINT_URL",
+        "AWS_ENDPOINT_URL_S3",
+    ];
+
+    /// <summary>The form in which a target is stored.</summary>
+    public static string Normalize(string typed) => typed switch
+    {
+        _ when typed.Length == 0 || typed.Any(char.IsControl) || (typed.Contains("://") && !S3Store.IsAddress(typed)) =>
+            throw new MachineException("A backup goes to a directory, or to s3://BUCKET/PREFIX."),
+        BackupAssignment.Off => typed,
+        _ when !S3Store.IsAddress(typed) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(typed)),
+        _ when BucketCopy.Split(typed) is (var prefix, not null) =>
+            throw new MachineException($"{typed} ends with the id of one backup. Use {prefix}"),
+        _ => typed.TrimEnd('/'),
+    };
+
+    /// <summary>Checks the target of <c>init</c>, and returns the secrets for it.</summary>
+    public static Dictionary<string, string> ForInit(MachineDirectory machine, string typed)
+    {
+        var first = BackupAssignment.After(null, machine.Settings.Address, Normalize(typed));
+        if (first is { IsOn: true, IsBucket: false }) CheckFolder(machine, first.Target);
+        Dictionary<string, string> secrets = first.IsBucket ? CheckBucket(machine, first.Target, null, usesInstanceRole: false) : [];
+        secrets[FirstSecret] = $"{machine.Settings.Cluster}\n{first.Encode()}";
+        return secrets;
+    }
+
+    /// <summary>The assignment of <c>init</c>. A standby has the secrets of its source, but not its backup.</summary>
+    public static BackupAssignment? FirstOf(MachineDirectory machine) =>
+        machine.FindSecret(FirstSecret)?.Split('\n', 2) is [var cluster, var text] && cluster == machine.Settings.Cluster
+            ? BackupAssignment.Parse(text) : null;
+
+    public static string KeyNotice(MachineDirectory machine) =>
+        $"Copy {machine.SecretFile(KeySecret)} to a safe place outside the cluster. Nothing can be restored from the bucket without it.";
+
+    /// <summary>Throws unless this process can write a continuous backup there. It leaves nothing behind.</summary>
+    public static void CheckFolder(MachineDirectory machine, string path)
+    {
+        if ($"{path}/".StartsWith($"{machine.Root}/", StringComparison.Ordinal))
+            throw new MachineException($"The backup must be outside {machine.Root}, since it would be lost with that directory.");
+        try
+        {
+            if (File.Exists(path) || (Directory.Exists(path) && !new HistoryFolder(path).Exists && File.Exists($"{path}/nodes.json")))
+                throw new MachineException($"{path} is a file, or has an ordinary backup. Use another directory.");
+            string existing = path;
+            while (!Path.Exists(existing)) existing = Path.GetDirectoryName(existing)!;
+            File.Create(Path.Join(existing, Path.GetRandomFileName()), 1, FileOptions.DeleteOnClose).Dispose();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new MachineException($"The user {Environment.UserName} cannot write to {path}: {e.Message} "
+                + "The package's service can write below /var/backups/hexad.");
+        }
+    }
+
+    /// <summary>Tries a bucket with the login in the environment, or else the stored one. Returns the secrets for all machines.</summary>
+    public static Dictionary<string, string> CheckBucket(MachineDirectory machine, string address, string? keyFile, bool usesInstanceRole)
+    {
+        Dictionary<string, string> secrets = new() { [KeySecret] = KeysOf(machine, keyFile) };
+        if (usesInstanceRole || Variable(Variables[0]) is not null)
+        {
+            secrets[LoginSecret] = string.Concat(Variables.Select(static name => $"{name}={Variable(name)}\n"))
+                + (usesInstanceRole ? $"{InstanceRole}=yes" : "");
+            secrets[AuthoritySecret] = Variable(BundleVariable) is { } bundle ? File.ReadAllText(bundle) : "";
+        }
+
+        BucketOptions options = (secrets.TryGetValue(LoginSecret, out string? login) ? OptionsOf(login) : StoredOptions(machine))
+            ?? throw new MachineException($"All machines need the login of the bucket. Set {Variables[0]} and {Variables[1]} for this "
+                + "command; sudo passes them on with -E.");
+        using var store = new S3Store(address, new S3Settings(options.Variables!, options.UsesInstanceRole));
+        // It stays, since a locked bucket refuses deletions.
+        const string Probe = "write-test";
+        store.Write(Probe, "Hexad has tested its login with this object.\n"u8.ToArray());
+        store.ListFolders();
+        return store.Read(Probe) is null ? throw new MachineException($"{address} does not return what was written to it.") : secrets;
+    }
+
+    /// <summary>The stored key and login; null if there are none.</summary>
+    public static BucketOptions? StoredOptions(MachineDirectory machine)
+    {
+        if (machine.FindSecret(LoginSecret) is not { } login) return null;
+        // The library of AWS reads this one itself.
+        Environment.SetEnvironmentVariable(
+            BundleVariable, machine.FindSecret(AuthoritySecret) is null ? null : machine.SecretFile(AuthoritySecret));
+        return OptionsOf(login) with { KeyFile = machine.SecretFile(KeySecret) };
+    }
+
+    /// <summary>The options for a restore: what the user has given, and the stored key and login for the rest.</summary>
+    public static BucketOptions ForRestore(MachineDirectory machine, string? keyFile, bool usesInstanceRole)
+    {
+        bool hasLogin = usesInstanceRole || (Variable(Variables[0]) ?? Variable("AWS_PROFILE")) is not null;
+        return ((hasLogin ? null : StoredOptions(machine)) ?? new BucketOptions { UsesInstanceRole = usesInstanceRole }) with
+        {
+            KeyFile = keyFile ?? (machine.FindSecret(KeySecret) is not null ? machine.SecretFile(KeySecret)
+                : throw new MachineException("A backup in a bucket needs its key: --key-file FILE")),
+        };
+    }
+
+    /// <summary>A text that changes with any secret which a running backup has read.</summary>
+    public static string SecretsOf(MachineDirectory machine) => string.Join('\n',
+        ((string[])[MachineSecrets.NodePassword, KeySecret, LoginSecret, AuthoritySecret]).Select(machine.FindSecret));
+
+    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name)?.Trim() is [_, ..] value ? value : null;
+
+    private static BucketOptions OptionsOf(string login)
+    {
+        ILookup<string, string> values = login.Split('\n').Select(static line => line.Split('=', 2))
+            .ToLookup(static pair => pair[0], static pair => pair[^1]);
+        return new BucketOptions { Variables = name => values[name].FirstOrDefault(), UsesInstanceRole = values.Contains(InstanceRole) };
+    }
+
+    // A new key comes first, and so encrypts. The earlier ones stay, for what they have encrypted.
+    private static string KeysOf(MachineDirectory machine, string? keyFile)
+    {
+        string? stored = machine.FindSecret(KeySecret);
+        if (keyFile is null) return stored ?? Convert.ToHexStringLower(Ambient.RandomBytes(KeyBytes));
+        KeyRing.Read(keyFile);
+        return string.Join('\n', File.ReadLines(keyFile).Union(stored?.Split('\n') ?? []));
+    }
+}

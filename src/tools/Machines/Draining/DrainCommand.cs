@@ -1,0 +1,55 @@
+using System.Net;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad drain</c> changes the goal, and waits for the manager and for the machine's <see cref="RetirementDuty"/>.</summary>
+internal static class DrainCommand
+{
+    private const int PatienceMs = 300_000, RetirementMs = 30_000, LookEveryMs = 200;
+
+    public static readonly MachineCommand Command = new("drain", "MACHINE", """
+        Moves all data off the machine with this address, and takes it out. It then deletes its secrets, and stops.
+        If this command is interrupted, the cluster goes on by itself.
+        """,
+        [new("--lost", "", "The machine is gone for good"), new("--cancel", "", "Keeps a machine whose drain has not finished")], Run);
+
+    private static int Run(CommandLine line)
+    {
+        MachineDirectory machine = line.Machine;
+        string name = IPAddress.TryParse(line.Argument, out IPAddress? address) ? $"{address}"
+            : throw new MachineException($"Name the machine by its IP address, as '{line.Typed("status")}' lists it.");
+        bool isLost = line.Has("--lost");
+        using NodeSession node = NodeSession.ToCluster(machine);
+        node.RequireCluster();
+        var log = new ClusterLog(line.Console, line.Commands);
+        var cluster = new ManagedCluster(node.Node, machine.Login, log);
+        if (line.Has("--cancel"))
+        {
+            if (node.KnownGoal()?.Find(name) is not { Stays: false } leaving) throw new MachineException($"{name} is not being drained.");
+            if (!cluster.Add(leaving)) return 1;
+            line.Print($"{name} stays, and gets its share again.");
+            return 0;
+        }
+
+        if (BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsOn: true, IsBucket: false } backup && backup.Machine == name)
+        {
+            string advice = $"The backup is written on {name}. Run 'hexad backup {Invocation.Word(backup.Target)}' on another machine";
+            if (!isLost) throw new MachineException($"{advice} first, or 'hexad backup off'. Nothing was changed.");
+            log.Warn($"*** {advice}.");
+        }
+
+        if (!cluster.Drain(name, isLost) || !cluster.Await(state => state.Goal.Find(name) is null, PatienceMs)) return 1;
+        if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, LookEveryMs))
+            throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");
+        line.Print(isLost
+            ? $"{name} is out of the cluster. If strangers may get its disk, replace all secrets: {line.Typed("rotate --help")}"
+            : $"{name} is out of the cluster, and has stopped. Its directory can be deleted, or used for another 'hexad join'.");
+        return 0;
+    }
+
+    private static bool HasStopped(MachineDirectory machine, string name) =>
+        name == machine.Settings.Address ? !MachineService.IsRunning(machine) : !ServiceHealth.Of(machine, name).Answers;
+}

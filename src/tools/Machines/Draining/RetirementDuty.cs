@@ -1,0 +1,79 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// Keeps the list of the cluster's machines in a file. When this machine has been taken out, also as a lost one that is back, it deletes
+/// the secrets and stops the service. That needs a committed goal from another machine: silence or an error proves nothing.
+/// </summary>
+internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
+{
+    private readonly NodeSession _node = new(machine, machine.Nodes);
+    private long _questionCount;
+
+    public Duty Duty => new("list of machines", 1000, Run) { Resources = this };
+
+    /// <summary>Whether another machine's goal and CLUSTER NODES show that a machine is out.</summary>
+    public static bool IsOut(string address, ClusterGoal goal, IReadOnlyList<NodeView> views) =>
+        goal.Find(address) is null && views.All(view => view.Host != address);
+
+    /// <summary>Leaves the nodes' data and log files, in a directory that <c>join</c> may use again.</summary>
+    public static void DeleteSecrets(MachineDirectory machine)
+    {
+        // CONFIG REWRITE saves passwords in the nodes' configuration files.
+        string[] files =
+        [
+            machine.Certificates.Files.KeyFile, machine.Certificates.NodeFiles.KeyFile,
+            .. Enumerable.Range(0, machine.Settings.NodeCount).Select(new NodeConfigs(machine).FileOf),
+        ];
+        MachineDirectory.Write(machine.PathOf(NewMachine.IncompleteMark), "");
+        foreach (string file in files.Where(File.Exists)) MachineDirectory.Delete(file);
+        Directory.Delete(machine.SecretsFolder, recursive: true);
+        MachineDirectory.Delete(machine.SettingsFile);
+    }
+
+    public void Dispose() => _node.Dispose();
+
+    private void Run(DutyContext context)
+    {
+        string self = machine.Settings.Address;
+        if (_node.KnownGoal() is { } goal && goal.Find(self) is { } own)
+        {
+            MachineDirectory.Write(MachineAccess.MembersFile(machine), string.Concat(goal.Machines.Select(static it => $"{it.Name}\n")));
+            // A node that the others have forgotten keeps an old goal, and cannot read the committed one.
+            if (own.Stays && Committed(_node)?.Find(self) is not null) return;
+        }
+
+        string[] others = [.. MachineAccess.MembersOf(machine).Except([self])];
+        if (others.Length == 0 || !ConfirmsRemoval(others[_questionCount++ % others.Length])) return;
+        DeleteSecrets(machine);
+        context.Log("This machine has been taken out of its cluster. It has deleted its secrets, and stops.");
+        context.StopMachine();
+    }
+
+    private bool ConfirmsRemoval(string address)
+    {
+        using var other = new NodeSession(machine, [machine.Settings.NodesAt(address)[0]]);
+        return Committed(other) is { } goal && NodeView.TryParse(other.Call("CLUSTER", "NODES").Text, out List<NodeView> views)
+            && IsOut(machine.Settings.Address, goal, views);
+    }
+
+    // Null if that is unknown. Outages are reported by the manager and by "hexad status".
+    private static ClusterGoal? Committed(NodeSession node)
+    {
+        try
+        {
+            return ClusterGoal.Parse(node.Facts.Get(ClusterGoal.Entry));
+        }
+        catch (MachineException)
+        {
+            return null;
+        }
+    }
+}

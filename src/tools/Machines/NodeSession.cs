@@ -1,0 +1,91 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>A connection to the first of some nodes that answers, with the machine's login. After a failure it is opened again.</summary>
+internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoint> nodes) : IDisposable
+{
+    private const int ConnectTimeoutMs = 3000, ReplyTimeoutMs = 10_000;
+
+    private Connection? _connection;
+
+    /// <summary>The node that has answered last.</summary>
+    public Endpoint Node { get => field ?? nodes[0]; private set; }
+
+    public ClusterFacts Facts => new(Call);
+
+    /// <summary>Prefers this machine, and goes on to the others.</summary>
+    public static NodeSession ToCluster(MachineDirectory machine) => new(machine,
+    [
+        .. MachineAccess.MembersOf(machine).Prepend(machine.Settings.Address).Distinct()
+            .Select(address => machine.Settings.NodesAt(address)[0]),
+    ]);
+
+    /// <summary>The node's copy of the goal; null if it is in no managed cluster.</summary>
+    public ClusterGoal? KnownGoal() => ClusterGoal.Parse(Known(ClusterGoal.Entry));
+
+    /// <summary>The node's copy of an entry, which needs no quorum.</summary>
+    public string? Known(string entry) => Facts.ReadCopy(entry).GetValueOrDefault(entry);
+
+    public void RequireCluster()
+    {
+        if (KnownGoal() is null) throw new MachineException("The cluster is not set up, or not managed. See 'hexad status'.");
+    }
+
+    public bool IsStandby() => InfoText.Field(Call("INFO", "standby").Text, "standby_state") is "copying" or "following" or "stopped";
+
+    public RegisteredReader[] Readers() => [.. RegisteredReader.AllOf(new InfoFields(Call("INFO", "facts").Text))];
+
+    /// <summary>An error reply is a <see cref="MachineException"/>.</summary>
+    public Reply Call(params string[] command)
+    {
+        try
+        {
+            // A node that is idle sends nothing but the end of the connection.
+            if (_connection?.WaitReadable(0) == true) Dispose();
+            Reply reply = (_connection ??= Open()).Call(command);
+            return reply.IsError ? throw new MachineException($"{Node} replies: {reply.Text}") : reply;
+        }
+        catch (ConnectionException e)
+        {
+            Dispose();
+            throw new MachineException($"{Node} does not answer: {e.Message}");
+        }
+    }
+
+    public void Dispose()
+    {
+        _connection?.Dispose();
+        _connection = null;
+    }
+
+    private Connection Open()
+    {
+        Credentials login = machine.Login;
+        var options = new ConnectOptions { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ReplyTimeoutMs, Tls = login.Tls };
+        List<string> faults = [];
+        foreach (Endpoint node in nodes)
+        {
+            try
+            {
+                _connection = Connection.Open(node, options);
+                Node = node;
+                if (login.Authenticate(_connection) is not { } refusal) return _connection;
+                faults.Add($" {node}: {refusal.TrimEnd('.')}.");
+            }
+            catch (ConnectionException e)
+            {
+                faults.Add($" {node}: {e.Message}.");
+            }
+
+            Dispose();
+        }
+
+        throw new MachineException($"No node answers.{string.Concat(faults)}");
+    }
+}

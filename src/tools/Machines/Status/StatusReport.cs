@@ -1,0 +1,164 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>Something that <c>hexad status</c> lists, with what to do. All is well if there are only notes.</summary>
+internal sealed record Problem(Severity Severity, string Text, string Remedy);
+
+/// <summary>The text of <c>hexad status</c> for one observation. It does no I/O.</summary>
+/// <param name="State">The goal and the nodes.</param>
+/// <param name="Findings">Those of <c>doctor</c>.</param>
+/// <param name="Services">By the address of their machine.</param>
+/// <param name="Backup">Null if there has never been one.</param>
+/// <param name="Typed">Returns a command of <c>hexad</c> as the operator has to type it.</param>
+internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> Findings,
+    IReadOnlyDictionary<string, ServiceHealth> Services, BackupAssignment? Backup, Func<string, string> Typed)
+{
+    /// <summary>How far a backup may be behind. An idle one uploads once a minute.</summary>
+    public const int BackupToleranceMs = 180_000;
+
+    private ObservedCluster Cluster => State.Cluster;
+
+    private RegisteredReader[] Readers => [.. RegisteredReader.AllOf(Cluster.Nodes[0].Info)];
+
+    private bool IsStandby => StandbyStatus.Of(Cluster) is { IsStandby: true };
+
+    private IEnumerable<NodeView> Primaries => Cluster.Nodes[0].Views.Where(static view => view.Slots.Count > 0)
+        .OrderBy(static view => Enumerable.Range(0, Layout.SlotCount).First(view.Slots.Has));
+
+    /// <summary>The worst first.</summary>
+    public List<Problem> Problems() =>
+    [
+        .. State.Goal.Machines.SelectMany(ProblemsOf).Concat(ShardProblems()).Concat(BackupProblems())
+            .Concat(Findings.Where(found => !IsSaidOtherwise(found)).Select(ProblemOf))
+            .OrderByDescending(static problem => problem.Severity),
+    ];
+
+    public IEnumerable<string> Overview() =>
+    [
+        .. Table([["MACHINE", "STATE", "PRIMARIES", "REPLICAS", "SPARES", "VERSION"], .. State.Goal.Machines.Select(RowOf)]), "",
+        .. Table([["PRIMARY", "REPLICAS", "SLOTS", "KEYS", "MEMORY"], .. Primaries.Select(RowOf)]), "",
+        $"Data:     {NewMachine.Size(State.UsedBytes)}"
+            + (State.CapacityBytes > 0 ? $" of the {NewMachine.Size(State.CapacityBytes)} that fit" : ", without a limit"),
+        .. StandbyStatus.Of(Cluster) is { IsWritable: false } role
+            ? [$"Writes:   refused ({$"{role.State}".ToLowerInvariant()}{(role.IsStandby ? $", standby of {role.Source}" : "")})"]
+            : (string[])[],
+        $"Backup:   {BackupText()}",
+        $"Manager:  {State.Status.Text}",
+    ];
+
+    private static IEnumerable<string> Table(string[][] rows)
+    {
+        int[] widths = [.. rows[0].Select((_, column) => rows.Max(row => row[column].Length))];
+        return rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
+    }
+
+    private static Problem ProblemOf(Finding found) => new(found.Code switch
+    {
+        // OK also means that the manager has nothing left to do.
+        FindingCode.ManagerWorks or FindingCode.ManagerWaits or FindingCode.ManagerPaused => Severity.Risk,
+        // That is usual with key groups. A shard that fills up has a finding of its own.
+        FindingCode.UnevenKeys => Severity.Note,
+        _ => found.Severity,
+    }, $"{found.Problem} {found.Reason}", $"To mend it: {found.Remedy}");
+
+    private static string Listed(IEnumerable<string> words) => string.Join(",", words.Distinct().DefaultIfEmpty("-"));
+
+    private string[] RowOf(ManagedMachine machine)
+    {
+        ObservedNode[] nodes = [.. State.NodesOf(machine)];
+        string state = machine.State != MachineState.Active ? $"{machine.State}".ToLowerInvariant()
+            : nodes.Length == machine.Addresses.Count ? "up" : nodes.Length == 0 ? "down" : "partly-up";
+        int primaries = nodes.Count(static node => node.Serves), replicas = nodes.Count(static node => node.Self.IsSlave);
+        return [machine.Name, state, $"{primaries}", $"{replicas}", $"{nodes.Length - primaries - replicas}",
+            Listed(nodes.Select(static node => node.Version))];
+    }
+
+    private string[] RowOf(NodeView primary)
+    {
+        string replicas = Listed(Cluster.Replicas[primary.Id].Select(static node => node.Address));
+        return Cluster.Find(primary.Id) is { } node
+            ? [node.Address, replicas, $"{primary.Slots.Count}", $"{node.Keys}", NewMachine.Size(node.UsedBytes ?? 0)]
+            : [primary.Address, replicas, $"{primary.Slots.Count}", "?", "?"];
+    }
+
+    private string BackupText() => Backup is not { IsOn: true } ? Readers.Any(static it => it.IsBackup) ? "by a separate service" : "none"
+        : $"{Backup.Target}, written by {Backup.Machine}, "
+            + (Backup.RestorableUntilMs(Readers) is { } ms ? $"restores until {TimeText.Of(ms)}" : "restores nothing yet");
+
+    private bool IsDown(ManagedMachine machine) => !State.NodesOf(machine).Any() && !Services[machine.Name].Answers;
+
+    // Their advice is for clusters that are run by hand.
+    private bool IsSaidOtherwise(Finding found) => found.Code switch
+    {
+        FindingCode.NoBackup => true,
+        FindingCode.BackupBehind or FindingCode.BackupIdle or FindingCode.BackupNotUploaded => BackupProblems().Any(),
+        FindingCode.MachineAbsent => State.Goal.Find(found.Subject) is { } machine && IsDown(machine) && found.Severity < Severity.Fault,
+        _ => false,
+    };
+
+    private IEnumerable<Problem> ProblemsOf(ManagedMachine machine)
+    {
+        ServiceHealth service = Services[machine.Name];
+        if (machine.State != MachineState.Lost && IsDown(machine))
+        {
+            bool needsOther = State.Goal.Machines.Count(other => other.Stays && other != machine) < ClusterGoal.FewestMachines;
+            yield return new Problem(Severity.Risk, $"The machine {machine.Name} does not respond.",
+                "Run 'hexad service start' there. If it is gone for good"
+                + $"{(needsOther ? ", let another machine join, and then" : "")}: {Typed($"drain {machine.Name} --lost")}");
+        }
+        else if (machine.State != MachineState.Active)
+        {
+            yield return Pending($"The machine {machine.Name} is {(machine.Stays ? "joining" : "being taken out")}.");
+        }
+        else if (service.Silence is not null || State.NodesOf(machine).Count() < machine.Addresses.Count)
+        {
+            yield return new Problem(Severity.Risk, $"The machine {machine.Name} is only partly in the cluster.",
+                service.Silence ?? "Unless it has just started, see the files node-*/node.log in its directory.");
+        }
+
+        foreach (string failure in service.Failures.Where(_ => machine.Stays))
+            yield return new Problem(Severity.Risk, $"On {machine.Name}, {failure}", "The service keeps trying. Its log has the details.");
+    }
+
+    private IEnumerable<Problem> ShardProblems()
+    {
+        int wanted = State.Goal.Replicas + 1;
+        string[] lacking = [.. Primaries.Where(view => (Cluster.Find(view.Id)?.Durability?.InSync.Count(Cluster.Responds) ?? 0) < wanted)
+            .Select(static view => view.Address)];
+        if (lacking.Length > 0)
+            yield return Pending($"The shards of {string.Join(", ", lacking)} have fewer than {wanted} copies in sync.");
+    }
+
+    private IEnumerable<Problem> BackupProblems()
+    {
+        if (IsStandby) yield break;
+        if (Backup is not { IsOn: true } backup)
+        {
+            if (Cluster.Nodes.Any(static node => node.LogsChanges) && !Readers.Any(static reader => reader.IsBackup))
+                yield return new Problem(Severity.Note, "There is no backup.", $"To begin one: {Typed("backup s3://BUCKET/PREFIX")}");
+            yield break;
+        }
+
+        string move = $"To move it to this machine: {Typed($"backup {Invocation.Word(backup.Target)}")}";
+        long? ageMs = (Cluster.Nodes[0].Info.Number("server_time_usec") / 1000) - backup.RestorableUntilMs(Readers);
+        if (Services.GetValueOrDefault(backup.Machine) is not { Answers: true })
+        {
+            yield return new Problem(Severity.Risk, $"The backup has stopped with its machine {backup.Machine}.",
+                backup.IsBucket ? $"Another machine takes it over within {BackupWatch.LongestWaitMs / 60_000} minutes." : move);
+        }
+        else if (ageMs is null or > BackupToleranceMs || backup.ReaderIn(Readers)?.IdleMs > BackupAssignment.SilenceMs)
+        {
+            yield return new Problem(Severity.Risk,
+                ageMs is null ? "The backup has no whole snapshot yet." : $"The backup lacks the last {ageMs / 1000} s.",
+                $"Wait, or see the service's log on {backup.Machine}.");
+        }
+    }
+
+    private Problem Pending(string text) => new(Severity.Risk, text, $"To wait for the manager: {Typed("status --wait 600")}");
+}

@@ -1,0 +1,73 @@
+using System.Linq;
+using Hexad.Control;
+using Hexad.Machines;
+using Xunit;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>When the machine b takes the backup over from a, and which readers that replaces.</summary>
+public sealed class OwnBackupTests
+{
+    private const long Wait = BackupWatch.LongestWaitMs;
+
+    private readonly BackupWatch _watch = new("b");
+    private BackupAssignment _present = new(4, "a", "s3://backups/my shop", "30d");
+    private ClusterGoal _goal = new([new("a", ["a:1"]), new("b", ["b:1"]), new("c", ["c:1"])]);
+
+    [Fact]
+    public void A_silent_machine_is_replaced_after_the_wait_under_the_next_number()
+    {
+        Assert.Null(Look(0));
+        Assert.Null(Look(Wait - 1));
+        Assert.Equal(_present with { Number = 5, Machine = "b" }, BackupAssignment.Parse(Look(Wait)?.Encode()));
+    }
+
+    [Fact]
+    public void Each_sign_of_life_and_each_successor_gets_the_whole_wait()
+    {
+        Assert.Null(Look(0));
+        Assert.Null(Look(Wait, answers: true));
+        Assert.Null(Look(2 * Wait));
+        Assert.Null(Look(3 * Wait, idleMs: 500));
+        Assert.Null(Look(4 * Wait));
+        _present = BackupAssignment.After(_present, "c", _present.Target);
+        Assert.Null(Look(5 * Wait));
+        Assert.Equal(6, Look(6 * Wait)?.Number);
+    }
+
+    [Theory]
+    [InlineData("s3://backups/shop", MachineState.Active, true)]
+    [InlineData("s3://backups/shop", MachineState.Draining, false)]
+    [InlineData("/var/backups/hexad", MachineState.Active, false)]
+    [InlineData("off", MachineState.Active, false)]
+    public void A_drain_hands_a_bucket_over_at_once_to_a_machine_that_stays(string target, MachineState own, bool takesOver)
+    {
+        _present = _present with { Target = target };
+        _goal = _goal.With(_goal.Machines[0] with { State = MachineState.Draining }).With(_goal.Machines[1] with { State = own });
+        Assert.Equal(takesOver, Look(0, idleMs: 0, answers: true) is not null);
+    }
+
+    [Fact]
+    public void Only_predecessors_are_removed_and_only_once_the_backup_has_registered()
+    {
+        RegisteredReader[] others = [Reader("old", "own:3"), Reader("separate", "host"), Reader("successor", "own:5")];
+        Assert.Empty(_present.ReplacedIn(others));
+        Assert.Equal(["old", "wiped"],
+            _present.ReplacedIn([.. others, Reader("wiped", "own:4", idleMs: 9000), Reader("present", "own:4")]).Select(it => it.Id));
+        Assert.Equal(["old"], (_present with { Target = BackupAssignment.Off }).ReplacedIn(others).Select(it => it.Id));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("a\nb")]
+    [InlineData("gs://backups/shop")]
+    [InlineData("s3://backups/shop/0123456789abcdef")]
+    public void A_target_that_is_neither_a_directory_nor_a_prefix_is_refused(string target) =>
+        Assert.Throws<MachineException>(() => BackupTarget.Normalize(target));
+
+    private static RegisteredReader Reader(string id, string name, long idleMs = 0) =>
+        new("backup", id, "", "", idleMs, 0, 0, $"hexad-backup:{name}");
+
+    private BackupAssignment? Look(long nowMs, long idleMs = Wait, bool answers = false) =>
+        _watch.Successor(_present, _goal, [Reader("a", "own:4", idleMs)], _ => answers, nowMs);
+}

@@ -1,0 +1,70 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Control;
+using Hexad.Machines;
+using Xunit;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary><c>hexad status</c> on the machines m1 to m3, of which m2 writes a backup.</summary>
+public sealed class StatusReportTests
+{
+    private const string Reader = "1 facts_reader0:kind=backup,id=a,name=hexad-backup:own:2,restorable_until_ms=999000";
+
+    [Fact]
+    public void A_whole_cluster_has_no_problem()
+    {
+        StatusReport report = Report();
+        Assert.Empty(report.Problems());
+        Assert.Contains("m2       up     1          1         0", string.Join('\n', report.Overview()));
+    }
+
+    [Theory]
+    [InlineData("1 durability_in_sync:@1", "fewer than 2 copies")]
+    [InlineData("4 gone", "m2 is only partly")]
+    [InlineData("35 gone", "let another machine join, and then: hexad drain m3 --lost")]
+    [InlineData("24 gone", "The backup has stopped with its machine m2")]
+    [InlineData("123456 facts_manager_phase:paused", "resume")]
+    [InlineData("123456 facts_manager_phase:working", "takes a step")]
+    [InlineData(Reader + ",uploaded_at_ms=1", "no whole snapshot")]
+    [InlineData(Reader + ",uploaded_at_ms=500000", "lacks the last 500 s")]
+    [InlineData(Reader + ",uploaded_at_ms=980000,idle_ms=20000", "lacks the last 20 s")]
+    [InlineData("1 facts_reader0:kind=backup,id=a,name=hexad-backup:own:1,uploaded_at_ms=999000", "no whole snapshot")]
+    public void It_is_not_OK_with(string change, string expected) => Assert.Contains(expected, Risks(Report(change)));
+
+    [Theory]
+    [InlineData("refused", null, "refused")]
+    [InlineData(null, "certificate: No space left", "On m3, certificate: No space left")]
+    public void Healthy_nodes_do_not_hide_a_sick_service(string? silence, string? failure, string expected)
+    {
+        StatusReport report = Report();
+        Dictionary<string, ServiceHealth> services = new(report.Services) { ["m3"] = new(silence, failure is null ? [] : [failure]) };
+        Assert.Contains(expected, Risks(report with { Services = services }));
+    }
+
+    [Fact]
+    public void A_machine_is_out_only_if_both_the_goal_and_the_nodes_lack_it()
+    {
+        (ClusterGoal goal, _, ObservedCluster cluster) = Report().State;
+        IReadOnlyList<NodeView> all = cluster.Nodes[0].Views, others = [.. all.Where(static view => view.Host != "m3")];
+        ClusterGoal without = goal.Without(goal.Find("m3")!.Addresses);
+        Assert.True(RetirementDuty.IsOut("m3", without, others));
+        Assert.False(RetirementDuty.IsOut("m3", without, all));
+        Assert.False(RetirementDuty.IsOut("m3", goal, others));
+    }
+
+    private static string Risks(StatusReport report) =>
+        string.Join('\n', report.Problems().Where(static it => it.Severity > Severity.Note));
+
+    private static StatusReport Report(params string[] changes)
+    {
+        ObservedCluster cluster = new ClusterState(["123456 durable", "123456 facts_manager_phase:idle", "1 server_time_usec:1000000000",
+            Reader + ",uploaded_at_ms=999000", .. changes]).Observe(1, 2, 3, 4, 5, 6);
+        var goal = new ClusterGoal([.. cluster.Nodes[0].Views.GroupBy(static view => view.Host, static view => view.Address)
+            .Select(static nodes => new ManagedMachine(nodes.Key, [.. nodes]))]);
+        var state = new ManagedState(goal, cluster.Manager!, cluster);
+        return new StatusReport(state, new Diagnosis(cluster, CommandText.Plain).Findings(),
+            goal.Machines.ToDictionary(static it => it.Name, it => new ServiceHealth(state.NodesOf(it).Any() ? null : "refused", [])),
+            new BackupAssignment(2, "m2", "s3://backups/shop"), static words => $"hexad {words}");
+    }
+}
