@@ -160,6 +160,9 @@ public sealed class FileWork : Work
     /// <summary>For <see cref="FileVerb.Truncate"/>: whether the directory is synced, too, so that the name survives a crash.</summary>
     public bool SyncsName { get; init; }
 
+    /// <summary>For an append: whether its worker gets a sync next. The host may start and report both together.</summary>
+    public bool PrecedesSync { get; init; }
+
     /// <summary>For an append or a sync: the chain that it belongs to, if any.</summary>
     public WriteChain? Chain { get; init; }
 
