@@ -27,16 +27,22 @@ public sealed partial class InstallationPageTests : PageScene
     public void Three_machines_with_the_Debian_package_make_a_durable_cluster()
     {
         string[] blocks = Commands(Section(Page, "Debian"));
+        (string install, string init, string join) = (blocks[0], blocks[1], blocks[2]);
         string output = Run(
-            StandIns, "machines 3", On(3, blocks[..^1]), On(2, blocks[..^1]), On(1, [.. blocks, "hexad cli cluster nodes"]));
-        Assert.Equal(2, ReplicaLine().Count(output));
-        Assert.Contains("1 durable shard serves", output, StringComparison.Ordinal);
-        Assert.DoesNotContain("[WARNING]", output, StringComparison.Ordinal);
+            StandIns, "machines 3", On(1, install, init),
+            On(2, install, "hexad cli set old data", "hexad join --token-file token && exit 1", "systemctl stop hexad", join,
+                "hexad check-rdb /var/lib/hexad/dump.rdb", "hexad cli ping || true"),
+            On(3, install, join, "hexad cli mset alice 100 bob 0     # prints OK"),
+            On(1, install, "hexad cli get alice     # prints 100", "hexad cli -p 6380 cluster nodes"));
+        Assert.Contains("runs a server that may be in use", output, StringComparison.Ordinal);
+        Assert.Contains("CLUSTERDOWN The cluster waits for 'hexad join' on 1 more machine.", output, StringComparison.Ordinal);
+        Assert.Equal(3, ReplicaLine().Count(output));
 
-        string On(int machine, string[] commands) => $"""
+        string On(int machine, params string[] commands) => $"""
             ROOT='{Folder}/m{machine}' ip netns exec m{machine} sh -euxc "$(cat <<'MACHINE'
             {StandIns}
-            {string.Join('\n', commands).Replace("/etc/hexad", "$ROOT/etc/hexad", StringComparison.Ordinal)}
+            boot
+            {string.Join('\n', commands)}
             MACHINE
             )"
             """;

@@ -16,29 +16,20 @@ machines() {
     done
 }
 
+# Gives this shell the /var/lib and the systemd of its machine. "ip netns exec" has given it mounts of its own.
+boot() {
+    mkdir -p "$ROOT/var/lib" "$ROOT/bin" /run/systemd/system
+    mount --bind "$ROOT/var/lib" /var/lib
+    ln -sf "$SOURCE/tests/guide/systemctl.sh" "$ROOT/bin/systemctl"
+    export SOURCE PATH="$ROOT/bin:$PATH"
+}
+
 apt() {
     mkdir -p "$ROOT/etc/hexad" "$ROOT/var/lib/hexad" "$ROOT/var/log/hexad"
     hexad sample-config | sed -e "s|^dir .*|dir $ROOT/var/lib/hexad|" -e "s|^logfile .*|logfile $ROOT/var/log/hexad/hexad.log|" \
         >"$ROOT/etc/hexad/hexad.conf"
-    start_service
-}
-
-systemctl() {
-    test "$*" = "restart hexad"
-    kill "$service"
-    wait "$service"
-    start_service
-}
-
-# As with Type=notify, it returns when the server is ready.
-start_service() {
-    : >"$ROOT/var/log/hexad/hexad.log"
-    $(sed -n -e "s| /etc/| $ROOT/etc/|" -e 's|^ExecStart=/usr/bin/||p' "$SOURCE/packaging/debian/hexad.service") &
-    service=$!
-    until grep -q 'Ready to accept connections' "$ROOT/var/log/hexad/hexad.log"; do
-        kill -0 "$service"
-        sleep 0.1
-    done
+    systemctl restart hexad
+    hexad cli --wait 60 ping >/dev/null
 }
 
 # The arguments after the name of the image replace those in the file image-arguments.
