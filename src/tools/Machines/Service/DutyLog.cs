@@ -16,7 +16,13 @@ internal sealed class DutyLog(string name, ToolConsole output) : MemoryStream
             string[] lines = Encoding.UTF8.GetString(ToArray()).Split('\n');
             SetLength(0);
             Write(Encoding.UTF8.GetBytes(lines[^1]));
-            foreach (string line in lines.AsSpan(..^1)) output.WriteLine($"{Ambient.Time.GetUtcNow():u} {name}: {line}");
+            foreach (string line in lines.AsSpan(..^1))
+            {
+                // The tools that can also run alone print the time themselves.
+                bool hasTime = line.Split(' ', 2) is [{ Length: > 20 } first, _] && TimeText.UnixMsOf(first) is not null;
+                output.WriteLine($"{TimeText.Of(Ambient.UnixMs)} {name}: {(hasTime ? line.Split(' ', 2)[1] : line)}");
+            }
+
             output.Flush();
         }
     }

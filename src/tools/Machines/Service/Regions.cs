@@ -20,7 +20,10 @@ internal sealed class Regions(MachineDirectory machine)
     /// <summary>Makes the new cluster a standby, with the users and options of its source. False after an error, which is logged.</summary>
     public bool BecomeStandby(List<Endpoint> source, ClusterLog log)
     {
-        Endpoint entrance = Exchange(source, []).Entrance;
+        (List<Endpoint> services, Endpoint entrance) = Exchange(source, []);
+        Endpoint firstNode = services[0] with { Port = services[0].Port - MachineSettings.BusOffset + 1 };
+        _nodes.Call(machine.Nodes[0], "CLUSTER", "SETTINGS", "IMPORT", _nodes.Call(firstNode, "CLUSTER", "SETTINGS", "EXPORT").Text);
+        _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "maxmemory", $"{machine.Settings.NodeMemoryBytes}");
         return Standby(log).Ensure(machine.Nodes[0], entrance) == 0;
     }
 

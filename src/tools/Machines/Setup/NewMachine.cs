@@ -60,7 +60,7 @@ internal sealed class NewMachine(CommandLine line)
         }
 
         string[] names = line.Values("--host-name");
-        if (names.FirstOrDefault(static name => !CertificateAuthority.IsName(name)) is { } invalid)
+        if (names.FirstOrDefault(static name => !name.All(char.IsAscii) || !CertificateAuthority.IsName(name)) is { } invalid)
             throw new MachineException($"--host-name needs a host name or an IP address, not '{invalid}'.");
         string zone = line.Value("--zone") ?? settings.Zone;
         if (zone.Length > 63 || !zone.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))

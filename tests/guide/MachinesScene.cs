@@ -1,0 +1,10 @@
+namespace Hexad.Guide;
+
+/// <summary>For pages that go on from docs/start/setup.md.</summary>
+public abstract class MachinesScene : PageScene
+{
+    private protected const string SetupPage = "docs/start/setup.md";
+
+    /// <summary>Makes the machines a, b and c at 127.0.0.1 to 127.0.0.3, with the keys alice and bob. HEXAD_DIR is a.</summary>
+    private protected static string[] ThreeMachines => Commands(Section(SetupPage, "Try it on one computer"));
+}
