@@ -42,9 +42,7 @@ internal sealed record ClientSettings(string? User, int Database, bool Resp3, Se
     public byte[] Name { get; private init; } = [];
 
     /// <summary>The number of bytes that <see cref="Write"/> adds.</summary>
-    public int Length => FixedBytes + (User?.Length ?? 0) + NameText.Length;
-
-    private string NameText => Name.Length == 0 ? "" : field ??= " " + Encoding.Latin1.GetString(Name);
+    public int Length => FixedBytes + (User?.Length ?? 0) + (Name.Length == 0 ? 0 : 1 + Name.Length);
 
     public bool FitsFrame => Length <= Frame.MaxPayloadBytes;
 
@@ -75,6 +73,9 @@ internal sealed record ClientSettings(string? User, int Database, bool Resp3, Se
         Database == session.Db.Index && Resp3 == session.Resp3 && Flags == (session.Flags & Carried) && User == session.User?.Name
         && Tracks == session.Tracking is not null && ReferenceEquals(Name, session.Name);
 
-    public FieldWriter Write(FieldWriter fields) =>
-        fields.Int32(Database).Int32((int)Flags).Flag(Resp3).Flag(User is not null).Flag(Tracks).RawText(User).RawText(NameText);
+    public FieldWriter Write(FieldWriter fields)
+    {
+        fields.Int32(Database).Int32((int)Flags).Flag(Resp3).Flag(User is not null).Flag(Tracks).RawText(User);
+        return Name.Length == 0 ? fields : fields.Byte((byte)' ').Raw(Name);
+    }
 }
