@@ -1,6 +1,6 @@
 // Transactions across slots and shards. The rules are in the project Transactions, and this module gives them a node:
 //
-//   the client's node   Plan ─▶ TransactionCombiner ─▶ OpenTransaction ─▶ ShardParts ─▶ Attempt ─▶ TransactionTransport
+//   the client's node   Plan ─▶ TransactionCombiner ─▶ OpenTransaction or TransactionBatch ─▶ ShardParts ─▶ Attempt ─▶ TransactionTransport
 //   each primary        LocalShard ─▶ Participant, Coordinator ─▶ ShardData: PartChecks, PartRunner
 //                       LockWaits: the other calls that meet a lock
 //
@@ -31,6 +31,8 @@ namespace Hexad.CrossShard;
 /// <summary>Runs commands of several slots as one. A transaction may begin anywhere, and its callbacks run between commands.</summary>
 public sealed class CrossShardModule : IModule, IMemoryUser
 {
+    private const int BytesPerMs = 20_000, RoundTripsPerStep = 2;
+
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly CallsModule _calls;
@@ -88,6 +90,8 @@ public sealed class CrossShardModule : IModule, IMemoryUser
     internal TransactionTransport Transport { get; }
 
     internal long RoomBytes => _runner.RoomBytes;
+
+    internal bool HasTooFewReplicas => _serving.Commit.Gate.HasTooFewReplicas;
 
     /// <summary>The number of transactions of this node's clients that have no outcome yet.</summary>
     internal int OpenCount { get; set; }
@@ -169,6 +173,14 @@ public sealed class CrossShardModule : IModule, IMemoryUser
             Veto = submission.Veto,
             Retries = submission.Retries,
         }.Begin();
+
+    /// <summary>How long a step usually has that carries this many bytes to the shards of these parts, and back.</summary>
+    internal int StepTimeoutMs(ShardParts parts, long bytes)
+    {
+        int roundTripMs = 0;
+        for (int i = 0; i < parts.Count; i++) roundTripMs = Math.Max(roundTripMs, Transport.RoundTripMs(parts.SlotOf(i)));
+        return (int)Math.Min(MinStepTimeoutMs + RoundTripsPerStep * roundTripMs + bytes / BytesPerMs, _calls.TimeoutMs);
+    }
 
     internal TransactionId NewId() => _lastId = _lastId with { Number = _lastId.Number + 1 };
 

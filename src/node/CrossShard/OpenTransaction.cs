@@ -35,8 +35,7 @@ public enum Retries
 /// <summary>A transaction whose client has no outcome yet.</summary>
 public sealed class OpenTransaction : IClientNode
 {
-    private const int MaxPauseMs = 50, CheckEveryMs = 20, ManyLocks = 64;
-    private const int BytesPerMs = 20_000, RoundTripsPerStep = 2, TimeoutGrowth = 2;
+    private const int MaxPauseMs = 50, CheckEveryMs = 20, ManyLocks = 64, TimeoutGrowth = 2;
 
     private const string Room = "512 MB, and a 24th of a machine's memory";
 
@@ -268,13 +267,7 @@ public sealed class OpenTransaction : IClientNode
 
     private int Grown(int timeoutMs) => (int)Math.Min((long)TimeoutGrowth * timeoutMs, _calls.TimeoutMs);
 
-    private int UsualStepTimeoutMs()
-    {
-        int roundTripMs = 0;
-        for (int i = 0; i < _parts.Count; i++) roundTripMs = Math.Max(roundTripMs, Transport.RoundTripMs(_parts.SlotOf(i)));
-        long ms = _module.MinStepTimeoutMs + RoundTripsPerStep * roundTripMs + (BytesOf(_phase) + _phase.ReplyBytes) / BytesPerMs;
-        return (int)Math.Min(ms, _calls.TimeoutMs);
-    }
+    private int UsualStepTimeoutMs() => _module.StepTimeoutMs(_parts, BytesOf(_phase) + _phase.ReplyBytes);
 
     // Another node has timed the steps if it has coordinated. The slowest shard makes about half of the whole.
     private void NoteDuration()
@@ -365,8 +358,7 @@ public sealed class OpenTransaction : IClientNode
     private void EndTimedOut(string reason) =>
         End(OutcomeKind.TimedOut, $"TRYAGAIN The command has not run within cluster-call-timeout: {reason}");
 
-    private void EndUnknown(string reason) =>
-        End(OutcomeKind.Unknown, $"UNCOMMITTED The command may or may not have taken effect: {reason}");
+    private void EndUnknown(string reason) => End(OutcomeKind.Unknown, Outcome.Uncommitted(reason));
 
     private void End(OutcomeKind kind, string? error, ReadOnlyMemory<byte>[]? reply = null)
     {

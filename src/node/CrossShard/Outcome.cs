@@ -25,4 +25,6 @@ public sealed record Outcome(OutcomeKind Kind, ReadOnlyMemory<byte>[] Reply, str
 {
     /// <summary>A slot of each shard that it has written, or without <see cref="OutcomeKind.Done"/> might have.</summary>
     public int[] WrittenSlots { get; init; } = [];
+
+    internal static string Uncommitted(string reason) => $"UNCOMMITTED The command may or may not have taken effect: {reason}";
 }

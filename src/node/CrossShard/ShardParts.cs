@@ -105,22 +105,48 @@ internal sealed class ShardParts
     /// <summary>The parts for a later request, with the assigned calls.</summary>
     public Part[] ForLocked(Caller caller) => PartsOf(caller, withWatched: false, withCalls: true);
 
-    /// <summary>The replies to the assigned calls, in their order; null if they have found no room.</summary>
-    public ReadOnlyMemory<byte>[]? Merge(byte[][] results)
+    /// <summary>
+    /// Keeps only the locks that the shards have granted, after a request that skips busy ones. Returns for each assigned call whether it
+    /// lacks a lock; null if a result is malformed.
+    /// </summary>
+    public bool[]? KeepGranted(byte[][] results)
     {
-        var replies = new ReadOnlyMemory<byte>[_assigned.Count];
+        bool[] lacksLock = new bool[_assigned.Count];
+        for (int i = 0; i < _shards.Count; i++)
+        {
+            Shard shard = _shards[i];
+            if (LockSet.Decode(results[i]) is not { } granted || granted.Slot != shard.Locks.Slot) return null;
+            if (granted.IsSameAs(shard.Locks)) continue;
+            shard.Locks = granted;
+            foreach (Share share in shard.Shares) lacksLock[share.Call] |= !IsLocked(shard, share);
+        }
+
+        return lacksLock;
+    }
+
+    /// <summary>The replies to the assigned calls, in their order; null if they have found no room.</summary>
+    public ReadOnlyMemory<byte>[]? Merge(byte[][] results) => Merge(results, Range.All);
+
+    /// <summary>The same for some of the calls; null also if one of their shards has no result.</summary>
+    public ReadOnlyMemory<byte>[]? Merge(byte[]?[] results, Range calls)
+    {
+        (int first, int count) = calls.GetOffsetAndLength(_assigned.Count);
+        var replies = new ReadOnlyMemory<byte>[count];
         MergedReply?[]? merged = null;
         for (int i = 0; i < _shards.Count; i++)
         {
-            var fields = new FieldReader(results[i]);
+            if (!_shards[i].RunsAnyOf(first, count)) continue;
+            if (results[i] is not { } result) return null;
+            var fields = new FieldReader(result);
             foreach (Share share in _shards[i].Shares)
             {
-                int length = fields.Bytes().Length;
-                replies[share.Call] = results[i].AsMemory(fields.Position - length, length);
+                (int length, int at) = (fields.Bytes().Length, share.Call - first);
+                if (at < 0 || at >= count) continue;
+                replies[at] = result.AsMemory(fields.Position - length, length);
                 if (share.KeyCount == 0) continue;
-                merged ??= new MergedReply?[replies.Length];
-                merged[share.Call] ??= new MergedReply(share.Row, share.Row.KeyCountOf(_assigned[share.Call].Ranges.Length));
-                merged[share.Call]!.Add(replies[share.Call], _shards[i].KeysOf(share));
+                merged ??= new MergedReply?[count];
+                merged[at] ??= new MergedReply(share.Row, share.Row.KeyCountOf(_assigned[share.Call].Ranges.Length));
+                merged[at]!.Add(replies[at], _shards[i].KeysOf(share));
             }
 
             if (!fields.IsComplete) return null;
@@ -129,6 +155,20 @@ internal sealed class ShardParts
         for (int i = 0; i < merged?.Length; i++)
             if (merged[i]?.TryComplete(out replies[i]) == false) return null;
         return replies;
+    }
+
+    private bool IsLocked(Shard shard, Share share)
+    {
+        (TransactionCall call, CommandRow row) = (_assigned[share.Call], share.Row);
+        Arguments arguments = call.Arguments;
+        foreach (int key in shard.KeysOf(share))
+            if (!Covers(arguments[row.FirstKey + key * row.KeyStep])) return false;
+        for (var keys = new CallKeys(row, arguments); share.KeyCount == 0 && keys.MoveNext();)
+            if (!Covers(arguments[keys.Position])) return false;
+        return true;
+
+        bool Covers(ReadOnlySpan<byte> key) =>
+            shard.Locks.Covers(call.ResourceOf(row, _node.KeySlots.Of(key).Value, key), KeyLock.IsExclusiveFor(row));
     }
 
     private void Assign(IReadOnlyList<TransactionCall> calls, bool locks)
@@ -207,6 +247,9 @@ internal sealed class ShardParts
     // The owners may change during an attempt, and its parts must not.
     private Shard ShardLocking(int slot)
     {
+        ClusterNode? owner = _calls.OwnerOf(slot);
+        foreach (Shard shard in CollectionsMarshal.AsSpan(_shards))
+            if (shard.Owner == owner && shard.Locks.HasSlot(slot)) return shard;
         int index = 0;
         while (!_shards[index].Locks.HasSlot(slot)) index++;
         return _shards[index];
@@ -281,6 +324,13 @@ internal sealed class ShardParts
         public bool MayWrite;
 
         public ReadOnlySpan<int> KeysOf(Share share) => CollectionsMarshal.AsSpan(Keys).Slice(share.FirstKey, share.KeyCount);
+
+        public bool RunsAnyOf(int firstCall, int count)
+        {
+            foreach (Share share in Shares)
+                if (share.Call >= firstCall) return share.Call < firstCall + count;
+            return false;
+        }
 
         public void Clear()
         {

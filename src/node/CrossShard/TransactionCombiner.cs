@@ -3,8 +3,9 @@
 //   client 1: MGET a b c ─┐
 //   client 2: MGET d e f ─┴─▶ one transaction: MGET a b c, MGET d e f
 //
-// Nothing waits for others to arrive. Only transactions with the same shards are combined, so none comes to depend on a further shard. If
-// the combined one fails before its decision, nothing has run, and each begins by itself.
+// Nothing waits for others to arrive. Transactions with the same shards form a combination, which is an ordinary transaction. If that fails
+// before its decision, nothing has run, and each begins by itself. On many shards, few have the same ones, so combinations whose shards
+// overlap form a TransactionBatch.
 using System;
 using System.Collections.Generic;
 using Hexad.Calls;
@@ -24,9 +25,17 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
     // With more keys, conflicts cost more than is saved. Reads do not conflict with each other.
     private const int MaxReadKeys = 256, MaxWrittenKeys = 96, MaxRequestBytes = 64 * 1024, MaxReplyBytes = 1024 * 1024;
 
-    private readonly List<(Submission Submission, Kind Kind, int KeyCount)> _arrived = [];
+    // In a batch, a conflict concerns only one member.
+    private const int MaxBatchKeys = 512, MaxBatchBytes = 256 * 1024, MaxSkips = 3, MaxPauseMs = 20, CheckEveryMs = 20;
+
+    private readonly List<Member> _arrived = [], _skipped = [];
+    private readonly List<TransactionBatch> _watched = [];
+    private readonly Backoff _backoff = new(), _batchBackoff = new();
+    private bool _isCheckScheduled;
+
+    // The shards of one member, and a slot of each.
     private readonly List<ClusterNode?> _owners = [];
-    private readonly Backoff _backoff = new();
+    private readonly List<int> _slots = [];
 
     /// <summary>False if it has to run by itself.</summary>
     public bool TryAdd(Submission submission)
@@ -38,54 +47,119 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
         int keyCount = plan.IsPipelined ? plan.Calls.Count : row.KeyCountOf(first.Arguments.Count);
         // Reads whose replies are too long are repeated, each by itself. Writes cannot be.
         int roomBytes = row.MayWrite ? submission.Caller.RoomBytes : MaxReplyBytes;
-        var kind = new Kind(submission.Caller with { ClientId = 0, RoomBytes = roomBytes }, plan.IsPipelined, row.MayWrite);
-        if (keyCount > kind.MaxKeys / 2 || plan.Bytes > MaxRequestBytes) return false;
+        var kind = new MemberKind(submission.Caller with { ClientId = 0, RoomBytes = roomBytes }, plan.IsPipelined, row.MayWrite);
+        if (keyCount > MaxKeysOf(kind) / 2 || plan.Bytes is not (<= MaxRequestBytes and long bytes)) return false;
         if (_arrived.Count == 0) calls.Soon(BeginAll);
-        _arrived.Add((submission, kind, keyCount));
+        _arrived.Add(new Member(submission, kind, keyCount, bytes));
         return true;
+    }
+
+    /// <summary>Members that have met a lock join the next arrivals, or begin when a lock like that of their batch would end.</summary>
+    public void TryAgain(List<Member> members, long batchMs)
+    {
+        if (members.Count == 0) return;
+        node.Statistics.Transactions.Retries += members.Count;
+        foreach (Member member in members)
+        {
+            if (++member.Skips < MaxSkips) _skipped.Add(member);
+            else Begin(member);
+        }
+
+        module.After((int)Math.Min(batchMs / 2, MaxPauseMs), BeginAll);
+    }
+
+    /// <summary>Checks the progress of a batch until it has ended.</summary>
+    public void Watch(TransactionBatch batch)
+    {
+        _watched.Add(batch);
+        ScheduleCheck();
+    }
+
+    public void Ended(TransactionBatch batch, bool hasPaid)
+    {
+        _watched.Remove(batch);
+        _batchBackoff.Note(hasPaid);
+    }
+
+    private static int MaxKeysOf(MemberKind kind) => kind.Writes ? MaxWrittenKeys : MaxReadKeys;
+
+    // All batches share a timer, so that none is kept in memory by its own.
+    private void ScheduleCheck()
+    {
+        if (_isCheckScheduled || _watched.Count == 0) return;
+        _isCheckScheduled = true;
+        module.After(CheckEveryMs, () =>
+        {
+            _isCheckScheduled = false;
+            _watched.ForEach(static batch => batch.CheckProgress());
+            ScheduleCheck();
+        });
     }
 
     private void BeginAll()
     {
-        if (_arrived.Count == 1 || !module.HasKeyLocks || _backoff.SkipsNext())
-        {
-            foreach ((Submission submission, _, _) in _arrived) Begin(submission);
-        }
-        else
-        {
-            Combine();
-        }
-
+        _arrived.AddRange(_skipped);
+        _skipped.Clear();
+        if (_arrived.Count <= 1 || !module.HasKeyLocks || _backoff.SkipsNext()) _arrived.ForEach(Begin);
+        else if (Combine() is var all && (all.Count == 1 || _batchBackoff.SkipsNext())) all.ForEach(Begin);
+        else BeginInBatches(all);
         _arrived.Clear();
     }
 
-    private void Combine()
+    private List<Combination> Combine()
     {
         int shardCount = 0;
         for (int i = 0; i < calls.Nodes.Count; i++) shardCount += calls.Nodes[i].ServesSlots ? 1 : 0;
-        Dictionary<(Kind, ClusterNode? Coordinator), Combination> open = [];
+        Dictionary<(MemberKind, ClusterNode? Coordinator), Combination> open = [];
         List<Combination> all = [];
-        foreach ((Submission submission, Kind kind, int keyCount) in _arrived)
+        foreach (Member member in _arrived)
         {
-            FindOwners(submission.Plan, shardCount);
+            MemberKind kind = member.Kind;
+            FindOwners(member.Submission.Plan, shardCount);
             // A run keeps its coordinator. One that hangs would hold up the calls that precede its own, and leave their outcome unknown.
             ClusterNode? coordinator = kind is { IsPipelined: true, Writes: true } && !_owners.Contains(calls.Myself) ? _owners[0] : null;
-            if (!open.TryGetValue((kind, coordinator), out Combination? last) || !last.Admits(keyCount, _owners))
-                all.Add(last = open[(kind, coordinator)] = new Combination(kind, [.. _owners]));
-            last.Members.Add(submission);
-            last.KeyCount += keyCount;
+            if (!open.TryGetValue((kind, coordinator), out Combination? last) || !last.Admits(member.KeyCount, _owners))
+                all.Add(last = open[(kind, coordinator)] = new Combination(kind, [.. _owners], [.. _slots]));
+            last.Add(member);
         }
 
+        return all;
+    }
+
+    private void BeginInBatches(List<Combination> all)
+    {
+        long maxBytes = Math.Min(MaxBatchBytes, Math.Min(node.Options.ClusterTransactionMaxBytes, module.RoomBytes));
+        Dictionary<MemberKind, Batch> open = [];
+        List<Batch> batches = [];
         foreach (Combination combination in all)
         {
-            if (combination.Members is [var only]) Begin(only);
-            else Begin(combination.Kind, combination.Members);
+            if (!FitsBatch(combination))
+            {
+                Begin(combination);
+                continue;
+            }
+
+            if (!open.TryGetValue(combination.Kind, out Batch? last) || !last.Admits(combination, maxBytes))
+                batches.Add(last = open[combination.Kind] = new Batch());
+            last.Add(combination);
+        }
+
+        foreach (Batch batch in batches)
+        {
+            if (batch.Pays) new TransactionBatch(node, calls, module, this, batch.Members).Begin();
+            else batch.Combinations.ForEach(Begin);
         }
     }
+
+    private bool FitsBatch(Combination combination) => combination.Owners.Length > 1
+        && (!combination.Kind.Writes || Array.IndexOf(combination.Owners, calls.Myself) >= 0)
+        && Array.TrueForAll(combination.Owners, static owner => owner is { HasVersion06Features: true, IsMissing: false })
+        && !Array.Exists(combination.Slots, module.Transport.IsSilent);
 
     private void FindOwners(Plan plan, int shardCount)
     {
         _owners.Clear();
+        _slots.Clear();
         if (plan.IsPipelined)
         {
             for (int i = 0; i < plan.Calls.Count; i++) AddOwner(plan.Calls[i].Slot);
@@ -104,39 +178,36 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
         foreach (ClusterNode? known in _owners)
             if (known == owner) return;
         _owners.Add(owner);
+        _slots.Add(slot);
     }
 
-    private void Begin(Submission single) => module.Begin(single, []);
+    private void Begin(Member single) => module.Begin(single.Submission, []);
 
-    private void Begin(Kind kind, List<Submission> members)
+    private void Begin(Combination combination)
     {
-        List<TransactionCall> combined = new(kind.IsPipelined ? kind.MaxKeys : members.Count);
-        foreach (Submission member in members) combined.AddRange(member.Plan.Calls);
-        Caller caller = kind.Caller with
-        {
-            ClientId = kind.Writes ? members[0].Caller.ClientId : 0,
-            FurtherClientIds = kind.Writes ? [.. members[1..].ConvertAll(static member => member.Caller.ClientId)] : null,
-        };
-        Plan plan = kind.IsPipelined ? Plan.OfPipeline(combined) : Plan.Of(combined);
-        module.Begin(new Submission(caller, plan, Retries.AfterConflict, outcome => Ended(kind, members, outcome), Veto), []);
+        List<Member> members = combination.Members;
+        if (members is [var only]) Begin(only);
+        else module.Begin(new Submission(Member.CallerOf(members), Member.PlanOf(members), Retries.AfterConflict, Done, Veto), []);
+
+        void Done(Outcome outcome) => Ended(combination.Kind, members, outcome);
 
         string? Veto()
         {
-            foreach (Submission member in members)
-                if (member.Veto?.Invoke() is { } error) return error;
+            foreach (Member member in members)
+                if (member.Submission.Veto?.Invoke() is { } error) return error;
             return null;
         }
     }
 
     // The counts of INFO are those of the clients' transactions.
-    private void Ended(Kind kind, List<Submission> members, Outcome outcome)
+    private void Ended(MemberKind kind, List<Member> members, Outcome outcome)
     {
         ref TransactionCounts counts = ref node.Statistics.Transactions;
         _backoff.Note(hasSucceeded: outcome.Kind == OutcomeKind.Done);
         if (outcome.Kind == OutcomeKind.Unknown)
         {
             counts.Unknown += members.Count - 1;
-            members.ForEach(member => member.Done(outcome));
+            members.ForEach(member => member.Submission.Done(outcome));
         }
         else if (outcome.Kind != OutcomeKind.Done)
         {
@@ -149,24 +220,50 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
             else counts.Reads += members.Count - 1;
             counts.Combined += members.Count;
             int at = 0;
-            foreach (Submission member in members)
+            foreach ((Submission member, _, _, _) in members)
                 member.Done(outcome with { Reply = member.Plan.ReplyOf(outcome.Reply[at..(at += member.Plan.Calls.Count)]) });
         }
     }
 
-    /// <summary>What transactions must have in common, besides their shards. The caller has no client.</summary>
-    private readonly record struct Kind(Caller Caller, bool IsPipelined, bool Writes)
+    private sealed record Combination(MemberKind Kind, ClusterNode?[] Owners, int[] Slots)
     {
-        public int MaxKeys => Writes ? MaxWrittenKeys : MaxReadKeys;
+        public List<Member> Members { get; } = [];
+
+        public int KeyCount { get; private set; }
+
+        public long Bytes { get; private set; }
+
+        public bool Admits(int keyCount, List<ClusterNode?> owners) =>
+            KeyCount + keyCount <= MaxKeysOf(Kind) && owners.Count == Owners.Length && Array.TrueForAll(Owners, owners.Contains);
+
+        public void Add(Member member)
+        {
+            Members.Add(member);
+            (member.Slots, KeyCount, Bytes) = (Slots, KeyCount + member.KeyCount, Bytes + member.Bytes);
+        }
     }
 
-    private sealed record Combination(Kind Kind, ClusterNode?[] Owners)
+    private sealed class Batch
     {
-        public List<Submission> Members { get; } = [];
+        private readonly HashSet<ClusterNode?> _owners = [];
+        private int _keyCount, _partCount;
+        private long _bytes;
 
-        public int KeyCount { get; set; }
+        public List<Combination> Combinations { get; } = [];
 
-        public bool Admits(int keyCount, List<ClusterNode?> owners) => KeyCount + keyCount <= Kind.MaxKeys && owners.Count == Owners.Length
-            && Array.TrueForAll(Owners, owners.Contains);
+        public List<Member> Members { get; } = [];
+
+        /// <summary>Whether it saves requests. A part takes two, and in a batch of writes three.</summary>
+        public bool Pays => (Members[0].Kind.Writes ? 3 : 2) * _owners.Count < 2 * _partCount;
+
+        public bool Admits(Combination next, long maxBytes) => _keyCount + next.KeyCount <= MaxBatchKeys && _bytes + next.Bytes <= maxBytes;
+
+        public void Add(Combination next)
+        {
+            Combinations.Add(next);
+            Members.AddRange(next.Members);
+            foreach (ClusterNode? owner in next.Owners) _owners.Add(owner);
+            (_keyCount, _partCount, _bytes) = (_keyCount + next.KeyCount, _partCount + next.Owners.Length, _bytes + next.Bytes);
+        }
     }
 }

@@ -66,13 +66,16 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
 
     public static Response NoAnswer(int slot) => Response.Unknown($"the primary of hash slot {slot} has not answered");
 
-    /// <summary>Delivers a request. A Confirm of the client's node is the last step at its shard, and holds no locks elsewhere.</summary>
-    public void Send(Request request, bool isFromCoordinator, Action<Response> done)
+    /// <summary>
+    /// Delivers a request. A Confirm of the client's node is the last step at its shard, and holds no locks elsewhere. It has more time,
+    /// unless it is that of a batch, whose members may not need this shard.
+    /// </summary>
+    public void Send(Request request, bool isFromCoordinator, Action<Response> done, bool isOfBatch = false)
     {
         (int slot, ClusterNode? owner) = (request.Id.Slot, calls.OwnerOf(request.Id.Slot));
         // While locks are held elsewhere, a step has little time, and is not tried again. After the decision there is nothing else to do.
         bool isStep = request.Verb is Verb.Lock or Verb.Read or Verb.Prepare
-            || (request.Verb == Verb.Confirm && isFromCoordinator && !IsScriptOfOlderNode(request.Part));
+            || (request.Verb == Verb.Confirm && (isFromCoordinator || isOfBatch) && !IsScriptOfOlderNode(request.Part));
         bool insists = request.Verb is Verb.Commit or Verb.Inquire;
         if (isStep && IsSilent(slot))
         {

@@ -55,11 +55,12 @@ public sealed class Attempt(IClientNode node, TransactionId id, int waitMs)
     /// <summary>Whether parts that depend on no read can begin with <see cref="Finish"/>: the coordinator then takes the locks.</summary>
     public bool MaySkipLock(Part[] parts) => parts.Length == 1 || (!MayWait && Array.TrueForAll(parts, static part => part.Writes));
 
-    public void Lock(Part[] parts)
+    /// <summary>With <see cref="Request.SkipsBusyLocks"/>, the later steps take parts with the locks that were granted.</summary>
+    public void Lock(Part[] parts, bool skipsBusyLocks = false)
     {
-        Invariant.That(Step is null);
+        Invariant.That(Step is null && !(skipsBusyLocks && MayWait));
         Begin(Verb.Lock, parts);
-        do LockNext();
+        do LockNext(skipsBusyLocks);
         while (!MayWait && _lockCount < parts.Length);
     }
 
@@ -151,11 +152,12 @@ public sealed class Attempt(IClientNode node, TransactionId id, int waitMs)
         _lockCount = 0;
     }
 
-    private void LockNext()
+    private void LockNext(bool skipsBusyLocks = false)
     {
         Part part = _parts[_lockCount++];
         _node.Send(new Request(Verb.Lock, new PartId(id, part.Slot), [part])
         {
+            SkipsBusyLocks = skipsBusyLocks,
             WaitMs = _lockCount == 1 ? waitMs : Math.Min(waitMs, StepTimeoutMs),
             StepTimeoutMs = StepTimeoutMs,
         });

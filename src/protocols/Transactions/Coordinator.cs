@@ -34,6 +34,7 @@ internal sealed class Coordinator(OpenParts parts, IShardData data, IShardLinks 
         part.AwaitedSlots.Remove(request.Id.Slot);
         if (response.LockTime > part.LatestLockTime) part.LatestLockTime = response.LockTime;
         if (response.Results is [var result] && part.Request is { } whole) part.Results[whole.IndexOf(request.Id.Slot)] = result;
+        if (request.Verb == Verb.Commit) part.Request?.Committed?.Invoke(part.Results);
     }
 
     /// <summary>The response for the client's node after the decision.</summary>

@@ -82,7 +82,17 @@ public sealed class LockSet
         return [.. slots];
     }
 
-    internal bool IsSameAs(LockSet other) => _items.AsSpan().SequenceEqual(other._items);
+    public bool IsSameAs(LockSet other) => _items.AsSpan().SequenceEqual(other._items);
+
+    /// <summary>Null if the bytes are not those of <see cref="Encode"/>.</summary>
+    public static LockSet? Decode(ReadOnlySpan<byte> bytes)
+    {
+        var fields = new FieldReader(bytes);
+        LockSet locks = Read(ref fields, PartFormat.KeyLocks);
+        return fields.IsComplete ? locks : null;
+    }
+
+    internal byte[] Encode() => Write(new FieldWriter((Count + 1) * sizeof(long)), PartFormat.KeyLocks).ToArray();
 
     internal static LockSet Read(ref FieldReader fields, PartFormat format)
     {

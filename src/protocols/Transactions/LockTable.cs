@@ -5,8 +5,10 @@
 // A claim joins the queues of all its resources in one step, so the claims of a node cannot wait for each other in a cycle. The head of a
 // queue is admitted when it conflicts with none before it, and a claim is ready when all its resources have admitted it. An ordinary call
 // has a claim only after it has met a lock. That claim locks nothing: it keeps later locks back until the call has run.
+using System;
 using System.Collections.Generic;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
 using Hexad.Core;
 
 namespace Hexad.TransactionRules;
@@ -16,6 +18,7 @@ public sealed class LockTable
 {
     private readonly ResourceTable _resources = new();
     private readonly Queue<Claim> _ready = [];
+    private readonly LockSet.Builder _free = new();
     private long _lastOrder;
 
     public bool IsEmpty => _resources.Count == 0;
@@ -122,6 +125,27 @@ public sealed class LockTable
         foreach ((Resource resource, LockMode mode) in claim.Entries)
             if (!_resources.IsFreeFor(resource, mode)) return false;
         return true;
+    }
+
+    /// <summary>
+    /// Those locks of a part for which it would not have to wait. A part must name the slot that it is addressed to, so if one is left
+    /// out, it also locks a key there that has the name of its transaction.
+    /// </summary>
+    internal LockSet FreeOf(LockSet wanted, TransactionId id)
+    {
+        if (IsEmpty) return wanted;
+        _free.Clear();
+        for (int i = 0; i < wanted.Count; i++)
+        {
+            (Resource resource, bool isExclusive) = wanted[i];
+            LockMode mode = isExclusive ? LockMode.Writes : LockMode.Shared;
+            if (_resources.IsFreeFor(resource, mode) && _resources.IsFreeFor(Resource.OfSlot(resource.Slot), mode | LockMode.Intention))
+                _free.Add(resource, isExclusive);
+        }
+
+        if (_free.Count == wanted.Count) return wanted;
+        _free.Add(Resource.OfKey(wanted.Slot, MemoryMarshal.AsBytes(new ReadOnlySpan<TransactionId>(in id))), wanted.HasExclusive);
+        return _free.Build();
     }
 
     /// <summary>Grants the claim of a part at once: one that is free, or that of a stored intent.</summary>

@@ -153,6 +153,8 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
             return;
         }
 
+        if (request.SkipsBusyLocks && request.Part is var wanted)
+            request = request with { Parts = [wanted with { Locks = parts.Locks.FreeOf(wanted.Locks, request.Id.Transaction) }] };
         OpenPart part = parts.Add(request.Id, Stage.Waiting);
         (part.Request, part.Part, part.Due) = (request, request.Part, data.Now.Monotonic + request.WaitMs);
         Claim claim = parts.NewClaim(part);
@@ -218,7 +220,8 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     private void Read(OpenPart part, Request request)
     {
         UnixMs lockTime = LockTimeOf(part);
-        var response = new Response(Verdict.Yes, [data.Run(part.Part!, part.Claim!.Time, null)]) { LockTime = lockTime };
+        byte[] result = request.SkipsBusyLocks ? part.Part!.Locks.Encode() : data.Run(part.Part!, part.Claim!.Time, null);
+        var response = new Response(Verdict.Yes, [result]) { LockTime = lockTime };
         if (request.Verb == Verb.Confirm)
         {
             parts.Remove(part);

@@ -42,11 +42,20 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
     // Is added to the verb of a request that 0.4.0 cannot read: its parts may lock keys, and it ends with a time.
     private const int Extended = 16, MaxMs = int.MaxValue / 8;
 
+    // How it gets its locks, unless it takes all of them itself.
+    private const int Locked = 1, Skipping = 2;
+
     /// <summary>The slot of the sender's own part, if that is a shard.</summary>
     public int FromSlot { get; init; }
 
     /// <summary>Whether an earlier <see cref="Verb.Lock"/> has taken the locks.</summary>
     public bool IsLocked { get; init; }
+
+    /// <summary>With <see cref="Verb.Lock"/>: it takes only the locks that are free, and these are its result. It needs 0.6.0.</summary>
+    public bool SkipsBusyLocks { get; init; }
+
+    /// <summary>With <see cref="Verb.Coordinate"/>: gets the results so far whenever a part has committed. It is not sent.</summary>
+    public Action<byte[]?[]>? Committed { get; init; }
 
     /// <summary>How long it may wait for its locks; 0: not at all.</summary>
     public int WaitMs { get; init => field = Math.Min(value, MaxMs); }
@@ -77,14 +86,15 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
         var fields = new FieldReader(bytes.Span);
         (int extension, int verb) = Math.DivRem(fields.Below(2 * Extended), Extended);
         (PartId id, var parts) = (PartId.Read(ref fields), new Part[fields.Slot()]);
-        (int fromSlot, bool isLocked) = (fields.Slot(), fields.Flag());
+        (int fromSlot, int locking) = (fields.Slot(), fields.UpTo(verb == (int)Verb.Lock ? Skipping : Locked));
         (int waitMs, int stepTimeoutMs) = (fields.Below(int.MaxValue), fields.Below(int.MaxValue));
         for (int i = 0; i < parts.Length; i++)
             parts[i] = Part.Read(ref fields, bytes, extension == 0 ? PartFormat.SlotLocks : PartFormat.KeyLocks);
         var request = new Request((Verb)verb, id, parts)
         {
             FromSlot = fromSlot,
-            IsLocked = isLocked,
+            IsLocked = locking == Locked,
+            SkipsBusyLocks = locking == Skipping,
             WaitMs = waitMs,
             StepTimeoutMs = stepTimeoutMs,
             Time = extension == 0 ? default : TransactionRecord.ReadTime(ref fields),
@@ -102,7 +112,8 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
         foreach (Part part in Parts) capacity += part.BufferedBytes;
         bool isExtended = Parts.Length == 0 ? Time != default || Stamp != 0 : Parts[0].Format == PartFormat.KeyLocks;
         FieldWriter fields = Id.Write(new FieldWriter(capacity).Number((int)Verb + (isExtended ? Extended : 0)));
-        fields.Number(Parts.Length).Number(FromSlot).Flag(IsLocked).Number(WaitMs).Number(StepTimeoutMs);
+        fields.Number(Parts.Length).Number(FromSlot).Number(IsLocked ? Locked : SkipsBusyLocks ? Skipping : 0);
+        fields.Number(WaitMs).Number(StepTimeoutMs);
         foreach (Part part in Parts) part.Write(fields);
         if (isExtended) fields.Number(Time.Value);
         return Stamp == 0 ? fields : fields.Number(Stamp);

@@ -25,8 +25,8 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
     // The writers of a slot have four bits for each key.
     private const int Clients = 8, KeyA = 0x0F, KeyB = 0xF0, BothKeys = 0x11;
 
-    private readonly string[] _plans;
     private readonly TransactionRule _disabled;
+    private string[] _plans;
     private Faults _left;
     private List<Primary> _primaries;
     private List<Message> _messages = [];
@@ -39,12 +39,12 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
     /// <param name="plans">
     /// Up to four transactions, with a letter for each slot: w writes all of it and r reads all of it; A and B write one of its keys,
     /// and a and b read one; - leaves it. Then ? reads first, ! waits for locks in order, and $ prefers the last shard as the coordinator.
-    /// Slot n begins on shard n.
+    /// With ~ it is a batch: it skips busy locks, and the letter of a slot whose lock it lacks becomes _. Slot n begins on shard n.
     /// </param>
     public TransactionWorld(string plans, Faults faults, TransactionRule disabled = TransactionRule.None)
     {
         (_plans, _left, _disabled) = (plans.Split(' '), faults, disabled);
-        _owners = [.. Enumerable.Range(0, _plans[0].TrimEnd('?', '!', '$').Length)];
+        _owners = [.. Enumerable.Range(0, _plans[0].TrimEnd('?', '!', '$', '~').Length)];
         (_formerOwners, _after) = ([.. _owners], new int[_plans.Length]);
         var empty = new State([.. new int[_owners.Length]], []);
         _primaries = [.. _owners.Select(shard => new Primary(this, shard, shard, empty, new OpenParts { Disabled = disabled }))];
@@ -82,6 +82,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
             if (Reaches(client.Index, client.Index, _clients.Length)) Violation ??= "the transactions have no serial order";
         }
 
+        if (_primaries.Exists(primary => primary.Parts.All.Any(ShowsUncommittedResult))) Violation ??= "a member could reply too early";
         if (isAtRest && _primaries.Exists(static primary => !primary.IsReplaced && !primary.Parts.Locks.IsEmpty))
             Violation ??= "a lock is left";
         OpenPart[] open = IsQuiet ? [.. _primaries.Where(static p => !p.IsReplaced).SelectMany(static p => p.Parts.All)] : [];
@@ -120,7 +121,14 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         : Of(request.Id).And((int)request.Verb).And(request.FromSlot).And(request.Sender as int? ?? -1);
 
     private static Digest And(Digest digest, IEnumerable<byte[]?> results) =>
-        results.Aggregate(digest, static (all, result) => all.And(result is null ? -1 : result.Length == 0 ? -2 : result[0]));
+        results.Aggregate(digest, static (all, result) => all.And(result is null ? -1 : result.Aggregate(-2, HashOf)));
+
+    private static int HashOf(int hash, byte next) => unchecked(31 * hash + next);
+
+    // From the first response to Commit on, a batch takes each result of its coordinator for committed.
+    private bool ShowsUncommittedResult(OpenPart part) => part is { Record: Decision decision, Request: { } whole }
+        && part.Awaited.Count < decision.Others.Length && whole.Parts.Where((each, i) => each.Writes && part.Results[i] is not null)
+            .Any(each => (OwnerOf(each.Slot).Committed.Writers[each.Slot] & WriteOf((int)part.Id.Transaction.Number, each.Slot)) == 0);
 
     private Primary OwnerOf(int slot) => _primaries.FindLast(primary => primary.Shard == _owners[slot])!;
 
@@ -397,7 +405,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
 
         private string Plan => world._plans[index];
 
-        private int[] Used => Slots('r', 'w', 'a', 'b', 'A', 'B');
+        private int[] Used => Slots('r', 'w', 'a', 'b', 'A', 'B', '_');
 
         public int[] Slots(params char[] uses) => [.. Enumerable.Range(0, Plan.Length).Where(slot => uses.Contains(Plan[slot]))];
 
@@ -405,7 +413,8 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         {
             foreach (Client other in world._clients.Where(static other => other.Outcome == Verdict.Yes)) Missed(other.Index);
             Attempt = new Attempt(this, new TransactionId(0, index), waitMs: Plan.Contains('!') ? 1 : 0) { StepTimeoutMs = 1_000 };
-            if (!Plan.Contains('?') && Attempt.MaySkipLock(PartsOf(isLast: true))) Finish();
+            if (Plan.Contains('~')) Attempt.Lock(PartsOf(isLast: false), skipsBusyLocks: true);
+            else if (!Plan.Contains('?') && Attempt.MaySkipLock(PartsOf(isLast: true))) Finish();
             else Attempt.Lock(PartsOf(isLast: false));
         }
 
@@ -414,7 +423,8 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         public void HasRead(byte[][] results)
         {
             _read = results;
-            Finish();
+            if (Plan.Contains('~')) FinishGranted();
+            else Finish();
         }
 
         public void Ended(Response outcome)
@@ -450,6 +460,20 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         }
 
         private void Finish() => Attempt.Finish(PartsOf(isLast: true), preferred: Plan.Contains('$') ? Used.Length - 1 : 0);
+
+        private void FinishGranted()
+        {
+            (Part[] parts, char[] plan) = (PartsOf(isLast: true), Plan.ToCharArray());
+            for (int i = 0; i < parts.Length; i++)
+            {
+                LockSet granted = LockSet.Decode(_read[i])!;
+                if (granted.Covers(parts[i].Locks[0].Resource, parts[i].Writes)) continue;
+                (parts[i], plan[granted.Slot]) = (new Part(granted, new Work(default), Writes: false, PartFormat.KeyLocks), '_');
+            }
+
+            world._plans = [.. world._plans[..index], new string(plan), .. world._plans[(index + 1)..]];
+            Attempt.Finish(parts, preferred: 0);
+        }
 
         private void Saw(byte[][] results)
         {

@@ -46,13 +46,6 @@ public sealed class CombinedTransactionTests
     }
 
     [Fact]
-    public void A_transaction_is_not_combined_with_one_that_needs_another_shard()
-    {
-        Assert.Equal(["+OK", "+OK", "+OK"], Together("MSET b 1 c 1", "MSET a 1 b 1 c 1", "MSET a 1 b 1"));
-        Assert.Equal(0, Counts.Combined);
-    }
-
-    [Fact]
     public void Clients_keep_their_protocols_and_databases()
     {
         _cluster = PortScene.Start(change: static options => options.ClusterDatabases = 2);

@@ -1,0 +1,135 @@
+using System;
+using System.Linq;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.CrossShard;
+using Hexad.Serving;
+using Hexad.TransactionRules;
+using Xunit;
+
+namespace Hexad.Engine.Tests.OneServer;
+
+/// <summary>The clients use the first shard's node. The first of the three writes does not need the last shard.</summary>
+public sealed class TransactionBatchTests
+{
+    private static readonly string[] Writes = ["DEL b c", "DEL a f g", "DEL d {b}x"], Reads = ["MGET b c", "MGET a f g", "MGET d c"];
+
+    private ShardedCluster _cluster = null!;
+
+    private Statistics Statistics => _cluster[0].Node.State.Statistics;
+
+    [Fact]
+    public void Transactions_with_different_shards_share_their_requests()
+    {
+        Start();
+        long before = Statistics.CallsSent;
+        Assert.Equal(["*2 $1 2 $1 3", "*3 $1 1 $1 5 $1 6", "*2 $1 4 $1 3"], Replies(Post(Reads)));
+        Assert.Equal(6, Statistics.CallsSent - before);
+        Assert.Equal([":2", ":3", ":1"], Replies(Post(Writes)));
+        Assert.Equal((6 + 8, 6), (Statistics.CallsSent - before, Statistics.Transactions.Combined));
+    }
+
+    [Theory]
+    [InlineData("a", 1)]
+    [InlineData("d", 2)]
+    public void Only_the_member_that_meets_a_lock_waits(string key, int member)
+    {
+        Start();
+        LockSet.Builder locks = new();
+        locks.Add(Resource.OfKey(ShardedCluster.SlotOf(key), [(byte)key[0]]), isExclusive: true);
+        var part = new Part(locks.Build(), new Work(default), Writes: false, PartFormat.KeyLocks);
+        var request = new Request(Verb.Lock, new PartId(new TransactionId(1, 1), part.Slot), [part]) { StepTimeoutMs = 500 };
+        _cluster[1].Step(() => _cluster[1].Node.CrossShard!.Transport.Send(request, isFromCoordinator: false, static _ => { }));
+        _cluster.Until(() => TransactionScene.Has(_cluster[2], Stage.Locked));
+
+        NetClient[] clients = Post(Writes);
+        _cluster.Net.Run(50);
+        string[] expected = [":2", ":3", ":1"];
+        Assert.Equal(expected.Select((reply, i) => i == member ? "" : reply), clients.Select(static client => client.Read().TrimEnd()));
+        Assert.Equal((expected[member], 2), (_cluster.Hear(clients[member]), Statistics.Transactions.Combined));
+        _cluster.Until(() => _cluster.Net.Hosts.TrueForAll(static host => host.Node.CrossShard!.IsIdle));
+    }
+
+    [Theory]
+    [InlineData(false, null)]
+    [InlineData(false, Stage.Locked)]
+    [InlineData(true, null)]
+    [InlineData(true, Stage.Locked)]
+    [InlineData(true, Stage.Prepared)]
+    public void A_shard_that_hangs_holds_up_no_member_that_does_not_need_it(bool writes, Stage? stage)
+    {
+        Start();
+        NetClient[] clients = Post(writes ? Writes : Reads);
+        if (stage is { } reached) _cluster.Until(() => TransactionScene.Has(_cluster[2], reached));
+        _cluster[2].IsFrozen = true;
+        _cluster.Net.Run(200);
+        Assert.Equal([writes ? ":2\r\n" : "*2\r\n$1\r\n2\r\n$1\r\n3\r\n", "", ""], clients.Select(static client => client.Read()));
+        Assert.Equal(stage == Stage.Prepared ? 1 : 0, Statistics.Transactions.Combined);
+    }
+
+    [Fact]
+    public void Replies_that_a_shard_has_lost_cost_no_other_member_its_own()
+    {
+        Start(replicas: 1);
+        NetClient[] clients = Post(Writes);
+        _cluster.Until(() => TransactionScene.Has(_cluster[5], Stage.Prepared));
+        _cluster.Until(() => !TransactionScene.Has(_cluster[5], Stage.Prepared));
+        _cluster[2].Kill();
+        Assert.Equal([":2", "-UNCOMMITTED", "-UNCOMMITTED"], Replies(clients).Select(static reply => reply.Split(' ')[0]));
+    }
+
+    [Fact]
+    public void The_WAIT_of_a_member_covers_only_its_own_shards()
+    {
+        Start(replicas: 1, isDurable: false);
+        _cluster[5].IsFrozen = true;
+        NetClient[] clients = Post(Writes);
+        Replies(clients);
+        Assert.Equal([":1", ":0", ":0"], clients.Select(client => _cluster.Talk(client, "WAIT 1 50")));
+        Assert.Equal(3, Statistics.Transactions.Combined);
+    }
+
+    [Fact]
+    public void What_a_shard_refuses_of_one_member_fails_no_other()
+    {
+        Start();
+        _cluster.Ask(_cluster[2], "CONFIG SET maxmemory 1");
+        string[] replies = Replies(Post(Writes[0], "MSET a 0 f 0 g 0", Writes[2]));
+        Assert.Equal([":2", "-OOM", ":1"], replies.Select(static reply => reply.Split(' ')[0]));
+        Assert.Equal("*2 $1 5 $1 6", _cluster.Talk("MGET f g"));
+    }
+
+    [Fact]
+    public void A_write_is_not_decided_by_a_shard_that_it_does_not_need()
+    {
+        Start();
+        Assert.Equal([":2", ":3", ":1", ":0"], Replies(Post([.. Writes, "DEL {a}x {c}x"])));
+        Assert.Equal(3, Statistics.Transactions.Combined);
+    }
+
+    [Fact]
+    public void An_older_node_is_in_no_batch()
+    {
+        Start();
+        NetScene.AnnounceVersion05(_cluster.Net, _cluster[2]);
+        Assert.Equal([":2", ":3", ":1"], Replies(Post(Writes)));
+        Assert.Equal(0, Statistics.Transactions.Combined);
+    }
+
+    private void Start(int replicas = 0, bool isDurable = true)
+    {
+        _cluster = PortScene.Start(replicas, isDurable && replicas > 0);
+        Assert.Equal("+OK", _cluster.Talk("MSET a 1 b 2 c 3 d 4 f 5 g 6"));
+    }
+
+    private NetClient[] Post(params string[] calls)
+    {
+        NetClient[] clients = Array.ConvertAll(calls, _ => _cluster.Port());
+        _cluster[0].Step(() =>
+        {
+            for (int i = 0; i < clients.Length; i++) clients[i].Deliver(PortScene.Encode(calls[i]));
+        });
+        return clients;
+    }
+
+    private string[] Replies(NetClient[] clients) => Array.ConvertAll(clients, client => _cluster.Hear(client));
+}
