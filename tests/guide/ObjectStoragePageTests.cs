@@ -7,22 +7,28 @@ namespace Hexad.Guide;
 /// <summary>Backups in a real SeaweedFS, which runs in the page's own network namespace.</summary>
 public sealed class ObjectStoragePageTests : PageScene
 {
-    [Fact]
-    public void The_bucket_and_the_key_are_enough_to_restore()
+    /// <summary>The commands that start the server with the bucket "backups", and export its login.</summary>
+    internal static string StartBucket()
     {
         string weed = SourceTree.PathTo(".servers/seaweedfs/bin/weed");
         Assert.SkipUnless(File.Exists(weed), "There is no SeaweedFS here (run scripts/prepare test, with micromamba)");
-        string[] page = Commands(Read("docs/operations/object-storage.md"));
         // SeaweedFS names its sockets in /tmp by its ports, so these must be unique even in a namespace.
         int port = FreePorts.Take(4);
-        Run($$"""
+        return $$"""
             export AWS_ACCESS_KEY_ID=made-up AWS_SECRET_ACCESS_KEY=made-up-secret AWS_ENDPOINT_URL=http://127.0.0.1:{{port}}
             mkdir weed
             '{{weed}}' server -dir weed -ip 127.0.0.1 -s3 -master.peers none -master.volumeSizeLimitMB 64 -volume.max 50 \
                 -s3.port {{port}} -filer.port {{port + 1}} -master.port {{port + 2}} -volume.port {{port + 3}} > weed.log 2>&1 &
             until curl -sf -X POST http://127.0.0.1:{{port + 1}}/buckets/backups/; do sleep 0.2; done
             until curl -so /dev/null $AWS_ENDPOINT_URL; do sleep 0.2; done
-            """, page[0], "rm -r history", page[1], """
+            """;
+    }
+
+    [Fact]
+    public void The_bucket_and_the_key_are_enough_to_restore()
+    {
+        string[] page = Commands(Read("docs/operations/object-storage.md"));
+        Run(StartBucket(), page[0], "rm -r history", page[1], """
             refused() { text=$1; shift; if hexad trib "$@" > said 2>&1; then exit 1; fi; cat said; grep -q -e "$text" said; }
             openssl rand -hex 32 > wrong.key
             refused 'not in the key file' backup-check s3://backups/shop --key-file wrong.key
