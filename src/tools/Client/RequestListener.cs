@@ -116,7 +116,8 @@ public sealed class RequestListener : IDisposable
             {
                 Reply reply = _answer([.. request.Elements.Select(static argument => argument.Text)]);
                 transport.Send(LosslessUtf8.GetBytes(reply.IsError ? $"-{reply.Text.ReplaceLineEndings(" ")}\r\n"
-                    : $"*{reply.Elements.Count}\r\n" + string.Concat(reply.Elements.Select(static e => $"${e.Bytes.Length}\r\n{e.Text}\r\n"))));
+                    : $"*{reply.Elements.Count}\r\n"
+                        + string.Concat(reply.Elements.Select(static e => $"${e.Bytes.Length}\r\n{e.Text}\r\n"))));
             }
         }
     }

@@ -19,8 +19,8 @@ namespace Hexad.Machines;
 /// <param name="share">Stores secrets on all machines, in the order of the dictionary.</param>
 internal sealed class Rotation(MachineDirectory machine, Action<OrderedDictionary<string, string>> share)
 {
-    /// <summary>The secrets that no client knows.</summary>
-    public static readonly string[] Internal = [MachineSecrets.NodePassword, MachineSecrets.BusSecret, MachineSecrets.ServiceKey];
+    /// <summary>The secrets that no client knows. The service key is replaced first, since it gives access to the others.</summary>
+    public static readonly string[] Internal = [MachineSecrets.ServiceKey, MachineSecrets.NodePassword, MachineSecrets.BusSecret];
 
     public static string NewValue(string name) => name == MachineSecrets.Authority
         ? CertificateAuthority.Create(Ambient.Time.GetUtcNow()).Pem.TrimEnd('\n') : Convert.ToHexStringLower(Ambient.RandomBytes(20));

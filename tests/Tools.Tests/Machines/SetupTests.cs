@@ -72,7 +72,8 @@ public sealed class SetupTests : SetupScene
         AssertRefused("s behind that of", () => Join(2, token));
         Alter = static (_, hello) => [hello[0], hello[1], "0"];
         AssertRefused("s ahead of that of", () => Join(2, token));
-        Alter = (name, reply) => name == "JOIN" ? [(Machine(1).Settings with { NodeMemoryBytes = 1L << 48 }).Format(), .. reply[1..]] : reply;
+        Alter = (name, reply) =>
+            name == "JOIN" ? [(Machine(1).Settings with { NodeMemoryBytes = 1L << 48 }).Format(), .. reply[1..]] : reply;
         AssertRefused("too small", () => Join(2, token));
     }
 
@@ -141,7 +142,9 @@ public sealed class SetupTests : SetupScene
     [Fact]
     public void A_standby_has_the_login_of_its_source_but_not_its_bus()
     {
-        Init(2, "--standby-of", $"{Found()}");
+        string token = $"{Found()}";
+        AssertRefused($"cannot connect to port {Port}", () => Init(2, "--standby-of", token));
+        using (RequestListener.Listen(Machine(1).ClientPort)) Init(2, "--standby-of", token);
         Assert.Equal(["cluster-bus-secret"],
             new NodeConfigs(Machine(1)).SecretOptions().Except(new NodeConfigs(Machine(2)).SecretOptions()).Select(static it => it.Name));
     }

@@ -64,7 +64,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
                 if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member)
                     new Regions(machine).Maintain(LogTo(context.Console));
             }),
-            new("certificate", 600_000, static context =>
+            new("certificate", 60_000, static context =>
             {
                 if (context.Machine.Certificates.Renew(Ambient.Time.GetUtcNow())) context.Log("Renewed the machine's certificate.");
             }),
@@ -79,7 +79,8 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private void Repeat(Duty duty)
     {
-        var context = new DutyContext(machine, ConsoleOf(duty.Name), static () => Environment.Exit(MachineService.StopCode), _stopping.Token);
+        var context =
+            new DutyContext(machine, ConsoleOf(duty.Name), static () => Environment.Exit(MachineService.StopCode), _stopping.Token);
         using IDisposable? resources = duty.Resources;
         for (string? failure = null; !context.Stopping.IsCancellationRequested;)
         {

@@ -41,7 +41,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
     {
         using FileStream held = Lock();
         File.WriteAllText(machine.PidFile, $"{Environment.ProcessId}\n");
-        machine.Certificates.Renew(Ambient.Time.GetUtcNow());
+        RenewCertificate();
         var configs = new NodeConfigs(machine);
         configs.Write();
         using var stopping = new CancellationTokenSource();
@@ -77,6 +77,27 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
         throw new MachineException($"The service of {machine.Root} is running already.");
     }
 
+    private static void Log(string line)
+    {
+        ToolConsole console = ToolConsole.OfProcess();
+        console.OutlivesOutput = true;
+        console.WriteLine(line);
+        console.Flush();
+    }
+
+    // After a boot, the clock may not have been set yet. The duties try again.
+    private void RenewCertificate()
+    {
+        try
+        {
+            machine.Certificates.Renew(Ambient.Time.GetUtcNow());
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            Log($"Cannot renew the machine's certificate: {e.Message}");
+        }
+    }
+
     private void KeepDuties(CancellationToken stopping)
     {
         (string program, string[] arguments) = CommandFor(machine, "duties");
@@ -97,10 +118,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
                 failure = e.Message;
             }
 
-            ToolConsole console = ToolConsole.OfProcess();
-            console.OutlivesOutput = true;
-            console.WriteLine($"The duties of the service have failed ({failure}), and are started again.");
-            console.Flush();
+            Log($"The duties of the service have failed ({failure}), and are started again.");
         }
     }
 }

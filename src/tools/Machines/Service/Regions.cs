@@ -20,11 +20,11 @@ internal sealed class Regions(MachineDirectory machine)
     /// <summary>Makes the new cluster a standby, with the users and options of its source. False after an error, which is logged.</summary>
     public bool BecomeStandby(List<Endpoint> source, ClusterLog log)
     {
-        (List<Endpoint> services, Endpoint entrance) = Exchange(source, []);
+        (List<Endpoint> services, Endpoint clientPort) = Exchange(source, []);
         Endpoint firstNode = services[0] with { Port = services[0].Port - MachineSettings.BusOffset + 1 };
         _nodes.Call(machine.Nodes[0], "CLUSTER", "SETTINGS", "IMPORT", _nodes.Call(firstNode, "CLUSTER", "SETTINGS", "EXPORT").Text);
         _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "maxmemory", $"{machine.Settings.NodeMemoryBytes}");
-        return Standby(log).Ensure(machine.Nodes[0], entrance) == 0;
+        return Standby(log).Ensure(machine.Nodes[0], clientPort) == 0;
     }
 
     /// <summary>Keeps the lists of machines current, and lets a standby follow a machine that answers.</summary>
@@ -32,11 +32,11 @@ internal sealed class Regions(MachineDirectory machine)
     {
         foreach (List<Endpoint> region in Others(_nodes.Facts.ReadCopy(Prefix)).Values)
         {
-            Endpoint entrance = Exchange(region, []).Entrance;
+            Endpoint clientPort = Exchange(region, []).ClientPort;
             Reply reply = _nodes.Call(machine.Nodes[0], "CLUSTER", "STANDBY", "STATUS");
             if (StandbyStatus.Of(name => reply.Find(name)?.Text) is { IsStandby: true, LagMs: null or > 10_000 } status
-                && Endpoint.TryParse(status.Source, out Endpoint source) && source != entrance && !_nodes.Answers(source))
-                _ = Standby(log).Run(machine.Nodes[0], entrance);
+                && Endpoint.TryParse(status.Source, out Endpoint source) && source != clientPort && !_nodes.Answers(source))
+                _ = Standby(log).Run(machine.Nodes[0], clientPort);
         }
     }
 
@@ -67,7 +67,7 @@ internal sealed class Regions(MachineDirectory machine)
         foreach (string entry in _nodes.Facts.Read(Prefix).Keys) _nodes.Facts.Update(entry, static _ => null);
     }
 
-    /// <summary>Stores the machines of another region. Returns this one's name, machines and entrance, and the regions that it knows.</summary>
+    /// <summary>Stores another region. Returns this one's name, machines and client port, and the regions that it knows.</summary>
     public string[] Answer(string cluster, string services)
     {
         Store(cluster, services);
@@ -79,14 +79,14 @@ internal sealed class Regions(MachineDirectory machine)
     private static Dictionary<string, List<Endpoint>> Others(Dictionary<string, string> facts) =>
         facts.ToDictionary(static region => region.Key[Prefix.Length..], static region => Peers.Endpoints(region.Value.Split(' ')));
 
-    private (List<Endpoint> Services, Endpoint Entrance) Exchange(List<Endpoint> region, Dictionary<string, List<Endpoint>> known)
+    private (List<Endpoint> Services, Endpoint ClientPort) Exchange(List<Endpoint> region, Dictionary<string, List<Endpoint>> known)
     {
         if (Peers.CallAny(machine, region, "REGION", machine.Settings.Cluster, string.Join(' ', OwnServices())).Reply
-            is not [var cluster, var services, var entrance, .. var further])
+            is not [var cluster, var services, var clientPort, .. var further])
             throw new MachineException("The other region has sent an unknown reply.");
         Store(cluster, services);
         foreach (string[] words in further.Select(static text => text.Split(' '))) known.TryAdd(words[0], Peers.Endpoints(words[1..]));
-        return (Peers.Endpoints(services.Split(' ')), Peers.Endpoints([entrance])[0]);
+        return (Peers.Endpoints(services.Split(' ')), Peers.Endpoints([clientPort])[0]);
     }
 
     private void Store(string cluster, string services)

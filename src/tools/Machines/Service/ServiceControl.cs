@@ -49,7 +49,8 @@ internal sealed class ServiceControl(MachineDirectory machine)
         if (UsesSystemd)
         {
             // Root has written a new directory. Once the service has run, it could lead root to other files.
-            if (!MachineService.HasRun(machine)) Require("chown", "-RhP", $"--reference={Path.GetDirectoryName(machine.Root)}", machine.Root);
+            if (!MachineService.HasRun(machine))
+                Require("chown", "-RhP", $"--reference={Path.GetDirectoryName(machine.Root)}", machine.Root);
             Require("systemctl", "enable", "--quiet", Unit);
             Require("systemctl", "restart", Unit);
             return;

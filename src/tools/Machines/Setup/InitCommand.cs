@@ -38,7 +38,8 @@ internal sealed class InitCommand(CommandLine line)
     /// <summary>Writes the directory, or checks the one of an earlier run.</summary>
     public void SetUp()
     {
-        JoinToken? token = line.Value("--standby-of") is { } text ? JoinToken.Parse(File.Exists(text) ? File.ReadAllText(text) : text) : null;
+        JoinToken? token = line.Value("--standby-of") is { } text
+            ? JoinToken.Parse(File.Exists(text) ? File.ReadAllText(text) : text) : null;
         if (Machine.Exists)
         {
             _new.RequireSame(WithOptions(Machine.Settings with { StandbyOf = token?.Cluster ?? Machine.Settings.StandbyOf }));
@@ -55,6 +56,7 @@ internal sealed class InitCommand(CommandLine line)
         if (settings.HasSpares && settings.NodeCount * (ClusterGoal.FewestMachines - 1) <= settings.ReplicaCount)
             throw new MachineException("Three machines would have no spare node. Raise --nodes, or add --no-spares.");
         _new.Reserve(settings).Dispose();
+        if (source is not null) MachinePorts.CheckSource(source.Settings);
         _new.Write(settings, SecretsFor(source), () =>
         {
             Membership.MarkFounder(Machine, source?.Services ?? []);

@@ -37,14 +37,8 @@ internal sealed class JoinCommand(CommandLine line)
 
         _new.RequireUnusedDirectory();
         Invitation invitation = Invitation.Fetch(token);
-        // The operator's own certificates need not have the names of the other machines.
-        bool hasOwnNames = invitation.Secrets.ContainsKey(MachineSecrets.OwnAuthority) && line.Has("--host-name");
-        MachineSettings settings = _new.WithOwnOptions(invitation.Settings with
-        {
-            Address = MachinePorts.AddressTowards(invitation.Services[0]),
-            HostNames = hasOwnNames ? [] : invitation.Settings.HostNames,
-            Zone = "",
-        });
+        MachineSettings settings =
+            _new.WithOwnOptions(invitation.Settings with { Address = MachinePorts.AddressTowards(invitation.Services[0]), Zone = "" });
         if (invitation.Settings.Zone.Length > 0 && settings.Zone.Length == 0)
             throw new MachineException($"The machines of this cluster have zones, such as {invitation.Settings.Zone}. Add --zone.");
         using (MachinePorts ports = _new.Reserve(settings))

@@ -55,6 +55,14 @@ internal sealed class MachinePorts : IDisposable
         return [.. probes.Select(Ambient.ResultOf).OfType<string>()];
     }
 
+    /// <summary>Throws unless a standby can connect to all ports of this machine of its source.</summary>
+    public static void CheckSource(MachineSettings source)
+    {
+        string[] closed = ClosedAt(source, source.Address);
+        if (!IsOpen(new Endpoint(source.Address, source.TlsPort))) closed = [$"{source.TlsPort}", .. closed];
+        Require(source, closed, "This machine", source.Address);
+    }
+
     public static bool IsOpen(Endpoint endpoint)
     {
         try
@@ -104,9 +112,9 @@ internal sealed class MachinePorts : IDisposable
                 continue;
             }
 
-            Require(closed, "This machine", service.Host);
+            Require(_settings, closed, "This machine", service.Host);
             closed = Peers.Send(service, invitation.Tls, "PROBE", invitation.Secrets[MachineSecrets.ServiceKey], _settings.Address);
-            Require(closed, service.Host, $"this machine, {_settings.Address}");
+            Require(_settings, closed, service.Host, $"this machine, {_settings.Address}");
         }
 
         return silent;
@@ -123,10 +131,10 @@ internal sealed class MachinePorts : IDisposable
         .. Enumerable.Range(settings.Port + MachineSettings.BusOffset, settings.NodeCount + 1),
     ];
 
-    private void Require(string[] closed, string from, string to)
+    private static void Require(MachineSettings settings, string[] closed, string from, string to)
     {
         if (closed.Length == 0) return;
         throw new MachineException($"{from} cannot connect to {(closed.Length == 1 ? "port" : "the ports")} {string.Join(", ", closed)} "
-            + $"of {to}. Open {Ranges(_settings)} between all machines.");
+            + $"of {to}. Open {Ranges(settings)} between all machines.");
     }
 }

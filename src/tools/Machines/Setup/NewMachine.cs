@@ -65,7 +65,7 @@ internal sealed class NewMachine(CommandLine line)
         string zone = line.Value("--zone") ?? settings.Zone;
         if (zone.Length > 63 || !zone.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
             throw new MachineException("--zone needs up to 63 letters, digits, dots, hyphens and underscores.");
-        return settings with { HostNames = [.. settings.HostNames.Union(names)], Zone = zone };
+        return settings with { HostNames = [.. names.Union(settings.HostNames)], Zone = zone };
     }
 
     /// <summary>A repeated command must not ask for anything else than the first.</summary>
