@@ -147,6 +147,7 @@ public sealed class FactsModule : IModule
         if (!_isActive) return;
         Publish();
         Gate.Upkeep();
+        _manager.Upkeep();
         _owner.Upkeep();
         Registry.Store(_owner, _standby.Role.Role);
         bool lacksIdentity = _copy.Facts.Log is { Era: > 0, Identity: 0 } && _calls.OwnerOf(0) == Informant;

@@ -53,6 +53,7 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
             FileVerb.Unlock => Unlock(path),
             FileVerb.List => List(path, work),
             FileVerb.Close => Close(path),
+            FileVerb.FreeSpace => FreeSpace(path, work),
             _ => MakeFolder(path),
         };
         work.Fault = FaultOf(error, work.Verb);
@@ -269,6 +270,19 @@ internal sealed class FileOperations(Func<string> folder, Action<string> warn) :
         SystemError error = _files.List(path, out string[] names);
         work.Names = names;
         return error;
+    }
+
+    private static SystemError FreeSpace(string path, FileWork work)
+    {
+        try
+        {
+            work.Size = new DriveInfo(path).AvailableFreeSpace;
+            return SystemError.None;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return PortableErrors.Of(e) ?? SystemError.Invalid;
+        }
     }
 
     private SystemError MakeFolder(string path)

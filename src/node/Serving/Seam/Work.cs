@@ -118,6 +118,9 @@ public enum FileVerb
 
     /// <summary>Frees the descriptor and the reserved space of a file that gets no more appends.</summary>
     Close,
+
+    /// <summary>Stores the free space of the disk with this directory in <see cref="FileWork.Size"/>.</summary>
+    FreeSpace,
 }
 
 /// <summary>The result of a file operation.</summary>

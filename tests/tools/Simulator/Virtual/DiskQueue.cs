@@ -140,6 +140,9 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
                 work.Names = Disk.List(path);
                 return Disk.HasFolder(path) || Fail(work, FileFault.NotFound);
             case FileVerb.Close: return true;
+            case FileVerb.FreeSpace:
+                work.Size = Math.Max(0, Disk.CapacityBytes - Disk.UsedBytes);
+                return true;
             case FileVerb.MakeFolder:
                 Disk.MakeFolder(path);
                 return true;
