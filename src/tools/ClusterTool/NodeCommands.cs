@@ -249,7 +249,8 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         }
 
         master = cluster.Find(new Placement([.. cluster.Nodes.Append(added).Select(Copy.Of)])
-            .ShardFor(Copy.Of(added), map.Masters.Select(static node => node.Id).Where(other => other != added.Id)));
+            .ShardFor(Copy.Of(added), map.Masters.Select(static node => node.Id)
+                .Except(cluster.Spares.Append(added).Select(static node => node.Id))));
         if (master is null) return false;
         log.Line($"Automatically selected master {master.Address}");
         return true;

@@ -28,7 +28,7 @@ internal sealed class ManagerFindings(ObservedCluster cluster, CommandText comma
         ManagerPhase.Waiting =>
         [
             new Finding(status.Code is "no-spare" or "no-room" or "failed-step" ? Severity.Risk : Severity.Note, FindingCode.ManagerWaits,
-                "", $"The manager waits: {Sentence(status)}", "It goes on by itself when it can.", "Remove that cause if it lasts."),
+                "", $"The manager waits: {Sentence(status)}", "It goes on by itself when it can.", "If it lasts, mend that cause."),
         ],
         ManagerPhase.Paused =>
             [Finding.Note(FindingCode.ManagerPaused, "", "The manager replaces no lost copies.", Sentence(status), Manage("resume"))],

@@ -116,8 +116,8 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
         ObservedNode[] nodes = [.. survey.Listed.OrderBy(node => added.Contains(node.Address)).DistinctBy(static node => node.Id)
             .Where(node => added.Contains(node.Address))];
         int[] counts = [.. survey.Members.Where(static node => node.Serves).Select(node => survey.Cluster.Replicas[node.Id].Count())];
-        string? refusal = added.Except(survey.Listed.Select(static node => node.Address)).Select(static address =>
-                $"{address} does not respond. Start it, or remove it with del-node.")
+        string? refusal = added.Except(survey.Listed.Select(static node => node.Address)).Select(address =>
+                $"{address} does not respond. Start it, or see what else helps: {log.Commands.Tool($"doctor {first.Address}")}")
             .Concat(nodes.Select(node => survey.Members.Contains(node) ? Unfit(node) : Joining.WhyNoSpare(node, survey.Cluster)))
             .Append(survey.Cluster.Responds(first.Id) ? null : $"The listed nodes are in another cluster than {first.Address}.")
             .Append(present is not null || request.ReplicasText is not null || counts.Distinct().Count() == 1 ? null

@@ -11,6 +11,7 @@ namespace Hexad.ClusterTool;
 internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText commands, Action<string> print) : IDisposable
 {
     private const int MeasurementMs = 60_000;
+    private const string CopierName = "hexad-manager";
 
     private readonly NodeWatch _watch = new(credentials);
     private readonly Dictionary<string, long[]?> _slotBytes = [];
@@ -81,7 +82,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
     private bool Import(Order order, ClusterLog quiet, CancellationToken token)
     {
         (ClusterNode source, ClusterNode target) = (To(order.Arguments[0]), To(order.Address));
-        if (target.Slots.Count == 0 && !ScaleCommand.CopyFunctions(source, target)) return false;
+        if (target.Slots.Count == 0 && !CopyFunctions(source, target)) return false;
         if (!target.Ask(out Reply id, [.. order.Arguments.Skip(1)])) return false;
         _slotBytes.Remove(source.Id);
         _slotBytes.Remove(target.Id);
@@ -95,6 +96,11 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
 
         string State() => task?.Find("state")?.Text ?? "";
     }
+
+    // FUNCTION RESTORE has no fence. So each manager closes the connections of earlier ones, which could restore old code later.
+    private static bool CopyFunctions(ClusterNode source, ClusterNode target) =>
+        target.Do("CLIENT", "SETNAME", CopierName) && target.Do("CLIENT", "KILL", "NAME", CopierName) && target.LoadView()
+        && (target.Slots.Count > 0 || ScaleCommand.CopyFunctions(source, target));
 
     private ClusterNode To(string name) => _watch.Nodes.First(node => node.Id == name || node.Address == name);
 }
