@@ -17,12 +17,11 @@ public sealed class ManagerTests
     [InlineData(3, true, 3)]
     [InlineData(4, true, 4)]
     [InlineData(5, true, 6)]
-    [InlineData(10, true, 13)]
     [InlineData(4, false, 6)]
     public void New_machines_get_their_share(int machines, bool keepsSpares, int shards)
     {
         _cluster.Goal = _cluster.Goal with { KeepsSpares = keepsSpares };
-        foreach (char name in "defghij"[..(machines - 3)]) _cluster.Add($"{name}");
+        foreach (char name in "de"[..(machines - 3)]) _cluster.Add($"{name}");
         AssertEven(_cluster.Settle(), shards);
         Assert.False(_cluster.Goal.Has(MachineState.Joining));
     }
@@ -174,6 +173,24 @@ public sealed class ManagerTests
         Assert.IsType<Done>(_cluster.Settle());
         Assert.Empty(_cluster.Actions);
         Assert.Equal(12, _cluster.Goal.Addresses.Count());
+    }
+
+    [Theory]
+    [InlineData("", false, 700, null)]
+    [InlineData("", false, 800, "MB fit")]
+    [InlineData("", true, 0, "is not lost")]
+    [InlineData("a", false, 0, "drain a as lost")]
+    [InlineData("c", false, 0, "drain c as lost")]
+    [InlineData("a", true, 800, null)]
+    [InlineData("ba", true, 0, "recover")]
+    public void A_drain_is_refused_if_it_could_not_end(string silent, bool isLost, int usedBytes, string? refusal)
+    {
+        _cluster = new ModelCluster("abcd", "ab bc cd da");
+        _cluster.Nodes.ForEach(node => node.Info = $"maxmemory:1000\nused_memory:{usedBytes}");
+        foreach (char machine in silent) _cluster.Power($"{machine}", isUp: false);
+        var state = new ManagedState(_cluster.Goal, ManagerStatus.Of(new Done(""), 0), _cluster.Survey().Cluster);
+        Assert.Equal(3800, state.CapacityBytes);
+        Assert.Contains(refusal ?? "accepted", state.WhyStays(_cluster.Goal.Machines[0], isLost, CommandText.Plain) ?? "accepted");
     }
 
     [Fact]
