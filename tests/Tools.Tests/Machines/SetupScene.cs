@@ -58,7 +58,7 @@ public abstract class SetupScene : IDisposable
             Listeners[port] = RequestListener.Listen(new Endpoint(Address(1), port));
         TlsFiles files = first.Certificates.Files;
         var tls = TlsContext.Create(new() { IsServer = true, CertificateFile = files.CertificateFile, KeyFile = files.KeyFile });
-        var requests = new ServiceRequests(first, new Membership(first));
+        var requests = new ServiceRequests(first, new Membership(first), new Dictionary<string, string>());
         Endpoint service = first.Settings.ServiceAt(Address(1));
         Listeners[service.Port] = new RequestListener(service, () => tls, request =>
         {
