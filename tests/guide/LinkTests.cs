@@ -43,7 +43,11 @@ public sealed partial class LinkTests
     public void The_index_of_the_decisions_links_to_each() => Assert.All(
         Directory.GetFiles(SourceTree.PathTo("docs/decisions"), "???-*.md"),
         page => Assert.Contains($"]({Path.GetFileName(page)})", Prose(SourceTree.PathTo("docs/decisions/README.md")),
-            StringComparison.Ordinal));
+            StringComparison.Ordinal));    [Fact]
+    public void The_pages_that_lead_to_a_production_cluster_stay_short() => Assert.InRange(
+        ((string[])["README.md", "docs/start/concepts.md", "docs/start/setup.md", "docs/start/checklist.md"])
+            .Sum(static page => File.ReadAllText(SourceTree.PathTo(page)).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length),
+        1, 4000);
 
     /// <summary>The generated pages quote the names and help of Redis's options.</summary>
     [Fact]
@@ -52,7 +56,7 @@ public sealed partial class LinkTests
         page => Assert.DoesNotMatch(OtherRole(), Prose(SourceTree.PathTo(page))));
 
     [Theory]
-    [InlineData("README.md")]
+    [InlineData("tests/README.md")]
     [InlineData("docs/internals/testing.md")]
     public void Tests_that_a_page_names_exist(string page)
     {

@@ -1,5 +1,3 @@
-using System.Linq;
-
 using Xunit;
 
 namespace Hexad.Guide;
@@ -11,9 +9,9 @@ public sealed class SetupPageTests : MachinesScene
     [Trait("length", "long")]
     public void Three_commands_make_a_cluster_and_three_more_its_standby() => Run(
     [
-        .. Sections(SetupPage)[..^1].SelectMany(Commands),
+        .. Commands(Read(SetupPage)), .. Commands(Section("docs/operations/upgrades.md", "Upgrade machines")),
         "hexad cli acl setuser shop on '>shop-password' '~*' +@all",
-        .. Commands(Section(SetupPage, "A second region")),
+        .. Commands(Section("docs/operations/second-region.md", "Setting it up")),
         """
         HEXAD_DIR=x hexad cli --user shop --pass shop-password get bob     # prints 0
         cp a/secrets/node-password before
