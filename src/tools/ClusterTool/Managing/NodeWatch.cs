@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.Control;
+using Hexad.Core;
 
 namespace Hexad.ClusterTool;
 
@@ -67,10 +68,15 @@ internal sealed class NodeWatch(Func<Credentials> credentials) : IDisposable
     private static (ClusterNode, ObservedNode)? Ask(ClusterNode? node)
     {
         node?.ReportTo(ClusterLog.Quiet());
-        if (node?.LoadView() == true && node.Observe(NodeFit.Options) is { MissingAnswer: null } observed) return (node, observed);
+        if (node?.LoadView() == true && node.Observe([.. NodeFit.Options, "cluster-machine"]) is { MissingAnswer: null } observed)
+            return (node, observed with { Location = LocationOf(observed) });
         node?.Dispose();
         return null;
     }
+
+    // A connection remembers the location, but an operator may set these options at any time.
+    private static Location LocationOf(ObservedNode node) => new(node.Options.GetValueOrDefault("availability-zone", ""),
+        node.Options.GetValueOrDefault("cluster-machine") is [_, ..] machine ? machine : node.Location.Machine);
 
     private ClusterNode? Dial(string address) =>
         Endpoint.TryParse(address, out Endpoint endpoint) ? ClusterNode.Load(endpoint, ClusterLog.Quiet(), credentials()) : null;
