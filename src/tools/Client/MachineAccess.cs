@@ -30,11 +30,15 @@ public sealed class MachineAccess
     /// <summary>The ordinary port of a node on this machine.</summary>
     public Endpoint Node => _machine.Nodes[0];
 
-    /// <summary>The file in which the service lists the addresses of all machines, from when this one is among them.</summary>
-    public static string MembersFile(MachineDirectory machine) => machine.PathOf("members");
-
-    public static string[] MembersOf(MachineDirectory machine) =>
-        File.Exists(MembersFile(machine)) ? File.ReadAllLines(MembersFile(machine)) : [];
+    /// <summary>The addresses of the machines that the first node knows, or knew when it stopped.</summary>
+    public static IEnumerable<string> MembersOf(MachineDirectory machine)
+    {
+        // ID ADDRESS:PORT@BUS-PORT,... FLAGS ...
+        string file = Path.Join(machine.NodeFolder(0), "nodes.conf");
+        return (File.Exists(file) ? File.ReadAllLines(file) : []).Select(static line => line.Split(' ', '@'))
+            .Select(static words => words is [{ Length: 40 }, var at, ..] && at.LastIndexOf(':') is > 0 and var colon ? at[..colon] : null)
+            .OfType<string>().Distinct();
+    }
 
     /// <summary>Null if this is no such machine, or if the user may not read its directory.</summary>
     public static MachineAccess? Find(Func<string, string?> environment, Action<string> warn)

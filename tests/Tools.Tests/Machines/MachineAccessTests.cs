@@ -19,7 +19,8 @@ public sealed class MachineAccessTests : IDisposable
         Directory.CreateDirectory(_machine.SecretsFolder);
         File.WriteAllText(_machine.SettingsFile, settings.Format());
         File.WriteAllText(_machine.SecretFile(MachineSecrets.NodePassword), "secret\n");
-        File.WriteAllText(MachineAccess.MembersFile(_machine), "192.0.2.1\n192.0.2.2\n");
+        File.WriteAllText($"{Directory.CreateDirectory(_machine.NodeFolder(0))}/nodes.conf",
+            $"{new string('a', 40)} 192.0.2.2:0@16380,,tls-port=6380 master - 0 0 1 connected\nvars currentEpoch 1\n");
     }
 
     public void Dispose() => Directory.Delete(_machine.Root, recursive: true);

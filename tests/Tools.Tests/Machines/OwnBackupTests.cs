@@ -48,12 +48,24 @@ public sealed class OwnBackupTests
     }
 
     [Fact]
+    public void A_living_predecessor_writes_on_until_the_bucket_has_the_new_snapshot()
+    {
+        BackupAssignment own = _present with { Number = 3, Machine = "b" };
+        RegisteredReader[] readers = [Reader("old", "own:3"), Reader("new", "own:4") with { RestorableUntilMs = 50, UploadedAtMs = 1 }];
+        Assert.Equal(own, _watch.ToWrite(_present, own, readers));
+        Assert.Empty(_present.ReplacedIn(readers));
+        readers[1] = readers[1] with { UploadedAtMs = 50 };
+        Assert.Null(_watch.ToWrite(_present, own, readers));
+        Assert.Equal([readers[0]], _present.ReplacedIn(readers));
+    }
+
+    [Fact]
     public void Only_predecessors_are_removed_and_only_once_the_backup_has_registered()
     {
-        RegisteredReader[] others = [Reader("old", "own:3"), Reader("separate", "host"), Reader("successor", "own:5")];
+        RegisteredReader[] others = [Reader("old", "own:3", Wait), Reader("separate", "host", Wait), Reader("successor", "own:5", Wait)];
         Assert.Empty(_present.ReplacedIn(others));
         Assert.Equal(["old", "wiped"],
-            _present.ReplacedIn([.. others, Reader("wiped", "own:4", idleMs: 9000), Reader("present", "own:4")]).Select(it => it.Id));
+            _present.ReplacedIn([.. others, Reader("wiped", "own:4", Wait), Reader("present", "own:4")]).Select(it => it.Id));
         Assert.Equal(["old"], (_present with { Target = BackupAssignment.Off }).ReplacedIn(others).Select(it => it.Id));
     }
 

@@ -55,5 +55,6 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
     /// <summary>The registrations of its predecessors, for which nodes that leave would wait in vain.</summary>
     public IEnumerable<RegisteredReader> ReplacedIn(IReadOnlyList<RegisteredReader> readers) =>
         IsOn && ReaderIn(readers) is null ? [] : readers.Where(reader => reader != ReaderIn(readers)
+            && (!IsOn || reader.IdleMs > SilenceMs || RestorableUntilMs(readers) is not null)
             && reader.Name.Split(ContinuousBackup.NamePrefix + NameStart) is ["", var digits] && InfoFields.NumberIn(digits) <= Number);
 }

@@ -2,7 +2,7 @@
 //
 //   it names this machine              run the continuous backup, also while the shared document cannot be read
 //   it names a machine that is gone    take a backup to a bucket over, by compare-and-set
-//   the new backup has registered      remove the readers before it; once it can be restored, delete their local files
+//   the new backup can be restored     stop the one before it, remove its reader, and delete its local files
 //
 // A machine that is cut off may write on beside its successor. Each has its own copy in the bucket, and a restore reads both.
 using System;
@@ -46,7 +46,8 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
         ClusterGoal? goal = _node.KnownGoal();
         string? text = _node.Known(BackupAssignment.Entry);
         BackupAssignment? assignment = BackupAssignment.Parse(text);
-        Follow(assignment is { IsOn: true } && assignment.Machine == machine.Settings.Address ? assignment : null);
+        RegisteredReader[] readers = assignment is null ? [] : _node.Readers();
+        Follow(_watch.ToWrite(assignment, _writer?.Assignment, readers));
         if (assignment is null)
         {
             if (goal is not null && BackupTarget.FirstOf(machine) is { } first)
@@ -54,7 +55,6 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
             return;
         }
 
-        RegisteredReader[] readers = _node.Readers();
         if (goal is not null && _watch.Successor(assignment, goal, readers, Answers, Ambient.NowMs) is { } next)
         {
             if (_node.Facts.TrySet(BackupAssignment.Entry, text, next.Encode()))

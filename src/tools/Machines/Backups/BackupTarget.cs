@@ -17,7 +17,7 @@ internal static class BackupTarget
     public const string FirstSecret = "first-backup";
 
     private const string KeySecret = "backup.key", LoginSecret = "bucket-login", AuthoritySecret = "bucket-ca.crt";
-    private const string BundleVariable = "AWS_CA_BUNDLE", InstanceRole = "instance-role";
+    private const string BundleVariable = "AWS_CA_BUNDLE", InstanceRole = "instance-role", PackageFolder = "/var/backups/hexad";
     private const int KeyBytes = 32;
 
     private static readonly string[] Variables =
@@ -42,7 +42,18 @@ internal static class BackupTarget
     public static Dictionary<string, string> ForInit(MachineDirectory machine, string typed)
     {
         var first = BackupAssignment.After(null, machine.Settings.Address, Normalize(typed));
-        if (first is { IsOn: true, IsBucket: false }) CheckFolder(machine, first.Target);
+        if (first is { IsOn: true, IsBucket: false })
+        {
+            // The service has fewer rights than this command, and cannot be asked yet.
+            if (new ServiceControl(machine).UsesSystemd && !IsWithin(first.Target, PackageFolder))
+            {
+                throw new MachineException($"The service can write below {PackageFolder}. For another directory, add it to the unit's "
+                    + "ReadWritePaths, and use 'hexad backup' once the cluster is set up.");
+            }
+
+            CheckFolder(machine, first.Target);
+        }
+
         Dictionary<string, string> secrets = first.IsBucket ? CheckBucket(machine, first.Target, null, usesInstanceRole: false) : [];
         secrets[FirstSecret] = $"{machine.Settings.Cluster}\n{first.Encode()}";
         return secrets;
@@ -59,7 +70,7 @@ internal static class BackupTarget
     /// <summary>Throws unless this process can write a continuous backup there. It leaves nothing behind.</summary>
     public static void CheckFolder(MachineDirectory machine, string path)
     {
-        if ($"{path}/".StartsWith($"{machine.Root}/", StringComparison.Ordinal))
+        if (IsWithin(path, machine.Root))
             throw new MachineException($"The backup must be outside {machine.Root}, since it would be lost with that directory.");
         try
         {
@@ -72,7 +83,7 @@ internal static class BackupTarget
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new MachineException($"The user {Environment.UserName} cannot write to {path}: {e.Message} "
-                + "The package's service can write below /var/backups/hexad.");
+                + $"The package's service can write below {PackageFolder}.");
         }
     }
 
@@ -122,6 +133,8 @@ internal static class BackupTarget
     /// <summary>A text that changes with any secret which a running backup has read.</summary>
     public static string SecretsOf(MachineDirectory machine) => string.Join('\n',
         ((string[])[MachineSecrets.NodePassword, KeySecret, LoginSecret, AuthoritySecret]).Select(machine.FindSecret));
+
+    private static bool IsWithin(string path, string folder) => $"{path}/".StartsWith($"{folder}/", StringComparison.Ordinal);
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name)?.Trim() is [_, ..] value ? value : null;
 

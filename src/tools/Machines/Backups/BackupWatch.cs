@@ -13,6 +13,12 @@ internal sealed class BackupWatch(string machine)
 
     private (long Number, long SinceMs)? _silence;
 
+    /// <summary>What this machine writes, or null. A predecessor goes on until it can stop without leaving a gap.</summary>
+    public BackupAssignment? ToWrite(BackupAssignment? present, BackupAssignment? running, IEnumerable<RegisteredReader> readers) =>
+        present is not { IsOn: true } ? null
+        : present.Machine == machine ? present
+        : present.IsBucket && present.RestorableUntilMs(readers) is null ? running : null;
+
     /// <summary>The assignment to commit, or null. <paramref name="answers"/> asks the service of a machine.</summary>
     public BackupAssignment? Successor(
         BackupAssignment present, ClusterGoal goal, IEnumerable<RegisteredReader> readers, Func<string, bool> answers, long nowMs)

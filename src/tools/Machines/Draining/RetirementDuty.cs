@@ -42,15 +42,16 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
 
     private void Run(DutyContext context)
     {
-        string self = machine.Settings.Address;
+        // A node forgets the others when it is reset, so this file has their addresses.
+        (string self, string file) = (machine.Settings.Address, machine.PathOf("members"));
         if (_node.KnownGoal() is { } goal && goal.Find(self) is { } own)
         {
-            MachineDirectory.Write(MachineAccess.MembersFile(machine), string.Concat(goal.Machines.Select(static it => $"{it.Name}\n")));
+            MachineDirectory.Write(file, string.Concat(goal.Machines.Select(static it => $"{it.Name}\n")));
             // A node that the others have forgotten keeps an old goal, and cannot read the committed one.
             if (own.Stays && Committed(_node)?.Find(self) is not null) return;
         }
 
-        string[] others = [.. MachineAccess.MembersOf(machine).Except([self])];
+        string[] others = File.Exists(file) ? [.. File.ReadAllLines(file).Except([self])] : [];
         if (others.Length == 0 || !ConfirmsRemoval(others[_questionCount++ % others.Length])) return;
         DeleteSecrets(machine);
         context.Log("This machine has been taken out of its cluster. It has deleted its secrets, and stops.");
