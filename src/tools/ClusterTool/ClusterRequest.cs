@@ -129,6 +129,9 @@ public sealed record ClusterRequest
     /// <summary>Whether scale and shrink move slots to a node that has to evict keys for them.</summary>
     public bool AllowEviction { get; init; }
 
+    /// <summary>How many of the listed nodes <c>scale</c> and <c>shrink</c> leave to the manager; null if there is no manager.</summary>
+    public int? SpareNodes { get; init; }
+
     /// <summary>For how long the manager waits for a silent node, as it was typed.</summary>
     public string? Delay { get; init; }
 

@@ -21,7 +21,10 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     private readonly Reconciler _reconciler = new(new ScaleGoal(
         request is { ReplicasText: null, Replicas: 0 } ? null : request.Replicas, RemovesUnlisted: request.Command == "shrink",
         request.PatienceSeconds, request.Durable, request.Require, request.When, request.UptimeSeconds,
-        request.BeforeUpdate ? request.FormerNodeCount : null, request.Reshape, request.AllowEviction, request.AcceptGap), log.Commands);
+        request.BeforeUpdate ? request.FormerNodeCount : null, request.Reshape, request.AllowEviction, request.AcceptGap,
+        request.SpareNodes ?? 0), log.Commands);
+
+    private int CopyCount => _endpoints.Count - (request.SpareNodes ?? 0);
 
     /// <summary>Runs the command; returns the exit code.</summary>
     public int Run()
@@ -59,11 +62,14 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             _endpoints.Add(endpoint);
         }
 
-        if (_endpoints.Count < FewestNodes) return $"A cluster needs {FewestNodes} nodes or more, so that a majority outlives each one.";
+        if (request.SpareNodes < 0) return $"{log.Option("spare-nodes")} needs a whole number.";
+        if (request is { SpareNodes: not null, Command: "scale", Durable: false })
+            return $"{log.Option("spare-nodes")} needs {log.Option("durable")}.";
+        if (CopyCount < FewestNodes) return $"A cluster needs {FewestNodes} nodes or more, so that a majority outlives each one.";
         if (request.ReplicasText is { } replicas && !int.TryParse(replicas, out _))
             return $"{log.Option("replicas")} needs a whole number, not '{replicas}'.";
-        if (request.Replicas < 0 || _endpoints.Count % (request.Replicas + 1L) != 0)
-            return $"{_endpoints.Count} nodes do not make whole shards with {request.Replicas} replicas each.";
+        if (request.Replicas < 0 || CopyCount % (request.Replicas + 1L) != 0)
+            return $"{CopyCount} nodes do not make whole shards with {request.Replicas} replicas each.";
         if (request.PatienceSeconds < 0) return $"{log.Option("patience")} needs a number of seconds.";
         if (request.UptimeSeconds < 0) return $"{log.Option("uptime")} needs a number of seconds.";
         if (request.StandbyOf is { } source && !Endpoint.TryParse(source, out _)) return $"{log.Option("standby-of")} needs HOST:PORT.";
@@ -80,7 +86,7 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
 
     private bool Perform(Order order, ScaleRound round) => order.Kind switch
     {
-        OrderKind.Create => new CreateCommand(For("create"), log).Run() == 0,
+        OrderKind.Create => new CreateCommand(For("create") with { Arguments = [.. request.Arguments.Take(CopyCount)] }, log).Run() == 0,
         OrderKind.Balance => Balance(round.To(order.Address), [.. order.Arguments.Select(round.To)], round),
         OrderKind.Close => Close(round.To(order.Address), order.Arguments),
         _ => throw new UnreachableException(),

@@ -63,7 +63,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
         if (!_hasWork && WithoutLeavers(survey) is { } decision) return decision;
         if (survey.Silence is { } silence) return new Wait(WaitReason.SilentNode, silence);
         int replicas = goal.Replicas is null or 0 && survey.Listed[0].IsSingleShard ? survey.Size - 1 : goal.Replicas ?? 0;
-        int shards = CreationPlan.MasterCount(survey.Size, replicas);
+        int shards = CreationPlan.MasterCount(survey.Size - goal.SpareCount, replicas);
         if (Misfit(survey, shards) is { } misfit)
         {
             return survey.Listed.Find(static node => node.IsSingleShard && Membership.IsConverting(node)) is { } old
@@ -151,7 +151,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
     {
         ObservedCluster cluster = survey.Cluster;
         var plan = new ScalePlan([.. cluster.Nodes.Select(node => Copy.Of(node) with { Stays = survey.Listed.Contains(node) })], shards,
-            survey.Size / shards);
+            (survey.Size - goal.SpareCount) / shards);
         Move? move = plan.Next();
         // This does not wait for a rolling update, which may be waiting for this node.
         if (move?.Kind == MoveKind.Assign) return StepFor(move, survey);

@@ -12,6 +12,7 @@ public static class ManagerGuard
     /// <summary>Runs a command, unless it needs a pause of the manager; returns the exit code.</summary>
     public static int Run(ClusterRequest request, ClusterLog log, Func<int> command)
     {
+        if (request is { Command: "scale" or "shrink", SpareNodes: not null }) return new ManagedScale(request, log).Run(command);
         if (request.DryRun || request.Simulate || ManagedMember(request) is not { } member) return command();
         var cluster = new ManagedCluster(member, request.Credentials, log);
         // INFO can be a second behind.
@@ -37,7 +38,7 @@ public static class ManagerGuard
         state.Cluster.Nodes.Any(node => node.Address == address) || state.Cluster.Missing.Any(view => view.IsAt(address)));
 
     /// <summary>A node of the cluster whose layout a request changes, if that is managed. The command itself reports all errors.</summary>
-    private static Endpoint? ManagedMember(ClusterRequest request)
+    internal static Endpoint? ManagedMember(ClusterRequest request)
     {
         IReadOnlyList<string> arguments = request.Arguments;
         IEnumerable<string> addresses = request.Command switch
