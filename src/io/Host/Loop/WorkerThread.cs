@@ -40,12 +40,13 @@ internal sealed class WorkerThread<T>
         _thread.Start();
     }
 
-    internal void Add(T item)
+    /// <summary>Queues an item. Without <paramref name="wakes"/>, it may wait until the next one is added.</summary>
+    internal void Add(T item, bool wakes = true)
     {
         lock (_queue)
         {
             _queue.Enqueue(item);
-            Monitor.Pulse(_queue);
+            if (wakes) Monitor.Pulse(_queue);
         }
     }
 

@@ -12,7 +12,8 @@ namespace Hexad.Host.Loop;
 /// The background threads of a node: one for each <see cref="Worker"/>, which starts with its first work. Finished work is added to a
 /// queue, and the event loop wakes up to take it. A short append to a file is done at once if nothing waits before it: the kernel only
 /// copies the bytes, which takes less time than waking a thread. While a file is synced, the kernel can make an append wait for the disk.
-/// No reply waits for a piece of a snapshot, so those always go to their thread.
+/// No reply waits for a piece of a snapshot, so those always go to their thread. So does an append before a sync: the two share one
+/// wake-up of the thread, and one of the loop.
 /// </summary>
 internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Action wake, Action<Exception> crashed, Action? starts)
     : IDisposable
@@ -42,7 +43,7 @@ internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Act
         Outstanding++;
         bool isNext = _outstanding[(int)work.Worker]++ == 0;
         bool isSyncing = _outstanding[(int)Worker.Sync] > 0;
-        bool mayBeInline = isNext && !isSyncing && work.Worker != Worker.Snapshot;
+        bool mayBeInline = isNext && !isSyncing && work.Worker != Worker.Snapshot && !PrecedesSync(work);
         if (mayBeInline && work is FileWork { Verb: FileVerb.Append, Bytes.Length: <= MaxBytesAtOnce } append)
         {
             _files.Do(append);
@@ -50,7 +51,7 @@ internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Act
             return true;
         }
 
-        (_threads[(int)work.Worker] ??= Start(work.Worker)).Add(work);
+        (_threads[(int)work.Worker] ??= Start(work.Worker)).Add(work, wakes: !PrecedesSync(work));
         return false;
     }
 
@@ -66,6 +67,8 @@ internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Act
         foreach (WorkerThread<Work>? thread in _threads) thread?.Complete();
         foreach (WorkerThread<Work>? thread in _threads) thread?.Join();
     }
+
+    private static bool PrecedesSync(Work work) => work is FileWork { PrecedesSync: true, Fault: FileFault.None };
 
     private WorkerThread<Work> Start(Worker worker)
     {
@@ -87,6 +90,6 @@ internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Act
         else if (work is TlsWork tls) _loadTls(tls);
         else ((Computation)work).Run();
         (work.Worker == Worker.Compute ? _computed : _done).Enqueue(work);
-        _wake();
+        if (!PrecedesSync(work)) _wake();
     }
 }

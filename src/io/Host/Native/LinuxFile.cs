@@ -1,4 +1,5 @@
 using System;
+using System.Threading;
 using Hexad.Host.Files;
 
 namespace Hexad.Host.Native;
@@ -6,6 +7,8 @@ namespace Hexad.Host.Native;
 /// <summary>A file descriptor. Unsafe contract: buffers are pinned for their calls.</summary>
 internal sealed unsafe class LinuxFile(int fd) : OpenFile
 {
+    private int _users = 1;
+
     internal override SystemError GetLength(out long length) =>
         (length = LibC.Seek(fd, 0, LibC.FromEnd)) < 0 ? LibC.Error : SystemError.None;
 
@@ -36,11 +39,16 @@ internal sealed unsafe class LinuxFile(int fd) : OpenFile
 
     internal override SystemError Sync(bool onlyData) => LibC.ErrorOf(onlyData ? LibC.SyncData(fd) : LibC.Sync(fd));
 
-    internal override OpenFile? Duplicate(out SystemError error) =>
-        Of(LinuxSpareDescriptors.Open(() => LibC.Duplicate(fd)), out error);
+    internal override OpenFile? Duplicate(out SystemError error)
+    {
+        Interlocked.Increment(ref _users);
+        error = SystemError.None;
+        return this;
+    }
 
     public override void Dispose()
     {
+        if (Interlocked.Decrement(ref _users) != 0) return;
         LibC.Close(fd);
         LinuxSpareDescriptors.Refill();
     }

@@ -51,7 +51,8 @@ public sealed unsafe class EpollSockets : SocketLayer
         if (_epoll < 0) throw new InvalidOperationException("epoll_create1: " + LibC.Error.Text());
         _wake = LibC.EventFd(0, LibC.EventNonBlocking | LibC.EventCloseOnExec);
         if (_wake < 0) throw new InvalidOperationException("eventfd: " + LibC.Error.Text());
-        Control(LibC.EpollAdd, _wake, LibC.EpollIn);
+        // Each write is an edge, so the counter is never read.
+        Control(LibC.EpollAdd, _wake, LibC.EpollIn | LibC.EpollEdge);
     }
 
     /// <inheritdoc/>
@@ -277,8 +278,6 @@ public sealed unsafe class EpollSockets : SocketLayer
             int socket = (int)next[_socketWord];
             if (socket == _wake)
             {
-                ulong rung;
-                LibC.Read(_wake, &rung, sizeof(ulong));
                 WasWoken = true;
                 continue;
             }
