@@ -126,8 +126,8 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     /// <summary>
     /// Whether a command deletes keys that it does not name, while a move of a durable shard is open: the keys of that move would survive.
     /// </summary>
-    public bool WaitsForMoves(CommandRow row) => (row.Flags & Flags.Write) != 0 && view.HasOpenMoves
-        && row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases | Traits.EmptiesSlots | Traits.SwapsDatabases);
+    public bool WaitsForMoves(CommandRow row) => (row.Flags & Flags.Write) != 0
+        && row.Has(Traits.EmptiesDatabase | Traits.EmptiesAllDatabases | Traits.EmptiesSlots | Traits.SwapsDatabases) && view.HasOpenMoves;
 
     // Clients still take a member whose term has ended for the primary. Its data may be outdated, or never have been committed.
     private bool ShowsOldData(Session session, Flags does) =>
