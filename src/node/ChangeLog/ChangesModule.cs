@@ -99,7 +99,7 @@ public sealed class ChangesModule : IModule, IChangeLog
     /// <inheritdoc/>
     public MonotonicMs NextWake => new(Math.Min(Math.Min(Links.NextWake.Value, _exports.NextWake.Value),
         _upkeepAt == Never && Reads.Count == 0 ? long.MaxValue
-        : Math.Min(Math.Min(_upkeepAt.Value, Reads.NextWake.Value), _primary.OwesMarks ? _node.Now.Monotonic.Value + 2 : long.MaxValue)));
+        : Math.Min(Math.Min(_upkeepAt.Value, Reads.NextWake.Value), _primary.NextWake.Value)));
 
     long IChangeLog.LastStamp => _primary.Clock.Last;
 
@@ -159,7 +159,7 @@ public sealed class ChangesModule : IModule, IChangeLog
     /// <summary>All writes of the iteration have been propagated.</summary>
     public void EndBatch()
     {
-        _primary.EndBatch();
+        _primary.EndBatch(_surveys.AnyWaits);
         _files.FollowWriter(Settings.MaxBytes);
         _surveys.AnswerDue();
     }

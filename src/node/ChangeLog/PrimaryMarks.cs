@@ -36,7 +36,8 @@ internal sealed class PrimaryMarks(
     public bool MayAppend =>
         IsPrimary && serving.MayWriteDespite(WriteObstacles.Command | WriteObstacles.DiskFault | WriteObstacles.Standby);
 
-    public bool OwesMarks => _log is { OwesMarks: true } && MayAppend;
+    public MonotonicMs NextWake => _log is not { OwesMarks: true } || !MayAppend ? ChangesModule.Never
+        : _log.FollowUpAt > node.Now.Monotonic ? _log.FollowUpAt : node.Now.Monotonic + 2;
 
     private bool IsPrimary => !replication.IsReplica && !node.IsLoading;
 
@@ -67,12 +68,14 @@ internal sealed class PrimaryMarks(
     }
 
     /// <summary>All writes of the iteration are in the stream.</summary>
-    public void EndBatch()
+    public void EndBatch(bool hasWaitingReaders)
     {
         if (!MayAppend || !serving.Commit.Gate.IsOn || UpdateLog() is not { } log) return;
         if (_hasGotFirstSlot) RestateLibraries();
         log.Commit(serving.Commit.Gate.Committed);
+        long end = replication.Offset.Value;
         log.FollowUp(node.Now);
+        if (!hasWaitingReaders) serving.Commit.Group.Postpone(from: end);
         log.Seal(replication.Offset.Value, crossShard.Intents);
     }
 

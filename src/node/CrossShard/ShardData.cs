@@ -83,6 +83,13 @@ internal sealed class ShardData(
 
     public void Store(RecordChange change) => runner.Store(change);
 
+    public void Forget(PartId id)
+    {
+        long end = serving.Commit.Gate.StreamEnd;
+        runner.Store(new RecordChange(id, null));
+        serving.Commit.Group.Postpone(from: end);
+    }
+
     private string? Lack(FeatureSet needed) =>
         ((node.Conditions & (uint)NodeConditions.OlderMember) != 0 ? serving.Refusals.OlderMembers.Lack(needed) : null)
         ?? (replication.Primary.AllRead(needed) ? null

@@ -208,8 +208,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
                 return Cluster is null ? new(long.MaxValue) : Durable!.NextWake < Cluster.NextWake ? Durable.NextWake : Cluster.NextWake;
             if (Serving.Sessions.AnyWaiting || Serving.LongScripts.AnyKept) return State.Now.Monotonic;
             MonotonicMs next = Serving.Pause.NextWake;
+            if (Serving.Commit.Group.NextWake < next) next = Serving.Commit.Group.NextWake;
             foreach (IModule module in _modules)
-                if (module.NextWake < next) next = module.NextWake;
+                if (module.NextWake is var wake && wake < next) next = wake;
             return next;
         }
     }
@@ -364,7 +365,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Tracking.EndBatch();
         Serving.Dispatcher.PropagatePending();
         if (Serving.ChangeLog is not null) Changes!.EndBatch();
-        Storage.Aof.Writer.EndBatch();
+        if (!Serving.Commit.Group.IsOn) Storage.Aof.Writer.EndBatch();
         if (_clockStarted)
         {
             long tookNs = Serving.Dispatcher.Clock.EndIteration();
@@ -372,9 +373,14 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         }
 
         // 5. The stream is complete, so the seal knows what each reply waits for. For a read without a lease it asks for a round trip,
-        //    which the replicas must get in this batch. What is safe leaves: replies, and then messages for other nodes.
+        //    which joins the group of writes. What is safe leaves: replies, and then messages for other nodes.
         Serving.Commit.Seal();
-        if (Serving.Commit.Gate.IsOn) Replication.Primary.FeedAll();
+        if (Serving.Commit.Group.TryClose() && Serving.Commit.Gate.IsOn)
+        {
+            if (Serving.Commit.Group.IsOn) Storage.Aof.Writer.EndBatch();
+            Replication.Primary.FeedAll();
+        }
+
         Serving.Commit.Release();
         PubSub.EndBatch();
         Calls?.Flush();

@@ -237,7 +237,7 @@ public sealed class PrimarySide : IReplicaSessions
     internal void EndBatch()
     {
         if (MayBegin) BeginSnapshot();
-        FeedAll();
+        if (!_serving.Commit.Group.IsOn) FeedAll();
     }
 
     /// <summary>Sends the replicas what has been propagated.</summary>

@@ -46,6 +46,9 @@ public sealed class ShardLog
     /// <summary>Whether a write or a reader waits for its stamp to be named as closed.</summary>
     public bool OwesMarks => Owed > _last.Closed;
 
+    /// <summary>No mark that is owed is appended before this time.</summary>
+    public MonotonicMs FollowUpAt => _markedAt + FollowUpMs;
+
     private long Owed => Obeys(ChangeRule.FollowUp) ? Math.Max(_last.Written, _wanted) : 0;
 
     /// <summary>Whether a write needs no new mark.</summary>
@@ -108,7 +111,7 @@ public sealed class ShardLog
     /// <summary>Appends the next of the marks that are owed, if it would say something new.</summary>
     public void FollowUp(StepTime now)
     {
-        if (!OwesMarks || now.Monotonic - _markedAt < FollowUpMs) return;
+        if (!OwesMarks || now.Monotonic < FollowUpAt) return;
         bool closesMore = _last.Stamp <= Owed && _clock.Advance(now) > _last.Stamp;
         if (closesMore || _closed > _last.Closed) Mark(now, _last.Written);
     }

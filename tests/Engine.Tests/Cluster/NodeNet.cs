@@ -281,7 +281,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         Node.EndBatch(Time);
         // Background work and calls between nodes go on in the next iteration: they do not wait for the regular tick.
         bool isDue = Node.Storage.Persistence.NextWake <= net.Time.Monotonic || Node.Calls?.NextWake <= net.Time.Monotonic
-            || Node.Serving.Background.NextWake <= net.Time.Monotonic;
+            || Node.Serving.Background.NextWake <= net.Time.Monotonic || Node.Serving.Commit.Group.NextWake.Value < long.MaxValue;
         if (_ticksSoon || !isDue) return;
         _ticksSoon = true;
         Later(() =>

@@ -29,6 +29,8 @@ internal sealed class Surveys
         calls.Handle(Topic, Add);
     }
 
+    public bool AnyWaits => _waiting.Count > 0;
+
     private long Era => _marks.State.Settings.Era;
 
     /// <summary>Responds to those that need not wait any more.</summary>

@@ -11,4 +11,10 @@ public interface ICommitSource
 
     /// <summary>Whether output has to wait for it now.</summary>
     bool IsBehind { get; }
+
+    /// <summary>Whether further writes have to wait for a sync that is under way.</summary>
+    bool IsSyncing { get; }
+
+    /// <summary>Whether a durable shard commits only writes that have reached it.</summary>
+    bool HasAllCommitted { get; }
 }

@@ -6,7 +6,8 @@
 // Output is open while it may depend on writes that have not been propagated yet: a script can publish a message long before it ends.
 // There are two sources. Of the append-only file, sealed output depends on everything that has been propagated, also if its client only
 // reads; the file is safe when the bytes are on disk with appendfsync always, else when the system has them. What it needs of the in-sync
-// members of a durable shard is decided by ReplyGate. There, output that shows no data does not wait for the file either.
+// members of a durable shard is decided by ReplyGate. There, output that shows no data does not wait for the file either, nor does
+// a read of committed writes if the file has all of these.
 //
 // The cluster bus, the web port and this node's own requests to other servers depend on nothing, so that a slow disk does not make the
 // node look dead. Neither do replies in the middle of a script, which cannot read data; but the bytes of a link keep their order.
@@ -36,6 +37,9 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
 
     /// <summary>The in-sync members of a durable shard.</summary>
     public ReplyGate Gate { get; } = new(node, serving);
+
+    /// <summary>When the writes of a durable shard are sent to them.</summary>
+    public GroupCommit Group { get; } = new(node, serving);
 
     /// <summary>The append-only file.</summary>
     public ICommitSource Log { get; set; } = null!;
@@ -158,7 +162,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
             Link link = _open[i];
             Invariant.That(link.Commit.IsOpen && link.Kind == LinkKind.Client);
             long offset = Gate.IsOn ? Gate.OffsetOf(link) : ReplyGate.Nothing;
-            bool waitsForLog = Log.IsBehind && (!Gate.IsOn || MayShowData(link));
+            bool waitsForLog = Log.IsBehind && (!Gate.IsOn || MayShowUnlogged(link, offset));
             if (link.Commit.HasWrites) link.Commit.WritesTo = link.Output.Written;
             (link.Commit.IsOpen, link.Commit.HasNeeds, link.Commit.HasWrites) = (false, false, false);
             Seal(link, offset, waitsForLog);
@@ -224,8 +228,8 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
     }
 
     // The gate notes nothing for a client that does not wait for the shard, and one that has sent QUIT has no session to ask.
-    private static bool MayShowData(Link link) =>
-        link.Commit.HasNeeds || SessionTable.Of(link) is not { IsClient: true } session || (session.Flags & SessionFlags.SkipsCommit) != 0;
+    private bool MayShowUnlogged(Link link, long offset) => (link.Commit.HasNeeds && !(Gate.IsCommitted(offset) && Log.HasAllCommitted))
+        || SessionTable.Of(link) is not { IsClient: true } session || (session.Flags & SessionFlags.SkipsCommit) != 0;
 
     // These writes were admitted by a primary with enough replicas, which this node is no longer.
     private void FailWrites(List<Link> links)
@@ -260,6 +264,7 @@ public sealed class CommitPoint(NodeState node, ServingModule serving)
             commit.IsListed = true;
             commit.Add(new Hold(from, waitsForLog ? Log.End : 0, waitsForTerm ? offset : ReplyGate.Nothing));
             NoteDue(commit.First, SafePosition);
+            Group.Hurry();
         }
         else if (!commit.IsHeld)
         {

@@ -109,6 +109,12 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     /// </summary>
     public bool IsBehind => IsWaiting && !(node.IsDurableMember && (node.Conditions & (uint)NodeConditions.Replica) != 0);
 
+    /// <inheritdoc/>
+    public bool IsSyncing => PendingSyncs > 0 && SyncsAlways;
+
+    /// <inheritdoc/>
+    public bool HasAllCommitted => SyncsAlways && storage.LifeFile.Life.IsStored;
+
     /// <summary>The commands on their way to <see cref="Safe"/>, and why writes are refused.</summary>
     public FileState Appends => new(
         End, IsWaiting ? Safe : End, (node.Conditions & (uint)NodeConditions.AofFailed) != 0 ? serving.Refusals.LogError : "",
@@ -176,6 +182,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     // A member of a durable shard cuts off what no note follows, and confirms a new term only when a note on disk names it.
     private bool LacksNote => storage.DataHistory.Place is { Id.IsNone: false } place && (End != _notedEnd || !place.IsNamedLike(_noted));
 
+    private bool SyncsAlways => node.Options.AppendFsync == AppendFsync.Always;
+
     private bool SyncsEachSecond => node.Options.AppendFsync == AppendFsync.EverySecond;
 
     /// <inheritdoc/>
@@ -238,11 +246,11 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (_filling.Length > MaxWaitingBytes || IsGivenUp) DropHopeless();
         if (!IsOpen || (_filling.Length == 0 && !(node.IsDurableMember && LacksNote)) || _appends > 0 || HasFailed || IsDelayed()) return;
         // Commands that wait for a sync anyway gather until it is done, and share the next one.
-        if (PendingSyncs > 0 && node.Options.AppendFsync == AppendFsync.Always) return;
+        if (IsSyncing) return;
         // In the middle of a script of the primary, the replication offset is not that of the commands so far.
         if (_depth > 0 || serving.Dispatcher is { Depth: > 0, Outermost.IsClient: false }) return;
         Invariant.That(Synced <= Written && Written <= _submitted && !IsInTransaction);
-        long began = node.Host.CpuTicks();
+        long began = OwnTicks();
         if (JsonPlan.HasRunCommands(node.Databases)) MarkAsOwn();
         NotePlace();
         NoteSynced();
@@ -252,10 +260,13 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         _submittedPlace = storage.DataHistory.Place;
         _largestAppend = Math.Max(_largestAppend, _appending.Length);
         if (!IsShortOfSpace && FileBytes + _appending.Length + SpareBytes > _reservedTo) Reserve(_appending.Length);
-        Append(_appending.Memory);
-        if (node.Options.AppendFsync == AppendFsync.Always) SyncAppended();
-        node.Statistics.AofNs += node.Host.CpuTicks() - began;
+        Append(_appending.Memory, precedesSync: SyncsAlways);
+        if (SyncsAlways) SyncAppended();
+        node.Statistics.AofNs += OwnTicks() - began;
     }
+
+    // The CPU time costs a system call. It is worth that only where the loop may append by itself.
+    private long OwnTicks() => SyncsAlways ? node.Host.Ticks() : node.Host.CpuTicks();
 
     // Positions go on counting, so that nothing takes the dropped commands for written.
     private void DropHopeless()
@@ -463,7 +474,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (node.Options.AppendFsync != AppendFsync.No) SyncAppended();
     }
 
-    private void Append(ReadOnlyMemory<byte> bytes)
+    private void Append(ReadOnlyMemory<byte> bytes, bool precedesSync = false)
     {
         _submitted += bytes.Length;
         _submittedAt = node.Now.Monotonic;
@@ -479,9 +490,11 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
             Path = path,
             Chain = _chain,
             Bytes = bytes,
+            PrecedesSync = precedesSync,
             WhenDone = work =>
             {
-                serving.Latency.Add("aof-write", node.Host.Ticks() - began);
+                // Otherwise its time is a part of that of the sync.
+                if (!precedesSync) serving.Latency.Add("aof-write", node.Host.Ticks() - began);
                 Appended((FileWork)work, path, end, place);
             },
         });
