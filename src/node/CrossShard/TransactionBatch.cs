@@ -55,6 +55,7 @@ internal sealed class TransactionBatch : IClientNode
 
     void IClientNode.HasRead(byte[][] results)
     {
+        _combiner.Window.NoteLocks(_node.Now.Monotonic - _beganAt);
         if (_parts.IsOutdated || _parts.KeepGranted(results) is not { } lacksLock)
         {
             _attempt.GiveUp(Response.Later("its locks do not fit its keys"));

@@ -3,9 +3,9 @@
 //   client 1: MGET a b c ─┐
 //   client 2: MGET d e f ─┴─▶ one transaction: MGET a b c, MGET d e f
 //
-// Nothing waits for others to arrive. Transactions with the same shards form a combination, which is an ordinary transaction. If that fails
-// before its decision, nothing has run, and each begins by itself. On many shards, few have the same ones, so combinations whose shards
-// overlap form a TransactionBatch.
+// Transactions with the same shards form a combination, which is an ordinary transaction. If that fails before its decision, nothing has
+// run, and each begins by itself. On many shards, few have the same ones, so combinations whose shards overlap form a TransactionBatch.
+// Nothing waits for others to arrive, except under overload: see BatchWindow.
 using System;
 using System.Collections.Generic;
 using Hexad.Calls;
@@ -28,7 +28,10 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
     // In a batch, a conflict concerns only one member.
     private const int MaxBatchKeys = 512, MaxBatchBytes = 256 * 1024, MaxSkips = 3, MaxPauseMs = 20, CheckEveryMs = 20;
 
-    private readonly List<Member> _arrived = [], _skipped = [];
+    // A batch waits for further members only if it has few of them, and many shards.
+    private const int EnoughMembers = 12, ManyShards = 5;
+
+    private readonly List<Member> _arrived = [], _waiting = [];
     private readonly List<TransactionBatch> _watched = [];
     private readonly Backoff _backoff = new(), _batchBackoff = new();
     private bool _isCheckScheduled;
@@ -36,6 +39,8 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
     // The shards of one member, and a slot of each.
     private readonly List<ClusterNode?> _owners = [];
     private readonly List<int> _slots = [];
+
+    public BatchWindow Window { get; } = new();
 
     /// <summary>False if it has to run by itself.</summary>
     public bool TryAdd(Submission submission)
@@ -61,7 +66,7 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
         node.Statistics.Transactions.Retries += members.Count;
         foreach (Member member in members)
         {
-            if (++member.Skips < MaxSkips) _skipped.Add(member);
+            if (++member.Skips < MaxSkips) _waiting.Add(member);
             else Begin(member);
         }
 
@@ -98,12 +103,15 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
 
     private void BeginAll()
     {
-        _arrived.AddRange(_skipped);
-        _skipped.Clear();
-        if (_arrived.Count <= 1 || !module.HasKeyLocks || _backoff.SkipsNext()) _arrived.ForEach(Begin);
-        else if (Combine() is var all && (all.Count == 1 || _batchBackoff.SkipsNext())) all.ForEach(Begin);
-        else BeginInBatches(all);
+        _arrived.AddRange(_waiting);
+        _waiting.Clear();
+        (int fewest, bool hasBatch) = (Window.IsOverloaded ? 1 : 2, false);
+        if (_arrived.Count < fewest || !module.HasKeyLocks || _backoff.SkipsNext()) _arrived.ForEach(Begin);
+        else if (Combine() is var all && (all.Count < fewest || _batchBackoff.SkipsNext())) all.ForEach(Begin);
+        else hasBatch = BeginInBatches(all);
         _arrived.Clear();
+        if (_waiting.Count == 0) Window.Close(hasPaid: hasBatch);
+        else if (Window.Open(node.Now.Monotonic) is { } windowMs) module.After(windowMs, BeginAll);
     }
 
     private List<Combination> Combine()
@@ -126,7 +134,8 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
         return all;
     }
 
-    private void BeginInBatches(List<Combination> all)
+    // Returns whether there is a batch that pays.
+    private bool BeginInBatches(List<Combination> all)
     {
         long maxBytes = Math.Min(MaxBatchBytes, Math.Min(node.Options.ClusterTransactionMaxBytes, module.RoomBytes));
         Dictionary<MemberKind, Batch> open = [];
@@ -146,9 +155,12 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
 
         foreach (Batch batch in batches)
         {
-            if (batch.Pays) new TransactionBatch(node, calls, module, this, batch.Members).Begin();
+            if (batch.WantsMembers && Window.HasTime(node.Now.Monotonic)) _waiting.AddRange(batch.Members);
+            else if (batch.Pays) new TransactionBatch(node, calls, module, this, batch.Members).Begin();
             else batch.Combinations.ForEach(Begin);
         }
+
+        return batches.Exists(static batch => batch.Pays);
     }
 
     private bool FitsBatch(Combination combination) => combination.Owners.Length > 1
@@ -255,6 +267,9 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
 
         /// <summary>Whether it saves requests. A part takes two, and in a batch of writes three.</summary>
         public bool Pays => (Members[0].Kind.Writes ? 3 : 2) * _owners.Count < 2 * _partCount;
+
+        public bool WantsMembers => Members is [{ Kind.Writes: true }, ..] and { Count: < EnoughMembers } && _owners.Count >= ManyShards
+            && _keyCount < MaxBatchKeys / 2 && _bytes < MaxBatchBytes / 2;
 
         public bool Admits(Combination next, long maxBytes) => _keyCount + next.KeyCount <= MaxBatchKeys && _bytes + next.Bytes <= maxBytes;
 

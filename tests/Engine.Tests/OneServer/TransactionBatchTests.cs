@@ -115,16 +115,76 @@ public sealed class TransactionBatchTests
         Assert.Equal(0, Statistics.Transactions.Combined);
     }
 
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(3, 2)]
+    public void Writes_on_many_shards_wait_for_each_other_only_after_several_slow_batches(int slowBatches, int combined)
+    {
+        Start();
+        AddShardWith("d");
+        AddShardWith("g");
+        _cluster.Talk("MGET a b c d g");
+        for (int i = 0; i < slowBatches; i++)
+        {
+            _cluster[1].ReceivesAtMs = _cluster.Net.NowMs + 30;
+            Replies(Post(Reads));
+        }
+
+        long before = Statistics.Transactions.Combined;
+        NetClient[] first = Post("DEL a b c d g");
+        _cluster.Net.Run(2);
+        Assert.Equal([":5", ":1"], Replies([.. first, .. Post("DEL f {a}x {c}x {d}x")]));
+        Assert.Equal(combined, Statistics.Transactions.Combined - before);
+    }
+
+    // Each write gives one value to both keys of a pair, so a read that sees two values has seen a half of one.
+    [Fact]
+    public void Batches_of_all_nodes_that_compete_for_few_keys_stay_atomic()
+    {
+        Start();
+        var random = new Random(1);
+        int[] places = [.. Enumerable.Range(0, 12)];
+        NetClient[][] clients = [.. Enumerable.Range(0, 3).Select(node => places.Select(_ => _cluster.Port(node)).ToArray())];
+        for (int round = 0, value = 0; round < 15; round++)
+        {
+            for (int node = 0; node < 3; node++)
+            {
+                Post(node, clients[node], [.. places.Select(i => (random.Next(60), ++value, i % 4) switch
+                {
+                    (int pair, _, 0) => $"MGET x{pair} {pair}y",
+                    (int pair, int next, _) => $"MSET x{pair} {next} {pair}y {next}",
+                })]);
+                _cluster.Net.Run(random.Next(3));
+            }
+
+            Assert.All(clients.SelectMany(Replies), static reply => Assert.Matches(@"^(\+OK|\*2 (.+) \2)$", reply));
+        }
+
+        Assert.True(Statistics.Transactions is { Combined: > 0, Retries: > 0 });
+        _cluster.Until(() => _cluster.Net.Hosts.TrueForAll(static host => host.Node.CrossShard is { IsIdle: true, OpenCount: 0 }));
+    }
+
+    private void AddShardWith(string key)
+    {
+        NetHost added = _cluster.Net.Add(7001 + _cluster.Net.Hosts.Count, _cluster.Configure);
+        _cluster.Net.Run(100);
+        _cluster.Ask(added, $"CLUSTER MEET 127.0.0.1 {_cluster[0].Port}");
+        _cluster.Net.Run(3000);
+        _cluster.Move(ShardedCluster.SlotOf(key), added);
+        _cluster.Net.Run(1000);
+    }
+
     private void Start(int replicas = 0, bool isDurable = true)
     {
         _cluster = PortScene.Start(replicas, isDurable && replicas > 0);
         Assert.Equal("+OK", _cluster.Talk("MSET a 1 b 2 c 3 d 4 f 5 g 6"));
     }
 
-    private NetClient[] Post(params string[] calls)
+    private NetClient[] Post(params string[] calls) => Post(0, Array.ConvertAll(calls, _ => _cluster.Port()), calls);
+
+    private NetClient[] Post(int node, NetClient[] clients, string[] calls)
     {
-        NetClient[] clients = Array.ConvertAll(calls, _ => _cluster.Port());
-        _cluster[0].Step(() =>
+        _cluster[node].Step(() =>
         {
             for (int i = 0; i < clients.Length; i++) clients[i].Deliver(PortScene.Encode(calls[i]));
         });
