@@ -24,6 +24,7 @@ public sealed class Choices
                 case "scenario": ScenarioName = Next(arguments, ref i); break;
                 case "find-bug": (Bug, SeeksBug, Schedules) = (BugNamed(Next(arguments, ref i)), true, SchedulesToFindBug); break;
                 case "scale": ScaleNodes = Number<int>(Next(arguments, ref i)); break;
+                case "traffic": TrafficShards = Array.ConvertAll(Next(arguments, ref i).Split(','), Number<int>); break;
                 case "--bug": Bug = BugNamed(Next(arguments, ref i)); break;
                 case "--seed": Seed = Number<ulong>(Next(arguments, ref i)); break;
                 case "--schedules": Schedules = Number<int>(Next(arguments, ref i)); break;
@@ -48,6 +49,8 @@ public sealed class Choices
         if (HasStandby && (Loads is not null || Bug != InjectedBug.None)) throw new FormatException("--standby takes no load and no bug");
         if (ScaleNodes is < LargeCluster.FewestNodes or > LargeCluster.MostNodes)
             throw new FormatException($"scale takes {LargeCluster.FewestNodes} to {LargeCluster.MostNodes} nodes");
+        if (TrafficShards.AsSpan().ContainsAnyExceptInRange(PortTraffic.FewestShards, PortTraffic.MostShards))
+            throw new FormatException($"traffic takes {PortTraffic.FewestShards} to {PortTraffic.MostShards} shards");
         if (ScenarioName is not null && Scenarios.Find(ScenarioName) is null)
             throw new FormatException($"there is no scenario \"{ScenarioName}\"; there are: " +
                 string.Join(", ", [.. Scenarios.Regressions.Keys, .. Scenarios.OfStandbys.Keys, .. Scenarios.OfBugs.Keys.Select(NameOf)]));
@@ -67,6 +70,9 @@ public sealed class Choices
 
     /// <summary>The size of the <see cref="LargeCluster"/> to show; null to play scenarios.</summary>
     public int? ScaleNodes { get; }
+
+    /// <summary>The numbers of shards for <see cref="PortTraffic"/>, or null.</summary>
+    public int[]? TrafficShards { get; }
 
     /// <summary>The numbers of the faults to keep; null for all.</summary>
     public int[]? Faults { get; }

@@ -11,6 +11,7 @@ namespace Hexad.Simulator;
 ///     find-bug NAME [--seed N] [--schedules M] [--jobs J]
 ///     with any:     [--faults 1,4] [--variant V] [--load A,B] [--under A,B] [--verbose] [--log] [--key NAME] [--twice]
 ///     scale NODES   [--seed N] [--log]
+///     traffic SHARDS,SHARDS… [--seed N]
 ///
 /// <c>run</c> plays the scenarios of consecutive seeds, and <c>scenario</c> a named one. They end with 0 when nothing was found, and when
 /// 1,000 or more drawn scenarios have reached everything that is counted. A failing one is shrunk and printed with the arguments that play
@@ -22,6 +23,7 @@ namespace Hexad.Simulator;
 /// <c>--without RULE</c> switches one of the rules of a standby off.
 /// <c>--twice</c> plays each schedule twice and compares. A node that never ends a step is found too, and ends the program with 1.
 /// <c>scale</c> prints the traffic of a large cluster, and how long it takes to form and to replace a third of its primaries.
+/// <c>traffic</c> prints the messages and bytes between nodes for a call on primary-port.
 /// </summary>
 public static class Program
 {
@@ -42,6 +44,8 @@ public static class Program
 
         if (choices.ScaleNodes is { } nodes)
             return new LargeCluster(nodes, choices.Seed, Console.Out) { Log = choices.Log ? Console.Out : null }.Play();
-        return new Campaign(choices, Console.Out).Play();
+        if (choices.TrafficShards is not { } shards) return new Campaign(choices, Console.Out).Play();
+        PortTraffic.Print(shards, choices.Seed, Console.Out);
+        return 0;
     }
 }

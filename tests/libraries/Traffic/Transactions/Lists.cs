@@ -24,8 +24,10 @@ internal sealed class Lists(Func<string, string> newKey, SeededRandom random)
     public Attempt Single() => Of(AnyStep());
 
     /// <summary>A pipeline of single commands on all lists, which the port may make one transaction.</summary>
-    public List<Attempt> Run(bool writes) =>
-        [.. Enumerable.Range(0, RunLength).Select(i => Of(writes ? AppendAt(i % ActiveCount) : new ListStep(KeyAt(i % ActiveCount))))];
+    public List<Attempt> Run(bool writes) => Run(writes, first: 0, ActiveCount);
+
+    /// <summary>The same on three or four of them.</summary>
+    public List<Attempt> RunOnSome(bool writes) => Run(writes, random.Below(ActiveCount), 3 + random.Below(2));
 
     public Attempt Multi()
     {
@@ -84,6 +86,9 @@ internal sealed class Lists(Func<string, string> newKey, SeededRandom random)
         else if (!IsString(step)) step.Saw(Array.ConvertAll(reply.Elements, static element => element.Number));
         else if (!reply.IsNull) step.Saw([.. reply.Bulk.Chunk(Width).Select(static value => new Reply('$', new string(value)).Number)]);
     }
+
+    private List<Attempt> Run(bool writes, int first, int count) => [.. Enumerable.Range(0, RunLength)
+        .Select(i => (first + (i % count)) % ActiveCount).Select(place => Of(writes ? AppendAt(place) : new ListStep(KeyAt(place))))];
 
     private ListStep AnyStep() => random.Below(5) < 3 ? Append() : Read();
 

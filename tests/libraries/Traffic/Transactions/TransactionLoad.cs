@@ -37,6 +37,9 @@ public sealed class TransactionLoad
     /// <summary>Whether a third of its transactions are scripts with keys in several slots, or run on copies for another reason.</summary>
     public bool UsesCopies { get; init; }
 
+    /// <summary>Whether the runs of a burst have different keys, and so different shards.</summary>
+    public bool VariesBursts { get; init; }
+
     public bool IsAuditing => _isHeld && (_readingsLeft > 0 || _unread.Count > 0 || _open.Count > 0);
 
     public long Acknowledged { get; private set; }
@@ -108,7 +111,8 @@ public sealed class TransactionLoad
         return attempts;
     }
 
-    private List<Attempt> DrawBurst(long number) => number % 4 == 0 ? [_bank.ReadAccounts()] : _lists.Run(writes: number % 4 != 2);
+    private List<Attempt> DrawBurst(long number) => number % 4 == 0 ? [_bank.ReadAccounts()]
+        : VariesBursts ? _lists.RunOnSome(writes: number % 4 != 2) : _lists.Run(writes: number % 4 != 2);
 
     private List<Attempt> Draw() => Random.Below(12) switch
     {

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
@@ -22,17 +23,21 @@ public sealed class PortTransactions : ISideLoad
     public PortTransactions(VirtualCluster cluster)
     {
         (_cluster, _judgedAtUs) = (cluster, cluster.World.NowUs);
-        _load = new TransactionLoad(cluster.Load.Workload, World.ChanceOfClients.Next()) { UsesCopies = cluster.Plan.UsesCopies };
+        _load = new TransactionLoad(cluster.Load.Workload, World.ChanceOfClients.Next())
+        {
+            UsesCopies = cluster.Plan.UsesCopies,
+            VariesBursts = cluster.Plan.HasBatches,
+        };
         foreach ((int index, long timeoutUs) in TimeoutsUs.Index())
         {
             _clients.Add(cluster.Load.AddClient(cluster.ClientMachines[index % cluster.ClientMachines.Count],
                 transport => new TransactionClient(_load, transport, cluster.PrimaryPorts, timeoutUs)));
         }
 
-        foreach (long timeoutUs in TimeoutsUs[..2])
+        foreach (long timeoutUs in cluster.Plan.HasBatches ? [.. TimeoutsUs, TimeoutsUs[1]] : TimeoutsUs[..2])
         {
             _clients.Add(cluster.Load.AddClient(cluster.ClientMachines[0],
-                transport => new TransactionClient(_load, transport, cluster.PrimaryPorts, timeoutUs) { SendsBursts = true }));
+                transport => new TransactionClient(_load, transport, PortsForBurst, timeoutUs) { SendsBursts = true }));
         }
     }
 
@@ -55,6 +60,13 @@ public sealed class PortTransactions : ISideLoad
         if (!isRead)
             _cluster.Verdict.Violated($"primary-port does not serve all keys\n    {string.Join("\n    ", _clients)}", "Unreadable");
         if (left is not null) _cluster.Verdict.Violated($"no client has a transaction open, but {left}", "LockLeft");
+    }
+
+    // The nodes are busy while a burst is on its way, so that all of it arrives in one iteration.
+    private string[] PortsForBurst()
+    {
+        if (_cluster.Plan.HasBatches) _cluster.Seats.ForEach(seat => seat.Process?.StayBusy(Math.Min(4 * _cluster.Plan.LatencyUs, 2_000)));
+        return _cluster.PrimaryPorts();
     }
 
     private Task<bool> ReadAll() => World.Timeline.Until(() => !_load.IsAuditing, _cluster.AuditBoundUs + TimeoutsUs[^1]);

@@ -29,6 +29,12 @@ internal sealed class RepeatingClient(ITransport transport, string address, Func
             return;
         }
 
+        Send(nowUs);
+    }
+
+    /// <summary>Sends the next pipeline, also before its pause has ended.</summary>
+    public void Send(long nowUs)
+    {
         _reader.Clear();
         (Pending, _error, WakeAtUs) = (next(), null, nowUs + patienceUs);
         _awaited = Pending.Length;

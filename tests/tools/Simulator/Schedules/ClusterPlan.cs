@@ -102,6 +102,9 @@ public sealed record ClusterPlan
     /// <summary>Whether the load of transactions has scripts with keys in several slots.</summary>
     public bool UsesCopies { get; init; } = true;
 
+    /// <summary>Whether that load has bursts of many runs with different keys, which a node combines in batches.</summary>
+    public bool HasBatches { get; init; }
+
     /// <summary>Whether primary-port is open also without the load of transactions.</summary>
     public bool HasPrimaryPort { get; init; }
 

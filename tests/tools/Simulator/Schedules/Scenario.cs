@@ -98,7 +98,8 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
                 .Select(episode => new PlannedFault(usual[^1].Number + 1 + episode, episode, aimed[random.Below(aimed.Length)]));
         ClusterPlan plan = !names.Contains(Load.ChangeLoad.Name) ? Cluster
             : Cluster with { HasPrimaryPort = true, LogsChanges = true, Log = Cluster.Log ?? Options.AppendFsync.EverySecond };
-        return this with { Cluster = plan with { SideLoads = names }, Faults = [.. added.Concat(usual).OrderBy(static f => f.Episode)] };
+        plan = plan with { SideLoads = names, HasBatches = Seed % 2 == 1 };
+        return this with { Cluster = plan, Faults = [.. added.Concat(usual).OrderBy(static f => f.Episode)] };
     }
 
     /// <summary>The same with the side loads of its seed. They give no cluster an append-only file.</summary>

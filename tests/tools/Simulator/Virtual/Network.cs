@@ -53,6 +53,14 @@ public sealed class Network(World world)
     /// <summary>How many of a thousand new bus links first bring a copy of an earlier message of the same sender.</summary>
     public int DuplicatePermille { get; set; }
 
+    /// <summary>The number of times that a node has sent something to another node, other than on the bus.</summary>
+    public long DataMessages { get; private set; }
+
+    /// <summary>The length of these messages.</summary>
+    public long DataBytes { get; private set; }
+
+    internal void CountData(int bytes) => (DataMessages, DataBytes) = (DataMessages + 1, DataBytes + bytes);
+
     /// <summary>The path from one machine to another, to be read or changed.</summary>
     public ref NetworkPath Path(Machine from, Machine to) => ref _paths[from.Index * _machines + to.Index];
 

@@ -142,6 +142,9 @@ public sealed class Process : IHost, IStation, IScheduled
         _world.Counters.Count(Counter.Pauses);
     }
 
+    /// <summary>Delays its next iteration, which then gets all that has arrived meanwhile.</summary>
+    public void StayBusy(long us) => _busyUntilUs = Math.Max(_busyUntilUs, _world.NowUs + us);
+
     /// <summary>Lets it go on.</summary>
     public void Resume()
     {
@@ -616,6 +619,7 @@ public sealed class Process : IHost, IStation, IScheduled
             socket.Mark = first.Mark;
             if (tag.BusOut is null && link.Kind == LinkKind.BusOutbound && !BusTap.IsGreeting(part)) OldMessages.Repeat(socket);
             if (IsBus(link)) (tag.BusOut ??= new BusTap(_world, this, link, outgoing: true, tag.BusIn)).Passing(socket, part[..size]);
+            else if (socket.Peer?.Owner is Process) _world.Network.CountData(size);
             socket.Send(part[..size]);
             link.Output.Consume(size);
         }
