@@ -24,6 +24,10 @@ public static class SharedOptions
     private static readonly string[] SecondNames =
         ["slave", "ziplist", "commandlog-execution", "commandlog-slow", "primaryauth", "primaryuser", "lua-time-limit"];
 
+    /// <summary>Whether it is the path of a file that all nodes need, but each machine may keep in another place.</summary>
+    public static bool IsPath(string option) =>
+        option is "tls-ca-cert-file" or "tls-ca-cert-dir" or "tls-dh-params-file" or "standby-password-file";
+
     /// <summary>Whether this is the first name of such an option.</summary>
     public static bool Has(string option) =>
         (Exceptions.Contains(option) || !Array.Exists(Own, own => option.StartsWith(own, StringComparison.Ordinal)))

@@ -31,7 +31,7 @@ internal sealed class ConfigDigests(NodeOptions options, UserTable users)
             {
                 if (row.Is(OptionTraits.Hidden) || !SharedOptions.Has(row.Name)) continue;
                 string text = options.GetText(row);
-                lines.Add(row.Is(OptionTraits.Sensitive) && text.Length > 0 ? "set" : text);
+                lines.Add((row.Is(OptionTraits.Sensitive) || SharedOptions.IsPath(row.Name)) && text.Length > 0 ? "set" : text);
             }
 
             return Of(lines);

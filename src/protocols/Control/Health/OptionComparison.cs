@@ -32,6 +32,7 @@ public static class OptionComparison
         foreach (string name in names.Where(SharedOptions.Has).Order(StringComparer.Ordinal))
         {
             List<ObservedNode> knowing = [.. nodes.Where(node => node.Options.ContainsKey(name))];
+            if (SharedOptions.IsPath(name) && knowing.TrueForAll(node => node.Options[name].Length > 0)) continue;
             // If one node hides a secret, all that can be compared is whether it is set.
             bool isHidden = knowing.Exists(node => node.Options[name] == Hidden);
             List<IGrouping<string, ObservedNode>> values = [.. knowing
