@@ -30,7 +30,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
     private readonly BackupWatch _watch = new(machine.Settings.Address);
     private Writer? _writer;
 
-    public Duty Duty => new("backup", 1000, Run) { Resources = this };
+    public Duty Duty => new("backup", 3000, Run) { Resources = this };
 
     /// <summary>Has a directory for each assignment to a bucket, from which that is uploaded.</summary>
     public static string SpoolOf(MachineDirectory machine) => machine.PathOf("backup");

@@ -14,8 +14,10 @@ namespace Hexad.Machines;
 /// </summary>
 internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
 {
+    private const int ConfirmationMs = 15_000;
+
     private readonly NodeSession _node = new(machine, machine.Nodes);
-    private long _questionCount;
+    private long _questionCount, _confirmedUntilMs;
 
     public Duty Duty => new("list of machines", 1000, Run) { Resources = this };
 
@@ -48,7 +50,9 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
         {
             MachineDirectory.Write(file, string.Concat(goal.Machines.Select(static it => $"{it.Name}\n")));
             // A node that the others have forgotten keeps an old goal, and cannot read the committed one.
-            if (own.Stays && Committed(_node)?.Find(self) is not null) return;
+            if (Ambient.NowMs >= _confirmedUntilMs && Committed(_node)?.Find(self) is not null)
+                _confirmedUntilMs = Ambient.NowMs + ConfirmationMs;
+            if (own.Stays && Ambient.NowMs < _confirmedUntilMs) return;
         }
 
         string[] others = File.Exists(file) ? [.. File.ReadAllLines(file).Except([self])] : [];

@@ -51,6 +51,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     private Duty[] Duties()
     {
         var manager = new ManageLoop(machine.Nodes, () => machine.Login, LogTo(ConsoleOf("manager")));
+        (Regions regions, NodeSession node) = (new(machine), new(machine, machine.Nodes));
         return
         [
             new("service", FailurePauseMs, AnswerMachines),
@@ -61,9 +62,11 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new RetirementDuty(machine).Duty,
             new("regions", 5000, context =>
             {
-                if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member)
-                    new Regions(machine).Maintain(LogTo(context.Console));
-            }),
+                if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member) regions.Maintain(node, LogTo(context.Console));
+            })
+            {
+                Resources = node,
+            },
             new("certificate", 60_000, static context =>
             {
                 if (context.Machine.Certificates.Renew(Ambient.Time.GetUtcNow())) context.Log("Renewed the machine's certificate.");

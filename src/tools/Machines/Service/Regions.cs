@@ -15,7 +15,11 @@ namespace Hexad.Machines;
 internal sealed class Regions(MachineDirectory machine)
 {
     private const string Prefix = "region:";
+    private const int LateMs = 10_000, ExchangeMs = 60_000;
+
     private readonly LocalNodes _nodes = new(machine);
+    private long _nextExchangeMs;
+    private int _exchangeCount;
 
     /// <summary>Makes the new cluster a standby, with the users and options of its source. False after an error, which is logged.</summary>
     public bool BecomeStandby(List<Endpoint> source, ClusterLog log)
@@ -28,16 +32,18 @@ internal sealed class Regions(MachineDirectory machine)
     }
 
     /// <summary>Keeps the lists of machines current, and lets a standby follow a machine that answers.</summary>
-    public void Maintain(ClusterLog log)
+    public void Maintain(NodeSession node, ClusterLog log)
     {
-        foreach (List<Endpoint> region in Others(_nodes.Facts.ReadCopy(Prefix)).Values)
-        {
-            Endpoint clientPort = Exchange(region, []).ClientPort;
-            Reply reply = _nodes.Call(machine.Nodes[0], "CLUSTER", "STANDBY", "STATUS");
-            if (StandbyStatus.Of(name => reply.Find(name)?.Text) is { IsStandby: true, LagMs: null or > 10_000 } status
-                && Endpoint.TryParse(status.Source, out Endpoint source) && source != clientPort && !_nodes.Answers(source))
-                _ = Standby(log).Run(machine.Nodes[0], clientPort);
-        }
+        Dictionary<string, List<Endpoint>> others = Others(node.Facts.ReadCopy(Prefix));
+        if (others.Count == 0) return;
+        Reply reply = node.Call("CLUSTER", "STANDBY", "STATUS");
+        bool lacksSource = StandbyStatus.Of(name => reply.Find(name)?.Text) is { IsStandby: true, LagMs: null or > LateMs } status
+            && Endpoint.TryParse(status.Source, out Endpoint source) && !_nodes.Answers(source);
+        if (!lacksSource && Ambient.NowMs < _nextExchangeMs) return;
+        _nextExchangeMs = Ambient.NowMs + ExchangeMs;
+        // One region at a time, so that a dead one does not hold the others up.
+        Endpoint clientPort = Exchange(others.Values.ElementAt(_exchangeCount++ % others.Count), []).ClientPort;
+        if (lacksSource) _ = Standby(log).Run(node.Node, clientPort);
     }
 
     /// <summary>The services of the machines of all regions. It fails unless each region answers.</summary>
