@@ -12,7 +12,11 @@ using Hexad.Core;
 namespace Hexad.Machines;
 
 /// <summary>An option of a command. <paramref name="Value"/> names its value in the help, and is empty if it takes none.</summary>
-internal sealed record Flag(string Name, string Value, string Help);
+internal sealed record Flag(string Name, string Value, string Help)
+{
+    /// <summary>Its value if none follows it; null if one must.</summary>
+    public string? Implied { get; init; }
+}
 
 /// <summary>A command such as <c>hexad init</c>. Each takes <c>--dir</c> and <c>--help</c>, and at most one argument.</summary>
 /// <param name="Name">The word after <c>hexad</c>.</param>
@@ -70,7 +74,9 @@ internal sealed class CommandLine
             Flag flag = Array.Find(command.AllFlags, flag => flag.Name == parts[0]) ?? throw new MachineException(
                 $"Unknown option {parts[0]}. {Misspelling.Question(parts[0], command.AllFlags.Select(static flag => flag.Name)) ?? help}");
             bool takesValue = flag.Value.Length > 0;
-            string value = parts.Length == 2 ? parts[1] : takesValue ? arguments.ElementAtOrDefault(++i) ?? "" : "";
+            string value = parts.Length == 2 ? parts[1]
+                : flag.Implied is { } implied && arguments.ElementAtOrDefault(i + 1) is null or ['-', '-', ..] ? implied
+                : takesValue ? arguments.ElementAtOrDefault(++i) ?? "" : "";
             if (!takesValue && parts.Length == 2) throw new MachineException($"{flag.Name} takes no value.");
             if (takesValue && (value is "" or ['-', '-', ..] || value.Any(char.IsControl) || !LosslessUtf8.IsValid(value)))
                 throw new MachineException($"{flag.Name} needs a value: {flag.Value}.");

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Machines;
 using Xunit;
@@ -41,6 +42,13 @@ public sealed class StatusReportTests
         Dictionary<string, ServiceHealth> services = new(report.Services) { ["m3"] = new(silence, failure is null ? [] : [failure]) };
         Assert.Contains(expected, Risks(report with { Services = services }));
     }
+
+    [Theory]
+    [InlineData("--wait", "600")]
+    [InlineData("--wait --dir a", "600")]
+    [InlineData("--wait 5 --dir a", "5")]
+    public void The_seconds_of_a_wait_can_be_left_out(string words, string seconds) =>
+        Assert.Equal(seconds, new CommandLine(StatusCommand.Command, words.Split(' '), ClusterLog.Quiet().Console).Value("--wait"));
 
     [Fact]
     public void A_machine_is_out_only_if_both_the_goal_and_the_nodes_lack_it()

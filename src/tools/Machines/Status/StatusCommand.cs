@@ -16,7 +16,7 @@ internal static class StatusCommand
 
     public static readonly MachineCommand Command = new("status", "",
         "Shows the machines, the shards, the backup and what is wrong. It ends with OK and exit code 0 only if all is well.",
-        [new("--wait", "SECONDS", "Waits up to this long until all is well")], Run);
+        [new("--wait", "[SECONDS]", "Waits up to this long until all is well (default: 600)") { Implied = "600" }], Run);
 
     private static int Run(CommandLine line)
     {
@@ -42,7 +42,7 @@ internal static class StatusCommand
             if (runs && MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state)
             {
                 return ([], [new Problem(Severity.Fault, state.Text, state.Phase == MembershipPhase.Waiting
-                    ? $"To print a token for that: {line.Typed("token")}" : $"To wait: {line.Typed("status --wait 600")}")]);
+                    ? $"To print a token for that: {line.Typed("token")}" : $"To wait: {line.Typed("status --wait")}")]);
             }
 
             StatusReport report = Observe(line, machine);

@@ -160,5 +160,5 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         }
     }
 
-    private Problem Pending(string text) => new(Severity.Risk, text, $"To wait for the manager: {Typed("status --wait 600")}");
+    private Problem Pending(string text) => new(Severity.Risk, text, $"To wait for the manager: {Typed("status --wait")}");
 }
