@@ -1,9 +1,9 @@
 // The manager of a cluster. It can run on every machine, and acts only beside the primary of slot 0:
 //
-//   each second      CLUSTER NODES of the local nodes, and the goal
+//   each second      CLUSTER NODES of one local node, and the goal
 //   each round       read the goal ─▶ observe all nodes ─▶ decide ─▶ commit the decision, if nothing has changed ─▶ take the step
 //
-// A round follows each change and each step at once. Otherwise the rounds become rarer, down to one in 15 seconds.
+// A round follows each change and each step at once. Otherwise the rounds become rarer, down to one a minute while the goal holds.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -68,7 +68,7 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
 
     private ClusterNode? FindLeader(ClusterLog quiet)
     {
-        for (int asked = 0; asked < _local.Length; asked++, _leader = (_leader + 1) % _local.Length)
+        for (int asked = 0; asked < _local.Length; asked++)
         {
             ref ClusterNode? node = ref _local[_leader];
             node?.ReportTo(quiet);
@@ -79,6 +79,10 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
             }
 
             if (node is { IsReplica: false } && node.Slots.Has(0)) return node;
+            _leader = (_leader + 1) % _local.Length;
+            // The nodes take turns, so one with an outdated view delays the manager by a second.
+            if (node?.Others.FirstOrDefault(static view => view.Slots.Has(0)) is { } owner
+                && _local.All(other => other is not null && other.Id != owner.Id)) break;
         }
 
         return null;
@@ -102,7 +106,7 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
         Decision? decision = _term.Round(facts, leader.Id, token);
         if (decision is Step or GoalChange) _changedMs = Ambient.NowMs;
         long longestMs = decision is Wait { Reason: WaitReason.NotInSync or WaitReason.Snapshot } ? GlanceMs : LongestPauseMs;
-        _roundMs = Ambient.NowMs + (decision is Done ? Math.Min(goal.DelayMs, LongestPauseMs)
+        _roundMs = Ambient.NowMs + (decision is Done ? Math.Min(goal.DelayMs, ManagerStatus.RenewalMs)
             : Math.Min((Ambient.NowMs - _changedMs) / 4, longestMs));
     }
 
