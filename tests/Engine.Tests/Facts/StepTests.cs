@@ -83,6 +83,23 @@ public sealed class StepTests
         Assert.DoesNotContain(spare, Ask(0, "CLUSTER NODES"));
     }
 
+    [Fact]
+    public void The_replica_of_a_lost_shard_without_slots_becomes_a_spare()
+    {
+        NetHost primary = _region.AddShard();
+        string lost = Id(3);
+        Assert.Equal(Ok, Step(0, $"RELEASE {Id(2)} 2"));
+        _region.Net.Run(2000);
+        Assert.Equal(Ok, Ask(3, "CONFIG SET repl-diskless-sync yes repl-diskless-sync-delay 100"));
+        Assert.Equal(Ok, Step(2, $"REPLICATE {lost}"));
+        _region.Until(() => Record(2) != "none");
+        primary.Kill();
+        _region.Net.Run(8000);
+        Assert.Equal("stopped", _region.Info(_region[2], "state", "durability"));
+        Assert.Equal(Ok, Step(2, "DETACH"));
+        Assert.Equal((Ok, "none"), (Step(2, $"FORGET {lost}", "any"), Record(2)));
+    }
+
     private string Ask(int node, string line) => _region.Ask(_region[node], line);
 
     private string Id(int node) => $"{_region[node].Node.Calls!.Myself.Id}";

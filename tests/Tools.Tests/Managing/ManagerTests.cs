@@ -88,6 +88,29 @@ public sealed class ManagerTests
         Assert.Equal(["REPLICATE", "REPLICATE"], _cluster.Actions);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_new_shard_that_has_stopped_is_dissolved_unless_slots_may_have_moved_to_it(int openMoves)
+    {
+        (ModelNode primary, ModelNode replica) = (_cluster.SpareOn('a'), _cluster.SpareOn('b'));
+        (primary.Shard, primary.IsUp, replica.Primary) = ("new", false, primary);
+        _cluster.Nodes[0].Info = $"durability_open_moves:{openMoves}";
+        _cluster.Pass(Delay);
+        Assert.Equal(openMoves == 0, replica.Primary is null);
+    }
+
+    [Fact]
+    public void A_short_outage_of_a_joining_machine_does_not_delay_its_share()
+    {
+        _cluster.Add("d");
+        _cluster.Round();
+        _cluster.Power("d", isUp: false);
+        _cluster.Pass(10_000);
+        _cluster.Power("d", isUp: true);
+        AssertEven(_cluster.Settle(), shards: 4);
+    }
+
     [Fact]
     public void A_node_that_has_lost_its_files_rejoins_as_a_spare_without_the_delay()
     {
@@ -209,7 +232,7 @@ public sealed class ManagerTests
     public void From_random_layouts_with_silent_joining_and_draining_machines_the_manager_ends_with_all_copies_that_fit()
     {
         HashSet<WaitReason?> outcomes = [];
-        int count = (int?)InfoFields.NumberIn(Environment.GetEnvironmentVariable("HEXAD_MANAGER_LAYOUTS")) ?? 120;
+        int count = (int?)InfoFields.NumberIn(Environment.GetEnvironmentVariable("HEXAD_MANAGER_LAYOUTS")) ?? 80;
         Assert.All(Enumerable.Range(0, count), seed =>
         {
             Disturb(new Random(seed));

@@ -144,7 +144,10 @@ internal sealed class ModelCluster
     private string InfoOf(ModelNode node) => $"{node.Info}\ncluster_state:ok\nhexad_version:0.6.0\n"
         + ((node.Primary ?? node).Shard is not { } shard ? $"durability_mode:off\nmaster_link_status:{(IsInSync(node) ? "up" : "down")}"
             : $"durability_mode:on\ndurability_shard:{shard}\n"
-                + $"durability_state:{(node.Primary is null ? "primary" : IsInSync(node) ? "in-sync" : "syncing")}");
+                + $"durability_state:{StateOf(node)}");
+
+    private string StateOf(ModelNode node) =>
+        node.Primary is null ? "primary" : !node.Primary.IsUp ? "stopped" : IsInSync(node) ? "in-sync" : "syncing";
 
     private bool IsInSync(ModelNode node) => node.InSyncAtMs <= NowMs;
 

@@ -95,9 +95,13 @@ internal sealed class StepActions(Session session, ClusterModule cluster, ShardM
     // A record shows a move only when its keys have arrived.
     private bool IsMoving => shard.HasOpenMoves || migrations.Tasks.Any(static task => !task.IsOver);
 
-    private bool IsSpare => Myself.IsReplica ? shard.Shard.IsNone && Myself.Primary is not { ServesSlots: true }
+    private bool IsSpare => Myself.IsReplica ? (shard.Shard.IsNone || IsStranded) && Myself.Primary is not { ServesSlots: true }
         : !Myself.ServesSlots && !IsMoving && Myself.Replicas.All(static replica => replica.IsMissing)
             && shard.Record is null or { Slots.IsEmpty: true };
+
+    // Its shard has no data, and may have no primary that could release it.
+    private bool IsStranded => shard.Record is { Slots.IsEmpty: true, Moves.IsEmpty: true }
+        && (!shard.IsReady || Myself.Primary is not { IsMissing: false });
 
     public void Refuse(string error) => session.EndWait(reply => reply.Error(error));
 
@@ -110,8 +114,8 @@ internal sealed class StepActions(Session session, ClusterModule cluster, ShardM
 
     public void Detach()
     {
-        if (IsSpare) cluster.OperateAfterWait(session, static op => op.Detach());
-        else Refuse(NoSpare);
+        if (!IsSpare) Refuse(NoSpare);
+        else if (TryLeave(static _ => null)) cluster.OperateAfterWait(session, static op => op.Detach());
     }
 
     public void Reset()

@@ -21,7 +21,7 @@ internal sealed class FencedSteps(ObservedCluster cluster, Fence fence, int shar
         Order[] release = [.. AwaitReaders(node), .. Release(node)];
         if (cluster.Find(move.PrimaryId) is not { } primary) return NodeSteps.On(node, "release", $"Make {node.Address} a spare", release);
         // A node that has left its shard has no record.
-        ObservedNode spare = node.Self.IsSlave ? new ObservedNode(node.Address, node.Self, [], info: "") : node;
+        ObservedNode spare = IsAttached(node) ? new ObservedNode(node.Address, node.Self, [], info: "") : node;
         return NodeSteps.Replicate(node, primary) with { Orders = [.. release, Send(spare, "REPLICATE", primary.Id)] };
     }
 
@@ -43,8 +43,10 @@ internal sealed class FencedSteps(ObservedCluster cluster, Fence fence, int shar
     private IEnumerable<Order> Forget(string id) => cluster.Nodes.Where(node => node.Id != id && node.ViewOf(id) is not null)
         .Select(node => Send(node, "FORGET", id) with { IsHarmless = NodeSteps.IsUnknownNode });
 
-    private Order[] Release(ObservedNode node) => !node.Self.IsSlave ? []
-        : cluster.Find(node.Self.MasterId) is not { IsMember: true } primary ? [Send(node, "DETACH")] :
+    private static bool IsAttached(ObservedNode node) => node.Self.IsSlave || node.HasStopped;
+
+    private Order[] Release(ObservedNode node) => !IsAttached(node) ? []
+        : cluster.Find(node.Self.MasterId) is not { Durability.State: "primary" } primary ? [Send(node, "DETACH")] :
         [
             Send(primary, "RELEASE", node.Id, $"{(primary.Serves ? shardSize : 1)}"),
             new Order(node.Address, ["CLUSTER", "MYID"])

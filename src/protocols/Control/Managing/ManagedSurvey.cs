@@ -48,7 +48,13 @@ internal sealed class ManagedSurvey
         && ((Cluster.Find(node.Self.MasterId) ?? node) is { Serves: true } primary
             ? !primary.IsMember || primary.Durability!.State == "primary"
             : node.ShardSlots.Count == 0 && node.ViewOf(node.Self.MasterId ?? "") is not { Slots.Count: > 0 }
-                && node.Durability is not { FollowsDurable: true });
+                && node.Durability is not { FollowsDurable: true } && (!node.IsMember || HasPrimary(node) || AreSlotsAtRest));
+
+    // If not, a shard without a primary may have got slots of which its other members do not know.
+    private bool AreSlotsAtRest =>
+        Cluster.CoveredSlots == Layout.SlotCount && Cluster.Nodes.All(static node => node.Durability is not { OpenMoves: > 0 });
+
+    private bool HasPrimary(ObservedNode node) => Cluster.Find(node.Self.MasterId ?? node.Id) is { Durability.State: "primary" };
 
     private bool Responds(string address) => _membership.Listed.Exists(node => node.Address == address);
 }

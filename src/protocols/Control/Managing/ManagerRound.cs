@@ -77,6 +77,8 @@ internal sealed class ManagerRound(
 
         if (empty.Count > 0 && _placed.MinBy(node => health[node.Id]) is { } member)
             yield return unlessBackingOff(Joining.OfSpares([.. empty], member));
+        foreach (ObservedNode node in _placed.Where(node => IsLeftOver(node) && !_cluster.Replicas[node.Id].Any()))
+            yield return unlessBackingOff(_steps.Of(new Move(MoveKind.Detach, Copy.Of(node))));
         // While slots are not served, a node that is gone may be what recover needs to know of.
         foreach (NodeView view in survey.Silent.Where(view => survey.IsGone(view) && Outage() is null))
             yield return unlessBackingOff(_steps.Forget(view));

@@ -1,8 +1,10 @@
 // What one manager has seen of the nodes, by its own clock:
 //
 //   Healthy ─ silent, cannot store, or does not catch up ─▶ Failing ─ for the delay ─▶ Lost
-//   Failing ─ well again ─▶ Returned ─ for a minute, or the delay if that is less ─▶ Healthy     (a restart counts the same)
+//   Failing ─ well again ─▶ Returned ─ for a minute, or the delay if that is less ─▶ Healthy
 //   Lost    ─ well again ─▶ Returned ─ for the delay ─▶ Healthy
+//
+// A restart counts as a short failure. A machine that is joining does not wait that minute.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -63,7 +65,7 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
                 > cluster.Nodes.Count;
             history.Follow(node, IsCatchingUp(node, cluster), nowMs);
             if (node.Storage.CannotStore || isCutOff || nowMs - history.ProgressMs > StallMs) history.Fail(nowMs, delayMs);
-            else history.Recover(nowMs, delayMs);
+            else history.Recover(nowMs, delayMs, survey.Goal.MachineOf(node) is { State: MachineState.Joining } ? 0 : ShortProbationMs);
         }
     }
 
@@ -101,11 +103,11 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
             if (nowMs - _sinceMs >= delayMs) Condition = Condition.Lost;
         }
 
-        public void Recover(long nowMs, long delayMs)
+        public void Recover(long nowMs, long delayMs, long shortProbationMs)
         {
             if (Condition is Condition.Failing or Condition.Lost)
             {
-                _probationMs = Condition == Condition.Lost ? long.MaxValue : Math.Max(_probationMs, ShortProbationMs);
+                _probationMs = Condition == Condition.Lost ? long.MaxValue : Math.Max(_probationMs, shortProbationMs);
                 (Condition, _sinceMs) = (Condition.Returned, nowMs);
             }
 
