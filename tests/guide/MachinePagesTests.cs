@@ -21,7 +21,7 @@ public sealed class MachinePagesTests : MachinesScene
         """,
         .. Commands(Read("docs/operations/machines.md")),
         """
-        hexad service run --dir c
+        timeout 120 hexad service run --dir c
         if grep -rl -e 'PRIVATE KEY' -e "$(cat a/secrets/node-password)" -e "$(cat a/secrets/password)" c d; then exit 1; fi
         cp a/ca.crt old.crt
         hexad cli -p 6380 info server | grep run_id > run

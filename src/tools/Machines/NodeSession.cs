@@ -49,7 +49,10 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
             // A node that is idle sends nothing but the end of the connection.
             if (_connection?.WaitReadable(0) == true) Dispose();
             Reply reply = (_connection ??= Open()).Call(command);
-            return reply.IsError ? throw new MachineException($"{Node} replies: {reply.Text}") : reply;
+            if (!reply.IsError) return reply;
+            // A login from before the node has compared its users has few rights.
+            Dispose();
+            throw new MachineException($"{Node} replies: {reply.Text}");
         }
         catch (ConnectionException e)
         {

@@ -46,7 +46,7 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
     {
         // A node forgets the others when it is reset, so this file has their addresses.
         (string self, string file) = (machine.Settings.Address, machine.PathOf("members"));
-        if (_node.KnownGoal() is { } goal && goal.Find(self) is { } own)
+        if (TryRead(_node.KnownGoal) is { } goal && goal.Find(self) is { } own)
         {
             MachineDirectory.Write(file, string.Concat(goal.Machines.Select(static it => $"{it.Name}\n")));
             // A node that the others have forgotten keeps an old goal, and cannot read the committed one.
@@ -55,6 +55,7 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
             if (own.Stays && Ambient.NowMs < _confirmedUntilMs) return;
         }
 
+        // Its own nodes cannot know: they have been reset, or the others have forgotten them.
         string[] others = File.Exists(file) ? [.. File.ReadAllLines(file).Except([self])] : [];
         if (others.Length == 0 || !ConfirmsRemoval(others[_questionCount++ % others.Length])) return;
         DeleteSecrets(machine);
@@ -69,12 +70,14 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
             && IsOut(machine.Settings.Address, goal, views);
     }
 
-    // Null if that is unknown. Outages are reported by the manager and by "hexad status".
-    private static ClusterGoal? Committed(NodeSession node)
+    private static ClusterGoal? Committed(NodeSession node) => TryRead(() => ClusterGoal.Parse(node.Facts.Get(ClusterGoal.Entry)));
+
+    // Null if it is unknown. Outages are reported by the manager and by "hexad status".
+    private static ClusterGoal? TryRead(Func<ClusterGoal?> read)
     {
         try
         {
-            return ClusterGoal.Parse(node.Facts.Get(ClusterGoal.Entry));
+            return read();
         }
         catch (MachineException)
         {

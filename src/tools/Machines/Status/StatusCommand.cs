@@ -51,7 +51,7 @@ internal static class StatusCommand
         catch (MachineException e)
         {
             return ([], [new Problem(Severity.Fault, $"The cluster cannot be examined. {e.Message}", runs
-                ? $"Try again, also on another machine. The nodes' log files are {machine.PathOf("node-*/node.log")}."
+                ? $"Start all machines, and see {machine.PathOf("node-*/node.log")}. If some are lost: {line.Commands.Tool("recover")}"
                 : $"To start this machine: {line.Typed("service start")}")]);
         }
     }
