@@ -19,6 +19,7 @@ internal sealed class TlsTransport(Socket socket, TlsConnection connection) : ID
     private int _unsentStart;
     private int _unsentEnd;
     private bool _isAtEnd;
+    private bool _isDisposed;
 
     /// <summary>Runs the handshake.</summary>
     internal void Open()
@@ -84,6 +85,8 @@ internal sealed class TlsTransport(Socket socket, TlsConnection connection) : ID
     /// <inheritdoc/>
     public void Dispose()
     {
+        if (_isDisposed) return;
+        _isDisposed = true;
         connection.End();
         try
         {
@@ -100,6 +103,7 @@ internal sealed class TlsTransport(Socket socket, TlsConnection connection) : ID
 
     private bool HasData()
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         if (_plainStart < _plainEnd) return true;
         int length = connection.Read(_plain);
         (_plainStart, _plainEnd) = (0, Math.Max(0, length));
@@ -117,6 +121,7 @@ internal sealed class TlsTransport(Socket socket, TlsConnection connection) : ID
 
     private int Encrypt(ReadOnlySpan<byte> bytes)
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         ReadOnlySpan<byte> part = bytes[..Math.Min(bytes.Length, TlsConnection.RecordBytes)];
         if (part.IsEmpty) return 0;
         if (!connection.Write(part)) throw Failed("SSL_write failed", connection.Fault);
