@@ -17,6 +17,7 @@ public sealed class VoterPolicyTests
     [InlineData("av arv av! a", "013")]
     [InlineData("av brv cv dr", "013")]
     [InlineData("a br cr dr e", "01234")]
+    [InlineData("av av brv cv drv! er! b", "01236")]
     [InlineData("av b", "01")]
     public void Voters_are_spread_over_machines_then_alive_then_members(string cluster, string expected) => Expect(cluster, expected);
 

@@ -8,7 +8,8 @@ namespace Hexad.Durability;
 
 /// <summary>
 /// Which nodes a primary wants as voters, and how it gets there: it adds one that has answered, and then removes one. The spread over
-/// zones counts most, then that over machines. A lost voter stays only while no machine without a voter has a node to offer.
+/// zones counts most, then that over machines. A lost voter stays only while no machine without a voter has a node to offer, and
+/// the others are on fewer than three machines.
 /// </summary>
 internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, LocalNode local, IShardHost host, IShardRouting routing)
 {
@@ -30,9 +31,11 @@ internal sealed class VoterPolicy(Tenure tenure, Heartbeats beats, LocalNode loc
         {
             // While a zone is down, a third machine in the other zones lets the shard survive the loss of one more machine.
             bool hasFreeMachine = left.Exists(peer => !isLost(peer) && chosen.TrueForAll(other => other.Machine != peer.Machine));
+            // Beside a lost voter, the loss of a machine with two of the five would stop the shard.
+            bool avoidsLost = hasFreeMachine || chosen.Where(peer => !isLost(peer)).DistinctBy(static peer => peer.Machine).Count() >= 3;
             List<Location> taken = chosen.ConvertAll(static other => other.Location);
             // The last criterion spreads the witnesses of different shards over the cluster.
-            Peer best = left.MinBy(peer => (peer.Id != primary, hasFreeMachine && isLost(peer), peer.Location.Crowding(taken), isLost(peer),
+            Peer best = left.MinBy(peer => (peer.Id != primary, avoidsLost && isLost(peer), peer.Location.Crowding(taken), isLost(peer),
                 peer.Primary != primary, !voters.Contains(peer.Id), peer.Id.Value.GetHashCode() ^ shard.Value.GetHashCode(), peer.Id));
             chosen.Add(best);
             left.Remove(best);
