@@ -148,8 +148,13 @@ internal sealed class PrimaryMarks(
         serving.Dispatcher.PropagatePending();
     }
 
-    private ClusterNode? OlderNode(bool wasChecked) =>
-        cluster.Machine.Nodes.All.FirstOrDefault(it => !it.InHandshake && !it.HasVersion05Features && (it.IsOlderHexad || !wasChecked));
+    // A cluster that keeps facts has checked its nodes. One that was lost before this node started is never heard here.
+    private ClusterNode? OlderNode(bool wasChecked)
+    {
+        bool keepsFacts = cluster.Machine.Nodes.All.Any(static it => it.KeepsFacts);
+        return cluster.Machine.Nodes.All.FirstOrDefault(it => !it.InHandshake && !it.HasVersion05Features
+            && (it.IsOlderHexad || !(wasChecked || (keepsFacts && it.IsMissing))));
+    }
 
     private bool IsAlignedWith(ShardRecord record) =>
         ReferenceEquals(_aligned.Record, record) && _aligned.MapVersion == _slots.Version;

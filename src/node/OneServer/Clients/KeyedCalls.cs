@@ -23,8 +23,8 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     public int? RestartableSlot { get; init; }
 
     /// <summary>Whether a node may know only one user and one setting of NO-TOUCH for a whole transaction.</summary>
-    public static bool HasOlderNodes(OneServerModule port) =>
-        !port.Calls.Nodes.All(static node => node.HasVersion06Features || node.InHandshake);
+    public static bool HasOlderNodes(OneServerModule port) => !port.Calls.Nodes.All(static node =>
+        node is { HasVersion06Features: true } or { InHandshake: true } or { IsMissing: true, ServesSlots: false });
 
     public void Add(int index, ClientCall request, int listedSlot)
     {
