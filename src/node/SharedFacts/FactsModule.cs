@@ -130,7 +130,7 @@ public sealed class FactsModule : IModule
     }
 
     /// <summary>Changes entries of the document if it still is as expected. Other nodes get the result within a second.</summary>
-    public void Amend(Amendment amendment, Action<Amended> done, Action<string> failed) => _amendments.Send(amendment, done, failed);
+    public void Amend(Amendment amendment, Action<Amended> done, Action<string> failed) => _amendments.SendForTool(amendment, done, failed);
 
     /// <inheritdoc/>
     public void Tick()

@@ -22,10 +22,11 @@ public sealed class EntryTests
         _region.Lose(_region[0]);
         Assert.Equal(Entry, Ask(2, "GET a"));
 
-        Assert.Equal(Ok, _region.Ask(_region[2], "CONFIG SET cluster-call-timeout 2000"));
         _region.Lose(_region[1]);
         Assert.StartsWith("-TRYAGAIN", Ask(2, "AMEND SET ab 3"));
+        long askedMs = _region.Net.NowMs;
         Assert.StartsWith("-TRYAGAIN", Ask(2, "GET a"));
+        Assert.InRange(_region.Net.NowMs - askedMs, 0, 4500);
         Assert.Equal(Entry, Ask(2, "COPY a"));
     }
 

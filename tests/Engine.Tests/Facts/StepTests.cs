@@ -50,7 +50,6 @@ public sealed class StepTests
         Assert.StartsWith("-STALE The record", Step(1, "FAILOVER", "any"));
         Assert.StartsWith("-STALE Another step", Ask(1, $"CLUSTER STEP manager 0 {Record(1)} FAILOVER"));
 
-        Assert.Equal(Ok, Ask(1, "CONFIG SET cluster-call-timeout 2000"));
         string lost = Id(2);
         _region.Lose(_region[0], _region[2]);
         Assert.StartsWith("-TRYAGAIN", Step(1, $"FORGET {lost}"));

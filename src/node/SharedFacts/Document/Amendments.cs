@@ -11,11 +11,16 @@ namespace Hexad.SharedFacts;
 /// <summary>The committed document after an amendment, which has changed nothing unless it <paramref name="HasFitted"/>.</summary>
 public sealed record Amended(SharedDocument Document, bool HasFitted);
 
-/// <summary>Sends amendments to the primary of slot 0, through its failovers and moves, for up to <c>cluster-call-timeout</c>.</summary>
+/// <summary>Sends amendments to the primary of slot 0, through its failovers and moves.</summary>
 internal sealed class Amendments(NodeState node, CallsModule calls, NodeCopy copy)
 {
+    // Tools wait five seconds for a reply, and have to learn the reason.
+    private const int ToolPatienceMs = 4_000;
+
     private const string NoOwner = "TRYAGAIN The primary of slot 0 orders this change, and is down, paused or older than version 0.6.0. "
-        + "Nothing was changed. After CLUSTER SETTINGS LOCAL, a connection changes users and options on its node alone";
+        + "Nothing was changed";
+
+    private const string LocalAdvice = ". After CLUSTER SETTINGS LOCAL, a connection changes users and options on its node alone";
 
     private const string Unknown = "TRYAGAIN The primary of slot 0 has not confirmed this change, which may still take effect";
 
@@ -23,17 +28,24 @@ internal sealed class Amendments(NodeState node, CallsModule calls, NodeCopy cop
 
     public bool HasRefused => _refused.Count > 0;
 
-    public void Send(Amendment amendment, Action<Amended> done, Action<string> failed)
+    /// <summary>Tries for up to <c>cluster-call-timeout</c>.</summary>
+    public void Send(Amendment amendment, Action<Amended> done, Action<string> failed) =>
+        Send(amendment, calls.TimeoutMs, NoOwner + LocalAdvice, done, failed);
+
+    public void SendForTool(Amendment amendment, Action<Amended> done, Action<string> failed) =>
+        Send(amendment, ToolPatienceMs, NoOwner, done, failed);
+
+    private void Send(Amendment amendment, int timeoutMs, string noOwner, Action<Amended> done, Action<string> failed)
     {
-        MonotonicMs deadline = node.Now.Monotonic + calls.TimeoutMs;
+        MonotonicMs deadline = node.Now.Monotonic + timeoutMs;
         var request = new RpcRequest(DocumentOwner.Topic, amendment.Encode()) { IsRepeatable = amendment.Values.Count == 0 };
         Attempt();
 
         void Attempt()
         {
-            if (node.Now.Monotonic > deadline) failed(NoOwner);
+            if (node.Now.Monotonic >= deadline) failed(noOwner);
             else if (calls.OwnerOf(0) is not { HasVersion06Features: true } owner) _refused.Enqueue(Attempt);
-            else calls.RequestFromNode(owner, request, Ended);
+            else calls.RequestFromNode(owner, request with { TimeoutMs = (int)(deadline - node.Now.Monotonic) }, Ended);
         }
 
         void Ended(RpcResponse response)
