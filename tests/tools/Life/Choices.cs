@@ -15,13 +15,20 @@ internal sealed class Choices
           --minutes N       begins lives for that long instead
           --episodes N      of each life (default: 4)
           --operations A,B  draws only these
+          --in-order        plays them in that order
           --faults A,B      draws only these, or none
+          --managed         the cluster runs itself (default: for each fifth seed, and if a named operation or fault needs it)
+          --unfenced        late steps of managers are taken without their checks, which must break a rule
           --group-keys N    the size of a key group that is moved (default: 30)
           --stories FOLDER  gets the story of each life that fails
           --verbose         prints the stories
           --log             in the simulator, also prints what the nodes log
           --twice           in the simulator, plays each life twice and compares
         """;
+
+    private static readonly Fault[] Known = [.. Life.Faults.All, .. FleetFaults.All];
+
+    private readonly bool _isManaged;
 
     /// <exception cref="FormatException">An argument is wrong.</exception>
     public Choices(string[] arguments)
@@ -37,7 +44,10 @@ internal sealed class Choices
                 case "--minutes": (Minutes, Lives) = (Number(), int.MaxValue); break;
                 case "--episodes": Episodes = Number(); break;
                 case "--operations": Operations = Named(Value(), Operation.Known, static each => each.Name); break;
-                case "--faults": Faults = Value() is not "none" and var names ? Named(names, Faults, static each => each.Name) : []; break;
+                case "--faults": Faults = Value() is not "none" and var names ? Named(names, Known, static each => each.Name) : []; break;
+                case "--in-order": IsInOrder = true; break;
+                case "--managed": _isManaged = true; break;
+                case "--unfenced": IsUnfenced = true; break;
                 case "--group-keys": GroupKeys = Number(); break;
                 case "--stories": Stories = Path.GetFullPath(Value()); break;
                 case "--verbose": IsVerbose = true; break;
@@ -47,6 +57,7 @@ internal sealed class Choices
             }
 
             if (option is "--episodes" or "--operations" or "--faults" or "--group-keys") Drawing += $" {option} {arguments[at]}";
+            if (option is "--in-order" or "--managed" or "--unfenced") Drawing += $" {option}";
 
             string Value() => ++at < arguments.Length ? arguments[at] : throw new FormatException($"{option} needs a value.");
             int Number() =>
@@ -66,9 +77,14 @@ internal sealed class Choices
 
     public int GroupKeys { get; } = 30;
 
-    public Operation[] Operations { get; } = Operation.All;
+    public bool IsInOrder { get; }
 
-    public Fault[] Faults { get; } = Life.Faults.All;
+    public bool IsUnfenced { get; }
+
+    /// <summary>Null unless some are named, like the faults.</summary>
+    public Operation[]? Operations { get; }
+
+    public Fault[]? Faults { get; }
 
     public string? Stories { get; }
 
@@ -80,6 +96,9 @@ internal sealed class Choices
 
     /// <summary>The options that decide what a seed draws.</summary>
     public string Drawing { get; } = "";
+
+    public bool IsManaged(ulong seed) => _isManaged || Faults?.Intersect(FleetFaults.All).Any() == true
+        || (Operations?.Intersect(FleetOperations.Own).Any() ?? (seed % 5 == 0));
 
     private static T[] Named<T>(string names, T[] all, Func<T, string> nameOf) =>
     [

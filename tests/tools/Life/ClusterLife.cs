@@ -21,8 +21,9 @@ internal sealed class ClusterLife
     public ClusterLife(IWorld world, ulong seed, Choices choices, Story story)
     {
         (World, Dice, _choices, _story) = (world, new Dice(seed), choices, story);
-        Settings = new Settings(Dice);
+        Settings = new Settings(Dice, choices.IsManaged(seed));
         (Source, Standby, Rehearsal) = (new Side(this, 1), new Side(this, 2), new Side(this, 3));
+        Fleet = choices.IsManaged(seed) ? new Fleet(this, Source) : null;
         (Operator, Backup) = (new Operator(this), new BackupService(this));
         (Writer, Reader) = (new Writer(this, Dice.Split()), new ChangeReader(this));
     }
@@ -35,6 +36,11 @@ internal sealed class ClusterLife
     public Settings Settings { get; }
 
     public int GroupKeys => _choices.GroupKeys;
+
+    public bool IsUnfenced => _choices.IsUnfenced;
+
+    /// <summary>Null unless a side is managed.</summary>
+    public Fleet? Fleet { get; }
 
     public Side Source { get; private set; }
 
@@ -87,6 +93,7 @@ internal sealed class ClusterLife
         }
         finally
         {
+            Fleet?.TellOutput();
             Writer.Stop();
             Reader.Stop();
             Episode.AwaitFaults();
@@ -136,9 +143,12 @@ internal sealed class ClusterLife
 
     private void Play(int number, Dice dice)
     {
-        Operation operation = dice.Weighted(_choices.Operations, static each => each.Weight);
-        Fault[] faults = [.. Enumerable.Range(0, _choices.Faults.Length == 0 ? 0 : dice.Of(0, 1, 1, 2, 2, 3))
-            .Select(_ => dice.Weighted(_choices.Faults, static each => each.Weight)).Distinct()];
+        Operation[] operations = _choices.Operations ?? (Fleet is null ? Operation.All : FleetOperations.All);
+        Fault[] possible = _choices.Faults ?? [.. Faults.All, .. Fleet is null ? [] : FleetFaults.All];
+        Operation operation = _choices.IsInOrder ? operations[(number - 1) % operations.Length]
+            : dice.Weighted(operations, static each => each.Weight);
+        Fault[] faults = [.. Enumerable.Range(0, possible.Length == 0 ? 0 : dice.Of(0, 1, 1, 2, 2, 3))
+            .Select(_ => dice.Weighted(possible, static each => each.Weight)).Distinct()];
         (Dice, Episode) = (dice, new Episode(number, string.Join(" + ", [operation.Name, .. faults.Select(static each => each.Name)])));
         _story.Begin(Episode);
         Expect([.. faults.Select(static fault => fault.Harm)]);
@@ -147,6 +157,7 @@ internal sealed class ClusterLife
         Ambient.Sleep(Strike.LeadMs);
         operation.Run(this);
         Episode.AwaitFaults();
+        Fleet?.Settle();
         Operator.Mend();
         Source.Tidy();
         Standby.Tidy();

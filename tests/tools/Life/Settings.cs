@@ -7,9 +7,9 @@ internal sealed class Settings
 
     private readonly string[] _drawn;
 
-    public Settings(Dice dice)
+    public Settings(Dice dice, bool isManaged)
     {
-        (IsSingleShard, SyncsAlways) = (dice.OneIn(5), !dice.OneIn(4));
+        (IsSingleShard, SyncsAlways) = (dice.OneIn(5) && !isManaged, !dice.OneIn(4) || isManaged);
         _drawn =
         [
             IsSingleShard ? "cluster-single-shard yes" : "cluster-databases 2",

@@ -13,6 +13,7 @@ internal sealed class Side
 {
     private readonly ClusterLife _life;
     private readonly int _network;
+    private readonly Dictionary<Machine, string> _ownOptions = [];
     private Machine[] _all = [];
     private Machine? _target;
 
@@ -39,11 +40,12 @@ internal sealed class Side
     private Machine[] Entries => [.. Machines.Except(Outsiders).Where(static machine => machine.Responds)];
 
     /// <summary>Starts empty nodes on new machines.</summary>
-    public Machine[] Add(int count)
+    public Machine[] Add(int count, string options = "")
     {
         Machine[] added = [.. Enumerable.Range(_all.Length + 1, count)
             .Select(number => _life.World.AddMachine($"10.{_network}.0.{number}", Balancer.Host))];
         (Outsiders, _all) = ([.. Outsiders, .. added], [.. _all, .. added]);
+        foreach (Machine machine in added) _ownOptions[machine] = options;
         Install(added);
         return added;
     }
@@ -52,7 +54,7 @@ internal sealed class Side
     public void Install(params Machine[] machines)
     {
         foreach (Machine machine in machines)
-            machine.Install(_life.Settings.Configuration(hasFence: _life.Operator.Knows("--cluster-fence")));
+            machine.Install(_life.Settings.Configuration(hasFence: _life.Operator.Knows("--cluster-fence")) + $"\n{_ownOptions[machine]}");
         foreach (Machine machine in machines) _life.Insist(machine.Endpoint, "PING");
     }
 

@@ -1,3 +1,5 @@
+using System.Linq;
+
 namespace Hexad.Life;
 
 /// <summary>Sets everything up.</summary>
@@ -6,7 +8,8 @@ internal static class Creation
     public static void Run(ClusterLife life)
     {
         life.Insist(life.Rehearsal.Add(1)[0].Endpoint, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
-        Create(life, life.Source, life.Source.Add(life.Settings.IsSingleShard ? 3 : life.Dice.Of(4, 4, 6)));
+        if (life.Fleet is { } fleet) fleet.Create();
+        else Create(life, life.Source, life.Source.Add(life.Settings.IsSingleShard ? 3 : life.Dice.Of(4, 4, 6)));
         life.Insist(life.Source.Balancer, "FT.CREATE", Contents.Index, "PREFIX", "1", $"{Key.Indexed}:", "SCHEMA", "title", "TEXT");
         life.Insist(life.Source.Balancer, Upkeep.LibraryLoad(Contents.Library, 0));
         life.Writer.Resume();
@@ -24,7 +27,7 @@ internal static class Creation
     {
         string groups = life.Settings.IsSingleShard ? "" : $" --cluster-key-group {Key.Grouped}={Key.Grouped}:";
         string verb = life.Dice.Of("create", "scale");
-        side.Outsiders = [];
+        side.Outsiders = [.. side.Outsiders.Except(machines)];
         life.Operator.Achieve(side, () => $"{verb} {Membership.Shape(life, machines)} --cluster-durable --cluster-changes{groups}");
     }
 }

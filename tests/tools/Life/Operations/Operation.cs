@@ -36,7 +36,7 @@ internal sealed record Operation(int Weight, Action<ClusterLife> Run)
     ];
 
     /// <summary>With those that are played only if they are named.</summary>
-    public static readonly Operation[] Known = [.. All, new(1, Upkeep.BackUpSettings)];
+    public static readonly Operation[] Known = [.. All, .. FleetOperations.Own, new(1, Upkeep.BackUpSettings)];
 
     public string Name => Run.Method.Name;
 }

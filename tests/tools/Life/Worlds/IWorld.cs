@@ -46,6 +46,9 @@ internal interface ITool
     /// <summary>Sends SIGTERM.</summary>
     void Terminate();
 
+    /// <summary>Sends SIGSTOP or SIGCONT.</summary>
+    void SetPaused(bool isPaused);
+
     /// <summary>Sends SIGKILL, and waits for the end.</summary>
     void Kill();
 }

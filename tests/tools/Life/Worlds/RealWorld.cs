@@ -172,6 +172,8 @@ internal sealed class RealProcess : ITool, IDisposable
 
     public bool WaitForExit(int timeoutMs) => _process.WaitForExit(timeoutMs);
 
+    public void SetPaused(bool isPaused) => Signal(isPaused ? "STOP" : "CONT");
+
     public void Terminate() => Signal("TERM");
 
     /// <summary>Does nothing if the process has just ended.</summary>

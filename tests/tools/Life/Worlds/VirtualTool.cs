@@ -23,10 +23,11 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
     private readonly Dictionary<PosixSignal, Action> _handlers = [];
     private int _threads;
     private int? _exitCode;
+    private bool _isPaused;
 
     public VirtualTool(VirtualWorld world, Func<Stream, int> main)
     {
-        _world = world;
+        (_world, Machine) = (world, world.Desk);
         Start(() =>
         {
             try
@@ -44,6 +45,12 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     /// <summary>What the kernel frees at the end.</summary>
     public List<IDisposable> Resources { get; } = [];
+
+    /// <summary>Where its connections begin.</summary>
+    public Simulator.Virtual.Machine Machine { get; set; }
+
+    /// <summary>Runs on the thread that is about to send these bytes.</summary>
+    public Action<Endpoint, byte[]>? BeforeSend { get; set; }
 
     public int? ExitCode => _threads == 0 ? _exitCode ?? KilledCode : null;
 
@@ -70,6 +77,8 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     public void Terminate() => _handlers.GetValueOrDefault(PosixSignal.SIGTERM, Kill)();
 
+    public void SetPaused(bool isPaused) => _isPaused = isPaused;
+
     public void Kill()
     {
         End(KilledCode);
@@ -79,6 +88,7 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
     public bool Wait(Func<bool>? condition, int timeoutMs)
     {
         if (!HasEnded && condition?.Invoke() != true) _world.Scheduler.Wait(() => HasEnded || condition?.Invoke() == true, timeoutMs);
+        if (_isPaused) _world.Scheduler.Wait(() => HasEnded || !_isPaused, Timeout.Infinite);
         return HasEnded ? throw new KilledException() : condition?.Invoke() == true;
     }
 
@@ -116,7 +126,7 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
         if (HasEnded) throw new KilledException();
         if (endpoint.SocketPath is { } path)
             endpoint = Resources.OfType<VirtualScratchFolder>().First(folder => folder.SocketPath == path).Endpoint;
-        return new VirtualTransport(this, _world.Desk, endpoint, options);
+        return new VirtualTransport(this, Machine, endpoint, options);
     }
 
     public IScratchFolder CreateScratchFolder() => new VirtualScratchFolder(this, _world);

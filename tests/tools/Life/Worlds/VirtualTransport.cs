@@ -12,11 +12,12 @@ internal sealed class VirtualTransport : IByteTransport, IStation
 {
     private readonly VirtualTool _tool;
     private readonly Socket _socket;
+    private readonly Endpoint _endpoint;
     private LinkFault? _fault;
 
     public VirtualTransport(VirtualTool tool, Simulator.Virtual.Machine machine, Endpoint endpoint, ConnectOptions options)
     {
-        (_tool, Machine, TimeoutMs) = (tool, machine, options.ReplyTimeoutMs);
+        (_tool, _endpoint, Machine, TimeoutMs) = (tool, endpoint, machine, options.ReplyTimeoutMs);
         _socket = new Socket(machine.World, this);
         tool.Resources.Add(this);
         _socket.Dial(new(endpoint.Host, endpoint.Port), options.ConnectTimeoutMs);
@@ -37,6 +38,7 @@ internal sealed class VirtualTransport : IByteTransport, IStation
 
     public void Send(ReadOnlySpan<byte> bytes)
     {
+        _tool.BeforeSend?.Invoke(_endpoint, bytes.ToArray());
         while (!bytes.IsEmpty)
         {
             Await(() => _socket.Room > 0 || !_socket.IsOpen);
