@@ -40,6 +40,31 @@ public sealed class TlsTests : TlsScene
 
     [Theory]
     [MemberData(nameof(Grounds))]
+    public void What_comes_during_a_long_step_follows_the_records_that_were_read_before_it(string ground)
+    {
+        const int FirstBytes = 40_000;
+        byte[] sent = [.. Enumerable.Range(0, FirstBytes + 1000).Select(static i => (byte)(i % 251))];
+        Action? duringStep = null;
+        using ScriptedNode node = Start(ground, n => n.OnReceived = (self, link, bytes) =>
+        {
+            link.Output.Write(bytes);
+            Interlocked.Exchange(ref duringStep, null)?.Invoke();
+            self.Send(link);
+        });
+        using SslStream client = Connect();
+        client.Write([0]);
+        Read(client, 1);
+        duringStep = () =>
+        {
+            client.Write(sent.AsSpan(FirstBytes));
+            node.Host.Pump();
+        };
+        node.InOneWake(() => client.Write(sent.AsSpan(0, FirstBytes)));
+        Assert.Equal(sent, Read(client, sent.Length));
+    }
+
+    [Theory]
+    [MemberData(nameof(Grounds))]
     public void What_OpenSSL_has_already_is_delivered_when_the_node_reads_again(string ground)
     {
         Link? stopped = null;

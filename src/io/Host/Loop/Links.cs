@@ -382,6 +382,7 @@ internal sealed class Links : IDisposable
             return;
         }
 
+        if (state.Tls?.SkipsRead() == true) return;
         DeliverUnread(state, now);
         if (state is not { Phase: LinkPhase.Open, Reading: true }) return;
         byte[] buffer = BufferOf(depth);

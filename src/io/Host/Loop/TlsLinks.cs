@@ -163,15 +163,19 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     /// <summary>Decrypts received bytes and delivers them to the node.</summary>
     internal void Receive(LinkState state, ReadOnlySpan<byte> received, StepTime now, int depth)
     {
-        TlsConnection connection = state.Tls!.Connection;
-        while (!received.IsEmpty && !state.Tls.HasCloseNotify)
+        TlsLink tls = state.Tls!;
+        while (!received.IsEmpty && !tls.HasCloseNotify)
         {
             // In parts, so that the buffer of OpenSSL stays short.
             int part = Math.Min(received.Length, TlsConnection.RecordBytes + TlsConnection.OverheadBytes);
-            connection.Feed(received[..part]);
+            tls.Connection.Feed(received[..part]);
             received = received[part..];
+            tls.HasUnfedInput = !received.IsEmpty;
             if (!Deliver(state, now, depth)) return;
         }
+
+        if (tls.HasSkippedRead) _sockets.Watch(state.Socket, state.Reading, state.AwaitsRoom);
+        tls.HasUnfedInput = tls.HasSkippedRead = false;
     }
 
     /// <summary>Delivers what has been received already. Returns whether the connection is still open.</summary>
