@@ -268,7 +268,9 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     {
         if (Disk.Find(path) is not { } file) return Fail(work, FileFault.NotFound);
         int from = (int)Math.Min(work.Offset, file.Length);
-        int most = IsSlowRead(work) ? Math.Min(work.MaxBytes, Math.Max(16, file.Length / SlowPieces)) : work.MaxBytes;
+        // A real host reads less only at the end of a file, so the change log takes a short block for a file that was cut.
+        bool isShort = IsSlowRead(work) && work.Worker != Worker.Changes;
+        int most = isShort ? Math.Min(work.MaxBytes, Math.Max(16, file.Length / SlowPieces)) : work.MaxBytes;
         work.Result = process.Occupant.Reading(path, file.Bytes.Slice(from, Math.Min(most, file.Length - from)).ToArray());
         work.Size = file.Length;
         return true;
