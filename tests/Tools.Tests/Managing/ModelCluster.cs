@@ -42,7 +42,7 @@ internal sealed class ModelCluster
     public const int DelayMs = 600_000;
     private const int RoundMs = 1000;
 
-    private Manager _manager = new([], CommandText.Plain);
+    private ManagedReconciler _manager = new([], CommandText.Plain);
     private int _shardCount;
 
     /// <summary>Machines have one letter. A shard is the letters of its members, the primary first.</summary>
@@ -95,7 +95,7 @@ internal sealed class ModelCluster
             Promote(successor);
     }
 
-    public void ReplaceManager() => _manager = new Manager(_manager.LostIds, CommandText.Plain);
+    public void ReplaceManager() => _manager = new ManagedReconciler(_manager.LostIds, CommandText.Plain);
 
     /// <summary>Lets the manager work until only time or an operator can help.</summary>
     public Decision Settle()

@@ -13,7 +13,7 @@ using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>Runs the <see cref="Manager"/> beside some nodes. It may start before they do, and before their cluster has a goal.</summary>
+/// <summary>Runs the <see cref="ManagedReconciler"/> beside some nodes. It may start before they do, or have a goal.</summary>
 public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credentials> credentials, ClusterLog log)
 {
     private const int ShortestPauseMs = 50, GlanceMs = 1000, LongestPauseMs = 15_000;

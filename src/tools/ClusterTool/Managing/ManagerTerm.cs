@@ -16,7 +16,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
     private readonly NodeWatch _watch = new(credentials);
     private readonly Dictionary<string, long[]?> _slotBytes = [];
     private long _measuredMs;
-    private Manager? _manager;
+    private ManagedReconciler? _manager;
 
     /// <summary>Decides and acts once. Null if the decision was outdated before it was committed.</summary>
     /// <exception cref="FactsException">The shard of slot 0 commits nothing.</exception>
@@ -25,7 +25,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         Dictionary<string, string> entries = facts.Read(ClusterGoal.Prefix);
         if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal || goal.IsPaused(Ambient.UnixMs)) return null;
         var stored = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry));
-        _manager ??= new Manager(stored?.LostIds ?? [], commands);
+        _manager ??= new ManagedReconciler(stored?.LostIds ?? [], commands);
         string stepId = Convert.ToHexStringLower(Ambient.RandomBytes(12));
         Decision decision = Decide(goal, leaderId, new Fence(ManagerStatus.StepEntry, stepId));
         ManagerStatus status = ManagerStatus.Of(decision, Ambient.UnixMs) with { LostIds = _manager.LostIds };

@@ -7,7 +7,7 @@ namespace Hexad.Control;
 /// The decisions of one manager, from the time at which it has become active. It remembers the health of the nodes and its attempts, and no
 /// plan. <see cref="ManagerRound"/> has the rules.
 /// </summary>
-public sealed class Manager(IEnumerable<string> lostIds, CommandText commands)
+public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText commands)
 {
     private const int FirstBackoffMs = 500, LongestBackoffMs = 60_000;
 
