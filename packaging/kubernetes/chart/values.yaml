@@ -14,6 +14,15 @@ durable: false
 # adds them if no key would change its slot.
 keyGroups: []
 
+# The manager replaces the copies of lost pods: docs/operations/repair.md. It needs durable. Before you switch it off here, run
+# "hexad cli --cluster manage HOST:PORT off".
+manager:
+  enabled: false
+  # More pods, which have no data until one is needed.
+  spares: 1
+  # How long a pod may be silent before a spare takes its place.
+  delay: 10m
+
 # The log of changes, which needs durable. Only "hexad cli --cluster changes HOST:PORT off" switches it off.
 changes:
   enabled: false

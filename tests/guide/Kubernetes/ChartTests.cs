@@ -92,6 +92,19 @@ public sealed partial class ChartTests
     }
 
     [Fact]
+    public void With_the_manager_each_pod_runs_one_and_the_jobs_leave_spares()
+    {
+        List<object> objects = Chart.Render("durable=true,manager.enabled=true,manager.spares=2,auth.secret=a,tls.secret=t");
+        V1StatefulSetSpec set = objects.OfType<V1StatefulSet>().Single().Spec;
+        V1Container manager = set.Template.Spec.Containers[1];
+        Assert.Equal((8, "REDISCLI_AUTH", "tls"), (set.Replicas, manager.Env.Single().Name, manager.VolumeMounts.Single().Name));
+        Assert.Matches("^trib manage --tls .* 127.0.0.1:6379 run$", string.Join(' ', manager.Args));
+        Assert.All([Chart.Job(objects), Chart.Jobs(objects, "pre-upgrade")[^1]],
+            static job => Assert.Matches("--spare-nodes 2 --delay 10m .* hexad-7.hexad:6379$", string.Join(' ', Arguments(job))));
+        Assert.Single(Chart.Render("manager=null").OfType<V1StatefulSet>().Single().Spec.Template.Spec.Containers);
+    }
+
+    [Fact]
     public void The_choice_for_unknown_outcomes_reaches_only_new_pods()
     {
         List<object> objects = Chart.Render("oneServer.unknownOutcome=close");
@@ -160,6 +173,7 @@ public sealed partial class ChartTests
     [InlineData("keyGroups={bull:*}", "/keyGroups")]
     [InlineData("resources.limits.memory=1GB", "/resources/limits/memory")]
     [InlineData("config.save=a\nport 1", "/config/save")]
+    [InlineData("manager.enabled=true", "manager.enabled needs durable")]
     [InlineData("changes.enabled=true", "changes.enabled needs durable")]
     [InlineData("durable=true,backup.enabled=true", "backup.enabled needs changes.enabled")]
     [InlineData("backup.maxAge=7", "/backup/maxAge")]

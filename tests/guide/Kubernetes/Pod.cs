@@ -40,7 +40,7 @@ internal sealed class Pod
     /// <summary>Its address, once it has one.</summary>
     public string Address => _network.AddressOf(_sandbox);
 
-    /// <summary>The process of its latest container.</summary>
+    /// <summary>The process of its first container.</summary>
     public int ProcessId { get; private set; }
 
     public bool IsDeleted => _deleted.Task.IsCompleted;
@@ -48,7 +48,7 @@ internal sealed class Pod
     /// <summary>What has gone wrong with a container that is meant to keep running, or with this stand-in; null if nothing has.</summary>
     public string? Fault { get; private set; }
 
-    private V1Container Main => Definition.Spec.Containers.Single();
+    private V1Container Main => Definition.Spec.Containers[0];
 
     public void Delete() => _deleted.TrySetResult();
 
@@ -76,7 +76,7 @@ internal sealed class Pod
         {
             _sandbox = _network.Add();
             Report("Pending", isReady: false);
-            bool hasSucceeded = (Definition.Spec.InitContainers ?? []).All(RunWithRestarts) && RunWithRestarts(Main);
+            bool hasSucceeded = (Definition.Spec.InitContainers ?? []).All(RunWithRestarts) && RunContainers();
             PodNetwork.Remove(_sandbox);
             Report(hasSucceeded ? "Succeeded" : "Failed", isReady: false);
             _deleted.Task.Wait();
@@ -89,6 +89,13 @@ internal sealed class Pod
         }
     }
 
+    private bool RunContainers()
+    {
+        Task<bool>[] running = [.. Definition.Spec.Containers.Select(container =>
+            Task.Factory.StartNew(() => RunWithRestarts(container), default, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
+        return Task.WhenAll(running).Result.All(static hasSucceeded => hasSucceeded);
+    }
+
     private bool RunWithRestarts(V1Container container)
     {
         string policy = Definition.Spec.RestartPolicy;
@@ -96,7 +103,7 @@ internal sealed class Pod
         {
             if (TryPrepare(container) is not { } launch) continue;
             int code = Run(container, launch);
-            bool isServer = policy == "Always" && container == Main;
+            bool isServer = policy == "Always" && Definition.Spec.Containers.Contains(container);
             if (isServer ? code != 0 || !IsDeleted : policy == "Always" && code != 0 && !IsDeleted)
                 Fault = $"{container.Name} has ended with the code {code}";
             if (IsDeleted || policy == "Never" || (code == 0 && !isServer)) return code == 0;
@@ -123,7 +130,7 @@ internal sealed class Pod
     {
         File.AppendAllText(Log, $"kubelet: {DateTime.UtcNow:T} {container.Name} starts at {Address} on {Definition.Spec.NodeName}\n");
         using Process process = PodNetwork.Start(_sandbox, launch, Log);
-        ProcessId = process.Id;
+        if (container == Main) ProcessId = process.Id;
         if (container == Main) Report("Running", isReady: container.ReadinessProbe is null);
         Watch(container, process);
         // The process may have ended meanwhile, so the signal may fail.

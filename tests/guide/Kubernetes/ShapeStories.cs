@@ -51,6 +51,22 @@ public sealed class ShapeStories
     });
 
     [Fact(Explicit = true)]
+    public void A_managed_cluster_replaces_a_lost_pod() => Story.Run("managed", static story =>
+    {
+        using var authority = new Certificates();
+        story.Secure(authority);
+        story.Upgrade("install 3 × 2 and a spare", 3, 1, "durable=true", "manager.enabled=true", "manager.delay=10s");
+        story.Upgrade("shrink to 2 × 2 with a rolling update", 2, 1, "config.maxmemory=500mb");
+        string? Field(int pod, string name) => InfoText.Field(story.Ask(pod, "INFO", "durability").Text, $"durability_{name}");
+        int spare = story.Pods.Keys.Single(pod => Field(pod, "slots") is null or "");
+        story.Step("the pod of the active manager is lost", () =>
+        {
+            story.Tenant.MakePending(story.Pods.Keys.Single(pod => Field(pod, "state") == "primary" && Field(pod, "slots") is ['0', ..]));
+            story.Tenant.Await(() => Field(spare, "state") == "in-sync", "the spare has its copy");
+        });
+    });
+
+    [Fact(Explicit = true)]
     public void A_durable_cluster_loses_pods_and_volumes() => Story.Run("losses", static story =>
     {
         Tenant tenant = story.Tenant;

@@ -116,7 +116,8 @@ internal sealed class Story
     public void AssertShape(int shards, int replicas)
     {
         Dictionary<int, Pod> pods = Pods;
-        Assert.Equal(shards * (replicas + 1), pods.Count);
+        int spares = _values.Contains("manager.enabled=true") ? 1 : 0;
+        Assert.Equal((shards * (replicas + 1)) + spares, pods.Count);
         Dictionary<string, string> machines =
             pods.ToDictionary(pod => Ask(pod.Key, "CLUSTER", "MYID").Text, static pod => pod.Value.Definition.Spec.NodeName);
         foreach (int pod in pods.Keys)
@@ -124,8 +125,10 @@ internal sealed class Story
             string[][] nodes = [.. Ask(pod, "CLUSTER", "NODES").Text.TrimEnd().Split('\n').Select(static line => line.Split(' '))];
             Assert.Equal(machines.Keys.Order(), nodes.Select(static node => node[0]).Order());
             Assert.Equal(shards, nodes.Count(static node => node.Length > 8));
-            Assert.All(nodes.GroupBy(static node => node[3] == "-" ? node[0] : node[3]),
+            Assert.All(nodes.GroupBy(static node => node[3] == "-" ? node[0] : node[3])
+                    .Where(static shard => shard.Any(static node => node.Length > 8)),
                 shard => Assert.Equal(replicas + 1, shard.Select(node => machines[node[0]]).Distinct().Count()));
+            if (nodes.Any(static node => node is [_, _, "myself,master", _, _, _, _, _])) continue;
             string info = Ask(pod, "INFO", "durability").Text;
             Assert.Equal(_values.Contains("durable=true") ? "on" : "off", InfoText.Field(info, "durability_mode"));
             Assert.Empty((InfoText.Field(info, "durability_voters")?.Split(',') ?? []).Except(machines.Keys));

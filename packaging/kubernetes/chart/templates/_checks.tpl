@@ -9,8 +9,11 @@
 {{- if and .Values.singleShard (ne (int .Values.shards) 1) -}}
   {{- fail "singleShard needs shards: 1, and replicas: 2 or more" -}}
 {{- end -}}
-{{- if lt (int (include "hexad.pods" .)) 3 -}}
+{{- if lt (mul .Values.shards (add1 .Values.replicas)) 3 -}}
   {{- fail "A cluster needs three pods or more, so that a majority outlives each one: raise shards or replicas" -}}
+{{- end -}}
+{{- if and (include "hexad.managed" .) (or .Values.singleShard (not .Values.durable) (gt (int (include "hexad.pods" .)) 300)) -}}
+  {{- fail "manager.enabled needs durable: true, singleShard: false, and at most 300 pods" -}}
 {{- end -}}
 {{- $logsChanges := (default dict .Values.changes).enabled -}}
 {{- if and $logsChanges (not .Values.durable) -}}

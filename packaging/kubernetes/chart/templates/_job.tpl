@@ -24,6 +24,12 @@ template:
           - {{ int .Values.patienceSeconds | quote }}
           - --uptime
           - {{ include "hexad.uptime" . | quote }}
+          {{- if include "hexad.managed" . }}
+          - --spare-nodes
+          - {{ include "hexad.spares" . | quote }}
+          - --delay
+          - {{ dig "delay" "10m" .Values.manager | quote }}
+          {{- end }}
           {{- if .Values.allowEviction }}
           - --allow-eviction
           {{- end }}
@@ -31,13 +37,7 @@ template:
           - --accept-gap
           {{- end }}
           {{- if .Values.tls.secret }}
-          - --tls
-          - --cacert
-          - /etc/hexad-tls/ca.crt
-          - --cert
-          - /etc/hexad-tls/tls.crt
-          - --key
-          - /etc/hexad-tls/tls.key
+          {{- include "hexad.tlsArguments" . | nindent 10 }}
           {{- end }}
           {{- $name := .Release.Name }}
           {{- range until (int (include "hexad.pods" .)) }}
@@ -80,6 +80,16 @@ labels:
 annotations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
+{{- end -}}
+
+{{- define "hexad.tlsArguments" -}}
+- --tls
+- --cacert
+- /etc/hexad-tls/ca.crt
+- --cert
+- /etc/hexad-tls/tls.crt
+- --key
+- /etc/hexad-tls/tls.key
 {{- end -}}
 
 {{- define "hexad.jobResources" -}}

@@ -1,6 +1,6 @@
 {{/* The number of pods. */}}
 {{- define "hexad.pods" -}}
-{{ mul .Values.shards (add1 .Values.replicas) }}
+{{ mul .Values.shards (add1 .Values.replicas) | add (include "hexad.spares" .) }}
 {{- end -}}
 
 {{/* Unless the value is set, an upgrade keeps what the release has. It asks the StatefulSet, since it may have no right to read a Role. */}}
@@ -355,6 +355,9 @@ spec:
         - name: standby
           mountPath: /etc/hexad-standby
         {{- end }}
+    {{- if include "hexad.managed" . }}
+    {{- include "hexad.managerContainer" . | nindent 4 }}
+    {{- end }}
   volumes:
     - name: config
       {{- if .Values.plainManifests }}
