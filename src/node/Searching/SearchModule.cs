@@ -148,12 +148,17 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
     // A stream or a log has what was decided for this shard. Any other call in a sharded cluster needs the other shards.
     private Caller? CallerOf(ref CommandContext call, Session session, bool mayRunLate = false)
     {
-        bool isRepeated = Indexes.IsLoading || (Serving.Dispatcher.ClientOf(session).Flags & SessionFlags.Primary) != 0;
+        bool isRepeated = Indexes.IsLoading || (Serving.Dispatcher.ClientOf(session).Flags & SessionFlags.Primary) != 0
+            || IsImport(session);
         bool mayWait = MayWait(call, session, mayRunLate);
         if (Cluster is null || mayWait || isRepeated) return new Caller(Serving, session, call.Reply, mayWait) { IsRepeated = isRepeated };
         call.Reply.Error(SearchErrors.CannotWait);
         return null;
     }
+
+    // The owner of slot 0 runs the definitions of an imported server, and the other shards take them from it.
+    private bool IsImport(Session? session) =>
+        session is not null && session == Serving.Part.Session && Serving.Standby is { IsImporting: true };
 
     private bool MayWait(in CommandContext call, Session session, bool mayRunLate = false) =>
         call.MayBlock || (Cluster is not null && WaitsInExec.Allows(Serving.Transactions, session, mayRunLate));
@@ -173,8 +178,9 @@ public sealed class SearchModule : IModule, IMemoryUser, IDisposable
             return;
         }
 
+        if (Cluster is not null && IsImport(caller.Session)) Definitions.Merge(Definitions.Stamp(change.Entries));
         // The deletions of documents are propagated one by one.
-        Definitions.Overwrite(change.Entries,
+        else Definitions.Overwrite(change.Entries,
             kind == ChangeKind.Drop ? ["FT.DROPINDEX"u8.ToArray(), call.Arguments[1], "_FORCEKEEPDOCS"u8.ToArray()] : call.Arguments);
         caller.EndWrite(reply => CatalogChange.Reply(reply, kind, change.Entries.Count));
     }

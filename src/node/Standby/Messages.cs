@@ -141,8 +141,8 @@ internal sealed record Report(ShardReport Shard, int CopiedSlots, Progress Progr
     private static Report? Decode(byte[] body)
     {
         var fields = new FieldReader(body);
-        var shard = new ShardReport((StandbyRole)fields.UpTo((int)StandbyRole.Sealed), StandbySource.Read(ref fields), new(fields.Number()),
-            new(fields.Number()), new(fields.Number()), new(fields.Number()));
+        var shard = new ShardReport((StandbyRole)fields.UpTo((int)StandbyRole.Importing), StandbySource.Read(ref fields),
+            new(fields.Number()), new(fields.Number()), new(fields.Number()), new(fields.Number()));
         fields.Require(shard.Source is not null || !(shard.Role.IsStandby() || shard.Role == StandbyRole.Promoted));
         var report = new Report(shard, fields.UpTo(ushort.MaxValue),
             new Progress(fields.Number(), fields.Number(), fields.Number(), (Cause)fields.UpTo((int)Cause.Diverged), fields.Utf8Text()),

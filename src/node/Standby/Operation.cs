@@ -24,7 +24,7 @@ namespace Hexad.Standby;
 
 internal sealed class Operation(NodeState node, ServingModule serving, CallsModule calls, Session session, StandbyRule disabled)
 {
-    private const int PollMs = 10, DismissMs = 200;
+    private const int PollMs = 10, DismissMs = 200, ImportMs = 5_000, ImportBytesPerMs = 5_000;
     private const string Sealing = "Writes are refused, and transactions have yet to end";
 
     private readonly MonotonicMs _deadline = node.Now.Monotonic + calls.TimeoutMs;
@@ -139,6 +139,28 @@ internal sealed class Operation(NodeState node, ServingModule serving, CallsModu
     public void Unseal() => CheckAndSend(new Order(OrderKind.Unseal), _ => Ok());
 
     public void Reset() => Send(new Order(OrderKind.Reset), _ => Ok());
+
+    /// <summary>Passes each <see cref="ImportOrder"/> to its shard, and replies with the reports.</summary>
+    public void Import(List<(int Slot, byte[] Body)> orders)
+    {
+        (byte[][] reports, int left) = (new byte[orders.Count][], orders.Count);
+        foreach ((int index, (int slot, byte[] body)) in orders.Index())
+        {
+            int timeoutMs = Math.Max(ImportMs, calls.TimeoutMs) + body.Length / ImportBytesPerMs;
+            calls.RequestFromSlot(slot, new RpcRequest(Imports.Topic, body) { IsRepeatable = true, TimeoutMs = timeoutMs }, response =>
+            {
+                reports[index] = response.Body;
+                if (response.Error is { } error) Fail(error);
+                else if (--left == 0) End(WriteReports);
+            });
+        }
+
+        void WriteReports(ReplyWriter reply)
+        {
+            reply.Array(reports.Length);
+            foreach (byte[] report in reports) reply.Bulk(report);
+        }
+    }
 
     /// <summary>With an address, each node also tries whether it could follow that.</summary>
     public void Nodes(Endpoint address) => AskEach(NodeChecks.Request(address), answers => End(reply =>

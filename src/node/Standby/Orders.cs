@@ -65,6 +65,7 @@ internal sealed class Orders(
 
     private string? WhyNot(Order order, StandbyShard rules) => order.Kind switch
     {
+        not OrderKind.Report when State.Role == StandbyRole.Importing => "ERR This cluster imports from a server. Finish or cancel that",
         OrderKind.Follow or OrderKind.FollowAfter or OrderKind.Replace or OrderKind.Discard => WhyNoFollow(order, rules),
         OrderKind.Stop => State.Role == StandbyRole.Copying ? Incomplete
             : State.Role.IsStandby() || State.Role == StandbyRole.Promoted ? null : NoStandby,

@@ -20,6 +20,7 @@ internal sealed class SlotHandover(StorageModule storage, ChangesModule changes,
         StandbyRole.Copying => "the standby has yet to finish its first copy",
         StandbyRole.Stopped => "the standby has been stopped for a promotion",
         StandbyRole.Sealing or StandbyRole.Sealed => "this cluster is handing its role to its standby",
+        StandbyRole.Importing => "this cluster imports from a server, until the cut-over",
         _ => null,
     };
 

@@ -95,6 +95,20 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
         return ApplyOutcome.Applied;
     }
 
+    /// <summary>Runs a command that shows a value or the functions, and adds its reply. Returns an error, or null.</summary>
+    public string? Read(in Arguments call, int database, FieldWriter replies, int maxBytes)
+    {
+        if (call.Count == 0 || node.Commands.Find(call) is not { FullName: "dump" or "pexpiretime" or "function|list" } row
+            || !row.Accepts(call.Count))
+            return "An import cannot read with this command";
+        if (database >= node.Databases.VisibleCount) return $"The source uses database {database}, which this node lacks";
+        store.Session.Db = node.Databases[database].With(ExpiredKeys.Ignore);
+        OutputQueue reply = serving.Part.Call(row, call, slot: 0, key: default, isRepeated: false, maxBytes - replies.Length);
+        if (replies.Length + reply.Length >= maxBytes) return $"Values of more than {maxBytes} bytes cannot be read at once";
+        replies.RawPiece(reply.ToArray());
+        return null;
+    }
+
     /// <summary>Deletes the keys of slots in all databases.</summary>
     public void Empty(SlotRanges slots)
     {
@@ -126,21 +140,23 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
         return keys.MoveNext() ? keys.SlotBy(node.KeySlots) : 0;
     }
 
-    private Arguments Parse(ReadOnlySpan<byte> command)
+    /// <summary>The arguments are valid until the next command is parsed.</summary>
+    public Arguments Parse(ReadOnlySpan<byte> command)
     {
         _parser.Reset();
         _parser.Parse(command, Limits);
         return _parser.Count == 0 ? default : _parser.Request(0, command);
     }
 
-    private string? WhyUnfit(in Arguments call, int database, out CommandRow row)
+    public string? WhyUnfit(in Arguments call, int database, out CommandRow row)
     {
         // A large write in the log of an older release keeps the name that its client has used.
-        row = (call.Count == 0 ? null : node.Commands.Find(call) ?? node.Names.Find(call))!;
+        row = (call.Count == 0 ? null : node.Commands.Find(call) ?? node.Names.Find(call) ?? node.Names.FindLogged(call))!;
         if (row is null || !row.Accepts(call.Count))
         {
             string name = call.Count == 0 ? "" : Encoding.Latin1.GetString(call[0][..Math.Min(call[0].Length, 64)]);
-            return $"The source has a change with the command {name}, which this node does not know. Upgrade the standby";
+            return $"The source has a change with the command {name}, which this node does not know"
+                + (store.State.Role == StandbyRole.Importing ? "" : ". Upgrade the standby");
         }
 
         bool isChange = ChangesModule.IsChange(row) && !row.Has(Traits.MigratesKeys) && (row.Flags & Flags.RunsScript) == 0;
@@ -149,7 +165,7 @@ internal sealed class SourceWrites(NodeState node, ServingModule serving, SlotMi
             : null;
     }
 
-    private string? Run(CommandRow row, in Arguments call, int database, int slot)
+    public string? Run(CommandRow row, in Arguments call, int database, int slot)
     {
         EndFlush();
         store.Session.Db = node.Databases[database].With(ExpiredKeys.Ignore);

@@ -1,5 +1,6 @@
 // The commands of a standby: one for operators and tools, and the one that carries its records in the stream and the log.
 using System;
+using System.Collections.Generic;
 using System.Text;
 using Hexad.ChangeRules;
 using Hexad.Clustering;
@@ -7,6 +8,7 @@ using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
+using Hexad.Wire;
 
 namespace Hexad.Standby;
 
@@ -19,7 +21,8 @@ public static class StandbyCommands
             + "FOLLOW follow:{host port:integer [start:(AFTER stamp:integer | REPLACE | FORCE)]} | STOP | "
             + "promote:{promote-token:PROMOTE [how:(ATLEAST stamp:integer | FORCE)]} | "
             + "seal:{seal-token:SEAL [FOR successor:{host port:integer id:integer}]} | UNSEAL | RESET | "
-            + "FENCE fence:{host port:integer} | NOFENCE | nodes:{nodes-token:NODES [source:{host port:integer}]})",
+            + "FENCE fence:{host port:integer} | NOFENCE | nodes:{nodes-token:NODES [source:{host port:integer}]} | "
+            + "import:{import-token:IMPORT piece+})",
         Summary = "Makes the whole cluster follow another one, promotes it, or ends its writes for a planned switch.",
         Complexity = "O(N) where N is the number of shards.", Tips = "nondeterministic_output", Traits = Traits.ActsOnCluster)]
     public static void Operate(ref CommandContext call, Session session, ClusterModule? cluster, StandbyModule? standby)
@@ -65,6 +68,7 @@ public static class StandbyCommands
     private static Action<Operation>? StepOf(ref CommandContext call)
     {
         ChangeStamp stamp = default;
+        if (call.Count > 3 && call.IsKeyword(2, "IMPORT"u8)) return ImportOf(ref call);
         if (call.Count == 5 && call.IsKeyword(2, "DESCRIBE"u8))
             return TryAddress(ref call, 3, out Endpoint address) ? operation => operation.Describe(address) : null;
         if (call.Count == 5 && call.IsKeyword(2, "NODES"u8))
@@ -103,6 +107,19 @@ public static class StandbyCommands
             : null;
         if (plain is null) call.Reply.Error(ErrorReplies.Syntax);
         return plain;
+    }
+
+    // Pairs of a slot and an order, cut into pieces that any proto-max-bulk-len admits.
+    private static Action<Operation>? ImportOf(ref CommandContext call)
+    {
+        var joined = new FieldWriter();
+        for (int i = 3; i < call.Count; i++) joined.Raw(call[i]);
+        var fields = new FieldReader(joined.Written);
+        List<(int, byte[])> orders = [];
+        while (fields.HasMore && orders.Count < SlotIndex.Count) orders.Add((fields.Slot(), fields.Bytes().ToArray()));
+        if (fields.IsComplete && orders.Count > 0) return operation => operation.Import(orders);
+        call.Reply.Error("ERR These are no orders of hexad cli --cluster import"u8);
+        return null;
     }
 
     private static StandbySource? SuccessorAt(ref CommandContext call, int index) =>

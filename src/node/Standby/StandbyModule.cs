@@ -4,6 +4,7 @@
 //   a primary     Follower: source ─▶ FirstCopy, or the window ─▶ SourceWrites ─▶ the stream ─▶ its replicas
 //                 Survey: how far have all shards stored?
 //                 SourceWatch: does the source's data fit?      Fence: seals the former source after a promotion
+//                 Imports: the writes of a Redis server, which a tool follows
 //   each node     NodeChecks before a switch, and FormerClients after it
 //   each member   ShardStore: the records
 //
@@ -71,6 +72,7 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         _fence = new Fence(node, serving, _store);
         _store.Sealing += _clients.Begin;
         calls.Handle(Order.Topic, _orders.Serve);
+        calls.Handle(Imports.Topic, new Imports(node, serving, storage, calls, migrations, _store, writes).Serve);
         calls.Handle(NodeChecks.Topic, _checks.Serve);
         calls.Handle(FormerClients.Topic, rpc =>
         {
@@ -100,7 +102,8 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         get;
         set
         {
-            if (field?.Role.AcceptsWrites() == true && value?.Role.AcceptsWrites() == false && value.Role != StandbyRole.Copying)
+            if (field?.Role.AcceptsWrites() == true && value?.Role.AcceptsWrites() == false
+                && value.Role is not (StandbyRole.Copying or StandbyRole.Importing))
                 _clients.Begin();
             (field, _node.OtherShardsRefuseWrites) = (value, value?.Role.AcceptsWrites() == false);
         }
@@ -130,7 +133,9 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
     // The window has a limit of its own, and shrinks only while the other shards go on.
     long IMemoryUser.UncountedBytes => State.WindowBytes;
 
-    bool IStandby.TakesDefinitions => State.Role is StandbyRole.Following or StandbyRole.Stopped;
+    bool IStandby.TakesDefinitions => State.Role is StandbyRole.Following or StandbyRole.Stopped or StandbyRole.Importing;
+
+    bool IStandby.IsImporting => State.Role == StandbyRole.Importing;
 
     string? IStandby.WhyNoMove => _handover.WhyNoMove;
 
@@ -172,13 +177,16 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
     {
         if (_store.Rules is not { } rules || !_store.MayWrite) return false;
         bool keepsRole = ofOthers.Role.IsStandby() ? State.Role.IsStandby() && ofOthers.Source!.HasLogOf(State.Source)
-            : ofOthers.Role.IsSealed() ? State.Role.IsSealed() : State.Role.AcceptsWrites();
+            : ofOthers.Role.IsSealed() ? State.Role.IsSealed()
+            // The import has ended for a shard with keys, which is ahead of the other in the cut-over.
+            : State.Role.AcceptsWrites() && (ofOthers.Role != StandbyRole.Importing || _node.Databases.KeyCount > 0);
         if (keepsRole) return true;
         _store.InUnit(() =>
         {
             rules.Leave();
             if (ofOthers.Role.IsStandby()) rules.Follow(ofOthers.Source!);
             else if (ofOthers.Role.IsSealed()) rules.Seal(ofOthers.Source);
+            else if (ofOthers.Role == StandbyRole.Importing) rules.Import(ofOthers.Source!, ImportMark.None);
         });
         return true;
     }
@@ -198,6 +206,12 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
 
         if (State.Source is not { } source) return;
         text.Line("standby_source", AddressOf(source));
+        if (State.Role == StandbyRole.Importing)
+        {
+            text.Line("standby_imported_offset", State.Import.Position?.Offset ?? -1);
+            return;
+        }
+
         text.Line("standby_source_identity", source.Identity);
         text.Line("standby_source_stream", ChangesModule.StreamOf(source.Era));
         if (State.Role == StandbyRole.Promoted) AddPromotion(text);
@@ -243,7 +257,8 @@ public sealed class StandbyModule : IModule, IStandby, IMemoryUser
         return true;
     }
 
-    private string? RefusalOf(Flags does) => (does & Flags.Write) != 0 ? State.Role.IsStandby() ? Refusals.IsStandby : Refusals.IsSealed
+    private string? RefusalOf(Flags does) => (does & Flags.Write) != 0
+        ? State.Role.IsStandby() ? Refusals.IsStandby : State.Role.IsSealed() ? Refusals.IsSealed : Refusals.IsImporting
         : State.Role == StandbyRole.Copying ? Refusals.IsCopying : null;
 
     private void ChangeRole(StandbyShard rules)

@@ -43,6 +43,7 @@ public sealed class Refusals(NodeState node)
     /// <summary>The errors of <see cref="RefusalCause.Standby"/>.</summary>
     public const string IsStandby = "READONLY You can't write against a standby cluster.",
         IsSealed = "READONLY This cluster is handing its role to its standby.",
+        IsImporting = "READONLY This cluster imports from another server, and accepts writes after the cut-over.",
         IsCopying = "LOADING This standby is getting the first copy of its source's data";
 
     /// <summary>The error for sessions that are <see cref="SessionFlags.Unconfirmed"/>.</summary>
@@ -112,7 +113,7 @@ public sealed class Refusals(NodeState node)
         First(ForScripts, does & ~Flags.HealthCheck, isShortOfMemory, out cause);
 
     /// <summary>Whether an error holds for the whole cluster, although its code is that of a failover or a restart.</summary>
-    internal static bool IsOfCluster(string error) => error is IsStandby or IsSealed or IsCopying;
+    internal static bool IsOfCluster(string error) => error is IsStandby or IsSealed or IsImporting or IsCopying;
 
     /// <summary>Whether a cause is that this node is not the primary.</summary>
     internal static bool IsAboutRole(RefusalCause cause) => cause is RefusalCause.Role or RefusalCause.Lease;

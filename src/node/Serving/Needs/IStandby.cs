@@ -9,6 +9,9 @@ public interface IStandby
     /// <summary>Whether definitions of search may come from other shards, although writes are refused.</summary>
     bool TakesDefinitions { get; }
 
+    /// <summary>Whether the writes come from a tool that follows a single server.</summary>
+    bool IsImporting { get; }
+
     /// <summary>Why no slot can leave in this role, or null.</summary>
     string? WhyNoMove { get; }
 

@@ -32,6 +32,9 @@ public enum StandbyRole
 
     /// <summary>It has named the stamp of its last write.</summary>
     Sealed,
+
+    /// <summary>A tool sends it the data of a Redis server. It keeps its own log, and has no role afterwards.</summary>
+    Importing,
 }
 
 /// <summary>The cluster that a standby follows: its address, what identifies its log, and the limits of that log.</summary>
@@ -79,19 +82,21 @@ public abstract record StandbyRecord
         Applied,
         Dropped,
         Diverged,
+        Imported,
     }
 
     /// <summary>Null if the bytes are no record. The commands of its changes refer to them.</summary>
     public static StandbyRecord? Decode(ReadOnlyMemory<byte> bytes)
     {
         var fields = new FieldReader(bytes.Span);
-        StandbyRecord record = (Kind)fields.UpTo((int)Kind.Diverged) switch
+        StandbyRecord record = (Kind)fields.UpTo((int)Kind.Imported) switch
         {
             Kind.Transition => ReadTransition(ref fields),
             Kind.Placed => new Placed(SlotStamps.OfParsed(ReadSlots(ref fields)), ReadStamp(ref fields)),
             Kind.Received => new Received(SlotStamps.OfParsed(ReadSlots(ref fields)), ReadChanges(ref fields, bytes)),
             Kind.Applied => new Applied(ReadStamp(ref fields)),
             Kind.Dropped => new Dropped(ReadSlots(ref fields)),
+            Kind.Imported => ImportMark.Read(ref fields),
             _ => new Diverged(fields.Utf8Text()),
         };
         return fields.IsComplete ? record : null;
@@ -138,6 +143,8 @@ public abstract record StandbyRecord
                 return fields.Number((int)Kind.Applied).Number(it.Stamp);
             case Dropped it:
                 return fields.Number((int)Kind.Dropped).Text($"{it.Slots}");
+            case ImportMark it:
+                return it.Write(fields.Number((int)Kind.Imported));
             default:
                 return fields.Number((int)Kind.Diverged).Utf8Text(((Diverged)this).Reason);
         }
@@ -145,12 +152,12 @@ public abstract record StandbyRecord
 
     private static Transition ReadTransition(ref FieldReader fields)
     {
-        var role = (StandbyRole)fields.UpTo((int)StandbyRole.Sealed);
+        var role = (StandbyRole)fields.UpTo((int)StandbyRole.Importing);
         var record = new Transition(role, StandbySource.Read(ref fields), ReadStamp(ref fields))
         {
             Fence = fields.HasMore ? StandbySource.Read(ref fields) : null,
         };
-        fields.Require(record.Source is not null || !(record.Role.IsStandby() || record.Role == StandbyRole.Promoted));
+        fields.Require(record.Source is not null || role == StandbyRole.None || role.IsSealed());
         return record;
     }
 

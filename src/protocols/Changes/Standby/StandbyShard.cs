@@ -202,6 +202,20 @@ public sealed class StandbyShard(StandbyState state, Action<IReadOnlyList<Standb
             Become(new Transition(StandbyRole.Sealed, state.Successor, written));
     }
 
+    /// <summary>Takes writes only from a run of the tool that follows a server.</summary>
+    public void Import(StandbySource server, ImportMark mark)
+    {
+        Invariant.That(state.Role.AcceptsWrites() || state.Role == StandbyRole.Importing);
+        Become(new Transition(StandbyRole.Importing, server), mark);
+    }
+
+    /// <summary>The writes up to a mark have run, in the unit that this record joins.</summary>
+    public void Imported(ImportMark mark)
+    {
+        Invariant.That(state.Role == StandbyRole.Importing);
+        append([mark]);
+    }
+
     /// <summary>The shard has nothing to do with another cluster any more.</summary>
     public void Leave() => Become(new Transition(StandbyRole.None));
 

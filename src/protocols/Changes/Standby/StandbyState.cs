@@ -39,6 +39,8 @@ public sealed class StandbyState
     /// <summary>Why the data differs from that of the source, or null.</summary>
     public string? Fault { get; private set; }
 
+    public ImportMark Import { get; private set; } = ImportMark.None;
+
     public long WindowBytes { get; private set; }
 
     /// <summary>The least stamp in the window; <see cref="ChangeStamp.End"/> if that is empty.</summary>
@@ -76,6 +78,9 @@ public sealed class StandbyState
             case Dropped dropped:
                 Drop(dropped.Slots);
                 break;
+            case ImportMark mark:
+                Import = mark;
+                break;
             case Diverged diverged:
                 Fault ??= diverged.Reason;
                 break;
@@ -85,6 +90,7 @@ public sealed class StandbyState
     /// <summary>The records that make a new state equal to this one.</summary>
     public List<StandbyRecord> Snapshot()
     {
+        if (Role == StandbyRole.Importing) return [_last, Import];
         if (!Role.IsStandby()) return Role == StandbyRole.None ? [] : [_last];
         List<StandbyRecord> records = [_last, new Placed(Stored, Reached), .. StandbyRecord.Chunks(InOrder(), SlotStamps.Empty)];
         if (Fault is not null) records.Add(new Diverged(Fault));
@@ -116,7 +122,7 @@ public sealed class StandbyState
 
     private void Clear()
     {
-        (Stored, Reached, Fault) = (SlotStamps.Empty, ChangeStamp.None, null);
+        (Stored, Reached, Fault, Import) = (SlotStamps.Empty, ChangeStamp.None, null, ImportMark.None);
         ClearWindow();
     }
 

@@ -20,7 +20,8 @@ public sealed class StandbyView(IReadOnlyList<ShardReport> reports, StandbyRule 
     public IReadOnlyList<ShardReport> Reports => reports;
 
     /// <summary>The source that a shard follows or has followed, or null.</summary>
-    public StandbySource? Source => (reports.FirstOrDefault(static it => it.Role.IsStandby()) ?? Promoted)?.Source;
+    public StandbySource? Source =>
+        (reports.FirstOrDefault(static it => it.Role.IsStandby() || it.Role == StandbyRole.Importing) ?? Promoted)?.Source;
 
     /// <summary>The role of the whole cluster; null while a change of it has reached only some shards.</summary>
     public StandbyRole? Role =>

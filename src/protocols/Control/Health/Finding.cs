@@ -27,7 +27,7 @@ public enum FindingCode
     SwitchUnfinished, ThreadSaturated, TooManyThreads, UncoveredSlots, UnevenKeys, UnevenMemory, UnevenPrimaries, UserDiffers,
     AwaitsFacts, ReaderSilent,
     ManagerAbsent, ManagerPaused, ManagerWaits, ManagerWorks,
-    TwoSidesWrite,
+    TwoSidesWrite, Importing,
     NodeRemoved,
 }
 

@@ -18,6 +18,7 @@ public static class StandbyText
         StandbyState.Copying =>
             $"{address} is a standby of {status.Source}, and has copied {status.CopiedSlots} of {Layout.SlotCount} slots.",
         StandbyState.Following or StandbyState.Stopped => $"{address} is a standby of {status.Source}, and refuses writes.",
+        StandbyState.Importing => $"{address} imports from {status.Source}, and refuses writes.",
         _ when status is { IsSealed: true, IsSuperseded: true } => $"{address} refuses writes, because {status.Successor} has its role.",
         StandbyState.Sealing or StandbyState.Sealed => $"{address} refuses writes, because a switch has begun."
             + (status.Successor.Length > 0 ? $" Its successor is {status.Successor}." : ""),
@@ -40,6 +41,14 @@ public static class StandbyText
     /// <summary>Why a cluster neither accepts writes nor keeps up with a source; null if it does one of these.</summary>
     public static Finding? Trouble(string address, StandbyStatus status, CommandText commands)
     {
+        if (status.State == StandbyState.Importing)
+        {
+            return Finding.Risk(FindingCode.Importing, "", commands.Role(address, status),
+                $"It stays current only while import runs with {commands.Option("follow")}.",
+                $"run that command with {commands.Option("cut-over")} too. To give the import up: "
+                + commands.Tool($"import {address} {commands.Option("cancel")}"));
+        }
+
         if (status.IsSealed || status.State == StandbyState.Mixed)
         {
             return Finding.Fault(FindingCode.SwitchUnfinished, "",
@@ -64,7 +73,7 @@ public static class StandbyText
 
     private static string Ending(string address, StandbyStatus status, CommandText commands)
     {
-        if (status.Successor.Length == 0) return "run the interrupted command again: standby, switch or promote";
+        if (status.Successor.Length == 0) return "run the interrupted command again: standby, switch, promote or import";
         string successor = commands.Word(status.Successor);
         return !status.IsSuperseded ? $"finish the switch: {commands.Tool($"switch {address} {successor}")}"
             : $"list the writes that only this side has: {commands.Tool($"lost {successor} {address}")}. Then delete its keys and make it "

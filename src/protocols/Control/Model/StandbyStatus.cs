@@ -26,6 +26,9 @@ public enum StandbyState
     /// <summary>A source whose last write is known.</summary>
     Sealed,
 
+    /// <summary>It gets the data of a Redis server from a tool, and refuses writes until the cut-over.</summary>
+    Importing,
+
     /// <summary>Its shards differ, because a command has not reached all of them.</summary>
     Mixed,
 }
@@ -140,6 +143,7 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
             "detail" => node.Info["standby_cause_detail"],
             _ => node.Info["standby_" + name.Replace('-', '_')],
         })).OfType<StandbyStatus>()];
+        if (Array.Find(shards, static shard => shard.State == StandbyState.Importing) is { } importing) return importing;
         return shards.MaxBy(static shard => Array.IndexOf(Causes, shard.Cause)) is not { } worst ? null : worst with
         {
             State = shards.Any(shard => (shard.IsStandby, shard.IsSealed) != (worst.IsStandby, worst.IsSealed)) ? StandbyState.Mixed

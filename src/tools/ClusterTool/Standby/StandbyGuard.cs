@@ -24,6 +24,7 @@ public static class StandbyGuard
         if (state is StandbyState.None or StandbyState.Promoted) return true;
         log.Bad(state is StandbyState.Sealing or StandbyState.Sealed
             ? "[ERR] This cluster is in the middle of a switch. Finish that first. Nothing was changed."
+            : state == StandbyState.Importing ? "[ERR] This cluster imports from a server. Finish or cancel that. Nothing was changed."
             : "[ERR] This cluster is a standby. It stays durable, and gets its keys, key groups and changes only from its source. "
                 + "Nothing was changed.");
         return false;
