@@ -20,7 +20,23 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     /// </summary>
     public int Import(Endpoint endpoint)
     {
-        if (ChosenSource() is not { } from) return 1;
+        ClusterRequest resolved = request;
+        if (ImportOptions.ResolveSource(ref resolved) is { } error) return log.Fail($"The URL of the source is invalid: {error}.");
+        bool[] modes = [request.Follow, request.Import.CutsOver, request.Import.Cancels];
+        if (modes.Count(static isChosen => isChosen) > 1 || request.Import is { Compares: true, CutsOver: false })
+        {
+            return log.Fail($"{log.Option("follow")}, {log.Option("cut-over")} and {log.Option("cancel")} are separate commands, and "
+                + $"{log.Option("compare")} belongs to the cut-over.");
+        }
+
+        if (request.Import.Cancels) return new LiveImport(endpoint, from: null, resolved, log).Run();
+        var commands = new TransferCommands(resolved, log);
+        return commands.ChosenSource() is not { } from ? 1
+            : modes.Contains(true) ? new LiveImport(endpoint, from, resolved, log).Run() : commands.Import(endpoint, from);
+    }
+
+    private int Import(Endpoint endpoint, Endpoint from)
+    {
         log.Step($">>> Importing data from {from.Host}:{from.Port} to cluster {endpoint.Host}:{endpoint.Port}");
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !new ClusterCheck(map, log, request).CanTakeKeys(quiet: false)) return 1;

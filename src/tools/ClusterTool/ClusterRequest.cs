@@ -192,6 +192,9 @@ public sealed record ClusterRequest
     /// <summary>The slots whose keys restore copies, as <c>0-5460,7000</c>; null for all.</summary>
     public string? OnlySlots { get; init; }
 
+    /// <summary>Further options of import, which follows its source with <see cref="Follow"/>.</summary>
+    public ImportOptions Import { get; init; } = new();
+
     /// <summary>Whether to keep imported keys at the source.</summary>
     public bool Copy { get; init; }
 

@@ -60,6 +60,12 @@ public sealed class RdbDecoder : IDisposable
     /// <summary>Whether it finishes with the first byte behind the <see cref="RdbHead"/>.</summary>
     internal bool ReadsOnlyHead { get; init; }
 
+    /// <summary>Gets the bytes of the header, and of each item before the end.</summary>
+    internal Action<ReadOnlySpan<byte>>? Decoded { get; init; }
+
+    /// <summary>Whether the next item continues a value.</summary>
+    internal bool IsInValue => _value.IsOpen;
+
     /// <summary>Whether the last batch was full: the next call goes on, also with an empty piece.</summary>
     public bool IsPaused { get; private set; }
 
@@ -137,6 +143,7 @@ public sealed class RdbDecoder : IDisposable
             }
 
             if (!ended) _crc = Crc64.Continue(_crc, bytes.Slice(done, cursor.Place));
+            if (!ended) Decoded?.Invoke(bytes.Slice(done, cursor.Place));
             done += cursor.Place;
             Consumed += cursor.Place;
             if (!ended) continue;

@@ -152,7 +152,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         ILookup<bool, (byte[] Key, long Bytes)> byIsLarge = values.ToLookup(static value => value.Bytes > ValueParts.WholeBytes);
         foreach (byte[][] batch in byIsLarge[false].Select(static value => value.Key).Chunk(Math.Max(1, request.Pipeline)))
         {
-            if (!(Moves ? Migrate(route, batch) : Copy(route, batch)) || Evicts(route)) return false;
+            if (!(Moves ? Move(route, batch) : Copy(route, batch)) || Evicts(route)) return false;
             Advance(batch.Length);
         }
 
@@ -160,7 +160,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
         {
             // A payload can be larger than its value in memory.
             bool isDone = !Moves ? Copy(route, [key])
-                : bytes > ValueParts.LimitOf(route.Target) / 2 ? CopyAndDelete(route, key) : Migrate(route, [key]);
+                : bytes > ValueParts.LimitOf(route.Target) / 2 ? CopyAndDelete(route, key) : Move(route, [key]);
             if (!isDone || Evicts(route)) return false;
             Advance(1);
         }
@@ -169,6 +169,10 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     }
 
     private bool Evicts(Route route) => StopsAt?.HaveBegunOn(route.Target) == true;
+
+    // A source whose TLS is not that of the cluster cannot connect to it.
+    private bool Move(Route route, byte[][] keys) => request.FromCredentials.Tls == request.Credentials.Tls
+        ? Migrate(route, keys) : Array.TrueForAll(keys, key => CopyAndDelete(route, key));
 
     private bool Migrate(Route route, byte[][] keys)
     {

@@ -92,7 +92,7 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
     private static bool IsTemporary(Reply creation) =>
         creation.Elements.Skip(2).Select(static word => word.Text).TakeWhile(static word => word != "SCHEMA").Contains("TEMPORARY");
 
-    private static byte[][] WithInitialScan(Reply command)
+    internal static byte[][] WithInitialScan(Reply command)
     {
         int at = command.Elements[0].Text != "FT.CREATE" ? -1
             : command.Elements.Select(static it => it.Text).TakeWhile(static it => it != "SCHEMA").ToList().LastIndexOf("SKIPINITIALSCAN");

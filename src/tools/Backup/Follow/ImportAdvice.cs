@@ -1,0 +1,28 @@
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>The commands that the messages of a live import name. They have no password.</summary>
+internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRequest request, ClusterLog log)
+{
+    public string Follow => WithSource("follow");
+
+    public string CutOver => WithSource("cut-over");
+
+    public string Cancel => log.Commands.Tool($"import {cluster} {log.Option("cancel")}");
+
+    public string OtherWay => $"To move without following, stop the writers and run: {WithSource("copy")}";
+
+    private string WithSource(string option)
+    {
+        (Credentials login, ImportOptions files) = (request.FromCredentials, request.Import);
+        string scheme = login.Tls is null ? "redis://" : login.Tls == request.Credentials.Tls ? "" : "rediss://";
+        return log.Commands.Tool($"import {cluster}{Valued("from", scheme + source)}"
+            + Valued("from-user", login.User) + (login.Password is null ? "" : $" {log.Option("from-askpass")}")
+            + Valued("from-cacert", files.AuthorityFile) + Valued("from-cert", files.CertificateFile) + Valued("from-key", files.KeyFile)
+            + $" {log.Option(option)}");
+    }
+
+    private string Valued(string option, string? value) => value is null ? "" : $" {log.Option(option)} {Invocation.Word(value)}";
+}

@@ -1,0 +1,103 @@
+using System;
+using System.IO;
+using System.Linq;
+using Hexad.ChangeRules;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>The checks before import follows a server, cuts over, or cancels.</summary>
+internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterRequest request, ClusterLog log)
+{
+    private readonly ImportAdvice _advice = new(cluster, from, request, log);
+
+    /// <summary>Returns the exit code.</summary>
+    public int Run()
+    {
+        if (request.PatienceSeconds < 0) return log.Fail($"{log.Option("patience")} needs a number of seconds.");
+        using var entrance = ClusterNode.LoadAny(cluster, log, request.Credentials);
+        if (entrance?.Databases() is not { } databases) return 1;
+        if (!entrance.Knows("cluster|fence")) return log.Fail($"Following a server needs nodes of Hexad 0.6.0. {_advice.OtherWay}");
+        using var target = new ImportTarget(entrance, request);
+        try
+        {
+            target.Survey();
+            if (request.Import.Cancels) return Cancel(target);
+            var source = new SourceServer(from!, request.FromCredentials);
+            source.Consider(Array.Find(target.Shards, static shard => shard.IsImporting)?.Role.Source);
+            return request.Follow ? Follow(target, source, databases) : Finish(target, source);
+        }
+        catch (Exception e) when (e is ImportException or IOException or UnauthorizedAccessException)
+        {
+            log.Fail(e is ImportException ? e.Message : $"A temporary file has failed. TMPDIR chooses their directory: {e.Message}");
+            if (target.Shards is [{ IsImporting: true }, ..])
+                log.Line($"The cluster refuses writes, and this command can be repeated. To give the import up: {_advice.Cancel}");
+            return 1;
+        }
+    }
+
+    private int Follow(ImportTarget target, SourceServer source, int databases)
+    {
+        if (target.IsOpening) return log.Fail($"A cut-over was interrupted. To finish it: {_advice.CutOver}");
+        if (Array.Exists(target.Shards, static shard => !shard.IsImporting && !shard.Role.Role.AcceptsWrites()))
+            return log.Fail("This cluster is a standby, or hands its role to one. Import into the side that accepts writes.");
+        if (target.Shards.Where(static shard => !shard.IsImporting).Sum(static shard => shard.KeyCount) is > 0 and var count)
+            return log.Fail($"Only a cluster without keys can follow a server, and this one has {count}. {_advice.OtherWay}");
+        if (source.FindPrimary(target.Shards[0].Mark.Position?.ReplicationId, out string problem) is not { } primary)
+            return log.Fail($"The source does not answer at {problem}. Its address begins with rediss:// for TLS, and redis:// without.");
+        if (InfoText.Number(primary.Text, "cluster_enabled") == 1 || InfoText.Field(primary.Text, "sentinel_masters") is not null)
+            return log.Fail("The source must be a single server, and neither a cluster node nor a sentinel.");
+        if (InfoText.Databases(primary.Text).DefaultIfEmpty().Max() is var last && last >= databases)
+            return log.Fail($"The source has keys in database {last}, and the cluster has {databases}. Raise its cluster-databases.");
+        if (!target.IsSingleShard && !WarnOfSplitRules(target, primary)) return 1;
+        if (request.DryRun) return ShowPlan($"Copy {primary.KeyCount} keys from {primary.Address}, and follow its writes");
+        using var scratch = new ScratchServer(databases, log);
+        new Follower(target, source, scratch, _advice, log).Run();
+        log.Good("[OK] The import has been ended, and the cluster follows the source no more.");
+        return 0;
+    }
+
+    private bool WarnOfSplitRules(ImportTarget target, SourceInfo primary)
+    {
+        using var server = ClusterNode.Connect(primary.Address, log, request.FromCredentials);
+        if (server is null) return false;
+        if (!server.TryRequest(out Reply known, out _, "COMMAND", "INFO", "TS.INFO") || known.Elements is [{ IsNull: true }]) return true;
+        return InfoText.Databases(primary.Text).TrueForAll(database => server.InDatabase(database, () =>
+        {
+            if (SeriesRule.SplitBy(target.Groups, server, skipsRefused: true) is not { } rules) return false;
+            rules.ForEach(rule => log.Warn($"*** The compaction rule {rule} is not in force here, where these keys have two slots."));
+            return true;
+        }));
+    }
+
+    private int Finish(ImportTarget target, SourceServer source)
+    {
+        bool hasImport = Array.Exists(target.Shards, static shard => shard.IsImporting);
+        // An empty cluster may have a follower that still waits for its snapshot.
+        if (!hasImport && (request.DryRun || Array.Exists(target.Shards, static shard => shard.KeyCount > 0)))
+            return log.Fail("This cluster imports nothing: the cut-over has been made, or no import has begun.");
+        if (request.DryRun) return ShowPlan("Make the source refuse writes, open the cluster, and disconnect the source's clients");
+        var cutOver = new CutOver(target, source, _advice, request, log);
+        if (target.IsOpening) cutOver.Resume();
+        else cutOver.Run();
+        return 0;
+    }
+
+    private int Cancel(ImportTarget target)
+    {
+        ImportReport[] importing = Array.FindAll(target.Shards, static shard => shard.IsImporting);
+        if (importing.Length == 0) return log.Fail("This cluster imports nothing. Nothing was changed.");
+        if (target.IsOpening && Array.Exists(importing, static shard => shard.Mark.Position is not null))
+            return log.Fail($"Some shards accept writes already. Run the command with {log.Option("cut-over")} again.");
+        string plan = $"Delete the {importing.Sum(static shard => shard.KeyCount)} imported keys from the cluster, and open it";
+        if (request.DryRun) return ShowPlan(plan);
+        if (!request.Yes && !Question.IsAccepted(log, $"{plan}? (type 'yes' to accept): ")) return 1;
+        target.Restart();
+        target.Open();
+        log.Good("[OK] The import is cancelled, and the cluster accepts writes.");
+        return 0;
+    }
+
+    private int ShowPlan(string text) => new PlanRun(request, log).Run(new Plan([new PlanStep("import", text, static () => true)]));
+}

@@ -1,0 +1,51 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>A <see cref="DumpServer"/> that begins without keys. It describes commands, and runs them on copies of values.</summary>
+internal sealed class ScratchServer : IDisposable
+{
+    private readonly DumpServer _server;
+
+    /// <summary>Starts it empty, or with the definitions in an RDB file.</summary>
+    public ScratchServer(int databases, ClusterLog log, byte[]? definitions = null)
+    {
+        string file = Path.GetTempFileName();
+        try
+        {
+            File.WriteAllBytes(file, definitions ?? [.. "REDIS0009"u8, 0xFF, .. new byte[sizeof(ulong)]]);
+            _server = DumpServer.Load(new BackupDump(file, 0, Slots.All), databases, log, out ClusterNode? node)
+                ?? throw new ImportException("The temporary server does not start.");
+            Node = node!;
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+    }
+
+    public ClusterNode Node { get; }
+
+    public Reply Call(string words, params byte[][] rest) => Run([new SourceCommand(0, [.. SourceCommand.Words(words), .. rest])])[0];
+
+    /// <summary>Runs commands in one pipeline. None may fail.</summary>
+    public List<Reply> Run(IEnumerable<SourceCommand> commands)
+    {
+        List<Reply> replies = Node.CallAll(
+            [.. commands.SelectMany(static it => (byte[][][])[SourceCommand.Words($"SELECT {it.Database}"), it.Arguments])],
+            static _ => true) ?? throw new ImportException("The temporary server has ended.");
+        return replies.Find(static reply => reply.IsError) is not { } error ? [.. replies.Where(static (_, i) => i % 2 == 1)]
+            : throw new ImportException($"A command of the source has failed here: {error.Text}.", ImportFault.FailedWrite);
+    }
+
+    public void Dispose()
+    {
+        Node.Dispose();
+        _server.Dispose();
+    }
+}

@@ -1,0 +1,166 @@
+// Turns the writes of one server into writes of single slots.
+//
+//   keys in one slot     the write itself
+//   DEL, MSET, SMOVE     one write for each key
+//   other keys           the write runs on copies in a temporary server, and the cluster gets its result
+//   no keys              all shards, or slot 0 for the definitions of search
+//
+// A copy stays and gets the later writes to its key, so a queue that moves jobs between two lists is copied only once.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.Backup;
+
+internal sealed class WriteRouter(ImportTarget target, ScratchServer scratch)
+{
+    private const int MaxCopies = 100_000, MaxCopiedBytes = 256 << 20, KeysPerRead = 256;
+
+    private readonly Dictionary<string, KeyPositions> _positions = [];
+    private readonly HashSet<SourceKey> _copies = [];
+    private readonly List<SourceCommand> _forCopies = [];
+
+    public void Route(List<SourceCommand> writes)
+    {
+        if (target.IsSingleShard)
+        {
+            writes.ForEach(write => target.Add(0, write));
+            return;
+        }
+
+        (SourceCommand Write, SourceKey[] Keys)[] parts = [.. writes.SelectMany(Split).Select(write => (write, KeysOf(write)))];
+        Copy(parts.Where(part => SpansSlots(part.Keys)).SelectMany(static part => part.Keys));
+        foreach ((SourceCommand write, SourceKey[] keys) in parts)
+        {
+            if (keys.Length == 0) RouteWithoutKeys(write);
+            else if (SpansSlots(keys) || write.Name == "SORT") RouteResult(write, keys);
+            else RouteWhole(write, keys);
+        }
+
+        RunOnCopies();
+        if (_copies.Count == 0) return;
+        if (_copies.Count > MaxCopies || InfoText.Number(scratch.Call("INFO memory").Text, "used_memory") > MaxCopiedBytes) DropCopies();
+    }
+
+    public void DropCopies()
+    {
+        _copies.Clear();
+        _forCopies.Clear();
+        scratch.Call("FLUSHALL");
+    }
+
+    // A server propagates MSETNX and SMOVE only if they have succeeded.
+    private static IEnumerable<SourceCommand> Split(SourceCommand write) => write.Name switch
+    {
+        "DEL" or "UNLINK" or "PFCOUNT" => Each(write, write.Name, 1),
+        "MSET" or "MSETNX" => Each(write, "SET", 2),
+        "JSON.MSET" or "TS.MADD" => Each(write, write.Name, 3),
+        "SMOVE" when write.Arguments is [_, _, _, var member] =>
+            [write.KeyAt(1).Command("SREM", member), write.KeyAt(2).Command("SADD", member)],
+        "RPOPLPUSH" when write.Arguments is [_, _, var to] => [write.KeyAt(1).Command("LMOVE", [to, .. SourceCommand.Words("RIGHT LEFT")])],
+        _ => [write],
+    };
+
+    private static IEnumerable<SourceCommand> Each(SourceCommand write, string name, int step) =>
+        write.Arguments[1..].Chunk(step).Select(part => write with { Arguments = [SourceCommand.Word(name), .. part] });
+
+    private bool SpansSlots(SourceKey[] keys) => keys.Length > 1 && keys.Any(key => target.SlotOf(key) != target.SlotOf(keys[0]));
+
+    private SourceKey[] KeysOf(SourceCommand write)
+    {
+        (string name, int count) = (write.Name, write.Arguments.Length);
+        if (name is "MOVE" or "COPY" && count > 2)
+        {
+            int at = name == "MOVE" ? 2 : Enumerable.Range(3, count - 3).LastOrDefault(i => i > 3 && write.Keyword(i - 1) == "DB");
+            int database = at > 0 ? CNumber.Int32(write.Keyword(at)) : write.Database;
+            return [write.KeyAt(1), new(database, write.Arguments[name == "MOVE" ? 1 : 2])];
+        }
+
+        KeyPositions positions = PositionsOf(name);
+        if (positions.HasSubcommands && count > 1) positions = PositionsOf($"{name}|{write.Keyword(1)}");
+        if (positions.AreMovable)
+            return [.. scratch.Call("COMMAND GETKEYS", write.Arguments).Elements.Select(key => new SourceKey(write.Database, key.Bytes))];
+        List<SourceKey> keys = [];
+        int last = Math.Min(count - 1, positions.Last < 0 ? count + positions.Last : positions.Last);
+        for (int i = positions.First; i > 0 && i <= last; i += positions.Step) keys.Add(write.KeyAt(i));
+        return [.. keys];
+    }
+
+    // An unknown command has no keys, and the cluster refuses it.
+    private KeyPositions PositionsOf(string name)
+    {
+        if (_positions.TryGetValue(name, out KeyPositions known)) return known;
+        return _positions[name] = scratch.Call("COMMAND INFO", SourceCommand.Word(name)).Elements[0].Elements
+            is not [_, _, var flags, var first, var last, var step, .., var subcommands] ? default
+            : new KeyPositions((int)first.Integer, (int)last.Integer, (int)step.Integer,
+                flags.Elements.Any(static flag => flag.Text == "movablekeys"), subcommands.Elements.Count > 0);
+    }
+
+    private void RouteWithoutKeys(SourceCommand write)
+    {
+        DropCopies();
+        if (write.Name.Split('.')[0] is "FT" or "_FT") target.Add(0, write);
+        else target.AddToAll(write);
+    }
+
+    private void RouteWhole(SourceCommand write, SourceKey[] keys)
+    {
+        target.Add(target.SlotOf(keys[0]), write);
+        if (_copies.Count == 0) return;
+        // Only the cluster knows how the modules of the source differ, and which series a sample is compacted into.
+        if (!write.Name.Contains('.') && Array.TrueForAll(keys, _copies.Contains)) _forCopies.Add(write);
+        else _forCopies.AddRange(keys.Where(_copies.Remove).Select(static key => key.Command("UNLINK")));
+    }
+
+    private void RouteResult(SourceCommand write, SourceKey[] keys)
+    {
+        Copy(keys);
+        if (write.Name == "SORT") Copy(KeysOfPatterns(write));
+        Reply reply = RunOnCopies(write)[0];
+        if (write.Name == "LMOVE")
+        {
+            if (reply.IsNull) return;
+            target.Add(keys[0].Command($"{write.Keyword(3)[0]}POP"));
+            target.Add(keys[1].Command($"{write.Keyword(4)[0]}PUSH", reply.Bytes));
+            return;
+        }
+
+        foreach ((SourceKey key, Reply described) in keys.Zip(scratch.Call("COMMAND GETKEYSANDFLAGS", write.Arguments).Elements))
+        {
+            if (described.Elements[1].Elements.Any(static flag => flag.Text == "RO")) continue;
+            List<Reply> value = RunOnCopies(DumpedValue.Questions(key));
+            target.Add(new DumpedValue(value[0], value[1]).WriteTo(key));
+        }
+    }
+
+    // BY and GET of SORT name a key for each element: "prefix*suffix", or "prefix*suffix->field".
+    private IEnumerable<SourceKey> KeysOfPatterns(SourceCommand sort)
+    {
+        IReadOnlyList<Reply> elements = RunOnCopies(sort.KeyAt(1).Command("SORT", SourceCommand.Words("BY nosort")))[0].Elements;
+        foreach (byte[] pattern in sort.Arguments.Where((_, i) => i > 2 && sort.Keyword(i - 1) is "BY" or "GET"))
+        {
+            int star = Array.IndexOf(pattern, (byte)'*');
+            if (star < 0) continue;
+            byte[] suffix = pattern[(star + 1)..];
+            if (suffix.AsSpan().IndexOf("->"u8) is >= 0 and var arrow && arrow + 2 < suffix.Length) suffix = suffix[..arrow];
+            foreach (Reply element in elements) yield return new(sort.Database, [.. pattern[..star], .. element.Bytes, .. suffix]);
+        }
+    }
+
+    private void Copy(IEnumerable<SourceKey> keys)
+    {
+        foreach (SourceKey[] missing in keys.Where(_copies.Add).Chunk(KeysPerRead))
+            RunOnCopies([.. target.Read(missing).Zip(missing, static (value, key) => value.WriteTo(key))]);
+    }
+
+    // Returns the replies to these commands, which follow the queued writes.
+    private List<Reply> RunOnCopies(params SourceCommand[] commands)
+    {
+        List<Reply> replies = scratch.Run([.. _forCopies, .. commands])[_forCopies.Count..];
+        _forCopies.Clear();
+        return replies;
+    }
+
+    private readonly record struct KeyPositions(int First, int Last, int Step, bool AreMovable, bool HasSubcommands);
+}

@@ -1,0 +1,63 @@
+using System;
+using System.Net;
+using Hexad.Client;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>The options of import for the end of a live move, and for the TLS of its source.</summary>
+public sealed record ImportOptions
+{
+    public bool CutsOver { get; init; }
+
+    /// <summary>Whether the cut-over compares all data before the cluster opens.</summary>
+    public bool Compares { get; init; }
+
+    public bool Cancels { get; init; }
+
+    public string? AuthorityFile { get; init; }
+
+    public string? CertificateFile { get; init; }
+
+    public string? KeyFile { get; init; }
+
+    /// <summary>
+    /// Turns a URL in <see cref="ClusterRequest.From"/> into an address and a login. A plain address keeps the TLS of the cluster, as in
+    /// redis-cli, unless the source has files of its own. Returns an error, or null.
+    /// </summary>
+    public static string? ResolveSource(ref ClusterRequest request)
+    {
+        Credentials login = request.FromCredentials;
+        bool hasFiles = request.Import is not { AuthorityFile: null, CertificateFile: null, KeyFile: null };
+        if (request.From?.Contains("://", StringComparison.Ordinal) != true)
+        {
+            if (hasFiles) request = request with { FromCredentials = login with { Tls = request.Import.TlsFor(serverName: null) } };
+            return null;
+        }
+
+        if (RedisUri.Parse(request.From, out RedisUri uri) is { } error) return error;
+        if (uri.Database > 0) return "It cannot choose a database";
+        if (hasFiles && !uri.UsesTls) return "With certificates, it begins with rediss://";
+        request = request with
+        {
+            From = $"{new Endpoint(uri.Host ?? "127.0.0.1", uri.Port ?? 6379)}",
+            FromCredentials = new Credentials(login.User ?? (uri.User is "" ? null : uri.User), login.Password ?? uri.Password)
+            {
+                Tls = uri.UsesTls ? request.Import.TlsFor(IPAddress.TryParse(uri.Host, out _) ? null : uri.Host) : null,
+            },
+        };
+        return null;
+    }
+
+    private ClientTls TlsFor(string? serverName)
+    {
+        var tls = new TlsArguments { IsOn = true };
+        (string, string?)[] options = [("--cacert", AuthorityFile), ("--cert", CertificateFile), ("--key", KeyFile), ("--sni", serverName)];
+        foreach ((string name, string? value) in options)
+        {
+            int at = 0;
+            if (value is not null) tls.TryTake([name, value], ref at);
+        }
+
+        return tls.Result!;
+    }
+}
