@@ -1,8 +1,12 @@
 using System;
 using System.Linq;
+using System.Text;
 using System.Threading.Tasks;
 using Hexad.Client;
+using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Life;
+using Hexad.RandomCalls;
 using Xunit;
 using static Hexad.Tools.Tests.ImportScene;
 
@@ -124,7 +128,9 @@ public sealed class LiveImportTests
         scene.Follow();
         scene.Follower.Kill();
         Assert.Contains("--cluster-cut-over", Finish(scene.Start($"doctor {scene.Cluster}"), exitCode: 1));
-        Assert.Contains("until the cut-over", Ask(scene.Nodes[0].Endpoint, "CLUSTER MIGRATION IMPORT 16000 16000"));
+        Ask(scene.Nodes[0].Endpoint, "CLUSTER MIGRATION IMPORT 16000 16000");
+        scene.Until(() => Ask(scene.Nodes[0].Endpoint, "CLUSTER MIGRATION STATUS ALL").Contains("cut-over", StringComparison.Ordinal));
+        Ask(scene.Nodes[0].Endpoint, "CLUSTER MIGRATION CANCEL ALL");
         scene.Write("INCR a");
         Assert.Contains("--cluster-follow", Finish(scene.Import("--cluster-cut-over --cluster-patience 1"), exitCode: 1));
         scene.Follow();
@@ -149,6 +155,29 @@ public sealed class LiveImportTests
         Assert.Equal("min-replicas-to-write 1", Ask(scene.Source.Endpoint, "CONFIG GET min-replicas-to-write"));
         Finish(scene.Start($"import {scene.Cluster} --cluster-cancel"));
         Assert.Equal(("1", "2"), (Ask(scene.Cluster, "SET b 1", "DBSIZE"), Ask(scene.Source.Endpoint, "GET a")));
+    });
+
+    [Fact, Trait("length", "long")]
+    public void The_data_is_equal_after_random_commands() => Play(static scene =>
+    {
+        // A Hexad sends no arrays, and no newer commands of streams, to a replica that is no Redis 8.8.
+        var calls = new CallGenerator(new SeededRandom(1), new CallSettings
+        {
+            Families = [Group.String, Group.List, Group.Set, Group.SortedSet, Group.Hash, Group.Geo, Group.HyperLogLog],
+            ExtremePercent = 0,
+        });
+        using var client = Connection.Open(scene.Source.Endpoint);
+        for (int i = 0; i < 3000; i++)
+        {
+            if (i == 500) scene.Follow();
+            if (calls.NextCommand() is var command && command.FullName is "swapdb" or "restore" or "flushall" or "flushdb") continue;
+            // Nothing blocks in a transaction.
+            client.Call("MULTI");
+            client.Call(Array.ConvertAll(calls.Next(command), Encoding.Latin1.GetBytes));
+            client.Call("EXEC");
+        }
+
+        Assert.Matches(@"All \d\d+ keys", scene.CutOver(copies: 1));
     });
 
     [Fact]
@@ -182,7 +211,15 @@ public sealed class LiveImportTests
     {
         const string Script = "redis.call('incr','a');redis.call('lpush','b',1);return(redis.call('rpoplpush','b','c'))";
         int count = 0;
-        for (; Ask(scene.Source.Endpoint, $"EVAL {Script} 0") == "1"; Ambient.Sleep(100)) count++;
+        try
+        {
+            for (; Ask(scene.Source.Endpoint, $"EVAL {Script} 0") == "1"; Ambient.Sleep(100)) count++;
+        }
+        catch (ConnectionException) when (!scene.Nodes.Any(IsImporting))
+        {
+            // The cut-over has disconnected this client.
+        }
+
         return count;
     });
 

@@ -27,6 +27,7 @@ public sealed class StandbyView(IReadOnlyList<ShardReport> reports, StandbyRule 
     public StandbyRole? Role =>
         // A shard that has been added since a promotion knows nothing of it.
         All(StandbyRole.None, StandbyRole.Promoted) ? Promoted is null ? StandbyRole.None : StandbyRole.Promoted
+        : reports.Any(static it => it.Role == StandbyRole.Importing) ? StandbyRole.Importing
         : All(StandbyRole.Sealed) ? StandbyRole.Sealed
         : All(StandbyRole.Sealing, StandbyRole.Sealed) ? StandbyRole.Sealing
         : reports.Any(it => it.Source?.HasLogOf(Source) != true) ? null

@@ -45,7 +45,7 @@ public static class StandbyText
         {
             return Finding.Risk(FindingCode.Importing, "", commands.Role(address, status),
                 $"It stays current only while import runs with {commands.Option("follow")}.",
-                $"run that command with {commands.Option("cut-over")} too. To give the import up: "
+                $"cut over by the same command with {commands.Option("cut-over")} instead. To give the import up: "
                 + commands.Tool($"import {address} {commands.Option("cancel")}"));
         }
 
@@ -73,7 +73,7 @@ public static class StandbyText
 
     private static string Ending(string address, StandbyStatus status, CommandText commands)
     {
-        if (status.Successor.Length == 0) return "run the interrupted command again: standby, switch, promote or import";
+        if (status.Successor.Length == 0) return "run the interrupted command again: standby, switch or promote";
         string successor = commands.Word(status.Successor);
         return !status.IsSuperseded ? $"finish the switch: {commands.Tool($"switch {address} {successor}")}"
             : $"list the writes that only this side has: {commands.Tool($"lost {successor} {address}")}. Then delete its keys and make it "

@@ -13,9 +13,12 @@ namespace Hexad.Backup;
 
 internal sealed class CutOver(ImportTarget target, SourceServer source, ImportAdvice advice, ClusterRequest request, ClusterLog log)
 {
-    private const int KeepsUpMs = 1_000, MaxAttempts = 10, PollMs = 10;
+    private const int KeepsUpMs = 1_000, DrainedMs = 6_000, MaxAttempts = 10, PollMs = 10;
 
     private readonly SourceFence _fence = new(source, log);
+
+    // An idle follower writes marks too, so batches count only in the first copy.
+    private long Progress => target.Shards.Sum(static shard => shard.Mark.Position?.Offset ?? shard.Mark.Batches);
 
     public void Run()
     {
@@ -65,6 +68,13 @@ internal sealed class CutOver(ImportTarget target, SourceServer source, ImportAd
         if (source.FindPrimary(target.Shards[0].Mark.Position?.ReplicationId, out string problem) is null)
         {
             Accept($"The source does not answer ({problem}). If it is lost, the cluster may lack its last writes, or parts of them.");
+            // The follower may still have writes in its files.
+            for (long before = -1; before != Progress; target.Survey())
+            {
+                before = Progress;
+                Ambient.Sleep(DrainedMs);
+            }
+
             return null;
         }
 
@@ -127,7 +137,6 @@ internal sealed class CutOver(ImportTarget target, SourceServer source, ImportAd
         return primary!;
     }
 
-    // An idle follower writes marks too, so progress is a new position, or a batch of the first copy.
     private void Await(Func<bool> isDone)
     {
         (long Progress, long AtMs) last = (-1, Ambient.NowMs);
@@ -135,8 +144,7 @@ internal sealed class CutOver(ImportTarget target, SourceServer source, ImportAd
         {
             target.Survey();
             if (isDone()) return;
-            long progress = target.Shards.Sum(static shard => shard.Mark.Position?.Offset ?? shard.Mark.Batches);
-            if (progress != last.Progress) last = (progress, Ambient.NowMs);
+            if (Progress != last.Progress) last = (Progress, Ambient.NowMs);
             if (Ambient.NowMs - last.AtMs > request.PatienceSeconds * 1000L)
                 throw new ImportException($"The cluster does not catch up. This must be running, and shows the reason: {advice.Follow}");
         }
