@@ -94,6 +94,7 @@ internal static class StatusPage
         json.WriteString("id", member.Id.ToString());
         json.WriteString("address", $"{member.Address}:{member.ClusterPort(node.Options.TlsCluster)}");
         json.WriteString("name", member.HumanName.Length > 0 ? member.HumanName : member.Hostname);
+        json.WriteString("machine", member.Machine);
         if (member.Zone.Length > 0) json.WriteString("zone", member.Zone);
         json.WriteString("role", member.IsPrimary ? "primary" : "replica");
         if (member.Primary is { } primary) json.WriteString("primary", primary.Id.ToString());

@@ -61,8 +61,9 @@ internal sealed class ClusterHealth(ClusterState state, Lease lease)
         state.Healthy = healthy;
         if (lease.HasLapsed) state.Log(ClusterLogLevel.Warning, "No majority of the masters has answered for a node timeout.",
             EventKind.Trouble);
+        // A member of a durable shard waits in each change of its primary, also in a planned one. A stop has its own event.
         state.Log(healthy ? ClusterLogLevel.Notice : ClusterLogLevel.Warning, $"Cluster state changed: {(healthy ? "ok" : "fail")}",
-            healthy ? EventKind.Change : EventKind.Trouble);
+            state.Role.IsMember ? EventKind.Detail : healthy ? EventKind.Change : EventKind.Trouble);
     }
 
     private int CountPrimaries()

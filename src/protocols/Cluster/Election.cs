@@ -382,6 +382,7 @@ internal sealed class Election(ClusterState state, SlotClaims claims, Ballot bal
         _lastReason = reason;
         if (early && isExpected) return;
         _lastReasonAt = state.Now;
-        state.Notice($"Currently unable to failover: {reason}", EventKind.Trouble);
+        bool isPlanned = isExpected && state.ManualFailover.IsRunning;
+        state.Notice($"Currently unable to failover: {reason}", isPlanned ? EventKind.Detail : EventKind.Trouble);
     }
 }

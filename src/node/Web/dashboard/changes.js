@@ -2,17 +2,9 @@
 import { cluster } from './cluster.js';
 import { byId, cells, facts, fill, panel, sentence } from './dom.js';
 import { bytes, counted, durationOfMs, timeOfStamp } from './format.js';
-import { lacksBackup, logFigures, readersOf } from './log-findings.js';
+import { backupText, isBackupBehind, lacksBackup, logFigures, reachOf, readersOf } from './log-findings.js';
 
 const kinds = new Map([['backup', 'continuous backup'], ['standby', 'standby'], ['plain', 'application']]);
-
-const reachOf = stamp => Number(stamp) > 1 ? `restorable until ${timeOfStamp(stamp)}` : 'nothing to restore';
-
-// A backup of release 0.5.0 does not report what can be restored.
-function backupText(log) {
-  if (log.facts_backup_restorable_until_ms !== undefined) return reachOf(log.facts_backup_restorable_until_ms);
-  return log.changes_backup_position ? `up to ${timeOfStamp(log.changes_backup_position)}` : 'none';
-}
 
 export function showChanges() {
   const log = logFigures();
@@ -21,7 +13,7 @@ export function showChanges() {
     return;
   }
   const readers = readersOf(log), atRisk = Number(log.changes_readers_at_risk), hasBackup = !lacksBackup(log);
-  const isBehind = cluster.findings.some(found => ['backup-behind', 'backup-not-uploaded'].includes(found.code));
+  const isBehind = isBackupBehind();
   const digest = [`reaches back ${durationOfMs(log.changes_history_ms)}`, counted(Number(log.changes_readers), 'reader'),
     atRisk > 0 && `${atRisk} about to fall out`, !hasBackup && 'no continuous backup', isBehind && 'backup behind']
     .filter(Boolean).join(', ');

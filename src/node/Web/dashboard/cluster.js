@@ -52,6 +52,19 @@ export function take(status) {
   cluster.standbyCauses = new Map(Object.entries(status.standbyCauses ?? {}));
   cluster.findings = findingsIn(status);
   arrange();
+  noteHandOver();
+}
+
+// In a planned hand-over, all primaries answer, but reports of different ages can show a shard without one.
+// That is a fault only if it lasts.
+function noteHandOver() {
+  const isOfGap = found => ['no-primary', 'nodes-down'].includes(found.code);
+  const hasGap = cluster.isHealthy === false || cluster.findings.some(isOfGap);
+  if (!hasGap) cluster.servedAt = cluster.at;
+  const allAnswer = servingShards().every(([primary]) => !isSilent(primary));
+  cluster.isHandingOver = hasGap && allAnswer && cluster.at - cluster.servedAt < staleMs
+    && cluster.findings.every(found => isOfGap(found) || found.level !== 'bad');
+  if (cluster.isHandingOver) cluster.findings = cluster.findings.filter(found => !isOfGap(found));
 }
 
 // The node of the page does not answer, so nothing is known about the others either.

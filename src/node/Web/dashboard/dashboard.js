@@ -19,6 +19,7 @@ import { isDark, showMap } from './slots.js';
 import { showStandby } from './standby.js';
 import { showTransactions } from './transactions.js';
 import { showTrouble } from './trouble.js';
+import { showUpkeep } from './upkeep.js';
 
 const pollMs = 1000, firstPollMs = 150;
 let lastAnswer = null;
@@ -41,8 +42,8 @@ async function poll() {
 }
 
 const views = {
-  overview: [showStandby, showMoves, showNodes, showCharts, showMap, showEvents, showDurableShards, showChanges, showTransactions,
-    showGroups, showIndexes, showSlowCommands, showHotKeys],
+  overview: [showUpkeep, showStandby, showMoves, showNodes, showCharts, showMap, showEvents, showDurableShards, showChanges,
+    showTransactions, showGroups, showIndexes, showSlowCommands, showHotKeys],
   keys: [showKeyBrowser],
   query: [showQuery],
 };

@@ -39,7 +39,8 @@ const warnings = new Map([
 function durability({ figures, hasFigures, slots }) {
   if (!hasFigures) return [`no member answers: nobody serves slots ${slots}`, 'bad'];
   if (figures.durability_state === 'stopped') return [`stopped: ${withNames(figures.durability_stop_reason ?? '')}`, 'bad'];
-  if (figures.durability_state !== 'primary') return ['no primary answers', 'bad'];
+  if (figures.durability_state !== 'primary')
+    return cluster.isHandingOver ? ['changes its primary', 'warn'] : ['no primary answers', 'bad'];
   const damaged = cluster.nodes.filter(node => node.figures.durability_shard === figures.durability_shard && damageOf(node));
   if (damaged.length > 0) return [damaged.map(node => `${node.title} ${damageOf(node)}`).join('; '), 'bad'];
   if (figures.durability_slots_taken) return [`its slots ${figures.durability_slots_taken} have been given to others`, 'bad'];

@@ -19,6 +19,7 @@ function state(found) {
   if (!cluster.isCluster) return found.length > 0 ? [`A single server, with ${problems}`, found[0].level] : ['A single server', 'good'];
   const stopped = cluster.durable.filter(node => node.figures.durability_state === 'stopped').length;
   if (stopped > 0) return [`Durable shards that have stopped: ${stopped} of ${cluster.durable.length}`, 'bad'];
+  if (cluster.isHandingOver) return ['A shard changes its primary', 'quiet'];
   if (!cluster.isHealthy) return ['The cluster is down: not every slot can be served', 'bad'];
   const shards = servingShards(), silent = shards.filter(shard => shard.every(isSilent)).length;
   if (silent > 0) return [`Shards of which no node answers: ${silent} of ${shards.length}`, 'bad'];

@@ -20,6 +20,9 @@ export function showMoves() {
   const sizeOf = moves => moves.reduce((sum, move) => sum + [...slotsIn(move.slots)].length, 0);
   const moved = sizeOf(ended.filter(move => move.state === 'Completed'));
   byId('reshard').hidden = running.length + ended.length === 0;
+  // Only what still moves comes before the nodes.
+  const [upper, lower] = (running.length > 0 ? ['reshard', 'nodes'] : ['nodes', 'reshard']).map(byId);
+  if (upper.nextElementSibling !== lower) byId('nodes')[running.length > 0 ? 'before' : 'after'](byId('reshard'));
   show(byId('reshard-state'), `Moving: ${counted(sizeOf(running), 'slot')}. Moved in the last five minutes: ${count(moved)}`, 'quiet');
   fill(byId('moves'), [...running, ...ended].slice(0, maxShown), move => move.key, showMove, 'li');
 }

@@ -1,32 +1,59 @@
-// The table of the nodes.
-import { cluster, commandsOf, driftOf, isAlive, slotsIn } from './cluster.js';
+// The table of the nodes, machine by machine.
+import { cluster, commandsOf, driftOf, isAlive, isMissing, slotsIn } from './cluster.js';
 import { byId, cells, fill, make, show } from './dom.js';
-import { bytes, count } from './format.js';
+import { bytes, count, counted } from './format.js';
 import { damageOf, lacksReplica } from './shard-findings.js';
 import { shardColor } from './slots.js';
+import { isSpare } from './upkeep.js';
 
 export function showNodes() {
   const wanted = byId('filter').value.toLowerCase();
   const nodes = cluster.shards.flat().filter(node => textOf(node).includes(wanted));
-  fill(byId('node-rows'), nodes, node => node.id, (row, node) => {
-    const figures = node.figures;
-    row.className = node.role;
-    if (cluster.isCluster) row.style.setProperty('--shard', shardColor(node.shard));
-    cells(row, [
-      null, health(node), node.role === 'primary' && node.slots !== undefined ? count([...slotsIn(node.slots)].length) : '',
-      count(figures.keys),
-      bytes(figures.used_memory) + (Number(figures.maxmemory) > 0 ? ` of ${bytes(figures.maxmemory)}` : ''),
-      count(commandsOf(node) ?? figures.instantaneous_ops_per_sec), cpu(node),
-      count(figures.connected_clients), replication(node),
-    ]);
-    const name = [node.name, zoneOf(node), node.isMyself ? 'this node' : '', version(figures)].filter(Boolean).join(', ');
-    const cell = row.firstElementChild;
-    if (!cell.firstChild) cell.append(make('strong'), make('span'));
-    show(cell.firstChild, node.title);
-    show(cell.lastChild, name, 'name');
-  }, 'tr');
+  const machines = [...new Set(cluster.nodes.map(machineOf))].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  // With one machine, or one for each node, the order of the shards says more.
+  const isByMachine = machines.length > 1 && machines.length < cluster.nodes.length;
+  const rows = !isByMachine ? nodes : machines.flatMap(heading => {
+    const shown = nodes.filter(node => machineOf(node) === heading);
+    return shown.length > 0 ? [{ id: `machine ${heading}`, heading }, ...shown] : [];
+  });
+  byId('node-rows').classList.toggle('by-machine', isByMachine);
+  fill(byId('node-rows'), rows, item => item.id,
+    (row, item) => 'heading' in item ? showMachine(row, item.heading) : showNode(row, item, isByMachine), 'tr');
   byId('no-nodes').hidden = nodes.length > 0;
 }
+
+const machineOf = node => node.machine ?? node.title;
+
+function showMachine(row, name) {
+  const nodes = cluster.nodes.filter(node => machineOf(node) === name);
+  if (!row.firstChild) {
+    const head = Object.assign(row.appendChild(make('th')), { colSpan: row.closest('table').tHead.rows[0].cells.length });
+    head.append(make('strong', `Machine ${name}`), make('span'));
+  }
+  row.className = 'machine';
+  show(row.firstChild.lastChild, ...nodes.every(isMissing) ? ['no node answers', 'bad'] : [counted(nodes.length, 'node'), 'quiet']);
+}
+
+function showNode(row, node, namesShard) {
+  const figures = node.figures;
+  row.className = node.role;
+  if (cluster.isCluster) row.style.setProperty('--shard', isSpare(node) ? 'var(--line)' : shardColor(node.shard));
+  cells(row, [
+    null, health(node), node.role === 'primary' && node.slots !== undefined ? count([...slotsIn(node.slots)].length) : '',
+    count(figures.keys),
+    bytes(figures.used_memory) + (Number(figures.maxmemory) > 0 ? ` of ${bytes(figures.maxmemory)}` : ''),
+    count(commandsOf(node) ?? figures.instantaneous_ops_per_sec), cpu(node),
+    count(figures.connected_clients), replication(node),
+  ]);
+  const shard = namesShard && cluster.shards[node.shard][0].slots ? `shard ${node.shard + 1}` : '';
+  const name = [shard, node.name, zoneOf(node), node.isMyself ? 'this node' : '', version(figures)].filter(Boolean).join(', ');
+  const cell = row.firstElementChild;
+  if (!cell.firstChild) cell.append(make('strong'), make('span'));
+  show(cell.firstChild, node.title);
+  show(cell.lastChild, name, 'name');
+}
+
+const roleOf = node => isSpare(node) ? 'spare' : node.role;
 
 function zoneOf(node) {
   const zone = node.zone ?? node.figures.availability_zone;
@@ -34,7 +61,7 @@ function zoneOf(node) {
 }
 
 const textOf = node =>
-  [node.title, node.name, zoneOf(node), node.id, node.role, node.health, version(node.figures)].join(' ').toLowerCase();
+  [node.title, node.name, zoneOf(node), node.machine, node.id, roleOf(node), node.health, version(node.figures)].join(' ').toLowerCase();
 
 // A build that does not know its commit reports zeros.
 function commit(figures) {
@@ -49,13 +76,14 @@ function version(figures) {
 }
 
 function health(node) {
-  if (node.health === 'failed') return [`${node.role}, failed`, 'bad'];
-  if (node.health === 'suspected') return [`${node.role}, does not answer`, node.isMyself ? 'bad' : 'warn'];
-  if (node.health === 'unknown') return [`${node.role}, state unknown`, 'quiet'];
+  const role = roleOf(node);
+  if (node.health === 'failed') return [`${role}, failed`, 'bad'];
+  if (node.health === 'suspected') return [`${role}, does not answer`, node.isMyself ? 'bad' : 'warn'];
+  if (node.health === 'unknown') return [`${role}, state unknown`, 'quiet'];
   if (node.health === 'joining') return ['joining', 'warn'];
-  if (damageOf(node)) return [`${node.role}, ${damageOf(node)}`, 'bad'];
-  if (node.figures.loading === '1') return [`${node.role}, loading its data`, 'warn'];
-  return driftOf(node) ? [`${node.role}, has other ${driftOf(node)}`, 'warn'] : node.role;
+  if (damageOf(node)) return [`${role}, ${damageOf(node)}`, 'bad'];
+  if (node.figures.loading === '1') return [`${role}, loading its data`, 'warn'];
+  return driftOf(node) ? [`${role}, has other ${driftOf(node)}`, 'warn'] : role;
 }
 
 // The CPU time is that of all threads, but only one of them runs commands.
@@ -72,7 +100,10 @@ function replication(node) {
   if (node.role === 'primary' && lacksReplica(cluster.shards[node.shard])) return ['no replica', 'warn'];
   if (!node.hasFigures || node.role !== 'replica') return '';
   if (figures.master_sync_in_progress === '1') return ['first copy of the data', 'warn'];
-  if (figures.master_link_status !== 'up') return ['no connection to its primary', 'bad'];
+  // Its figures are up to a second old, and can be those of a primary.
+  if (figures.master_link_status === undefined) return 'has just handed over';
+  if (figures.master_link_status !== 'up')
+    return ['no connection to its primary', isMissing(cluster.shards[node.shard][0]) || !cluster.isCluster ? 'bad' : 'warn'];
   if (figures.durability_state === 'syncing') return ['catching up with the in-sync set', 'warn'];
   if (figures.durability_state === 'in-sync') return 'in sync';
   const primary = cluster.nodes.find(other => other.id === node.primary)?.figures ?? {};

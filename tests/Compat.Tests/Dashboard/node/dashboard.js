@@ -6,6 +6,7 @@
 const assert = require('node:assert');
 const { execFileSync } = require('node:child_process');
 const { browse, browseAfterFailover } = require('./keys.js');
+const { handOver } = require('./hand-over.js');
 const { query } = require('./query.js');
 const { launch } = require('./screen.js');
 const { searchStates, states } = require('./states.js');
@@ -43,13 +44,15 @@ const nodesWith = (page, text) => page.locator('#node-rows tr', { hasText: text 
 async function healthy(page) {
   await page.getByText('The cluster is up: 6 nodes').waitFor(patience);
   // The figures of the others come from their own ports.
-  await page.waitForFunction(() => document.querySelectorAll('#node-rows tr').length === 6
-    && [...document.querySelectorAll('#node-rows tr')].every(row => row.textContent.includes('Hexad ')), null, patience);
+  await page.waitForFunction(() => document.querySelectorAll('#node-rows tr:not(.machine)').length === 6
+    && [...document.querySelectorAll('#node-rows tr:not(.machine)')].every(row => row.textContent.includes('Hexad ')), null, patience);
   const [, version, commit] = execFileSync(hexad, ['--version'], { encoding: 'utf8' }).match(/^Hexad (\S+),.* commit (\S+)/);
   assert.equal(await nodesWith(page, commit === 'unknown' ? `Hexad ${version}` : `Hexad ${version} (${commit})`), 6);
   assert.equal(await nodesWith(page, 'primary'), 3);
   // The offsets of a primary and its replica are read at different moments, with perhaps a PING between them.
   await page.locator('#node-rows tr', { hasText: 'in sync' }).nth(2).waitFor(patience);
+  const machines = await page.locator('#node-rows tr:nth-child(3n + 1).machine').allTextContents();
+  assert.deepEqual(machines, [1, 2, 3].map(n => `Machine 127.0.0.${n}2 nodes`));
   await picture(page, 'healthy');
 }
 
@@ -73,7 +76,7 @@ async function keyboard(page) {
   await page.keyboard.press('ArrowRight');
   assert.match(await page.locator('#slot').textContent(), new RegExp(`^Slot 1: 127\\.0\\.0\\.\\d:${port}`));
   await page.locator('#filter').fill('replica');
-  assert.equal(await page.locator('#node-rows tr').count(), 3);
+  assert.equal(await page.locator('#node-rows tr:not(.machine)').count(), 3);
   await page.locator('#filter').fill('');
 }
 
@@ -220,6 +223,7 @@ async function phone(browser) {
     await hundredNodes(browser);
     await strangeReports(browser);
     await durableShards(browser);
+    await handOver(page, hexad, port);
     await failover(page);
     await browseAfterFailover(page);
     await page.locator('#chart-memory dd', { hasText: 'B' }).waitFor(patience);

@@ -8,6 +8,7 @@ const assert = require('node:assert');
 const { execFileSync, spawn, spawnSync } = require('node:child_process');
 const { once } = require('node:events');
 const fs = require('node:fs');
+const { handOver } = require('./hand-over.js');
 const { firstScreen, launch } = require('./screen.js');
 
 const [hexad, directory] = process.argv.slice(2);
@@ -78,12 +79,34 @@ async function deadShard(page, address, other) {
   await namesAsTool(page, `No member of the shard of ${other} responds.`, 'check', address);
 }
 
+// Three machines of "hexad init", with their backup. The manager is paused, so that it hands nothing back by itself.
+async function machines(browser) {
+  run('init', '--dir', 'a', '--address', '127.0.0.1', '--backup', 'backup');
+  for (const n of [2, 3]) run('join', run('token', '--dir', 'a').trim(), '--dir', `m${n}`, '--address', `127.0.0.${n}`);
+  process.env.HEXAD_DIR = 'a';
+  const password = fs.readFileSync('a/secrets/password', 'utf8').trim();
+  const page = await browser.newPage({ httpCredentials: { username: 'default', password } });
+  page.on('pageerror', error => assert.fail(error));
+  await page.goto('http://127.0.0.1:9121/');
+  await page.locator('#upkeep', { hasText: /Running: restorable until.*Nothing to do/s }).waitFor({ timeout: patienceMs });
+  assert.deepEqual(await page.locator('.machine').allTextContents(), [1, 2, 3].map(n => `Machine 127.0.0.${n}3 nodes`));
+  assert.equal(await page.locator('#node-rows td').getByText('spare', { exact: true }).count(), 3);
+  await page.screenshot({ path: 'machines.png', fullPage: true });
+  run('cli', '--cluster', 'manage', 'pause', '1h');
+  await page.locator('#repair.warn', { hasText: 'Paused until' }).waitFor();
+  await handOver(page, hexad, call('127.0.0.1:6380', 'CLUSTER', 'NODES').match(/127\.0\.0\.1:(\d+)@.* connected \d/)[1]);
+  await page.close();
+  delete process.env.HEXAD_DIR;
+  for (const name of ['a', 'm2', 'm3']) process.kill(Number(fs.readFileSync(`${name}/pid`, 'utf8')), 'SIGKILL');
+}
+
 (async () => {
   process.chdir(directory);
   fs.mkdirSync('small');
   execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=128m', 'none', 'small']);
   const browser = await launch();
   try {
+    await machines(browser);
     const address = start('small', 7000, '--changes'), page = await open(browser, address);
     await page.locator('#changes summary', { hasText: /reaches back \d.*no continuous backup/ }).waitFor({ timeout: patienceMs });
     await stoppedStandby(browser, address);

@@ -61,12 +61,20 @@ exports.searchStates = async (browser, { open, address }) => {
   await page.close();
 };
 
+// The machine with both replicas is gone, and the manager copies a shard to a spare.
+function loseMachine(nodes) {
+  nodes.push({ ...nodes[1], id: '4', address: '10.0.0.1:6380', slots: '' });
+  for (const node of nodes) Object.assign(node, node.primary ? { machine: '<b>0', health: 'failed' } : { machine: '<b>1' });
+  Object.assign(nodes[0].report.figures, { facts_manager_phase: 'working', facts_manager_text: 'Copy <b>shard 1', changes_enabled: '1',
+    facts_backup_restorable_until_ms: String(now), facts_backup_uploaded_at_ms: String(now - 5000) });
+}
+
 exports.states = async (browser, { open, address, picture }) => {
   const page = await open(browser);
-  let nodes = healthyNodes(), findings = [];
+  let nodes = healthyNodes(), findings = [], at = now;
   await page.clock.install();
   await page.route('**/status.json', route =>
-    route.fulfill({ json: { at: now, isHealthy: true, hasKeyBrowser: false, nodes, findings } }));
+    route.fulfill({ json: { at, isHealthy: true, hasKeyBrowser: false, nodes, findings } }));
   await page.route('**/history.json*', route => route.fulfill({ json: { history: hourOf(Number(route.request().url().at(-1))) } }));
   await page.goto(address);
   const totals = () => page.locator('#totals div').allTextContents();
@@ -125,6 +133,7 @@ exports.states = async (browser, { open, address, picture }) => {
   assert.equal(await page.locator('#moves').textContent(),
     'Slots 0-99 move from 10.0.0.0:6379 to 10.0.0.1:6379copying the keys, 500 of 2,000 (25 %)');
   assert.doesNotMatch(await page.locator('#node-rows').textContent(), /No figures|no replica/);
+  assert.ok(await page.locator('#reshard + #nodes').isVisible());
   await picture(page, 'states');
   await reach(all => {
     const move = { slots: '8192-8291', from: '0', to: '1' };
@@ -132,6 +141,18 @@ exports.states = async (browser, { open, address, picture }) => {
     all[1].report.endedMoves = [{ ...move, state: 'Completed', at: now }];
   }, 'The cluster is up: 4 nodes', 'good');
   await page.locator('#moves .good', { hasText: 'done' }).waitFor();
+  assert.ok(await page.locator('#nodes + #reshard').isVisible());
+  assert.ok(await page.locator('#upkeep').isHidden());
+  await reach(loseMachine, 'The cluster is up, with 1 problem', 'warn', 'risk');
+  assert.deepEqual(await page.locator('.machine').allTextContents(), ['Machine <b>0no node answers', 'Machine <b>13 nodes']);
+  assert.match(await page.locator('#node-rows tr').last().textContent(), /^10.0.0.1:6380spare/);
+  assert.equal(await page.locator('#repair').textContent(), 'Working: Copy <b>shard 1');
+  assert.match(await page.locator('#backup').textContent(), /^Running: restorable until .*; its bucket is restorable until /);
+  await picture(page, 'repair');
+  findings = [{ ...findings[0], code: 'no-primary', severity: 'fault' }];
+  await page.locator('#state.quiet', { hasText: 'A shard changes its primary' }).waitFor();
+  at += 5000;
+  await page.locator('#state.bad').waitFor();
   await page.locator('#to-keys').click();
   await page.getByText('The key browser is off').waitFor();
   await page.close();
