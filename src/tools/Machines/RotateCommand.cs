@@ -53,6 +53,13 @@ internal static class RotateCommand
             rotation.Switch(name);
             line.Print($"{ClientAccess.Describe(machine)}\nGive all clients this new password. Then run '{finish}'.");
         }
+        else if (machine.Certificates.AreOwn)
+        {
+            rotation.Offer(name);
+            rotation.Finish(name);
+            line.Print("The authority between the machines' services is new. Clients and nodes use yours: to change that, edit "
+                + $"{machine.SecretFile(MachineSecrets.OwnAuthority)} on each machine, and restart its service.");
+        }
         else
         {
             rotation.Offer(name);

@@ -150,6 +150,16 @@ public sealed class SetupTests : SetupScene
     }
 
     [Fact]
+    public void A_node_has_a_Unix_socket_unless_its_path_would_be_too_long()
+    {
+        var deep = new MachineDirectory(PathOf(new string('x', 100)));
+        Init(1);
+        Init(2, "--dir", deep.Root);
+        Assert.Contains("unixsocket node.sock", File.ReadLines(new NodeConfigs(Machine(1)).FileOf(0)));
+        Assert.DoesNotContain("unixsocket node.sock", File.ReadLines(new NodeConfigs(deep).FileOf(0)));
+    }
+
+    [Fact]
     public void A_moved_directory_keeps_its_edits_and_no_old_path()
     {
         Init(1);

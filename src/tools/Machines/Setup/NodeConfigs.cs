@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Text;
 
 using Hexad.Client;
 using Hexad.Up;
@@ -10,6 +11,9 @@ namespace Hexad.Machines;
 /// <summary>The configuration files of a machine's nodes. Only the one with the secrets is overwritten; the others can be edited.</summary>
 internal sealed class NodeConfigs(MachineDirectory machine)
 {
+    private const string Socket = "node.sock";
+    private const int MaxSocketPathBytes = 107;
+
     private MachineSettings Settings => machine.Settings;
 
     // The dot keeps it from being copied to other machines.
@@ -47,7 +51,7 @@ internal sealed class NodeConfigs(MachineDirectory machine)
                 tls-port {machine.Nodes[index].Port}
                 metrics-port {Settings.MetricsPort + index}
 
-                """);
+                """ + SocketOf(index));
         }
     }
 
@@ -63,6 +67,10 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     private string Passwords(string secret) => string.Join(' ', machine.AcceptedSecrets(secret).Select(static value => ">" + value));
 
     public string FileOf(int index) => Path.Join(machine.NodeFolder(index), "node.conf");
+
+    // It admits an operator while the node refuses all others. Linux limits the length of its whole path.
+    private string SocketOf(int index) =>
+        Encoding.UTF8.GetByteCount(Path.Join(machine.NodeFolder(index), Socket)) <= MaxSocketPathBytes ? $"unixsocket {Socket}\n" : "";
 
     private string Common() => $"""
         # The options of all nodes of this machine. After a change, run "hexad service restart".
