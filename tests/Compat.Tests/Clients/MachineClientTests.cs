@@ -47,6 +47,7 @@ public sealed class MachineClientTests : IDisposable
     }
 
     [Fact]
+    [Trait("length", "long")]
     public async Task Three_libraries_verify_the_certificates_of_the_first_authority_and_of_its_successor()
     {
         Assert.SkipUnless(File.Exists(Python) && Directory.Exists(Path.Combine(IoredisClient.Folder, "node_modules", "ioredis")),

@@ -89,7 +89,8 @@ public sealed class CertificateAuthority
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(issuer, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         request.CertificateExtensions.Add(AlternativeNames(names));
         byte[] serial = [1, .. RandomNumberGenerator.GetBytes(15)];
-        using X509Certificate2 issued = request.Create(issuer, from > start ? from : start, until < Expiration ? until : Expiration, serial);
+        using X509Certificate2 issued =
+            request.Create(issuer, from > start ? from : start, until < Expiration ? until : Expiration, serial);
         return $"{issued.ExportCertificatePem()}\n{CertificatePem}{key.ExportPkcs8PrivateKeyPem()}\n";
     }
 

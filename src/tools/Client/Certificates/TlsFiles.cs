@@ -4,7 +4,6 @@ using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Hexad.Tls;
 
 namespace Hexad.Client;
 
@@ -14,10 +13,6 @@ public sealed record TlsFiles(string CertificateFile, string KeyFile, string Aut
     /// <summary>The lines for a node's configuration. The node notices new files by itself.</summary>
     public string Config => $"tls-cert-file {Quoted(CertificateFile)}\ntls-key-file {Quoted(KeyFile)}\n"
         + $"tls-ca-cert-file {Quoted(AuthorityFile)}\ntls-auto-reload-interval 60\n";
-
-    /// <summary>TLS for a tool, which trusts no other authority.</summary>
-    public ClientTls Client() =>
-        new(new TlsContextOptions { CertificateFile = CertificateFile, KeyFile = KeyFile, AuthorityFile = AuthorityFile }, null) { Typed = "" };
 
     /// <summary>Why nodes, or clients that connect to these names, would refuse the certificate; null if they accept it.</summary>
     public string? WhyUnfit(IEnumerable<string> names, DateTimeOffset now)
