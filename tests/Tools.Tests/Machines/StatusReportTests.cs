@@ -20,6 +20,10 @@ public sealed class StatusReportTests
         Assert.Contains("m2       up     1          1         0", string.Join('\n', report.Overview()));
     }
 
+    [Fact]
+    public void An_upgrade_need_not_wait_until_a_restarted_machine_gets_its_primaries_back() =>
+        Assert.Empty(Risks(Report("123456 facts_manager_phase:waiting", "123456 facts_manager_code:returned")));
+
     [Theory]
     [InlineData("1 durability_in_sync:@1", "fewer than 2 copies")]
     [InlineData("4 gone", "m2 is only partly")]

@@ -58,8 +58,10 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         return rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
     }
 
-    private static Problem ProblemOf(Finding found) => new(found.Code switch
+    private Problem ProblemOf(Finding found) => new(found.Code switch
     {
+        // That follows each restart, and lasts as long as the delay. Missing copies and open joins are problems of their own.
+        FindingCode.ManagerWaits when State.Status.Code == "returned" => Severity.Note,
         // OK also means that the manager has nothing left to do.
         FindingCode.ManagerWorks or FindingCode.ManagerWaits or FindingCode.ManagerPaused => Severity.Risk,
         // That is usual with key groups. A shard that fills up has a finding of its own.
