@@ -38,7 +38,7 @@ internal static class FleetFaults
     private static void ManagerPause(Strike at)
     {
         at.Life.Fleet!.LateSteps.IsHolding = true;
-        at.Until(() => at.Life.Fleet.LateSteps.WakeAll());
+        at.Until(at.Life.Fleet.LateSteps.WakeAll);
     }
 
     private static Server Draw(Strike at)

@@ -45,12 +45,13 @@ internal static class FleetOperations
     private static void ResizeWithSpares(ClusterLife life) => life.Fleet!.Resize(grows: life.Fleet.Servers.Length == FewestServers);
 
     /// <summary>A server returns when its copies have been replaced.</summary>
-    private static void LongOutage(ClusterLife life)
+    private static void LongOutage(ClusterLife life) => Outage(AtRest(life), life.Dice.Of(life.Fleet!.Servers));
+
+    private static void Outage(Fleet fleet, Server server, Action? afterRepair = null)
     {
-        Fleet fleet = AtRest(life);
-        Server server = life.Dice.Of(fleet.Servers);
         fleet.Lose(server);
         fleet.Await(() => fleet.Lack("in_sync", Fleet.Copies));
+        afterRepair?.Invoke();
         Array.ForEach(server.Nodes, static node => node.Enable());
         server.Start();
     }
@@ -111,33 +112,51 @@ internal static class FleetOperations
         mend();
     });
 
-    /// <summary>Each step of a join and a drain is taken once more when both are over, by a manager that was paused.</summary>
+    /// <summary>Paused managers repeat each step of a join and a drain later, when a repair has made copies of the spares.</summary>
     private static void TwoManagers(ClusterLife life)
     {
-        life.Fleet!.LateSteps.IsHolding = true;
+        LateSteps late = life.Fleet!.LateSteps;
+        late.IsHolding = true;
         JoinOrDrain(life);
         Fleet fleet = AtRest(life);
+        late.IsHolding = true;
+        KeepingAllCopies(life, "a step", () =>
+        {
+            // The drain of the new server would only undo the join.
+            if (fleet.Servers.Length > FewestServers) fleet.Drain(fleet.Servers[1]);
+            else fleet.Join();
+            fleet.Settle();
+        });
+        late.IsHolding = false;
+        (Endpoint Node, string[] Action)[] steps = late.Steps;
+        ClusterLife.Require(steps.Length > 0 || life.World is RealWorld, Rule.NoFalseOk, "no manager was paused");
+        Outage(fleet, fleet.Servers[^1], afterRepair: () =>
+        {
+            KeepingAllCopies(life, "a late step", late.WakeAll);
+            if (life.IsUnfenced) KeepingAllCopies(life, "an unfenced step", () => Array.ForEach(steps, late.TakeUnfenced));
+        });
+    }
+
+    private static void KeepingAllCopies(ClusterLife life, string suspect, Action steps)
+    {
         bool isOver = false;
         Task<string?> watch = Ambient.Start(() =>
         {
-            string? fault = null;
-            for (; !isOver && fault is null; Ambient.Sleep(200)) fault = ShardBelowItsCopies(fleet);
-            return fault;
+            string? slots = null;
+            for (; !isOver && slots is null; Ambient.Sleep(100)) slots = SlotsWithTooFewCopies(life.Fleet!);
+            return slots;
         });
-        fleet.LateSteps.IsHolding = true;
-        JoinOrDrain(life);
-        fleet.Settle();
-        int count = fleet.LateSteps.WakeAll();
+        steps();
         isOver = true;
-        ClusterLife.Require(Ambient.ResultOf(watch) is null, Rule.NoDestruction, $"{Ambient.ResultOf(watch)}");
-        ClusterLife.Require(count > 0 || life.World is RealWorld, Rule.NoFalseOk, "no manager was paused");
+        string? found = Ambient.ResultOf(watch);
+        life.Check(() => ClusterLife.Require(found is null, Rule.NoDestruction, $"{suspect} has left slots {found} with too few copies"));
     }
 
     // A former primary enters the set again a moment after a failover. Until then it is a member, and has its data.
-    private static string? ShardBelowItsCopies(Fleet fleet) => fleet.Side.Machines.Select(fleet.Durability).ToArray() is var nodes
+    private static string? SlotsWithTooFewCopies(Fleet fleet) => fleet.Side.Machines.Select(fleet.Durability).ToArray() is var nodes
         && Array.Find(nodes, primary => primary("state") == "primary" && primary("slots").Length > 0 && primary("copies") == "1"
             && nodes.Count(node => node("shard") == primary("shard") && node("data_term") != "0") < Fleet.Copies) is { } alone
-            ? $"a step has taken the shard of slots {alone("slots")} below its copies" : null;
+            ? alone("slots") : null;
 
     private static void AwaitService(ClusterLife life, Fleet fleet)
     {

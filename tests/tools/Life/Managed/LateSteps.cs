@@ -12,13 +12,15 @@ namespace Hexad.Life;
 /// </summary>
 internal sealed class LateSteps(ClusterLife life)
 {
-    private const int OverlapMs = 1200;
+    private const int OverlapMs = 600;
 
     private readonly List<(VirtualTool Manager, Endpoint Node, string[] Action)> _held = [];
     private readonly HashSet<string> _seen = [];
 
     /// <summary>Whether the first attempt of each step is held.</summary>
     public bool IsHolding { get; set; }
+
+    public (Endpoint Node, string[] Action)[] Steps => [.. _held.Select(static held => (held.Node, held.Action))];
 
     public void Hold(Server server, VirtualTool manager, Endpoint node, byte[] request)
     {
@@ -32,26 +34,23 @@ internal sealed class LateSteps(ClusterLife life)
         manager.Wait(() => !_held.Exists(held => held.Manager == manager), Timeout.Infinite);
     }
 
-    /// <summary>Each paused manager wakes, and runs beside its successor for a while. Returns their number.</summary>
-    public int WakeAll()
+    /// <summary>Each paused manager wakes, and runs beside its successor for a while.</summary>
+    public void WakeAll()
     {
         IsHolding = false;
         _seen.Clear();
-        int count = _held.Count;
-        while (_held is [var (manager, node, action), ..])
+        while (_held is [var (manager, _, _), ..])
         {
             _held.RemoveAt(0);
-            if (life.IsUnfenced) TakeUnfenced(node, action);
             Ambient.Sleep(OverlapMs);
             manager.Kill();
         }
-
-        return count;
     }
 
-    // What an operator would send for the same purpose.
-    private void TakeUnfenced(Endpoint node, string[] action)
+    /// <summary>Sends what an operator would send for the same purpose.</summary>
+    public void TakeUnfenced((Endpoint Node, string[] Action) step)
     {
+        (Endpoint node, string[] action) = step;
         Side side = life.Fleet!.Side;
         if (action is ["RELEASE", var id, _])
         {
@@ -62,5 +61,7 @@ internal sealed class LateSteps(ClusterLife life)
         {
             life.Call(node, action[0] == "IMPORT" ? ["CLUSTER", "MIGRATION", .. action] : ["CLUSTER", .. action]);
         }
+
+        Ambient.Sleep(OverlapMs);
     }
 }
