@@ -1,14 +1,19 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
 /// <summary>Calls the nodes of this machine.</summary>
 internal sealed class LocalNodes(MachineDirectory machine)
 {
+    private const int ChangeMs = 8000, RetryMs = 500;
+
     private static readonly ConnectOptions Timeouts = new() { ConnectTimeoutMs = 3000, ReplyTimeoutMs = 10_000 };
 
     /// <summary>The facts of the cluster, through any node that runs.</summary>
@@ -65,8 +70,15 @@ internal sealed class LocalNodes(MachineDirectory machine)
     // Passwords that the operator has added stay until the rotation ends.
     private void SetPasswords(Endpoint node, string user, string secret)
     {
-        string[] rules = [.. machine.AcceptedSecrets(secret).Select(static password => ">" + password)];
-        Call(node, ["ACL", "SETUSER", user, .. rules.Length == 1 ? rules.Prepend("resetpass") : rules]);
+        string[] passwords = machine.AcceptedSecrets(secret);
+        HashSet<string> wanted = [.. passwords.Select(static it => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(it))))];
+        IEnumerable<string> present = Call(node, "ACL", "GETUSER", user).Find("passwords")?.Elements.Select(static hash => hash.Text) ?? [];
+        // Users are shared, so the first node of a cluster changes them for all.
+        if (passwords.Length == 1 ? wanted.SetEquals(present) : wanted.IsSubsetOf(present)) return;
+        IEnumerable<string> rules = passwords.Select(static password => ">" + password);
+        string[] command = ["ACL", "SETUSER", user, .. passwords.Length == 1 ? rules.Prepend("resetpass") : rules];
+        // Right after the previous round, nodes may still be logging in to each other.
+        if (!Polling.Until(() => !Send(node, command).IsError, ChangeMs, RetryMs)) Call(node, command);
     }
 
     private IEnumerable<string> ClusterInfos() => machine.Nodes.Select(node => Call(node, "CLUSTER", "INFO").Text);
