@@ -34,7 +34,7 @@ internal sealed class SourceFence(SourceServer source, ClusterLog log)
 
         Raise(primary.Address);
         using Connection connection = source.Connect(primary.Address);
-        // Before Redis 6.2.7, scripts pass this refusal. The probe changes nothing.
+        // In early releases of Redis 6.2, scripts pass this refusal. The probe changes nothing.
         if (!connection.Call("EVAL", "return redis.call('LTRIM', KEYS[1], 0, -1)", "1", "hexad:probe").IsError)
             throw new ConnectionException(ConnectionFault.Refused, "its scripts can still write");
     }
