@@ -17,7 +17,8 @@ public sealed class DowngradePageTests : PageScene
     public void No_file_has_anything_newer_and_the_older_release_serves_all_keys(string version)
     {
         string? program = EarlierReleases.Program(version);
-        Assert.SkipWhen(program is null, EarlierReleases.HowToBuild);        string restart = OnEachNode("Upgrade nodes by hand");
+        Assert.SkipWhen(program is null, EarlierReleases.HowToBuild);
+        string restart = OnEachNode("Upgrade nodes by hand");
         Run("""
             hexad up --changes --nodes 4 --detach
             newer() { grep -rli synctxn hexad-cluster/*/appendonlydir | cut -d/ -f2 | sort -u | wc -l; }

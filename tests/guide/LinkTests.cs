@@ -43,7 +43,9 @@ public sealed partial class LinkTests
     public void The_index_of_the_decisions_links_to_each() => Assert.All(
         Directory.GetFiles(SourceTree.PathTo("docs/decisions"), "???-*.md"),
         page => Assert.Contains($"]({Path.GetFileName(page)})", Prose(SourceTree.PathTo("docs/decisions/README.md")),
-            StringComparison.Ordinal));    [Fact]
+            StringComparison.Ordinal));
+
+    [Fact]
     public void The_pages_that_lead_to_a_production_cluster_stay_short() => Assert.InRange(
         ((string[])["README.md", "docs/start/concepts.md", "docs/start/setup.md", "docs/start/checklist.md"])
             .Sum(static page => File.ReadAllText(SourceTree.PathTo(page)).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length),

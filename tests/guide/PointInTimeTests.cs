@@ -250,7 +250,8 @@ public sealed class PointInTimeTests : ContentsScene
         backup.Stop();
 
         using var last = new Backup(source[0], History);
-        string[] expected = Whole(Primaries());        // It exceeds a page of changes. With HEXAD_RESTORE_MB=100, it also exceeds a file of the backup.
+        string[] expected = Whole(Primaries());
+        // It exceeds a page of changes. With HEXAD_RESTORE_MB=100, it also exceeds a file of the backup.
         int megabytes = int.TryParse(Environment.GetEnvironmentVariable("HEXAD_RESTORE_MB"), out int chosen) ? chosen : 10;
         string huge = Convert.ToBase64String(RandomNumberGenerator.GetBytes(megabytes * (3 << 18)));
         // As the page of limits advises for such a write: a busy machine would replace the primary at each attempt.

@@ -32,9 +32,17 @@ public sealed partial class RecipeTests : PageScene
     public void Every_block_is_closed() => Assert.DoesNotContain(
         Pages(), static page => Opening().Count(Read(page)) != Commands(Read(page)).Length);
 
+    /// <summary>A recipe shows what a person types. Where it has to wait, the command does, as with <c>--wait</c>.</summary>
+    [Fact]
+    public void No_recipe_defines_a_function_or_waits_in_a_loop() => Assert.All(
+        Pages().SelectMany(static page => Commands(Read(page))), static block => Assert.DoesNotMatch(FunctionOrWait(), block));
+
     private static IEnumerable<string> Pages() => Directory.GetFiles(SourceTree.PathTo("docs"), "*.md", SearchOption.AllDirectories)
         .Select(static file => Path.GetRelativePath(SourceTree.Root, file)).Append("README.md");
 
     [GeneratedRegex(@"(?<reason>^<!-- not run: .+ -->\n)?^```sh$", RegexOptions.Multiline)]
     private static partial Regex Opening();
+
+    [GeneratedRegex(@"^\w+\(\) *\{|(^|;|\bdo) *(until|while|sleep) ", RegexOptions.Multiline)]
+    private static partial Regex FunctionOrWait();
 }

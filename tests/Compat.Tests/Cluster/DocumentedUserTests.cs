@@ -66,7 +66,8 @@ public sealed partial class DocumentedUserTests : IDisposable
 
     private void Start(string? nodeRules)
     {
-        string page = File.ReadAllText(SourceTree.PathTo("docs/operations/security.md"));        List<string> users = [.. UserWithPassword().Matches(page).Select(static user => user.Value)];
+        string page = File.ReadAllText(SourceTree.PathTo("docs/operations/security.md"));
+        List<string> users = [.. UserWithPassword().Matches(page).Select(static user => user.Value)];
         Assert.Equal(["admin", "node", "shop", "monitor", "viewer", "report"], users.Select(static user => user.Split(' ')[1]));
         // The page has the same rules for nodes that log in with their certificates.
         Assert.Contains($"\n{users[1].Replace(" >node-password", "", StringComparison.Ordinal)}\n", page, StringComparison.Ordinal);
