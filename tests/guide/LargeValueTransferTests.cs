@@ -41,7 +41,9 @@ public sealed class LargeValueTransferTests : TransferScene
         Call(cluster, 0, "CONFIG", "SET", "proto-max-bulk-len", "3mb");
         Succeed("restore", cluster[0].Address, Backup);
         Assert.Equal(32, Call(cluster, 0, "LLEN", Key).Integer);
-    }    // The nodes take arguments of up to 1 MB. HEXAD_LIST_MB=2100 also exceeds the limit of DUMP, and takes minutes.
+    }
+
+    // The nodes take arguments of up to 1 MB. HEXAD_LIST_MB=2100 also exceeds the limit of DUMP, and takes minutes.
     [Fact]
     public void A_list_above_the_limit_of_an_argument_is_restored()
     {

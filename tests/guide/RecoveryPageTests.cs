@@ -310,7 +310,9 @@ public sealed class RecoveryPageTests : MachinesScene
         hexad cli --cluster recover $port --cluster-json | grep '"ok":true'
         hexad cli --cluster add-node $port $port | grep 'Name each node by its ordinary port'
         hexad cli --cluster copy-config $port | grep 'Name each node by its ordinary port'
-        """);    [Fact]
+        """);
+
+    [Fact]
     public void The_command_of_doctor_for_stray_keys_deletes_only_those() => Run(Tools, """
         hexad up --nodes 3 --replicas 0 --detach --dir c
         write 1 100
