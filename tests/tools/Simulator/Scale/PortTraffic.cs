@@ -1,7 +1,9 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.IO;
 using System.Linq;
+using System.Text;
 using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Simulator.Load;
@@ -16,10 +18,10 @@ namespace Hexad.Simulator.Scale;
 /// </summary>
 public sealed class PortTraffic
 {
-    public const int FewestShards = 3, MostShards = 200;
+    public const int FewestShards = 3, MostShards = 120;
 
     private const long Second = 1_000_000, GatherUs = 1_000;
-    private const int Requests = 160, ManyClients = 16, Depth = 16, KeysEach = 10, KeyCount = 100_000;
+    private const int Rounds = 21, ManyClients = 16, Depth = 16, KeysEach = 10, KeyCount = 100_000;
 
     private static readonly (string Name, string Verb, int Keys, int Depth, int Clients, string Order)[] Cases =
     [
@@ -40,7 +42,7 @@ public sealed class PortTraffic
     private PortTraffic(int shards, ulong seed)
     {
         var plan = new ClusterPlan { Primaries = shards, NodeTimeoutMs = 15_000, DurableTimeoutMs = 2_000, HasPrimaryPort = true };
-        _cluster = new VirtualCluster(seed, plan with { SaveSeconds = 0 });
+        _cluster = new VirtualCluster(seed, plan with { Machines = plan.Nodes, SaveSeconds = 0 });
         // The checkers look at all nodes after each step.
         World.Watcher = null;
         foreach (Machine from in World.Machines)
@@ -66,13 +68,14 @@ public sealed class PortTraffic
     private string[] Play()
     {
         Form();
-        Measure(clientCount: 1, requests: 1, () => [Call("MSET", 20 * Seats.Count)]);
+        Measure(clientCount: 1, rounds: 1, () => [Call("MSET", 20 * Seats.Count)]);
         string[] cells = Array.ConvertAll(Cases, each =>
         {
             Tell(Seats[..1], _ => ["CONFIG", "SET", "primary-port-order", each.Order]);
             string[][] Next() => [.. Enumerable.Range(0, each.Depth).Select(_ => Call(each.Verb, each.Keys))];
-            (double messages, double bytes) = Measure(each.Clients, each.Clients == 1 ? Requests / 4 : Requests, Next);
-            return FormattableString.Invariant($"{messages / each.Depth:G2} / {bytes / each.Depth:N0}");
+            (double messages, double bytes) = Measure(each.Clients, Rounds, Next);
+            string count = (messages / each.Depth).ToString(messages < 10 * each.Depth ? "G2" : "F0", CultureInfo.InvariantCulture);
+            return FormattableString.Invariant($"{count} / {bytes / each.Depth:N0}");
         });
         Seats.ForEach(static seat => seat.Process!.Discard());
         return cells;
@@ -81,22 +84,31 @@ public sealed class PortTraffic
     private void Form()
     {
         int shards = _cluster.Plan.Primaries;
+        Seats.ForEach(PlaceNodesFile);
         Seats.ForEach(_cluster.Start);
         Await("has started", static seat => seat.View is not null && seat.Occupant.HasLoaded && seat.Process!.Listeners.Count >= 3);
-        Tell(Seats[..shards], i =>
-            ["CLUSTER", "ADDSLOTSRANGE", $"{i * SlotIndex.Count / shards}", $"{((i + 1) * SlotIndex.Count / shards) - 1}"]);
-        Tell(Seats, static i => ["CLUSTER", "SET-CONFIG-EPOCH", $"{i + 1}"]);
         Tell(Seats, static _ => ["CONFIG", "SET", "notify-keyspace-events", "", "repl-diskless-sync-delay", "0"]);
-        Tell(Seats[1..], _ => ["CLUSTER", "MEET", Seats[0].Machine.Address, $"{Seats[0].Port}"]);
-        Await("knows all others", seat => seat.View!.Nodes.Count == Seats.Count && seat.View.Size == shards);
+        Await("has heard all others", static seat => seat.View!.Nodes.All.All(static node => node.HasVersion06Features));
         Tell(Seats[shards..], i => ["CLUSTER", "REPLICATE", $"{Seats[i].View!.Myself.Id}"]);
         Await("is ready", seat => seat.View!.IsHealthy && (seat.Index < shards || seat.Replication.PrimaryLinkUp));
         Tell(Seats[..shards], static _ => ["CLUSTER", "DURABILITY", "ON"]);
         Await("is in sync", static seat => seat.Shards!.Status.State is MemberState.Primary or MemberState.InSync);
     }
 
-    // For one request. The first rounds open connections and sessions, and what idle nodes send in the same time is subtracted.
-    private (double Messages, double Bytes) Measure(int clientCount, int requests, Func<string[][]> next)
+    // Meeting would take hundreds of nodes much longer than the measurement.
+    private void PlaceNodesFile(NodeSeat own)
+    {
+        int shards = _cluster.Plan.Primaries;
+        IEnumerable<string> lines = Seats.Select((seat, i) =>
+            $"{string.Concat(Enumerable.Repeat($"{i + 1:x4}", 10))} {seat.Address}@{seat.Port + 10_000} "
+            + $"{(seat == own ? "myself," : "")}master - 0 0 {i + 1} connected"
+            + (i < shards ? $" {i * SlotIndex.Count / shards}-{((i + 1) * SlotIndex.Count / shards) - 1}\n" : "\n"));
+        string text = $"{string.Concat(lines)}vars currentEpoch {Seats.Count} lastVoteEpoch 0\n";
+        own.Machine.Disk.Place($"{own.Folder}/nodes.conf", Encoding.ASCII.GetBytes(text));
+    }
+
+    // For one request, in the median round: the first ones open sessions, and a few include the heartbeats of all shards.
+    private (double Messages, double Bytes) Measure(int clientCount, int rounds, Func<string[][]> next)
     {
         List<RepeatingClient> clients = [];
         for (int i = 0; i < clientCount; i++)
@@ -111,25 +123,20 @@ public sealed class PortTraffic
 
         World.RunFor(GatherUs);
         AwaitReplies(clients);
-        (long Messages, long Bytes, long Us) busy = Count(() =>
+        (long[] messages, long[] bytes) = (new long[rounds], new long[rounds]);
+        for (int round = 0; round < rounds; round++)
         {
-            for (int round = 0; round < requests / clientCount; round++)
-            {
-                Seats[0].Process!.StayBusy(GatherUs);
-                clients.ForEach(client => client.Send(World.NowUs));
-                AwaitReplies(clients);
-            }
-        });
-        (long Messages, long Bytes, long Us) idle = Count(() => World.RunFor(busy.Us));
-        clients.ForEach(static client => client.Stop());
-        return ((double)(busy.Messages - idle.Messages) / requests, (double)(busy.Bytes - idle.Bytes) / requests);
-    }
+            (long messagesBefore, long bytesBefore) = (World.Network.DataMessages, World.Network.DataBytes);
+            Seats[0].Process!.StayBusy(GatherUs);
+            clients.ForEach(client => client.Send(World.NowUs));
+            AwaitReplies(clients);
+            (messages[round], bytes[round]) = (World.Network.DataMessages - messagesBefore, World.Network.DataBytes - bytesBefore);
+        }
 
-    private (long Messages, long Bytes, long Us) Count(Action run)
-    {
-        (long messages, long bytes, long beganUs) = (World.Network.DataMessages, World.Network.DataBytes, World.NowUs);
-        run();
-        return (World.Network.DataMessages - messages, World.Network.DataBytes - bytes, World.NowUs - beganUs);
+        clients.ForEach(static client => client.Stop());
+        return (ForOne(messages), ForOne(bytes));
+
+        double ForOne(long[] counts) => (double)counts.Order().ElementAt(rounds / 2) / clientCount;
     }
 
     private void AwaitReplies(List<RepeatingClient> clients) =>
