@@ -9,7 +9,7 @@ namespace Hexad.Bench.Harness;
 /// <summary>Measurements of a server without load.</summary>
 public sealed record StillSample(string Server, double StartMs, double IdleMegabytes, double OwnMegabytes);
 
-/// <summary>A table of docs/reference/performance.md that is not made of cases.</summary>
+/// <summary>A table of bench/results/commands.md that is not made of cases.</summary>
 public sealed record TrialTable(string Marker, string[] Header, List<string[]> Rows, string Sentence);
 
 /// <summary>All that a run has measured. The first server is ours.</summary>
@@ -83,7 +83,7 @@ public sealed class Report(Results results)
         Directory.CreateDirectory(folder);
         File.WriteAllText(Path.Combine(folder, "report.md"), _page.ToString());
         File.WriteAllText(Path.Combine(folder, "cases.md"), $"# All cases, worst first\n\nMeasured on {results.Machine}. "
-            + "[Performance](../../docs/reference/performance.md) explains the figures.\n\n"
+            + "[This page](commands.md) explains the figures.\n\n"
             + Markdown(Header(_names), _worstFirst.Select(c => Row(c, _names))) + "\n## Sections\n\n" + Markdown(SectionHeader, Sections));
         if (Compared.Length > 0) File.WriteAllText(Path.Combine(folder, "cases.svg"), Chart.Of(Compared, WorstInChart));
         Samples("load.csv", "case,server,cpu_us_per_call_in_each_round", Rounds(results.Cases));

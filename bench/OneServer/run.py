@@ -116,9 +116,11 @@ def synced(stack: contextlib.ExitStack) -> None:
 
 
 def queue(stack: contextlib.ExitStack) -> None:
+    client = pathlib.Path(__file__).resolve().parents[2] / "tests/tools/Applications/backlog.js"
+    if not (client.parent / "node_modules/bullmq").exists():
+        raise SystemExit(f"The part queue needs BullMQ: run npm ci in {client.parent}")
     machine = servers.machines(stack, options.hexad, DIRECT)
     servers.redis(stack, options.peer, PEERS, with_replica=True, more=SYNCED)
-    client = pathlib.Path(__file__).resolve().parents[2] / "tests/tools/Applications/backlog.js"
     jobs = 500 * max(1, CALLS // 2000)
     ours, theirs = [], []
     for _ in range(ROUNDS):
