@@ -95,7 +95,8 @@ async function failover(page) {
   const [host, at] = address.split(':');
   const info = execFileSync(hexad, ['cli', '-h', host, '-p', at, 'INFO', 'server'], { encoding: 'utf8' });
   process.kill(Number(info.match(/process_id:(\d+)/)[1]), 'SIGKILL');
-  await page.locator('#event-rows').getByText(/Failover completed: took over \d+ slots from /).waitFor(patience);
+  // The two before it were planned.
+  await page.locator('#event-rows').getByText(/Failover completed: took over \d+ slots from /).nth(2).waitFor(patience);
   await page.getByText(`Node ${address} does not respond.`).waitFor(patience);
   assert.equal(await nodesWith(page, `${address}`), 1, id);
   await page.locator('#findings', { hasText: 'These shards have one copy now' }).waitFor(patience);
