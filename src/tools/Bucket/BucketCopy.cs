@@ -9,10 +9,11 @@ namespace Hexad.Bucket;
 public sealed class BucketCopy
 {
     private readonly Envelope _objects;
+    private readonly Dictionary<string, Piece[]> _filesAtOpening;
     private Dictionary<string, Piece[]> _files;
 
     private BucketCopy(Envelope objects, string id, BucketIndex index) =>
-        (_objects, Id, Summary, _files) = (objects, id, index.Summary, index.Files);
+        (_objects, Id, Summary, _filesAtOpening, _files) = (objects, id, index.Summary, index.Files, index.Files);
 
     public string Id { get; }
 
@@ -36,11 +37,12 @@ public sealed class BucketCopy
     public static BucketCopy? Open(Envelope objects, string id) =>
         BucketIndex.Read(objects, id) is var (index, _) ? new BucketCopy(objects, id, index) : null;
 
-    /// <summary>The length of a file; null if the backup has no such file.</summary>
-    public long? LengthOf(string file) => _files.GetValueOrDefault(file)?.Sum(static piece => (long)piece.Length);
+    /// <summary>The length of a file when the backup was opened; null if it had no such file.</summary>
+    public long? LengthOf(string file) => _filesAtOpening.GetValueOrDefault(file)?.Sum(static piece => (long)piece.Length);
 
     /// <summary>Downloads a file to the same path in a directory, unless it is there already.</summary>
     /// <exception cref="InvalidDataException">A piece is missing or damaged.</exception>
+    /// <exception cref="DeletedFileException">The writer has deleted the file.</exception>
     public void Download(string file, string directory)
     {
         string path = Path.Combine(directory, file), draft = path + ".part";
@@ -66,6 +68,7 @@ public sealed class BucketCopy
             _files = BucketIndex.Read(_objects, Id)?.Index.Files ?? [];
         }
 
+        if (!_files.ContainsKey(file)) throw new DeletedFileException($"{Address}/{file}");
         throw new InvalidDataException($"{_objects.Store.Address}/{missing?.NameIn(Id, file)} is missing.");
     }
 }

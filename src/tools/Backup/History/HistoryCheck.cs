@@ -1,12 +1,13 @@
 using System;
 using System.Linq;
+using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
 
 /// <summary>backup-check for a continuous backup: checks each snapshot and each change, and says which times they cover.</summary>
-internal sealed class HistoryCheck(ClusterRequest request, HistoryFolder history, ClusterLog log)
+public sealed class HistoryCheck(ClusterRequest request, HistoryFolder history, ClusterLog log)
 {
     /// <summary>Returns the exit code.</summary>
     public int Run()
@@ -20,16 +21,7 @@ internal sealed class HistoryCheck(ClusterRequest request, HistoryFolder history
             return log.Errors > 0 ? 1 : 0;
         }
 
-        foreach (HistorySpan span in index.Spans)
-        {
-            foreach ((int i, HistorySnapshot snapshot) in span.Snapshots.Index())
-            {
-                HistoryPlace? next = span.Snapshots.ElementAtOrDefault(i + 1)?.Start;
-                Check(() => CheckSnapshot(span, snapshot));
-                Check(() => CheckChanges(next is { } end ? span with { End = end } : span, snapshot));
-            }
-        }
-
+        index = CheckFiles(index);
         if (log.Errors > 0) log.Bad($"[ERR] The continuous backup in {history.Root} is not whole.");
         else if (!index.Covering.Any()) log.Bad($"[ERR] The continuous backup in {history.Root} covers no time yet.");
         else if (request.Rehearses) Rehearse(index);
@@ -43,6 +35,31 @@ internal sealed class HistoryCheck(ClusterRequest request, HistoryFolder history
         }
 
         return 0;
+    }
+
+    // Returns what is left of the index. Nothing keeps a running backup from deleting old files in its bucket.
+    private HistoryIndex CheckFiles(HistoryIndex index)
+    {
+        HistoryIndex left = index;
+        foreach (HistorySpan span in index.Spans)
+        {
+            foreach ((int i, HistorySnapshot snapshot) in span.Snapshots.Index())
+            {
+                HistoryPlace? next = span.Snapshots.ElementAtOrDefault(i + 1)?.Start;
+                try
+                {
+                    Check(() => CheckSnapshot(span, snapshot));
+                    Check(() => CheckChanges(next is { } end ? span with { End = end } : span, snapshot));
+                }
+                catch (DeletedFileException e) when (snapshot != index.Spans[^1].Snapshots[^1])
+                {
+                    log.Note($"*** {e.Message} The times that need it are left out.");
+                    left = left.Without([.. span.Snapshots.Take(i + 1)]);
+                }
+            }
+        }
+
+        return left;
     }
 
     private void Rehearse(HistoryIndex index)

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Hexad.Bucket;
 using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -45,6 +46,12 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
             replay?.Dispose();
             log.Bad($"[ERR] {e.Message}\nNothing was changed.");
             return null;
+        }
+        catch (DeletedFileException)
+        {
+            replay?.Dispose();
+            log.Line("Nothing was changed.");
+            throw;
         }
     }
 

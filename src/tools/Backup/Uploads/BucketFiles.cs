@@ -31,6 +31,11 @@ public sealed class BucketFiles : BackupFiles
             using IScratchFolder scratch = ScratchFolder.Create();
             return command(chain.Last.Address, new BucketFiles(chain, scratch.Root));
         }
+        catch (DeletedFileException e)
+        {
+            return log.Fail($"{e.Message} A running backup does that with old files. Run the command again. If this recurs, raise the "
+                + "backup's max-age.");
+        }
         catch (Exception e) when (HistoryFolder.IsFault(e))
         {
             return log.Fail(e.Message);
