@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.Control;
 
@@ -9,6 +10,8 @@ namespace Hexad.ClusterTool;
 /// <summary>The nodes of a cluster that can be reached, starting with the one that was specified.</summary>
 public sealed class ClusterMap : IDisposable
 {
+    private const int SlowLoadMs = 1000, MaxParallelDials = 128;
+
     private readonly List<ClusterNode> _nodes = [];
 
     private ClusterMap()
@@ -47,14 +50,23 @@ public sealed class ClusterMap : IDisposable
         if (start is null) return null;
         var map = new ClusterMap();
         map._nodes.Add(start);
-        foreach (NodeView view in start.Others)
+        long startMs = Ambient.NowMs;
+        Queue<Task<ClusterNode?>> dials = [];
+        foreach ((int index, NodeView view) in start.Others.Index())
         {
-            if (map.TryAdd(view, log, credentials) || view.IsSlave) continue;
+            // After a silent node, the rest are dialed in parallel, so that their timeouts do not add up.
+            if (dials.Count == 0 && Ambient.NowMs - startMs > SlowLoadMs)
+                dials = new(start.Others.Skip(index).Take(MaxParallelDials).Select(other => Ambient.Start(() => Dial(other))));
+            ClusterNode? node = dials.Count > 0 ? Ambient.ResultOf(dials.Dequeue()) : Dial(view);
+            if ((node is not null && map.TryAdd(view, node, log)) || view.IsSlave) continue;
             map.UnreachableMasters++;
         }
 
         map.CountReplicas(log);
         return map;
+
+        ClusterNode? Dial(NodeView view) =>
+            view.Host.Length == 0 || view.Port == 0 ? null : ClusterNode.Dial(new Endpoint(view.Host, view.Port), log, credentials);
     }
 
     /// <summary>The node with this id, or with this address, which users have at hand more often; null if there is none.</summary>
@@ -98,13 +110,11 @@ public sealed class ClusterMap : IDisposable
         foreach (ClusterNode node in _nodes) node.Dispose();
     }
 
-    private bool TryAdd(NodeView view, ClusterLog log, Credentials credentials)
+    private bool TryAdd(NodeView view, ClusterNode node, ClusterLog log)
     {
-        if (view.Host.Length == 0 || view.Port == 0) return false;
-        ClusterNode? node = ClusterNode.Connect(new Endpoint(view.Host, view.Port), log, credentials, out bool refusesLogin);
-        bool isLoaded = node?.LoadView() == true;
-        if (refusesLogin || node is { RefusesLogin: true }) Absences[view.Address] = Absence.LoginRefused;
-        if (node is null) return false;
+        bool isConnected = node.CheckDial(), isLoaded = isConnected && node.LoadView();
+        if (node.RefusesLogin) Absences[view.Address] = Absence.LoginRefused;
+        if (!isConnected) return false;
         // A node that has lost its files, or one of another cluster, may have the address of a lost one.
         if (isLoaded && node.Id != view.Id && !view.InHandshake)
         {

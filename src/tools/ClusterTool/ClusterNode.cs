@@ -25,6 +25,8 @@ public sealed class ClusterNode : IDisposable
     private readonly Dictionary<string, string[]> _categories = [];
     private ClusterLog _log;
     private Connection? _connection, _lostConnection;
+    private ConnectionException? _dialFailure;
+    private string? _loginRefusal;
     private int _databases;
 
     private ClusterNode(Endpoint endpoint, ClusterLog log, Credentials credentials)
@@ -75,17 +77,24 @@ public sealed class ClusterNode : IDisposable
 
     /// <summary>Connects and authenticates; null after an error.</summary>
     public static ClusterNode? Connect(Endpoint endpoint, ClusterLog log, Credentials credentials) =>
-        Connect(endpoint, log, credentials, out _);
+        Dial(endpoint, log, credentials) is var node && node.CheckDial() ? node : null;
 
-    /// <summary>The same, with <see cref="RefusesLogin"/>.</summary>
-    public static ClusterNode? Connect(Endpoint endpoint, ClusterLog log, Credentials credentials, out bool refusesLogin)
+    /// <summary>Tries to connect and authenticate. It prints nothing, so any thread may call it. <see cref="CheckDial"/> follows.</summary>
+    internal static ClusterNode Dial(Endpoint endpoint, ClusterLog log, Credentials credentials)
     {
         var node = new ClusterNode(endpoint, log, credentials);
-        bool isConnected = node.Reconnect(out _);
-        refusesLogin = node.RefusesLogin;
-        if (isConnected) return node;
-        node.Dispose();
-        return null;
+        try
+        {
+            node._connection = Connection.Open(endpoint, node.Options);
+            node._loginRefusal = credentials.Authenticate(node._connection);
+            node.RefusesLogin = node._loginRefusal is not null;
+        }
+        catch (ConnectionException e)
+        {
+            node._dialFailure = e;
+        }
+
+        return node;
     }
 
     /// <summary>Connects, and loads what the node knows; null after an error, or if it is not in cluster mode.</summary>
@@ -118,8 +127,10 @@ public sealed class ClusterNode : IDisposable
     private static ClusterNode? Load(Endpoint endpoint, ClusterLog log, Credentials credentials, out bool isAbsent, out NodeView? behind)
     {
         behind = null;
-        var node = new ClusterNode(endpoint, log, credentials);
-        if (node.Reconnect(out isAbsent) && node.IsClusterNode(out behind) && node.LoadView()) return node.Direct();
+        ClusterNode node = Dial(endpoint, log, credentials);
+        isAbsent = node._dialFailure is { IsAbsent: true };
+        if (!node.CheckDial()) return null;
+        if (node.IsClusterNode(out behind) && node.LoadView()) return node.Direct();
         node.Dispose();
         return null;
     }
@@ -540,22 +551,13 @@ public sealed class ClusterNode : IDisposable
         _log.Bad(text);
     }
 
-    private bool Reconnect(out bool isAbsent)
+    /// <summary>Whether <see cref="Dial"/> has succeeded. If not, it prints why, and disposes of the node.</summary>
+    internal bool CheckDial()
     {
-        isAbsent = false;
-        try
-        {
-            _connection = Connection.Open(Endpoint, Options);
-            if (_credentials.Authenticate(_connection) is not { } refusal) return true;
-            RefusesLogin = true;
-            _log.Bad($"Node {Address} replied with error:\n{refusal}");
-        }
-        catch (ConnectionException e)
-        {
-            isAbsent = e.IsAbsent;
-            _log.Refuse($"Could not connect to Redis at {Address}: {e.Message}");
-        }
-
+        if (_dialFailure is not null) _log.Refuse($"Could not connect to Redis at {Address}: {_dialFailure.Message}");
+        else if (_loginRefusal is not null) _log.Bad($"Node {Address} replied with error:\n{_loginRefusal}");
+        else return true;
+        Dispose();
         return false;
     }
 

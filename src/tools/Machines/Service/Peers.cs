@@ -70,8 +70,10 @@ internal static class Peers
     /// <summary>Sends a request; a refusal is a <see cref="MachineException"/>.</summary>
     public static string[] Send(Endpoint service, ClientTls tls, params string[] request)
     {
+        // "hexad status" waits for this request, which needs no node.
+        int replyTimeoutMs = request is ["FAILURES", ..] ? 8000 : 20_000;
         using Connection connection =
-            Connection.Open(service, new ConnectOptions { ConnectTimeoutMs = 3000, ReplyTimeoutMs = 20_000, Tls = tls });
+            Connection.Open(service, new ConnectOptions { ConnectTimeoutMs = 3000, ReplyTimeoutMs = replyTimeoutMs, Tls = tls });
         Reply reply = connection.Call(request);
         return reply.IsError ? throw new MachineException(reply.Text) : [.. reply.Elements.Select(static element => element.Text)];
     }
