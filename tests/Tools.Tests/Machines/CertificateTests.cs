@@ -49,6 +49,16 @@ public sealed class CertificateTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("-----BEGIN CERTIFICATE")]
+    [InlineData("-----END PRIVATE KEY")]
+    public void A_damaged_one_is_replaced(string end)
+    {
+        File.WriteAllText(Files.CertificateFile, File.ReadAllText(Files.CertificateFile).Split(end)[0]);
+        Assert.True(_machine.Certificates.Renew(Start));
+        Assert.Null(Files.WhyUnfit(["192.0.2.1"], Start));
+    }
+
     [Fact]
     public void What_clients_or_nodes_would_refuse_is_named()
     {

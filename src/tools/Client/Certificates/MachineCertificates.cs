@@ -2,6 +2,7 @@ using System;
 using System.IO;
 using System.Linq;
 using System.Net;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading;
 
@@ -35,8 +36,8 @@ public sealed class MachineCertificates(MachineDirectory machine)
     public CertificateAuthority Authority => CertificateAuthority.Parse(machine.Secret(MachineSecrets.Authority));
 
     /// <summary>
-    /// Writes the trusted authorities. Replaces a certificate that is missing, old, not valid yet, for other names or from another
-    /// authority, and returns whether it has.
+    /// Writes the trusted authorities. Replaces a certificate that is missing, damaged, old, not valid yet, for other names or from
+    /// another authority, and returns whether it has.
     /// </summary>
     public bool Renew(DateTimeOffset now)
     {
@@ -65,10 +66,17 @@ public sealed class MachineCertificates(MachineDirectory machine)
 
     private bool IsCurrent(CertificateAuthority authority, string[] names, DateTimeOffset now)
     {
-        if (!File.Exists(Files.CertificateFile)) return false;
-        using var current = X509Certificate2.CreateFromPem(File.ReadAllText(Files.CertificateFile));
-        TimeSpan age = now - new DateTimeOffset(current.NotBefore);
-        return current.Issuer == authority.Name && age >= TimeSpan.Zero && age < RenewalAge
-            && TlsFiles.NamesOf(current).ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(names);
+        try
+        {
+            string pem = File.ReadAllText(Files.CertificateFile);
+            using X509Certificate2 current = TlsFiles.WithKey(pem, pem);
+            TimeSpan age = now - new DateTimeOffset(current.NotBefore);
+            return current.Issuer == authority.Name && age >= TimeSpan.Zero && age < RenewalAge
+                && TlsFiles.NamesOf(current).ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(names);
+        }
+        catch (Exception e) when (e is FileNotFoundException or CryptographicException)
+        {
+            return false;
+        }
     }
 }
