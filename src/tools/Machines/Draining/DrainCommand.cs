@@ -41,13 +41,26 @@ internal static class DrainCommand
             log.Warn($"*** {advice}.");
         }
 
-        if (!cluster.Drain(name, isLost) || !cluster.Await(state => state.Goal.Find(name) is null, PatienceMs)) return 1;
+        if (!cluster.Drain(name, isLost) || !AwaitRemoval(cluster, name)) return 1;
         if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, LookEveryMs))
             throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");
         line.Print(isLost
             ? $"{name} is out of the cluster. If strangers may get its disk, replace all secrets: {line.Typed("rotate --help")}"
             : $"{name} is out of the cluster, and has stopped. Its directory can be deleted, or used for another 'hexad join'.");
         return 0;
+    }
+
+    private static bool AwaitRemoval(ManagedCluster cluster, string name)
+    {
+        // Without a quorum, a node's copy of the goal may be from before the drain.
+        bool hasBegun = false;
+        return cluster.Await(state =>
+        {
+            if (state.Goal.Find(name) is not { } leaving) return true;
+            if (hasBegun && leaving.Stays) throw new MachineException($"The drain has been canceled, and {name} stays.");
+            hasBegun = !leaving.Stays;
+            return false;
+        }, PatienceMs);
     }
 
     private static bool HasStopped(MachineDirectory machine, string name) =>

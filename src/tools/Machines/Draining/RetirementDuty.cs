@@ -25,6 +25,10 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
     public static bool IsOut(string address, ClusterGoal goal, IReadOnlyList<NodeView> views) =>
         goal.Find(address) is null && views.All(view => view.Host != address);
 
+    /// <summary>A former member may have joined another region, which has the same secrets, and a goal without this machine.</summary>
+    public static bool IsInSameCluster(MachineDirectory machine, string address) =>
+        Peers.Call(machine, machine.Settings.ServiceAt(address), "CLUSTER") is [var name] && name == machine.Settings.Cluster;
+
     /// <summary>Leaves the nodes' data and log files, in a directory that <c>join</c> may use again.</summary>
     public static void DeleteSecrets(MachineDirectory machine)
     {
@@ -67,7 +71,7 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
     {
         using var other = new NodeSession(machine, [machine.Settings.NodesAt(address)[0]]);
         return Committed(other) is { } goal && NodeView.TryParse(other.Call("CLUSTER", "NODES").Text, out List<NodeView> views)
-            && IsOut(machine.Settings.Address, goal, views);
+            && IsOut(machine.Settings.Address, goal, views) && IsInSameCluster(machine, address);
     }
 
     private static ClusterGoal? Committed(NodeSession node) => TryRead(() => ClusterGoal.Parse(node.Facts.Get(ClusterGoal.Entry)));

@@ -51,6 +51,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     private string[] AnswerMachine(string name, string[] arguments) => (name, arguments) switch
     {
         ("PING", []) => [],
+        ("CLUSTER", []) => [machine.Settings.Cluster],
         ("STATE", []) => membership.State.Encode(),
         ("MACHINES", []) => [.. membership.Services().Select(static service => $"{service}")],
         ("ANNOUNCE", [var address]) when JoinToken.IsAddress(address) => membership.Announce(address).Encode(),
