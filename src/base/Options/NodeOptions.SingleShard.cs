@@ -33,6 +33,10 @@ public sealed partial class NodeOptions
             + "the clients over them. A node then listens there only while it is in a cluster. Never give two clusters the same one.")]
     public partial bool PrimaryPortShared { get; set; }
 
+    [Option("primary-port-closed", false, Live = true,
+        Help = "Hexad only. Whether this node does not listen on a shared primary-port, as while its cluster is being set up.")]
+    public partial bool PrimaryPortClosed { get; set; }
+
     [Option("primary-port-plain", 0, Max = 65535,
         Help = "Hexad only. A second port like primary-port of a sharded cluster, but always without TLS, so that clients can move to "
             + "TLS one by one. 0 means none.")]

@@ -23,7 +23,8 @@ internal sealed class SharedPort(NodeState node, ClusterModule cluster, Listener
     // A tool that has seen the node ready expects the port to be open.
     public MonotonicMs NextWake => _openingCount == 0 && IsFit != _wasFit ? node.Now.Monotonic : new(long.MaxValue);
 
-    private bool IsFit => listeners.IsReady && !node.IsStopping && cluster.IsStarted && cluster.Machine.Slots.Assigned > 0;
+    private bool IsFit => listeners.IsReady && !node.IsStopping && cluster.IsStarted && cluster.Machine.Slots.Assigned > 0
+        && !node.Options.PrimaryPortClosed;
 
     public void Start()
     {

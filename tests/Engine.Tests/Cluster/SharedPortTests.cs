@@ -40,6 +40,15 @@ public sealed class SharedPortTests
         Assert.Equal(":2\r\n", cluster.Ask(plain, "EXISTS a b"));
     }
 
+    [Fact]
+    public void A_closed_port_is_opened_node_by_node()
+    {
+        NodeNet net = NetScene.Three(static it => (it.PrimaryPort, it.PrimaryPortShared, it.PrimaryPortClosed) = (6380, true, true));
+        Assert.Equal("+OK\r\n", net.Hosts[0].Connect().Run("CONFIG SET primary-port-closed no"));
+        net.Run(200);
+        Assert.Equal((true, false), (net.Hosts[0].ListensOn(6380), net.Hosts[1].ListensOn(6380)));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(7)]

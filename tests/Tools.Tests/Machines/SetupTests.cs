@@ -173,6 +173,26 @@ public sealed class SetupTests : SetupScene
     }
 
     [Fact]
+    public void A_machine_of_another_region_cannot_confirm_a_removal()
+    {
+        Join(2, $"{Found()}");
+        MachineDirectory second = Machine(2);
+        Assert.True(RetirementDuty.IsInSameCluster(second, Address(1)));
+        second.Settings = second.Settings with { Cluster = "standby" };
+        Assert.False(RetirementDuty.IsInSameCluster(second, Address(1)));
+    }
+
+    [Fact]
+    public void Nodes_start_without_the_port_for_clients_until_the_cluster_is_set_up()
+    {
+        Init(1);
+        var configs = new NodeConfigs(Machine(1));
+        Assert.Contains("--primary-port-closed yes", string.Join(' ', configs.ServerArguments), StringComparison.Ordinal);
+        File.Delete(Machine(1).PathOf("founding"));
+        Assert.Contains("--primary-port-closed no", string.Join(' ', configs.ServerArguments), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_service_stores_nothing_from_an_invalid_request()
     {
         Endpoint service = Found().Services[0];

@@ -22,7 +22,7 @@ internal sealed class LocalNodes(MachineDirectory machine)
     /// <summary>Whether a node has met another.</summary>
     public bool HaveMet => ClusterInfos().Any(static info => InfoText.Number(info, "cluster_known_nodes") > 1);
 
-    /// <summary>Whether all nodes know a cluster with slots, and so listen for clients.</summary>
+    /// <summary>Whether all nodes know a cluster with slots.</summary>
     public bool KnowSlots => ClusterInfos().All(static info => InfoText.Number(info, "cluster_slots_assigned") > 0);
 
     /// <summary>The reply of a node. An error is a <see cref="MachineException"/>.</summary>

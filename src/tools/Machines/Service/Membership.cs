@@ -4,6 +4,7 @@
 //   each other one, with the file "joining"         (the phase of the first) ─▶ Joining ─▶ Member
 //
 // Newcomers announce themselves again and again, so the first machine stores nothing about them until it has two.
+// Only members open the port for clients: an earlier write would not be durable, and would keep a standby from following its source.
 using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
@@ -56,8 +57,8 @@ internal sealed class Membership(MachineDirectory machine)
 
     private readonly LocalNodes _nodes = new(machine);
     private readonly ConcurrentDictionary<Endpoint, long> _announcedAtMs = new();
-    private volatile MembershipState _state = File.Exists(machine.PathOf(FoundingFile)) || File.Exists(machine.PathOf(JoiningFile))
-        ? new(MembershipPhase.Starting, "The machine is starting.") : MembershipState.Member;
+    private volatile MembershipState _state =
+        IsPending(machine) ? new(MembershipPhase.Starting, "The machine is starting.") : MembershipState.Member;
 
     public MembershipState State => _state;
 
@@ -65,6 +66,9 @@ internal sealed class Membership(MachineDirectory machine)
 
     private IEnumerable<Endpoint> Newcomers =>
         _announcedAtMs.Where(static last => Ambient.NowMs - last.Value < AnnouncementMs).Select(static last => last.Key);
+
+    public static bool IsPending(MachineDirectory machine) =>
+        File.Exists(machine.PathOf(FoundingFile)) || File.Exists(machine.PathOf(JoiningFile));
 
     public static void MarkFounder(MachineDirectory machine, IEnumerable<Endpoint> source)
     {
@@ -147,6 +151,8 @@ internal sealed class Membership(MachineDirectory machine)
             Require(new Regions(machine).BecomeStandby(source, log), log);
         }
 
+        // The others would open theirs a moment later, but all must serve when the last "hexad join" returns.
+        OpenClientPort(machine.Nodes.Union(founders.SelectMany(service => settings.NodesAt(service.Host)).Where(_nodes.Answers)));
         MachineDirectory.Delete(machine.PathOf(FoundingFile));
         _state = MembershipState.Member;
         MachineDirectory.Delete(machine.PathOf(SourceFile));
@@ -169,8 +175,14 @@ internal sealed class Membership(MachineDirectory machine)
         }
 
         if (!_nodes.KnowSlots || _nodes.Facts.ReadCopy(ClusterGoal.Entry).Count == 0) return;
+        OpenClientPort(machine.Nodes);
         MachineDirectory.Delete(machine.PathOf(JoiningFile));
         _state = MembershipState.Member;
+    }
+
+    private void OpenClientPort(IEnumerable<Endpoint> nodes)
+    {
+        foreach (Endpoint node in nodes) _nodes.Call(node, "CONFIG", "SET", "primary-port-closed", "no");
     }
 
     private static void Require(bool hasSucceeded, ClusterLog log)

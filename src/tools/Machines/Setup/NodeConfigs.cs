@@ -20,7 +20,11 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     private string SecretsFile => machine.SecretFile(".nodes.conf");
 
     /// <summary>The arguments of the server. The secrets come last, so that they win over old ones that CONFIG REWRITE has saved.</summary>
-    public string[] ServerArguments => [.. Enumerable.Range(0, Settings.NodeCount).Select(FileOf), "--include", SecretsFile];
+    public string[] ServerArguments =>
+    [
+        .. Enumerable.Range(0, Settings.NodeCount).Select(FileOf),
+        "--primary-port-closed", Membership.IsPending(machine) ? "yes" : "no", "--include", SecretsFile,
+    ];
 
     /// <summary>The options that follow from the secrets. Regions share those, and so the bus's has the name of the cluster.</summary>
     public IEnumerable<(string Name, string Value)> SecretOptions()
