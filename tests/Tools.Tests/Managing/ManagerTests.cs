@@ -77,6 +77,62 @@ public sealed class ManagerTests
     }
 
     [Fact]
+    public void A_successor_drops_no_copy_in_favour_of_a_machine_that_has_just_returned()
+    {
+        _cluster.Power("c", isUp: false);
+        _cluster.Pass(Delay);
+        _cluster.Power("c", isUp: true);
+        _cluster.Settle();
+        _cluster.ReplaceManager();
+        AssertWaits(WaitReason.Returned, _cluster.Settle());
+        AssertEven(_cluster.Pass(Delay), shards: 3);
+    }
+
+    [Fact]
+    public void A_replica_that_only_refuses_the_manager_blocks_no_repair_of_another_shard()
+    {
+        _cluster = new ModelCluster("abcd", "ab cd");
+        _cluster.Nodes[0].Info = "durability_in_sync:a1,b1\ndurability_hears:b1";
+        _cluster.Nodes[3].IsUp = false;
+        _cluster.Power("d", isUp: false);
+        _cluster.Pass(Delay);
+        Assert.Equal(["REPLICATE"], _cluster.Actions);
+        Assert.Contains("a", _cluster.Shards);
+    }
+
+    [Theory]
+    [InlineData("aa bc bc")]
+    [InlineData("aa bb cc")]
+    public void Without_a_spare_a_shard_on_one_machine_exchanges_a_replica(string shards)
+    {
+        _cluster = new ModelCluster("abc", shards, nodeCount: 2);
+        AssertEven(_cluster.Settle(), shards: 3);
+    }
+
+    [Theory]
+    [InlineData("facts_disk_free_bytes:999", WaitReason.NoRoom)]
+    [InlineData("changes_enabled:1\nfacts_version:1", WaitReason.Readers)]
+    public void No_exchange_begins_whose_second_half_could_not(string ofOthers, WaitReason reason)
+    {
+        _cluster = new ModelCluster("abc", "aa bc cb", nodeCount: 2) { Fails = static order => order.Arguments.Contains("READERS") };
+        _cluster.Nodes.ForEach(node => node.Info = node.Machine == "a" ? "used_memory_dataset:500" : ofOthers);
+        AssertWaits(reason, _cluster.Settle());
+        Assert.Empty(_cluster.Actions);
+    }
+
+    [Fact]
+    public void A_restore_holds_up_a_new_shard_and_no_repair()
+    {
+        _cluster = new ModelCluster("abc", "ab c");
+        _cluster.Goal = _cluster.Goal with { FormerShards = 3, SlotsHeldUntilUnixMs = 1 };
+        AssertWaits(WaitReason.Transfer, _cluster.Settle());
+        Assert.Equal([2, 2], _cluster.Shards.Select(static shard => shard.Length));
+        _cluster.Goal = _cluster.Goal with { SlotsHeldUntilUnixMs = 0 };
+        AssertEven(_cluster.Settle(), shards: 3);
+        Assert.Equal(0, _cluster.Goal.FormerShards);
+    }
+
+    [Fact]
     public void A_shard_without_a_living_copy_is_left_to_the_operator_and_the_others_are_repaired()
     {
         _cluster = new ModelCluster("abcd", "ab bc cd da");
@@ -158,9 +214,12 @@ public sealed class ManagerTests
     [Theory]
     [InlineData("hexad_version:0.7.0", WaitReason.Update)]
     [InlineData("rdb_bgsave_in_progress:1", WaitReason.Snapshot)]
+    [InlineData("standby_state:importing", WaitReason.Transfer)]
+    [InlineData("standby_state:copying", WaitReason.Transfer)]
+    [InlineData("standby_state:sealed", WaitReason.Transfer)]
     [InlineData("used_memory:900\nused_memory_dataset:900\nmaxmemory:1000\nmaxmemory_policy:allkeys-lru", WaitReason.NoRoom)]
     [InlineData("used_memory_dataset:900\nfacts_disk_free_bytes:900", WaitReason.NoRoom)]
-    public void A_drain_waits_for_an_upgrade_a_snapshot_and_room(string ofCopies, WaitReason reason)
+    public void A_drain_waits_for_an_upgrade_a_snapshot_a_transfer_and_room(string ofCopies, WaitReason reason)
     {
         _cluster = new ModelCluster("abcd", "ab bc cd da");
         _cluster.Nodes.ForEach(node => node.Info = node.HasData ? ofCopies : "");
@@ -220,6 +279,7 @@ public sealed class ManagerTests
     public void A_goal_is_read_as_it_was_stored_and_a_damaged_one_is_none()
     {
         ClusterGoal goal = _cluster.Goal.With(new ManagedMachine("rack 1\n", ["::1:7000"]) { State = MachineState.Draining });
+        goal = goal with { ToolPauseUntilUnixMs = 8, SlotsHeldUntilUnixMs = 9, FormerShards = 4 };
         string text = (goal with { Replicas = 2, KeepsSpares = false, DelayMs = 5000, PausedUntilUnixMs = 7 }).Encode();
         Assert.Equal(text, ClusterGoal.Parse(text + "\nlater 1")!.Encode());
         Assert.All((string[])["replicas -1", "delay x", "machine z 9 z:1", "machine z Active a:1", "machine z Active"],

@@ -167,8 +167,11 @@ internal sealed class ModelCluster
                 other.IsMember = false;
                 break;
             case "RELEASE":
+                bool isExchange = Living.All(static each => each.HasData)
+                    && Living.Any(each => each != other && each.Machine == other.Machine && (each.Primary ?? each) == node);
                 other.Primary = null;
-                Assert.True(!node.HasData || CopiesOf(node) > Goal.Replicas, "A shard falls below its copies");
+                Assert.True(!node.HasData || CopiesOf(node) > Goal.Replicas || isExchange, "A shard falls below its copies");
+                Assert.True(!node.HasData || CopiesOf(node) >= InfoFields.NumberIn(arguments[1]), "The primary would refuse");
                 break;
             default:
                 Assert.False(node.HasData || Living.Any(replica => replica.Primary == node), $"{node.Address} is no spare");

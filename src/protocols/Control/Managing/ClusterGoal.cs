@@ -4,9 +4,12 @@
 //   spares yes
 //   delay 600000
 //   paused 0
+//   tool-pause 0
+//   slots-held 0
+//   former-shards 0
 //   machine NAME Active HOST:PORT HOST:PORT ...
 //
-// It has no number of shards. That is the number which the cluster has, except while a machine joins or is drained.
+// The number of shards is that which the cluster has, except while a machine joins or is drained, and after the loss of a shard.
 using System;
 using System.Collections.Generic;
 using System.Globalization;
@@ -51,7 +54,19 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     /// <summary>How long a node may be silent before its copy is replaced.</summary>
     public long DelayMs { get; init; } = 600_000;
 
+    /// <summary>The end of an operator's pause.</summary>
     public long PausedUntilUnixMs { get; init; }
+
+    /// <summary>The end of the pause that a command has taken for itself. If that fails, its next run takes the pause over.</summary>
+    public long ToolPauseUntilUnixMs { get; init; }
+
+    public long ResumesAtUnixMs => Math.Max(PausedUntilUnixMs, ToolPauseUntilUnixMs);
+
+    /// <summary>The latest end of a restore, during which slots keep their primaries; 0 if none runs.</summary>
+    public long SlotsHeldUntilUnixMs { get; init; }
+
+    /// <summary>The number of shards before <c>recover</c> gave a lost one up, until the cluster has it again; otherwise 0.</summary>
+    public long FormerShards { get; init; }
 
     public IEnumerable<string> Addresses => Machines.SelectMany(static machine => machine.Addresses);
 
@@ -80,6 +95,9 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
                 ["spares", var keeps] => goal with { KeepsSpares = keeps == "yes" },
                 ["delay", var ms] => goal with { DelayMs = InfoFields.NumberIn(ms) ?? 0 },
                 ["paused", var until] => goal with { PausedUntilUnixMs = InfoFields.NumberIn(until) ?? 0 },
+                ["tool-pause", var until] => goal with { ToolPauseUntilUnixMs = InfoFields.NumberIn(until) ?? 0 },
+                ["slots-held", var until] => goal with { SlotsHeldUntilUnixMs = InfoFields.NumberIn(until) ?? 0 },
+                ["former-shards", var count] => goal with { FormerShards = InfoFields.NumberIn(count) ?? 0 },
                 ["machine", var name, var word, .. var addresses] => Enum.TryParse(word, out MachineState state) && Enum.IsDefined(state)
                     ? goal.With(new ManagedMachine(Uri.UnescapeDataString(name), addresses) { State = state }) : null,
                 _ => goal,
@@ -91,7 +109,8 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     }
 
     public string Encode() => string.Create(CultureInfo.InvariantCulture,
-            $"replicas {Replicas}\nspares {(KeepsSpares ? "yes" : "no")}\ndelay {DelayMs}\npaused {PausedUntilUnixMs}")
+            $"replicas {Replicas}\nspares {(KeepsSpares ? "yes" : "no")}\ndelay {DelayMs}\npaused {PausedUntilUnixMs}"
+            + $"\ntool-pause {ToolPauseUntilUnixMs}\nslots-held {SlotsHeldUntilUnixMs}\nformer-shards {FormerShards}")
         + string.Concat(Machines.Select(static machine =>
             $"\nmachine {Uri.EscapeDataString(machine.Name)} {machine.State} {string.Join(' ', machine.Addresses)}"));
 
@@ -102,7 +121,11 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
         return Math.Max(1, (sizes.Sum() - (KeepsSpares ? sizes.Max() : 0)) / (Replicas + 1));
     }
 
-    public bool IsPaused(long unixMs) => unixMs < PausedUntilUnixMs;
+    public bool IsPaused(long unixMs) => unixMs < ResumesAtUnixMs;
+
+    /// <summary>Ends the pause of a command, unless a later one has taken it over.</summary>
+    public ClusterGoal WithoutToolPause(long untilUnixMs) =>
+        ToolPauseUntilUnixMs == untilUnixMs ? this with { ToolPauseUntilUnixMs = 0 } : this;
 
     public bool Has(MachineState state) => Machines.Any(machine => machine.State == state);
 

@@ -25,6 +25,13 @@ internal sealed class FencedSteps(ObservedCluster cluster, Fence fence, int shar
         return NodeSteps.Replicate(node, primary) with { Orders = [.. release, Send(spare, "REPLICATE", primary.Id)] };
     }
 
+    /// <summary>The first half of an exchange without a spare. The shard lacks a copy until a repair makes the second half.</summary>
+    public Step Exchange(Move first, Move second)
+    {
+        Step step = new FencedSteps(cluster, fence, shardSize - 1, commands).Of(first);
+        return step with { Orders = [.. AwaitReaders(cluster.Find(second.Node!.Id)!), .. step.Orders] };
+    }
+
     public Step Import(BalancingMove move)
     {
         (ObservedNode source, ObservedNode target) = (cluster.Find(move.SourceId)!, cluster.Find(move.TargetId)!);

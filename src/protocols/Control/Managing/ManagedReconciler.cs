@@ -16,7 +16,7 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
     // By the text of the step.
     private readonly Dictionary<string, (long EndedMs, long BackoffMs, Wait Outcome)> _attempts = [];
 
-    public IReadOnlyList<string> LostIds => [.. _health.With(Condition.Lost)];
+    public IReadOnlyList<string> LostIds => [.. _health.LostIds];
 
     /// <summary>Never <see cref="Refused"/>. The caller commits the value of the fence before it takes a step.</summary>
     public Decision Next(ClusterGoal goal, Membership membership, Fence fence, long nowMs)

@@ -127,7 +127,9 @@ internal sealed class ManagerRound(
         // The empty nodes of a draining machine go last, since its clients are connected to all of them.
         Copy[] copies = [.. _placed.Where(node => !IsLeftOver(node) && (survey.Stays(node) || node.Serves || node.Self.IsSlave))
             .Select(node => Copy.Of(node) with { Stays = survey.Stays(node) })];
-        var plan = new ScalePlan(copies, shards, ShardSize) { EvensSlots = drains || joins, KeepsCopies = true };
+        bool regrows = _goal.FormerShards > 0 && _goal.FormerShards <= copies.Count(static copy => copy.Stays) / ShardSize;
+        if (regrows) shards = Math.Max(shards, (int)_goal.FormerShards);
+        var plan = new ScalePlan(copies, shards, ShardSize) { EvensSlots = drains || joins || regrows, KeepsCopies = true };
         if (plan.MissingNodes > 0)
             return new Wait(WaitReason.NoSpare, $"{shards} shards need {plan.MissingNodes} more nodes. Let another machine join");
         Move? move = plan.Next();
@@ -136,13 +138,35 @@ internal sealed class ManagerRound(
         if (Array.Find(_placed, node => (node.Serves || (move?.Kind == MoveKind.Balance && kept.Contains(node.Id)))
             && node.Durability is not { IsOn: true }) is { } plain)
             return unlessBackingOff(NodeSteps.Durability(plain, "on", timeoutMs: 0));
-        if (move?.Kind is MoveKind.Balance or MoveKind.Promote && Snapshot() is { } snapshot) return snapshot;
-        if (move?.Kind == MoveKind.Balance) return Balance(kept);
+        if (move?.Kind is MoveKind.Balance or MoveKind.Promote && (Restore() ?? Snapshot()) is { } busy) return busy;
+        if (move?.Kind == MoveKind.Balance) return Transfer() ?? Balance(kept);
         if (copies.All(static copy => copy.Stays) && Departure() is { } departure) return departure;
         if (move is not null) return Begin(move);
-        return Array.Find(staying, machine => machine.State == MachineState.Joining && IsWhole(machine)) is { } joined
-            ? new GoalChange(_goal.With(joined with { State = MachineState.Active }), $"Machine {joined.Name} has its share")
-            : new Done($"Each shard has all its copies. Shards: {shards}, spares: {copies.Length - (shards * ShardSize)}");
+        if (regrows) return new GoalChange(_goal with { FormerShards = 0 }, $"The cluster has {shards} shards again");
+        if (Array.Find(staying, machine => machine.State == MachineState.Joining && IsWhole(machine)) is { } joined)
+            return new GoalChange(_goal.With(joined with { State = MachineState.Active }), $"Machine {joined.Name} has its share");
+        int spares = copies.Length - (shards * ShardSize);
+        return (spares == 0 ? Exchange(new Placement(copies)) : null)
+            ?? new Done($"Each shard has all its copies. Shards: {shards}, spares: {spares}");
+    }
+
+    /// <summary>
+    /// Without a spare, a replica has to leave before its successor comes. Only one does that shares its machine with another copy, so its
+    /// shard is on as many machines as before. With min-replicas-to-write none does, since writes could stop.
+    /// </summary>
+    private Decision? Exchange(Placement layout)
+    {
+        Wait? reason = null;
+        foreach (Move[] halves in layout.Exchanges())
+        {
+            if (halves is not [{ Node: { } crowded } first, var second]
+                || layout.MembersOf(crowded.Shard).Count(copy => copy.Location.Machine == crowded.Location.Machine) == 1
+                || _cluster.Find(crowded.Shard)!.Info["min_slaves_good_slaves"] is not null) continue;
+            if (halves.Select(Begin).OfType<Wait>().FirstOrDefault() is not { } wait) return _steps.Exchange(first, second);
+            reason ??= wait;
+        }
+
+        return reason;
     }
 
     private Wait? Unfinished() => _goal.Machines.FirstOrDefault(static machine => machine.State != MachineState.Active) is not { } open
@@ -204,8 +228,20 @@ internal sealed class ManagerRound(
             ? new Wait(WaitReason.NotInSync, $"{copying.Address} does not have all data of its primary") : null;
     }
 
+    private Wait? Restore() => _goal.SlotsHeldUntilUnixMs == 0 ? null : new Wait(WaitReason.Transfer,
+        $"slots stay in place for a restore, for up to an hour. If that has ended: {commands.Tool($"manage {_cluster.Any} resume")}");
+
     private Wait? Snapshot() => Array.Find(_placed, static node => node.Serves && node.Info["rdb_bgsave_in_progress"] == "1") is { } busy
         ? new Wait(WaitReason.Snapshot, $"{busy.Address} takes a snapshot, which may be for a backup") : null;
+
+    /// <summary>The nodes refuse to move slots in these states.</summary>
+    private Wait? Transfer() => _placed.Where(static node => node.Serves).Select(static node => node.Info["standby_state"] switch
+    {
+        "importing" => "after the cut-over of the import",
+        "copying" => "when the standby has its first copy",
+        "stopped" or "sealing" or "sealed" => "when this cluster accepts writes, or follows a source",
+        _ => null,
+    }).OfType<string>().Select(static time => new Wait(WaitReason.Transfer, $"slots can move only {time}")).FirstOrDefault();
 
     // The member of a shard that has no slots, and no primary either.
     private static bool IsLeftOver(ObservedNode node) => node.HasLostSlots || node is { HasStopped: true, ShardSlots.Count: 0 };

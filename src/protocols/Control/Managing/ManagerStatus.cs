@@ -30,7 +30,7 @@ public sealed record ManagerStatus(ManagerPhase Phase, string Code, string Text,
     /// <summary>The entry of the <see cref="Fence"/>. Each step replaces it, and each change of the goal deletes it.</summary>
     public const string StepEntry = ClusterGoal.Prefix + "step";
 
-    /// <summary>The nodes that have been silent for the delay. A successor does not wait for them again.</summary>
+    /// <summary>The nodes that have been silent for the delay, and not healthy for as long since. A successor takes them over.</summary>
     public IReadOnlyList<string> LostIds { get; init; } = [];
 
     /// <summary>What each node shows.</summary>
@@ -62,8 +62,8 @@ public sealed record ManagerStatus(ManagerPhase Phase, string Code, string Text,
     {
         ManagerStatus last = Parse(stored) ?? new(ManagerPhase.Absent, "", "", UnixMs: 0);
         if (goal.IsPaused(unixMs))
-            return last with { Phase = ManagerPhase.Paused, Code = "", Text = $"Paused until {commands.Time(goal.PausedUntilUnixMs)}" };
-        return unixMs - Math.Max(last.UnixMs, goal.PausedUntilUnixMs) <= 5 * RenewalMs ? last
+            return last with { Phase = ManagerPhase.Paused, Code = "", Text = $"Paused until {commands.Time(goal.ResumesAtUnixMs)}" };
+        return unixMs - Math.Max(last.UnixMs, goal.ResumesAtUnixMs) <= 5 * RenewalMs ? last
             : last with { Phase = ManagerPhase.Absent, Code = "", Text = $"No manager has reported since {commands.Time(last.UnixMs)}" };
     }
 }

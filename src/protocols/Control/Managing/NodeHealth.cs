@@ -34,6 +34,9 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
 
     public IEnumerable<string> With(Condition condition) => _nodes.Keys.Where(id => this[id] == condition).Order(StringComparer.Ordinal);
 
+    /// <summary>See <see cref="ManagerStatus.LostIds"/>.</summary>
+    public IEnumerable<string> LostIds => _nodes.Keys.Where(id => _nodes[id].WasLost).Order(StringComparer.Ordinal);
+
     /// <summary>
     /// The nodes that are not lost, and may have a copy of this primary's shard. Gossip does not show the shard of a replaced primary, so a
     /// node that this manager has never observed counts for all shards.
@@ -53,8 +56,10 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
         foreach (NodeView view in survey.Silent)
         {
             // A node that only refuses the manager is a copy like any other.
-            bool isCopy = cluster.Nodes.Any(node => node.Durability?.InSync.Contains(view.Id) == true && node.Hears(view.Id));
-            _nodes[view.Id].Fail(nowMs, survey.IsGone(view) ? 0 : isCopy ? long.MaxValue : delayMs);
+            ObservedNode? peer = cluster.Nodes.FirstOrDefault(node => node.Durability?.InSync.Contains(view.Id) == true
+                && node.Hears(view.Id));
+            if (peer is not null) _nodes[view.Id].Shard = ShardOf(peer);
+            _nodes[view.Id].Fail(nowMs, survey.IsGone(view) ? 0 : peer is not null ? long.MaxValue : delayMs);
         }
 
         foreach (ObservedNode node in cluster.Nodes)
@@ -77,6 +82,8 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
         private string? _runId;
 
         public Condition Condition { get; set; }
+
+        public bool WasLost => Condition == Condition.Lost || _probationMs == long.MaxValue;
 
         public string? Shard { get; set; }
 

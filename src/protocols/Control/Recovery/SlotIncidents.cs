@@ -112,11 +112,20 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
             Afterwards =
             [
                 $"To get the keys back from a backup, or from one RDB file:\n{restore}",
-                .. absent.Length == 0 ? (string[])[] : ["When the lost nodes are gone for good, remove them:"],
-                .. absent.Select(id => commands.Tool($"del-node {cluster.Any} {cluster.Name(id)}")),
+                .. Removals(absent),
             ],
         };
     }
+
+    private string[] Removals(string[] absent) => absent.Length == 0 ? [] : cluster.Manager is not null ?
+    [
+        "The manager makes a new shard when it has enough spares. If a machine is gone for good, let another one join, and then:",
+        commands.Tool($"manage {cluster.Any} drain MACHINE lost"),
+    ] :
+    [
+        "When the lost nodes are gone for good, remove them:",
+        .. absent.Select(id => commands.Tool($"del-node {cluster.Any} {cluster.Name(id)}")),
+    ];
 
     // No backup reads beyond the loss of a shard. A restore until STAMP-0 has the stamps below it. Release 0.5.0 knows only the last read.
     private string? BackupPosition() =>

@@ -47,7 +47,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         if (Read() is not { } state) return null;
         string? refusal = machine is not null ? (state with { Goal = goal }).WhyStays(machine, isLost, log.Commands)
             : $"The cluster has no machine {name}. It has {string.Join(", ", goal.Machines.Select(static each => each.Name))}.";
-        if (refusal is null) return goal.With(machine! with { State = wanted });
+        if (refusal is null) return goal.With(machine! with { State = wanted }) with { FormerShards = isLost ? goal.FormerShards : 0 };
         log.Fail(refusal);
         return null;
     });
@@ -55,7 +55,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     /// <summary>No step begins for this time. Copies and moves of slots that are under way go on.</summary>
     public bool Pause(long ms) => Amend(goal => goal with { PausedUntilUnixMs = Ambient.UnixMs + ms });
 
-    public bool Resume() => Amend(static goal => goal with { PausedUntilUnixMs = 0 });
+    public bool Resume() => Amend(static goal => goal with { PausedUntilUnixMs = 0, ToolPauseUntilUnixMs = 0, SlotsHeldUntilUnixMs = 0 });
 
     /// <summary>Deletes the goal. The nodes stay as they are.</summary>
     public bool SwitchOff() => Commit(static facts => facts.TryAmend(Unchanged([]), new Dictionary<string, string?>()));

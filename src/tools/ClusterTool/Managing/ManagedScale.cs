@@ -21,10 +21,9 @@ internal sealed class ManagedScale(ClusterRequest request, ClusterLog log)
         if (request.Delay is { } delay && TimeText.DurationMsOf(delay) is not >= 1000)
             return log.Fail($"{log.Option("delay")} needs a duration of a second or more, such as 90s or 10m.");
         if (request.DryRun) return command();
-        if (!Amend(goal => goal with { PausedUntilUnixMs = Math.Max(goal.PausedUntilUnixMs, _pausedUntil) })) return 1;
+        if (!Amend(goal => goal with { ToolPauseUntilUnixMs = _pausedUntil, FormerShards = 0 })) return 1;
         bool isDone = command() == 0 && (request.Command == "shrink" ? Amend(Shrunk) : Retry(SwitchOn));
-        // A later run, or an operator, ends its own pause.
-        return Amend(goal => goal.PausedUntilUnixMs == _pausedUntil ? goal with { PausedUntilUnixMs = 0 } : goal) && isDone ? 0 : 1;
+        return Amend(goal => goal.WithoutToolPause(_pausedUntil)) && isDone ? 0 : 1;
     }
 
     // The goal can have another name for a listed node, if an operator has made it. The manager adds such a member again.

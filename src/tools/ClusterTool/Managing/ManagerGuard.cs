@@ -14,6 +14,7 @@ public static class ManagerGuard
     {
         if (request is { Command: "scale" or "shrink", SpareNodes: not null }) return new ManagedScale(request, log).Run(command);
         if (request.DryRun || request.Simulate || ManagedMember(request) is not { } member) return command();
+        if (request.Command == "restore") return SlotHold.Run(member, request.Credentials, log, command);
         var cluster = new ManagedCluster(member, request.Credentials, log);
         // INFO can be a second behind.
         if (cluster.Peek(out string? fault) is not var (goal, _)) return fault is null ? command() : log.Fail(fault);
@@ -46,7 +47,7 @@ public static class ManagerGuard
             "fix" or "reshard" or "rebalance" => [string.Join(':', arguments.Take(2))],
             "scale" or "shrink" => arguments,
             "add-node" when request.Slave || request.MasterId is null => [arguments[1]],
-            "del-node" => [arguments[0]],
+            "del-node" or "restore" => [arguments[0]],
             "durability" when arguments[1].Equals("off", StringComparison.OrdinalIgnoreCase) => [arguments[0]],
             _ => [],
         };

@@ -24,6 +24,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
     {
         Dictionary<string, string> entries = facts.Read(ClusterGoal.Prefix);
         if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal || goal.IsPaused(Ambient.UnixMs)) return null;
+        if (goal.SlotsHeldUntilUnixMs <= Ambient.UnixMs) goal = goal with { SlotsHeldUntilUnixMs = 0 };
         var stored = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry));
         _manager ??= new ManagedReconciler(stored?.LostIds ?? [], commands);
         string stepId = Convert.ToHexStringLower(Ambient.RandomBytes(12));

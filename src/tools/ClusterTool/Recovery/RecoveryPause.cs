@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
@@ -5,36 +6,43 @@ using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>Pauses the manager of a cluster while <c>recover</c> changes it. An operator's own pause stays as it is.</summary>
+/// <summary>Pauses the manager of a cluster while <c>recover</c> changes it, and then updates its goal.</summary>
 internal sealed class RecoveryPause(Credentials credentials, ClusterLog log)
 {
     private const int PauseMs = 3_600_000;
 
-    // The end of the pause that this run has asked for.
-    private long? _untilUnixMs;
+    // The cluster before the first change, and the end of the pause that this run has asked for.
+    private (ObservedCluster Cluster, long UntilUnixMs)? _begun;
+    private bool _isPaused;
 
     /// <summary>It fails while the shard of slot 0 has stopped. No manager can act then, and the caller tries again later.</summary>
-    public void Begin(IEnumerable<ObservedNode> nodes)
+    public void Begin(IReadOnlyList<ObservedNode> nodes)
     {
-        if (OwnerIn(nodes) is not { } owner) return;
-        bool isNew = false;
-        bool isPaused = new ManagedCluster(owner, credentials, ClusterLog.Quiet()) { PatienceMs = 0 }.Amend(goal =>
-        {
-            isNew = !goal.IsPaused(Ambient.UnixMs);
-            if (isNew) _untilUnixMs = Ambient.UnixMs + PauseMs;
-            return isNew ? goal with { PausedUntilUnixMs = _untilUnixMs!.Value } : goal;
-        });
-        if (!isPaused || !isNew) return;
-        log.Step(">>> The manager is paused until this run has succeeded, or for an hour. To end that sooner: "
+        (_, long untilUnixMs) = _begun ??= (new ObservedCluster(nodes), Ambient.UnixMs + PauseMs);
+        if (_isPaused || OwnerIn(nodes) is not { } owner) return;
+        _isPaused = new ManagedCluster(owner, credentials, ClusterLog.Quiet()) { PatienceMs = 0 }
+            .Amend(goal => goal with { ToolPauseUntilUnixMs = untilUnixMs });
+        if (!_isPaused) return;
+        log.Step(">>> The manager is paused until this command has succeeded, or for an hour. To end that sooner: "
             + log.Commands.Tool($"manage {owner} resume"));
     }
 
-    public void End(IEnumerable<ObservedNode> nodes)
+    public void End(IReadOnlyList<ObservedNode> nodes)
     {
-        if (_untilUnixMs is not null && OwnerIn(nodes) is { } owner && new ManagedCluster(owner, credentials, log)
-            .Amend(goal => goal.PausedUntilUnixMs == _untilUnixMs ? goal with { PausedUntilUnixMs = 0 } : goal))
-            log.Step(">>> The pause of the manager has ended.");
+        if (_begun is not var (before, untilUnixMs) || OwnerIn(nodes) is not { } owner) return;
+        NodeView[] known = [.. nodes.SelectMany(static node => node.Views)];
+        NodeView[] removed = [.. before.Missing.Where(old => known.All(view => view.Id != old.Id))];
+        int formerShards = ShardsOf(before) > nodes.Count(static node => node.Serves) ? ShardsOf(before) : 0;
+        bool isAmended = new ManagedCluster(owner, credentials, log).Amend(goal => goal.WithoutToolPause(untilUnixMs)
+            .Without([.. goal.Addresses.Where(address => IsAt(removed, address) && !IsAt(known, address))])
+            with { FormerShards = Math.Max(goal.FormerShards, formerShards) });
+        if (isAmended && _isPaused) log.Step(">>> The pause of the manager has ended.");
     }
+
+    private static int ShardsOf(ObservedCluster cluster) =>
+        cluster.Nodes.Max(static node => node.Views.Count(static view => view.Slots.Count > 0));
+
+    private static bool IsAt(NodeView[] views, string address) => views.Any(view => view.IsAt(address));
 
     private static Endpoint? OwnerIn(IEnumerable<ObservedNode> nodes) => nodes
         .Where(static node => node is { Durability.State: "primary" } && node.Self.Slots.Has(0) && ManagerStatus.In(node.Info) is not null)

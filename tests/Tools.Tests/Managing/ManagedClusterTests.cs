@@ -1,0 +1,132 @@
+using System;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.ImportScene;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>The manager beside other commands, on simulated nodes. The keys b, c and a are on the three shards.</summary>
+[Trait("length", "long")]
+public sealed class ManagedClusterTests
+{
+    [Fact]
+    public void After_recover_the_spares_replace_a_lost_shard_and_a_restore_holds_that_up() => Play(static scene =>
+    {
+        Machine node = scene.Nodes[2];
+        Manage(scene, scene.Nodes, AddNode(scene));
+        Ask(scene.Cluster, "MSET a 1 b 2 c 3");
+        Directory.CreateDirectory($"{scene.Folder}/backup");
+        Finish(scene.Start($"backup {node} {scene.Folder}/backup"));
+        scene.Nodes[0].Send(NodeSignal.Kill);
+        string output = Finish(scene.Start($"recover {node}"));
+        scene.Until(() => Ask(node.Endpoint, "INFO facts").Contains("code:move-slots", StringComparison.Ordinal));
+        string restore = Finish(scene.Start($"restore {node} {scene.Folder}/backup --cluster-only-missing"));
+        Assert.Contains("move no slots", restore);
+        Assert.DoesNotContain("No manager", restore);
+        AwaitStatus(scene, node, "Shards: 3, spares: 0");
+        Assert.DoesNotContain("del-node", output);
+        Assert.Equal("1 2 3", Ask(scene.Cluster, "MGET a b c"));
+    });
+
+    [Fact]
+    public void A_node_that_recover_has_replaced_leaves_the_goal() => Play(static scene =>
+    {
+        (Machine node, Machine old, Machine fresh) = (scene.Nodes[0], AddNode(scene), AddNode(scene));
+        Manage(scene, scene.Nodes, old);
+        old.Send(NodeSignal.Kill);
+        Finish(scene.Start($"recover {node} --cluster-to {fresh}"));
+        AwaitStatus(scene, node, $"{fresh.Host} (active)");
+        Assert.DoesNotContain($"{old}", Ask(node.Endpoint, "CLUSTER FACTS GET manager:goal"));
+    });
+
+    [Fact]
+    public void The_pause_of_an_operator_outlasts_an_upgrade_of_the_chart() => Play(static scene =>
+    {
+        Manage(scene, scene.Nodes);
+        Finish(scene.Start($"manage {scene.Nodes[0]} pause 30m"));
+        Finish(scene.Start($"scale {string.Join<Machine>(' ', scene.Nodes)} --cluster-durable --cluster-spare-nodes 0"));
+        AwaitStatus(scene, scene.Nodes[0], "Paused");
+    });
+
+    [Fact]
+    public void A_machine_that_joins_during_an_import_gets_its_share_after_the_cut_over() => Play(static scene =>
+    {
+        Manage(scene, scene.Nodes);
+        scene.Write("MSET a 1 b 2 c 3");
+        scene.Follow();
+        Join(scene, scene.Nodes[0]);
+        string status = AwaitStatus(scene, scene.Nodes[0], "cut-over");
+        scene.CutOver(copies: 1);
+        AwaitStatus(scene, scene.Nodes[0], "Shards: 4");
+        Assert.DoesNotContain("failed", status);
+    });
+
+    [Fact]
+    public void A_standby_follows_through_a_join_and_a_drain() => Play(static scene =>
+    {
+        Machine[] standby = [AddNode(scene), AddNode(scene), AddNode(scene)];
+        Machine node = standby[1];
+        Ask(scene.Cluster, "MSET a 1 b 2 c 3", "FUNCTION LOAD #!lua\tname=f\nredis.register_function('f',function()return(7)end)");
+        Finish(scene.Start($"create {string.Join<Machine>(' ', standby)} --cluster-durable"));
+        Manage(scene, standby);
+        Finish(scene.Start($"standby {node} {scene.Cluster}"));
+        Join(scene, node);
+        AwaitStatus(scene, node, "Shards: 4");
+        Finish(scene.Start($"manage {node} drain {standby[0].Host}"));
+        AwaitStatus(scene, node, "Shards: 3");
+        Ask(scene.Cluster, "INCR b");
+        var port = new Endpoint(node.Host, Machine.PrimaryPort);
+        Finish(scene.Start($"switch {scene.Cluster} {port}"));
+        Assert.Equal(("1 3 3", "7"), (Ask(port, "MGET a b c"), Ask(port, "FCALL f 1 b")));
+    });
+
+    [Fact]
+    public void Without_a_spare_two_shards_exchange_their_replicas() => Play(static scene =>
+    {
+        string[] ShardsOfNodes() => [.. scene.Nodes.Select(static node =>
+            InfoText.Field(Ask(node.Endpoint, "INFO durability"), "durability_shard")!)];
+        string[] machines = ShardsOfNodes();
+        foreach ((Machine node, string machine) in scene.Nodes.Zip(machines)) Ask(node.Endpoint, $"CONFIG SET cluster-machine m{machine}");
+        Ask(scene.Cluster, "MSET a 1 b 2 c 3");
+        Manage(scene, scene.Nodes);
+        Assert.Equal(6, machines.Zip(ShardsOfNodes()).Distinct().Count());
+        Assert.Equal("1 2 3", Ask(scene.Cluster, "MGET a b c"));
+    }, replicas: 1);
+
+    private static Machine AddNode(ImportScene scene)
+    {
+        Machine node = scene.Add(
+            $"cluster-enabled yes\nprimary-port {Machine.PrimaryPort}\nappendonly yes\nappendfsync always\ncluster-databases 16");
+        scene.Until(() => node.Responds);
+        Ambient.Sleep(100);
+        return node;
+    }
+
+    private static void Manage(ImportScene scene, Machine[] members, params Machine[] spares)
+    {
+        Machine[] all = [.. members, .. spares];
+        Finish(scene.Start($"manage {all[0]} on {string.Join<Machine>(' ', all)} --cluster-delay 5s --cluster-no-spares"));
+        foreach (Machine node in all) scene.Start($"manage {node} run");
+        AwaitStatus(scene, all[0], "Idle");
+    }
+
+    private static void Join(ImportScene scene, Machine member)
+    {
+        Machine node = AddNode(scene);
+        scene.Start($"manage {node} run");
+        Finish(scene.Start($"manage {member} add new {node}"));
+    }
+
+    private static string AwaitStatus(ImportScene scene, Machine node, string text)
+    {
+        for (long endMs = Ambient.NowMs + 60_000; ; Ambient.Sleep(2000))
+        {
+            ITool status = scene.Start($"manage {node} status");
+            Assert.True(status.WaitForExit(60_000) && Ambient.NowMs < endMs, status.Output);
+            if (status.Output.Contains(text, StringComparison.Ordinal)) return status.Output;
+        }
+    }
+}
