@@ -223,7 +223,9 @@ public sealed class ReplicationModule : IModule, IDataHistory, IMemoryUser
     /// <summary>Makes the node a primary, with the data that it has. A member of a durable shard becomes one only with a term.</summary>
     public void Lead()
     {
-        if (IsReplica && !Member.IsJoined) BeginHistory();
+        if (!IsReplica || Member.IsJoined) return;
+        BeginHistory();
+        Primary.CountGood();
     }
 
     /// <summary>Continues the history as its primary, under a new replication ID.</summary>
