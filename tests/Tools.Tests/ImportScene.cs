@@ -55,7 +55,7 @@ internal sealed class ImportScene(VirtualWorld world)
     public Machine Add(string options)
     {
         Machine machine = world.AddMachine($"10.0.1.{++_machines}", balancer: "");
-        machine.Install($"protected-mode no\nrepl-diskless-sync-delay 0\nrepl-assumed-features search\n{options}");
+        machine.Install($"protected-mode no\nrepl-diskless-sync-delay 0\n{options}");
         return machine;
     }
 

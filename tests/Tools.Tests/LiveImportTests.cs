@@ -160,7 +160,6 @@ public sealed class LiveImportTests
     [Fact, Trait("length", "long")]
     public void The_data_is_equal_after_random_commands() => Play(static scene =>
     {
-        // A Hexad sends no arrays, and no newer commands of streams, to a replica that is no Redis 8.8.
         var calls = new CallGenerator(new SeededRandom(1), new CallSettings
         {
             Families = [Group.String, Group.List, Group.Set, Group.SortedSet, Group.Hash, Group.Geo, Group.HyperLogLog],
@@ -199,6 +198,62 @@ public sealed class LiveImportTests
         Assert.Contains("--cluster-accept-loss", Finish(scene.Import("--cluster-cut-over"), exitCode: 1));
         Finish(scene.Import("--cluster-cut-over --cluster-accept-loss"));
         Assert.Equal("2", Ask(scene.Cluster, "INCR a"));
+    });
+
+    [Fact, Trait("length", "long")]
+    public void An_import_from_one_server_is_not_taken_for_that_of_another() => Play(static scene =>
+    {
+        scene.Write("SET a first");
+        scene.Follow();
+        Machine first = scene.Source;
+        string import = $"import {scene.Cluster} --cluster-from {scene.Source = scene.Add("")}";
+        Ambient.Sleep(100);
+        scene.Write("SET a second");
+        foreach (string mode in (string[])["cut-over", "follow"])
+            Assert.Contains($"imports from {first}", Finish(scene.Start($"{import} --cluster-{mode}"), exitCode: 1));
+        Finish(scene.Start($"import {scene.Cluster} --cluster-cancel"));
+        scene.Start($"{import} --cluster-follow");
+        Finish(scene.Start($"{import} --cluster-cut-over"));
+        Assert.Equal(("second", "OK"), (Ask(scene.Cluster, "GET a"), Ask(first.Endpoint, "SET a 1")));
+    });
+
+    [Fact, Trait("length", "long")]
+    public void Another_server_at_the_address_of_a_replica_stays_writable() => Play(static scene =>
+    {
+        string replicaOf = $"replicaof {scene.Source.Host} {Machine.Port}";
+        Machine other = scene.Add(""), replica = scene.Add(replicaOf);
+        scene.Add($"{replicaOf}\nreplica-announce-ip {other.Host}");
+        scene.Write("SET a 1", "WAIT 2 0");
+        scene.Follow();
+        string output = scene.CutOver(copies: 1);
+        Assert.Equal("OK", Ask(other.Endpoint, "SET a 1"));
+        Assert.Contains($"The replica {other}", output);
+        Assert.StartsWith("NOREPLICAS", Ask(replica.Endpoint, "REPLICAOF NO ONE", "SET a 2"));
+    });
+
+    [Fact, Trait("length", "long")]
+    public void A_cancel_after_a_killed_cut_over_says_how_to_open_the_source() => Play(static scene =>
+    {
+        scene.Write("SET a 1");
+        scene.Follow();
+        ITool cutOver = scene.Import("--cluster-cut-over --cluster-compare");
+        while (!cutOver.Output.Contains("refuses writes", StringComparison.Ordinal)) Assert.False(cutOver.WaitForExit(1), cutOver.Output);
+        cutOver.Kill();
+        string output = Finish(scene.Start($"import {scene.Cluster} --cluster-cancel"));
+        Assert.StartsWith("NOREPLICAS", Ask(scene.Source.Endpoint, "SET a 2"));
+        Assert.Contains("NOREPLICAS", output);
+        scene.Write(output[output.IndexOf("CONFIG SET", StringComparison.Ordinal)..].Split('\n')[0], "SET a 2");
+    });
+
+    [Fact, Trait("length", "long")]
+    public void The_newer_types_of_a_Hexad_server_arrive_also_across_slots() => Play(static scene =>
+    {
+        scene.Write("ARSET c 5 x");
+        scene.Follow();
+        scene.Write("CMS.INITBYDIM a 9 2", "CMS.INITBYDIM b 9 2", "CMS.INCRBY a x 2", "CMS.MERGE b 1 a", "TDIGEST.CREATE {a}t",
+            "TDIGEST.ADD {a}t 1 2", "TDIGEST.MERGE {b}t 1 {a}t", "JSON.MSET {a}j $ 1 {b}j $ 2", "FT.SUGADD {a}s word 1",
+            "TS.CREATE {a}r", "TS.CREATE {b}r", "TS.MADD {a}r 1 1 {b}r 1 2");
+        scene.CutOver(copies: 1);
     });
 
     private static string Library(string name) =>

@@ -33,6 +33,9 @@ public sealed class RdbSplitter : IDisposable
 
     public RdbSplitter(PayloadPartHandler take) => (_take, _decoder) = (take, new RdbDecoder { Decoded = Split });
 
+    /// <summary>What a file may contain, as a replica announces it.</summary>
+    public static string KnownFeatures => Features.Own.ToString();
+
     public int Version => _decoder.Version;
 
     public RdbFacts Facts => _decoder.Facts;

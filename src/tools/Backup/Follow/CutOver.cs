@@ -65,7 +65,8 @@ internal sealed class CutOver(ImportTarget target, SourceServer source, ImportAd
     // Null if the source is lost, and the operator accepts that.
     private SourceInfo? AwaitShortLag()
     {
-        if (source.FindPrimary(target.Shards[0].Mark.Position?.ReplicationId, out string problem) is null)
+        source.Consider(target.Shards[0].Role.Source);
+        if (source.FindPrimary(target.Shards[0].Mark.Position?.ReplicationId, out string problem) is not { } followed)
         {
             Accept($"The source does not answer ({problem}). If it is lost, the cluster may lack its last writes, or parts of them.");
             // The follower may still have writes in its files.
@@ -78,6 +79,7 @@ internal sealed class CutOver(ImportTarget target, SourceServer source, ImportAd
             return null;
         }
 
+        source.CheckTyped(followed, log);
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
             long beganMs = Ambient.NowMs;

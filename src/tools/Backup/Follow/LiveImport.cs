@@ -46,6 +46,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
             return log.Fail($"Only a cluster without keys can follow a server, and this one has {count}. {_advice.OtherWay}");
         if (source.FindPrimary(target.Shards[0].Mark.Position?.ReplicationId, out string problem) is not { } primary)
             return log.Fail($"The source does not answer at {problem}. Its address begins with rediss:// for TLS, and redis:// without.");
+        source.CheckTyped(primary, log);
         if (InfoText.Number(primary.Text, "cluster_enabled") == 1 || InfoText.Field(primary.Text, "sentinel_masters") is not null)
             return log.Fail("The source must be a single server, and neither a cluster node nor a sentinel.");
         if (InfoText.Databases(primary.Text).DefaultIfEmpty().Max() is var last && last >= databases)
@@ -96,6 +97,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         target.Restart();
         target.Open();
         log.Good("[OK] The import is cancelled, and the cluster accepts writes.");
+        log.Line(SourceFence.AfterInterruption);
         return 0;
     }
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Text;
 using Hexad.ChangeRules;
 using Hexad.Client;
+using Hexad.Persistence.Rdb;
 using Hexad.Replication;
 using Hexad.Wire.Resp;
 
@@ -42,8 +43,9 @@ internal sealed class ReplicaLink(Connection connection) : ISnapshotSink, IStrea
     /// <summary>Asks for the stream after a position, or for a snapshot. Returns the error of the source, or null.</summary>
     public string? Begin(SourcePosition? after)
     {
-        // Older servers refuse these, and work without them. Valkey sends its newer types only to a replica that names its version.
-        connection.Call("REPLCONF", "capa", "eof", "capa", "psync2");
+        // Older servers refuse these, and work without them. Hexad and Valkey send newer types only to a replica that knows them.
+        connection.Call("REPLCONF", "capa", "eof", "capa", "psync2",
+            "capa", "hexad", "capa", $"features={RdbSplitter.KnownFeatures}", "capa", "original-names");
         connection.Call("REPLCONF", "version", "9.0.0");
         connection.ReplyTimeoutMs = SilenceMs;
         connection.Write("PSYNC", after?.ReplicationId ?? "?", $"{after?.Offset + 1 ?? -1}");

@@ -11,6 +11,9 @@ namespace Hexad.Backup;
 /// </summary>
 internal sealed class SourceFence(SourceServer source, ClusterLog log)
 {
+    public const string AfterInterruption = "If the source replies NOREPLICAS, an interrupted cut-over has closed it. "
+        + $"Send this to it and its replicas, with your former number: CONFIG SET {Count} 0";
+
     private const string Count = "min-replicas-to-write", MaxLag = "min-replicas-max-lag";
     private const long Added = 1_000_000;
 
@@ -24,6 +27,9 @@ internal sealed class SourceFence(SourceServer source, ClusterLog log)
         {
             try
             {
+                // The address is as the primary sees it. From here, a loopback or translated one can lead to any server.
+                if (!new SourceInfo(replica, source.Call(replica, "INFO").Text).Continues(primary.ReplicationId))
+                    throw new ConnectionException(ConnectionFault.Refused, "the server that answers there has no copy of the source");
                 Raise(replica);
             }
             catch (ConnectionException e)

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.ChangeRules;
 using Hexad.Client;
+using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
 
@@ -100,6 +101,23 @@ internal sealed class SourceServer(Endpoint typed, Credentials login)
         // A replica leaves the list of its primary just before it takes over, so none is forgotten.
         if (found is not null) _known = [.. found.Replicas.Prepend(found.Address).Union(_known)];
         return found;
+    }
+
+    /// <summary>The stored address has precedence, for failovers. It must not silently replace another server that was meant.</summary>
+    /// <exception cref="ImportException">The typed address leads to another primary.</exception>
+    public void CheckTyped(SourceInfo primary, ClusterLog log)
+    {
+        if (primary.Address == typed) return;
+        try
+        {
+            if (PrimaryBehind(typed).ReplicationId == primary.ReplicationId) return;
+            throw new ImportException($"This cluster imports from {primary.Address}, and {typed} is another server. "
+                + $"Name {primary.Address} to go on, or give that import up first.");
+        }
+        catch (ConnectionException e)
+        {
+            log.Warn($"*** {typed} does not answer ({e.Message}). The import from {primary.Address} goes on.");
+        }
     }
 
     private SourceInfo PrimaryBehind(Endpoint address)
