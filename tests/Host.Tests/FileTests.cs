@@ -95,6 +95,19 @@ public sealed class FileTests : IDisposable
     }
 
     [Fact]
+    public void An_append_that_is_reported_with_its_sync_has_the_time_of_its_own_end()
+    {
+        var clock = new ManualClock();
+        using ScriptedNode node = new ScriptedNode("epoll", clock, maxClients: 10).Start();
+        var append = new FileWork { Worker = Worker.Log, Verb = FileVerb.Append, Path = At("a"), Bytes = new byte[1], PrecedesSync = true };
+        node.Do(n => n.Host.Submit(append));
+        node.Do(n => n.Host.Submit(new FileWork { Worker = Worker.Log, Verb = FileVerb.Sync, Path = append.Path }));
+        Assert.StartsWith("done Append", node.Next());
+        Assert.StartsWith("done Sync", node.Next());
+        Assert.Equal(clock.GetTimestamp(), append.EndTicks);
+    }
+
+    [Fact]
     public void Appended_bytes_are_read_back_from_any_place()
     {
         using ScriptedNode node = new ScriptedNode("epoll").Start();

@@ -76,6 +76,16 @@ public sealed class GroupCommitTests
         Assert.True(Replica.Node.CrossShard!.IsIdle);
     }
 
+    [Fact]
+    public void The_latency_monitor_tells_an_append_from_its_sync()
+    {
+        Assert.Equal(Ok, _scene.Ask(0, "CONFIG SET latency-monitor-threshold 1"));
+        Primary.SyncMs = 8;
+        Assert.Equal(Ok, _scene.Ask(0, "SET {b} 1"));
+        Assert.EndsWith("\r\n:1\r\n", _scene.Ask(0, "LATENCY HISTORY aof-write"));
+        Assert.EndsWith("\r\n:7\r\n", _scene.Ask(0, "LATENCY HISTORY aof-fsync-always"));
+    }
+
     private NetClient Write(int thenMs)
     {
         NetClient client = _scene.Waiting(0, "SET", "{b}", "1");

@@ -66,7 +66,7 @@ public sealed class NodeLoop : IHost, IDisposable
         _crashed = crashed;
         _files = new FileOperations(folder, warning => log.Write(LogLevel.Warning, LogRole.Child, warning));
         void LoadTls(TlsWork work) => TlsContexts.Load(work, _links?.Tls.Contexts, _files.Absolute);
-        _workers = new Workers(_files, LoadTls, sockets.Wake, crashed, workerStarts);
+        _workers = new Workers(_files, LoadTls, Ticks, sockets.Wake, crashed, workerStarts);
         _handshakes = new HandshakeWorkers(sockets.Wake, crashed, workerStarts);
         for (int i = 0; i < MaxDepth; i++) _ready[i] = new ReadyList();
     }

@@ -15,14 +15,15 @@ namespace Hexad.Host.Loop;
 /// No reply waits for a piece of a snapshot, so those always go to their thread. So does an append before a sync: the two share one
 /// wake-up of the thread, and one of the loop.
 /// </summary>
-internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Action wake, Action<Exception> crashed, Action? starts)
-    : IDisposable
+internal sealed class Workers(
+    FileOperations files, Action<TlsWork> loadTls, Func<long> ticks, Action wake, Action<Exception> crashed, Action? starts) : IDisposable
 {
     private const int MaxBytesAtOnce = 256 * 1024;
     private static readonly int WorkerCount = Enum.GetValues<Worker>().Length;
 
     private readonly FileOperations _files = files;
     private readonly Action<TlsWork> _loadTls = loadTls;
+    private readonly Func<long> _ticks = ticks;
     private readonly Action _wake = wake;
     private readonly Action<Exception> _crashed = crashed;
     private readonly Action? _starts = starts;
@@ -89,6 +90,7 @@ internal sealed class Workers(FileOperations files, Action<TlsWork> loadTls, Act
         if (work is FileWork file) _files.Do(file);
         else if (work is TlsWork tls) _loadTls(tls);
         else ((Computation)work).Run();
+        if (PrecedesSync(work)) ((FileWork)work).EndTicks = _ticks();
         (work.Worker == Worker.Compute ? _computed : _done).Enqueue(work);
         if (!PrecedesSync(work)) _wake();
     }

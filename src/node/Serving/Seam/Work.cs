@@ -184,6 +184,9 @@ public sealed class FileWork : Work
     /// <summary>Set by the host: the result.</summary>
     public FileFault Fault { get; set; }
 
+    /// <summary>Set by a host that may report the work late: <see cref="IHost.Ticks"/> at its end.</summary>
+    public long? EndTicks { get; set; }
+
     /// <summary>Set by the host: the error message of the system.</summary>
     public string Error { get; set; } = "";
 

@@ -47,6 +47,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private long _syncedNotedAt;
     private long _stampedAtSeconds;
     private int _appends;
+    private long _appendEndTicks;
     private bool _isSyncingInBackground;
     private (long End, ReplicationPlace Place) _lastSync;
     private MonotonicMs _syncDue;
@@ -493,8 +494,8 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
             PrecedesSync = precedesSync,
             WhenDone = work =>
             {
-                // Otherwise its time is a part of that of the sync.
-                if (!precedesSync) serving.Latency.Add("aof-write", node.Host.Ticks() - began);
+                _appendEndTicks = ((FileWork)work).EndTicks ?? node.Host.Ticks();
+                serving.Latency.Add("aof-write", _appendEndTicks - began);
                 Appended((FileWork)work, path, end, place);
             },
         });
@@ -547,7 +548,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
                 PendingSyncs--;
                 _isSyncingInBackground &= worker != Worker.Sync;
                 // With the other policies, nobody waits for it.
-                if (node.Options.AppendFsync == AppendFsync.Always) serving.Latency.Add("aof-fsync-always", node.Host.Ticks() - began);
+                if (SyncsAlways) serving.Latency.Add("aof-fsync-always", node.Host.Ticks() - Math.Max(began, _appendEndTicks));
                 SyncEnded((FileWork)work, end, place);
             },
         });
