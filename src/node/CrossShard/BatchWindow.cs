@@ -1,5 +1,6 @@
 // Under overload, requests wait in the queues of all nodes, and larger batches shorten these. So writes then wait for each other. The sign
-// of overload is the time that batches need for their locks: that is one round trip, and waits for no lock, disk or replica.
+// of overload is the time that batches need for their locks: that is one round trip, and waits for no lock, disk or replica. The time of
+// the network does not count, since waiting would not shorten it.
 using System;
 using Hexad.Core;
 

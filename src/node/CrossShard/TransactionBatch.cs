@@ -55,7 +55,9 @@ internal sealed class TransactionBatch : IClientNode
 
     void IClientNode.HasRead(byte[][] results)
     {
-        _combiner.Window.NoteLocks(_node.Now.Monotonic - _beganAt);
+        long networkMs = 0;
+        for (int i = 0; i < _parts.Count; i++) networkMs = Math.Max(networkMs, _module.Transport.FastestStepMs(_parts.SlotOf(i)));
+        _combiner.Window.NoteLocks(Math.Max(0, _node.Now.Monotonic - _beganAt - networkMs));
         if (_parts.IsOutdated || _parts.KeepGranted(results) is not { } lacksLock)
         {
             _attempt.GiveUp(Response.Later("its locks do not fit its keys"));

@@ -29,6 +29,8 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
     // The moving averages that are a millisecond or more. One slow sync of a log must not make all locks last longer.
     private readonly Dictionary<ClusterNode, int> _roundTripMs = [];
 
+    private readonly Dictionary<ClusterNode, long> _fastestStepMs = [];
+
     /// <summary>Whether all nodes read <see cref="PartFormat.KeyLocks"/>, as far as they take calls at all.</summary>
     public bool AllKnowKeyLocks
     {
@@ -49,6 +51,9 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
     /// <summary>How long the recent steps at the owner of a slot have taken, on average.</summary>
     public int RoundTripMs(int slot) =>
         _roundTripMs.Count > 0 && calls.OwnerOf(slot) is { } owner ? _roundTripMs.GetValueOrDefault(owner) : 0;
+
+    /// <summary>The shortest time that a step at the owner of a slot has taken: about that of the network alone.</summary>
+    public long FastestStepMs(int slot) => calls.OwnerOf(slot) is { } owner ? _fastestStepMs.GetValueOrDefault(owner) : 0;
 
     /// <summary>For how long the owner of a slot has left the shared probe unanswered; 0 if none is under way.</summary>
     public long UnansweredMs(int slot) =>
@@ -145,6 +150,7 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
     public void NoteRoundTrip(int slot, long tookMs)
     {
         if (calls.OwnerOf(slot) is not { } owner) return;
+        if (tookMs < _fastestStepMs.GetValueOrDefault(owner, long.MaxValue)) _fastestStepMs[owner] = tookMs;
         int ms = ((int)Math.Min(tookMs, MaxRoundTripMs) + 3 * _roundTripMs.GetValueOrDefault(owner)) / 4;
         if (ms == 0) _roundTripMs.Remove(owner);
         else _roundTripMs[owner] = ms;

@@ -82,6 +82,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>What is sent to this node does not arrive before.</summary>
     public long ReceivesAtMs { get; set; }
 
+    /// <summary>How long bytes take to reach it.</summary>
+    public int DistanceMs { get; set; } = 1;
+
     /// <summary>How far its wall clock is ahead of the others.</summary>
     public long ClockAheadMs { get; set; }
 
@@ -356,7 +359,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
         byte[] bytes = link.Output.ToArray()[..(int)link.Output.Sendable];
         link.Output.Consume(bytes.Length);
         ChangesOutput?.Invoke(bytes);
-        net.At(Math.Max(1, end.Host.ReceivesAtMs - net.NowMs), () => end.Host.Step(() =>
+        net.At(Math.Max(end.Host.DistanceMs, end.Host.ReceivesAtMs - net.NowMs), () => end.Host.Step(() =>
         {
             if (end.Host._ends.ContainsKey(end.Link)) end.Host.Node.Received(end.Host.Time, end.Link, bytes);
         }));

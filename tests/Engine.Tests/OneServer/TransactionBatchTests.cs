@@ -116,19 +116,18 @@ public sealed class TransactionBatchTests
     }
 
     [Theory]
-    [InlineData(1, 0)]
-    [InlineData(3, 2)]
-    public void Writes_on_many_shards_wait_for_each_other_only_after_several_slow_batches(int slowBatches, int combined)
+    [InlineData(true, 1, 0)]
+    [InlineData(true, 3, 2)]
+    [InlineData(false, 3, 0)]
+    public void Writes_on_many_shards_wait_for_each_other_only_after_several_unusually_slow_batches(
+        bool wasPrompt, int slowBatches, int combined)
     {
         Start();
         AddShardWith("d");
         AddShardWith("g");
-        _cluster.Talk("MGET a b c d g");
-        for (int i = 0; i < slowBatches; i++)
-        {
-            _cluster[1].ReceivesAtMs = _cluster.Net.NowMs + 30;
-            Replies(Post(Reads));
-        }
+        if (wasPrompt) _cluster.Talk("MGET a b c d g");
+        _cluster[4].DistanceMs = 15;
+        for (int i = 0; i < slowBatches; i++) Replies(Post(Reads));
 
         long before = Statistics.Transactions.Combined;
         NetClient[] first = Post("DEL a b c d g");
