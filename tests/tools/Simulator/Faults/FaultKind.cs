@@ -68,6 +68,7 @@ public enum FaultKind
     PauseInTransaction,
     LateYes,
     LateCommit,
+    LateRequest,
 
     /// <summary>It has an episode of its own, since it checks the healthy shards.</summary>
     SickShard,

@@ -27,6 +27,7 @@ public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom rando
         FaultKind.PauseInTransaction => PauseWrites(),
         FaultKind.LateYes => HandOverBeforeYes(),
         FaultKind.LateCommit => DelayCommit(),
+        FaultKind.LateRequest => MoveBeforeRequest(),
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
@@ -68,18 +69,50 @@ public sealed class TransactionFaults(VirtualCluster cluster, SeededRandom rando
 
     private async Task<Mend?> MoveSlot()
     {
-        if (!await Catch()) return null;
-        NodeSeat? target = AnySeat(seat => seat != _seat && seat.View is { IsHealthy: true, Myself.IsPrimary: true });
-        if (target is null || Cluster.Durable?.TryBegin(Procedure.Upkeep) == false) return null;
+        if (!await Catch() || BeginMove() is not { } target) return null;
         Stall(Second / 5 + Random.Below(Second));
         // Their requests for the slot arrive when it has left.
         foreach (NodeSeat other in Cluster.Seats.FindAll(seat => seat.IsRunning && !IsPrimary(seat) && OneIn(2)))
             StallAll(other, Second / 5 + Random.Below(Second));
-        int slot = _part.Id.Slot;
-        Tell($"{target} is to import the slot {slot}");
-        Cluster.Inspector.Durable?.Excuses.Migrates(slot, slot);
-        Cluster.Operator.Send(target.Address, null, "CLUSTER", "MIGRATION", "IMPORT", $"{slot}", $"{slot}");
+        Import(target, [_part.Id.Slot]);
         return Nothing;
+    }
+
+    /// <summary>
+    /// Parts arrive when some of their slots have left. The first one stays: a request to a slot that has left is refused on its way, and
+    /// its decision dropped. Only replicas stall, so no intent holds up the move.
+    /// </summary>
+    private async Task<Mend?> MoveBeforeRequest()
+    {
+        if (!await Catch(part => part.Stage == Stage.Prepared && LaterSlots(part).Any(part.Part!.Locks.HasSlot) && IsFromReplica(part)))
+            return null;
+        if (BeginMove() is not { } target) return null;
+        foreach (NodeSeat replica in Cluster.Seats.FindAll(seat => seat.IsRunning && !IsPrimary(seat))) StallAll(replica, Second);
+        int[] slots = [.. LaterSlots(_part).Where(_seat.View!.Myself.Slots.Has).Distinct().Order()];
+        await Delay(Second / 20);
+        Import(target, slots);
+        await Delay(2 * Second);
+        return Nothing;
+
+        IEnumerable<int> LaterSlots(OpenPart part) => Cluster.Load.Workload.Slots.Where(slot => slot > part.Id.Slot);
+
+        bool IsFromReplica(OpenPart part) =>
+            PartWork.Of(part.Part!.Work) is { } work && Cluster.Find(work.Caller.Origin) is { IsRunning: true } seat && !IsPrimary(seat);
+    }
+
+    // Returns the target, or null if no slot may move now.
+    private NodeSeat? BeginMove()
+    {
+        NodeSeat? target = AnySeat(seat => seat != _seat && seat.View is { IsHealthy: true, Myself.IsPrimary: true });
+        return target is null || Cluster.Durable?.TryBegin(Procedure.Upkeep) == false ? null : target;
+    }
+
+    private void Import(NodeSeat target, int[] slots)
+    {
+        Tell($"{target} is to import the slots {string.Join(' ', slots)}");
+        foreach (int slot in slots) Cluster.Inspector.Durable?.Excuses.Migrates(slot, slot);
+        IEnumerable<string> ranges = slots.SelectMany(static slot => Enumerable.Repeat($"{slot}", 2));
+        Cluster.Operator.Send(target.Address, null, ["CLUSTER", "MIGRATION", "IMPORT", .. ranges]);
     }
 
     /// <summary>The decision finds a shard that cannot run its part yet. CLIENT PAUSE would wait for it.</summary>

@@ -30,7 +30,7 @@ public static class Scenarios
     public static IReadOnlyDictionary<InjectedBug, Scenario> OfBugs { get; } = new Dictionary<InjectedBug, Scenario>
     {
         [InjectedBug.VoteBeforeStored] = Repeat(Tries, Spread, ContestedElection, KillPrimary),
-        [InjectedBug.StalePacketAccepted] = Repeat(Tries, OneShard, StalledFlows, ManualFailover, ResetConnections, ManualFailover),
+        [InjectedBug.StalePacketAccepted] = Repeat(Tries, OneShard, StalledFlows, StalledFlows, ManualFailover),
         [InjectedBug.StaleReplicaElected] = Repeat(Tries, OneShard, LaggingReplica),
         [InjectedBug.EpochReused] = Repeat(Tries, Spread, KillPrimary),
         [InjectedBug.TornConfigTrusted] = Repeat(Tries, OneShard, TornConfig),
@@ -49,7 +49,7 @@ public static class Scenarios
         [InjectedBug.ReadWithoutLease] = Repeat(Tries, DurableShard, IsolatePrimary),
         [InjectedBug.NotificationBeforeCommit] = Repeat(Tries, DurableShard, IsolatePrimary),
         [InjectedBug.MessageBeforeCommit] = Repeat(Tries, Transacting, LossInTransaction),
-        [InjectedBug.ForeignSlotServed] = Repeat(Tries, Transacting, MoveInTransaction),
+        [InjectedBug.ForeignSlotServed] = Repeat(Tries, Transacting, LateRequest),
         [InjectedBug.IntentDropped] = Repeat(Tries, Transacting, DelayInTransaction, KillPrimary),
         [InjectedBug.CheckAfterYes] = Repeat(Tries, Transacting, PauseInTransaction),
         [InjectedBug.LockedSlotMoved] = Repeat(Tries, Transacting, MoveInTransaction),
