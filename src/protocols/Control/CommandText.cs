@@ -42,6 +42,9 @@ public sealed record CommandText(CommandLineForm Form)
     /// <summary>Written before and after each command, so that a page can set it apart.</summary>
     public string Mark { get; init; } = "";
 
+    /// <summary>Returns <c>hexad restore</c> with these arguments, if the user has started that. Only it has the bucket's login.</summary>
+    public Func<string, string>? MachineRestore { get; init; }
+
     private string Login => Tls + (User is null ? "" : $" --user {Word(User)}") + (HasPassword ? " --pass PASSWORD" : "");
 
     /// <summary>An option of the cluster tool.</summary>
@@ -50,6 +53,9 @@ public sealed record CommandText(CommandLineForm Form)
     /// <summary>A command of the cluster tool.</summary>
     public string Tool(string command) => Mark + (Form == CommandLineForm.RedisCli
         ? $"{Program("cli")}{Login} --cluster {command}" : $"{Program("trib")} {command}{Login}") + Mark;
+
+    /// <summary>A further restore to the cluster at this address.</summary>
+    public string Restore(string address, string arguments) => MachineRestore?.Invoke(arguments) ?? Tool($"restore {address} {arguments}");
 
     /// <summary>A command for a single node.</summary>
     public string Node(string host, int port, string command) => $"{Mark}{Program("cli")}{Login} -h {host} -p {port} {command}{Mark}";

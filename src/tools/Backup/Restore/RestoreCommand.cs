@@ -328,7 +328,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         string slots = request.OnlySlots is null ? "" : $" {log.Option("only-slots")} {request.OnlySlots}";
         string regrouped = request.RegroupedBy is { } groups ? $" {log.Option("regrouped-by")} {Invocation.Word(groups)}"
             : request.OnlyRegrouped ? $" {log.Option("only-regrouped")}" : "";
-        return log.Commands.Tool($"restore {address} {SameData(path)}{slots}{regrouped} {log.Option(option)}");
+        return log.Commands.Restore(address, $"{SameData(path)}{slots}{regrouped} {log.Option(option)}");
     }
 
     // The file may be the newer one: that of a member which returns after a backup has been restored.

@@ -30,7 +30,7 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
     public bool LacksLibrary { get; private set; }
 
     /// <summary>The command that creates the missing definitions.</summary>
-    public string Command => log.Commands.Tool($"restore {map.Nodes[0].Address} {source} {log.Option("only-definitions")}");
+    public string Command => log.Commands.Restore(map.Nodes[0].Address, $"{source} {log.Option("only-definitions")}");
 
     /// <summary>Whether the cluster has definitions that those of a backup could meet.</summary>
     public bool AreOnCluster => map.Masters.Any(static master => LibrariesOn(master).Count > 0 || SearchDefinitions.AreOn(master));

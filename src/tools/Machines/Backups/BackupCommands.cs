@@ -46,6 +46,9 @@ internal static class BackupCommands
         "Copies the data of a backup into this cluster. The default is the cluster's own backup.",
         [.. ToolFlags, new("--key-file", "FILE", "The key for the bucket (default: this cluster's)"), InstanceRole], RunRestore);
 
+    public static CommandText CommandsAfterRestore(CommandLine line) =>
+        line.Commands with { Form = CommandLineForm.RedisTrib, MachineRestore = arguments => line.Typed($"restore {arguments}") };
+
     private static int Assign(CommandLine line)
     {
         MachineDirectory machine = line.Machine;
@@ -131,7 +134,7 @@ internal static class BackupCommands
         };
         foreach (string flag in ToolFlags.Select(static flag => flag.Name).Where(line.Has))
             request = ClusterOptions.Flag(request, flag[2..]) ?? ClusterOptions.Valued(request, flag[2..], line.Value(flag)!)!;
-        var log = new ClusterLog(line.Console, line.Commands with { Form = CommandLineForm.RedisTrib });
+        var log = new ClusterLog(line.Console, CommandsAfterRestore(line));
         string maxMemory = node.Call("CONFIG", "GET", "maxmemory").Elements[1].Text;
         int exitCode = new TransferCommands(request, log).Restore(node.Node, place);
         if (request is not { WithSettings: true, DryRun: false } || exitCode != 0) return exitCode;
