@@ -65,6 +65,29 @@ public sealed class StatusReportTests
         Assert.False(RetirementDuty.IsOut("m3", goal, others));
     }
 
+    [Theory]
+    [InlineData("70 ms behind", "123 changes_standby_position:5-0", "123 changes_standby_lag_ms:70")]
+    [InlineData("its lag is unknown", "123 changes_standby_position:5-0", "123 changes_standby_idle_ms:20000")]
+    [InlineData("80 ms behind", "123 standby_state:following", "123 standby_lag_ms:80")]
+    public void Both_regions_show_the_lag(string expected, string role, string lag) =>
+        Assert.Contains($"Standby:  {expected}", Report(role, lag).Overview());
+
+    [Fact]
+    public void It_says_when_the_spares_are_used_up()
+    {
+        StatusReport report = Report();
+        report = report with { State = report.State with { Goal = report.State.Goal with { KeepsSpares = true } } };
+        Assert.Contains("Too few spares", Assert.Single(report.Problems()).Text);
+    }
+
+    [Fact]
+    public void A_restore_advises_the_command_that_has_the_login_of_the_bucket()
+    {
+        var line = new CommandLine(BackupCommands.Restore, ["--dir", "a"], ClusterLog.Quiet().Console);
+        Assert.EndsWith(" restore s3://b/p --replace --dir a",
+            BackupCommands.CommandsAfterRestore(line).Restore("m1:6380", "s3://b/p --replace"));
+    }
+
     private static string Risks(StatusReport report) =>
         string.Join('\n', report.Problems().Where(static it => it.Severity > Severity.Note));
 
@@ -74,6 +97,7 @@ public sealed class StatusReportTests
             Reader + ",uploaded_at_ms=999000", .. changes]).Observe(1, 2, 3, 4, 5, 6);
         var goal = new ClusterGoal([.. cluster.Nodes[0].Views.GroupBy(static view => view.Host, static view => view.Address)
             .Select(static nodes => new ManagedMachine(nodes.Key, [.. nodes]))]);
+        goal = goal with { KeepsSpares = false };
         var state = new ManagedState(goal, cluster.Manager!, cluster);
         return new StatusReport(state, new Diagnosis(cluster, CommandText.Plain).Findings(),
             goal.Machines.ToDictionary(static it => it.Name, it => new ServiceHealth(state.NodesOf(it).Any() ? null : "refused", [])),

@@ -43,7 +43,8 @@ internal static class Peers
         {
             throw new MachineException($"The service of the machine {service.Host} does not answer at port {service.Port}: {e.Message}. "
                 + "Start it there with 'hexad service start'."
-                + (service.Host == machine.Settings.Address ? "" : $" If it is gone for good, run 'hexad drain {service.Host} --lost'."));
+                + (service.Host == machine.Settings.Address ? ""
+                    : $" If it is gone for good, run 'hexad drain {service.Host} --lost' in its cluster."));
         }
     }
 

@@ -42,7 +42,8 @@ internal sealed class Regions(MachineDirectory machine)
         if (!lacksSource && Ambient.NowMs < _nextExchangeMs) return;
         _nextExchangeMs = Ambient.NowMs + ExchangeMs;
         // One region at a time, so that a dead one does not hold the others up.
-        Endpoint clientPort = Exchange(others.Values.ElementAt(_exchangeCount++ % others.Count), []).ClientPort;
+        Endpoint clientPort = ExchangeOrAdvise(others.Values.ElementAt(_exchangeCount++ % others.Count), [],
+            "run 'hexad rotate secrets --forget-other-regions'").ClientPort;
         if (lacksSource) _ = Standby(log).Run(node.Node, clientPort);
     }
 
@@ -55,14 +56,7 @@ internal sealed class Regions(MachineDirectory machine)
         while (known.Keys.Except(asked).FirstOrDefault() is { } cluster)
         {
             asked.Add(cluster);
-            try
-            {
-                all.AddRange(Exchange(known[cluster], known).Services);
-            }
-            catch (MachineException e)
-            {
-                throw new MachineException($"{e.Message} If that whole region is gone for good, add --forget-other-regions.");
-            }
+            all.AddRange(ExchangeOrAdvise(known[cluster], known, "add --forget-other-regions").Services);
         }
 
         return all;
@@ -93,6 +87,19 @@ internal sealed class Regions(MachineDirectory machine)
         Store(cluster, services);
         foreach (string[] words in further.Select(static text => text.Split(' '))) known.TryAdd(words[0], Peers.Endpoints(words[1..]));
         return (Peers.Endpoints(services.Split(' ')), Peers.Endpoints([clientPort])[0]);
+    }
+
+    private (List<Endpoint> Services, Endpoint ClientPort) ExchangeOrAdvise(
+        List<Endpoint> region, Dictionary<string, List<Endpoint>> known, string advice)
+    {
+        try
+        {
+            return Exchange(region, known);
+        }
+        catch (MachineException e)
+        {
+            throw new MachineException($"{e.Message} If that whole region is gone for good, {advice}.");
+        }
     }
 
     private void Store(string cluster, string services)

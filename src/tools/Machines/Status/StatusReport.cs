@@ -48,6 +48,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         .. StandbyStatus.Of(Cluster) is { IsWritable: false } role
             ? [$"Writes:   refused ({$"{role.State}".ToLowerInvariant()}{(role.IsStandby ? $", standby of {role.Source}" : "")})"]
             : (string[])[],
+        .. StandbyLag(),
         $"Backup:   {BackupText()}",
         $"Manager:  {State.Status.Text}",
     ];
@@ -87,6 +88,14 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         return Cluster.Find(primary.Id) is { } node
             ? [node.Address, replicas, $"{primary.Slots.Count}", $"{node.Keys}", NewMachine.Size(node.UsedBytes ?? 0)]
             : [primary.Address, replicas, $"{primary.Slots.Count}", "?", "?"];
+    }
+
+    private IEnumerable<string> StandbyLag()
+    {
+        StandbyStatus? standby = IsStandby ? StandbyStatus.Of(Cluster) : Cluster.Nodes
+            .Where(static node => node.Serves && node.Info["changes_standby_position"] is not null)
+            .Select(static node => SourceFindings.StatusOf(node.Info)).FirstOrDefault();
+        if (standby is not null) yield return $"Standby:  {(standby.LagMs is { } ms ? $"{ms} ms behind" : "its lag is unknown")}";
     }
 
     private string BackupText() => Backup is not { IsOn: true } ? Readers.Any(static it => it.IsBackup) ? "by a separate service" : "none"
@@ -136,6 +145,13 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             .Select(static view => view.Address)];
         if (lacking.Length > 0)
             yield return Pending($"The shards of {string.Join(", ", lacking)} have fewer than {wanted} copies in sync.");
+        // Draining a lost machine keeps all shards, also those that have used up the spares.
+        if (State.Goal.KeepsSpares && !State.Goal.Has(MachineState.Draining)
+            && State.ShardCount > State.Goal.ShardsFor(State.Goal.Machines.Where(static machine => machine.Stays)))
+        {
+            yield return new Problem(Severity.Note, "Too few spares are left to rebuild all copies of a lost machine.",
+                $"Let another machine join. To print a token for that: {Typed("token")}");
+        }
     }
 
     private IEnumerable<Problem> BackupProblems()
