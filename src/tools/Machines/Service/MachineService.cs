@@ -109,7 +109,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
                 using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardInput = true })!;
                 using StreamWriter input = process.StandardInput;
                 using (stopping.Register(input.Close)) process.WaitForExit();
-                if (stopping.IsCancellationRequested || (process.ExitCode == StopCode && LinuxSignals.Terminate(Environment.ProcessId)))
+                if (stopping.IsCancellationRequested || (process.ExitCode == StopCode && ServiceControl.Terminate(Environment.ProcessId)))
                     return;
                 failure = $"exit code {process.ExitCode}";
             }

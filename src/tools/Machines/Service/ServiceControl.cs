@@ -5,6 +5,7 @@ using System.IO;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.Core;
 using Hexad.Up;
 
 namespace Hexad.Machines;
@@ -63,12 +64,15 @@ internal sealed class ServiceControl(MachineDirectory machine)
         while (ServerProcess.IsAlive(pid) && !MachineService.IsRunning(machine)) Ambient.Sleep(LookEveryMs / 5);
     }
 
+    /// <summary>Sends SIGTERM; false if that is not possible.</summary>
+    public static bool Terminate(int pid) => Platform.IsNative && LinuxSignals.Terminate(pid);
+
     /// <summary>Stops the service, whose primaries hand over first.</summary>
     public void Stop()
     {
         if (UsesSystemd) Require("systemctl", "stop", Unit);
         if (!MachineService.IsRunning(machine)) return;
-        if (!int.TryParse(File.ReadAllText(machine.PidFile), out int pid) || pid <= 0 || !LinuxSignals.Terminate(pid))
+        if (!int.TryParse(File.ReadAllText(machine.PidFile), out int pid) || pid <= 0 || !Terminate(pid))
             throw new MachineException($"Cannot stop the process of {machine.PidFile}.");
         for (long start = Ambient.NowMs; MachineService.IsRunning(machine); Ambient.Sleep(LookEveryMs))
             if (Ambient.NowMs - start > StopMs) throw new MachineException($"The service has not stopped. See {machine.NodeFolder(0)}.");
