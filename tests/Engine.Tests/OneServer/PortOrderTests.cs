@@ -100,4 +100,19 @@ public sealed class PortOrderTests
         cluster[1].Kill();
         Assert.Equal(":0 :0 +OK :1", cluster.Talk(client, "WAIT 1 50; WAIT 1 50; SET b 2; WAIT 1 0"));
     }
+
+    [Theory]
+    [InlineData("WAIT 0 0", ":0")]
+    [InlineData("WAITAOF 0 0 0", "*2 :0 :0")]
+    public void Wait_counts_a_primary_that_has_just_become_a_replica_as_lost(string call, string none)
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1);
+        NetClient client = cluster.Port();
+        Assert.Equal("+OK :1", cluster.Talk(client, "SET a 1; WAIT 1 0"));
+        cluster[0].IsFrozen = true;
+        cluster.Ask(cluster[5], "CLUSTER FAILOVER");
+        cluster.Until(() => cluster[2].Node.Replication.IsReplica);
+        cluster[0].IsFrozen = false;
+        Assert.Equal(none, cluster.Talk(client, call));
+    }
 }

@@ -62,8 +62,9 @@ internal sealed class WrittenShards : ISessionWait
         _unblocksWithError = null;
         CallEnded ended = (reply, fault) =>
         {
-            if (fault != CallFault.None) Lose(asked[replies.Count]);
-            replies.Add(fault == CallFault.None ? ReplyToCall(reply) : []);
+            bool isLost = fault != CallFault.None || IsFromReplica(reply);
+            if (isLost) Lose(asked[replies.Count]);
+            replies.Add(isLost ? [] : ReplyToCall(reply));
             if (replies.Count == asked.Length) done(Least(goals, [.. replies]));
             else if (_unblocksWithError is { } withError) _pipeline.Calls.Unblock(withError);
         };
@@ -75,6 +76,9 @@ internal sealed class WrittenShards : ISessionWait
         _unblocksWithError = withError;
         _pipeline.Calls.Unblock(withError);
     }
+
+    // A primary can step down before this node hears of it.
+    private static bool IsFromReplica(ReadOnlySpan<byte> replies) => replies.IndexOf(" cannot be used with replica instances"u8) >= 0;
 
     private static byte[] ReplyToCall(byte[] replies) => RawReply.Split(replies) is [_, _, byte[] ofExec]
         ? RawReply.ElementsOf(ofExec) is [byte[] only] ? only : ofExec
