@@ -183,6 +183,21 @@ public sealed class SetupTests : SetupScene
     }
 
     [Fact]
+    public void The_service_finishes_an_interrupted_deletion_of_the_secrets()
+    {
+        JoinToken token = Found();
+        Join(2, $"{token}");
+        string settings = File.ReadAllText(Machine(2).SettingsFile);
+        RetirementDuty.DeleteSecrets(Machine(2));
+        File.WriteAllText(Machine(2).SettingsFile, settings);
+        var service = new MachineService(Machine(2), static _ => 0);
+        Assert.Contains("taken out", Assert.Throws<MachineException>(() => service.Run()).Message, StringComparison.Ordinal);
+        Join(2, $"{token}");
+        Assert.Equal(Machine(1).ReadSecrets(), Machine(2).ReadSecrets());
+        Assert.False(File.Exists(Machine(2).PathOf("retired")));
+    }
+
+    [Fact]
     public void Nodes_start_without_the_port_for_clients_until_the_cluster_is_set_up()
     {
         Init(1);

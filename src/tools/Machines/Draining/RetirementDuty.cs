@@ -15,6 +15,7 @@ namespace Hexad.Machines;
 internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
 {
     private const int ConfirmationMs = 15_000;
+    private const string RetiredMark = "retired";
 
     private readonly NodeSession _node = new(machine, machine.Nodes);
     private long _questionCount, _confirmedUntilMs;
@@ -39,9 +40,18 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
             .. Enumerable.Range(0, machine.Settings.NodeCount).Select(new NodeConfigs(machine).FileOf),
         ];
         MachineDirectory.Write(machine.PathOf(NewMachine.IncompleteMark), "");
+        MachineDirectory.Write(machine.PathOf(RetiredMark), "");
         foreach (string file in files.Where(File.Exists)) MachineDirectory.Delete(file);
-        Directory.Delete(machine.SecretsFolder, recursive: true);
+        if (Directory.Exists(machine.SecretsFolder)) Directory.Delete(machine.SecretsFolder, recursive: true);
         MachineDirectory.Delete(machine.SettingsFile);
+    }
+
+    /// <summary>Finishes a deletion of the secrets that was interrupted, and then throws.</summary>
+    public static void RequireNotRetired(MachineDirectory machine)
+    {
+        if (!File.Exists(machine.PathOf(RetiredMark))) return;
+        DeleteSecrets(machine);
+        throw new MachineException("This machine has been taken out of its cluster, and has deleted its secrets. It can join again.");
     }
 
     public void Dispose() => _node.Dispose();

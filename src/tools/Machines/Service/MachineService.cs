@@ -40,6 +40,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
     public int Run(Action? whenStarted = null)
     {
         using FileStream held = Lock();
+        RetirementDuty.RequireNotRetired(machine);
         File.WriteAllText(machine.PidFile, $"{Environment.ProcessId}\n");
         RenewCertificate();
         var configs = new NodeConfigs(machine);
