@@ -115,6 +115,7 @@ public sealed class LiveImportTests
         }
 
         Finish(scene.Follower);
+        Assert.Contains("CLIENT KILL TYPE normal", Finish(scene.Import("--cluster-cut-over"), exitCode: 1));
         AssertCounted(scene, writer);
     });
 

@@ -77,7 +77,7 @@ internal sealed class LiveImport(Endpoint cluster, Endpoint? from, ClusterReques
         bool hasImport = Array.Exists(target.Shards, static shard => shard.IsImporting);
         // An empty cluster may have a follower that still waits for its snapshot.
         if (!hasImport && (request.DryRun || Array.Exists(target.Shards, static shard => shard.KeyCount > 0)))
-            return log.Fail("This cluster imports nothing: the cut-over has been made, or no import has begun.");
+            return log.Fail($"This cluster imports nothing: the cut-over is done, or no import has begun. {SourceFence.AfterOpening}");
         if (request.DryRun) return ShowPlan("Make the source refuse writes, open the cluster, and disconnect the source's clients");
         var cutOver = new CutOver(target, source, _advice, request, log);
         if (target.IsOpening) cutOver.Resume();

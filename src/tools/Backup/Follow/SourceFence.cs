@@ -14,6 +14,9 @@ internal sealed class SourceFence(SourceServer source, ClusterLog log)
     public const string AfterInterruption = "If the source replies NOREPLICAS, an interrupted cut-over has closed it. "
         + $"Send this to it and its replicas, with your former number: CONFIG SET {Count} 0";
 
+    public const string AfterOpening = "If a cut-over was killed just after it had opened the cluster, send this to the source and its "
+        + "replicas: CLIENT KILL TYPE normal, CLIENT KILL TYPE pubsub, CONFIG REWRITE";
+
     private const string Count = "min-replicas-to-write", MaxLag = "min-replicas-max-lag";
     private const long Added = 1_000_000;
 
