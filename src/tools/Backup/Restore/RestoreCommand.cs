@@ -48,9 +48,12 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         }
     }
 
-    private int Run(Endpoint endpoint, string path, SlotSet slots)
+    private int Run(Endpoint endpoint, string path, SlotSet slots) => CheckedDumps(path, slots, out bool isComplete) is { } dumps
+        ? ManagerGuard.HoldSlots(endpoint, request, log, () => Run(endpoint, path, slots, dumps, isComplete))
+        : 1;
+
+    private int Run(Endpoint endpoint, string path, SlotSet slots, List<BackupDump> dumps, bool isComplete)
     {
-        if (CheckedDumps(path, slots, out bool isComplete) is not { } dumps) return 1;
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !new ClusterCheck(map, log, request).CanTakeKeys(quiet: true)) return 1;
         foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);

@@ -14,7 +14,6 @@ public static class ManagerGuard
     {
         if (request is { Command: "scale" or "shrink", SpareNodes: not null }) return new ManagedScale(request, log).Run(command);
         if (request.DryRun || request.Simulate || ManagedMember(request) is not { } member) return command();
-        if (request.Command == "restore") return SlotHold.Run(member, request.Credentials, log, command);
         var cluster = new ManagedCluster(member, request.Credentials, log);
         // INFO can be a second behind.
         if (cluster.Peek(out string? fault) is not var (goal, _)) return fault is null ? command() : log.Fail(fault);
@@ -35,6 +34,12 @@ public static class ManagerGuard
             ? exitCode : 1;
     }
 
+    /// <summary>Runs a command during which no slot may move; returns the exit code.</summary>
+    public static int HoldSlots(Endpoint endpoint, ClusterRequest request, ClusterLog log, Func<int> command) =>
+        request.DryRun || ManagedMember([$"{endpoint}"], request.Credentials) is not { } member
+            ? command()
+            : SlotHold.Run(member, request.Credentials, log, command);
+
     private static IEnumerable<string> Members(ManagedState state) => state.Goal.Addresses.Where(address =>
         state.Cluster.Nodes.Any(node => node.Address == address) || state.Cluster.Missing.Any(view => view.IsAt(address)));
 
@@ -47,14 +52,19 @@ public static class ManagerGuard
             "fix" or "reshard" or "rebalance" => [string.Join(':', arguments.Take(2))],
             "scale" or "shrink" => arguments,
             "add-node" when request.Slave || request.MasterId is null => [arguments[1]],
-            "del-node" or "restore" => [arguments[0]],
+            "del-node" => [arguments[0]],
             "durability" when arguments[1].Equals("off", StringComparison.OrdinalIgnoreCase) => [arguments[0]],
             _ => [],
         };
+        return ManagedMember(addresses, request.Credentials);
+    }
+
+    private static Endpoint? ManagedMember(IEnumerable<string> addresses, Credentials credentials)
+    {
         foreach (string address in addresses)
         {
             if (!Endpoint.TryParse(address, out Endpoint endpoint)) return null;
-            using ClusterNode? node = ClusterNode.LoadAny(endpoint, ClusterLog.Quiet(), request.Credentials);
+            using ClusterNode? node = ClusterNode.LoadAny(endpoint, ClusterLog.Quiet(), credentials);
             if (node is not { Others.Count: > 0 }) continue;
             return node.TryRequest(out Reply info, out _, "INFO", "facts") && ManagerStatus.In(new InfoFields(info.Text)) is not null
                 ? node.Endpoint : null;

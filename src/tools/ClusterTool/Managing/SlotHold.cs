@@ -23,9 +23,14 @@ internal static class SlotHold
         if (!cluster.Amend(goal => goal with { SlotsHeldUntilUnixMs = until })
             || !Polling.Until(() => cluster.Peek(out _) is { Status.Code: not "new-goal" }, StepMs, LookEveryMs))
             log.Warn("*** No manager has confirmed that.");
-        int exitCode = command();
-        if (!cluster.Amend(goal => goal.SlotsHeldUntilUnixMs == until ? goal with { SlotsHeldUntilUnixMs = 0 } : goal))
-            log.Warn($"*** To let slots move again: {log.Commands.Tool($"manage {member} resume")}");
-        return exitCode;
+        try
+        {
+            return command();
+        }
+        finally
+        {
+            if (!cluster.Amend(goal => goal.SlotsHeldUntilUnixMs == until ? goal with { SlotsHeldUntilUnixMs = 0 } : goal))
+                log.Warn($"*** To let slots move again: {log.Commands.Tool($"manage {member} resume")}");
+        }
     }
 }
