@@ -16,6 +16,8 @@ public sealed class FormerSourceTests
     {
         using ScriptedCluster east = new(_old), west = new(_promoted);
         Describe(_old, "none", era: 60);
+        // The address leads to a spare.
+        _old.Replies["INFO changes"] = Bulk("changes_enabled:0\r\nchanges_stream:__changes__:60\r\n");
         Describe(_promoted, "promoted", era: 50);
         _old.Replies["XRANGE __changes__:7:arguments:ended 51 + COUNT 10000"] = Page("55-1", "before");
         _old.Replies["XREAD STREAMS __changes__:60:arguments $"] = $"*1\r\n*2\r\n{Bulk("stream")}{Page("70-0", "")}";
@@ -64,10 +66,12 @@ public sealed class FormerSourceTests
     [InlineData(60, 1, "is open too")]
     [InlineData(60, 2, "(?s)^(?!.*is open too)")]
     [InlineData(50, 1, "(?s)^(?!.*is open too)")]
-    public void Doctor_knows_the_old_side_after_a_takeover_from_another_cluster_and_from_the_new_one(int era, int identity, string pattern)
+    [InlineData(7, 1, "(?s)^(?!.*is open too)", "sealed")]
+    public void Doctor_knows_the_old_side_after_a_takeover_from_another_cluster_and_from_the_new_one(
+        int era, int identity, string pattern, string role = "none")
     {
         using ScriptedCluster east = new(_old), west = new(_promoted);
-        Describe(_old, "none", era, more: $"facts_identity:{identity}\r\n");
+        Describe(_old, "none", era, more: $"facts_identity:{identity}\r\nfacts_role:{role}\r\n");
         Describe(_promoted, "promoted", era: 50, more: $"standby_source:{_old.Address}\r\nstandby_source_identity:1\r\n"
             + "standby_source_stream:__changes__:7\r\nstandby_fence_pending:0\r\n");
         _promoted.Replies["TIME"] = Words("1", "0");

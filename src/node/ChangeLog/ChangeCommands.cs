@@ -68,7 +68,7 @@ public static class ChangeCommands
         bool isRange = node.Names.Find(call.Arguments) == node.Commands["xrange"u8];
         bool isLink = call.IsKeyword(0, "XCHANGES"u8) && call.IsKeyword(1, "LINK"u8);
         bool isReport = call.IsKeyword(0, "XCHANGES"u8) && call.IsKeyword(1, "STORED"u8);
-        if (changes is null || (!changes.IsOn && changes.OfCluster.Era == 0 && !isLink))
+        if (changes is null || (changes.Served.Era == 0 && !isLink))
             call.Reply.Error($"{NoStream}: {IsOff}");
         else if (!MayRead(session, node)) call.Reply.Error(NoPermission);
         else if (isReport) NoteStored(ref call, session, node, changes);
@@ -78,7 +78,7 @@ public static class ChangeCommands
             call.Reply.Error(error);
         else if (!changes.Reads.TryBegin(session, wanted))
             call.Reply.Error($"TRYAGAIN This node has {ChangeReads.MaxCount} readers of the stream of changes already");
-        else if (wanted is { IsRange: false, Beginning: Beginning.AfterPosition } && wanted.Era == changes.Settings.Era)
+        else if (wanted is { IsRange: false, Beginning: Beginning.AfterPosition } && wanted.Era == changes.Served.Era)
             changes.Readers.Note(session, ReaderKind.Plain, wanted.Slots, wanted.After);
     }
 

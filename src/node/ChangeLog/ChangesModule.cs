@@ -62,7 +62,7 @@ public sealed class ChangesModule : IModule, IChangeLog
         storage.ChangeMarks = _marks = new ShardMarks(node, _files, clock);
         _primary = new PrimaryMarks(node, serving, replication, cluster, crossShard, migrations, storage, _marks);
         _surveys = new Surveys(node, calls, _marks, _primary, _files);
-        _overview = new Overview(node, calls, _marks, _files);
+        _overview = new Overview(node, calls, _marks, _files, () => Served);
         Reads = new ChangeReads(node, serving, calls);
         _scans = new PageScans(node, _files, new LargeChanges(node, calls));
         calls.Handle(PageScans.Topic, _scans.Add);
@@ -77,6 +77,9 @@ public sealed class ChangesModule : IModule, IChangeLog
         _marks.SnapshotBegins += () => ShardLog.EndStamp(_primary.Clock, _marks.Last, node.Now);
     }
 
+    /// <summary>Raised when this node's own log ends. Open reads go on if <see cref="OfCluster"/> has an era afterwards.</summary>
+    public event Action? Ended;
+
     /// <summary>The name of the stream; empty while the log is off.</summary>
     public string StreamName => IsOn ? StreamCall.NameOf(Settings.Era) : "";
 
@@ -86,7 +89,7 @@ public sealed class ChangesModule : IModule, IChangeLog
     /// <summary>Its era is 0 while the log is off.</summary>
     public LogSettings Settings => _marks.State.Settings;
 
-    /// <summary>The identity of the cluster. If this node's shard has no slots, also the era and the limits of the others.</summary>
+    /// <summary>The identity of the cluster. If this node has no copy of any slots, also the era and the limits of the others.</summary>
     public LogSettings OfCluster
     {
         get;
@@ -120,6 +123,9 @@ public sealed class ChangesModule : IModule, IChangeLog
 
     internal bool IsOn => _marks.State.IsOn;
 
+    /// <summary>The log that this node's clients read. A spare has none of its own.</summary>
+    internal LogSettings Served => IsOn ? Settings : OfCluster;
+
     /// <inheritdoc/>
     public void Start()
     {
@@ -132,6 +138,7 @@ public sealed class ChangesModule : IModule, IChangeLog
         Links.Tick();
         _exports.Tick();
         if (Reads.Count > 0) Reads.Tick();
+        if (OfCluster.Era > 0) _overview.Upkeep();
         if (_node.Now.Monotonic < _upkeepAt) return;
         _upkeepAt = _node.Now.Monotonic + UpkeepMs;
         if (!_files.IsUsable) return;
@@ -170,8 +177,8 @@ public sealed class ChangesModule : IModule, IChangeLog
         text.Section("Changes");
         text.Line("changes_enabled", IsOn);
         if (Math.Max(Settings.Era, OfCluster.Era) is > 0 and var era) text.Line("changes_stream", StreamOf(era));
-        if (!IsOn) return;
         _overview.AddInfo(text, Math.Max(_node.Now.Wall.Value, Math.Max(_primary.Clock.Last, _marks.Last.Stamp)));
+        if (!IsOn) return;
         text.Line("changes_stamp_ahead_ms", Math.Max(0, _primary.Clock.Last - _node.Now.Wall.Value));
         text.Line("changes_max_age_ms", Settings.MaxAgeMs);
         text.Line("changes_max_bytes", Settings.MaxBytes);
@@ -294,6 +301,7 @@ public sealed class ChangesModule : IModule, IChangeLog
         _serving.ChangeLog = IsOn ? this : null;
         _node.Set(NodeConditions.LogsChanges, IsOn);
         _upkeepAt = _node.Now.Monotonic;
-        if (!IsOn) Reads.FailAll("ERR The log of changes has been switched off");
+        if (!IsOn) Ended?.Invoke();
+        if (Served.Era == 0) Reads.FailAll("ERR The log of changes has been switched off");
     }
 }

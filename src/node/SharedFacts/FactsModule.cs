@@ -58,6 +58,7 @@ public sealed class FactsModule : IModule
         Gate = new StartGate(users, cluster, calls, _amendments, _copy);
         users.Shared = Settings = new SharedSettings(serving, users, calls, _amendments, _copy);
         changes.Use(Registry);
+        changes.Ended += PublishLog;
         calls.Handle(Report.Topic, Answer);
         calls.Handle(DocumentOwner.Topic, _owner.Serve);
         calls.Handle(NodeSettings.CheckTopic, OwnSettings.Check);
@@ -204,9 +205,17 @@ public sealed class FactsModule : IModule
     private void Publish()
     {
         _copy.Remember(Present);
+        PublishLog();
         bool hasSlots = (_calls.Myself.Primary ?? _calls.Myself).ServesSlots;
-        _changes.OfCluster = hasSlots ? _copy.Facts.Log with { Era = 0 } : _copy.Facts.Log;
         _standby.RoleOfCluster = hasSlots || !_copy.Facts.MustBeInherited ? null : _copy.Facts.Role;
+    }
+
+    // A replica that waits for its copy knows as little as a spare.
+    private void PublishLog()
+    {
+        if (!_cluster.IsStarted) return;
+        bool hasCopy = _calls.Myself.ServesSlots || _inheritance.Origin != FactsOrigin.Memory;
+        _changes.OfCluster = hasCopy ? _copy.Facts.Log with { Era = 0 } : _copy.Facts.Log;
     }
 
     private void ExchangeSoon() => _exchangeAt = default;

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -37,7 +38,7 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
         if (KnownGoal() is null) throw new MachineException("The cluster is not set up, or not managed. See 'hexad status'.");
     }
 
-    public bool IsStandby() => InfoText.Field(Call("INFO", "standby").Text, "standby_state") is "copying" or "following" or "stopped";
+    public bool IsStandby() => StandbyGuard.IsStandby(Call("INFO", "standby", "facts").Text);
 
     public RegisteredReader[] Readers() => [.. RegisteredReader.AllOf(new InfoFields(Call("INFO", "facts").Text))];
 

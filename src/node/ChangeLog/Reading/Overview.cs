@@ -33,6 +33,7 @@ internal sealed class Overview
     private readonly CallsModule _calls;
     private readonly ShardMarks _marks;
     private readonly LogFiles _files;
+    private readonly Func<LogSettings> _served;
     private readonly Dictionary<NodeId, (Report Report, MonotonicMs At)> _reports = [];
     private PendingRpc? _exchange;
     private MonotonicMs _exchangeAt, _sumAt;
@@ -40,15 +41,15 @@ internal sealed class Overview
     private Extent _sum;
     private long _era;
 
-    public Overview(NodeState node, CallsModule calls, ShardMarks marks, LogFiles files)
+    public Overview(NodeState node, CallsModule calls, ShardMarks marks, LogFiles files, Func<LogSettings> served)
     {
-        (_node, _calls, _marks, _files, Readers) = (node, calls, marks, files, new Readers(node));
+        (_node, _calls, _marks, _files, _served, Readers) = (node, calls, marks, files, served, new Readers(node));
         calls.Handle(Topic, Answer);
     }
 
     public Readers Readers { get; }
 
-    private LogSettings Settings => _marks.State.Settings;
+    private LogSettings Settings => _served();
 
     public void Upkeep()
     {
@@ -56,7 +57,7 @@ internal sealed class Overview
         if (_era == 0 || _node.Now.Monotonic < _exchangeAt) return;
         _exchangeAt = _node.Now.Monotonic + ExchangeMs;
         Readers.Prune();
-        if (_exchange is not null || !_files.IsIndexed) return;
+        if (_exchange is not null || (_marks.State.IsOn && !_files.IsIndexed)) return;
         _exchange = _calls.RequestFromSlot(0, new RpcRequest(Topic, Own().Encode()) { IsTriedOnce = true }, response =>
         {
             // The next exchange mends one that has failed.
@@ -71,6 +72,7 @@ internal sealed class Overview
     public void AddInfo(InfoText text, long stamp)
     {
         FollowEra();
+        if (!_marks.State.IsOn && _heard is null) return;
         Extent own = Own().Extent, extent = _heard ?? own;
         long missing = Math.Max(extent.Missing, Settings.Purged), newest = Math.Max(missing, Math.Max(extent.Newest, own.Newest));
         var safe = ChangePosition.EndOf(Math.Max(missing, extent.Ending));
@@ -137,6 +139,7 @@ internal sealed class Overview
 
     private Report Own()
     {
+        if (!_marks.State.IsOn) return new Report(_era, default, [], [.. Readers.All]);
         Cover[] covers = [.. _files.CoversOf(_era, from: 0)];
         long missing = Math.Max(MissingOf(covers, _marks.State.Held), covers.Length == 0 ? _marks.Last.Written : 0);
         return new Report(_era, new Extent(missing, _files.EndingStamp(Settings), _marks.Last.Closed), covers, [.. Readers.All]);

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Text;
 using Hexad.ChangeRules;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 
 namespace Hexad.Backup;
@@ -70,7 +71,7 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
 
     /// <summary>The present era.</summary>
     public long AskForEra() => FindEra()
-        ?? throw new StreamRefusal(InfoText.Field(Call("INFO", "standby").Text, "standby_state") is "copying" or "following" or "stopped"
+        ?? throw new StreamRefusal(StandbyGuard.IsStandby(Call("INFO", "standby", "facts").Text)
             ? "This cluster is a standby, and has no log of changes until it is promoted. Back up its source"
             : $"The log of changes is off. To switch it on: {commands.Tool($"changes {Node.Host}:{Node.Port} on")}");
 

@@ -21,8 +21,7 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
         bool hasEnded = present != status.SourceStream;
         ChangeStream stream = old.Stream($"{status.SourceStream}:arguments{(hasEnded ? ":ended" : "")}");
         string start = $"{status.Stamp + 1}";
-        if (hasEnded && (InfoText.Field(changes, "changes_enabled") != "1"
-            || stream.Between(start, "+", pageCount: 1).FirstOrDefault() is { IsError: true }))
+        if (hasEnded && (present is null || stream.Between(start, "+", pageCount: 1).FirstOrDefault() is { IsError: true }))
         {
             return Fail($"{old} does not have the stream {status.SourceStream}, which {side} has followed. It is another cluster, or its "
                 + $"history has been deleted. {log.Commands.Role($"{old}", oldStatus)}");

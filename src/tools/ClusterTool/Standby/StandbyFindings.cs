@@ -55,7 +55,9 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
             yield break;
         string address = request.From ?? own["standby_source"]!;
         using ClusterNode? old = Connect(address, ClusterLog.Quiet());
-        if (old is null || !IsFormerSource(Info(old), own) || StandbyGuard.RefusesWrites(old)) yield break;
+        if (old is null || (Info(old) is var other && !IsFormerSource(other, own))) yield break;
+        // The address may lead to a spare, which has no state of its own.
+        if (other["facts_role"] is not (null or "none" or "promoted") || StandbyGuard.RefusesWrites(old)) yield break;
         yield return Finding.Risk(FindingCode.TwoSidesWrite, "", $"This cluster was promoted, and its former source {address} is open too.",
             "Each side gets writes that the other lacks.",
             $"unless that was a rehearsal, seal the old side: {log.Commands.Tool($"promote {node.Address} {log.Option("fence")}")}");

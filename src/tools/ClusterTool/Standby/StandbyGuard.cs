@@ -14,6 +14,10 @@ public static class StandbyGuard
 
     public static bool RefusesWrites(ClusterNode node) => StateOf(node) is not (StandbyState.None or StandbyState.Promoted);
 
+    /// <summary>Whether <c>INFO standby facts</c> comes from a standby. A spare tells that only among the facts.</summary>
+    public static bool IsStandby(string info) =>
+        (InfoText.Field(info, "facts_role") ?? InfoText.Field(info, "standby_state")) is "copying" or "following" or "stopped";
+
     /// <summary>The node to ask about a cluster. A primary without slots has no state.</summary>
     public static ClusterNode Witness(ClusterMap map) => map.Masters.FirstOrDefault(static node => node.Slots.Count > 0) ?? map.Nodes[0];
 

@@ -139,11 +139,11 @@ internal sealed class LinkCalls
         bool isName = name.Length <= Readers.MaxNameLength && !name.AsSpan().ContainsAnyExceptInRange('!', '~');
         if (after > ChangePosition.EndOf(after.Stamp) || !isName) return Syntax;
         call.Session.Name = Encoding.ASCII.GetBytes(name);
-        if (era == _changes.Settings.Era) _changes.Readers.Note(call.Session, ReaderKind.Standby, slots, after);
+        if (era == _changes.Served.Era) _changes.Readers.Note(call.Session, ReaderKind.Standby, slots, after);
         _changes.Readers.Register(name, era.Value, slots, after, followsBarriers);
         call.Read = new ChangeRead(_node, _calls, _budget, call.Session, StreamCall.OfPull(era.Value, slots, after), result =>
         {
-            if (result.Error is null && era == _changes.Settings.Era)
+            if (result.Error is null && era == _changes.Served.Era)
                 _changes.Readers.Note(call.Session, ReaderKind.Standby, slots, after, result.BytesBehind);
             if (result.Error is { } error) Finish(call, [], result.Era is { } named && named != era ? LinkProtocol.EraError(named) : error);
             else _node.Host.Compute(Worker.Changes, () => LinkPages.Encode(result, _page), page => Finish(call, page, error: null));

@@ -1,0 +1,96 @@
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Standby;
+using Xunit;
+using static Hexad.Engine.Tests.Standby.Region;
+
+namespace Hexad.Engine.Tests.Facts;
+
+/// <summary>A spare accepts connections on the primary-port, and keeps them when its role changes.</summary>
+public sealed class SpareTests
+{
+    private const string Stream = "__changes__:7";
+
+    private readonly TwoRegions _both = new(sourceShards: 1, shards: 1, change: Scenes.Configure);
+
+    private Region Source => _both.Source;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void All_nodes_report_the_standby_and_the_backup_that_read_at_a_spare(bool wasReplica)
+    {
+        NetHost spare = wasReplica ? Source[1] : Source.Join();
+        _both.Net.Run(2000);
+        Assert.Equal(Ok, _both.Standby.Run($"CLUSTER STANDBY FOLLOW 127.0.0.1 {spare.Node.State.Options.PrimaryPort}"));
+        _both.Net.Run(2000);
+        if (wasReplica) Release(spare);
+        _both.Net.Run(3000);
+        NetClient client = Connect(spare);
+        Assert.Equal(Ok, Source.Call(client, "CLIENT", "SETNAME", "hexad-backup"));
+        string position = $"{_both.Net.Time.Wall.Value - 1}-0";
+        _both.Write(1);
+        Assert.Contains("list0", Source.Call(client, "XREAD", "STREAMS", Stream, position));
+        _both.Net.Run(3000);
+        _both.AssertEqual();
+        Assert.All(Source.Hosts, host =>
+        {
+            Assert.Equal(position, Source.Info(host, "backup_position", "changes"));
+            Assert.InRange(long.Parse(Source.Info(host, "standby_idle_ms", "changes")), 0, 4000);
+            Assert.Equal(Source.Info(Source[0], "oldest_position", "changes"), Source.Info(host, "oldest_position", "changes"));
+        });
+
+        Assert.Equal(Ok, Source.Ask(Source[0], "CLUSTER CHANGES OFF"));
+        _both.Net.Run(1500);
+        Assert.EndsWith("changes_enabled:0", Source.Ask(spare, "INFO changes").TrimEnd());
+    }
+
+    [Fact]
+    public void A_client_goes_on_while_its_node_becomes_a_spare_and_then_waits_for_a_copy()
+    {
+        NetClient client = Connect(Source[1]);
+        Assert.Equal(Ok, Source.Run("FT.CREATE i SCHEMA t TEXT"));
+        Source.Call("FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() return 5 end)");
+        _both.Net.Run(1500);
+        string now = Source.Call(client, "XREAD", "STREAMS", Stream, "$").Split("\r\n")[7];
+        Assert.Equal("", client.Call("XREAD", "BLOCK", "0", "STREAMS", Stream, now));
+        Release(Source[1]);
+        Assert.Equal(Stream, Source.Info(Source[1], "stream", "changes"));
+        _both.Net.Run(2000);
+        Assert.Equal(":1\r\n", Source.Run("HSET doc t word"));
+        Assert.Contains("doc", Source.Read(client));
+        AssertServes();
+
+        Assert.Equal(Ok, Source.Ask(Source[0], "CONFIG SET repl-diskless-sync yes repl-diskless-sync-delay 100"));
+        Assert.Equal(Ok, Source.Ask(Source[1], $"CLUSTER REPLICATE {Source[0].Node.Calls!.Myself.Id}"));
+        _both.Net.Run(1500);
+        AssertServes();
+
+        void AssertServes()
+        {
+            Assert.Contains("doc", Source.Call(client, "XRANGE", Stream, "-", "+"));
+            Assert.Contains("doc", Source.Call(client, "FT.SEARCH", "i", "word"));
+            Assert.Equal(":5\r\n", Source.Call(client, "FCALL", "f", "1", "doc"));
+            Assert.Equal(":5\r\n", Source.Call(client, "FCALL", "f", "0"));
+        }
+    }
+
+    [Fact]
+    public void A_spare_of_a_standby_tells_the_role_of_its_cluster()
+    {
+        Region standby = _both.Follow().Standby;
+        NetHost spare = standby.Join();
+        _both.Net.Run(2500);
+        Assert.Contains("following", standby.Call(Connect(spare), "CLUSTER", "STANDBY", "STATUS"));
+        Assert.Contains("facts_role:following", standby.Call(Connect(spare), "INFO", "standby", "facts"));
+    }
+
+    private static NetClient Connect(NetHost host) => host.ConnectTo(host.Node.State.Options.PrimaryPort, "127.0.0.1");
+
+    private void Release(NetHost replica)
+    {
+        Assert.Equal(":1\r\n", Source.Ask(Source[0], "CLUSTER FACTS AMEND SET manager 1"));
+        string record = Source.Info(Source[0], "record", "durability");
+        Assert.Equal(Ok, Source.Ask(Source[0], $"CLUSTER STEP manager 1 {record} RELEASE {replica.Node.Calls!.Myself.Id} 2"));
+        Source.Until(() => replica.Node.Changes!.Settings.Era == 0);
+    }
+}
