@@ -130,6 +130,11 @@ internal sealed class LoneMachine : IClusterEffects, IClusterNeighbours
 
     void IClusterEffects.Close(long link) => Connecting.Remove(link);
 
+    /// <summary>Whether the connections that do not come about wait only for TLS.</summary>
+    public bool HasSlowTls { get; set; }
+
+    bool IClusterEffects.IsInTlsHandshake(long link) => HasSlowTls;
+
     void IClusterEffects.Send(long link, byte[] packet) => Sent.Add((link, packet));
 
     void IClusterEffects.SaveConfig(long version, bool sync) => Saves.Add((version, Machine.DescribeConfig(), sync));

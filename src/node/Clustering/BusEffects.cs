@@ -99,11 +99,14 @@ internal sealed class BusEffects(
             Local = node.Source,
             UsesTls = node.Options.TlsCluster,
             ConnectTimeoutMs = (int)Math.Clamp(node.Options.ClusterNodeTimeoutMs, 100, 60_000),
+            HandshakeTimeoutMs = (int)Math.Clamp(node.Options.ClusterNodeTimeoutMs, 10_000, 60_000),
             KeepAliveSeconds = KeepAliveSeconds,
         };
         Add(link, outgoing);
         node.Host.Connect(outgoing);
     }
+
+    public bool IsInTlsHandshake(long link) => _links.TryGetValue(link, out BusLink? found) && found.Link.IsInHandshake;
 
     /// <summary>Breaks a connection, as if the other side had closed it.</summary>
     public void Break(long link)

@@ -29,6 +29,9 @@ public sealed class ClusterLink
     /// <summary>Bytes that wait to be sent, as the host last reported.</summary>
     public long QueuedBytes { get; set; }
 
+    /// <summary>When its TLS handshake was last found overdue. The time for the first answer counts from then.</summary>
+    internal MonotonicMs? SlowTlsSeenAt { get; set; }
+
     /// <summary>Whether the connection stands.</summary>
     public bool Up { get; internal set; }
 

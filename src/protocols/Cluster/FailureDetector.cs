@@ -276,9 +276,18 @@ internal sealed class FailureDetector(ClusterState state)
         if (state.Now - link.CreatedAt <= Math.Max(MinConnectMs, state.Records.LinkTimeoutMsOf(node) / 2)) return;
         if (node.PingSent.Value == 0) node.PingSent = state.Now;
         NoteRefusal(node, link, false);
+        if (AwaitsTls(link))
+        {
+            link.SlowTlsSeenAt = state.Now;
+            return;
+        }
+
         state.Close(link);
         ConnectLater(node, link);
     }
+
+    // Handshakes are slow when many nodes connect at once. Beginning them anew would add to that work, so that none might ever end.
+    private bool AwaitsTls(ClusterLink link) => link is { Up: false, IsDetour: false } && state.Effects.IsInTlsHandshake(link.Id);
 
     // A detour may lead to any other process, so it says nothing about the node until that answers.
     private void NoteRefusal(ClusterNode node, ClusterLink link, bool refuses)
@@ -305,8 +314,8 @@ internal sealed class FailureDetector(ClusterState state)
         long timeoutMs = state.Records.LinkTimeoutMsOf(node);
         long silentMs = state.Now - node.DataReceived;
         long unansweredMs = node.PingSent.Value == 0 ? 0 : state.Now - node.PingSent;
-        if (node.Link is { } link && state.Now - link.CreatedAt > timeoutMs && unansweredMs > timeoutMs / 2 &&
-            (silentMs > timeoutMs / 2 || unansweredMs > timeoutMs))
+        if (node.Link is { } link && state.Now - (link.SlowTlsSeenAt ?? link.CreatedAt) > timeoutMs && unansweredMs > timeoutMs / 2 &&
+            (silentMs > timeoutMs / 2 || unansweredMs > timeoutMs) && !AwaitsTls(link))
         {
             // Half a timeout without an answer: perhaps only the connection is dead. Its successor pings at once. A node
             // that speaks on its own link but does not answer on ours is given the whole timeout: without a way to it,

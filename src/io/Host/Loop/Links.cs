@@ -349,6 +349,8 @@ internal sealed class Links : IDisposable
         if (link.UsesTls)
         {
             if (state.Untried.Length > 0) SetDeadline(state, now.Monotonic.Value + Math.Max(link.ConnectTimeoutMs, Connector.HandshakeMs));
+            link.IsInHandshake = state.Untried.Length == 0 && link.HandshakeTimeoutMs > 0;
+            if (link.IsInHandshake) SetDeadline(state, now.Monotonic.Value + link.HandshakeTimeoutMs);
             state.Phase = LinkPhase.Handshake;
             Tls.Begin(state, now);
             return;
@@ -361,7 +363,7 @@ internal sealed class Links : IDisposable
     internal void Opened(LinkState state, StepTime now)
     {
         Link link = state.Link!;
-        state.Phase = LinkPhase.Open;
+        (state.Phase, link.IsInHandshake) = (LinkPhase.Open, false);
         _node.LinkOpened(now, link);
         if (state.Phase != LinkPhase.Open) return;
         if (link.Listener is { IsUnix: false }) Listeners.Tune(state);

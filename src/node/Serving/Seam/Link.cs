@@ -85,6 +85,12 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>Whether the connection is encrypted. The host does that: the node writes and receives plain text.</summary>
     public bool UsesTls { get; init; }
 
+    /// <summary>The time for the TLS handshake of an outgoing connection. With 0, it is part of <see cref="ConnectTimeoutMs"/>.</summary>
+    public int HandshakeTimeoutMs { get; init; }
+
+    /// <summary>Whether that time runs. The host sets it.</summary>
+    public bool IsInHandshake { get; set; }
+
     /// <summary>Whether the certificate of the server must have the host name or IP address in <see cref="Remote"/>.</summary>
     public bool ChecksHostName { get; init; }
 

@@ -12,7 +12,7 @@ namespace Hexad.Machines;
 /// <summary>Calls the nodes of this machine.</summary>
 internal sealed class LocalNodes(MachineDirectory machine)
 {
-    private const int ChangeMs = 8000, RetryMs = 500;
+    private const int ChangeMs = 30_000, RetryMs = 1000;
 
     private static readonly ConnectOptions Timeouts = new() { ConnectTimeoutMs = 3000, ReplyTimeoutMs = 10_000 };
 

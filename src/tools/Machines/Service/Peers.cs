@@ -71,8 +71,8 @@ internal static class Peers
     /// <summary>Sends a request; a refusal is a <see cref="MachineException"/>.</summary>
     public static string[] Send(Endpoint service, ClientTls tls, params string[] request)
     {
-        // "hexad status" waits for this request, which needs no node.
-        int replyTimeoutMs = request is ["FAILURES", ..] ? 8000 : 20_000;
+        // "hexad status" waits for FAILURES, which needs no node. New secrets may have to wait for nodes that connect anew.
+        int replyTimeoutMs = request[0] switch { "FAILURES" => 8000, "STORE" => 60_000, _ => 20_000 };
         using Connection connection =
             Connection.Open(service, new ConnectOptions { ConnectTimeoutMs = 3000, ReplyTimeoutMs = replyTimeoutMs, Tls = tls });
         Reply reply = connection.Call(request);
