@@ -48,7 +48,9 @@ class Trial:
         for each in applications:
             each.quota = len(each.acknowledged) + 3
         for each in applications:
-            self.until(lambda: max(each.done(), default=0) > newest[each], f"{each.stem.name} runs a new job")
+            # On a busy machine the older jobs take long, so the time limit is for each job.
+            while max(done := each.done(), default=0) <= newest[each]:
+                self.until(lambda: len(each.done()) > len(done), f"{each.stem.name} runs another job")
 
     def restart(self, node: Server, how: signal.Signals) -> None:
         """The signal comes while the busy workers have jobs."""
