@@ -125,8 +125,10 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         string? present = entries.GetValueOrDefault(ClusterGoal.Entry);
         if (change(ClusterGoal.Parse(present)) is not { } goal) return false;
         if (goal.Fault is { } fault) return Refuse(fault);
-        ManagerStatus status = ManagerStatus.Of(new Wait(WaitReason.NewGoal, "no manager has seen the new goal yet"), Ambient.UnixMs)
-            with { LostIds = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry))?.LostIds ?? [] };
+        ManagerStatus status = ManagerStatus.Of(new Wait(WaitReason.NewGoal, "no manager has seen the new goal yet"), Ambient.UnixMs) with
+        {
+            LostIds = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry))?.LostIds ?? [],
+        };
         Dictionary<string, string?> values =
             new() { [ClusterGoal.Entry] = goal.Encode(), [ManagerStatus.Entry] = status.Encode(), [ManagerStatus.StepEntry] = null };
         return goal.Encode() == present || facts.TryAmend(values, new Dictionary<string, string?> { [ClusterGoal.Entry] = present })

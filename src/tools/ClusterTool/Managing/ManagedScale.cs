@@ -28,8 +28,10 @@ internal sealed class ManagedScale(ClusterRequest request, ClusterLog log)
 
     // The goal can have another name for a listed node, if an operator has made it. The manager adds such a member again.
     private ClusterGoal Shrunk(ClusterGoal goal) =>
-        (goal.Without([.. goal.Addresses.Except(request.Arguments)]) is { Machines.Count: > 0 } rest ? rest : goal)
-            with { Replicas = Math.Min(goal.Replicas, request.Replicas) };
+        (goal.Without([.. goal.Addresses.Except(request.Arguments)]) is { Machines.Count: > 0 } rest ? rest : goal) with
+        {
+            Replicas = Math.Min(goal.Replicas, request.Replicas),
+        };
 
     private bool SwitchOn(ClusterLog quiet) =>
         new ManageCommand(request, quiet, Formation.EndpointOf(request.Arguments[0])).Run(["on", .. request.Arguments]) == 0;

@@ -34,8 +34,10 @@ internal sealed class RecoveryPause(Credentials credentials, ClusterLog log)
         NodeView[] removed = [.. before.Missing.Where(old => known.All(view => view.Id != old.Id))];
         int formerShards = ShardsOf(before) > nodes.Count(static node => node.Serves) ? ShardsOf(before) : 0;
         bool isAmended = new ManagedCluster(owner, credentials, log).Amend(goal => goal.WithoutToolPause(untilUnixMs)
-            .Without([.. goal.Addresses.Where(address => IsAt(removed, address) && !IsAt(known, address))])
-            with { FormerShards = Math.Max(goal.FormerShards, formerShards) });
+            .Without([.. goal.Addresses.Where(address => IsAt(removed, address) && !IsAt(known, address))]) with
+        {
+            FormerShards = Math.Max(goal.FormerShards, formerShards),
+        });
         if (isAmended && _isPaused) log.Step(">>> The pause of the manager has ended.");
     }
 

@@ -129,8 +129,10 @@ internal static class BackupCommands
             DefaultsToLatest = true,
             StateFolder = StateFile.FolderOf(ProcessArguments.Variable),
             Bucket = !S3Store.IsAddress(place) ? new()
-                : BackupTarget.ForRestore(machine, line.Value("--key-file"), line.Has(InstanceRole.Name))
-                    with { Chain = line.Argument is null ? machine.Settings.Cluster : null },
+                : BackupTarget.ForRestore(machine, line.Value("--key-file"), line.Has(InstanceRole.Name)) with
+                {
+                    Chain = line.Argument is null ? machine.Settings.Cluster : null,
+                },
         };
         foreach (string flag in ToolFlags.Select(static flag => flag.Name).Where(line.Has))
             request = ClusterOptions.Flag(request, flag[2..]) ?? ClusterOptions.Valued(request, flag[2..], line.Value(flag)!)!;
