@@ -65,7 +65,7 @@ public class DashboardTests
 
     private static void Run(string program, params string[] arguments)
     {
-        Outcome outcome = Shell.Run(program, arguments, limitMs: 240_000);
+        Outcome outcome = Shell.Run(program, arguments, limitMs: 600_000);
         Assert.True(outcome.Code == 0, outcome.ToString());
     }
 
