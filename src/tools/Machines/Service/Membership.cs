@@ -3,7 +3,7 @@
 //   the first machine, with the file "founding"     Waiting ─▶ Forming ─▶ Member
 //   each other one, with the file "joining"         (the phase of the first) ─▶ Joining ─▶ Member
 //
-// Newcomers announce themselves again and again, so the first machine stores nothing about them until it has two.
+// Joining machines announce themselves again and again, so the first machine stores nothing about them until it has two.
 // Only members open the port for clients: an earlier write would not be durable, and would keep a standby from following its source.
 using System;
 using System.Collections.Concurrent;
@@ -51,7 +51,7 @@ internal sealed record MembershipState(MembershipPhase Phase, string Text)
 /// <summary>Takes a machine into its cluster. One thread calls <see cref="Advance"/>; all other members are for any thread.</summary>
 internal sealed class Membership(MachineDirectory machine)
 {
-    // The services of: the first three machines, once they are known; those that a newcomer asks; the source of a standby.
+    // The services of: the first three machines, once they are known; those that a joining machine asks; the source of a standby.
     private const string FoundingFile = "founding", JoiningFile = "joining", SourceFile = "source";
     private const int AnnouncementMs = 3000;
 
@@ -64,7 +64,7 @@ internal sealed class Membership(MachineDirectory machine)
 
     private Endpoint Self => machine.Settings.ServiceAt(machine.Settings.Address);
 
-    private IEnumerable<Endpoint> Newcomers =>
+    private IEnumerable<Endpoint> JoiningMachines =>
         _announcedAtMs.Where(static last => Ambient.NowMs - last.Value < AnnouncementMs).Select(static last => last.Key);
 
     public static bool IsPending(MachineDirectory machine) =>
@@ -97,14 +97,14 @@ internal sealed class Membership(MachineDirectory machine)
 
     /// <summary>The services of all machines that this one knows, with its own first.</summary>
     public List<Endpoint> Services() => State.Phase == MembershipPhase.Member
-        ? ServicesIn(machine, _nodes.Facts.ReadCopy(ClusterGoal.Entry)) : [.. Newcomers.Prepend(Self).Union(Read(JoiningFile))];
+        ? ServicesIn(machine, _nodes.Facts.ReadCopy(ClusterGoal.Entry)) : [.. JoiningMachines.Prepend(Self).Union(Read(JoiningFile))];
 
-    /// <summary>Notes a newcomer, and returns the state of the cluster.</summary>
+    /// <summary>Notes a joining machine, and returns the state of the cluster.</summary>
     public MembershipState Announce(string address)
     {
         if (File.Exists(machine.PathOf(JoiningFile))) throw new MachineException($"{Self.Host} is still joining too.");
         if (State.Phase != MembershipPhase.Member) _announcedAtMs[machine.Settings.ServiceAt(address)] = Ambient.NowMs;
-        return State.Phase == MembershipPhase.Waiting ? StateWith(1 + Newcomers.Count()) : State;
+        return State.Phase == MembershipPhase.Waiting ? StateWith(1 + JoiningMachines.Count()) : State;
     }
 
     /// <summary>Takes the next step, if there is one.</summary>
@@ -137,7 +137,7 @@ internal sealed class Membership(MachineDirectory machine)
     {
         // Until the nodes have met, a machine that has died can be replaced.
         List<Endpoint> founders = Read(FoundingFile) is [_, ..] chosen && _nodes.HaveMet
-            ? chosen : [.. Newcomers.Prepend(Self).Take(ClusterGoal.FewestMachines)];
+            ? chosen : [.. JoiningMachines.Prepend(Self).Take(ClusterGoal.FewestMachines)];
         _state = StateWith(founders.Count);
         if (_state.Phase == MembershipPhase.Waiting) return;
         Write(machine, FoundingFile, founders);
