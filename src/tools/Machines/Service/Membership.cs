@@ -76,7 +76,7 @@ internal sealed class Membership(MachineDirectory machine)
         Write(machine, FoundingFile, []);
     }
 
-    public static void MarkNewcomer(MachineDirectory machine, IEnumerable<Endpoint> contacts) => Write(machine, JoiningFile, contacts);
+    public static void MarkJoining(MachineDirectory machine, IEnumerable<Endpoint> contacts) => Write(machine, JoiningFile, contacts);
 
     public static ClusterGoal GoalOf(MachineSettings settings, IEnumerable<string> addresses) =>
         new([.. addresses.Select(address => MachineAt(settings, address))])

@@ -47,7 +47,7 @@ internal sealed class JoinCommand(CommandLine line)
                 line.Print($"Warning: The machine {silent} does not answer. If it runs, open {MachinePorts.Ranges(settings)} there.");
         }
 
-        _new.Write(settings, invitation.Secrets, () => Membership.MarkNewcomer(Machine, invitation.Services));
+        _new.Write(settings, invitation.Secrets, () => Membership.MarkJoining(Machine, invitation.Services));
     }
 
     public void Report(MembershipState state) => line.Print($"{Machine.Settings.Address} has joined. {state.Text}"
