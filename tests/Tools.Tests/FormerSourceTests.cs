@@ -25,6 +25,20 @@ public sealed class FormerSourceTests
         Assert.Matches("(?s)del \"before\".*del \"after\".*has 2 changes", Run("lost", _promoted.Address, _old.Address).Output);
     }
 
+    [Fact]
+    public void Lost_names_the_users_and_options_that_differ()
+    {
+        using ScriptedCluster east = new(_old), west = new(_promoted);
+        Describe(_old, "sealed", era: 7);
+        Describe(_promoted, "promoted", era: 50);
+        _old.Replies["XREAD STREAMS __changes__:7:arguments $"] = $"*1\r\n*2\r\n{Bulk("stream")}{Page("70-0", "")}";
+        _old.Replies["XRANGE __changes__:7:arguments 51 70-0 COUNT 10000"] = Empty;
+        _old.Replies["INFO server"] = _promoted.Replies["INFO server"] = Bulk("hexad_version:0.6.0\r\n");
+        (_old.Replies["ACL LIST"], _promoted.Replies["ACL LIST"]) = (Words("user added on"), Words("user revoked on"));
+        (_old.Replies["CONFIG GET *"], _promoted.Replies["CONFIG GET *"]) = (Words("timeout", "9"), Words("timeout", "0"));
+        Assert.Matches("(?s)users differ.*added, revoked.*options differ.*timeout", Run("lost", _promoted.Address, _old.Address).Output);
+    }
+
     [Theory]
     [InlineData(50, @"(?s)^(?!.*WARNING).*\[OK]")]
     [InlineData(51, @"(?s)^(?!.*\[OK]).*by force.*backup")]

@@ -38,6 +38,7 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
             count += page.Elements.Count;
         }
 
+        CompareSettings(side, old);
         if (oldStatus.IsWritable) log.Warn($"[WARNING] {old} still accepts writes, so the list can grow.");
         string backUp = $"Make a backup of {old} before you delete its data.";
         if (hasEnded) log.Line($"Its stream has a new name, as after a takeover. Writes from before that may be missing here. {backUp}");
@@ -50,6 +51,19 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
         log.Line($"To make it the standby, which deletes all its data: "
             + log.Commands.Tool($"standby {old} {side} {log.Option("replace")}"));
         return 0;
+    }
+
+    // The log has no changes of users and options.
+    private void CompareSettings(Side side, Side old)
+    {
+        if (SideComparison.Of(side.Node!, old.Node!, out string fault) is not { } difference)
+        {
+            log.Note($"*** The users and options of the two sides cannot be compared: {fault}");
+            return;
+        }
+
+        if (difference.UserNames.Length > 0) log.Warn($"[WARNING] {difference.UsersFinding.ToLine()}");
+        if (difference.OptionNames.Length > 0) log.Warn($"[WARNING] {difference.OptionsFinding.ToLine()}");
     }
 
     private void Print(Reply entry)
