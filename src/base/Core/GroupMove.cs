@@ -16,5 +16,9 @@ public sealed record GroupMove(KeyGroups Former, KeyGroups Target)
     /// <summary>A key that has the slot of its group by chance is closed too, or a script could begin with it and fail halfway.</summary>
     public bool Closes(ReadOnlySpan<byte> key) => Moves(key) || (Former.GroupOf(key) is null) != (Target.GroupOf(key) is null);
 
+    /// <summary>Whether a pattern may match a key that moves. A wildcard can match a hash tag with the prefix of a group.</summary>
+    public bool MayMove(ReadOnlySpan<byte> pattern) =>
+        !Former.TrySlotOfPattern(pattern, out SlotIndex from) || !Target.TrySlotOfPattern(pattern, out SlotIndex to) || from != to;
+
     public override string ToString() => $"{Former}|{Target}";
 }

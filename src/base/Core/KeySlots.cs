@@ -22,7 +22,18 @@ public sealed class KeySlots
     public KeyGroups? Rival { get; set => (field, ClosedFor) = (value, value ?? Move?.Target); }
 
     /// <summary>The change whose keys a tool is moving, or null.</summary>
-    public GroupMove? Move { get; set => (field, ClosedFor) = (value, Rival ?? value?.Target); }
+    public GroupMove? Move
+    {
+        get;
+        set
+        {
+            if (field is not null && value != field) EndedMoveCount++;
+            (field, ClosedFor) = (value, Rival ?? value?.Target);
+        }
+    }
+
+    /// <summary>The number of these moves that have ended since the start of the node.</summary>
+    public int EndedMoveCount { get; private set; }
 
     /// <summary>The groups because of which some keys are closed; null if none are.</summary>
     public KeyGroups? ClosedFor { get; private set; }

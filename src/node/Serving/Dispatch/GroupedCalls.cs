@@ -18,8 +18,14 @@ public static class GroupedCalls
         if (slots.ClosedFor is null) return null;
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
             if ((keys.Flags & KeyFlags.NotKey) == 0 && slots.IsClosed(call[keys.Position])) return Closed;
-        return null;
+        return RefusalOfListing(row, call, slots);
     }
+
+    /// <summary>The error for KEYS or SCAN if it could miss keys, which have other names while they move; or null.</summary>
+    public static string? RefusalOfListing(CommandRow row, in Arguments call, KeySlots slots) =>
+        slots.Move is { } move && row.Has(Traits.ListsKeys | Traits.ScansKeys) && row.Keys.Length == 0
+        && PatternOf(row, call) is var pattern && (pattern.IsEmpty || move.MayMove(pattern))
+            ? "TRYAGAIN The key groups of the cluster are being changed, and this call could miss keys that get another hash slot" : null;
 
     /// <summary>For KEYS or SCAN with a pattern that stays within a group or a hash tag: the slot of its keys. Otherwise -1.</summary>
     public static int SlotOfPattern(CommandRow row, in Arguments call, KeySlots slots) =>
