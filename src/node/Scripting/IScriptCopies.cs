@@ -28,8 +28,8 @@ public interface IScriptCopies
     /// <summary>Keeps a line of <c>redis.log</c>.</summary>
     void Log(LogLevel level, string text);
 
-    /// <summary>The script has called <c>redis.set_repl</c> to keep writes from the replicas or the log.</summary>
-    void RestrictPropagation();
+    /// <summary>The script has called <c>redis.set_repl</c> to keep this call from the replicas or the log.</summary>
+    void RestrictPropagation(CommandRow row, in Arguments call);
 
     /// <summary>The node has ended the script.</summary>
     void Killed(string reason);

@@ -27,8 +27,7 @@ internal sealed class RunOnCopies(
 
     public override string? RestrictPropagation(PropagationTarget target)
     {
-        if (target != PropagationTarget.Both) copies.RestrictPropagation();
-        EndIfRefused();
+        Target = target;
         return null;
     }
 
@@ -43,6 +42,7 @@ internal sealed class RunOnCopies(
 
     protected override ReadOnlySpan<byte> Dispatch(CommandRow row, in Arguments call)
     {
+        if (Target != PropagationTarget.Both) copies.RestrictPropagation(row, call);
         ReadOnlySpan<byte> reply = copies.Run(Session, row, call, _needsMemory);
         EndIfRefused();
         return reply;

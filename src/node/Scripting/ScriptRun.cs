@@ -65,7 +65,7 @@ public class ScriptRun(
     public Session Session => session;
 
     /// <summary>Where its commands are repeated (<c>redis.set_repl</c>).</summary>
-    public PropagationTarget Target { get; private set; } = PropagationTarget.Both;
+    public PropagationTarget Target { get; protected set; } = PropagationTarget.Both;
 
     /// <summary>Whether it has called a command that may change data.</summary>
     public bool HasWritten { get; private set; }
@@ -92,6 +92,8 @@ public class ScriptRun(
 
     /// <summary>Where its commands run, and the queue for their replies.</summary>
     protected virtual (ServingModule Serving, OutputQueue Output) Data => (serving, scripts.Output);
+
+    private bool MayFindSlot => _slot < 0 && MayRestart && Placement.MayRedirect;
 
     /// <summary>On a single shard: counts a call that a sharded cluster would refuse before it begins.</summary>
     public void CountIfUnshardable(in Arguments call)
@@ -135,8 +137,9 @@ public class ScriptRun(
     /// <summary><c>redis.set_repl</c>. Returns the error, or null.</summary>
     public virtual string? RestrictPropagation(PropagationTarget target)
     {
+        // A script without a slot starts again at its first key, and that run decides.
         if (node.IsDurableMember && target != PropagationTarget.Both)
-            return "redis.set_repl() is not allowed in a durable shard: every write must reach all members.";
+            return MayFindSlot ? null : "redis.set_repl() is not allowed in a durable shard: every write must reach all members.";
         Target = target;
         return null;
     }
@@ -266,13 +269,13 @@ public class ScriptRun(
     }
 
     // A write whose keys cannot be found, as with a wrong numkeys, fails. It must not keep a script without a slot from starting again.
-    private bool LacksKeys(CommandRow row, in Arguments call) => _slot < 0 && MayRestart && Placement.MayRedirect
-        && ScriptRestart.IsPossibleFor(caller) && row.Keys.Length > 0 && !new CallKeys(row, call).MoveNext();
+    private bool LacksKeys(CommandRow row, in Arguments call) =>
+        MayFindSlot && ScriptRestart.IsPossibleFor(caller) && row.Keys.Length > 0 && !new CallKeys(row, call).MoveNext();
 
     private bool TryHoldMessage(CommandRow row, in Arguments call)
     {
         const int OverheadBytes = 64;
-        if (_slot >= 0 || !MayRestart || !Placement.MayRedirect || !row.Has(Traits.NamesChannel)) return false;
+        if (!MayFindSlot || !row.Has(Traits.NamesChannel)) return false;
         long bytes = (long)OverheadBytes + call[1].Length + call[2].Length;
         if ((_heldBytes += bytes) > MaxHeldBytes) return false;
         (_heldMessages ??= []).Add((row, new SavedCall(call, (int)bytes)));

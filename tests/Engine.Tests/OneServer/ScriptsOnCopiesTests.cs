@@ -38,7 +38,6 @@ public sealed class ScriptsOnCopiesTests
     [InlineData("redis.pcall('SLOWLOG','RESET')", "cannot use SLOWLOG RESET.*Call it by itself$")]
     [InlineData("redis.pcall('SORT',KEYS[2],'BY','{job:2}*')", "cannot use SORT with patterns")]
     [InlineData("redis.pcall('TS.CREATERULE',KEYS[1],KEYS[2],'AGGREGATION','sum',1)", "cannot use TS.CREATERULE.*hash tag")]
-    [InlineData("pcall(redis.set_repl,redis.REPL_NONE)", "cannot use redis.set_repl. Nothing has run$")]
     public void What_copies_cannot_serve_ends_the_script_and_nothing_has_run(string step, string reason)
     {
         ShardedCluster cluster = PortScene.Start();

@@ -17,6 +17,7 @@ public sealed class UndeclaredKeyTests
     private const string Each = "for\t_,k\tin\tipairs(ARGV)do\t";
     private const string Source = $"local\tn=0\t{Each}n=n+redis.call('INCR',k)end\treturn(n)", Count = "EVAL " + Source;
     private const string Keys = "EVAL return(#redis.call('KEYS',ARGV[1]))";
+    private const string Read = $"EVAL {Each}redis.call('GET',k)end";
 
     [Theory]
     [InlineData("0", "a b c d e f g h", true)]
@@ -79,6 +80,45 @@ public sealed class UndeclaredKeyTests
         Assert.Equal($":1 :{(keys.Length == 0 ? 0 : 2)}", cluster.Talk($"{script}; DBSIZE"));
         cluster.Net.Run(100);
         Assert.Equal("*3 $7 message $4 news $1 1 *2 $4 pong $0", cluster.Hear(subscriber.Post("PING"), 2));
+    }
+
+    [Theory]
+    [InlineData($"{Read} 1 a {{a}}1", "{a}1")]
+    [InlineData($"{Read} 0 {{a}}1", "{a}1")]
+    [InlineData($"{Read} 0 a b", "a")]
+    [InlineData($"{Read} 2 c d a", "a")]
+    [InlineData($"MULTI; {Read} 0 a b; EXEC", "a")]
+    [InlineData($"MULTI; GET b; {Read} 1 a {{a}}1; EXEC", "{a}1")]
+    public void The_keys_that_a_script_reads_are_tracked(string calls, string key)
+    {
+        ShardedCluster cluster = PortScene.Start();
+        foreach (int node in (int[])[0, 2])
+        {
+            (NetClient reader, NetClient other) = (cluster.Port(node), cluster.Port(node));
+            cluster.Talk(other, $"HELLO 3; CLIENT TRACKING ON OPTIN; {calls}");
+            cluster.Talk(reader, $"HELLO 3; CLIENT TRACKING ON; {calls}");
+            cluster.Talk($"INCR {key}; INCR {key}");
+            cluster.Net.Run(50);
+            Assert.Equal($">2 $10 invalidate *1 ${key.Length} {key} +PONG", cluster.Talk(reader, "PING"));
+            Assert.Equal("+PONG", cluster.Talk(other, "PING"));
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Only_temporary_keys_may_be_kept_from_the_replicas_on_copies(bool isDurable)
+    {
+        const string Local = "EVAL redis.set_repl(redis.REPL_NONE)", Union = $"{Local}local\tn=redis.call('SUNIONSTORE','t','a','b')";
+        const string Query = $"{Union}redis.call('DEL','t')";
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable);
+        cluster.Talk("SADD a 1; SADD b 2");
+        foreach (int node in (int[])[0, 3]) Assert.Equal(":2", cluster.Talk(cluster.Port(node), $"{Query}return(n) 0"));
+        foreach (string script in (string[])[Union, $"{Local}redis.call('DEL','a')"])
+            Assert.Matches("^-CROSSSLOT .*set_repl.*Nothing has run :2$", cluster.Talk($"{script} 0; DBSIZE"));
+        Assert.Equal(":2", cluster.Talk($"{Query}redis.set_repl(redis.REPL_ALL)return(redis.call('INCRBY','c',n)) 0"));
+        Assert.EndsWith("*3 :2 :3 :4", cluster.Talk($"MULTI; {Query}return(n) 2 a b; INCR c; {Count} 1 c c; EXEC"));
+        Assert.Matches(isDurable ? "not allowed in a durable shard" : "^:1$", cluster.Talk($"{Local}{Source} 0 {{a}}1"));
     }
 
     [Fact]

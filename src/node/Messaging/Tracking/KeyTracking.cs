@@ -6,7 +6,8 @@
 // A client gets the message after the reply to the command that it is running. While nobody tracks keys, commands do not come here.
 //
 // A client that sees the cluster as one server is remembered twice. Its own node notes which keys it asks for. The owner notes only that
-// some such client has read a key, and reports the next change to all nodes that listen.
+// some such client has read a key, and reports the next change to all nodes that listen. The keys that a script reads are not known
+// in advance, so the owner reports these too, on the same stream and so before their changes.
 using System;
 using System.Collections.Generic;
 using System.Globalization;
@@ -42,7 +43,7 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     private readonly NameQueues _changes;
     private readonly Dictionary<long, TrackedClient> _clients = [];
     private readonly Queue<TrackedClient> _gone = new();
-    private readonly HashSet<TrackedClient> _postponed = [];
+    private readonly HashSet<TrackedClient> _postponed = [], _withQueuedScripts = [];
     private readonly CommandEncoder _message = new();
     private readonly CommandEncoder _ownMessage = new();
     private NameQueues _keys;
@@ -70,6 +71,9 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
             Switch();
         }
     }
+
+    /// <summary>Gets each key that a script reads for a session which does not track it here.</summary>
+    public Action<Session, ReadOnlySpan<byte>>? ScriptReadReporter { get; set; }
 
     /// <summary>How many clients track keys.</summary>
     public int Count => _clients.Count - _gone.Count;
@@ -148,6 +152,7 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
         if (session.Tracking is not { } client) return;
         session.Tracking = null;
         session.Flags &= ~SessionFlags.ChoseCaching;
+        _withQueuedScripts.Remove(client);
         _gone.Enqueue(client);
         Forget(StepsPerTick);
     }
@@ -159,12 +164,37 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
         session.Tracking?.HasDroppedAll = false;
         if (session.Tracking is { Remembers: true } client) Remember(row, call, client.Number, ref client.Keys);
         else if (Listeners?.MayTrack(session) == true) Remember(row, call, Elsewhere, ref _readElsewhere);
+        if (session.Tracking is not null || _serving.LongScripts.Running is null) return;
+        for (var keys = new CallKeys(row, call); keys.MoveNext();) ScriptReadReporter?.Invoke(session, call[keys.Position]);
     }
 
     /// <summary>A call of a client will run in another session, and may read its keys.</summary>
-    public void WillRead(Session session, CommandRow row, in Arguments call)
+    public void WillRead(Session session, CommandRow row, in Arguments call, bool isQueued)
     {
-        if (session.Tracking is { Remembers: true } client) Remember(row, call, client.Number, ref client.Keys);
+        if (session.Tracking is not { Remembers: true } client) return;
+        Remember(row, call, client.Number, ref client.Keys);
+        if ((row.Flags & Flags.RunsScript) == 0) return;
+        client.TracksScripts = true;
+        if (isQueued && !_serving.ScriptFlags.UsesOnlyDeclaredKeys(row, call)) _withQueuedScripts.Add(client);
+    }
+
+    /// <summary>
+    /// A script reads a key in another session than that of its client. The part of a transaction names no client, and has the id 0. Its
+    /// keys are tracked for all clients that have queued such a script.
+    /// </summary>
+    public void ReadByScript(ReadOnlySpan<byte> key, long clientId)
+    {
+        if (clientId == 0)
+        {
+            foreach (TrackedClient client in _withQueuedScripts)
+                if (client.MayHearOf(key)) _keys.Join(0, key, client.Number, ref client.Keys);
+        }
+        else if (_serving.Sessions.Find(clientId)?.Tracking is { TracksScripts: true } caller)
+        {
+            _keys.Join(0, key, caller.Number, ref caller.Keys);
+        }
+
+        if (IsOverLimit) Evict();
     }
 
     /// <summary>A key has changed: by a command of this session, or of its own accord.</summary>

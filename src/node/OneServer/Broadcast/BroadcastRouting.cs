@@ -101,7 +101,7 @@ internal sealed class BroadcastRouting
         if (session.Tracking is not { } client) return true;
         if (pipeline.IsIdle) _tracking.SendPostponed(client);
         client.HasDroppedAll = false;
-        if (session.Transaction is not { } transaction) WillRun(session, row, call);
+        if (session.Transaction is not { } transaction) WillRun(session, row, call, isQueued: false);
         else if (_serving.Transactions.IsExec(row)) WillExecute(client, transaction);
         return true;
     }
@@ -131,16 +131,17 @@ internal sealed class BroadcastRouting
             if (Roles.Of(row) == ExecRole.Caching
                 && Ascii.EqualsIgnoreCase(call.Words[2], client.Mode == TrackingMode.OptIn ? "yes" : "no"))
                 session.Flags |= SessionFlags.ChoseCaching;
-            WillRun(session, row, call.Words);
+            WillRun(session, row, call.Words, isQueued: true);
         }
 
         if (!hadChosen) session.Flags &= ~SessionFlags.ChoseCaching;
     }
 
     /// <summary>Tracks the keys of a call that will run elsewhere. Of a script, only those that it declares are known here.</summary>
-    public void WillRun(Session session, CommandRow row, in Arguments call)
+    public void WillRun(Session session, CommandRow row, in Arguments call, bool isQueued)
     {
-        if ((row.Flags & (Flags.ReadOnly | Flags.RunsScript)) != 0 && IsAllowed(session, row, call)) _tracking.WillRead(session, row, call);
+        if ((row.Flags & (Flags.ReadOnly | Flags.RunsScript)) != 0 && IsAllowed(session, row, call))
+            _tracking.WillRead(session, row, call, isQueued);
     }
 
     private bool IsAllowed(Session session, CommandRow row, in Arguments call) => (session.Flags & SessionFlags.Unauthenticated) == 0

@@ -79,7 +79,7 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
             else broadcasts |= Ascii.EqualsIgnoreCase(call[i], "bcast"u8);
         }
 
-        return (broadcasts && !hasPrefix ? interest.With(""u8) : interest).With(EventKinds.Invalidations);
+        return (broadcasts && !hasPrefix ? interest.With(""u8) : interest).With(EventKinds.Tracking);
     }
 
     private static bool MayBeNotified(ReadOnlySpan<byte> name, bool isPattern)
@@ -102,7 +102,7 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
             if (session.Subscriptions?.Count(ChannelKind.Shard) > 0) needed = needed.With(EventKinds.ShardMessages);
             if ((session.Flags & SessionFlags.Monitor) != 0) needed = needed.With(EventKinds.Commands);
             if (session.Tracking is not { } client) continue;
-            needed = needed.With(EventKinds.Invalidations);
+            needed = needed.With(EventKinds.Tracking);
             for (QueuePosition place = NameQueues.FirstOf(client.Prefixes); place.Exists; place = NameQueues.NextOf(place))
                 needed = needed.With(NameQueues.TextOf(NameQueues.NameOf(place)));
         }
@@ -184,6 +184,7 @@ internal sealed class EventFeeds(NodeState node, ServingModule serving, CallsMod
             if (header.Kind == NewsKind.Serving) Serves(feed, header.Number);
             else if (header.Kind == NewsKind.KeyChanged) tracking.ChangedElsewhere(name, serving.Sessions.Find(header.Number));
             else if (header.Kind == NewsKind.EverythingChanged) tracking.EverythingChangedElsewhere();
+            else if (header.Kind == NewsKind.ScriptRead) tracking.ReadByScript(name, header.Number);
             else if (header.Kind == NewsKind.Command) serving.Monitors.Heard(body);
             else pubSub.Heard(name, body[name.Length..], header.Kind == NewsKind.ShardMessage);
             input.Consume((int)header.TotalBytes);

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Hexad.Calls;
+using Hexad.Cluster;
 using Hexad.Messaging;
 using Hexad.Serving;
 using Hexad.Wire;
@@ -23,6 +24,11 @@ internal sealed class EventReporter : IEventListeners
     public EventReporter(NodeState node, ServingModule serving, CallsModule calls, PubSubModule pubSub, KeyTracking tracking)
     {
         (_pubSub, _tracking, _monitors) = (pubSub, tracking, serving.Monitors);
+        tracking.ScriptReadReporter = (reader, key) =>
+        {
+            if (CallsModule.OriginOf(reader) is { Tracks: true } origin) ReportScriptRead(key, origin.Node, origin.ClientId);
+            else if (serving.Part.Session is not null) ReportScriptRead(key, to: null, clientId: 0);
+        };
         calls.Handle(ListenTopic, call =>
         {
             _listeners.Add(new Listener(call, new ResponseStream(node, serving, call)));
@@ -62,6 +68,17 @@ internal sealed class EventReporter : IEventListeners
     {
         foreach (Listener listener in _listeners)
             if (listener.Interest.Has(EventKinds.Invalidations)) listener.Send(NewsKind.EverythingChanged, 0);
+    }
+
+    // To the client's node, or to all if that is unknown.
+    private void ReportScriptRead(ReadOnlySpan<byte> key, ClusterNode? to, long clientId)
+    {
+        if (to is null or { IsMyself: true }) _tracking.ReadByScript(key, clientId);
+        foreach (Listener listener in _listeners)
+        {
+            if (listener.Interest.Has(EventKinds.ScriptReads) && (to is null || to == listener.Call.From))
+                listener.Send(NewsKind.ScriptRead, clientId, key);
+        }
     }
 
     private void CommandRan(byte[] line)

@@ -15,6 +15,10 @@ internal enum EventKinds : byte
 
     /// <summary>The lines of MONITOR. A node before 0.5.0 sends none.</summary>
     Commands = 8,
+
+    /// <summary>The keys that scripts read. A node before 0.6.0 neither asks for them nor sends them.</summary>
+    ScriptReads = 16,
+    Tracking = Invalidations | ScriptReads,
 }
 
 /// <summary>What the clients of a node's port have to hear from other nodes. The prefixes are those of CLIENT TRACKING BCAST.</summary>
@@ -68,6 +72,9 @@ internal enum NewsKind : byte
     KeyChanged,
     EverythingChanged,
     Command,
+
+    /// <summary>The number is the id of the listener's client whose script has read the key, or 0 for the part of a transaction.</summary>
+    ScriptRead,
 }
 
 /// <summary>The header of an event on its way to a listener. A channel or a key follows, and then a message.</summary>

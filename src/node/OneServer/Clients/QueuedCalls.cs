@@ -186,7 +186,7 @@ internal sealed class QueuedCalls(
 
         _scripts.Add(row, call.Words);
         if (stage == ExecStage.AfterKeys) PlanUsers(index);
-        if (_order.BeginsTracking) port.Broadcasts.WillRun(_session, row, call.Words);
+        if (_order.BeginsTracking) port.Broadcasts.WillRun(_session, row, call.Words, isQueued: true);
         if (stage == ExecStage.Keys || (stage == ExecStage.AfterKeys && ExecOrder.Prolongs(row, call)))
             Keyed.Add(index, new ClientCall(row, call.Words, _session.Db.Index, _session.Resp3, _slots), _order.ListedSlot);
         // The node's cache gets each script at its position, so it is up to date unless a change waits for the transaction.

@@ -11,7 +11,8 @@ internal static class CopyErrors
     /// <summary>Its keys were locked for a function that only reads.</summary>
     public const string Replaced = "TRYAGAIN The function has been replaced by one that writes while its call waited. Nothing has run";
 
-    public const string RestrictsPropagation = $"CROSSSLOT {Subject} cannot use redis.set_repl. Nothing has run";
+    public const string RestrictsPropagation =
+        $"CROSSSLOT {Subject} can use redis.set_repl only for keys that it creates and deletes again. Nothing has run";
 
     public const string KeysKeepChanging =
         "CROSSSLOT A script has used other undeclared keys each time that it has started again. Nothing has run. Pass its keys in KEYS";

@@ -94,6 +94,7 @@ internal sealed class CopyPlan
     public Plan Begin(bool hasOlderNodes)
     {
         CallKey[] keys = Keys.ToRead();
+        _module.TrackUndeclared(Client, Keys);
         KeyLock[] locks = [.. Keys.Locked.Values.Select(each => _module.LockOf(each.Key, each.IsWritable))];
         return Plan.Read(locks, ReadsOf(keys, hasOlderNodes), seen => Measured(new Progress(hasOlderNodes), keys, seen),
             forOlderNodes: hasOlderNodes ? null : () => Begin(hasOlderNodes: true));
@@ -232,6 +233,7 @@ internal sealed class CopyPlan
         }
 
         if (run.Refusal is { } refusal) return Plan.Refusal(refusal);
+        if (run.UnpropagatedKeys is { } names && !AreTemporary(names, progress)) return Plan.Refusal(CopyErrors.RestrictsPropagation);
         List<TransactionCall> stores = [];
         foreach (((int index, string name), KeyChanges changes) in _scratch.Changed)
         {
@@ -247,6 +249,11 @@ internal sealed class CopyPlan
             return _reply(RawReply.FirstError(stored) is { } error ? Array.ConvertAll(Calls, _ => error) : run.Replies);
         });
     }
+
+    // Keys are stored whole, so replicas get all writes. That makes no difference for a key that exists neither before nor after the run.
+    private bool AreTemporary(HashSet<string> names, Progress progress) =>
+        !progress.Copies.Exists(copy => names.Contains(copy.Key.Identity.Name)) && !_scratch.Changed.Keys.Any(key =>
+            names.Contains(key.Name) && _scratch.DatabaseAt(key.Database).PeekRaw(Keys.Locked[key.Name].Key.Name).Found);
 
     // Version 0.4.0 reports no time, but it has decided that its keys exist.
     private UnixMs TimeOf(Progress progress)

@@ -62,6 +62,9 @@ internal sealed class CopyRun(
 
     public List<(LogLevel Level, string Text)> LogLines => field ??= [];
 
+    /// <summary>The keys of the writes that <c>redis.set_repl</c> has restricted; null if there are none.</summary>
+    public HashSet<string>? UnpropagatedKeys { get; private set; }
+
     /// <summary>That of its first script; null if none has begun.</summary>
     public string? ScriptName { get; private set; }
 
@@ -117,7 +120,11 @@ internal sealed class CopyRun(
         Keep(text.Length * sizeof(char));
     }
 
-    void IScriptCopies.RestrictPropagation() => Refuse(CopyErrors.RestrictsPropagation);
+    void IScriptCopies.RestrictPropagation(CommandRow row, in Arguments call)
+    {
+        for (var keys = new CallKeys(row, call); keys.MoveNext();)
+            if (ClientCall.MayWrite(row, keys.Flags)) (UnpropagatedKeys ??= []).Add(Encoding.Latin1.GetString(call[keys.Position]));
+    }
 
     void IScriptCopies.Killed(string reason)
     {

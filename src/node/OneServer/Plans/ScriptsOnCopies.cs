@@ -59,6 +59,14 @@ internal sealed class ScriptsOnCopies
     public bool MayWrite(ClientCall script) =>
         script.Row.MayWrite && (_scripts.FlagsOf(script.Row, script.Whole.Arguments) & (Flags.Write | Flags.MayReplicate)) != 0;
 
+    /// <summary>For CLIENT TRACKING. It comes before the keys are copied, so that no later change is missed.</summary>
+    public void TrackUndeclared(Session client, CopiedKeys keys)
+    {
+        if (client.Tracking is null) return;
+        foreach (LockedKey each in keys.Locked.Values)
+            if (each.Addition > 0) _port.Broadcasts.Tracking.ReadByScript(each.Key.Name, client.Id);
+    }
+
     /// <summary>On copies, no command reaches the other keys of a slot.</summary>
     public KeyLock LockOf(CallKey key, bool isExclusive) => new(_source, key.Slot, key.Name, isExclusive);
 

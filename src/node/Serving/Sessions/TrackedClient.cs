@@ -54,6 +54,9 @@ public sealed class TrackedClient(Session session, long number)
     /// <summary>On <c>primary-port</c>: whether it has been notified to drop all copies, and has sent no request since.</summary>
     public bool HasDroppedAll { get; set; }
 
+    /// <summary>On <c>primary-port</c>: whether it has asked to track the keys of a script.</summary>
+    public bool TracksScripts { get; set; }
+
     /// <summary>Its prefixes.</summary>
     public ref MemberPositions Prefixes => ref _prefixes;
 
