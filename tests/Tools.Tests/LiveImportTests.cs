@@ -42,6 +42,27 @@ public sealed class LiveImportTests
     }, replicas: isSingleShard ? 2 : 0, isSingleShard);
 
     [Fact, Trait("length", "long")]
+    public void The_lag_includes_the_time_of_the_copy_and_is_unknown_after_a_restart() => Play(static scene =>
+    {
+        string[] backlog = ["SET b 1", $"SET a {Large}"];
+        scene.Write("SET b 0");
+        Ask(scene.Nodes[0].Endpoint, "CONFIG SET maxmemory 1");
+        scene.StartFollower();
+        scene.AwaitOutput("above its maxmemory");
+        scene.Write(backlog);
+        Ambient.Sleep(3000);
+        Ask(scene.Nodes[0].Endpoint, "CONFIG SET maxmemory 0");
+        scene.AwaitOutput("Lag: 0 s, 0 bytes");
+        Assert.Matches(@"Lag: up to [3-9]\.\d+ s, \d{6} bytes", scene.Follower.Output);
+
+        scene.Follower.Kill();
+        scene.Write(backlog);
+        scene.StartFollower();
+        scene.AwaitOutput("Lag:");
+        Assert.Contains("Lag: an unknown time", scene.Follower.Output);
+    });
+
+    [Fact, Trait("length", "long")]
     public void A_full_cluster_neither_evicts_nor_expires_and_goes_on_with_more_memory() => Play(static scene =>
     {
         scene.Write("SET a 1 PX 2000", "HSET b f 1", "HPEXPIRE b 2000 FIELDS 1 f");

@@ -9,6 +9,7 @@ using System.Linq;
 using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Backup;
 
@@ -20,6 +21,9 @@ internal sealed class Follower(ImportTarget target, SourceServer source, Scratch
 
     // The offsets of the source that the cluster has not reached, and when each was seen.
     private readonly Queue<(long Offset, long SeenAtMs)> _samples = new();
+
+    // The cluster has all that the source had written by this time. Null until it has reached a sample.
+    private long? _levelAtMs;
     private string? _replicationId = target.Shards[0].Mark.Position?.ReplicationId;
     private string _warning = "";
     private int _failedCopies;
@@ -78,6 +82,7 @@ internal sealed class Follower(ImportTarget target, SourceServer source, Scratch
 
     private void Follow(SourceInfo primary, SourcePosition? after, Action copied)
     {
+        long askedAtMs = Ambient.NowMs;
         using var link = new ReplicaLink(source.Connect(primary.Address));
         if (link.Begin(after) is { } refusal)
         {
@@ -97,7 +102,7 @@ internal sealed class Follower(ImportTarget target, SourceServer source, Scratch
             _router.DropCopies();
             // The tool before this one could write until the claim.
             if (link.Snapshot is null && CommonPosition() != after) return;
-            if (link.Snapshot is null || Copy(link, primary))
+            if (link.Snapshot is null || Copy(link, primary, askedAtMs))
             {
                 copied();
                 Apply(link, primary.Address);
@@ -112,13 +117,13 @@ internal sealed class Follower(ImportTarget target, SourceServer source, Scratch
     }
 
     // The cluster keeps an earlier copy until the whole snapshot is here.
-    private bool Copy(ReplicaLink link, SourceInfo primary)
+    private bool Copy(ReplicaLink link, SourceInfo primary, long askedAtMs)
     {
         log.Step($">>> Copying {primary.KeyCount} keys from {primary.Address}. The cluster refuses writes until the cut-over.");
         while (link is { AwaitsSnapshot: true, Failure: null }) link.Receive(LookMs);
         if (link.AwaitsSnapshot) return false;
         _samples.Clear();
-        _samples.Enqueue((link.Position.Offset + 1, Ambient.NowMs));
+        _levelAtMs = askedAtMs;
         target.Restart();
         using var copy = new SnapshotCopy(target);
         copy.Run(link.Snapshot!, log);
@@ -156,11 +161,11 @@ internal sealed class Follower(ImportTarget target, SourceServer source, Scratch
         long now = Ambient.NowMs;
         _warning = "";
         _samples.Enqueue((written, now));
-        while (_samples.Count > 0 && (_samples.Peek().Offset <= applied || written <= applied)) _samples.Dequeue();
+        while (_samples.Count > 0 && (_samples.Peek().Offset <= applied || written <= applied)) _levelAtMs = _samples.Dequeue().SeenAtMs;
         if (now < _printAtMs) return;
         _printAtMs = log.Console.OutputIsTerminal ? now : now + LogLineMs;
-        long seconds = _samples.Count == 0 ? 0 : (now - _samples.Peek().SeenAtMs) / 1000;
-        log.Status($"Lag: {seconds} s, {Math.Max(0, written - applied)} bytes. "
+        string time = written <= applied ? "0 s" : _levelAtMs is { } atMs ? $"up to {StandbyText.Seconds(now - atMs)}" : "an unknown time";
+        log.Status($"Lag: {time}, {Math.Max(0, written - applied)} bytes. "
             + $"The cluster has {target.Shards.Sum(static shard => shard.KeyCount)} keys.");
     }
 }
