@@ -315,7 +315,15 @@ public sealed class TlsTests : TlsScene
         node.Do(n => n.Host.Connect(Outgoing(n, Port + 1, timeoutMs: 200)));
         Assert.Equal("accepted", node.Next());
         Assert.StartsWith("BusInbound got", node.Next());
-        clock.Advance(200);
+        // The handshake outlasts the timeout for connecting. The loop has looked at its deadlines before the last of these iterations.
+        clock.Advance(20_000);
+        for (int i = 0; i < 3; i++)
+        {
+            node.Do(static n => n.Note("waiting"));
+            Assert.Equal("waiting", node.Next());
+        }
+
+        clock.Advance(10_000);
         Assert.Equal(["closed ClosedByPeer", "closed TimedOut"], new[] { node.Next(), node.Next() }.Order());
     }
 

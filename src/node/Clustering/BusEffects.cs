@@ -99,7 +99,6 @@ internal sealed class BusEffects(
             Local = node.Source,
             UsesTls = node.Options.TlsCluster,
             ConnectTimeoutMs = (int)Math.Clamp(node.Options.ClusterNodeTimeoutMs, 100, 60_000),
-            HandshakeTimeoutMs = (int)Math.Clamp(node.Options.ClusterNodeTimeoutMs, 10_000, 60_000),
             KeepAliveSeconds = KeepAliveSeconds,
         };
         Add(link, outgoing);

@@ -216,6 +216,15 @@ public sealed class ClientCallTests
     }
 
     [Fact]
+    public void A_slow_TLS_handshake_with_a_living_node_is_not_begun_anew()
+    {
+        var cluster = new ShardedCluster(change: static options =>
+            (options.TlsPort, options.TlsReplication, options.BusyReplyThresholdMs) = (options.Port + 100, true, 100));
+        cluster[0].TlsHandshakeMs = 4000;
+        Assert.Equal(Ok, new Caller(cluster).Run("SET a 1"));
+    }
+
+    [Fact]
     public void A_connection_needs_the_token_and_ends_at_a_damaged_frame()
     {
         var cluster = new ShardedCluster();

@@ -224,6 +224,9 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
             host.Step(() => host.Node.Received(host.Time, link, Encoding.Latin1.GetBytes(text)));
     }
 
+    /// <summary>How long the handshakes of its outgoing connections take.</summary>
+    public int TlsHandshakeMs { get; set; }
+
     public List<Link> Closed { get; } = [];
 
     /// <summary>The links that the node does not want to read. Tests decide whether they obey.</summary>
@@ -323,8 +326,11 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     void IHost.Connect(Link link)
     {
         NetHost? to = net.Hosts.Find(host => host.IsUp && host._listeners.Exists(l => l.At.Port == link.Remote.Port));
+        link.IsInHandshake = link.UsesTls && TlsHandshakeMs > 0;
         Later(() =>
         {
+            link.IsInHandshake = false;
+            if (TlsHandshakeMs > 0 && Closed.Contains(link)) return;
             // It may have started again in the meantime, and not listen yet.
             if (to is not { IsUp: true } || to._listeners.Find(l => l.At.Port == link.Remote.Port) is not { } listener)
             {
@@ -350,7 +356,7 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
             to._ends[other] = (this, link);
             to.Step(() => to.Node.LinkOpened(to.Time, other));
             Node.LinkOpened(Time, link);
-        });
+        }, link.IsInHandshake ? TlsHandshakeMs : 1);
     }
 
     void IHost.Flush(Link link)

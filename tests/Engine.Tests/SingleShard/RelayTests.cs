@@ -32,6 +32,18 @@ public sealed class RelayTests
     }
 
     [Fact]
+    public void A_slow_TLS_handshake_with_the_primary_is_not_begun_anew()
+    {
+        var scene = new ShardScene(change: static options =>
+            (options.TlsPort, options.TlsReplication, options.TlsAuthClients) = (options.Port + 100, true, Options.TlsClientAuth.No));
+        scene[1].TlsHandshakeMs = 3000;
+        NetClient client = Relayed(scene[1]);
+        Assert.Equal("", client.Run("INCR n"));
+        scene.Net.Run(3500);
+        Assert.Equal(":1\r\n", client.Read());
+    }
+
+    [Fact]
     public void A_connection_to_a_silent_primary_ends_when_it_is_replaced()
     {
         var scene = new ShardScene();

@@ -20,9 +20,6 @@ internal delegate Task<SocketAddress[]> Resolver(string host, int port);
 /// <param name="post">Adds an input to the next iteration, from any thread.</param>
 internal sealed class Connector(Links links, Resolver resolve, Action<Action<INode, StepTime>> post)
 {
-    /// <summary>The least time for TLS at an address that has accepted the connection within its share of the timeout.</summary>
-    internal const int HandshakeMs = 5_000;
-
     private const int AttemptMs = 1_500;
 
     /// <summary>Begins to connect to the first address that the system does not refuse at once. A negative socket is its error.</summary>

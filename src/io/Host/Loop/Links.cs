@@ -348,10 +348,9 @@ internal sealed class Links : IDisposable
         link.Local = LinkAddresses.EndpointOf(_sockets.Local(state.Socket));
         if (link.UsesTls)
         {
-            if (state.Untried.Length > 0) SetDeadline(state, now.Monotonic.Value + Math.Max(link.ConnectTimeoutMs, Connector.HandshakeMs));
-            link.IsInHandshake = state.Untried.Length == 0 && link.HandshakeTimeoutMs > 0;
-            if (link.IsInHandshake) SetDeadline(state, now.Monotonic.Value + link.HandshakeTimeoutMs);
-            state.Phase = LinkPhase.Handshake;
+            // On a busy machine, beginning a slow handshake anew adds to the work, so that none might ever end.
+            SetDeadline(state, now.Monotonic.Value + Math.Max(link.ConnectTimeoutMs, TlsLinks.HandshakeMs));
+            (state.Phase, link.IsInHandshake) = (LinkPhase.Handshake, true);
             Tls.Begin(state, now);
             return;
         }
@@ -582,7 +581,7 @@ internal sealed class Links : IDisposable
             if (state.Port is null) Tls.Ended(state);
             else _threads!.Close(state);
             state.Link.Output.Close();
-            state.Link.Descriptor = -1;
+            (state.Link.Descriptor, state.Link.IsInHandshake) = (-1, false);
         }
 
         _bySocket[state.Socket] = null;

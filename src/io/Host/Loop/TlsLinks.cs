@@ -28,7 +28,7 @@ namespace Hexad.Host.Loop;
 internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, SegmentPool pool, IHost host, HandshakeWorkers workers)
     : IDisposable
 {
-    /// <summary>The time that a client has for its handshake.</summary>
+    /// <summary>The time for a handshake, on both sides.</summary>
     internal const int HandshakeMs = 30_000;
 
     // For how long a peer may be waited for, in all, while others need its place. A client sends its hello as soon as it is connected,

@@ -34,6 +34,8 @@ internal abstract class Connection(NodeState node, ServingModule serving, Peers 
     /// <summary>For how long nothing has come while it was in use. A pause of this node does not count.</summary>
     public int SilentMs { get; set; }
 
+    public bool IsInTlsHandshake => link is { IsInHandshake: true };
+
     public bool HasOutput => !_output.IsEmpty || _long.Count > 0;
 
     public long UnsentBytes => _output.Length;

@@ -181,6 +181,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
             return;
         }
 
+        if (connection.IsInTlsHandshake && !peer.IsMissing) connection.SilentMs = 0;
         bool isReplaced = peer.IsFailed || (connection.HadSlots && !peer.ServesSlots);
         if (connection.SilentMs <= CheckEveryMs) connection.HadSlots |= peer.ServesSlots;
         // A node that is heard on the bus may be running a script, and then greets only when its clients get BUSY.

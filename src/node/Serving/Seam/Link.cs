@@ -76,7 +76,7 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>The listener that has accepted the connection; null for an outgoing one.</summary>
     public Listener? Listener { get; init; }
 
-    /// <summary>The timeout for opening an outgoing connection; 0: that of the system.</summary>
+    /// <summary>The timeout for opening an outgoing connection, without its TLS handshake; 0: that of the system.</summary>
     public int ConnectTimeoutMs { get; init; }
 
     /// <summary>All addresses of a name are tried in turn. This is the index of the first, modulo their number.</summary>
@@ -85,10 +85,7 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>Whether the connection is encrypted. The host does that: the node writes and receives plain text.</summary>
     public bool UsesTls { get; init; }
 
-    /// <summary>The time for the TLS handshake of an outgoing connection. With 0, it is part of <see cref="ConnectTimeoutMs"/>.</summary>
-    public int HandshakeTimeoutMs { get; init; }
-
-    /// <summary>Whether that time runs. The host sets it.</summary>
+    /// <summary>Whether an outgoing connection is accepted, and only its TLS handshake is left. The host limits that time.</summary>
     public bool IsInHandshake { get; set; }
 
     /// <summary>Whether the certificate of the server must have the host name or IP address in <see cref="Remote"/>.</summary>

@@ -100,6 +100,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         bool hasPreamble = _kept.Waiting is [Preamble.FirstByte, ..];
         long ageMs = node.Now.Monotonic - _acceptedAt;
         if (_stage == Stage.Unknown && !hasPreamble && (_kept.Length > 0 || ageMs >= FirstBytesMs)) _stage = Stage.Waiting;
+        if (_upstream is { IsInHandshake: true }) _attemptEnds = node.Now.Monotonic + AttemptMs;
         if (_stage == Stage.Connecting && node.Now.Monotonic >= _attemptEnds) GiveUpAttempt();
         if (ageMs >= PatienceMs) Refuse("MASTERDOWN The shard has no primary that this node can reach");
         else if (_stage == Stage.Unknown && hasPreamble) ReadPreamble();
