@@ -27,9 +27,10 @@ internal static class RotateCommand
             throw new MachineException("Name what to replace: password, authority or secrets.");
         MachineDirectory machine = line.Machine;
         if (MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
-        if (line.Has("--forget-other-regions")) new Regions(machine).Forget();
+        using var regions = new Regions(machine);
+        if (line.Has("--forget-other-regions")) regions.Forget();
         // The list is read for each round, since a machine may have joined.
-        var rotation = new Rotation(machine, secrets => Peers.Share(machine, InOrder(Peers.OfAllRegions(machine)), secrets));
+        var rotation = new Rotation(machine, secrets => Peers.Share(machine, InOrder(regions.AllServices()), secrets));
         string finish = line.Typed($"rotate {name} --finish");
         if (name == "secrets")
         {

@@ -21,6 +21,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly Membership _membership = new(machine);
+    private readonly Regions _regions = new(machine);
     private readonly ConcurrentDictionary<string, string> _failures = [];
     private readonly Lock _lock = new();
     private (DateTime WriteTime, TlsContext Context)? _tls;
@@ -41,7 +42,12 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     }
 
     // Duties that have not ended in time still use the token.
-    public void Dispose() => _stopping.Cancel();
+    public void Dispose()
+    {
+        _stopping.Cancel();
+        _membership.Dispose();
+        _regions.Dispose();
+    }
 
     private static ClusterLog LogTo(ToolConsole console) => new(console, ClusterLog.CommandsFor());
 
@@ -51,7 +57,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     private Duty[] Duties()
     {
         var manager = new ManageLoop(machine.Nodes, () => machine.Login, LogTo(ConsoleOf("manager")));
-        (Regions regions, NodeSession node) = (new(machine), new(machine, machine.Nodes));
+        var node = new NodeSession(machine, machine.Nodes);
         return
         [
             new("service", FailurePauseMs, AnswerMachines),
@@ -62,7 +68,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new RetirementDuty(machine).Duty,
             new("regions", 5000, context =>
             {
-                if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member) regions.Maintain(node, LogTo(context.Console));
+                if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member) _regions.Maintain(node, LogTo(context.Console));
             })
             {
                 Resources = node,
@@ -126,7 +132,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private void EnterCluster(DutyContext context)
     {
-        var nodes = new LocalNodes(machine);
+        using var nodes = new LocalNodes(machine);
         while (_membership.State is { Phase: not MembershipPhase.Member } before && !context.Stopping.IsCancellationRequested)
         {
             if (before.Phase != MembershipPhase.Starting || machine.Nodes.All(nodes.Answers)) _membership.Advance(LogTo(context.Console));

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Security.Cryptography;
@@ -9,12 +10,14 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
-/// <summary>Calls the nodes of this machine.</summary>
-internal sealed class LocalNodes(MachineDirectory machine)
+/// <summary>Calls the nodes of this machine from any thread, and keeps a connection to each.</summary>
+internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
 {
     private const int ChangeMs = 30_000, RetryMs = 1000;
 
     private static readonly ConnectOptions Timeouts = new() { ConnectTimeoutMs = 3000, ReplyTimeoutMs = 10_000 };
+
+    private readonly ConcurrentDictionary<Endpoint, Connection> _idle = new();
 
     /// <summary>The facts of the cluster, through any node that runs.</summary>
     public ClusterFacts Facts => new(command => Send(machine.Nodes.FirstOrDefault(Answers) ?? machine.Nodes[0], command));
@@ -67,6 +70,11 @@ internal sealed class LocalNodes(MachineDirectory machine)
     public bool IsLoading(Endpoint node) => InfoOf(node) is { } info
         && InfoText.Number(info, "loading") + InfoText.Number(info, "master_sync_in_progress") > 0;
 
+    public void Dispose()
+    {
+        foreach (Endpoint node in _idle.Keys) TakeIdle(node)?.Dispose();
+    }
+
     // Passwords that the operator has added stay until the rotation ends.
     private void SetPasswords(Endpoint node, string user, string secret)
     {
@@ -99,16 +107,35 @@ internal sealed class LocalNodes(MachineDirectory machine)
 
     private Reply Send(Endpoint node, string[] command)
     {
+        Connection? connection = TakeIdle(node);
         try
         {
-            Credentials login = machine.Login;
-            using var connection = Connection.Open(node, Timeouts with { Tls = login.Tls });
-            return login.Authenticate(connection) is { } refusal
-                ? Reply.Scalar(ReplyKind.Error, refusal) : connection.CallAsOperator(command, out _);
+            if (connection is null)
+            {
+                Credentials login = machine.Login;
+                connection = Connection.Open(node, Timeouts with { Tls = login.Tls });
+                if (login.Authenticate(connection) is { } refusal) return Reply.Scalar(ReplyKind.Error, refusal);
+            }
+
+            Reply reply = connection.CallAsOperator(command, out _);
+            if (_idle.TryAdd(node, connection)) connection = null;
+            return reply;
         }
         catch (ConnectionException e)
         {
             throw new MachineException($"The node {node} does not answer: {e.Message}.");
         }
+        finally
+        {
+            connection?.Dispose();
+        }
+    }
+
+    // A node that is idle sends nothing but the end of the connection.
+    private Connection? TakeIdle(Endpoint node)
+    {
+        if (!_idle.TryRemove(node, out Connection? connection) || !connection.WaitReadable(0)) return connection;
+        connection.Dispose();
+        return null;
     }
 }

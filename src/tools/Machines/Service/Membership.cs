@@ -49,7 +49,7 @@ internal sealed record MembershipState(MembershipPhase Phase, string Text)
 }
 
 /// <summary>Takes a machine into its cluster. One thread calls <see cref="Advance"/>; all other members are for any thread.</summary>
-internal sealed class Membership(MachineDirectory machine)
+internal sealed class Membership(MachineDirectory machine) : IDisposable
 {
     // The services of: the first three machines, once they are known; those that a joining machine asks; the source of a standby.
     private const string FoundingFile = "founding", JoiningFile = "joining", SourceFile = "source";
@@ -123,6 +123,8 @@ internal sealed class Membership(MachineDirectory machine)
         }
     }
 
+    public void Dispose() => _nodes.Dispose();
+
     private static ManagedMachine MachineAt(MachineSettings settings, string address) =>
         new(address, [.. settings.NodesAt(address).Select(static node => $"{node.Host}:{node.Port}")]);
 
@@ -148,7 +150,8 @@ internal sealed class Membership(MachineDirectory machine)
         if (source.Count > 0)
         {
             _state = new MembershipState(MembershipPhase.Forming, "The standby copies the data of its source.");
-            Require(new Regions(machine).BecomeStandby(source, log), log);
+            using var regions = new Regions(machine);
+            Require(regions.BecomeStandby(source, log), log);
         }
 
         // The others would open theirs a moment later, but all must serve when the last "hexad join" returns.

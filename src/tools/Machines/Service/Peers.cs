@@ -15,7 +15,7 @@ internal static class Peers
     public static void Share(MachineDirectory machine, IReadOnlyDictionary<string, string> secrets) =>
         Share(machine, Of(machine), secrets);
 
-    /// <summary>Like the other overload, for the services of <see cref="Of"/> or <see cref="OfAllRegions"/>.</summary>
+    /// <summary>Like the other overload, for the services of <see cref="Of"/> or <see cref="Regions.AllServices"/>.</summary>
     public static void Share(MachineDirectory machine, IReadOnlyList<Endpoint> services, IReadOnlyDictionary<string, string> secrets)
     {
         foreach (Endpoint service in services) Call(machine, service, "PING");
@@ -25,9 +25,6 @@ internal static class Peers
 
     /// <summary>The services of this cluster's machines, with this machine's first.</summary>
     public static List<Endpoint> Of(MachineDirectory machine) => Endpoints(CallOwn(machine, "MACHINES"));
-
-    /// <summary>The same with those of its standbys or its source, which have the same passwords and authority.</summary>
-    public static List<Endpoint> OfAllRegions(MachineDirectory machine) => new Regions(machine).AllServices();
 
     public static string[] CallOwn(MachineDirectory machine, string request, params string[] arguments) =>
         Call(machine, machine.Settings.ServiceAt(machine.Settings.Address), request, arguments);

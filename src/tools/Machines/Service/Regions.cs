@@ -12,7 +12,7 @@ namespace Hexad.Machines;
 /// A cluster and the standbys that were made with its token. They have the same secrets, so that clients and tools work with either. Each
 /// has the machines of the others among its facts: for a rotation, and to follow another machine when one dies.
 /// </summary>
-internal sealed class Regions(MachineDirectory machine)
+internal sealed class Regions(MachineDirectory machine) : IDisposable
 {
     private const string Prefix = "region:";
     private const int LateMs = 10_000, ExchangeMs = 60_000;
@@ -20,6 +20,8 @@ internal sealed class Regions(MachineDirectory machine)
     private readonly LocalNodes _nodes = new(machine);
     private long _nextExchangeMs;
     private int _exchangeCount;
+
+    public void Dispose() => _nodes.Dispose();
 
     /// <summary>Makes the new cluster a standby, with the users and options of its source. False after an error, which is logged.</summary>
     public bool BecomeStandby(List<Endpoint> source, ClusterLog log)

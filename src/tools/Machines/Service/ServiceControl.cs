@@ -81,7 +81,7 @@ internal sealed class ServiceControl(MachineDirectory machine)
     /// <summary>Waits until the nodes have caught up with their shards, so that the next machine can stop; false if they do not.</summary>
     public bool AwaitNodes()
     {
-        var nodes = new LocalNodes(machine);
+        using var nodes = new LocalNodes(machine);
         for (long since = Ambient.NowMs; !Enumerable.Range(0, machine.Nodes.Count).All(nodes.IsReady); Pause())
         {
             if (Ambient.NowMs - since < ReadyMs) continue;
@@ -95,6 +95,7 @@ internal sealed class ServiceControl(MachineDirectory machine)
     /// <summary>Waits until the machine is a member of its cluster, or only other machines are missing.</summary>
     public MembershipState AwaitMembership(Action<string> progress)
     {
+        using var nodes = new LocalNodes(machine);
         (MembershipState? before, long waitedMs) = (null, 0);
         while (true)
         {
@@ -104,7 +105,7 @@ internal sealed class ServiceControl(MachineDirectory machine)
                 && MachinePorts.IsOpen(new Endpoint(machine.Settings.Address, machine.Settings.Port)))
                 return state;
             if (state.Phase == MembershipPhase.Forming && state != before) progress((before = state).Text);
-            if (waitedMs > JoinMs && !machine.Nodes.Any(new LocalNodes(machine).IsLoading))
+            if (waitedMs > JoinMs && !machine.Nodes.Any(nodes.IsLoading))
                 throw new MachineException($"This machine does not serve yet. {state.Text}\nIts service keeps trying: see {Log}.");
             Pause();
             // The first copy of a standby can take hours.

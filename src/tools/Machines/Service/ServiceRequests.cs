@@ -57,12 +57,18 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("ANNOUNCE", [var address]) when JoinToken.IsAddress(address) => membership.Announce(address).Encode(),
         ("PROBE", [var address]) when JoinToken.IsAddress(address) => MachinePorts.ClosedAt(machine.Settings, address),
         ("REGION", [var cluster, var services]) => membership.State is { Phase: not MembershipPhase.Member } state
-            ? throw new MachineException($"The other region is not set up: {state.Text}") : new Regions(machine).Answer(cluster, services),
+            ? throw new MachineException($"The other region is not set up: {state.Text}") : AnswerRegion(cluster, services),
         ("FAILURES", []) => [.. failures.Select(static duty => $"{duty.Key}: {duty.Value}")],
         ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
         ("STORE", _) => Store(SecretsIn(arguments)),
         _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, which does not know this request."),
     };
+
+    private string[] AnswerRegion(string cluster, string services)
+    {
+        using var regions = new Regions(machine);
+        return regions.Answer(cluster, services);
+    }
 
     private string[] CheckFolder(string path)
     {
@@ -86,7 +92,8 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         {
             Rotation.RequireNoOther(machine, secrets);
             foreach ((string name, string text) in secrets) machine.WriteSecret(name, text);
-            new LocalNodes(machine).Apply([.. secrets.Select(static secret => secret.Key)]);
+            using var nodes = new LocalNodes(machine);
+            nodes.Apply([.. secrets.Select(static secret => secret.Key)]);
             return [];
         }
     }
