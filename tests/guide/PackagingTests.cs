@@ -1,5 +1,7 @@
 using System;
 using System.IO;
+using System.Linq;
+using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Hexad.Processes;
 using Xunit;
@@ -60,11 +62,37 @@ public sealed class PackagingTests
         static string Configure(string before) => Shell.Run("/bin/sh", ["-ec", $"""
             folder=$(mktemp -d)
             trap 'rm -rf "$folder"' EXIT
-            for program in adduser mkdir chown chmod systemctl deb-systemd-helper deb-systemd-invoke; do
+            for program in adduser cp mkdir chown chmod systemctl deb-systemd-helper deb-systemd-invoke; do
                 ln -s /bin/echo $folder/$program
             done
             PATH=$folder /bin/sh '{SourceTree.PathTo("packaging/debian/postinst")}' configure '{before}'
             """]).Output;
+    }
+
+    /// <summary>If a release changes one, dpkg stops the upgrade with a question wherever it was edited. Add a file instead.</summary>
+    [Fact]
+    public void The_conffiles_of_the_Debian_package_stay_as_they_were_released()
+    {
+        Assert.Equal(["hexad-backup.default 4fb95360", "hexad.logrotate c5d61af2", "hexad-machine.logrotate 688baa21"],
+            from path in File.ReadLines(SourceTree.PathTo("packaging/debian/conffiles"))
+            let name = $"{Path.GetFileName(path)}.{Path.GetFileNameWithoutExtension(Path.GetDirectoryName(path))}"
+            let hash = SHA256.HashData(File.ReadAllBytes(SourceTree.PathTo($"packaging/debian/{name}")))
+            select $"{name} {Convert.ToHexStringLower(hash, 0, 4)}");
+    }
+
+    [Theory]
+    [InlineData(0, "")]
+    [InlineData(1, "hexad has not caught up")]
+    public void An_upgrade_reports_how_the_wait_of_the_unit_has_ended(int status, string expected)
+    {
+        string script = Read("packaging/debian/postinst").Replace("/run/systemd/system", "/", StringComparison.Ordinal);
+        Outcome outcome = Shell.Run("/bin/sh", ["-c", $$"""
+            PATH=/nonexistent
+            alias adduser=: mkdir=: chown=: chmod=: deb-systemd-helper=: deb-systemd-invoke=:
+            systemctl() { echo 'ExecStartPost={ path=/bin/sh ; ignore_errors=yes ; pid=7 ; code=exited ; status={{status}} }'; }
+            {{script}}
+            """, "postinst", "configure", "0.5.0"]);
+        Assert.Equal((0, expected), (outcome.Code, outcome.Error.Split(':')[0]));
     }
 
     private static string Read(string path) => File.ReadAllText(SourceTree.PathTo(path));
