@@ -28,6 +28,20 @@ public sealed class MembershipFindingTests : IDisposable
     }
 
     [Theory]
+    [InlineData("tls-ca-cert-file", "/a", "/b", false)]
+    [InlineData("standby-password-file", "/a", "", true)]
+    [InlineData("tls-ca-cert-dir", "", "/b", true)]
+    [InlineData("tls-dh-params-file", "", "", false)]
+    public void A_path_is_never_copied_and_is_reported_if_only_one_node_has_it(string name, string one, string other, bool isReported)
+    {
+        (_a.Replies["CONFIG GET *"], _b.Replies["CONFIG GET *"]) = (ArrayOf(name, one), ArrayOf(name, other));
+        _a.Replies["ACL LIST"] = _b.Replies["ACL LIST"] = ArrayOf("user default on #aa11");
+        string output = Run("copy-config", "--dry-run", _a.Address).Output;
+        Assert.DoesNotContain("Change ", output, StringComparison.Ordinal);
+        Assert.Equal(isReported, output.Contains($"cannot be copied: {name}", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("-@all +@read", "-@all +strlen +get", true)]
     [InlineData("-@all +@read -get", "-@all -set +strlen", true)]
     [InlineData("+@all +get +config|get", "+@all", true)]

@@ -9,7 +9,7 @@ namespace Hexad.ClusterTool;
 
 /// <summary>What a node has to change to have the users and the shared options of another.</summary>
 /// <param name="Options">The options that CONFIG SET can change, with their new values.</param>
-/// <param name="OtherOptions">Those that need a restart, are secrets of the bus, or are hidden.</param>
+/// <param name="OtherOptions">Those that need a restart, are paths or secrets of the bus, or are hidden.</param>
 /// <param name="Users">The users that are missing or have other rules, as lines of ACL LIST.</param>
 /// <param name="SurplusUsers">The names of those that the other node lacks.</param>
 internal sealed record ConfigDifference(
@@ -37,7 +37,7 @@ internal sealed record ConfigDifference(
         if (Read(model, out fault) is not var (wantedOptions, wantedUsers) || Read(node, out fault) is not var (options, users))
             return null;
         ILookup<bool, KeyValuePair<string, string>> byLiveness = wantedOptions
-            .Where(wanted => options.TryGetValue(wanted.Key, out string? value) && Differ(value, wanted.Value))
+            .Where(wanted => options.TryGetValue(wanted.Key, out string? value) && Differ(wanted.Key, value, wanted.Value))
             .OrderBy(static wanted => wanted.Key, StringComparer.Ordinal)
             .ToLookup(static wanted => wanted.Value != OptionComparison.Hidden && OptionComparison.CanBeCopied(wanted.Key));
 
@@ -53,9 +53,10 @@ internal sealed record ConfigDifference(
     /// <summary>The name in a line of ACL LIST: <c>user name rule…</c>.</summary>
     public static string NameIn(string line) => line.Split(' ')[1];
 
-    // Of a hidden secret, all that is known is that it is set.
-    private static bool Differ(string first, string second) =>
-        first == OptionComparison.Hidden || second == OptionComparison.Hidden ? first.Length == 0 || second.Length == 0 : first != second;
+    // Of a hidden secret, all that is known is that it is set. Each machine may keep a file in another place.
+    private static bool Differ(string name, string first, string second) =>
+        first == OptionComparison.Hidden || second == OptionComparison.Hidden || SharedOptions.IsPath(name)
+            ? (first.Length == 0) != (second.Length == 0) : first != second;
 
     private static string Joined(params string[] parts) => string.Join("; ", parts.Where(static part => part.Length > 0));
 
