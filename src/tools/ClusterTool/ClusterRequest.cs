@@ -60,6 +60,9 @@ public sealed record ClusterRequest
     /// <summary>Whether backup saves the shared users and options, and restore brings them back.</summary>
     public bool WithSettings { get; init; }
 
+    /// <summary>The users whose passwords belong to the machines, so that a restore brings back only their rights.</summary>
+    public IReadOnlyList<string> MachineUsers { get; init; } = [];
+
     /// <summary>Whether backup-check only lists what a backup has.</summary>
     public bool Lists { get; init; }
 

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Durability;
@@ -10,8 +11,12 @@ namespace Hexad.Backup;
 /// <param name="LockedOut">The users that lose one.</param>
 public sealed record RestoredUsers(byte[] Settings, IReadOnlyList<string> Kept, IReadOnlyList<string> LockedOut)
 {
-    /// <summary>Takes the lines of the cluster's ACL LIST, and the names of the users whose passwords must go on working.</summary>
-    public static RestoredUsers Of(byte[] settings, IEnumerable<string> present, IReadOnlyList<string> needed)
+    /// <summary>
+    /// Takes the lines of the cluster's ACL LIST, the names of the users whose passwords must go on working, and of those that get none
+    /// from the backup.
+    /// </summary>
+    public static RestoredUsers Of(
+        byte[] settings, IEnumerable<string> present, IReadOnlyList<string> needed, IReadOnlyList<string> machineUsers)
     {
         // The node reports a payload that it cannot read either.
         if (SharedDocument.Decode(settings) is not { } document) return new RestoredUsers(settings, [], []);
@@ -19,8 +24,16 @@ public sealed record RestoredUsers(byte[] Settings, IReadOnlyList<string> Kept, 
         List<string> kept = [], lockedOut = [];
         foreach (string line in present)
         {
-            if (line.Split(' ') is not [_, var name, "on", .. var rules]) continue;
-            string[] saved = document[$"user:{name}"]?.Split(' ') is ["on", .. var rest] ? rest : [];
+            if (line.Split(' ') is not [_, var name, var state, .. var rules]) continue;
+            string[] all = document[$"user:{name}"]?.Split(' ') ?? [];
+            if (all.Length > 0 && machineUsers.Contains(name) && Array.FindAll(rules, IsPassword) is [_, ..] own)
+            {
+                all = [all[0], .. WithPasswords([.. all[1..].Where(static rule => !IsPassword(rule) && rule != "nopass")], own)];
+                changes[$"user:{name}"] = string.Join(' ', all);
+            }
+
+            if (state != "on") continue;
+            string[] saved = all is ["on", .. var rest] ? rest : [];
             // Access without a password is never kept: it would open the restored data to everybody.
             string[] lacking = [.. rules.Where(IsPassword).Except(saved)];
             if (lacking.Length == 0 || saved.Contains("nopass")) continue;

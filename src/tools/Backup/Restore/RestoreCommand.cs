@@ -148,7 +148,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         }
 
         if (settings is null) log.Bad($"[ERR] {SavedSettings.NoteOfAbsence(log)} Nothing was changed.");
-        else if (map.Nodes[0].Do(SavedSettings.Question)) _settingsSteps = [SavedSettings.Import(map.Nodes[0], settings, log)];
+        else if (map.Nodes[0].Do(SavedSettings.Question))
+            _settingsSteps = [SavedSettings.Import(map.Nodes[0], settings, request.MachineUsers, log)];
         return _settingsSteps.Length > 0;
     }
 

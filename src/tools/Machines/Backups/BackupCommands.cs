@@ -127,6 +127,7 @@ internal static class BackupCommands
             Arguments = [$"{node.Node}", place],
             Credentials = machine.Login,
             DefaultsToLatest = true,
+            MachineUsers = ["default", MachineDirectory.User],
             StateFolder = StateFile.FolderOf(ProcessArguments.Variable),
             Bucket = !S3Store.IsAddress(place) ? new()
                 : BackupTarget.ForRestore(machine, line.Value("--key-file"), line.Has(InstanceRole.Name)) with
@@ -140,13 +141,9 @@ internal static class BackupCommands
         string maxMemory = node.Call("CONFIG", "GET", "maxmemory").Elements[1].Text;
         int exitCode = new TransferCommands(request, log).Restore(node.Node, place);
         if (request is not { WithSettings: true, DryRun: false } || exitCode != 0) return exitCode;
-        // These belong to the machines, and the backup may be of others.
+        // It belongs to the machines, and the backup may be of others.
         node.Call("CONFIG", "SET", "maxmemory", maxMemory);
-        node.Call(["ACL", "SETUSER", MachineDirectory.User, "resetpass", .. Passwords(MachineSecrets.NodePassword)]);
-        node.Call(["ACL", "SETUSER", "default", "resetpass", .. Passwords(MachineSecrets.Password)]);
-        line.Print($"Then maxmemory and the passwords of default and {MachineDirectory.User} were set back to those of this cluster.");
+        line.Print($"The cluster keeps its own maxmemory, and its passwords of default and {MachineDirectory.User}.");
         return 0;
-
-        string[] Passwords(string secret) => [.. machine.AcceptedSecrets(secret).Select(static password => ">" + password)];
     }
 }
