@@ -72,6 +72,13 @@ public sealed class StatusReportTests
     public void Both_regions_show_the_lag(string expected, string role, string lag) =>
         Assert.Contains($"Standby:  {expected}", Report(role, lag).Overview());
 
+    [Theory]
+    [InlineData(10, "30 MB of the 59 MB that fit")]
+    [InlineData(21, "63 MB, which fills the cluster")]
+    public void A_full_cache_does_not_show_more_data_than_fits(int usedMegabytes, string expected) =>
+        Assert.Contains($"Data:     {expected}",
+            Report($"123456 maxmemory:{21 << 20}", $"123 used_memory:{usedMegabytes << 20}").Overview());
+
     [Fact]
     public void It_says_when_the_spares_are_used_up()
     {

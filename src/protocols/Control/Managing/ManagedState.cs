@@ -14,6 +14,9 @@ public sealed record ManagedState(ClusterGoal Goal, ManagerStatus Status, Observ
     /// <summary>What counts against it, on the primaries that respond.</summary>
     public long UsedBytes => Cluster.Nodes.Where(static node => node.Serves).Sum(static node => node.UsedBytes ?? 0);
 
+    /// <summary>The capacity leaves a reserve below <c>maxmemory</c>, which a cache fills too.</summary>
+    public bool IsFull => CapacityBytes > 0 && UsedBytes >= CapacityBytes;
+
     /// <summary>The members on a machine that respond.</summary>
     public IEnumerable<ObservedNode> NodesOf(ManagedMachine machine) =>
         Cluster.Nodes.Where(node => machine.Addresses.Contains(node.Address));
