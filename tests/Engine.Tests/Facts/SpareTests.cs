@@ -74,6 +74,19 @@ public sealed class SpareTests
         }
     }
 
+    [Fact, Trait("length", "long")]
+    public void A_spare_that_is_the_first_to_report_to_a_new_primary_still_knows_the_history()
+    {
+        NetHost spare = Source.Join();
+        _both.Net.Run(3000);
+        for (int round = 1; round <= 6; round++)
+        {
+            Assert.Equal(Ok, Source.Ask(Source[round % 2], "CLUSTER FAILOVER"));
+            for (long endMs = _both.Net.NowMs + 11_150; _both.Net.NowMs < endMs; _both.Net.Run(50))
+                Assert.InRange(long.Parse(Source.Info(spare, "history_ms", "changes")), 0, 1_000_000);
+        }
+    }
+
     [Fact]
     public void A_spare_of_a_standby_tells_the_role_of_its_cluster()
     {

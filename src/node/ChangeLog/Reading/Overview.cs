@@ -63,7 +63,8 @@ internal sealed class Overview
             // The next exchange mends one that has failed.
             _exchange = null;
             if (response.Error is not null || Report.Decode(response.Body) is not { } report || report.Era != _era) return;
-            _heard = report.Extent;
+            // A new owner of slot 0 may have heard only from spares.
+            if (report.Extent != default) _heard = report.Extent;
             Readers.Merge(report.Readers);
         });
     }
