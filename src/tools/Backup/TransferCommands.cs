@@ -32,7 +32,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         if (request.Import.Cancels) return new LiveImport(endpoint, from: null, resolved, log).Run();
         var commands = new TransferCommands(resolved, log);
         return commands.ChosenSource() is not { } from ? 1
-            : modes.Contains(true) ? new LiveImport(endpoint, from, resolved, log).Run() : commands.Import(endpoint, from);
+            : modes.Contains(true) ? new LiveImport(endpoint, from, resolved, log).Run()
+            : ManagerGuard.HoldSlots(endpoint, resolved, log, () => commands.Import(endpoint, from));
     }
 
     private int Import(Endpoint endpoint, Endpoint from)
@@ -180,6 +181,11 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
+        return ManagerGuard.HoldSlots(endpoint, request, log, () => BackUpOnce(endpoint, folder));
+    }
+
+    private int BackUpOnce(Endpoint endpoint, string folder)
+    {
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !StandbyGuard.MayBackUp(map, log)) return 1;
         if (request.DryRun) return OrdinaryUpload.Run(request, log, folder, map.Identity, () => Backup(map, folder));

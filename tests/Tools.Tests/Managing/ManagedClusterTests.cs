@@ -32,6 +32,47 @@ public sealed class ManagedClusterTests
     });
 
     [Fact]
+    public void Backups_and_an_import_hold_up_the_moves_of_a_join_until_the_last_has_ended() => Play(static scene =>
+    {
+        Machine node = scene.Nodes[2];
+        Manage(scene, scene.Nodes);
+        scene.Write("MSET a 1 b 2 c 3");
+        Ask(scene.Cluster, "SET {b}old 1");
+        Ask(scene.Nodes[0].Endpoint, "CONFIG SET rdb-key-save-delay 3000000");
+        Join(scene, node);
+        scene.Until(() => Ask(node.Endpoint, "INFO facts").Contains("code:move-slots", StringComparison.Ordinal));
+        ITool backup = scene.Start($"backup {node} {Directory.CreateDirectory($"{scene.Folder}/backup").FullName}");
+        Ambient.Sleep(500);
+        string import = Finish(scene.Import("--cluster-copy"));
+        string goal = Ask(node.Endpoint, "CLUSTER FACTS GET manager:goal");
+        Assert.DoesNotContain("problems", Finish(backup));
+        Assert.Contains("move no slots", import);
+        Assert.Matches(@"slots-held \d{9,}\n", goal);
+        Ask(scene.Nodes[0].Endpoint, "CONFIG SET rdb-key-save-delay 0");
+        AwaitStatus(scene, node, "Shards: 4");
+    });
+
+    [Fact]
+    public void A_slow_move_of_slots_gives_way_to_a_repair() => Play(static scene =>
+    {
+        (Machine node, Machine lost) = (scene.Nodes[0], scene.Nodes[5]);
+        Manage(scene, scene.Nodes, AddNode(scene), AddNode(scene));
+        Ask(scene.Cluster, "MSET a 1 b 2 c 3");
+        // No move ends while these connections are open.
+        Connection[] holders = [.. scene.Nodes[..3].Select(static it => Connection.Open(it.Endpoint))];
+        Assert.All(holders, static it => Assert.Equal("OK", it.Call("CLUSTER", "TRANSACTIONS", "HOLD", "600000").Text));
+        Join(scene, node);
+        AwaitStatus(scene, node, "Move slots");
+        Machine primary = scene.Nodes.Single(it => it.Host == InfoText.Field(Ask(lost.Endpoint, "INFO replication"), "master_host"));
+        lost.Send(NodeSignal.Kill);
+        Ambient.Sleep(15_000);
+        Assert.Contains("state=online", Ask(primary.Endpoint, "INFO replication"));
+        Array.ForEach(holders, static it => it.Dispose());
+        AwaitStatus(scene, node, "Shards: 4");
+        Assert.Equal("1 2 3", Ask(scene.Cluster, "MGET a b c"));
+    }, replicas: 1);
+
+    [Fact]
     public void A_node_that_recover_has_replaced_leaves_the_goal() => Play(static scene =>
     {
         (Machine node, Machine old, Machine fresh) = (scene.Nodes[0], AddNode(scene), AddNode(scene));

@@ -124,10 +124,10 @@ public sealed class ManagerTests
     public void A_restore_holds_up_a_new_shard_and_no_repair()
     {
         _cluster = new ModelCluster("abc", "ab c");
-        _cluster.Goal = _cluster.Goal with { FormerShards = 3, SlotsHeldUntilUnixMs = 1 };
+        _cluster.Goal = _cluster.Goal with { FormerShards = 3, SlotHolds = [1] };
         AssertWaits(WaitReason.Transfer, _cluster.Settle());
         Assert.Equal([2, 2], _cluster.Shards.Select(static shard => shard.Length));
-        _cluster.Goal = _cluster.Goal with { SlotsHeldUntilUnixMs = 0 };
+        _cluster.Goal = _cluster.Goal with { SlotHolds = [] };
         AssertEven(_cluster.Settle(), shards: 3);
         Assert.Equal(0, _cluster.Goal.FormerShards);
     }
@@ -279,7 +279,7 @@ public sealed class ManagerTests
     public void A_goal_is_read_as_it_was_stored_and_a_damaged_one_is_none()
     {
         ClusterGoal goal = _cluster.Goal.With(new ManagedMachine("rack 1\n", ["::1:7000"]) { State = MachineState.Draining });
-        goal = goal with { ToolPauseUntilUnixMs = 8, SlotsHeldUntilUnixMs = 9, FormerShards = 4 };
+        goal = goal with { ToolPauseUntilUnixMs = 8, SlotHolds = [9, 10], FormerShards = 4 };
         string text = (goal with { Replicas = 2, KeepsSpares = false, DelayMs = 5000, PausedUntilUnixMs = 7 }).Encode();
         Assert.Equal(text, ClusterGoal.Parse(text + "\nlater 1")!.Encode());
         Assert.All((string[])["replicas -1", "delay x", "machine z 9 z:1", "machine z Active a:1", "machine z Active"],

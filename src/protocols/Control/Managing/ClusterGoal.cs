@@ -62,8 +62,8 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
 
     public long ResumesAtUnixMs => Math.Max(PausedUntilUnixMs, ToolPauseUntilUnixMs);
 
-    /// <summary>The latest end of a restore, during which slots keep their primaries; 0 if none runs.</summary>
-    public long SlotsHeldUntilUnixMs { get; init; }
+    /// <summary>The deadline of each command during which slots keep their primaries, such as a restore, in Unix milliseconds.</summary>
+    public IReadOnlyList<long> SlotHolds { get; init; } = [];
 
     /// <summary>The number of shards before <c>recover</c> gave a lost one up, until the cluster has it again; otherwise 0.</summary>
     public long FormerShards { get; init; }
@@ -96,7 +96,7 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
                 ["delay", var ms] => goal with { DelayMs = InfoFields.NumberIn(ms) ?? 0 },
                 ["paused", var until] => goal with { PausedUntilUnixMs = InfoFields.NumberIn(until) ?? 0 },
                 ["tool-pause", var until] => goal with { ToolPauseUntilUnixMs = InfoFields.NumberIn(until) ?? 0 },
-                ["slots-held", var until] => goal with { SlotsHeldUntilUnixMs = InfoFields.NumberIn(until) ?? 0 },
+                ["slots-held", .. var ends] => goal with { SlotHolds = [.. ends.Select(InfoFields.NumberIn).OfType<long>()] },
                 ["former-shards", var count] => goal with { FormerShards = InfoFields.NumberIn(count) ?? 0 },
                 ["machine", var name, var word, .. var addresses] => Enum.TryParse(word, out MachineState state) && Enum.IsDefined(state)
                     ? goal.With(new ManagedMachine(Uri.UnescapeDataString(name), addresses) { State = state }) : null,
@@ -110,7 +110,7 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
 
     public string Encode() => string.Create(CultureInfo.InvariantCulture,
             $"replicas {Replicas}\nspares {(KeepsSpares ? "yes" : "no")}\ndelay {DelayMs}\npaused {PausedUntilUnixMs}"
-            + $"\ntool-pause {ToolPauseUntilUnixMs}\nslots-held {SlotsHeldUntilUnixMs}\nformer-shards {FormerShards}")
+            + $"\ntool-pause {ToolPauseUntilUnixMs}\nslots-held {string.Join(' ', SlotHolds)}\nformer-shards {FormerShards}")
         + string.Concat(Machines.Select(static machine =>
             $"\nmachine {Uri.EscapeDataString(machine.Name)} {machine.State} {string.Join(' ', machine.Addresses)}"));
 
@@ -126,6 +126,8 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     /// <summary>Ends the pause of a command, unless a later one has taken it over.</summary>
     public ClusterGoal WithoutToolPause(long untilUnixMs) =>
         ToolPauseUntilUnixMs == untilUnixMs ? this with { ToolPauseUntilUnixMs = 0 } : this;
+
+    public ClusterGoal WithoutExpiredHolds(long unixMs) => this with { SlotHolds = [.. SlotHolds.Where(until => until > unixMs)] };
 
     public bool Has(MachineState state) => Machines.Any(machine => machine.State == state);
 

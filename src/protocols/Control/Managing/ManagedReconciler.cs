@@ -21,17 +21,14 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
     /// <summary>Never <see cref="Refused"/>. The caller commits the value of the fence before it takes a step.</summary>
     public Decision Next(ClusterGoal goal, Membership membership, Fence fence, long nowMs)
     {
-        var survey = new ManagedSurvey(goal, membership);
-        _health.Observe(survey, nowMs);
-        foreach ((string text, (long endedMs, _, _)) in _attempts)
-            if (nowMs - endedMs > 2 * LongestBackoffMs) _attempts.Remove(text);
-        Decision decision = new ManagerRound(survey, _health, fence, UnlessBackingOff, commands).Decide();
+        Decision decision = Observe(goal, membership, fence, nowMs).Decide();
         if (decision is Done) _attempts.Clear();
         return decision;
-
-        Decision UnlessBackingOff(Step step) =>
-            _attempts.TryGetValue(step.Text, out var last) && nowMs < last.EndedMs + last.BackoffMs ? last.Outcome : step;
     }
+
+    /// <summary>Observes the nodes during a long step; true if a repair could begin.</summary>
+    public bool IsRepairDue(ClusterGoal goal, Membership membership, Fence fence, long nowMs) =>
+        Observe(goal, membership, fence, nowMs).IsRepairDue();
 
     /// <summary>Notes an attempt. One that has succeeded backs off too, in case it has had no effect.</summary>
     public void Attempted(Step step, (Order Order, string Error)? failure, long nowMs)
@@ -41,5 +38,17 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
                 $"this step has failed, and will be repeated: {step.Text}. {error}");
         long backoffMs = Math.Clamp(2 * _attempts.GetValueOrDefault(step.Text).BackoffMs, FirstBackoffMs, LongestBackoffMs);
         _attempts[step.Text] = (nowMs, backoffMs, outcome);
+    }
+
+    private ManagerRound Observe(ClusterGoal goal, Membership membership, Fence fence, long nowMs)
+    {
+        var survey = new ManagedSurvey(goal, membership);
+        _health.Observe(survey, nowMs);
+        foreach ((string text, (long endedMs, _, _)) in _attempts)
+            if (nowMs - endedMs > 2 * LongestBackoffMs) _attempts.Remove(text);
+        return new ManagerRound(survey, _health, fence, UnlessBackingOff, commands);
+
+        Decision UnlessBackingOff(Step step) =>
+            _attempts.TryGetValue(step.Text, out var last) && nowMs < last.EndedMs + last.BackoffMs ? last.Outcome : step;
     }
 }

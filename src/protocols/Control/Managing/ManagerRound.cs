@@ -36,6 +36,8 @@ internal sealed class ManagerRound(
         return rest is Done ? urgent.FirstOrDefault() ?? Unfinished() ?? rest : rest;
     }
 
+    public bool IsRepairDue() => Repairs().Any(static decision => decision is not Wait);
+
     private IEnumerable<Decision> Repairs()
     {
         // A copy on a draining machine still protects its shard. The members of a shard that has no slots yet are spares here.
@@ -138,7 +140,7 @@ internal sealed class ManagerRound(
         if (Array.Find(_placed, node => (node.Serves || (move?.Kind == MoveKind.Balance && kept.Contains(node.Id)))
             && node.Durability is not { IsOn: true }) is { } plain)
             return unlessBackingOff(NodeSteps.Durability(plain, "on", timeoutMs: 0));
-        if (move?.Kind is MoveKind.Balance or MoveKind.Promote && (Restore() ?? Snapshot()) is { } busy) return busy;
+        if (move?.Kind is MoveKind.Balance or MoveKind.Promote && (Hold() ?? Snapshot()) is { } busy) return busy;
         if (move?.Kind == MoveKind.Balance) return Transfer() ?? Balance(kept);
         if (copies.All(static copy => copy.Stays) && Departure() is { } departure) return departure;
         if (move is not null) return Begin(move);
@@ -228,8 +230,9 @@ internal sealed class ManagerRound(
             ? new Wait(WaitReason.NotInSync, $"{copying.Address} does not have all data of its primary") : null;
     }
 
-    private Wait? Restore() => _goal.SlotsHeldUntilUnixMs == 0 ? null : new Wait(WaitReason.Transfer,
-        $"slots stay in place for a restore, for up to an hour. If that has ended: {commands.Tool($"manage {_cluster.Any} resume")}");
+    private Wait? Hold() => _goal.SlotHolds.Count == 0 ? null : new Wait(WaitReason.Transfer,
+        "slots stay in place for a backup, a restore or an import, for up to an hour. If that has ended: "
+        + commands.Tool($"manage {_cluster.Any} resume"));
 
     private Wait? Snapshot() => Array.Find(_placed, static node => node.Serves && node.Info["rdb_bgsave_in_progress"] == "1") is { } busy
         ? new Wait(WaitReason.Snapshot, $"{busy.Address} takes a snapshot, which may be for a backup") : null;

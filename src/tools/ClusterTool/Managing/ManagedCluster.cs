@@ -55,7 +55,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     /// <summary>No step begins for this time. Copies and moves of slots that are under way go on.</summary>
     public bool Pause(long ms) => Amend(goal => goal with { PausedUntilUnixMs = Ambient.UnixMs + ms });
 
-    public bool Resume() => Amend(static goal => goal with { PausedUntilUnixMs = 0, ToolPauseUntilUnixMs = 0, SlotsHeldUntilUnixMs = 0 });
+    public bool Resume() => Amend(static goal => goal with { PausedUntilUnixMs = 0, ToolPauseUntilUnixMs = 0, SlotHolds = [] });
 
     /// <summary>Deletes the goal. The nodes stay as they are.</summary>
     public bool SwitchOff() => Commit(static facts => facts.TryAmend(Unchanged([]), new Dictionary<string, string?>()));

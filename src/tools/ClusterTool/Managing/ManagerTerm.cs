@@ -10,7 +10,7 @@ namespace Hexad.ClusterTool;
 /// <summary>The rounds of a manager for as long as it is active and has a quorum.</summary>
 internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText commands, Action<string> print) : IDisposable
 {
-    private const int MeasurementMs = 60_000;
+    private const int MeasurementMs = 60_000, WatchEveryMs = 2_000;
     private const string CopierName = "hexad-manager";
 
     private readonly NodeWatch _watch = new(credentials);
@@ -24,11 +24,12 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
     {
         Dictionary<string, string> entries = facts.Read(ClusterGoal.Prefix);
         if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal || goal.IsPaused(Ambient.UnixMs)) return null;
-        if (goal.SlotsHeldUntilUnixMs <= Ambient.UnixMs) goal = goal with { SlotsHeldUntilUnixMs = 0 };
+        goal = goal.WithoutExpiredHolds(Ambient.UnixMs);
         var stored = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry));
         _manager ??= new ManagedReconciler(stored?.LostIds ?? [], commands);
         string stepId = Convert.ToHexStringLower(Ambient.RandomBytes(12));
-        Decision decision = Decide(goal, leaderId, new Fence(ManagerStatus.StepEntry, stepId));
+        var fence = new Fence(ManagerStatus.StepEntry, stepId);
+        Decision decision = Decide(goal, leaderId, fence);
         ManagerStatus status = ManagerStatus.Of(decision, Ambient.UnixMs) with { LostIds = _manager.LostIds };
         if (decision is Done or Wait && stored is not null && (status with { UnixMs = stored.UnixMs }).Encode() == stored.Encode()
             && Math.Abs(status.UnixMs - stored.UnixMs) < ManagerStatus.RenewalMs) return decision;
@@ -37,7 +38,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         if (decision is GoalChange change) values[ClusterGoal.Entry] = change.Goal.Encode();
         if (token.IsCancellationRequested || !facts.TryAmend(values, ManagedCluster.Unchanged(entries))) return null;
         print($"{status.Phase}: {status.Text}");
-        if (decision is Step step) _manager.Attempted(step, Take(step, token), Ambient.NowMs);
+        if (decision is Step step) _manager.Attempted(step, Take(step, () => Watch(facts, fence), token), Ambient.NowMs);
         return decision;
     }
 
@@ -67,12 +68,27 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         return node with { SlotBytes = _slotBytes.GetValueOrDefault(node.Id) };
     }
 
-    private (Order, string)? Take(Step step, CancellationToken token)
+    /// <summary>Keeps the health of the nodes and the time of the status current during a step; true if a repair waits for it.</summary>
+    private bool Watch(ClusterFacts facts, Fence fence)
+    {
+        Dictionary<string, string> entries = facts.Read(ClusterGoal.Prefix);
+        if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal || goal.IsPaused(Ambient.UnixMs)) return false;
+        if (ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry)) is { } status
+            && Ambient.UnixMs - status.UnixMs >= ManagerStatus.RenewalMs)
+        {
+            Dictionary<string, string?> renewed = new() { [ManagerStatus.Entry] = (status with { UnixMs = Ambient.UnixMs }).Encode() };
+            if (!facts.TryAmend(renewed, ManagedCluster.Unchanged(entries))) return false;
+        }
+
+        return _manager!.IsRepairDue(goal, _watch.Survey(goal.Addresses), fence, Ambient.NowMs);
+    }
+
+    private (Order, string)? Take(Step step, Func<bool> isRepairDue, CancellationToken token)
     {
         var quiet = ClusterLog.Quiet();
         foreach (ClusterNode node in _watch.Nodes) node.ReportTo(quiet);
         var request = new ClusterRequest { Command = "manage", Credentials = credentials() };
-        var runner = new StepRunner(request, quiet, _watch.Nodes, order => Import(order, quiet, token));
+        var runner = new StepRunner(request, quiet, _watch.Nodes, order => Import(order, quiet, isRepairDue, token));
         // The connections stay in use, and keep their short timeout. The next round sees what has become of a slow command.
         if (step.Orders.FirstOrDefault(order => !runner.Run(order with { ReplyTimeoutMs = null })) is not { } failed) return null;
         string error = string.Join(' ', quiet.Report.Errors);
@@ -80,7 +96,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         return (failed, error);
     }
 
-    private bool Import(Order order, ClusterLog quiet, CancellationToken token)
+    private bool Import(Order order, ClusterLog quiet, Func<bool> isRepairDue, CancellationToken token)
     {
         (ClusterNode source, ClusterNode target) = (To(order.Arguments[0]), To(order.Address));
         if (target.Slots.Count == 0 && !CopyFunctions(source, target)) return false;
@@ -89,11 +105,26 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         _slotBytes.Remove(target.Id);
         Reply? task = null;
         // The nodes end the move themselves, also if one of them is lost.
-        Polling.Until(() => token.IsCancellationRequested || !target.Ask(out Reply tasks, "CLUSTER", "MIGRATION", "STATUS", "ID", id.Text)
-            || (task = tasks.Elements is [var only] ? only : null) is null || SlotImport.IsOver(State()), int.MaxValue);
+        while (!Polling.Until(() => token.IsCancellationRequested || HasEnded(), WatchEveryMs))
+        {
+            if (!isRepairDue() || Ask("CANCEL") is not { Integer: > 0 }) continue;
+            quiet.Bad("The move was canceled, since a repair comes first.");
+            return false;
+        }
+
         if (State() == "completed" || token.IsCancellationRequested) return true;
-        quiet.Bad($"The move has not completed: {task?.Find("last_error")?.Text}");
+        quiet.Bad($"The move has not completed: {task?.Find("last_error")?.Text ?? "its target does not report it"}");
         return false;
+
+        bool HasEnded() => (task = Ask("STATUS") is { Elements: [var only] } ? only : null) is null || SlotImport.IsOver(State());
+
+        // An observation may have replaced the connection.
+        Reply? Ask(string verb)
+        {
+            ClusterNode? node = _watch.Nodes.FirstOrDefault(it => it.Id == target.Id);
+            node?.ReportTo(quiet);
+            return node is not null && node.Ask(out Reply reply, "CLUSTER", "MIGRATION", verb, "ID", id.Text) ? reply : null;
+        }
 
         string State() => task?.Find("state")?.Text ?? "";
     }
