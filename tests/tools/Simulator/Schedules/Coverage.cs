@@ -13,7 +13,7 @@ namespace Hexad.Simulator.Schedules;
 public sealed class Coverage
 {
     private static readonly Enum[] Expected =
-        [.. new[] { typeof(FaultKind), typeof(Counter), typeof(LoadEvent) }.SelectMany(static type => Enum.GetValues(type).Cast<Enum>())];
+        [.. Enum.GetValues<FaultKind>(), .. Enum.GetValues<Counter>(), .. Enum.GetValues<LoadEvent>()];
 
     private readonly Dictionary<Enum, long> _counts = Expected.ToDictionary(static each => each, static _ => 0L);
     private readonly SortedDictionary<string, (long Faults, long Writes, long Largest)> _losses = new(StringComparer.Ordinal);
