@@ -39,10 +39,12 @@ public sealed class ManagedClusterTests
         scene.Write("MSET a 1 b 2 c 3");
         Ask(scene.Cluster, "SET {b}old 1");
         Ask(scene.Nodes[0].Endpoint, "CONFIG SET rdb-key-save-delay 3000000");
+        Action release = StallMoves(scene);
         Join(scene, node);
         scene.Until(() => Ask(node.Endpoint, "INFO facts").Contains("code:move-slots", StringComparison.Ordinal));
         ITool backup = scene.Start($"backup {node} {Directory.CreateDirectory($"{scene.Folder}/backup").FullName}");
         Ambient.Sleep(500);
+        release();
         string import = Finish(scene.Import("--cluster-copy"));
         string goal = Ask(node.Endpoint, "CLUSTER FACTS GET manager:goal");
         Assert.DoesNotContain("problems", Finish(backup));
@@ -58,16 +60,14 @@ public sealed class ManagedClusterTests
         (Machine node, Machine lost) = (scene.Nodes[0], scene.Nodes[5]);
         Manage(scene, scene.Nodes, AddNode(scene), AddNode(scene));
         Ask(scene.Cluster, "MSET a 1 b 2 c 3");
-        // No move ends while these connections are open.
-        Connection[] holders = [.. scene.Nodes[..3].Select(static it => Connection.Open(it.Endpoint))];
-        Assert.All(holders, static it => Assert.Equal("OK", it.Call("CLUSTER", "TRANSACTIONS", "HOLD", "600000").Text));
+        Action release = StallMoves(scene);
         Join(scene, node);
         AwaitStatus(scene, node, "Move slots");
         Machine primary = scene.Nodes.Single(it => it.Host == InfoText.Field(Ask(lost.Endpoint, "INFO replication"), "master_host"));
         lost.Send(NodeSignal.Kill);
         Ambient.Sleep(15_000);
         Assert.Contains("state=online", Ask(primary.Endpoint, "INFO replication"));
-        Array.ForEach(holders, static it => it.Dispose());
+        release();
         AwaitStatus(scene, node, "Shards: 4");
         Assert.Equal("1 2 3", Ask(scene.Cluster, "MGET a b c"));
     }, replicas: 1);
@@ -152,6 +152,14 @@ public sealed class ManagedClusterTests
         Finish(scene.Start($"manage {all[0]} on {string.Join<Machine>(' ', all)} --cluster-delay 5s --cluster-no-spares"));
         foreach (Machine node in all) scene.Start($"manage {node} run");
         AwaitStatus(scene, all[0], "Idle");
+    }
+
+    // No move of slots ends until the result is called.
+    private static Action StallMoves(ImportScene scene)
+    {
+        Connection[] holders = [.. scene.Nodes[..3].Select(static it => Connection.Open(it.Endpoint))];
+        Assert.All(holders, static it => Assert.Equal("OK", it.Call("CLUSTER", "TRANSACTIONS", "HOLD", "600000").Text));
+        return () => Array.ForEach(holders, static it => it.Dispose());
     }
 
     private static void Join(ImportScene scene, Machine member)
