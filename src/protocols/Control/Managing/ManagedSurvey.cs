@@ -12,8 +12,8 @@ internal sealed class ManagedSurvey
     {
         (Goal, _membership) = (goal, membership);
         HashSet<string> arriving = [.. Outsiders.Select(static node => node.Id)];
-        Silent = [.. Cluster.Nodes.SelectMany(static node => node.Views).Where(view => !Cluster.Responds(view.Id))
-            .OrderBy(view => goal.MachineOf(view) is null).DistinctBy(static view => view.Id).Where(view => !arriving.Contains(view.Id))];
+        Silent = [.. Membership.BestViews(Cluster.Nodes, view => goal.MachineOf(view) is not null)
+            .Where(view => !Cluster.Responds(view.Id) && !arriving.Contains(view.Id))];
         IsAccountedFor = goal.Machines.Where(static machine => machine.State == MachineState.Active)
             .SelectMany(static machine => machine.Addresses).All(address => Responds(address) || Silent.Any(view => view.IsAt(address)));
     }

@@ -25,10 +25,7 @@ public sealed class Membership
             .ThenByDescending(Coverage).FirstOrDefault();
         if (Reference is null) return;
         Members.AddRange(Listed.Where(node => node == Reference || (Knows(Reference, node) && !node.IsAlone)));
-        // A member that has only heard of a node from others does not know its name. One that has found another node at its address
-        // forgets the address.
-        foreach (NodeView view in Members.SelectMany(static node => node.Views).OrderBy(view => !addresses.Any(view.IsAt))
-            .ThenBy(static view => view.Has("noaddr")).DistinctBy(static view => view.Id))
+        foreach (NodeView view in BestViews(Members, view => addresses.Any(view.IsAt)))
         {
             if (Listed.Exists(node => node.Id == view.Id)) continue;
             if (view.Has("noaddr")) Replaced.Add(view);
@@ -89,6 +86,14 @@ public sealed class Membership
     public static bool IsConverting(ObservedNode node) => node.Info["cluster_converting"] == "1";
 
     public static bool Knows(ObservedNode node, ObservedNode other) => node.Id != other.Id && node.ViewOf(other.Id) is not null;
+
+    /// <summary>
+    /// Of each node, the view that tells most about its place. A member that has only heard of a node from others does not know its name,
+    /// and so never finds a successor there. One that has found another node at its address forgets the address.
+    /// </summary>
+    internal static IEnumerable<NodeView> BestViews(IEnumerable<ObservedNode> members, Func<NodeView, bool> isListed) =>
+        members.SelectMany(static node => node.Views).OrderBy(view => (!isListed(view), view.Hostname.Length == 0, view.Has("noaddr")))
+            .DistinctBy(static view => view.Id);
 
     /// <summary>In what the members do not agree yet about each other's roles and slots; null if they do.</summary>
     public string? Disagreement()
