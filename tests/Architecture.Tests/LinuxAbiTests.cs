@@ -75,7 +75,7 @@ public sealed class LinuxAbiTests
     private const string Differences = """
         OpenDirectory=O_DIRECTORY RenameCall=SYS_renameat2 StatusCall=SYS_newfstatat MemoryFileCall=SYS_memfd_create StatusBytes=SIZE(stat)
         StatusModeOffset=AT(stat,st_mode) EpollEventBytes=SIZE(epoll_event) EpollDataOffset=AT(epoll_event,data)
-        SetSchedulingCall=SYS_sched_setattr GetSchedulingCall=SYS_sched_getattr
+        SetSchedulingCall=SYS_sched_setattr GetSchedulingCall=SYS_sched_getattr FutexCall=SYS_futex
         """;
 
     // For each struct of LibC, its name in C and the names of its fields.

@@ -2,6 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics.CodeAnalysis;
 using System.Threading;
+using Hexad.Core;
+using Hexad.Host.Native;
 
 namespace Hexad.Host.Loop;
 
@@ -13,6 +15,9 @@ internal sealed class WorkerThread<T>
 {
     private readonly Queue<T> _queue = [];
     private readonly Thread _thread;
+
+    // Without it, the thread waits at the monitor of the queue.
+    private readonly LinuxEvent? _event = Platform.IsNative ? new() : null;
     private bool _isComplete;
 
     /// <param name="name">The name of the thread.</param>
@@ -43,32 +48,37 @@ internal sealed class WorkerThread<T>
     /// <summary>Queues an item. Without <paramref name="wakes"/>, it may wait until the next one is added.</summary>
     internal void Add(T item, bool wakes = true)
     {
-        lock (_queue)
-        {
-            _queue.Enqueue(item);
-            if (wakes) Monitor.Pulse(_queue);
-        }
+        lock (_queue) _queue.Enqueue(item);
+        if (wakes) Wake();
     }
 
     /// <summary>Lets the thread end after the items that it has.</summary>
     internal void Complete()
     {
-        lock (_queue)
-        {
-            _isComplete = true;
-            Monitor.Pulse(_queue);
-        }
+        lock (_queue) _isComplete = true;
+        Wake();
     }
 
     /// <summary>Waits until the thread has ended.</summary>
     internal void Join() => _thread.Join();
 
+    private void Wake()
+    {
+        if (_event is not null) _event.Set();
+        else lock (_queue) Monitor.Pulse(_queue);
+    }
+
     private bool TryTake([MaybeNullWhen(false)] out T item)
     {
-        lock (_queue)
+        while (true)
         {
-            while (_queue.Count == 0 && !_isComplete) Monitor.Wait(_queue);
-            return _queue.TryDequeue(out item);
+            lock (_queue)
+            {
+                if (_queue.Count > 0 || _isComplete) return _queue.TryDequeue(out item);
+                if (_event is null) Monitor.Wait(_queue);
+            }
+
+            _event?.Wait();
         }
     }
 }
