@@ -91,8 +91,6 @@ public sealed class CrossShardModule : IModule, IMemoryUser
 
     internal long RoomBytes => _runner.RoomBytes;
 
-    internal bool HasTooFewReplicas => _serving.Commit.Gate.HasTooFewReplicas;
-
     /// <summary>The number of transactions of this node's clients that have no outcome yet.</summary>
     internal int OpenCount { get; set; }
 

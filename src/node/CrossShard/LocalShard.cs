@@ -211,7 +211,8 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
     }
 
     private static bool ReportsWrites(Request request, Response response) =>
-        response.Verdict == Verdict.Yes && (request.Verb == Verb.Commit || (request.Verb == Verb.Coordinate && request.Part.Writes));
+        (response.Verdict == Verdict.Yes || response.Results.Length > 0)
+        && (request.Verb is Verb.Commit or Verb.Report || (request.Verb == Verb.Coordinate && request.Part.Writes));
 
     // Nothing can refuse a part that has been decided, but its client must not take it for replicated.
     // The response to Commit then has no results.

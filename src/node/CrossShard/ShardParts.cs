@@ -89,6 +89,9 @@ internal sealed class ShardParts
             ? own
             : Math.Max(0, _shards.IndexOf(_firstWritten!));
 
+    /// <summary>The index of the part of a primary, or -1.</summary>
+    public int IndexOf(ClusterNode? owner) => _shards.FindIndex(shard => shard.Owner == owner);
+
     /// <summary>The slot to which the requests of a part are addressed.</summary>
     public int SlotOf(int part) => _shards[part].Locks.Slot;
 
@@ -127,8 +130,8 @@ internal sealed class ShardParts
     /// <summary>The replies to the assigned calls, in their order; null if they have found no room.</summary>
     public ReadOnlyMemory<byte>[]? Merge(byte[][] results) => Merge(results, Range.All);
 
-    /// <summary>The same for some of the calls; null also if one of their shards has no result.</summary>
-    public ReadOnlyMemory<byte>[]? Merge(byte[]?[] results, Range calls)
+    /// <summary>The same for some of the calls; null if one of their shards has an empty result.</summary>
+    public ReadOnlyMemory<byte>[]? Merge(byte[][] results, Range calls)
     {
         (int first, int count) = calls.GetOffsetAndLength(_assigned.Count);
         var replies = new ReadOnlyMemory<byte>[count];
@@ -136,7 +139,7 @@ internal sealed class ShardParts
         for (int i = 0; i < _shards.Count; i++)
         {
             if (!_shards[i].RunsAnyOf(first, count)) continue;
-            if (results[i] is not { } result) return null;
+            if (results[i] is not { Length: > 0 } result) return null;
             var fields = new FieldReader(result);
             foreach (Share share in _shards[i].Shares)
             {

@@ -5,10 +5,12 @@
 //                          └─ the others ─▶ Finish ─┬─ fails before the decision, within a step ─▶ each begins by itself
 //                                                   └─ a member has its reply when its own shards have committed
 //
-// All members of a batch of writes write on this node, which coordinates. So it sees the result of each shard as that commits.
+// All members of a batch of writes write at its coordinator. If that is another node, it shows with its locks that it can commit: a shard
+// that cannot would keep the keys of all members locked. When the outcome is late, the coordinator reports which shards have committed.
 using System;
 using System.Collections.Generic;
 using Hexad.Calls;
+using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Serving;
 using Hexad.TransactionRules;
@@ -23,6 +25,7 @@ internal sealed class TransactionBatch : IClientNode
     private readonly TransactionCombiner _combiner;
     private readonly Caller _caller;
     private readonly ShardParts _parts;
+    private readonly TransactionId _id;
     private readonly Attempt _attempt;
     private readonly MonotonicMs _beganAt;
     private readonly List<Member> _skipped = [];
@@ -30,16 +33,25 @@ internal sealed class TransactionBatch : IClientNode
     // The members that have no outcome yet, each with the range of its calls among those of the parts.
     private List<(Member Member, Range Calls)> _open = [];
 
-    // The results of the parts that have committed; null before the first.
-    private byte[]?[]? _committed;
+    // Of a batch of writes.
+    private readonly ClusterNode? _coordinator;
+    private bool _awaitsReport;
 
-    public TransactionBatch(NodeState node, CallsModule calls, CrossShardModule module, TransactionCombiner combiner, List<Member> members)
+    // How long the shards have taken for their locks, without one that has also awaited a commit.
+    private long _lockMs;
+
+    public TransactionBatch(
+        NodeState node, CallsModule calls, CrossShardModule module, TransactionCombiner combiner, List<Member> members,
+        ClusterNode? coordinator)
     {
         (_node, _module, _combiner, _caller, _beganAt) = (node, module, combiner, Member.CallerOf(members), node.Now.Monotonic);
         Plan plan = Open(members);
         _parts = new ShardParts(node, calls, PartFormat.KeyLocks, plan, []);
-        _attempt = new Attempt(this, module.NewId(), waitMs: 0) { StepTimeoutMs = module.StepTimeoutMs(_parts, plan.Bytes) };
+        (_id, _coordinator) = (module.NewId(), coordinator);
+        _attempt = new Attempt(this, _id, waitMs: 0) { StepTimeoutMs = module.StepTimeoutMs(_parts, plan.Bytes) };
     }
+
+    private PartId CoordinatorsPart => new(_id, _parts.SlotOf(_parts.IndexOf(_coordinator)));
 
     public void Begin()
     {
@@ -49,15 +61,22 @@ internal sealed class TransactionBatch : IClientNode
 
     void IClientNode.Send(Request request)
     {
-        if (request.Verb == Verb.Coordinate) request = request with { Committed = results => _committed = results };
-        _module.Transport.Send(request, isFromCoordinator: false, response => _attempt.Responded(request, response), isOfBatch: true);
+        if (request.Verb == Verb.Lock && _coordinator is { IsMyself: false } && request.Id == CoordinatorsPart)
+            request = request with { AwaitsCommit = true };
+        _module.Transport.Send(request, isFromCoordinator: false, Responded, isOfBatch: true);
+
+        void Responded(Response response)
+        {
+            if (request is { Verb: Verb.Lock, AwaitsCommit: false }) _lockMs = _node.Now.Monotonic - _beganAt;
+            _attempt.Responded(request, response);
+        }
     }
 
     void IClientNode.HasRead(byte[][] results)
     {
         long networkMs = 0;
         for (int i = 0; i < _parts.Count; i++) networkMs = Math.Max(networkMs, _module.Transport.FastestStepMs(_parts.SlotOf(i)));
-        _combiner.Window.NoteLocks(Math.Max(0, _node.Now.Monotonic - _beganAt - networkMs));
+        _combiner.Window.NoteLocks(Math.Max(0, _lockMs - networkMs));
         if (_parts.IsOutdated || _parts.KeepGranted(results) is not { } lacksLock)
         {
             _attempt.GiveUp(Response.Later("its locks do not fit its keys"));
@@ -74,7 +93,7 @@ internal sealed class TransactionBatch : IClientNode
             return;
         }
 
-        _attempt.Finish(_parts.ForLocked(_caller), _parts.PreferredCoordinator);
+        _attempt.Finish(_parts.ForLocked(_caller), _parts.Writes ? _parts.IndexOf(_coordinator) : 0);
         if (_parts.Writes) _combiner.Watch(this);
     }
 
@@ -84,7 +103,7 @@ internal sealed class TransactionBatch : IClientNode
         ReadOnlyMemory<byte>[]? replies = outcome.Verdict == Verdict.Yes ? _parts.Merge(outcome.Results) : null;
         _combiner.Ended(this, hasPaid: replies is not null && _open.Count >= _skipped.Count);
         bool mayHaveWritten = _parts.Writes && outcome.Verdict is Verdict.Yes or Verdict.Unknown;
-        if (replies is null && mayHaveWritten) ReplyToCommitted();
+        if (replies is null && mayHaveWritten) ReplyToCommitted(outcome.Results);
         foreach ((Member member, Range calls) in _open)
         {
             if (replies is not null) Reply(member, replies[calls]);
@@ -101,8 +120,14 @@ internal sealed class TransactionBatch : IClientNode
     public void CheckProgress()
     {
         if (_node.Now.Monotonic - _beganAt < _attempt.StepTimeoutMs) return;
-        ReplyToCommitted();
         ReturnSkipped();
+        if (_awaitsReport) return;
+        _awaitsReport = true;
+        _module.Transport.AskForReport(_coordinator!, CoordinatorsPart, results =>
+        {
+            _awaitsReport = false;
+            ReplyToCommitted(results);
+        });
     }
 
     private Plan Open(List<Member> members)
@@ -112,9 +137,9 @@ internal sealed class TransactionBatch : IClientNode
         return Member.PlanOf(members);
     }
 
-    private void ReplyToCommitted()
+    private void ReplyToCommitted(byte[][] results)
     {
-        if (_committed is not { } results || _module.HasTooFewReplicas) return;
+        if (results.Length != _parts.Count) return;
         List<(Member, Range)> waiting = [];
         foreach ((Member member, Range calls) in _open)
         {

@@ -8,6 +8,7 @@
 // Nothing waits for others to arrive, except under overload: see BatchWindow.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Calls;
 using Hexad.Cluster;
 using Hexad.Commands;
@@ -153,10 +154,11 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
             last.Add(combination);
         }
 
+        batches = [.. batches.SelectMany(batch => batch.ByCoordinator(calls.Myself))];
         foreach (Batch batch in batches)
         {
             if (batch.WantsMembers && Window.HasTime(node.Now.Monotonic)) _waiting.AddRange(batch.Members);
-            else if (batch.Pays) new TransactionBatch(node, calls, module, this, batch.Members).Begin();
+            else if (batch.Pays) new TransactionBatch(node, calls, module, this, batch.Members, batch.Coordinator).Begin();
             else batch.Combinations.ForEach(Begin);
         }
 
@@ -164,7 +166,6 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
     }
 
     private bool FitsBatch(Combination combination) => combination.Owners.Length > 1
-        && (!combination.Kind.Writes || Array.IndexOf(combination.Owners, calls.Myself) >= 0)
         && Array.TrueForAll(combination.Owners, static owner => owner is { HasVersion06Features: true, IsMissing: false })
         && !Array.Exists(combination.Slots, module.Transport.IsSilent);
 
@@ -257,13 +258,16 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
 
     private sealed class Batch
     {
-        private readonly HashSet<ClusterNode?> _owners = [];
+        // The number of members that need each shard.
+        private readonly Dictionary<ClusterNode, int> _owners = [];
         private int _keyCount, _partCount;
         private long _bytes;
 
         public List<Combination> Combinations { get; } = [];
 
         public List<Member> Members { get; } = [];
+
+        public ClusterNode? Coordinator { get; private set; }
 
         /// <summary>Whether it saves requests. A part takes two, and in a batch of writes three.</summary>
         public bool Pays => (Members[0].Kind.Writes ? 3 : 2) * _owners.Count < 2 * _partCount;
@@ -277,8 +281,24 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
         {
             Combinations.Add(next);
             Members.AddRange(next.Members);
-            foreach (ClusterNode? owner in next.Owners) _owners.Add(owner);
+            foreach (ClusterNode? owner in next.Owners) _owners[owner!] = _owners.GetValueOrDefault(owner!) + next.Members.Count;
             (_keyCount, _partCount, _bytes) = (_keyCount + next.KeyCount, _partCount + next.Owners.Length, _bytes + next.Bytes);
+        }
+
+        /// <summary>Divides writes, so that all members of a batch need its coordinator.</summary>
+        public IEnumerable<Batch> ByCoordinator(ClusterNode myself)
+        {
+            Batch rest = this;
+            while (rest.Members is [{ Kind.Writes: true }, ..])
+            {
+                ClusterNode coordinator = rest._owners.ContainsKey(myself) ? myself : rest._owners.MaxBy(static each => each.Value).Key;
+                (Batch taken, Batch others) = (new Batch { Coordinator = coordinator }, new Batch());
+                foreach (Combination each in rest.Combinations) (Array.IndexOf(each.Owners, coordinator) >= 0 ? taken : others).Add(each);
+                yield return taken;
+                rest = others;
+            }
+
+            if (rest.Members.Count > 0) yield return rest;
         }
     }
 }

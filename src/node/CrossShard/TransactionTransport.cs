@@ -112,6 +112,10 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
         }
     }
 
+    /// <summary>Asks a coordinator for the results of the parts that have committed.</summary>
+    public void AskForReport(ClusterNode coordinator, PartId id, Action<byte[][]> done) => calls.RequestFromNode(
+        coordinator, new RpcRequest(Topic, new Request(Verb.Report, id, [])), response => done(ResponseOf(response, id.Slot).Results));
+
     /// <summary>Calls back when the owner of a slot serves it and can commit, or with the reason why it has not in time.</summary>
     public PendingRpc Probe(int slot, int timeoutMs, Action<Response> done) => calls.RequestFromSlot(
         slot, ProbeOf(slot) with { IsRepeatable = true, TimeoutMs = timeoutMs }, response => done(ResponseOf(response, slot)));

@@ -115,7 +115,7 @@ public sealed class Attempt(IClientNode node, TransactionId id, int waitMs)
         {
             bool mayHaveWritten = Step == Verb.Coordinate && request.Part.Writes && response.Verdict is Verdict.Unknown or Verdict.Yes;
             Cancel();
-            _node.Ended(mayHaveWritten ? Response.Unknown(response.Reason) : response.BeforeDecision());
+            _node.Ended(mayHaveWritten ? response with { Verdict = Verdict.Unknown } : response.BeforeDecision());
             return;
         }
 

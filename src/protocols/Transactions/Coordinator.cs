@@ -34,15 +34,22 @@ internal sealed class Coordinator(OpenParts parts, IShardData data, IShardLinks 
         part.AwaitedSlots.Remove(request.Id.Slot);
         if (response.LockTime > part.LatestLockTime) part.LatestLockTime = response.LockTime;
         if (response.Results is [var result] && part.Request is { } whole) part.Results[whole.IndexOf(request.Id.Slot)] = result;
-        if (request.Verb == Verb.Commit) part.Request?.Committed?.Invoke(part.Results);
     }
 
     /// <summary>The response for the client's node after the decision.</summary>
-    public static Response OutcomeOf(OpenPart part) =>
-        Array.IndexOf(part.Results, null) >= 0 ? Response.Unknown("the replies of a shard were lost, or it has too few replicas")
-        : part.Results.Length > 1 && part.Results.Sum(static result => (long)result!.Length) > Response.MaxResultBytes
-            ? Response.Unknown($"its replies have more than {Response.MaxResultBytes >> 20} MB")
-            : new Response(Verdict.Yes, part.Results!);
+    public static Response OutcomeOf(OpenPart part) => Array.IndexOf(part.Results, null) >= 0
+        ? new Response(Verdict.Unknown, CommittedResults(part), "the replies of a shard were lost, or it has too few replicas")
+        : AreTooLong(part.Results) ? Response.Unknown($"its replies have more than {Response.MaxResultBytes >> 20} MB")
+        : new Response(Verdict.Yes, part.Results!);
+
+    /// <summary>
+    /// The result of each part, or an empty one if that has not come. There are none before the first participant has committed, since
+    /// the coordinator's own part may not be replicated.
+    /// </summary>
+    public static byte[][] CommittedResults(OpenPart? part) =>
+        part is { Record: Decision decision } && part.AwaitedSlots.Count < decision.Others.Length && !AreTooLong(part.Results)
+            ? Array.ConvertAll(part.Results, static result => result ?? [])
+            : [];
 
     public void Begin(OpenPart part, Request request)
     {
@@ -99,6 +106,9 @@ internal sealed class Coordinator(OpenParts parts, IShardData data, IShardLinks 
         if (hasPassed) SendCommits(part, links.Send);
         else part.Due = data.Now.Monotonic + CommitAgainMs;
     }
+
+    private static bool AreTooLong(byte[]?[] results) =>
+        results.Length > 1 && results.Sum(static result => result?.LongLength ?? 0) > Response.MaxResultBytes;
 
     private void Decide(OpenPart part)
     {

@@ -11,6 +11,8 @@ public sealed class FormerCoordinator(Action<Request> send, Action<Request, Resp
 {
     private readonly Dictionary<PartId, OpenPart> _parts = [];
 
+    internal bool IsIdle => _parts.Count == 0;
+
     /// <summary>Follows <see cref="IShardLinks.AwaitReplication"/> of an earlier term.</summary>
     public void Replicated(PartId id, bool hasPassed)
     {
@@ -32,6 +34,8 @@ public sealed class FormerCoordinator(Action<Request> send, Action<Request, Resp
     {
         foreach (OpenPart part in (OpenPart[])[.. _parts.Values]) End(part);
     }
+
+    internal OpenPart? Find(PartId id) => _parts.GetValueOrDefault(id);
 
     /// <summary>Takes a decided part whose client waits. Between two rounds, there is nothing to finish.</summary>
     internal void Adopt(OpenPart part)

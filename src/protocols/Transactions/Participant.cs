@@ -8,6 +8,7 @@
 // Prepare and Coordinate take the locks themselves if no Lock has come before. No part waits for a lock that is stuck: meanwhile it would
 // keep its other keys from other transactions, here and on other shards. A lock is stuck before its lease ends, so the parts of a node
 // that hangs do not get it one after the other.
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Core;
 
@@ -22,6 +23,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     private static readonly Response Conflict = new(Verdict.Busy, [], "other transactions keep a key or its hash slot locked");
 
     private readonly Coordinator _coordinator = new(parts, data, links);
+    private readonly List<FormerCoordinator> _formerTerms = [];
 
     internal static Response NotServed { get; } = Response.Later("a hash slot is being moved, or has no primary that serves");
 
@@ -35,6 +37,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
             Withdraw(request.Id);
             links.Respond(request, Response.Yes, onceReplicated: false);
         }
+        else if (request.Verb == Verb.Report) Report(request, part);
         else if (!Serves(request.Id.Slot)) Refuse(request, NotServed);
         else if (request.Verb == Verb.Inquire) _coordinator.Inquired(request, part);
         else if (request.Verb is Verb.Commit or Verb.Abort) CommitOrAbort(request, part);
@@ -89,6 +92,8 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
             else Refuse(request, NotServed);
         }
 
+        _formerTerms.Add(former);
+        _formerTerms.RemoveAll(static term => term.IsIdle);
         parts.Reset([.. parts.Records]);
     }
 
@@ -123,6 +128,13 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
     }
 
     private bool Serves(int slot) => data.Serves(slot) || !parts.Obeys(TransactionRule.OwnSlots);
+
+    // What has committed stays so, whoever reports it.
+    private void Report(Request request, OpenPart? part)
+    {
+        foreach (FormerCoordinator term in _formerTerms) part = term.Find(request.Id) ?? part;
+        links.Respond(request, new Response(Verdict.Yes, Coordinator.CommittedResults(part)), onceReplicated: false);
+    }
 
     // A coordinator that has decided sends Commit, and wants the result.
     private void Inquired(OpenPart part, Response response)
@@ -227,7 +239,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
             parts.Remove(part);
             RespondOnceReplicated(request, response);
         }
-        else links.Respond(request, response, onceReplicated: false);
+        else links.Respond(request, response, onceReplicated: request.AwaitsCommit);
     }
 
     // Without an intent, that has been done before, or Prepare has not come yet and must not succeed under an old lock.

@@ -34,6 +34,9 @@ public enum Verb
 
     /// <summary>Say, as the coordinator, whether there is a decision.</summary>
     Inquire,
+
+    /// <summary>Send, as the coordinator, the results of the parts that have committed so far. It needs 0.6.0.</summary>
+    Report,
 }
 
 /// <summary>A message to the primary of the slot in <paramref name="Id"/>.</summary>
@@ -43,7 +46,7 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
     private const int Extended = 16, MaxMs = int.MaxValue / 8;
 
     // How it gets its locks, unless it takes all of them itself.
-    private const int Locked = 1, Skipping = 2;
+    private const int Locked = 1, Skipping = 2, SkippingAndAwaiting = 3;
 
     /// <summary>The slot of the sender's own part, if that is a shard.</summary>
     public int FromSlot { get; init; }
@@ -54,8 +57,8 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
     /// <summary>With <see cref="Verb.Lock"/>: it takes only the locks that are free, and these are its result. It needs 0.6.0.</summary>
     public bool SkipsBusyLocks { get; init; }
 
-    /// <summary>With <see cref="Verb.Coordinate"/>: gets the results so far whenever a part has committed. It is not sent.</summary>
-    public Action<byte[]?[]>? Committed { get; init; }
+    /// <summary>With <see cref="SkipsBusyLocks"/>: the response waits for the commit point, to show that the shard can commit.</summary>
+    public bool AwaitsCommit { get; init; }
 
     /// <summary>How long it may wait for its locks; 0: not at all.</summary>
     public int WaitMs { get; init => field = Math.Min(value, MaxMs); }
@@ -86,7 +89,7 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
         var fields = new FieldReader(bytes.Span);
         (int extension, int verb) = Math.DivRem(fields.Below(2 * Extended), Extended);
         (PartId id, var parts) = (PartId.Read(ref fields), new Part[fields.Slot()]);
-        (int fromSlot, int locking) = (fields.Slot(), fields.UpTo(verb == (int)Verb.Lock ? Skipping : Locked));
+        (int fromSlot, int locking) = (fields.Slot(), fields.UpTo(verb == (int)Verb.Lock ? SkippingAndAwaiting : Locked));
         (int waitMs, int stepTimeoutMs) = (fields.Below(int.MaxValue), fields.Below(int.MaxValue));
         for (int i = 0; i < parts.Length; i++)
             parts[i] = Part.Read(ref fields, bytes, extension == 0 ? PartFormat.SlotLocks : PartFormat.KeyLocks);
@@ -94,14 +97,15 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
         {
             FromSlot = fromSlot,
             IsLocked = locking == Locked,
-            SkipsBusyLocks = locking == Skipping,
+            SkipsBusyLocks = locking >= Skipping,
+            AwaitsCommit = locking == SkippingAndAwaiting,
             WaitMs = waitMs,
             StepTimeoutMs = stepTimeoutMs,
             Time = extension == 0 ? default : TransactionRecord.ReadTime(ref fields),
             Stamp = extension != 0 && fields.HasMore ? TransactionRecord.ReadStamp(ref fields) : 0,
             Sender = sender,
         };
-        if (!fields.IsComplete || request.Verb > Verb.Inquire || (request.HasParts && request.IndexOf(id.Slot) < 0)) return null;
+        if (!fields.IsComplete || request.Verb > Verb.Report || (request.HasParts && request.IndexOf(id.Slot) < 0)) return null;
         return parts.Length < 2 || parts.DistinctBy(static part => part.Slot).Count() == parts.Length ? request : null;
     }
 
@@ -112,8 +116,8 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
         foreach (Part part in Parts) capacity += part.BufferedBytes;
         bool isExtended = Parts.Length == 0 ? Time != default || Stamp != 0 : Parts[0].Format == PartFormat.KeyLocks;
         FieldWriter fields = Id.Write(new FieldWriter(capacity).Number((int)Verb + (isExtended ? Extended : 0)));
-        fields.Number(Parts.Length).Number(FromSlot).Number(IsLocked ? Locked : SkipsBusyLocks ? Skipping : 0);
-        fields.Number(WaitMs).Number(StepTimeoutMs);
+        int locking = IsLocked ? Locked : AwaitsCommit ? SkippingAndAwaiting : SkipsBusyLocks ? Skipping : 0;
+        fields.Number(Parts.Length).Number(FromSlot).Number(locking).Number(WaitMs).Number(StepTimeoutMs);
         foreach (Part part in Parts) part.Write(fields);
         if (isExtended) fields.Number(Time.Value);
         return Stamp == 0 ? fields : fields.Number(Stamp);

@@ -25,7 +25,7 @@ public enum Verdict
     /// <summary>Nothing has been done, and the client gets the reason.</summary>
     Refused,
 
-    /// <summary>The request may have been carried out.</summary>
+    /// <summary>The request may have been carried out. A coordinator adds the results of the parts that have committed.</summary>
     Unknown,
 
     /// <summary>Nothing has been done: a replica could read the part only as <see cref="PartFormat.SlotLocks"/>.</summary>

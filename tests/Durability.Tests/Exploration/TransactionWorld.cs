@@ -125,10 +125,12 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
 
     private static int HashOf(int hash, byte next) => unchecked(31 * hash + next);
 
-    // From the first response to Commit on, a batch takes each result of its coordinator for committed.
-    private bool ShowsUncommittedResult(OpenPart part) => part is { Record: Decision decision, Request: { } whole }
-        && part.Awaited.Count < decision.Others.Length && whole.Parts.Where((each, i) => each.Writes && part.Results[i] is not null)
-            .Any(each => (OwnerOf(each.Slot).Committed.Writers[each.Slot] & WriteOf((int)part.Id.Transaction.Number, each.Slot)) == 0);
+    // Report changes nothing, so it is no step: each state is checked for what its response would be.
+    private bool ShowsUncommittedResult(OpenPart part) => part.Request is { } whole
+        && HasUncommitted((int)part.Id.Transaction.Number, whole.Parts.Select(static p => p.Slot), Coordinator.CommittedResults(part));
+
+    private bool HasUncommitted(int transaction, IEnumerable<int> slots, byte[][] results) => slots.Zip(results, (slot, result) =>
+        result.Length > 0 && (WriteOf(transaction, slot) & ~OwnerOf(slot).Committed.Writers[slot]) != 0).Contains(true);
 
     private Primary OwnerOf(int slot) => _primaries.FindLast(primary => primary.Shard == _owners[slot])!;
 
@@ -407,6 +409,8 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
 
         private int[] Used => Slots('r', 'w', 'a', 'b', 'A', 'B', '_');
 
+        private int Preferred => Plan.Contains('$') ? Used.Length - 1 : 0;
+
         public int[] Slots(params char[] uses) => [.. Enumerable.Range(0, Plan.Length).Where(slot => uses.Contains(Plan[slot]))];
 
         public void Begin()
@@ -418,7 +422,8 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
             else Attempt.Lock(PartsOf(isLast: false));
         }
 
-        public void Send(Request request) => world.Send(request, Clients + index);
+        public void Send(Request request) => world.Send(
+            request with { AwaitsCommit = request.SkipsBusyLocks && Plan.Contains('$') && request.Id.Slot == Used[^1] }, Clients + index);
 
         public void HasRead(byte[][] results)
         {
@@ -430,6 +435,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         public void Ended(Response outcome)
         {
             Outcome = outcome.Verdict;
+            if (world.HasUncommitted(index, Used, outcome.Results)) world.Violation ??= "an outcome has a result that is not committed";
             if (Outcome != Verdict.Yes) return;
             TookEffect();
             Saw(outcome.Results);
@@ -459,7 +465,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
             return copy;
         }
 
-        private void Finish() => Attempt.Finish(PartsOf(isLast: true), preferred: Plan.Contains('$') ? Used.Length - 1 : 0);
+        private void Finish() => Attempt.Finish(PartsOf(isLast: true), Preferred);
 
         private void FinishGranted()
         {
@@ -472,7 +478,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
             }
 
             world._plans = [.. world._plans[..index], new string(plan), .. world._plans[(index + 1)..]];
-            Attempt.Finish(parts, preferred: 0);
+            Attempt.Finish(parts, Preferred);
         }
 
         private void Saw(byte[][] results)

@@ -17,6 +17,8 @@ public sealed class TransactionBatchTests
 
     private Statistics Statistics => _cluster[0].Node.State.Statistics;
 
+    private bool HasDecided => TransactionScene.Has(_cluster[0], Stage.Decided);
+
     [Fact]
     public void Transactions_with_different_shards_share_their_requests()
     {
@@ -107,6 +109,65 @@ public sealed class TransactionBatchTests
     }
 
     [Fact]
+    public void Writes_without_a_key_on_their_node_share_a_coordinator_that_all_of_them_need()
+    {
+        Start(replicas: 1);
+        Assert.Equal([":2", ":3", ":1"], Replies(PostAtReplica(Writes)));
+        Assert.Equal(3, _cluster[4].Node.State.Statistics.Transactions.Combined);
+    }
+
+    [Theory]
+    [InlineData(Stage.Locked, false)]
+    [InlineData(Stage.Prepared, false)]
+    [InlineData(Stage.Prepared, true)]
+    public void A_shard_that_hangs_holds_up_no_other_member_at_another_coordinator(Stage stage, bool handsOver)
+    {
+        Start(replicas: 1);
+        NetClient[] clients = PostAtReplica(Writes);
+        _cluster.Until(() => stage == Stage.Locked ? TransactionScene.Has(_cluster[2], stage) : HasDecided);
+        _cluster[2].IsFrozen = true;
+        if (handsOver) _cluster.Ask(_cluster[3], "CLUSTER FAILOVER");
+        _cluster.Net.Run(200);
+        Assert.Equal([":2\r\n", "", ""], clients.Select(static client => client.Read()));
+        Assert.Equal(handsOver, _cluster[0].Node.IsReplica);
+    }
+
+    [Fact]
+    public void Another_coordinator_sends_the_replies_that_have_not_been_lost()
+    {
+        Start(replicas: 1);
+        NetClient[] clients = PostAtReplica(Writes);
+        _cluster.Until(() => TransactionScene.Has(_cluster[5], Stage.Prepared));
+        _cluster.Until(() => !TransactionScene.Has(_cluster[5], Stage.Prepared));
+        _cluster[2].Kill();
+        Assert.Equal([":2", "-UNCOMMITTED", "-UNCOMMITTED"], Replies(clients).Select(static reply => reply.Split(' ')[0]));
+    }
+
+    [Fact]
+    public void A_shard_that_cannot_commit_does_not_become_the_coordinator()
+    {
+        Start(replicas: 1);
+        _cluster.Talk(_cluster.Port(4), "MGET a b c");
+        _cluster[3].IsFrozen = true;
+        _cluster.Port().Post("SET {b}y 1");
+        string[] writes = ["DEL c b", "DEL a f g", "DEL d {b}x"];
+        Post(4, Array.ConvertAll(writes, _ => _cluster.Port(4)), writes);
+        _cluster.Net.Run(300);
+        Assert.Equal("$1\r\n3\r\n", _cluster.Blocked("GET c", node: 1).Read());
+    }
+
+    [Fact]
+    public void A_coordinator_with_too_few_replicas_reports_no_reply()
+    {
+        Start(replicas: 1);
+        NetClient[] clients = PostAtReplica(Writes);
+        _cluster.Until(() => HasDecided);
+        _cluster[2].IsFrozen = true;
+        _cluster.Ask(_cluster[0], "CONFIG SET min-replicas-to-write 2");
+        Assert.All(Replies(clients), static reply => Assert.StartsWith("-UNCOMMITTED", reply, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void An_older_node_is_in_no_batch()
     {
         Start();
@@ -180,6 +241,12 @@ public sealed class TransactionBatchTests
     }
 
     private NetClient[] Post(params string[] calls) => Post(0, Array.ConvertAll(calls, _ => _cluster.Port()), calls);
+
+    private NetClient[] PostAtReplica(string[] calls)
+    {
+        _cluster.Talk(_cluster.Port(4), "MGET a b c");
+        return Post(4, Array.ConvertAll(calls, _ => _cluster.Port(4)), calls);
+    }
 
     private NetClient[] Post(int node, NetClient[] clients, string[] calls)
     {
