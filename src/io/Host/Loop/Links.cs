@@ -267,9 +267,10 @@ internal sealed class Links : IDisposable
     }
 
     /// <summary>Sends the output of all connections with a queued flush. Only between iterations may they go to an I/O thread.</summary>
-    internal void Flush(bool isIterationOver)
+    internal void Flush(bool isIterationOver, Workers workers)
     {
         Flush(_toFlushFirst, mayOffer: false);
+        workers.StartSync();
         if (_threads is not { IsRecalling: true }) Flush(_toFlush, mayOffer: isIterationOver && _threads is not null);
         _threads?.Publish();
     }

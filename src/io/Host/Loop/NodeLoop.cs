@@ -134,7 +134,7 @@ public sealed class NodeLoop : IHost, IDisposable
         if (_depth + 1 >= MaxDepth) return;
         _depth++;
         _pumps++;
-        _links!.Flush(isIterationOver: false);
+        _links!.Flush(isIterationOver: false, _workers);
         _links.Serve(_ready[0], _now, _depth);
         _links.Wait(_ready[_depth], 0);
         ReadClocks();
@@ -142,7 +142,7 @@ public sealed class NodeLoop : IHost, IDisposable
         if (_mayHaveFinishedWork) DeliverFinishedWork();
         _links.Handle(_ready[_depth], _now, _depth);
         _node!.Tick(_now);
-        _links.Flush(isIterationOver: false);
+        _links.Flush(isIterationOver: false, _workers);
         _depth--;
     }
 
@@ -240,7 +240,7 @@ public sealed class NodeLoop : IHost, IDisposable
             _node.EndBatch(_now);
         }
 
-        _links!.Flush(isIterationOver: true);
+        _links!.Flush(isIterationOver: true, _workers);
         if (WhenPhaseChanges is null || _node.Phase == _phase) return;
         _phase = _node.Phase;
         WhenPhaseChanges(_phase);

@@ -45,7 +45,7 @@ internal sealed class WorkerThread<T>
         _thread.Start();
     }
 
-    /// <summary>Queues an item. Without <paramref name="wakes"/>, it may wait until the next one is added.</summary>
+    /// <summary>Queues an item. Without <paramref name="wakes"/>, it may wait for <see cref="Wake"/>.</summary>
     internal void Add(T item, bool wakes = true)
     {
         lock (_queue) _queue.Enqueue(item);
@@ -62,7 +62,8 @@ internal sealed class WorkerThread<T>
     /// <summary>Waits until the thread has ended.</summary>
     internal void Join() => _thread.Join();
 
-    private void Wake()
+    /// <summary>Lets the thread begin with the items that it has.</summary>
+    internal void Wake()
     {
         if (_event is not null) _event.Set();
         else lock (_queue) Monitor.Pulse(_queue);

@@ -32,6 +32,9 @@ internal sealed class Workers(
     private readonly ConcurrentQueue<Work> _done = [];
     private readonly ConcurrentQueue<Work> _computed = [];
 
+    // The thread that has got an append and its sync, and has not been woken for them.
+    private WorkerThread<Work>? _unwoken;
+
     /// <summary>The number of submitted works that have not been taken yet. Only for the thread of the loop.</summary>
     internal int Outstanding { get; private set; }
 
@@ -52,8 +55,20 @@ internal sealed class Workers(
             return true;
         }
 
-        (_threads[(int)work.Worker] ??= Start(work.Worker)).Add(work, wakes: !PrecedesSync(work));
+        WorkerThread<Work> thread = _threads[(int)work.Worker] ??= Start(work.Worker);
+        if (PrecedesSync(work)) _unwoken ??= thread;
+        thread.Add(work, wakes: thread != _unwoken);
         return false;
+    }
+
+    /// <summary>
+    /// Starts an append and its sync, once the replicas have been sent the same writes. Their way is the longer one, and the thread that
+    /// wakes may take the core of the loop.
+    /// </summary>
+    internal void StartSync()
+    {
+        _unwoken?.Wake();
+        _unwoken = null;
     }
 
     /// <summary>Returns the next finished work of any worker but <see cref="Worker.Compute"/>; false if there is none.</summary>
