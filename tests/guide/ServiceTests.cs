@@ -9,6 +9,21 @@ namespace Hexad.Guide;
 /// <summary>The commands of the Debian package's unit, without systemd.</summary>
 public sealed class ServiceTests
 {
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("machine.conf", true)]
+    [InlineData("machine.conf retired", true)]
+    [InlineData("retired", false)]
+    public void A_machine_that_has_left_its_cluster_does_not_start_as_a_single_server(string files, bool starts)
+    {
+        string folder = Directory.CreateTempSubdirectory("hexad-unit-").FullName;
+        foreach (string file in files.Split(' ', StringSplitOptions.RemoveEmptyEntries)) File.WriteAllText(Path.Combine(folder, file), "");
+        string condition = Command("ExecCondition").Replace("/var/lib/hexad/machine", folder, StringComparison.Ordinal);
+        Outcome outcome = Shell.Run("/bin/sh", ["-c", condition]);
+        Directory.Delete(folder, recursive: true);
+        Assert.Equal(starts ? 0 : 1, outcome.Code);
+    }
+
     [Fact]
     public void A_reload_makes_the_server_use_a_renewed_certificate()
     {
@@ -25,12 +40,14 @@ public sealed class ServiceTests
         (string renewed, string renewedKey) = certificates.Issue("new");
         File.Copy(renewed, certificate, overwrite: true);
         File.Copy(renewedKey, key, overwrite: true);
-        string reload = File.ReadLines(SourceTree.PathTo("packaging/debian/hexad.service"))
-            .Single(static line => line.StartsWith("ExecReload=", StringComparison.Ordinal)).Split('=', 2)[1];
+        string reload = Command("ExecReload");
         Assert.Equal(0, Shell.Run("/bin/sh", ["-c", reload.Replace("${MAINPID}", pid, StringComparison.Ordinal)]).Code);
         Patience.Until(() => server.Log.Contains("TLS certificates are reloaded"), "it has reloaded", explanation: () => server.Log);
         Assert.Matches("CN ?= ?new", Subject());
 
         string Subject() => Shell.Run("openssl", ["s_client", "-connect", $"127.0.0.1:{port + 1}"]).Output;
     }
+
+    private static string Command(string name) => File.ReadLines(SourceTree.PathTo("packaging/debian/hexad.service"))
+        .Single(line => line.StartsWith($"{name}=", StringComparison.Ordinal)).Split('=', 2)[1];
 }
