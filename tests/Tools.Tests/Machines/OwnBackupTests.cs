@@ -1,11 +1,12 @@
 using System.Linq;
+using Hexad.Client;
 using Hexad.Control;
 using Hexad.Machines;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary>When the machine b takes the backup over from a, and which readers that replaces.</summary>
+/// <summary>Where the backup may go, when the machine b takes it over from a, and which readers that replaces.</summary>
 public sealed class OwnBackupTests
 {
     private const long Wait = BackupWatch.LongestWaitMs;
@@ -13,6 +14,17 @@ public sealed class OwnBackupTests
     private readonly BackupWatch _watch = new("b");
     private BackupAssignment _present = new(4, "a", "s3://backups/my shop", "30d");
     private ClusterGoal _goal = new([new("a", ["a:1"]), new("b", ["b:1"]), new("c", ["c:1"])]);
+
+    [Theory]
+    [InlineData("/tmp")]
+    [InlineData("/var/tmp/backup")]
+    [InlineData("/run/hexad/backup")]
+    [InlineData("/dev/shm/backup")]
+    public void The_service_of_the_package_refuses_a_directory_that_a_restart_deletes(string path)
+    {
+        var machine = new MachineDirectory(MachineDirectory.PackagePath);
+        Assert.Contains("is temporary", Assert.Throws<MachineException>(() => BackupTarget.CheckFolder(machine, path)).Message);
+    }
 
     [Fact]
     public void A_silent_machine_is_replaced_after_the_wait_under_the_next_number()

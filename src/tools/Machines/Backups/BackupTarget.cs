@@ -20,6 +20,9 @@ internal static class BackupTarget
     private const string BundleVariable = "AWS_CA_BUNDLE", InstanceRole = "instance-role", PackageFolder = "/var/backups/hexad";
     private const int KeyBytes = 32;
 
+    // systemd gives the service its own /tmp, /var/tmp and /run/hexad, and deletes them whenever it stops.
+    private static readonly string[] TemporaryFolders = ["/tmp", "/var/tmp", "/run", "/var/run", "/dev"];
+
     private static readonly string[] Variables =
     [
         "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_REGION", "AWS_DEFAULT_REGION", "AWS_ENDPOINT_URL",
@@ -72,6 +75,9 @@ internal static class BackupTarget
     {
         if (IsWithin(path, machine.Root))
             throw new MachineException($"The backup must be outside {machine.Root}, since it would be lost with that directory.");
+        bool isPackaged = machine.Root == MachineDirectory.PackagePath;
+        if (isPackaged && TemporaryFolders.Any(folder => IsWithin(path, folder)))
+            throw new MachineException($"{path} is temporary, so a restart would delete the backup. Use {PackageFolder}.");
         try
         {
             if (File.Exists(path) || (Directory.Exists(path) && !new HistoryFolder(path).Exists && File.Exists($"{path}/nodes.json")))
@@ -82,8 +88,9 @@ internal static class BackupTarget
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new MachineException($"The user {Environment.UserName} cannot write to {path}: {e.Message} "
-                + $"The package's service can write below {PackageFolder}.");
+            throw new MachineException($"The user {Environment.UserName} cannot write to {path}: {e.Message}"
+                + (isPackaged ? $"\nThat user must own the directory. Outside {PackageFolder}, also add it to ReadWritePaths "
+                    + "with 'systemctl edit hexad', and restart the service. Home directories cannot be used." : ""));
         }
     }
 
