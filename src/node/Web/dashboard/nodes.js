@@ -53,7 +53,11 @@ function showNode(row, node, namesShard) {
   show(cell.lastChild, name, 'name');
 }
 
-const roleOf = node => isSpare(node) ? 'spare' : node.role;
+function roleOf(node) {
+  if (!isSpare(node)) return node.role;
+  // A primary that a failover has replaced looks like a spare until it returns.
+  return isMissing(node) ? 'no slots' : 'spare';
+}
 
 function zoneOf(node) {
   const zone = node.zone ?? node.figures.availability_zone;

@@ -149,6 +149,8 @@ exports.states = async (browser, { open, address, picture }) => {
   assert.equal(await page.locator('#repair').textContent(), 'Working: Copy <b>shard 1');
   assert.match(await page.locator('#backup').textContent(), /^Running: restorable until .*; its bucket is restorable until /);
   await picture(page, 'repair');
+  nodes[4].health = 'failed';
+  assert.match(await page.locator('#node-rows tr', { hasText: /^10.0.0.1:6380.*failed/ }).textContent(), /no slots, failed/);
   findings = [{ ...findings[0], code: 'no-primary', severity: 'fault' }];
   await page.locator('#state.quiet', { hasText: 'A shard changes its primary' }).waitFor();
   at += 5000;
