@@ -55,7 +55,7 @@ public sealed class KeySlots
     /// <summary>Whether clients must not use a key.</summary>
     public bool IsClosed(ReadOnlySpan<byte> key) => HasRivalSlot(key) || Move?.Closes(key) == true;
 
-    /// <summary>The slot of a logged write; null while the node cannot tell on which side of a barrier it lies.</summary>
+    /// <summary>The slot of a logged write; null while the node does not know on which side of a barrier it lies.</summary>
     public SlotIndex? OfLogged(ReadOnlySpan<byte> key, long stamp) =>
         History.At(stamp)?.SlotOf(key) ?? (AwaitsBarrier && HasRivalSlot(key) ? null : Of(key));
 

@@ -70,7 +70,7 @@ internal sealed class FormerClients(NodeState node, ServingModule serving)
     private bool IsOperator(Session session) => session.LastCommand is not { } last || (last.Flags & Flags.Admin) != 0
         || _tools.Contains(session) || (_round > 0 && node.Now.Monotonic - session.CreatedAt < GraceMs);
 
-    // On the port, a blocking call counts as under way for a while.
+    // On the port, a blocking call counts as under way at first.
     private static bool MayGetReply(Session session) => session.IsAnswering && (session.LastCommand?.Flags & Flags.Blocking) is 0 or null;
 
     // A cluster client knows only the nodes of this side. The sentinels of a single shard name the ordinary port.

@@ -96,7 +96,7 @@ public sealed class ChangePage<T>(PageRequest request, bool isSingleShard, Chang
         return _changes;
     }
 
-    /// <summary>Of a finished page: how many changes of its last stamp follow it, up to a limit, and the position of the last.</summary>
+    /// <summary>Of a finished page: the number of later changes with its last stamp, up to a limit, and the last position.</summary>
     public (int Count, ChangePosition End) RestOfStamp(int maxCount)
     {
         int count = 0;

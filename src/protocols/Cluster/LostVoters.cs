@@ -39,7 +39,7 @@ internal sealed class LostVoters(ClusterState state)
 
     /// <summary>
     /// Whether the list has no majority without the lost voters, and all others have replied since, so that none has a newer list. Asks
-    /// those who have not.
+    /// the nodes that have not.
     /// </summary>
     public bool ConfirmLostMajority()
     {

@@ -55,7 +55,7 @@ public sealed class KeyRing
     /// <summary>The key of one object.</summary>
     internal byte[] ObjectKey(string id, ReadOnlySpan<byte> salt) => Derive(_keys[id], salt, "object"u8);
 
-    /// <summary>A hash that can stand in a name, since it tells nothing without the key.</summary>
+    /// <summary>A hash that can be part of a name, since it reveals nothing without the key.</summary>
     internal string HashOf(string id, ReadOnlySpan<byte> bytes) =>
         Convert.ToHexStringLower(HMACSHA256.HashData(Derive(_keys[id], [], "name"u8), bytes), 0, IdBytes);
 

@@ -97,7 +97,7 @@ public sealed class RequestListener : IDisposable
         catch (Exception e) when (e is SocketException or ObjectDisposedException or ConnectionException or ProtocolException
             or TlsException)
         {
-            // The client has left, or speaks another protocol, so nobody is there to be told.
+            // The client has left, or speaks another protocol, so it cannot get a reply.
             client.Dispose();
         }
         finally

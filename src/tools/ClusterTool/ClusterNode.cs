@@ -468,7 +468,7 @@ public sealed class ClusterNode : IDisposable
         else ReportLoss(fault);
     }
 
-    // The primary of a durable shard that has stopped counts its keys only for those who accept old data.
+    // The primary of a durable shard that has stopped counts its keys only for clients that accept old data.
     private static bool NeedsReadOnly(Reply reply) => reply.IsError && reply.StartsWith("CLUSTERDOWN "u8);
 
     private long Count(params string[] command)

@@ -69,9 +69,9 @@ public sealed class FactsCommands(ClusterRequest request, ClusterLog log)
         return null;
     }
 
-    private int Send(ClusterNode node, string[] words, string text, string? question, string result)
+    private int Send(ClusterNode node, string[] arguments, string text, string? question, string result)
     {
-        var step = new PlanStep(request.Command, text, () => node.Do(words)) { Facts = [("node", node.Address), ("id", node.Id)] };
+        var step = new PlanStep(request.Command, text, () => node.Do(arguments)) { Facts = [("node", node.Address), ("id", node.Id)] };
         int exitCode = new PlanRun(request, log).Run(new Plan([step]) { Question = question });
         if (exitCode == 0 && !request.DryRun) log.Good($"[OK] {result}");
         return exitCode;

@@ -19,7 +19,7 @@ internal sealed record Flag(string Name, string Value, string Help)
 }
 
 /// <summary>A command such as <c>hexad init</c>. Each takes <c>--dir</c> and <c>--help</c>, and at most one argument.</summary>
-/// <param name="Name">The word after <c>hexad</c>.</param>
+/// <param name="Name">The argument after <c>hexad</c>.</param>
 /// <param name="Argument">Its argument in the help; empty if it takes none.</param>
 /// <param name="Summary">What it does.</param>
 /// <param name="Flags">Its other options.</param>
@@ -35,7 +35,7 @@ internal sealed record MachineCommand(string Name, string Argument, string Summa
     {
         try
         {
-            if (!arguments.Any(static word => word is "--help" or "-h")) return Body(new CommandLine(this, arguments, console));
+            if (!arguments.Any(static it => it is "--help" or "-h")) return Body(new CommandLine(this, arguments, console));
             console.WriteLine($"Usage: hexad {$"{Name} {Argument}".TrimEnd()} [option]…\n\n{Summary}\n");
             foreach (Flag flag in AllFlags) console.WriteLine($"  {$"{flag.Name} {flag.Value}",-25} {flag.Help}");
             return 0;
@@ -136,8 +136,8 @@ internal sealed class CommandLine
         : throw new MachineException($"{flag} needs a duration such as 30s, 10m or 2h, not '{text}'.");
 
     /// <summary>Another command for the same directory, as the operator has to type it.</summary>
-    public string Typed(string words) =>
-        $"{Invocation.Command} {words}" + (Value("--dir") is { } folder ? $" --dir {Invocation.Word(folder)}" : "");
+    public string Typed(string arguments) =>
+        $"{Invocation.Command} {arguments}" + (Value("--dir") is { } folder ? $" --dir {Invocation.Word(folder)}" : "");
 
     /// <summary>Prints a line at once.</summary>
     public void Print(string line)

@@ -124,7 +124,7 @@ internal sealed class ForwardedCall
         Stage = stage;
     }
 
-    /// <summary>Puts the source of its script into its request. Returns by how many bytes that has grown.</summary>
+    /// <summary>Puts the source of its script into its request. Returns the number of bytes by which that has grown.</summary>
     public int IncludeScript()
     {
         if (Script is not { } script) return 0;

@@ -16,7 +16,7 @@ public enum InfoMerge
     /// <summary>The greatest value; of a flag, whether any has it.</summary>
     Greatest,
 
-    /// <summary>"ok" only if all say so, and their replicas too.</summary>
+    /// <summary>"ok" only if all report that, and their replicas too.</summary>
     Status,
 
     /// <summary>A sum in which 0 means no limit.</summary>

@@ -158,5 +158,5 @@ internal sealed class ExecOrder
 
     private ExecRole RoleOf(int index) => _port.Roles.Of(_calls[index].Row);
 
-    private bool HasArgument(int index, string word) => TextsOf(index, 2).Contains(word, StringComparer.OrdinalIgnoreCase);
+    private bool HasArgument(int index, string text) => TextsOf(index, 2).Contains(text, StringComparer.OrdinalIgnoreCase);
 }

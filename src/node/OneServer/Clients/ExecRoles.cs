@@ -3,7 +3,7 @@ using Hexad.Serving;
 
 namespace Hexad.OneServer;
 
-/// <summary>What a command means for the other calls of its transaction, where its traits do not tell.</summary>
+/// <summary>What a command means for the other calls of its transaction, where its traits do not show that.</summary>
 internal enum ExecRole : byte
 {
     None,

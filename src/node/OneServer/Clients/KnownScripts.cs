@@ -17,7 +17,7 @@ internal sealed class KnownScripts(ServingModule serving, Scripts scripts, Cross
     private readonly byte[] _eval = serving.State.Names.Configured("eval"u8).ToArray();
     private readonly byte[] _evalReadOnly = serving.State.Names.Configured("eval_ro"u8).ToArray();
 
-    /// <summary>Adds a script to this node's cache, as EVAL does. If it does not compile, the owner says so.</summary>
+    /// <summary>Adds a script to this node's cache, as EVAL does. If it does not compile, the owner replies with the error.</summary>
     public void Keep(ReadOnlySpan<byte> source)
     {
         if (scripts.Load(source, isLoaded: false, out Script? loaded) is null) scripts.Cache.Use(loaded!);

@@ -20,7 +20,7 @@ internal sealed class LogNames(NodeState node)
 {
     public static ReadOnlySpan<byte> EmptyNote => "#NAMES:\r\n"u8;
 
-    /// <summary>Those of the commands that are being read; null if the file does not tell.</summary>
+    /// <summary>Those of the commands that are being read; null if the file does not name them.</summary>
     public (CommandRow Row, byte[] Name)[]? Present { get; set; }
 
     private static ReadOnlySpan<byte> Prefix => EmptyNote[..^2];

@@ -3,7 +3,7 @@ using System.Linq;
 
 namespace Hexad.Control;
 
-/// <summary>What <c>check</c>, <c>doctor</c> and <c>recover</c> all say about a node, in the same words.</summary>
+/// <summary>What <c>check</c>, <c>doctor</c> and <c>recover</c> all report about a node, in the same words.</summary>
 public static class NodeFindings
 {
     /// <summary>Whether an error is that of a node whose script has run for longer than <c>busy-reply-threshold</c>.</summary>

@@ -19,7 +19,7 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
     /// <summary>The number of durable shards.</summary>
     public int Count => _shards.Count;
 
-    /// <summary>How many of them have their data on a single node.</summary>
+    /// <summary>The number of them that have their data on a single node.</summary>
     public int WithOneCopy => _shards.Count(static shard => shard.Status.Warnings.Contains("one-copy"));
 
     /// <summary>A line for each shard.</summary>

@@ -4,7 +4,7 @@ using System.Linq;
 
 namespace Hexad.Control;
 
-/// <summary>What stands in the way of a change of roles. Each node is an element of the reply to CLUSTER STANDBY NODES.</summary>
+/// <summary>What prevents a change of roles. Each node is an element of the reply to CLUSTER STANDBY NODES.</summary>
 public static class SideFindings
 {
     /// <summary>The nodes that do not answer, or are too old for the checks; null if there are none.</summary>

@@ -6,7 +6,7 @@ public static class SourceFindings
     // A standby asks several times a second, and the source's nodes exchange what they know each second.
     private const long SilenceMs = 10_000;
 
-    /// <summary>What is wrong with the standby of a source, as far as that can tell; null if nothing is.</summary>
+    /// <summary>What is wrong with the standby of a source, as far as the source knows; null if nothing is.</summary>
     public static Finding? Trouble(InfoFields changes, CommandText commands)
     {
         long idleMs = changes.Number("changes_standby_idle_ms") ?? 0, lagMs = changes.Number("changes_standby_lag_ms") ?? 0;

@@ -21,7 +21,7 @@ public enum Absence
 }
 
 /// <summary>
-/// One observation of a cluster: the nodes that respond, and what they say about those that do not. Findings and plans are functions of it.
+/// One observation of a cluster: the nodes that respond, and what they report about the others. Findings and plans are functions of it.
 /// </summary>
 public sealed class ObservedCluster
 {

@@ -131,7 +131,7 @@ public sealed record ObservedNode
     public bool LogsChanges => Info["changes_enabled"] == "1";
 
     /// <summary>
-    /// How well its data is known. A release that does not say so reports term 0 for data that it cannot place, and outside the in-sync
+    /// How well its data is known. A release that lacks this field reports term 0 for data that it cannot place, and outside the in-sync
     /// set, its term may be one from before the last takeover.
     /// </summary>
     public DataPlace Place => Durability! switch

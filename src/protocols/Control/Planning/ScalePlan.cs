@@ -47,7 +47,7 @@ public sealed class ScalePlan
     /// <summary>Whether an exchange is left out if a shard would miss a copy meanwhile, as it does without a spare.</summary>
     public bool KeepsCopies { get; init; }
 
-    /// <summary>How many more nodes the shards need. <see cref="Next"/> requires that none is missing.</summary>
+    /// <summary>The number of nodes that the shards lack. <see cref="Next"/> requires that none is missing.</summary>
     public int MissingNodes => Math.Max(0, (_shardCount * _shardSize) - _staying.Copies.Count);
 
     /// <summary>The primaries of the shards that lack a copy, the smallest shard first.</summary>

@@ -12,7 +12,7 @@ namespace Hexad.Control;
 /// <param name="Reshapes">Whether shrink does the work of scale although no node has to leave.</param>
 /// <param name="AllowsEviction">Whether slots move to a node that has to evict keys for them.</param>
 /// <param name="AcceptsGap">See <see cref="Removal.AcceptsGap"/>.</param>
-/// <param name="SpareCount">How many of the nodes get no data.</param>
+/// <param name="SpareCount">The number of nodes that get no data.</param>
 public sealed record ScaleGoal(
     int? Replicas, bool RemovesUnlisted, int PatienceSeconds, bool IsDurable = false, string? Require = null, string? When = null,
     int UptimeSeconds = 0, int? NodesBeforeUpdate = null, bool Reshapes = false, bool AllowsEviction = false, bool AcceptsGap = false,

@@ -68,7 +68,7 @@ public static class StandbySteps
     public static Step Fence(string side, StandbyStatus status, string via) =>
         new("fence", $"Let {status.Source} refuse writes, as soon as {side} reaches it", For(side, ["FENCE", .. HostAndPort(via)]));
 
-    private static Order For(string side, params string[] words) => new(side, words) { Kind = OrderKind.Standby };
+    private static Order For(string side, params string[] arguments) => new(side, arguments) { Kind = OrderKind.Standby };
 
     private static string[] HostAndPort(string address) =>
         address.LastIndexOf(':') is >= 0 and var colon ? [address[..colon].Trim('[', ']'), address[(colon + 1)..]] : [address, ""];

@@ -31,7 +31,7 @@ internal sealed class ScratchServer : IDisposable
 
     public ClusterNode Node { get; }
 
-    public Reply Call(string words, params byte[][] rest) => Run([new SourceCommand(0, [.. SourceCommand.Words(words), .. rest])])[0];
+    public Reply Call(string text, params byte[][] rest) => Run([new SourceCommand(0, [.. SourceCommand.Words(text), .. rest])])[0];
 
     /// <summary>Runs commands in one pipeline. None may fail.</summary>
     public List<Reply> Run(IEnumerable<SourceCommand> commands)

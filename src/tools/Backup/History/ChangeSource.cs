@@ -86,7 +86,7 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     public ChangePosition? Read(long era, string after, int blockMs, List<SavedChange> changes, bool hasEnded = false)
     {
         string stream = $"__changes__:{era}{(BackupName is null ? "" : ":arguments")}{(hasEnded ? ":ended" : "")}";
-        Reply reply = new ChangeStream(stream, words => Request(words)).Read(after, blockMs);
+        Reply reply = new ChangeStream(stream, arguments => Request(arguments)).Read(after, blockMs);
         // While the log is off, release 0.5.0 takes the name for that of a key which does not exist. Nor does +xchanges count then.
         bool mayBeOff = reply.IsError ? reply.Text.Split(' ')[0] is "MOVED" or "ERR" or "NOPERM" : reply.Elements.Count == 0;
         if (mayBeOff && AskForEra() > era) throw new StreamRefusal("CHANGESLOST The stream of changes has a new name");
@@ -101,7 +101,7 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
         return position;
     }
 
-    /// <summary>The nodes that this one knows, or knew a moment ago.</summary>
+    /// <summary>The nodes that this one knows, or knew recently.</summary>
     public IReadOnlyList<ClusterMember> AskForMembers(int maxAgeMs = MembersMs)
     {
         Connection connection = Connect();

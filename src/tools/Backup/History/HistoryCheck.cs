@@ -6,7 +6,7 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
 
-/// <summary>backup-check for a continuous backup: checks each snapshot and each change, and says which times they cover.</summary>
+/// <summary>backup-check for a continuous backup: checks each snapshot and each change, and prints which times they cover.</summary>
 public sealed class HistoryCheck(ClusterRequest request, HistoryFolder history, ClusterLog log)
 {
     /// <summary>Returns the exit code.</summary>

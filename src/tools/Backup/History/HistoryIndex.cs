@@ -3,7 +3,7 @@
 //   hexad-history 2
 //   id HEX                                       names this directory in the cluster's list of readers
 //   max-age MILLISECONDS                         how much history is kept
-//   min-snapshots COUNT                          and how many snapshots at least
+//   min-snapshots COUNT                          and the least number of snapshots
 //   span ERA POSITION SEGMENT LENGTH             an unbroken run of changes, and where it ends
 //   cluster IDENTITY LINEAGE...                  whose data its last snapshot is
 //   node ID HOST:PORT [PRIMARY]                  each member, for the last span

@@ -11,7 +11,7 @@ using Hexad.Wire.Bus;
 
 namespace Hexad.Backup;
 
-/// <summary>Finds the stamp that <c>until</c> or <c>before-flush</c> means, and says what it has understood.</summary>
+/// <summary>Finds the stamp that <c>until</c> or <c>before-flush</c> means, and prints what it has understood.</summary>
 internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, HistoryFolder history, Endpoint cluster)
 {
     private const int ListedFlushCount = 10, ComparedFlushCount = 3;

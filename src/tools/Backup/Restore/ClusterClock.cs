@@ -3,7 +3,7 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
 
-/// <summary>Says whether a deadline has passed for a cluster, whatever the clock of this machine says.</summary>
+/// <summary>Decides whether a deadline has passed for a cluster, whatever the clock of this machine shows.</summary>
 internal sealed class ClusterClock(ClusterNode node)
 {
     // The node has read its clock before this machine, so the estimate is never ahead.

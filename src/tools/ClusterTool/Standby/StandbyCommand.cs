@@ -15,7 +15,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
 {
     private const int LookEveryMs = 100;
 
-    // Whether a side of version 0.5.0 has been told to accept writes, so that it can be emptied.
+    // Whether a side of version 0.5.0 has been made writable, so that it can be emptied.
     private bool _hasOpened;
 
     /// <summary>
@@ -63,7 +63,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         bool canForce = nodes.Length > 0 && !Array.Exists(nodes, static it => it["state"] == "older");
         if (Prepare(map, side, status, described, source, canForce) is not { } plan) return 1;
         bool isOpen = plan.Steps is [.., var last] ? last is PlanStep : status.IsWritable;
-        // Keys that clients write until the last moment are deleted too.
+        // Keys that clients write meanwhile are deleted too.
         string[] how = request.Replace && canForce && isOpen ? ["FORCE"] : [];
         List<Step> steps =
         [

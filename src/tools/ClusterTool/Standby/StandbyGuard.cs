@@ -14,7 +14,7 @@ public static class StandbyGuard
 
     public static bool RefusesWrites(ClusterNode node) => StateOf(node) is not (StandbyState.None or StandbyState.Promoted);
 
-    /// <summary>Whether <c>INFO standby facts</c> comes from a standby. A spare tells that only among the facts.</summary>
+    /// <summary>Whether <c>INFO standby facts</c> comes from a standby. A spare reports that only among the facts.</summary>
     public static bool IsStandby(string info) =>
         (InfoText.Field(info, "facts_role") ?? InfoText.Field(info, "standby_state")) is "copying" or "following" or "stopped";
 

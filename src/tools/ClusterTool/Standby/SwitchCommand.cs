@@ -116,19 +116,19 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
 
     private bool Perform(Order order, SwitchStage stage, Side from, Side to, Endpoint via)
     {
-        string[] words = [.. order.Arguments];
-        if (words[^1] == StandbySteps.LastStamp) words[^1] = $"{_stamp}";
-        if (words is ["SEAL", ..] && stage == SwitchStage.Begin)
+        string[] arguments = [.. order.Arguments];
+        if (arguments[^1] == StandbySteps.LastStamp) arguments[^1] = $"{_stamp}";
+        if (arguments is ["SEAL", ..] && stage == SwitchStage.Begin)
         {
             // The question may have waited for long.
             if (!request.Yes && !(from.Status() is not null && to.Status() is not null && IsReady(from, to, via))) return false;
             _sealedAt = Ambient.Timestamp;
         }
 
-        if (words is ["FOLLOW", .., "AFTER", _] && !new LastReaders(from, request, log).Await()) return false;
-        if (!(order.Address == $"{from}" ? from : to).Order(out Reply reply, words)) return false;
-        if (words is ["SEAL" or "PROMOTE", ..]) _stamp = reply.Integer;
-        if (words is ["PROMOTE", ..] && _sealedAt is { } at)
+        if (arguments is ["FOLLOW", .., "AFTER", _] && !new LastReaders(from, request, log).Await()) return false;
+        if (!(order.Address == $"{from}" ? from : to).Order(out Reply reply, arguments)) return false;
+        if (arguments is ["SEAL" or "PROMOTE", ..]) _stamp = reply.Integer;
+        if (arguments is ["PROMOTE", ..] && _sealedAt is { } at)
             log.Line($"Writes have paused for {StandbyText.Seconds((long)Ambient.Elapsed(at).TotalMilliseconds)}.");
         return true;
     }

@@ -70,7 +70,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
         }
     }
 
-    // A tool that asks whether the service runs holds the lock for a moment.
+    // A tool that asks whether the service runs holds the lock briefly.
     private FileStream Lock()
     {
         for (int attempt = 0; attempt < LockAttempts; attempt++, Ambient.Sleep(10))

@@ -182,11 +182,11 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
     private void SendRequest(string[] request, int maxReplyBytes) =>
         SendCommand(["XCHANGES", "LINK", $"{LinkProtocol.Version}", .. request], maxReplyBytes);
 
-    private void SendCommand(string[] words, int maxReplyBytes)
+    private void SendCommand(string[] arguments, int maxReplyBytes)
     {
         var command = new CommandEncoder();
-        command.Begin(words.Length);
-        foreach (string word in words) command.Add(Encoding.Latin1.GetBytes(word));
+        command.Begin(arguments.Length);
+        foreach (string argument in arguments) command.Add(Encoding.Latin1.GetBytes(argument));
         Send(command, maxReplyBytes);
     }
 

@@ -30,7 +30,7 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
     /// <summary>The name under which the source lists this reader: the same for all primaries of a standby, and without spaces.</summary>
     public string Name { get; init; } = "hexad-standby";
 
-    /// <summary>Whether the next pulls say that the standby can follow a change of the key groups.</summary>
+    /// <summary>Whether the next pulls report that the standby can follow a change of the key groups.</summary>
     public bool FollowsBarriers { get; set; }
 
     /// <summary>The source that may answer pulls and copies.</summary>
