@@ -30,24 +30,24 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
     public int Run()
     {
         if (ArgumentFault() is { } fault) return log.Fail(fault);
-        using var turn = new ScaleLock(_endpoints, request);
+        using var scaleLock = new ScaleLock(_endpoints, request);
         for (Decision? decision = null; ;)
         {
-            turn.Acquire();
+            scaleLock.Acquire();
             using var round = new ScaleRound(_endpoints, request, log, measuresSlots: decision is NeedsSlotBytes);
             Membership survey = round.Membership;
             // A run whose arguments do not fit must not displace an earlier one.
-            decision = _reconciler.Next(survey, Ambient.NowMs, _reconciler.Unfit(survey) ?? turn.Precedence(round));
+            decision = _reconciler.Next(survey, Ambient.NowMs, _reconciler.CheckRequirements(survey) ?? scaleLock.Precedence(round));
             if (_reconciler.Target is { } target) NoteOnce($"*** Goal: {target}");
-            if (decision is Step && turn.IsUnavailable)
+            if (decision is Step && scaleLock.IsUnavailable)
                 NoteOnce("*** Without CLIENT SETNAME and CLIENT LIST, this run has no lock. Start no other run until it has ended.");
-            if (decision is Step step && (turn.Doubt ?? Take(step, round)) is { } failure)
+            if (decision is Step step && (scaleLock.Doubt ?? Take(step, round)) is { } failure)
                 decision = _reconciler.Next(survey, Ambient.NowMs, failure);
             switch (decision)
             {
                 case Step when request.DryRun: return 0;
                 case Step: _reconciler.ProgressMs = Ambient.NowMs; break;
-                case Wait wait: Pause(wait, turn); break;
+                case Wait wait: Pause(wait, scaleLock); break;
                 case Done: return Finish(decision.Text, round);
                 case Refused: return log.Fail(decision.Text);
             }
@@ -120,11 +120,11 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
         return map is not null && slots.Select(static slot => CNumber.Int32(slot)).All(new SlotFixer(map, log, For("fix")).CloseSlot);
     }
 
-    private void Pause(Wait wait, ScaleLock turn)
+    private void Pause(Wait wait, ScaleLock scaleLock)
     {
         NoteOnce($"*** Waiting: {wait.Text}");
         // Another run may be there to mend what this one cannot.
-        if (wait.Reason is WaitReason.SilentNode or WaitReason.Update or WaitReason.Voters or WaitReason.OtherRun) turn.Dispose();
+        if (wait.Reason is WaitReason.SilentNode or WaitReason.Update or WaitReason.Voters or WaitReason.OtherRun) scaleLock.Dispose();
         Ambient.Sleep(wait.Reason == WaitReason.FailedStep ? LongestPauseMs
             : (int)Math.Clamp((Ambient.NowMs - _reconciler.ProgressMs) / 4, ShortestPauseMs, LongestPauseMs));
     }

@@ -9,14 +9,14 @@ namespace Hexad.ClusterTool;
 
 /// <summary>
 /// Keeps two runs of <c>scale</c> and <c>shrink</c> from undoing each other's steps. The lock is a named connection to the first node, so
-/// it ends with the run that holds it. Of several runs, the latest one decides the shape (<see cref="ScaleOrder"/>).
+/// it ends with the run that holds it. Of several runs, the latest one decides the shape (<see cref="RequestedShape"/>).
 /// </summary>
 internal sealed class ScaleLock(IReadOnlyList<Endpoint> listed, ClusterRequest request) : IDisposable
 {
     private const string Name = "hexad-scale";
 
     private ClusterNode? _holder;
-    private ScaleOrder? _order;
+    private RequestedShape? _shape;
     private string _fault = "";
 
     /// <summary>Whether the user or the node lacks the commands of the lock. Then only the orders keep runs apart.</summary>
@@ -38,18 +38,18 @@ internal sealed class ScaleLock(IReadOnlyList<Endpoint> listed, ClusterRequest r
             || clients.Text.Split('\n').Count(static line => line.Contains($" name={Name} ", StringComparison.Ordinal)) > 1) Dispose();
     }
 
-    /// <summary>Leaves the order of this run on the nodes, or gives way to another run; null if this one may go on.</summary>
+    /// <summary>Leaves the shape of this run on the nodes, or gives way to another run; null if this one may go on.</summary>
     public Decision? Precedence(ScaleRound round)
     {
         List<ObservedNode> nodes = round.Membership.Listed;
-        ScaleOrder? latest = ScaleOrder.Latest(nodes);
+        RequestedShape? latest = RequestedShape.Latest(nodes);
         if (request.Follow && latest is not null && (latest.NodeCount, latest.Replicas) != (listed.Count, request.Replicas))
-            return new Wait(WaitReason.OtherRun, $"the latest run of scale or shrink has asked for {latest.Shape}");
+            return new Wait(WaitReason.OtherRun, $"the latest run of scale or shrink has asked for {latest.Text}");
         if (!request.Follow && nodes.Count > 0)
         {
-            ScaleOrder order = _order ??= new ScaleOrder((latest?.Number ?? 0) + 1, listed.Count, request.Replicas);
-            if (latest?.IsLaterThan(order) == true) return new Refused($"A later run of scale or shrink has asked for {latest.Shape}.");
-            if (!request.DryRun && nodes.Find(node => !order.Leave(round.To(node.Id))) is { } deaf)
+            RequestedShape shape = _shape ??= new RequestedShape((latest?.Number ?? 0) + 1, listed.Count, request.Replicas);
+            if (latest?.IsLaterThan(shape) == true) return new Refused($"A later run of scale or shrink has asked for {latest.Text}.");
+            if (!request.DryRun && nodes.Find(node => !shape.Leave(round.To(node.Id))) is { } deaf)
                 return new Wait(WaitReason.OtherRun, $"{deaf.Address} has not stored the order of this run");
         }
 

@@ -12,7 +12,7 @@ internal sealed class ScaleRound : IDisposable
     public ScaleRound(IReadOnlyList<Endpoint> endpoints, ClusterRequest request, ClusterLog log, bool measuresSlots)
     {
         string[] addresses = [.. endpoints.Select(static endpoint => $"{endpoint.Host}:{endpoint.Port}")];
-        string[] options = ["replica-priority", ScaleOrder.Option, .. NodeFit.Options,
+        string[] options = ["replica-priority", RequestedShape.Option, .. NodeFit.Options,
             .. new[] { request.When, request.Require }.OfType<string>().Select(OptionIn)];
         List<ObservedNode> nodes = [];
         // A node that cannot be loaded is a reason to wait, and no error yet.

@@ -34,7 +34,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
     /// <summary>Decides. <paramref name="obstacle"/> is the caller's own reason to wait or to end, such as a failed step.</summary>
     public Decision Next(Membership survey, long nowMs, Decision? obstacle = null)
     {
-        Decision decision = obstacle ?? Unfit(survey) ?? Judge(survey);
+        Decision decision = obstacle ?? CheckRequirements(survey) ?? Judge(survey);
         // A node that stops while it is observed seems to have the defaults of its options, no keys and no durable shard.
         if (decision is not Wait && survey.MissingAnswer is { } missing) decision = new Wait(WaitReason.MissingAnswer, missing);
         if (decision is not Wait) return decision;
@@ -46,7 +46,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
     }
 
     /// <summary>Refuses a cluster that the goal was not meant for; null if it fits.</summary>
-    public Decision? Unfit(Membership survey)
+    public Decision? CheckRequirements(Membership survey)
     {
         // Only before the first step: a primary that has given away its last slot may become a replica by itself.
         if (goal.Replicas is null && Target is null && survey.Reference is { IsSingleShard: false } member
@@ -64,11 +64,11 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
         if (survey.Silence is { } silence) return new Wait(WaitReason.SilentNode, silence);
         int replicas = goal.Replicas is null or 0 && survey.Listed[0].IsSingleShard ? survey.Size - 1 : goal.Replicas ?? 0;
         int shards = CreationPlan.MasterCount(survey.Size - goal.SpareCount, replicas);
-        if (Misfit(survey, shards) is { } misfit)
+        if (WhyListIsInvalid(survey, shards) is { } fault)
         {
             return survey.Listed.Find(static node => node.IsSingleShard && Membership.IsConverting(node)) is { } old
                 ? new Wait(WaitReason.Update, $"{survey.Listed.Count(static node => node.IsSingleShard)} nodes, such as {old.Address}, "
-                    + "have yet to restart without cluster-single-shard") : new Refused(misfit);
+                    + "have yet to restart without cluster-single-shard") : new Refused(fault);
         }
 
         Target = $"{Count(shards, "shard")} with {Count(replicas, "replica")} each";
@@ -93,7 +93,7 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
             ? new Done("No cluster was found: none of the listed nodes that respond is in one. Nothing was removed.") : null;
     }
 
-    private string? Misfit(Membership survey, int shards)
+    private string? WhyListIsInvalid(Membership survey, int shards)
     {
         if (survey.Listed.GroupBy(static node => node.Id).FirstOrDefault(static same => same.Count() > 1) is { } twice)
             return $"Node {twice.Last().Address} is specified twice.";

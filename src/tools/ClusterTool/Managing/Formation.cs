@@ -46,11 +46,11 @@ internal sealed class Formation(ClusterGoal goal, Credentials credentials, Clust
     {
         using var watch = new NodeWatch(() => credentials);
         string? missing = null;
-        return Polling.Until(() => (missing = Join(watch)) is null, JoinMs, PauseMs)
+        return Polling.Until(() => (missing = MeetSpares(watch)) is null, JoinMs, PauseMs)
             || log.Fail($"Not all nodes have joined: {missing}") == 0;
     }
 
-    private string? Join(NodeWatch watch)
+    private string? MeetSpares(NodeWatch watch)
     {
         Membership survey = watch.Survey(goal.Addresses);
         if (goal.Addresses.Except(survey.Listed.Select(static node => node.Address)).FirstOrDefault() is { } silent)

@@ -40,7 +40,7 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
     /// <summary>Null after an error.</summary>
     public StandbyStatus? Status()
     {
-        if (!Order(out Reply reply, "STATUS")) return null;
+        if (!AskStandby(out Reply reply, "STATUS")) return null;
         StandbyStatus? status = StandbyStatus.Of(name => reply.Find(name)?.Text);
         if (status is null) log.Bad($"[ERR] {endpoint} is in a state that this program does not know. Use the program of its release.");
         return status;
@@ -55,19 +55,19 @@ internal sealed class Side(Endpoint endpoint, ClusterRequest request, ClusterLog
 
     /// <summary>All its nodes, which also try an address. None from version 0.5.0, and null after an error.</summary>
     public InfoFields[]? Nodes(StandbyStatus status, Endpoint? source = null) => status.Id is null ? []
-        : Order(out Reply nodes, source is { } at ? ["NODES", at.Host, $"{at.Port}"] : ["NODES"]) ? NodesIn(nodes) : null;
+        : AskStandby(out Reply nodes, source is { } at ? ["NODES", at.Host, $"{at.Port}"] : ["NODES"]) ? NodesIn(nodes) : null;
 
     public static InfoFields[] NodesIn(Reply reply) => [.. reply.Elements.Select(static node => new InfoFields(node.Text))];
 
     /// <summary>Carries out an <see cref="OrderKind.Standby"/>.</summary>
-    public bool Perform(Order order) => Order(out _, [.. order.Arguments]);
+    public bool Perform(Order order) => AskStandby(out _, [.. order.Arguments]);
 
     /// <summary>Whether the address leads to the ordinary port of a node in a sharded cluster. A primary-port hides its cluster.</summary>
     public bool IsOrdinaryPort() => _node is { IsSingleShard: false } && _node.TryRequest(out Reply info, out _, "INFO", "cluster")
         && InfoText.Field(info.Text, "cluster_enabled") == "1";
 
     /// <summary>Sends a subcommand of CLUSTER STANDBY.</summary>
-    public bool Order(out Reply reply, params string[] words) => Ask(out reply, ["CLUSTER", "STANDBY", .. words]);
+    public bool AskStandby(out Reply reply, params string[] words) => Ask(out reply, ["CLUSTER", "STANDBY", .. words]);
 
     /// <summary>Sends a command until it has a final reply, or the patience is over.</summary>
     public bool Ask(out Reply reply, params string[] command)

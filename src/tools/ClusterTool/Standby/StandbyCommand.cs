@@ -51,7 +51,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
 
         using var side = new Side(node, request, log);
         if (side.Open() is not { } status) return 1;
-        if (!side.Order(out Reply described, "DESCRIBE", source.Host, $"{source.Port}")) return Stop("The standby cannot read its source.");
+        if (!side.AskStandby(out Reply described, "DESCRIBE", source.Host, $"{source.Port}")) return Stop("The standby cannot read its source.");
         if (side.Nodes(status, source) is not { } nodes) return 1;
         foreach (Finding finding in SideFindings.OfMembers(nodes))
         {
@@ -88,7 +88,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     /// <summary>The steps before the cluster can follow; null after a refusal, which is printed.</summary>
     private Plan? Prepare(ClusterMap map, Side side, StandbyStatus status, Reply source, Endpoint address, bool canForce)
     {
-        if (Misfit(map, source, side.Changes()) is { } misfit) return Refuse(misfit);
+        if (WhyCannotFollow(map, source, side.Changes()) is { } obstacle) return Refuse(obstacle);
         bool hasRead = status.SourceStream == source.Find("stream")?.Text;
         bool isResumed = hasRead && (status.IsStandby || status.State == StandbyState.Mixed);
         // A shard that still accepts writes may have got keys, and then refuses to follow.
@@ -139,7 +139,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     }
 
     // FOLLOW refuses these too, but only after the keys are gone.
-    private string? Misfit(ClusterMap map, Reply source, string? changes)
+    private string? WhyCannotFollow(ClusterMap map, Reply source, string? changes)
     {
         ClusterNode node = map.Nodes[0];
         if (map.Missing.FirstOrDefault(static view => view.Slots.Count > 0) is { } silent) return map.WhyMissing(silent, log.Commands);
@@ -162,7 +162,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     private bool Empty(ClusterMap map, Side side, StandbyStatus status)
     {
         _hasOpened = true;
-        return side.Order(out _, status.IsSealed ? "UNSEAL" : "RESET") && map.Masters.All(static master => master.Do("FLUSHALL", "ASYNC"))
+        return side.AskStandby(out _, status.IsSealed ? "UNSEAL" : "RESET") && map.Masters.All(static master => master.Do("FLUSHALL", "ASYNC"))
             && OpenKeyMove.OpenKeys(map);
     }
 
@@ -172,7 +172,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         if (side.Status() is { IsWritable: false }) return;
         bool hasLog = side.Changes() is { } changes && (InfoText.Field(changes, "changes_enabled") != "0"
             || new ChangesCommand(request with { Yes = true }, ClusterLog.Quiet()).Run(side.Endpoint, ["on"]) == 0);
-        log.Bad(hasLog && side.Order(out _, "SEAL") ? $"[ERR] {side} refuses writes, but is no standby yet. Run this command again."
+        log.Bad(hasLog && side.AskStandby(out _, "SEAL") ? $"[ERR] {side} refuses writes, but is no standby yet. Run this command again."
             : $"[ERR] {side} may still accept writes. Keep all clients away, and run this command again.");
     }
 

@@ -88,7 +88,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         if (difference.UserNames.Length > 0) return Fail(difference.UsersFinding.ToLine());
         if (difference.OptionNames.Length > 0) log.Warn($"[WARNING] {difference.OptionsFinding.Problem}");
         if (difference.IsStandbyNewer) return Fail($"{from} has an older release than {to}, so it could not be its standby. Upgrade it.");
-        if (!from.Order(out Reply described, "DESCRIBE", via.Host, $"{via.Port}"))
+        if (!from.AskStandby(out Reply described, "DESCRIBE", via.Host, $"{via.Port}"))
             return Fail($"{from} could not follow {via}. If its nodes need another address, add {log.Option("via")} HOST:PORT.");
         if (described.Find("era")?.Integer > 0) return Fail($"At {via}, the nodes of {from} reach a cluster that is no standby.");
         if (!AreNodesReady(from, to, via) || !new LastReaders(from, request, log).MayBegin()) return false;
@@ -126,7 +126,7 @@ public sealed class SwitchCommand(ClusterRequest request, ClusterLog log)
         }
 
         if (arguments is ["FOLLOW", .., "AFTER", _] && !new LastReaders(from, request, log).Await()) return false;
-        if (!(order.Address == $"{from}" ? from : to).Order(out Reply reply, arguments)) return false;
+        if (!(order.Address == $"{from}" ? from : to).AskStandby(out Reply reply, arguments)) return false;
         if (arguments is ["SEAL" or "PROMOTE", ..]) _stamp = reply.Integer;
         if (arguments is ["PROMOTE", ..] && _sealedAt is { } at)
             log.Line($"Writes have paused for {StandbyText.Seconds((long)Ambient.Elapsed(at).TotalMilliseconds)}.");
