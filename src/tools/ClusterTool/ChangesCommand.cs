@@ -20,10 +20,11 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
     {
         string action = arguments[0].ToLowerInvariant();
         if ((action, arguments.Length) is not (("on" or "off", 1) or ("purge", 2)))
-            return Refuse($"The log of changes is switched on or off, or purged before a time, not '{string.Join(' ', arguments)}'.");
+            return log.FailUsage(
+                $"The log of changes is switched on or off, or purged before a time, not '{string.Join(' ', arguments)}'.");
         long? before = action == "purge" ? TimeText.UnixMsOf(arguments[1]) : 0;
-        if (before is null) return Refuse($"'{arguments[1]}' is no time. It can be {TimeText.Forms}.");
-        if (FaultOfLimits() is { } fault) return Refuse(fault);
+        if (before is null) return log.FailUsage($"'{arguments[1]}' is no time. It can be {TimeText.Forms}.");
+        if (FaultOfLimits() is { } fault) return log.FailUsage(fault);
 
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !StandbyGuard.IsWritable(map, log)) return 1;
@@ -48,7 +49,7 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
     public int After(Func<int> command)
     {
         if (!request.LogsChanges) return command();
-        if (FaultOfLimits() is { } fault) return Refuse(fault);
+        if (FaultOfLimits() is { } fault) return log.FailUsage(fault);
         int exitCode = command();
         if (exitCode != 0 || request.DryRun) return exitCode;
         if (!Endpoint.TryParse(request.Arguments[0], out Endpoint first)) return 1;
@@ -160,12 +161,6 @@ public sealed class ChangesCommand(ClusterRequest request, ClusterLog log)
         int exitCode = new PlanRun(request, log).Run(plan);
         if (exitCode == 0 && !request.DryRun) log.Good($"[OK] {result}");
         return exitCode;
-    }
-
-    private int Refuse(string text)
-    {
-        log.Refuse($"[ERR] {text}");
-        return 1;
     }
 
     private int Stop(string text)

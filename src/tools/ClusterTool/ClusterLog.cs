@@ -78,6 +78,13 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
         return 1;
     }
 
+    /// <summary>The same for an error in its arguments, to standard error.</summary>
+    public int FailUsage(string text)
+    {
+        Refuse($"[ERR] {text}");
+        return 1;
+    }
+
     /// <summary>Prints an error about the arguments or a connection, to standard error.</summary>
     public void Refuse(string text)
     {

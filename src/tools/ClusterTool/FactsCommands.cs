@@ -14,7 +14,8 @@ public sealed class FactsCommands(ClusterRequest request, ClusterLog log)
     /// <summary>shared-settings host:port on|off. Returns the exit code.</summary>
     public int ShareSettings(Endpoint endpoint, string mode)
     {
-        if (mode.ToLowerInvariant() is not (("on" or "off") and var word)) return Refuse($"Shared settings are on or off, not '{mode}'.");
+        if (mode.ToLowerInvariant() is not (("on" or "off") and var word))
+            return log.FailUsage($"Shared settings are on or off, not '{mode}'.");
         // A shared primary-port would lead to any node, also to one that has missed the deletion of a user.
         using ClusterMap? map = ClusterMap.From(ClusterNode.Load(endpoint, log, request.Credentials), log, request.Credentials);
         if (map is null || FactsOf(map.Nodes[0]) is null) return 1;
@@ -39,7 +40,7 @@ public sealed class FactsCommands(ClusterRequest request, ClusterLog log)
     /// <summary>readers host:port [remove ID]. Returns the exit code.</summary>
     public int Readers(Endpoint endpoint, string[] arguments)
     {
-        if (arguments is not ([] or ["remove", _])) return Refuse("After the address comes nothing, or: remove ID");
+        if (arguments is not ([] or ["remove", _])) return log.FailUsage("After the address comes nothing, or: remove ID");
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || FactsOf(map.Nodes[0]) is not { } facts) return 1;
         if (arguments is [_, var id])
@@ -75,11 +76,5 @@ public sealed class FactsCommands(ClusterRequest request, ClusterLog log)
         int exitCode = new PlanRun(request, log).Run(new Plan([step]) { Question = question });
         if (exitCode == 0 && !request.DryRun) log.Good($"[OK] {result}");
         return exitCode;
-    }
-
-    private int Refuse(string text)
-    {
-        log.Refuse($"[ERR] {text}");
-        return 1;
     }
 }

@@ -27,9 +27,9 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
     public int Run(Endpoint endpoint, IReadOnlyList<string> words)
     {
         if (words is not ([] or ["add", _, ..] or ["remove", _]))
-            return Fail($"Usage: {log.Commands.Tool("key-groups HOST:PORT [add known|NAME=PREFIX,PREFIX... | remove NAME]")}");
+            return log.Fail($"Usage: {log.Commands.Tool("key-groups HOST:PORT [add known|NAME=PREFIX,PREFIX... | remove NAME]")}");
         if (request is { MoveKeys: true, DeleteKeys: true })
-            return Fail($"Choose {log.Option("move-keys")} or {log.Option("delete-keys")}.");
+            return log.Fail($"Choose {log.Option("move-keys")} or {log.Option("delete-keys")}.");
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null) return 1;
         if (words.Count > 0 || request.MoveKeys)
@@ -64,7 +64,7 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         if (request is { MoveKeys: true, DryRun: false } && StandbyGuard.StateOf(StandbyGuard.Witness(map)) == StandbyState.Following)
             return OpenKeyMove.OpenKeys(map) ? 0 : 1;
         if (!IsReady(map)) return 1;
-        if (!request.MoveKeys) return Fail(OpenKeyMove.Advice(map, log));
+        if (!request.MoveKeys) return log.Fail(OpenKeyMove.Advice(map, log));
         if (AwaitEnd(map, leastVersion: 0) is not [var state, ..]) return 1;
         _hasResumed = true;
         if (state.Groups.Equals(open.Target) || state.Groups.Equals(open.Former))
@@ -75,23 +75,24 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
     }
 
     private bool IsReady(ClusterMap map) => StandbyGuard.IsWritable(map, log) && (map.Missing.FirstOrDefault() is not { } silent
-        || Fail($"Key groups change only while all nodes are up. {map.WhyMissing(silent, log.Commands)}") == 0);
+        || log.Fail($"Key groups change only while all nodes are up. {map.WhyMissing(silent, log.Commands)}") == 0);
 
     private int Change(ClusterMap map, string verb, string argument)
     {
         bool wasChanging = _hasResumed || GroupState.Of(map.Nodes[0]) is { IsChanging: true };
         if (AwaitEnd(map, leastVersion: 0) is not [var state, ..]) return 1;
         KeyGroups? target = state.Groups.Without(argument);
-        if (verb == "add" && !state.Groups.TryAdd(argument, out target, out string? error)) return Fail($"{error}.");
+        if (verb == "add" && !state.Groups.TryAdd(argument, out target, out string? error)) return log.Fail($"{error}.");
         if (target.Equals(state.Groups))
         {
             string names = state.Groups.IsEmpty ? "none" : string.Join(", ", state.Groups.All.Select(static group => group.Name));
-            return verb == "add" || wasChanging ? 0 : Fail($"The cluster has no key group {Invocation.Word(argument)}. It has: {names}.");
+            return verb == "add" || wasChanging ? 0
+                : log.Fail($"The cluster has no key group {Invocation.Word(argument)}. It has: {names}.");
         }
 
         if (!IsReady(map)) return 1;
         if (map.Nodes.FirstOrDefault(static node => !node.Knows("CLUSTER|KEY-GROUPS")) is { } older)
-            return Fail($"{older.Address} knows no key groups. All nodes need Hexad 0.5.0 or later.");
+            return log.Fail($"{older.Address} knows no key groups. All nodes need Hexad 0.5.0 or later.");
         PlanStep change = Step(map, verb, argument, target);
         var run = new PlanRun(request, log);
         if ((request.DeleteKeys || request.MoveKeys || request.DryRun) && !map.Nodes.All(node => Send(node, "check"))) return 1;
@@ -108,7 +109,7 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         if (!keys.CanCarryOver(request)) return 1;
         if (request.DeleteKeys) return DeleteAndChange(map, keys, change, target);
         if (request.DryRun && keys.KeyCount == 0) return run.Run(new Plan([change]));
-        if (request.DryRun) Fail($"{keys.KeyCount} keys would get another slot.");
+        if (request.DryRun) log.Fail($"{keys.KeyCount} keys would get another slot.");
         AdviseMove($"key-groups {map.Nodes[0].Address} {verb} {Invocation.Word(argument)}");
         return 1;
     }
@@ -157,7 +158,7 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         (bool isAccepted, string fault) = (false, "");
         Polling.Until(() => (isAccepted = node.TryRequest(out _, out fault, ["CLUSTER", "KEY-GROUPS", .. arguments]))
             || FaultCode.Of(fault) is not FaultCode.NotNow, PatienceMs);
-        return isAccepted || Fail($"Node {node.Address}: {fault}") == 0;
+        return isAccepted || log.Fail($"Node {node.Address}: {fault}") == 0;
     }
 
     private void AdviseMove(string command)
@@ -180,11 +181,5 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         if (hasEnded && !states.Contains(null)) return [.. states.OfType<GroupState>()];
         log.Bad("[ERR] The change of the key groups has not ended. The nodes finish it when all are up; then run this command again.");
         return null;
-    }
-
-    private int Fail(string text)
-    {
-        log.Bad($"[ERR] {text}");
-        return 1;
     }
 }

@@ -36,7 +36,7 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
     /// <summary>Returns the exit code.</summary>
     public int Run(string path, List<BackupDump> dumps, bool isComplete)
     {
-        if (!isComplete) return Fail("A restore of a pattern needs a backup of all slots.");
+        if (!isComplete) return log.Fail("A restore of a pattern needs a backup of all slots.");
         if (GroupState.Of(map.Nodes[0]) is not { } cluster || !map.Masters.All(ListKeys)) return 1;
         _groups = cluster.Groups;
         ClusterRequest copying = request with { Replace = !request.OnlyMissing, Pipeline = Math.Max(request.Pipeline, ComparedAtOnce) };
@@ -59,7 +59,7 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
         int exitCode = _run.Run(new Plan(steps) { Question = question });
         if (request.DryRun) return exitCode;
         long copiedCount = import.KeyCount - import.KeptCount;
-        if (exitCode != 0) return Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}.");
+        if (exitCode != 0) return log.Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}.");
         if (evictions.Count() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
         return finish($"Restored {copiedCount} keys from {path}{(deletedCount > 0 ? $", and deleted {deletedCount}" : "")}");
     }
@@ -161,7 +161,7 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
         if (map.Observe(log) is not { } cluster) return false;
         var memory = new ShardRoom(cluster, request.AllowEviction);
         string[] lacks = [.. _addedBytes.Where(static it => it.Value > 0).Select(it => memory.Lack(it.Key.Id, it.Value)).OfType<string>()];
-        foreach (string lack in lacks) Fail($"{lack}. Nothing was changed. Raise maxmemory, or choose fewer keys.");
+        foreach (string lack in lacks) log.Fail($"{lack}. Nothing was changed. Raise maxmemory, or choose fewer keys.");
         return lacks.Length == 0;
 
         void Line(HashSet<Key> keys, string text) => log.Line($"  {keys.Count} {text}"
@@ -183,12 +183,6 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
     private bool DeleteLater() => _later.GroupBy(key => (Owner: OwnerOf(key.Bytes), key.Database)).All(static keys =>
         keys.Key.Owner.InDatabase(keys.Key.Database,
             () => keys.Key.Owner.CallAll([.. keys.Select(static key => Command("UNLINK", key.Bytes))]) is not null));
-
-    private int Fail(string text)
-    {
-        log.Bad($"[ERR] {text}");
-        return 1;
-    }
 
     private readonly record struct Key(int Database, string Name)
     {

@@ -14,7 +14,8 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
     {
         using Side side = new(promoted, request, log), old = new(former, request, log);
         if (side.Open() is not { } status) return 1;
-        if (status.State != StandbyState.Promoted) return Fail($"{side} is no promoted standby. {log.Commands.Role($"{side}", status)}");
+        if (status.State != StandbyState.Promoted)
+            return log.Fail($"{side} is no promoted standby. {log.Commands.Role($"{side}", status)}");
         if (old.Open() is not { } oldStatus || old.Changes() is not { } changes || side.Changes() is not { } own) return 1;
         // The old side may have come back by a takeover, which has ended the era.
         string? present = InfoText.Field(changes, "changes_stream");
@@ -23,7 +24,8 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
         string start = $"{status.Stamp + 1}";
         if (hasEnded && (present is null || stream.Between(start, "+", pageCount: 1).FirstOrDefault() is { IsError: true }))
         {
-            return Fail($"{old} does not have the stream {status.SourceStream}, which {side} has followed. It is another cluster, or its "
+            return log.Fail(
+                $"{old} does not have the stream {status.SourceStream}, which {side} has followed. It is another cluster, or its "
                 + $"history has been deleted. {log.Commands.Role($"{old}", oldStatus)}");
         }
 
@@ -33,7 +35,7 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
             : stream.Between(start, "+").Concat(old.Stream($"{present}:arguments").UntilNow("-"));
         foreach (Reply page in pages)
         {
-            if (page.IsError) return Fail($"The list is not complete, so {old} may have the only copy of further writes.");
+            if (page.IsError) return log.Fail($"The list is not complete, so {old} may have the only copy of further writes.");
             foreach (Reply entry in page.Elements) Print(entry);
             count += page.Elements.Count;
         }
@@ -78,11 +80,5 @@ public sealed class LostCommand(ClusterRequest request, ClusterLog log)
         if (request.Json)
             log.Report.Results.Add([("id", id), ("time", time), ("event", kind), ("db", database), ("slot", slot), ("command", command)]);
         else log.Line($"{time} {database} {command}{(slot is not null ? $" # in slot {slot}" : kind != "write" ? $" # {kind}" : "")}");
-    }
-
-    private int Fail(string text)
-    {
-        log.Bad($"[ERR] {text}");
-        return 1;
     }
 }
