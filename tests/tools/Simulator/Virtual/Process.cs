@@ -1,4 +1,3 @@
-// Long file: the simulated host is one state machine, whose parts share its queues.
 using System;
 using System.Collections.Generic;
 using System.IO;
@@ -37,10 +36,7 @@ public sealed class Process : IHost, IStation, IScheduled
     private readonly World _world;
     private readonly Queue<Input> _inputs = new();
     private readonly List<Effect> _effects = [];
-    private readonly HashSet<Link> _links = [];
-    private readonly List<Link> _order = [];
-    private readonly HashSet<Link> _forgotten = [];
-    private readonly List<LinkTag> _clients = [];
+    private readonly ProcessLinks _links;
     private readonly Occupant _occupant;
     private readonly DiskQueue _disk;
     private readonly SeededRandom _stepDice;
@@ -48,7 +44,6 @@ public sealed class Process : IHost, IStation, IScheduled
     private long _busyUntilUs;
     private long _runAtUs = long.MaxValue;
     private long _wakeAtUs = long.MaxValue;
-    private long _lastNumber;
     private int? _exitCode;
     private long _batchTicksNs;
     private long _batchAtUs;
@@ -66,6 +61,7 @@ public sealed class Process : IHost, IStation, IScheduled
         machine.Processes.Add(this);
         machine.Disk.MakeFolder(folder);
         (_disk, OldMessages) = (new DiskQueue(world, this), new OldMessages(world));
+        _links = new ProcessLinks(world, this);
         _ticksNs = world.NowUs * 1000;
         StalledAtUs = StartedAtUs = world.NowUs;
         ulong seed = world.ChanceOfProcesses.Next();
@@ -122,7 +118,7 @@ public sealed class Process : IHost, IStation, IScheduled
     public List<Listener> Listeners { get; } = [];
 
     /// <summary>All links that stand or are being opened, in the order of their making.</summary>
-    public IReadOnlyList<Link> Links => _order;
+    public IReadOnlyList<Link> Links => _links.All;
 
     /// <summary>What the watcher keeps about it.</summary>
     public object? Notes { get; set; }
@@ -176,7 +172,7 @@ public sealed class Process : IHost, IStation, IScheduled
     /// <summary>The machine lost its power.</summary>
     internal void Vanish()
     {
-        foreach (Link link in _order) (link.HostState as Socket)?.Vanish();
+        foreach (Link link in _links.All) (link.HostState as Socket)?.Vanish();
         Forget();
         _disk.PowerFailure();
         Machine.Processes.Remove(this);
@@ -190,7 +186,7 @@ public sealed class Process : IHost, IStation, IScheduled
 
     private void End(bool killed)
     {
-        foreach (Link link in _order) (link.HostState as Socket)?.Close();
+        foreach (Link link in _links.All) (link.HostState as Socket)?.Close();
         foreach (Input input in _inputs.ToArray())
             if (input.Kind == InputKind.Accept) ((Socket)input.What!).Abort();
         Forget();
@@ -206,8 +202,6 @@ public sealed class Process : IHost, IStation, IScheduled
         if (_isPumping) _world.Counters.Count(Counter.CrashesInScripts);
         State = ProcessState.Ended;
         _links.Clear();
-        _order.Clear();
-        _clients.Clear();
         _inputs.Clear();
         _effects.Clear();
         if (!_inBatch) _occupant.Free();
@@ -230,10 +224,12 @@ public sealed class Process : IHost, IStation, IScheduled
 
     void IStation.Writable(Socket socket)
     {
-        if (State != ProcessState.Ended && socket.Tag is LinkTag tag && _links.Contains(tag.Link)) Transmit(tag.Link, socket);
+        if (State != ProcessState.Ended) _links.Writable(socket);
     }
 
     void IStation.Failed(Socket socket, LinkFault fault) => Give(new Input(InputKind.Closed, socket, null, fault));
+
+    internal void Drained(Link link) => Give(new Input(InputKind.Drained, link, null, default));
 
     internal void WorkFinished(Work work) => Give(new Input(InputKind.Work, work, null, default));
 
@@ -277,9 +273,9 @@ public sealed class Process : IHost, IStation, IScheduled
             DeliverInputs();
             StepTime now = Machine.Clock;
             if (_occupant.Node.NextWake <= now.Monotonic) _occupant.Node.Tick(now);
-            NoteReplies();
+            _links.NoteReplies();
             _occupant.Node.EndBatch(now);
-            NoteReplies();
+            _links.NoteReplies();
         }
         catch (Exception thrown)
         {
@@ -325,19 +321,7 @@ public sealed class Process : IHost, IStation, IScheduled
             _world.Trace.Add(_world.NowUs);
             _world.Trace.Add(((long)Machine.Index << 8) | (long)input.Kind);
             Deliver(Machine.Clock, input);
-            NoteReplies();
-        }
-    }
-
-    /// <summary>Marks new replies with the state in which the node wrote them. They may leave much later.</summary>
-    private void NoteReplies()
-    {
-        object? mark = null;
-        foreach (LinkTag tag in _clients)
-        {
-            if (tag.Link.Output.Written <= tag.MarkedTo) continue;
-            tag.MarkedTo = tag.Link.Output.Written;
-            tag.Marks.Enqueue((tag.MarkedTo, mark ??= _occupant.NewMark()));
+            _links.NoteReplies();
         }
     }
 
@@ -350,94 +334,13 @@ public sealed class Process : IHost, IStation, IScheduled
             case InputKind.Stop: node.StopRequested(now, StopReason.Terminate); break;
             case InputKind.Work: node.WorkDone(now, (Work)input.What!); break;
             case InputKind.Listener: node.ListenerOpened(now, (Listener)input.What!, (string?)input.Extra); break;
-            case InputKind.Accept: Accept(now, (Socket)input.What!, (Listener)input.Extra!); break;
-            case InputKind.Opened: LinkOpened(now, (Socket)input.What!); break;
-            case InputKind.Readable: Read(now, (Socket)input.What!); break;
-            case InputKind.Closed: LinkClosed(now, (Socket)input.What!, input.Fault); break;
-            case InputKind.Drained: LinkDrained(now, (Link)input.What!); break;
+            case InputKind.Accept: _links.Accept(now, (Socket)input.What!, (Listener)input.Extra!); break;
+            case InputKind.Opened: _links.Opened(now, (Socket)input.What!); break;
+            case InputKind.Readable: _links.Read(now, (Socket)input.What!); break;
+            case InputKind.Closed: _links.Closed(now, (Socket)input.What!, input.Fault); break;
+            case InputKind.Drained: _links.Drained(now, (Link)input.What!); break;
             default: Invariant.Unreachable("an input of no kind"); break;
         }
-    }
-
-    private void Accept(StepTime now, Socket socket, Listener listener)
-    {
-        var link = new Link(listener.Kind, _occupant.Segments)
-        {
-            Number = ++_lastNumber,
-            Listener = listener,
-            Local = socket.Local,
-            Remote = socket.Remote,
-            HostState = socket,
-            Descriptor = 10 + (int)(_lastNumber % 1000),
-            UsesTls = listener.UsesTls,
-        };
-        var tag = new LinkTag(link);
-        socket.Tag = tag;
-        if (socket.Peer!.Owner is not Process) _clients.Add(tag);
-        Remember(link);
-        _occupant.Node.LinkOpened(now, link);
-        socket.KeepAliveSeconds = link.KeepAliveSeconds;
-        socket.KeepAlive();
-        if (socket.Incoming!.HasUnread || socket.IsAtEnd) ((IStation)this).Readable(socket);
-        else if (!socket.IsOpen && Knows(link)) LinkClosed(now, socket, LinkFault.Reset);
-    }
-
-    private void LinkOpened(StepTime now, Socket socket)
-    {
-        Link link = ((LinkTag)socket.Tag!).Link;
-        if (!Knows(link)) return;
-        link.Local = socket.Local;
-        _occupant.Node.LinkOpened(now, link);
-        if (!link.Output.IsEmpty) Flush(link);
-    }
-
-    private void Read(StepTime now, Socket socket)
-    {
-        var tag = (LinkTag)socket.Tag!;
-        tag.ReadQueued = false;
-        if (!Knows(tag.Link) || !tag.Reading) return;
-        if (socket.TryPeek(out ReadOnlySpan<byte> bytes, out _))
-        {
-            SeededRandom dice = _world.ChanceOfProcesses;
-            int size = bytes.Length;
-            if (size > 1 && dice.Below(64) == 0)
-            {
-                size = 1 + dice.Below(size - 1);
-                _world.Counters.Count(Counter.FragmentedReads);
-            }
-
-            _world.Trace.Add(bytes[..size]);
-            if (IsBus(tag.Link))
-                (tag.BusIn ??= new BusTap(_world, this, tag.Link, outgoing: false, tag.BusOut)).Passing(socket, bytes[..size]);
-            // A long script reads from the sockets again before this call returns.
-            byte[] copy = _world.Arrays.Rent(size);
-            bytes[..size].CopyTo(copy);
-            socket.Consume(size);
-            _occupant.Receive(now, tag.Link, copy.AsSpan(0, size));
-            _world.Arrays.Return(copy);
-            if (socket.Incoming!.HasUnread || socket.IsAtEnd) ((IStation)this).Readable(socket);
-        }
-        else if (socket.IsAtEnd)
-        {
-            LinkClosed(now, socket, LinkFault.ClosedByPeer);
-        }
-    }
-
-    private void LinkClosed(StepTime now, Socket socket, LinkFault fault)
-    {
-        Link link = ((LinkTag)socket.Tag!).Link;
-        bool knows = Knows(link);
-        if (!Drop(link)) return;
-        socket.Close();
-        if (!knows || ((LinkTag)socket.Tag!).Closing) return;
-        _occupant.Node.LinkClosed(now, link, fault);
-    }
-
-    private void LinkDrained(StepTime now, Link link)
-    {
-        if (!Knows(link) || !link.WantsDrained || !link.Output.IsEmpty) return;
-        link.WantsDrained = false;
-        _occupant.Node.Drained(now, link);
     }
 
     // ---- what the node asks for
@@ -472,7 +375,7 @@ public sealed class Process : IHost, IStation, IScheduled
         if (!_inBatch || State != ProcessState.Running) return;
         _world.Counters.Count(Counter.ScriptPumps);
         _isPumping = true;
-        NoteReplies();
+        _links.NoteReplies();
         Serve();
         // What the script has taken so far passes for the others, too. They may run long scripts themselves, so this process is served
         // meanwhile.
@@ -492,7 +395,7 @@ public sealed class Process : IHost, IStation, IScheduled
         DeliverInputs();
         _occupant.Node.Tick(Machine.Clock);
         _exitsInScript |= _occupant.IsScriptAborted;
-        NoteReplies();
+        _links.NoteReplies();
         _occupant.Pumping();
         CarryOut();
         _world.Watcher?.Stepped(this);
@@ -512,7 +415,7 @@ public sealed class Process : IHost, IStation, IScheduled
 
     public void Connect(Link link)
     {
-        Remember(link);
+        _links.Remember(link);
         _effects.Add(new Effect(EffectKind.Connect, link, 0));
     }
 
@@ -525,7 +428,7 @@ public sealed class Process : IHost, IStation, IScheduled
 
     public void Close(Link link, CloseMode mode)
     {
-        _forgotten.Add(link);
+        _links.Forget(link);
         _effects.Add(new Effect(EffectKind.Close, link, (int)mode));
     }
 
@@ -554,7 +457,7 @@ public sealed class Process : IHost, IStation, IScheduled
     {
         for (int i = 0; i < _effects.Count; i++) CarryOut(_effects[i]);
         _effects.Clear();
-        _forgotten.Clear();
+        _links.EndBatch();
     }
 
     private void CarryOut(in Effect effect)
@@ -566,10 +469,10 @@ public sealed class Process : IHost, IStation, IScheduled
                 Machine.Close((Listener)effect.What);
                 Listeners.Remove((Listener)effect.What);
                 break;
-            case EffectKind.Connect: Dial((Link)effect.What); break;
-            case EffectKind.Flush: FlushNow((Link)effect.What); break;
-            case EffectKind.Close: CloseNow((Link)effect.What, (CloseMode)effect.Number); break;
-            case EffectKind.SetReading: SetReadingNow((Link)effect.What, effect.Number == 1); break;
+            case EffectKind.Connect: _links.Dial((Link)effect.What); break;
+            case EffectKind.Flush: _links.Flush((Link)effect.What); break;
+            case EffectKind.Close: _links.Close((Link)effect.What, (CloseMode)effect.Number); break;
+            case EffectKind.SetReading: _links.SetReading((Link)effect.What, effect.Number == 1); break;
             case EffectKind.SetAckTimeout: if (((Link)effect.What).HostState is Socket socket) socket.AckTimeoutUs = effect.Number * 1000L;
             break;
             case EffectKind.Submit: _disk.Add((Work)effect.What); break;
@@ -584,88 +487,6 @@ public sealed class Process : IHost, IStation, IScheduled
         Give(new Input(InputKind.Listener, listener, error, default));
     }
 
-    private void Dial(Link link)
-    {
-        if (!_links.Contains(link)) return;
-        var socket = new Socket(_world, this) { KeepAliveSeconds = link.KeepAliveSeconds };
-        socket.Tag = new LinkTag(link);
-        link.HostState = socket;
-        socket.Dial(link.Remote, link.ConnectTimeoutMs);
-    }
-
-    private void FlushNow(Link link)
-    {
-        if (link.HostState is not Socket { Tag: LinkTag tag } socket) return;
-        tag.FlushQueued = false;
-        if (_links.Contains(link)) Transmit(link, socket);
-    }
-
-    private void Transmit(Link link, Socket socket)
-    {
-        if (!socket.IsOpen) return;
-        var tag = (LinkTag)socket.Tag!;
-        while (link.Output.Sendable > 0)
-        {
-            ReadOnlySpan<byte> part = link.Output.FirstPart;
-            int size = Math.Min(part.Length, socket.Room);
-            if (size == 0)
-            {
-                socket.Outgoing!.WaitForRoom();
-                return;
-            }
-
-            while (tag.Marks.TryPeek(out (long End, object? Mark) next) && next.End <= link.Output.Sent) tag.Marks.Dequeue();
-            if (tag.Marks.TryPeek(out (long End, object? Mark) first)) size = (int)Math.Min(size, first.End - link.Output.Sent);
-            socket.Mark = first.Mark;
-            if (tag.BusOut is null && link.Kind == LinkKind.BusOutbound && !BusTap.IsGreeting(part)) OldMessages.Repeat(socket);
-            if (IsBus(link)) (tag.BusOut ??= new BusTap(_world, this, link, outgoing: true, tag.BusIn)).Passing(socket, part[..size]);
-            else if (socket.Peer?.Owner is Process) _world.Network.CountData(size);
-            socket.Send(part[..size]);
-            link.Output.Consume(size);
-        }
-
-        if (!link.Output.IsEmpty) return;
-        if (tag.Closing) Finish(link, socket);
-        else if (link.WantsDrained) Give(new Input(InputKind.Drained, link, null, default));
-    }
-
-    private static bool IsBus(Link link) => link.Kind is LinkKind.BusInbound or LinkKind.BusOutbound;
-
-    private void CloseNow(Link link, CloseMode mode)
-    {
-        if (!_links.Contains(link)) return;
-        if (link.HostState is not Socket socket)
-        {
-            Drop(link);
-            return;
-        }
-
-        if (mode == CloseMode.AfterFlush && socket.IsOpen && !link.Output.IsEmpty)
-        {
-            var tag = (LinkTag)socket.Tag!;
-            tag.Closing = true;
-            tag.Reading = false;
-            Transmit(link, socket);
-            return;
-        }
-
-        Finish(link, socket);
-    }
-
-    private void Finish(Link link, Socket socket)
-    {
-        socket.Close();
-        Drop(link);
-        link.Output.Close();
-    }
-
-    private void SetReadingNow(Link link, bool reading)
-    {
-        if (link.HostState is not Socket { Tag: LinkTag tag } socket || !_links.Contains(link)) return;
-        tag.Reading = reading;
-        if (reading && socket.Incoming is { } incoming && (incoming.HasUnread || incoming.IsAtEnd)) ((IStation)this).Readable(socket);
-    }
-
     internal void DiskIsIdle()
     {
         if (_exitCode is not null && State == ProcessState.Running) RunAt(_world.NowUs);
@@ -675,22 +496,6 @@ public sealed class Process : IHost, IStation, IScheduled
     {
         ExitCode = code;
         End(killed: false);
-    }
-
-    private void Remember(Link link)
-    {
-        if (_links.Add(link)) _order.Add(link);
-    }
-
-    /// <summary>Whether the node may still hear of a link: it stands, and the node has not closed it in this very batch.</summary>
-    private bool Knows(Link link) => _links.Contains(link) && !_forgotten.Contains(link);
-
-    private bool Drop(Link link)
-    {
-        if (!_links.Remove(link)) return false;
-        _order.Remove(link);
-        if (link.HostState is Socket { Tag: LinkTag tag }) _clients.Remove(tag);
-        return true;
     }
 
     /// <summary>An absolute path for one that may be relative to the working folder.</summary>
@@ -724,17 +529,4 @@ public sealed class Process : IHost, IStation, IScheduled
     private readonly record struct Input(InputKind Kind, object? What, object? Extra, LinkFault Fault);
 
     private readonly record struct Effect(EffectKind Kind, object What, int Number);
-
-    private sealed class LinkTag(Link link)
-    {
-        public readonly Link Link = link;
-        public readonly Queue<(long End, object? Mark)> Marks = new();
-        public long MarkedTo;
-        public bool ReadQueued;
-        public bool FlushQueued;
-        public bool Closing;
-        public bool Reading = true;
-        public BusTap? BusOut;
-        public BusTap? BusIn;
-    }
 }
