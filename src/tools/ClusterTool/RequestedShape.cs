@@ -22,7 +22,7 @@ internal sealed record RequestedShape(long Number, int NodeCount, int Replicas)
 
     /// <summary>The latest shape that one of the nodes has; null if none has one.</summary>
     public static RequestedShape? Latest(IEnumerable<ObservedNode> nodes) =>
-        nodes.Select(static node => Parse(node.Options.GetValueOrDefault(Option))).OfType<RequestedShape>().MaxBy(static shape => shape.Rank);
+        nodes.Select(static node => Parse(node.Options.GetValueOrDefault(Option))).OfType<RequestedShape>().MaxBy(static it => it.Rank);
 
     public bool IsLaterThan(RequestedShape? other) => other is null || Rank.CompareTo(other.Rank) > 0;
 

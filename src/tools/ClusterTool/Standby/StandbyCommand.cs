@@ -51,7 +51,8 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
 
         using var side = new Side(node, request, log);
         if (side.Open() is not { } status) return 1;
-        if (!side.AskStandby(out Reply described, "DESCRIBE", source.Host, $"{source.Port}")) return Stop("The standby cannot read its source.");
+        if (!side.AskStandby(out Reply described, "DESCRIBE", source.Host, $"{source.Port}"))
+            return Stop("The standby cannot read its source.");
         if (side.Nodes(status, source) is not { } nodes) return 1;
         foreach (Finding finding in SideFindings.OfMembers(nodes))
         {
@@ -162,7 +163,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     private bool Empty(ClusterMap map, Side side, StandbyStatus status)
     {
         _hasOpened = true;
-        return side.AskStandby(out _, status.IsSealed ? "UNSEAL" : "RESET") && map.Masters.All(static master => master.Do("FLUSHALL", "ASYNC"))
+        return side.AskStandby(out _, status.IsSealed ? "UNSEAL" : "RESET") && map.Masters.All(static it => it.Do("FLUSHALL", "ASYNC"))
             && OpenKeyMove.OpenKeys(map);
     }
 
