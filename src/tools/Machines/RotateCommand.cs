@@ -28,7 +28,12 @@ internal static class RotateCommand
         MachineDirectory machine = line.Machine;
         if (MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
         using var regions = new Regions(machine);
-        if (line.Has("--forget-other-regions")) regions.Forget();
+        if (line.Has("--forget-other-regions"))
+        {
+            using var node = new NodeSession(machine, machine.Nodes);
+            Regions.Forget(node.Call);
+        }
+
         // The list is read for each round, since a machine may have joined.
         var rotation = new Rotation(machine, secrets => Peers.Share(machine, InOrder(regions.AllServices()), secrets));
         string finish = line.Typed($"rotate {name} --finish");

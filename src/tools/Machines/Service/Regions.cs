@@ -64,9 +64,13 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         return all;
     }
 
-    public void Forget()
+    /// <summary>Removes the other regions, and the registrations of standbys. A standby that still runs registers again.</summary>
+    public static void Forget(Func<string[], Reply> call)
     {
-        foreach (string entry in _nodes.Facts.Read(Prefix).Keys) _nodes.Facts.Update(entry, static _ => null);
+        var facts = new ClusterFacts(call);
+        foreach (string entry in facts.Read(Prefix).Keys) facts.Update(entry, static _ => null);
+        foreach (RegisteredReader reader in RegisteredReader.AllOf(new InfoFields(call(["INFO", "facts"]).Text)))
+            if (!reader.IsBackup) call(["CLUSTER", "READERS", "REMOVE", reader.Id]);
     }
 
     /// <summary>Stores another region. Returns this one's name, machines and client port, and the regions that it knows.</summary>
