@@ -132,7 +132,7 @@ public sealed record ClusterRequest
     /// <summary>Whether scale and shrink move slots to a node that has to evict keys for them.</summary>
     public bool AllowEviction { get; init; }
 
-    /// <summary>How many of the listed nodes <c>scale</c> and <c>shrink</c> leave to the manager; null if there is no manager.</summary>
+    /// <summary>The number of listed nodes that <c>scale</c> and <c>shrink</c> leave to the manager; null without one.</summary>
     public int? SpareNodes { get; init; }
 
     /// <summary>For how long the manager waits for a silent node, as it was typed.</summary>

@@ -95,7 +95,7 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
             return log.Fail($"{log.Option("replicas")} needs a whole number, not '{text}'.");
         using ClusterNode? first = ClusterNode.LoadAny(endpoint, log, request.Credentials);
         if (first is null) return 1;
-        if (Unfit(first.Observe()) is { } unfit) return log.Fail(unfit);
+        if (WhyUnmanageable(first.Observe()) is { } obstacle) return log.Fail(obstacle);
         bool isOn = _cluster.Change(present => WithNodes(present, first, listed) is not { } goal ? null : goal with
         {
             Replicas = request.ReplicasText is null ? goal.Replicas : request.Replicas,
@@ -119,7 +119,7 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
         int[] counts = [.. survey.Members.Where(static node => node.Serves).Select(node => survey.Cluster.Replicas[node.Id].Count())];
         string? refusal = added.Except(survey.Listed.Select(static node => node.Address)).Select(address =>
                 $"{address} does not respond. Start it, or see what else helps: {log.Commands.Tool($"doctor {first.Address}")}")
-            .Concat(nodes.Select(node => survey.Members.Contains(node) ? Unfit(node) : Joining.WhyNoSpare(node, survey.Cluster)))
+            .Concat(nodes.Select(node => survey.Members.Contains(node) ? WhyUnmanageable(node) : Joining.WhyNoSpare(node, survey.Cluster)))
             .Append(survey.Cluster.Responds(first.Id) ? null : $"The listed nodes are in another cluster than {first.Address}.")
             .Append(present is not null || request.ReplicasText is not null || counts.Distinct().Count() == 1 ? null
                 : $"The shards have different numbers of replicas. Name the number that each is to have with {log.Option("replicas")}.")
@@ -129,7 +129,7 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
             static (goal, node) => goal.WithNode(node.Location.Machine, node.Address));
     }
 
-    private string? Unfit(ObservedNode node) =>
+    private string? WhyUnmanageable(ObservedNode node) =>
         node.Info["facts_version"] is null ? $"{node.Address} is another server, or older than version 0.6.0."
         : node.IsSingleShard ? $"{NodeFit.OneShard} It has no spares, so it cannot be managed."
         : node.IsAlone ? $"{node.Address} is in no cluster. Create one first: {log.Commands.Tool("create HOST:PORT HOST:PORT HOST:PORT")}"

@@ -154,7 +154,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             Require(regions.BecomeStandby(source, log), log);
         }
 
-        // The others would open theirs a moment later, but all must serve when the last "hexad join" returns.
+        // The others would open theirs soon, but all must serve when the last "hexad join" returns.
         OpenClientPort(machine.Nodes.Union(founders.SelectMany(service => settings.NodesAt(service.Host)).Where(_nodes.Answers)));
         MachineDirectory.Delete(machine.PathOf(FoundingFile));
         _state = MembershipState.Member;

@@ -17,10 +17,10 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
 {
     private readonly Lock _secrets = new();
 
-    /// <summary>Reads names and values that take turns.</summary>
-    public static List<KeyValuePair<string, string>> SecretsIn(string[] words) =>
+    /// <summary>Reads alternating names and values.</summary>
+    public static List<KeyValuePair<string, string>> SecretsIn(string[] arguments) =>
     [
-        .. words.Chunk(2).Select(static pair => pair is [var name, var text] && MachineSecrets.IsName(name)
+        .. arguments.Chunk(2).Select(static pair => pair is [var name, var text] && MachineSecrets.IsName(name)
             ? KeyValuePair.Create(name, text) : throw new MachineException("A secret has no value, or an invalid name.")),
     ];
 
