@@ -31,6 +31,9 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
 
     private readonly Dictionary<ClusterNode, long> _fastestStepMs = [];
 
+    /// <summary>The number of nodes whose times it keeps.</summary>
+    public int TimedNodeCount => Math.Max(_fastestStepMs.Count, _roundTripMs.Count);
+
     /// <summary>Whether all nodes read <see cref="PartFormat.KeyLocks"/>, as far as they take calls at all.</summary>
     public bool AllKnowKeyLocks
     {
@@ -154,9 +157,21 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
     public void NoteRoundTrip(int slot, long tookMs)
     {
         if (calls.OwnerOf(slot) is not { } owner) return;
-        if (tookMs < _fastestStepMs.GetValueOrDefault(owner, long.MaxValue)) _fastestStepMs[owner] = tookMs;
+        bool isNew = !_fastestStepMs.TryGetValue(owner, out long fastestMs);
+        if (isNew) DropForgottenNodes();
+        if (isNew || tookMs < fastestMs) _fastestStepMs[owner] = tookMs;
         int ms = ((int)Math.Min(tookMs, MaxRoundTripMs) + 3 * _roundTripMs.GetValueOrDefault(owner)) / 4;
         if (ms == 0) _roundTripMs.Remove(owner);
         else _roundTripMs[owner] = ms;
+    }
+
+    private void DropForgottenNodes()
+    {
+        foreach (ClusterNode peer in _fastestStepMs.Keys)
+        {
+            if (calls.Find(peer.Id) == peer) continue;
+            _fastestStepMs.Remove(peer);
+            _roundTripMs.Remove(peer);
+        }
     }
 }
