@@ -158,6 +158,8 @@ public sealed class RunTestsTests : IDisposable
     [InlineData("touch Aspire.crashes", 1, "12 passed, 1 failed")]
     [InlineData("touch format.fails build.fails", 1, "0 passed, 2 failed")]
     [InlineData("echo '[ $1 != test ]' >>scripts/prepare", 1, "8 passed, 1 failed")]
+    [InlineData("echo '[ $1 != last-release ]' >>scripts/prepare", 1, "8 passed, 1 failed")]
+    [InlineData("export TEST_SERIAL=1", 0, "14 passed, 0 failed")]
     [InlineData("echo '[ $1 != publish ] || touch out/hexad.dll' >>stand-ins/dotnet", 1, "14 passed, 1 failed")]
     public void CI_ends_with_totals_that_count_every_step(string fault, int code, string totals)
     {
