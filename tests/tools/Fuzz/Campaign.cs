@@ -131,9 +131,9 @@ internal sealed unsafe class Campaign(FuzzTarget target, ulong seed, Slowness? s
     private bool IsNew(byte[] map)
     {
         bool isNew = false;
-        for (int i = 0; i < map.Length; i++)
+        for (int i = 0; map.AsSpan(i).IndexOfAnyExcept((byte)0) is >= 0 and int zeros; i++)
         {
-            if (map[i] == 0) continue;
+            i += zeros;
             byte order = (byte)(1 << Math.Min(7, BitOperations32(map[i])));
             if ((_seen[i] & order) != 0) continue;
             if (_seen[i] == 0) _places++;
