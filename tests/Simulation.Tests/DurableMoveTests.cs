@@ -40,7 +40,7 @@ public sealed class DurableMoveTests : IDisposable
 
     public void Dispose() => _scene.Dispose();
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [InlineData(Accident.Kill, true)]
     [InlineData(Accident.Kill, false)]
     [InlineData(Accident.Cut, true)]

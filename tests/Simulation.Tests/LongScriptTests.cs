@@ -28,7 +28,7 @@ public sealed class LongScriptTests
         End(cluster);
     }
 
-    [Fact]
+    [Fact, Trait("length", "long")]
     public void The_same_seed_gives_the_same_run() =>
         Assert.Equal(Play(seed: 13, killsPrimary: true).World.Trace.Value, Play(seed: 13, killsPrimary: true).World.Trace.Value);
 

@@ -70,7 +70,7 @@ public sealed class LossJudgementTests
         Assert.Contains(cluster.Verdict.Violations, violation => violation.Contains(reason, StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact, Trait("length", "long")]
     public void Reads_may_miss_writes_that_a_failover_has_lost_and_a_restart_brings_back() =>
         Assert.Contains((ulong[])[1, 2, 3, 4, 5, 6, 7, 8], RestartBringsLostWritesBack);
 

@@ -27,7 +27,7 @@ public sealed partial class ZoneTests
     };
 
     /// <summary>The nodes are listed zone by zone, so that taking one of each machine in turn would put two primaries in zone a.</summary>
-    [Fact]
+    [Fact, Trait("length", "long")]
     public void Twelve_durable_nodes_placed_by_create_go_on_without_a_loss_when_any_one_zone_is_lost()
     {
         PlannedNode[] nodes =
@@ -42,7 +42,7 @@ public sealed partial class ZoneTests
         LoseEachZone(cluster, followsAdvice: false);
     }
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [InlineData(true, "zone a would stop the shard of 10.0.0.1:7000.", 0, 2, 4, 1, 3, 5)]
     [InlineData(false, "zone a would stop all shards.", 0, 1, 2, 4, 3, 5)]
     public void After_the_moves_that_check_advises_no_zone_stops_a_shard(bool isDurable, string problem, params int[] machines)

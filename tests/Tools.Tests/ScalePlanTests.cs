@@ -111,7 +111,7 @@ public sealed class ScalePlanTests
     }
 
     /// <summary>Shards, machines and zones have any sizes. Some nodes leave, and some are spare.</summary>
-    [Fact]
+    [Fact, Trait("length", "long")]
     public void From_ten_thousand_layouts_the_plan_ends_and_brute_force_finds_no_safer_one()
     {
         var random = new Random(4);

@@ -42,7 +42,7 @@ public sealed class JsonWorkTests
         Assert.InRange(steps[1], steps[0], 12 * steps[0]);
     }
 
-    [Fact]
+    [Fact, Trait("length", "long")]
     public void A_filter_of_many_conditions_is_answered_on_a_document_of_small_values()
     {
         _client.Call("JSON.SET", "k", "$", $"[{Join(60_000, static i => $"\"{i % 10}\"")}]");

@@ -26,7 +26,7 @@ public sealed class StandbyExplorationTests(ITestOutputHelper output)
             static count => Assert.True(count >= 20, "the walks seldom do something that they are for"));
     }
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [MemberData(nameof(Rules))]
     public void Without_any_one_rule_a_promise_is_broken(string name)
     {

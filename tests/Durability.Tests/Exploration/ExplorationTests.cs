@@ -33,7 +33,7 @@ public sealed class ExplorationTests(ITestOutputHelper output)
     public void No_state_of_a_shard_in_two_terms_breaks_a_promise() =>
         No_state_of_a_shard_within_small_bounds_breaks_a_promise("3,2,2,0,1,0,0");
 
-    [Fact]
+    [Fact, Trait("length", "long")]
     public void No_state_of_a_slot_move_breaks_a_promise() =>
         AssertSafe(Explorer.All(new MoveWorld(terms: 2, attempts: 2, writes: 1)), "states");
 
@@ -49,7 +49,7 @@ public sealed class ExplorationTests(ITestOutputHelper output)
     public void Without_any_one_check_two_managers_break_a_promise(StepCheck check) =>
         Assert.NotNull(Explorer.All(new ManagerWorld(plans: 3, check)).Violation);
 
-    [Fact]
+    [Fact, Trait("length", "long")]
     public void No_random_walk_beyond_these_bounds_breaks_a_promise()
     {
         AssertSafe(Explorer.Walk(new ShardWorld(Three), 2000 * Scale), "walks");
@@ -58,7 +58,7 @@ public sealed class ExplorationTests(ITestOutputHelper output)
         AssertSafe(Explorer.Walk(new MoveWorld(terms: 5, attempts: 5, writes: 5), 500 * Scale), "walks");
     }
 
-    [Theory]
+    [Theory, Trait("length", "long")]
     [MemberData(nameof(Rules))]
     public void Without_any_one_rule_a_promise_is_broken(string name)
     {
