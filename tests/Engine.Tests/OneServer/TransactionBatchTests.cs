@@ -133,13 +133,12 @@ public sealed class TransactionBatchTests
     }
 
     [Fact]
-    public void Another_coordinator_sends_the_replies_that_have_not_been_lost()
+    public void A_shard_with_too_few_replicas_costs_no_other_member_its_reply()
     {
         Start(replicas: 1);
         NetClient[] clients = PostAtReplica(Writes);
-        _cluster.Until(() => TransactionScene.Has(_cluster[5], Stage.Prepared));
-        _cluster.Until(() => !TransactionScene.Has(_cluster[5], Stage.Prepared));
-        _cluster[2].Kill();
+        _cluster.Until(() => HasDecided);
+        _cluster.Ask(_cluster[2], "CONFIG SET min-replicas-to-write 2");
         Assert.Equal([":2", "-UNCOMMITTED", "-UNCOMMITTED"], Replies(clients).Select(static reply => reply.Split(' ')[0]));
     }
 
