@@ -9,7 +9,12 @@
 {{ if .Values.zoneLookup }}yes{{ end }}
 {{- else if .Release.IsUpgrade -}}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name -}}
+{{- if $running -}}
 {{ if eq (dig "spec" "template" "spec" "serviceAccountName" "" $running) (print .Release.Name "-zone") }}yes{{ end }}
+{{- else if not (lookup "v1" "Service" .Release.Namespace .Release.Name) -}}
+{{- /* The installation has failed, and this corrects it. Only a real API server returns a list, even if that is empty. */ -}}
+{{ if lookup "apps/v1" "StatefulSet" .Release.Namespace "" }}yes{{ end }}
+{{- end -}}
 {{- else -}}
 yes
 {{- end -}}
