@@ -61,7 +61,8 @@ internal sealed class Pod
         if (authorization is not null) request.Headers.Add("Authorization", authorization);
         try
         {
-            using HttpResponseMessage response = Http.Send(request);
+            // At its timeout, the synchronous Send can return a response that it has disposed.
+            using HttpResponseMessage response = Http.SendAsync(request).GetAwaiter().GetResult();
             return (response.StatusCode, response.Content.ReadAsStringAsync().Result);
         }
         catch (Exception fault) when (fault is HttpRequestException or OperationCanceledException)
