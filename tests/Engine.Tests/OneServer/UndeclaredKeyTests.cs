@@ -104,6 +104,21 @@ public sealed class UndeclaredKeyTests
         }
     }
 
+    [Fact]
+    public void A_key_that_the_read_of_a_script_evicts_from_a_full_tracking_table_is_invalidated()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        cluster.Ask(cluster[2], "CONFIG SET tracking-table-max-keys 2");
+        NetClient reader = cluster.Port();
+        cluster.Talk("HELLO 3; CLIENT TRACKING ON; GET {a}1; GET {a}2");
+        cluster.Talk(reader, "HELLO 3; CLIENT TRACKING ON");
+        reader.Post("EVAL redis.call('MGET','{a}1','{a}3') 1 a");
+        cluster.Net.Run(50);
+        cluster.Talk("INCR {a}1");
+        cluster.Net.Run(50);
+        Assert.Equal("_ >2 $10 invalidate *1 $4 {a}1 +PONG", cluster.Hear(reader.Post("PING"), 2));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

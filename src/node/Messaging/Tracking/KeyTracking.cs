@@ -162,10 +162,11 @@ public sealed class KeyTracking : IModule, IKeyTracker, IDisposable
     {
         if (row.Group == Group.Scripting) return;
         session.Tracking?.HasDroppedAll = false;
+        // The report comes first: to remember one key, a full table may evict another of the same call, which counts as its change.
+        if (session.Tracking is null && _serving.LongScripts.Running is not null)
+            for (var keys = new CallKeys(row, call); keys.MoveNext();) ScriptReadReporter?.Invoke(session, call[keys.Position]);
         if (session.Tracking is { Remembers: true } client) Remember(row, call, client.Number, ref client.Keys);
         else if (Listeners?.MayTrack(session) == true) Remember(row, call, Elsewhere, ref _readElsewhere);
-        if (session.Tracking is not null || _serving.LongScripts.Running is null) return;
-        for (var keys = new CallKeys(row, call); keys.MoveNext();) ScriptReadReporter?.Invoke(session, call[keys.Position]);
     }
 
     /// <summary>A call of a client will run in another session, and may read its keys.</summary>
