@@ -31,11 +31,15 @@ public class ScriptRun(
     private const int MaxHeldBytes = 1 << 20;
     private const string BeyondSlot = "CROSSSLOT On primary-port, a script may use only keys of one slot after a write or a message, in "
         + "MULTI, or while a node has an older release. Pass all its keys in KEYS, or give them one hash tag";
+    private const string MustPropagate = "redis.set_repl() is not allowed in a durable shard: every write must reach all members.";
 
     private readonly bool _isObeyed = (caller.Flags & (SessionFlags.Primary | SessionFlags.Internal)) != 0;
     private readonly bool _isShortOfMemory = (node.Conditions & (uint)NodeConditions.MemoryLimited) != 0 && serving.Eviction.HasFailed;
     private int _slot = -1;
     private bool _hasUsedSlot;
+
+    // In a durable shard, while redis.set_repl asks to keep writes from the replicas or the log.
+    private bool _refusesWrites;
 
     // On a single shard, until a call has been counted.
     private ShardingForecast? _forecast;
@@ -137,10 +141,10 @@ public class ScriptRun(
     /// <summary><c>redis.set_repl</c>. Returns the error, or null.</summary>
     public virtual string? RestrictPropagation(PropagationTarget target)
     {
-        // A script without a slot starts again at its first key, and that run decides.
-        if (node.IsDurableMember && target != PropagationTarget.Both)
-            return MayFindSlot ? null : "redis.set_repl() is not allowed in a durable shard: every write must reach all members.";
-        Target = target;
+        if (!node.IsDurableMember) Target = target;
+        // A script that is placed by its first key may only read, or start again on copies.
+        else if (MayFindSlot || Placement.Slot is not null) _refusesWrites = target != PropagationTarget.Both;
+        else if (target != PropagationTarget.Both) return MustPropagate;
         return null;
     }
 
@@ -289,6 +293,7 @@ public class ScriptRun(
         if (!_isObeyed && (ByNode(row, call) ?? ByHolds(row) ?? ByLocks(row, call)) is { } refusal) return refusal;
         if ((row.Flags & (Flags.Write | Flags.MayReplicate)) != 0 && BySize(call) is { } excess) return excess;
         if ((row.Flags & Flags.Write) == 0) return null;
+        if (_refusesWrites) return $"ERR {MustPropagate}";
         if (_isObeyed && serving.ScriptScreen?.Refuse(session.Db, row, call) is { } difference) return difference;
         if (Data.Serving == serving) serving.Atomic.Writes();
         return null;
