@@ -28,17 +28,17 @@ public sealed class MembershipFindingTests : IDisposable
     }
 
     [Theory]
-    [InlineData("tls-ca-cert-file", "/a", "/b", false)]
-    [InlineData("standby-password-file", "/a", "", true)]
-    [InlineData("tls-ca-cert-dir", "", "/b", true)]
-    [InlineData("tls-dh-params-file", "", "", false)]
-    public void A_path_is_never_copied_and_is_reported_if_only_one_node_has_it(string name, string one, string other, bool isReported)
+    [InlineData("tls-ca-cert-file", "/a", "/b", "keeps its own tls-ca-cert-file")]
+    [InlineData("standby-password-file", "/a", "", "(options: standby-password-file)")]
+    [InlineData("tls-ca-cert-dir", "", "/b", "(options: tls-ca-cert-dir ")]
+    public void A_path_is_copied_unless_both_nodes_have_one(string name, string one, string other, string line)
     {
         (_a.Replies["CONFIG GET *"], _b.Replies["CONFIG GET *"]) = (ArrayOf(name, one), ArrayOf(name, other));
         _a.Replies["ACL LIST"] = _b.Replies["ACL LIST"] = ArrayOf("user default on #aa11");
         string output = Run("copy-config", "--dry-run", _a.Address).Output;
-        Assert.DoesNotContain("Change ", output, StringComparison.Ordinal);
-        Assert.Equal(isReported, output.Contains($"cannot be copied: {name}", StringComparison.Ordinal));
+        Assert.Contains(line, output, StringComparison.Ordinal);
+        Assert.Equal(one.Length == 0 || other.Length == 0, output.Contains("Change ", StringComparison.Ordinal));
+        Assert.DoesNotContain("[ERR]", output, StringComparison.Ordinal);
     }
 
     [Theory]

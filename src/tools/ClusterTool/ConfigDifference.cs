@@ -9,7 +9,7 @@ namespace Hexad.ClusterTool;
 
 /// <summary>What a node has to change to have the users and the shared options of another.</summary>
 /// <param name="Options">The options that CONFIG SET can change, with their new values.</param>
-/// <param name="OtherOptions">Those that need a restart, are paths or secrets of the bus, or are hidden.</param>
+/// <param name="OtherOptions">Those that need a restart, are secrets of the bus, or are hidden.</param>
 /// <param name="Users">The users that are missing or have other rules, as lines of ACL LIST.</param>
 /// <param name="SurplusUsers">The names of those that the other node lacks.</param>
 internal sealed record ConfigDifference(
@@ -29,6 +29,9 @@ internal sealed record ConfigDifference(
     /// <summary>The users to set after the options. A new requirepass replaces all passwords of the default user.</summary>
     public IEnumerable<string> UsersToSet => Options.Any(static option => option.Key == "requirepass") ? Users.Union(DefaultUser) : Users;
 
+    /// <summary>The options for which both nodes have a path, but not the same one. That counts as no difference.</summary>
+    public string[] OwnPaths { get; private init; } = [];
+
     private string[] DefaultUser { get; init; } = [];
 
     /// <summary>Null if a node does not show its users or options.</summary>
@@ -47,6 +50,8 @@ internal sealed record ConfigDifference(
             [.. users.Select(NameIn).Except(wantedUsers.Select(NameIn))])
         {
             DefaultUser = [.. wantedUsers.Where(static line => NameIn(line) == "default")],
+            OwnPaths = [.. options.Keys.Where(name => SharedOptions.IsPath(name) && options[name].Length > 0
+                && wantedOptions.GetValueOrDefault(name) is [_, ..] path && path != options[name])],
         };
     }
 

@@ -39,6 +39,8 @@ public sealed class CopyConfigCommand(ClusterRequest request, ClusterLog log)
                 return 1;
             }
 
+            if (difference.OwnPaths.Length > 0)
+                log.Note($"*** {node.Address} keeps its own {string.Join(", ", difference.OwnPaths)}. To change a path, use CONFIG SET.");
             if (difference.OtherOptions.Length > 0)
                 left.Add($"{node.Address} has options that cannot be copied: {string.Join(", ", difference.OtherOptions)}.");
             if ((difference with { OtherOptions = [] }) is not { IsEmpty: false } copied) continue;

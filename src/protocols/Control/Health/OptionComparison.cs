@@ -19,7 +19,7 @@ public static class OptionComparison
 
     /// <summary>Whether copy-config sets an option. The secrets of the bus have to change in an order.</summary>
     public static bool CanBeCopied(string name) =>
-        !FixedAtStart.Contains(name) && !SharedOptions.IsPath(name) && name is not ("cluster-bus-secret" or "cluster-bus-accepted-secret");
+        !FixedAtStart.Contains(name) && name is not ("cluster-bus-secret" or "cluster-bus-accepted-secret");
 
     /// <summary>Whether the value of an option must not be printed.</summary>
     public static bool IsSecret(string name) => name.Contains("pass", StringComparison.Ordinal)
