@@ -90,6 +90,11 @@ public sealed class FindingTests
         string.Join(' ', new ClusterState(each.Changes).Findings(1, 2, 3, 4, 5, 6).Select(static found => found.Code))));
 
     [Fact]
+    public void A_lost_machine_has_a_remedy_for_both_kinds_of_managed_cluster() => Assert.Matches(
+        "hexad drain IP --lost.*manage .* drain MACHINE lost$",
+        new ClusterState(["1 facts_manager_phase:idle", "5 gone"]).Findings(1, 2, 3, 4, 6).Single().Remedy);
+
+    [Fact]
     public void What_is_unknown_is_no_finding() => Assert.Empty(
         from each in Cases.Where(static each => each.Codes.Length == 0)
         from observer in Enumerable.Range(1, 6)

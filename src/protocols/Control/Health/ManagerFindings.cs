@@ -17,7 +17,8 @@ internal sealed class ManagerFindings(ObservedCluster cluster, CommandText comma
         FindingCode.OutageRisk when cluster.Manager!.Phase != ManagerPhase.Idle => $"Wait for the manager: {Manage("status")}",
         FindingCode.MachineAbsent or FindingCode.NodeAbsent when found.Severity == Severity.Risk =>
             "Start it again. The manager replaces its copies after the delay. If its machine is gone for good, let another one join, "
-            + $"and then: {Manage("drain MACHINE lost")}",
+            + $"and then run {commands.Mark}hexad drain IP --lost{commands.Mark} on a machine. "
+            + $"If 'hexad init' has not made this cluster: {Manage("drain MACHINE lost")}",
         FindingCode.OutageRisk or FindingCode.UnevenKeys or FindingCode.UnevenMemory =>
             $"{Manage("pause 1h")}. Then: {found.Remedy.TrimEnd('.')}. Then: {Manage("resume")}",
         _ => found.Remedy,
