@@ -238,7 +238,9 @@ public sealed class ManagerTests
         _cluster.Nodes.ForEach(static node => node.Info = node.HasData ? "changes_enabled:1\nfacts_version:1" : "");
         _cluster.Fails = static order => order.Arguments.Contains("READERS");
         Assert.InRange(Enumerable.Range(0, 70).Count(_ => _cluster.Round() is Step), 6, 9);
-        AssertWaits(WaitReason.Readers, _cluster.Settle());
+        Decision waiting = _cluster.Settle();
+        AssertWaits(WaitReason.Readers, waiting);
+        Assert.DoesNotContain("failed", ((Wait)waiting).Text, StringComparison.Ordinal);
         _cluster.Power("d", isUp: false);
         _cluster.Pass(Delay);
         Assert.Contains("abc", _cluster.Shards);

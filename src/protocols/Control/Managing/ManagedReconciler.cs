@@ -34,8 +34,9 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
     public void Attempted(Step step, (Order Order, string Error)? failure, long nowMs)
     {
         Wait outcome = failure is not var (order, error) ? new Wait(WaitReason.Disagreement, $"this step has no effect yet: {step.Text}")
-            : new Wait(order.Arguments is [_, "READERS", ..] ? WaitReason.Readers : WaitReason.FailedStep,
-                $"this step has failed, and will be repeated: {step.Text}. {error}");
+            : order.Arguments is [_, "READERS", ..]
+                ? new Wait(WaitReason.Readers, $"this step waits for a backup or a standby: {step.Text}. {error}")
+                : new Wait(WaitReason.FailedStep, $"this step has failed, and will be repeated: {step.Text}. {error}");
         long backoffMs = Math.Clamp(2 * _attempts.GetValueOrDefault(step.Text).BackoffMs, FirstBackoffMs, LongestBackoffMs);
         _attempts[step.Text] = (nowMs, backoffMs, outcome);
     }

@@ -91,7 +91,9 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         var runner = new StepRunner(request, quiet, _watch.Nodes, order => Import(order, quiet, isRepairDue, token));
         // The connections stay in use, and keep their short timeout. The next round sees what has become of a slow command.
         if (step.Orders.FirstOrDefault(order => !runner.Run(order with { ReplyTimeoutMs = null })) is not { } failed) return null;
-        string error = string.Join(' ', quiet.Report.Errors);
+        // The text becomes one line of the status, which commands print as progress.
+        string error = string.Join(' ', quiet.Report.Errors).Replace("[ERR] ", "", StringComparison.Ordinal)
+            .Replace(".\n", "\n", StringComparison.Ordinal).ReplaceLineEndings(". ");
         print($"Failed: {error}");
         return (failed, error);
     }
