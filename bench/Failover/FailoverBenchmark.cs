@@ -11,7 +11,7 @@ internal static class FailoverBenchmark
 {
     public static readonly Subcommand Command = new("failover", "the time from the loss of a primary to the next write", """
         [--server "out/hexad server"] [--peer redis-server] [--peer-name Redis] [--runs 20] [--peer-runs 20] [--timeouts 2000,15000]
-        [--ways kill,stop,young] [--samples failover.csv] [--page FILE] [--keep FOLDER]
+        [--durable-runs 0] [--ways kill,stop,young] [--samples failover.csv] [--page FILE] [--keep FOLDER]
           kill   SIGKILL for the primary of slot 0
           stop   SIGSTOP, like a machine that does not respond any more
           young  SIGKILL 3 s after the cluster was created, with 100 keys written before, which must still exist
@@ -24,6 +24,7 @@ internal static class FailoverBenchmark
         string[] ours = given.Server("server");
         int runs = given.Number("runs", 20);
         var servers = new List<ServerKind> { new("Hexad", ours, runs) };
+        servers.Add(new("Hexad (durable)", ours, given.Number("durable-runs", 0), IsDurable: true));
         if (given.Text("peer", "redis-server") is { Length: > 0 } peer)
             servers.Add(new(given.Text("peer-name", "Redis"), peer.Split(' '), given.Number("peer-runs", runs)));
         var samples = new SampleFile(given.Text("samples", "failover.csv"));
@@ -39,6 +40,7 @@ internal static class FailoverBenchmark
                         var what = new Case(server.Name, timeoutMs, way);
                         if (run >= server.Runs || samples.Of(what).Count() > run) continue;
                         using var cluster = new MeasuredCluster(server.Words, [ours[0], "cli"], FreePorts.Take(6), timeoutMs);
+                        if (server.IsDurable) cluster.MakeDurable();
                         Sample sample = cluster.Measure(what);
                         samples.Append(sample);
                         Console.Error.WriteLine(sample.Line);
@@ -56,5 +58,5 @@ internal static class FailoverBenchmark
     }
 
     /// <summary>A server: its name on the page, its command, and the number of runs.</summary>
-    private sealed record ServerKind(string Name, string[] Words, int Runs);
+    private sealed record ServerKind(string Name, string[] Words, int Runs, bool IsDurable = false);
 }

@@ -16,10 +16,19 @@ internal sealed class MeasuredCluster(string[] server, string[] client, int firs
 {
     private const int KeysBefore = 100;
     private readonly ProcessCluster _cluster = ProcessCluster.OfSix(server, client, firstPort, nodeTimeoutMs);
-    private readonly long _createdAt = Stopwatch.GetTimestamp();
+    private long _createdAt = Stopwatch.GetTimestamp();
 
     // It has slot 0, the slot of {06S}.
     private ServerProcess Victim => _cluster.Nodes[0];
+
+    /// <summary>Switches durability on for the shard of slot 0. The cluster counts as created when both its copies are in sync.</summary>
+    public void MakeDurable()
+    {
+        _cluster.AwaitHealth();
+        Patience.Until(() => Victim.Ask("CLUSTER", "DURABILITY", "ON") == "OK", "the shard is durable");
+        Patience.Until(() => Victim.Ask("INFO", "durability").Contains("durability_copies:2", StringComparison.Ordinal), "it is in sync");
+        _createdAt = Stopwatch.GetTimestamp();
+    }
 
     /// <summary>
     /// Waits until the cluster is healthy, or for 3 s in a young one, kills or stops the primary of slot 0, and measures the time until the
