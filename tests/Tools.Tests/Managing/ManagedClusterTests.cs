@@ -1,4 +1,5 @@
 using System;
+using System.Globalization;
 using System.IO;
 using System.Linq;
 using Hexad.Client;
@@ -38,7 +39,8 @@ public sealed class ManagedClusterTests
         Manage(scene, scene.Nodes);
         scene.Write("MSET a 1 b 2 c 3");
         Ask(scene.Cluster, "SET {b}old 1");
-        Ask(scene.Nodes[0].Endpoint, "CONFIG SET rdb-key-save-delay 3000000");
+        // The snapshot has one or two keys, and a backup gives up after five seconds of silence.
+        Ask(scene.Nodes[0].Endpoint, "CONFIG SET rdb-key-save-delay 2200000");
         Action release = StallMoves(scene);
         Join(scene, node);
         scene.Until(() => Ask(node.Endpoint, "INFO facts").Contains("code:move-slots", StringComparison.Ordinal));
@@ -52,6 +54,24 @@ public sealed class ManagedClusterTests
         Assert.Matches(@"slots-held \d{9,}\n", goal);
         Ask(scene.Nodes[0].Endpoint, "CONFIG SET rdb-key-save-delay 0");
         AwaitStatus(scene, node, "Shards: 4");
+    });
+
+    [Fact]
+    public void A_backup_holds_the_slots_while_it_runs_and_not_for_long_after_a_kill() => Play(static scene =>
+    {
+        Machine node = scene.Nodes[2];
+        Finish(scene.Start($"manage {node} on --cluster-no-spares"));
+        Finish(scene.Start($"manage {node} add new {AddNode(scene)}"));
+        // No manager runs, so the backup waits for a minute.
+        ITool backup = scene.Start($"backup {node} {Directory.CreateDirectory($"{scene.Folder}/backup").FullName}");
+        Ambient.Sleep(2000);
+        long first = Deadline();
+        Ambient.Sleep(31_000);
+        backup.Kill();
+        Assert.InRange(Deadline(), first + 1, Ambient.UnixMs + 180_000);
+
+        long Deadline() => long.Parse(Ask(node.Endpoint, "CLUSTER FACTS GET manager:goal").Split("slots-held ")[1].Split('\n')[0],
+            CultureInfo.InvariantCulture);
     });
 
     [Fact]

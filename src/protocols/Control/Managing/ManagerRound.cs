@@ -231,7 +231,7 @@ internal sealed class ManagerRound(
     }
 
     private Wait? Hold() => _goal.SlotHolds.Count == 0 ? null : new Wait(WaitReason.Transfer,
-        "slots stay in place for a backup, a restore or an import, for up to an hour. If that has ended: "
+        "slots stay in place for a backup, a restore or an import. If that was killed, they move within three minutes, or after: "
         + commands.Tool($"manage {_cluster.Any} resume"));
 
     private Wait? Snapshot() => Array.Find(_placed, static node => node.Serves && node.Info["rdb_bgsave_in_progress"] == "1") is { } busy

@@ -142,6 +142,16 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         return goal is null ? null : change(goal);
     });
 
+    /// <summary>Changes the deadlines of the holds. That voids no step, and leaves the status as it is.</summary>
+    internal bool RenewHolds(Func<long, long> renew) => Commit(facts =>
+    {
+        string? present = facts.Read(ClusterGoal.Prefix).GetValueOrDefault(ClusterGoal.Entry);
+        if (ClusterGoal.Parse(present) is not { } goal) return Refuse(NotManaged);
+        string renewed = (goal with { SlotHolds = [.. goal.SlotHolds.Select(renew)] }).Encode();
+        return renewed == present || facts.TryAmend(new Dictionary<string, string?> { [ClusterGoal.Entry] = renewed },
+            new Dictionary<string, string?> { [ClusterGoal.Entry] = present }) ? true : null;
+    });
+
     private string NotManaged => $"The cluster is not managed. To switch that on: {log.Commands.Tool($"manage {member} on")}";
 
     private static Dictionary<string, string>? TryRead(Func<string, Dictionary<string, string>> read, ClusterLog quiet)

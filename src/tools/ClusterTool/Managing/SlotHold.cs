@@ -1,5 +1,7 @@
 using System;
 using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.Control;
 
@@ -8,8 +10,8 @@ namespace Hexad.ClusterTool;
 /// <summary>Backups, restores and imports fail if slots move meanwhile. So they hold up the moves that are due. Repairs go on.</summary>
 internal static class SlotHold
 {
-    // If a run is killed, slots move again after this time.
-    private const int HoldMs = 3_600_000, StepMs = 60_000, LookEveryMs = 200;
+    // A hold is a lease, so slots move again within three minutes after a run is killed.
+    private const int RenewEveryMs = 30_000, LeasePeriods = 5, StepMs = 60_000, LookEveryMs = 200;
 
     /// <summary>The command runs in any case, as for a user who may not change the goal.</summary>
     public static int Run(Endpoint member, ClusterRequest request, ClusterLog log, Func<int> command)
@@ -17,23 +19,47 @@ internal static class SlotHold
         var cluster = new ManagedCluster(member, request.Credentials, ClusterLog.Quiet());
         if (cluster.Peek(out _) is not var (found, _)
             || (found.FormerShards == 0 && found.Machines.All(static machine => machine.State == MachineState.Active))) return command();
-        // The deadline also identifies the hold, so commands that begin together need different ones.
-        long until = Ambient.UnixMs + HoldMs - BitConverter.ToUInt16(Ambient.RandomBytes(sizeof(ushort)));
+        long id = BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))) % RenewEveryMs;
         log.Step(">>> Asking the manager to move no slots until this command has ended...");
-        bool isHeld = cluster.Amend(goal => (goal with { SlotHolds = [.. goal.SlotHolds, until] }).WithoutExpiredHolds(Ambient.UnixMs));
-        if (isHeld) AwaitMoves(member, request, log);
-        // The manager looks at a new goal when its step is over.
-        if (!isHeld || !Polling.Until(() => cluster.Peek(out _) is { Status.Code: not "new-goal" }, StepMs, LookEveryMs))
-            log.Warn("*** No manager has confirmed that.");
+        bool isHeld = cluster.Amend(goal =>
+            (goal with { SlotHolds = [.. goal.SlotHolds, NextDeadline(id)] }).WithoutExpiredHolds(Ambient.UnixMs));
+        using var ended = new CancellationTokenSource();
+        Task<bool> renewal = Ambient.Start(() => Renew(member, request.Credentials, id, ended.Token));
         try
         {
+            if (isHeld) AwaitMoves(member, request, log);
+            // The manager looks at a new goal when its step is over.
+            if (!isHeld || !Polling.Until(() => cluster.Peek(out _) is { Status.Code: not "new-goal" }, StepMs, LookEveryMs))
+                log.Warn("*** No manager has confirmed that.");
             return command();
         }
         finally
         {
-            if (!cluster.Amend(goal => goal with { SlotHolds = [.. goal.SlotHolds.Where(other => other != until)] }))
+            ended.Cancel();
+            if (!Ambient.ResultOf(renewal)) log.Warn("*** The last request to keep the slots in place has failed.");
+            if (!cluster.Amend(goal => goal with { SlotHolds = [.. goal.SlotHolds.Where(until => IdOf(until) != id)] }))
                 log.Warn($"*** To let slots move again: {log.Commands.Tool($"manage {member} resume")}");
         }
+    }
+
+    // A deadline grows by whole periods. Its remainder identifies the hold, also after a renewal with an unknown outcome.
+    private static long NextDeadline(long id) => (Ambient.UnixMs / RenewEveryMs + LeasePeriods) * RenewEveryMs + id;
+
+    private static long IdOf(long deadline) => deadline % RenewEveryMs;
+
+    /// <summary>Returns whether the last renewal has succeeded. A hold that <c>resume</c> has ended does not return.</summary>
+    private static bool Renew(Endpoint member, Credentials credentials, long id, CancellationToken ended)
+    {
+        var cluster = new ManagedCluster(member, credentials, ClusterLog.Quiet());
+        bool isRenewed = true;
+        while (!ended.IsCancellationRequested)
+        {
+            // Peek chooses a node that responds.
+            isRenewed = cluster.Peek(out _) is not null && cluster.RenewHolds(until => IdOf(until) == id ? NextDeadline(id) : until);
+            Ambient.SleepUnlessCanceled(RenewEveryMs, ended);
+        }
+
+        return isRenewed;
     }
 
     private static void AwaitMoves(Endpoint member, ClusterRequest request, ClusterLog log)
