@@ -127,10 +127,12 @@ function isReadable(report) {
   }
 }
 
-// CPU time between two reports, in percent of one core.
+// In percent of one core. Nodes can share a process, so it is that of the main thread. For other servers, it is that of the process
+// between two reports.
 function cpuOf(node, before) {
   const used = ({ figures }) => Number(figures.used_cpu_sys) + Number(figures.used_cpu_user);
   node.measuredAt = node.report?.at ?? Date.now() - (node.ageMs ?? 0);
+  if (node.hasFigures && node.figures.main_thread_cpu_percent !== undefined) return Number(node.figures.main_thread_cpu_percent);
   if (!node.hasFigures || !before?.hasFigures) return null;
   const elapsedMs = node.measuredAt - before.measuredAt;
   if (elapsedMs < 100) return before.cpu;

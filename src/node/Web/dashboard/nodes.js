@@ -90,7 +90,7 @@ function health(node) {
   return driftOf(node) ? [`${role}, has other ${driftOf(node)}`, 'warn'] : role;
 }
 
-// The CPU time is that of all threads, but only one of them runs commands.
+// A thread that waits for a CPU or the disk is saturated too.
 function cpu({ cpu: percent, figures }) {
   if (percent === null) return '';
   const text = `${Math.round(percent)} %`;

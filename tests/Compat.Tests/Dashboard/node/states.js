@@ -116,7 +116,7 @@ exports.states = async (browser, { open, address, picture }) => {
     Object.assign(all[0].report.figures, busy);
     Object.assign(all[1].report.figures, busy);
   }, 'The cluster is up, with 2 problems', 'warn', 'risk', 'risk');
-  await page.locator('#node-rows tr', { hasText: 'saturated' }).nth(1).waitFor();
+  await page.locator('#node-rows tr', { hasText: '95 %, saturated' }).nth(1).waitFor();
   assert.equal(await page.locator('#findings [open] .command').textContent(), 'command 0');
   await reach(all => all.forEach((node, n) => {
     node.report.indexes = [{ name: '<b>i', on: 'JSON', documents: 700, bytes: 1024, percent: n === 0 ? 100 : 50, failures: n }];
