@@ -19,7 +19,7 @@ internal sealed class PeerCall : ILinkOwner
 {
     private const int MaxBytes = 2 * 1024 * 1024;
     private const int PatienceMs = 3_000;
-    private const int IdleMs = 2_000;
+    private const int IdleMs = 2_000, AwaitsRetryMs = 30_000;
 
     private readonly NodeState _node;
     private readonly ServingModule _serving;
@@ -64,10 +64,19 @@ internal sealed class PeerCall : ILinkOwner
         End(error);
     }
 
+    /// <summary>The deadline has come. A slow TLS handshake goes on, so that the viewer's next attempt finds a connection.</summary>
+    public void TimeOut()
+    {
+        const string Error = "UNAVAILABLE The node does not answer.";
+        if (_link.IsInHandshake) Answer(ReportAnswer.Failure(Error));
+        else Fail(Error);
+    }
+
     void ILinkOwner.Opened(Link link)
     {
         _isOpen = true;
         if (_question is not null) Begin();
+        else Deadline = _node.Now.Monotonic + AwaitsRetryMs;
     }
 
     void ILinkOwner.Received(Link link, ReadOnlySpan<byte> bytes)

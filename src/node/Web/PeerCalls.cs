@@ -32,7 +32,7 @@ internal sealed class PeerCalls(NodeState node, ServingModule serving)
         // An answer lets its connection ask the next question, which changes the list.
         foreach (PeerCall call in _calls.ToArray())
         {
-            if (node.Now.Monotonic >= call.Deadline) call.Fail("UNAVAILABLE The node does not answer.");
+            if (node.Now.Monotonic >= call.Deadline) call.TimeOut();
         }
 
         _calls.RemoveAll(static call => call.IsClosed);

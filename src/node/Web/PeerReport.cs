@@ -70,7 +70,9 @@ public sealed class PeerReport : ILinkOwner, IPeerReport
     {
         if (_isWaiting || !_isOpen)
         {
-            if (_node.Now.Monotonic - _askedAt > PatienceMs) Fail(PeerFault.Silent("It does not answer."));
+            if (_node.Now.Monotonic - _askedAt <= PatienceMs) return;
+            Fault = PeerFault.Silent("It does not answer.");
+            if (!_link.IsInHandshake) Close();
             return;
         }
 

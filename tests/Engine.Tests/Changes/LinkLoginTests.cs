@@ -76,6 +76,16 @@ public sealed class LinkLoginTests
         Assert.Equal(SourceFault.Login, Problem(new Follower(_source.Net, _source[1].Port)).Fault);
     }
 
+    [Fact]
+    public void A_slow_TLS_handshake_is_not_begun_anew()
+    {
+        Assert.Equal(Ok, _source.Ask(0, "CONFIG SET tls-port 7299"));
+        var standby = new Follower(_source.Net, 7299, static it => it.StandbyTls = true);
+        standby.Host.TlsHandshakeMs = 8000;
+        standby.Pin().Pull();
+        Assert.Empty(standby.Problems);
+    }
+
     [Theory]
     [InlineData("-ERR unknown command 'XCHANGES'\r\n", SourceFault.Version)]
     [InlineData("-LINKVERSION 2\r\n", SourceFault.Version)]

@@ -232,6 +232,26 @@ public sealed class KeyBrowserTests
         Assert.Matches("(?s)^HTTP/1.1 503 .*does not answer.*200 OK.*live\n$", browser.ReadAll());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_slow_TLS_handshake_with_another_node_is_not_begun_anew(bool asksForKeys)
+    {
+        NodeNet net = NetScene.Three(static options =>
+        {
+            WebScene.Monitored(options);
+            (options.TlsPort, options.ClusterPort, options.TlsCluster) = (options.Port + 100, options.Port + 10_000, true);
+        });
+        var page = new WebScene(net, net.Hosts[0]) { Login = "default:secret" };
+        Assert.Equal("+OK\r\n", page.Host.Connect().Run("CONFIG SET requirepass secret"));
+        page.Host.TlsHandshakeMs = 8000;
+        string target = $"/keys.json?node={NetScene.Id(net.Hosts[1])}";
+        if (asksForKeys) Assert.StartsWith("503 ", page.Get(target), StringComparison.Ordinal);
+        page.Watch(12);
+        if (asksForKeys) Assert.StartsWith("200 ", page.Get(target), StringComparison.Ordinal);
+        else Assert.True(page.StatusOf(net.Hosts[1]).TryGetProperty("report", out _));
+    }
+
     internal static string Value(string key) => $"/value.json?key={Base64Url.EncodeToString(Encoding.UTF8.GetBytes(key))}";
 
     /// <summary>The UTF-8 of a text, with a character for each byte.</summary>

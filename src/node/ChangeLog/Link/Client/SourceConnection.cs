@@ -65,6 +65,7 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
 
     public void Tick()
     {
+        if (_link is { IsInHandshake: true }) _heardAt = node.Now.Monotonic;
         if (node.Now.Monotonic >= NextWake) Fail(SourceProblem.Silent(Address, SilentMs));
     }
 
