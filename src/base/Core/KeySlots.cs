@@ -18,6 +18,9 @@ public sealed class KeySlots
         set => (_groups, HasHadGroups) = (value.IsEmpty ? null : value, HasHadGroups || !value.IsEmpty);
     }
 
+    /// <summary>Whether the cluster has ever changed its groups, also before the start of this node.</summary>
+    public bool HaveGroupsChanged { get; set; }
+
     /// <summary>The groups by which another node may place keys, as during a change; otherwise null.</summary>
     public KeyGroups? Rival { get; set => (field, ClosedFor) = (value, value ?? Move?.Target); }
 

@@ -28,9 +28,11 @@ public sealed class ListingInMoveTests
 
     // The group has the slot of b, in the first shard. The cursor is at the end of that shard, or within the second.
     [Theory]
-    [InlineData("MSET f 1")]
-    [InlineData("MSET c 1 g 1 k 1")]
-    public void A_scan_returns_a_key_that_has_moved_behind_its_cursor(string fill)
+    [InlineData("MSET f 1", false)]
+    [InlineData("MSET f 1", true)]
+    [InlineData("MSET c 1 g 1 k 1", false)]
+    [InlineData("MSET c 1 g 1 k 1", true)]
+    public void A_scan_returns_a_key_that_has_moved_behind_its_cursor(string fill, bool restarts)
     {
         ShardedCluster cluster = PortScene.Start();
         string key = Enumerable.Range(0, 99).Select(static i => $"b{i}").First(static it => ShardedCluster.SlotOf(it) > 12_000);
@@ -43,6 +45,14 @@ public sealed class ListingInMoveTests
         cluster.Change("SET b=b");
         Assert.Equal("+OK", cluster.Talk(movers[0], $"SET {key} 1"));
         Open(cluster, movers);
+        if (restarts)
+        {
+            cluster.Ask(cluster[1], "SAVE");
+            cluster[1].Kill();
+            cluster[1].Boot();
+            cluster.Net.Run(3000);
+        }
+
         for (int i = 0; i < 20 && cursor != "0"; i++) cursor = Scan(cursor);
         Assert.Equal("0", cursor);
         Assert.Contains(key, seen);

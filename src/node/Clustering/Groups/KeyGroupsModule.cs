@@ -141,7 +141,7 @@ public sealed class KeyGroupsModule : IModule
     internal void Use(GroupStatus status)
     {
         bool isNew = !status.InUse.Equals(_node.KeySlots.Groups);
-        _node.KeySlots.Groups = status.InUse;
+        (_node.KeySlots.Groups, _node.KeySlots.HaveGroupsChanged) = (status.InUse, status.Version > 0);
         _cluster.Router.CountCalls(!status.InUse.IsEmpty);
         if (isNew && _storage.Persistence.IsReady) (_renewal, _storage.GroupsOfFiles) = (null, null);
         (_node.KeySlots.History, _node.KeySlots.AwaitsBarrier) = (Membership.History, status.Stage == GroupStage.Switched);

@@ -8,6 +8,7 @@
 //
 // A move of keys to other key groups can put them behind the cursor, so the whole scan begins again after it. To notice that, the number of
 // a process changes with each such move. A cursor between two shards has the process 0, and a digest of the groups as its position.
+// A node cannot tell how old the cursor of another process is. So once the groups have changed, that too begins the whole scan again.
 using System;
 using System.Text;
 using Hexad.Calls;
@@ -92,7 +93,7 @@ internal sealed class AllKeysScan
 
     private bool MayPrecedeMove(ulong cursor)
     {
-        if (_slots.EndedMoveCount == 0 || _slots.Rival is not null) return false;
+        if (_slots is { EndedMoveCount: 0, HaveGroupsChanged: false } || _slots.Rival is not null) return false;
         (ulong process, ulong position) = (cursor >> SlotBits & ProcessMask, cursor >> (SlotBits + ProcessBits));
         return process == 0 ? position != 0 && position != GroupsDigest : process != Process;
     }
