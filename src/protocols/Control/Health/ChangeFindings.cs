@@ -6,7 +6,10 @@ namespace Hexad.Control;
 /// <summary>What is wrong with the log of changes.</summary>
 public static class ChangeFindings
 {
-    private const long AheadToleranceMs = 5_000, BackupToleranceMs = 120_000, UploadToleranceMs = 180_000;
+    /// <summary>How far a backup and its bucket may be behind. An idle backup uploads once a minute.</summary>
+    public const long BackupToleranceMs = 120_000, UploadToleranceMs = BackupToleranceMs + 60_000;
+
+    private const long AheadToleranceMs = 5_000;
 
     public static IEnumerable<Finding> Of(IReadOnlyList<ObservedNode> nodes, CommandText commands)
     {

@@ -89,7 +89,7 @@ internal static class BackupCommands
     private static void AwaitSnapshot(CommandLine line, NodeSession node, BackupAssignment assignment)
     {
         line.Print("Waiting until the backup can be restored. It goes on if you interrupt this command.");
-        long startMs = Ambient.UnixMs - (assignment.IsBucket ? StatusReport.BackupToleranceMs : 0);
+        long startMs = Ambient.UnixMs - (assignment.IsBucket ? ChangeFindings.UploadToleranceMs : 0);
         for (long healthyAtMs = Ambient.NowMs; !(assignment.RestorableUntilMs(node.Readers()) >= startMs); Ambient.Sleep(LookEveryMs))
         {
             var health = ServiceHealth.Of(line.Machine, assignment.Machine);

@@ -19,9 +19,6 @@ internal sealed record Problem(Severity Severity, string Text, string Remedy);
 internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> Findings,
     IReadOnlyDictionary<string, ServiceHealth> Services, BackupAssignment? Backup, Func<string, string> Typed)
 {
-    /// <summary>How far a backup may be behind. An idle one uploads once a minute.</summary>
-    public const int BackupToleranceMs = 180_000;
-
     private ObservedCluster Cluster => State.Cluster;
 
     private RegisteredReader[] Readers => [.. RegisteredReader.AllOf(Cluster.Nodes[0].Info)];
@@ -167,12 +164,13 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
         string move = $"To move it to this machine: {Typed($"backup {Invocation.Word(backup.Target)}")}";
         long? ageMs = (Cluster.Nodes[0].Info.Number("server_time_usec") / 1000) - backup.RestorableUntilMs(Readers);
+        long toleranceMs = backup.IsBucket ? ChangeFindings.UploadToleranceMs : ChangeFindings.BackupToleranceMs;
         if (Services.GetValueOrDefault(backup.Machine) is not { Answers: true })
         {
             yield return new Problem(Severity.Risk, $"The backup has stopped with its machine {backup.Machine}.",
-                backup.IsBucket ? $"Another machine takes it over within {BackupWatch.LongestWaitMs / 60_000} minutes." : move);
+                backup.IsBucket ? $"Another machine begins a new snapshot within {BackupWatch.LongestWaitMs / 60_000} minutes." : move);
         }
-        else if (ageMs is null or > BackupToleranceMs || backup.ReaderIn(Readers)?.IdleMs > BackupAssignment.SilenceMs)
+        else if (ageMs is null || ageMs > toleranceMs || backup.ReaderIn(Readers)?.IdleMs > BackupAssignment.SilenceMs)
         {
             yield return new Problem(Severity.Risk,
                 ageMs is null ? "The backup has no whole snapshot yet." : $"The backup lacks the last {ageMs / 1000} s.",
