@@ -39,6 +39,9 @@ public sealed record CommandText(CommandLineForm Form)
 
     public bool HasPassword { get; init; }
 
+    /// <summary>Whether the user is on a machine of this cluster that <c>hexad init</c> or <c>hexad join</c> has set up.</summary>
+    public bool IsOnMachine { get; init; }
+
     /// <summary>Written before and after each command, so that a page can set it apart.</summary>
     public string Mark { get; init; } = "";
 
@@ -56,6 +59,11 @@ public sealed record CommandText(CommandLineForm Form)
 
     /// <summary>A further restore to the cluster at this address.</summary>
     public string Restore(string address, string arguments) => MachineRestore?.Invoke(arguments) ?? Tool($"restore {address} {arguments}");
+
+    /// <summary>How to replace a lost machine of the managed cluster at this address: the end of a sentence, and a command.</summary>
+    public string ReplaceMachine(string address) => IsOnMachine
+        ? $"run 'hexad join' on another one, and then here:\n{Mark}hexad drain IP --lost{Mark}"
+        : $"let another one join, and then:\n{Tool($"manage {address} drain MACHINE lost")}";
 
     /// <summary>A command for a single node.</summary>
     public string Node(string host, int port, string command) => $"{Mark}{Program("cli")}{Login} -h {host} -p {port} {command}{Mark}";

@@ -39,7 +39,8 @@ public static class BenchmarkProgram
         catch (ConnectionException e)
         {
             console.WriteError(
-                $"Could not connect to Redis at {arguments.SocketPath ?? $"{arguments.Host}:{arguments.Port}"}: {e.Message}\n");
+                $"Could not connect to Redis at {arguments.SocketPath ?? $"{arguments.Host}:{arguments.Port}"}: {e.Message}\n"
+                + MachineAccess.AdviceIfUnreachable(arguments.Endpoint));
             return 1;
         }
         finally

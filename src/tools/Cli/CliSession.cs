@@ -115,7 +115,8 @@ public sealed class CliSession : IDisposable
         catch (ConnectionException e)
         {
             string place = endpoint.SocketPath ?? $"{endpoint.Host}:{endpoint.Port}";
-            if (!quiet) _console.WriteError($"Could not connect to Redis at {place}: {e.Message}\n");
+            if (!quiet)
+                _console.WriteError($"Could not connect to Redis at {place}: {e.Message}\n{MachineAccess.AdviceIfUnreachable(endpoint)}");
             return false;
         }
 

@@ -56,6 +56,23 @@ public sealed class MachineAccess
         }
     }
 
+    /// <summary>A line for a user who has tried the default address because the machine's is unreadable; otherwise empty.</summary>
+    public static string AdviceIfUnreachable(Endpoint server, string directory = MachineDirectory.PackagePath)
+    {
+        if (server is not { Host: "127.0.0.1", Port: MachineSettings.DefaultPort }) return "";
+        try
+        {
+            File.OpenHandle(new MachineDirectory(directory).SettingsFile).Dispose();
+            return "";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The package's directory is closed too, so this user cannot tell a machine from a single server.
+            return e is IOException ? "" : "If 'hexad init' or 'hexad join' has set up this machine, run hexad with sudo: "
+                + $"this user may not read the address and login in {directory}.\n";
+        }
+    }
+
     /// <summary>The port of this cluster that a command line means, with null for what it leaves out; null for another server.</summary>
     public Endpoint? Resolve(string program, string? host, int? port)
     {

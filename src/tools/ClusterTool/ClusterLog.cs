@@ -40,6 +40,7 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
         Tls = login?.Tls?.Typed ?? "",
         User = login is { Machine: null } ? login.User : null,
         HasPassword = login is { Machine: null, Password: not null },
+        IsOnMachine = login?.Machine is not null,
     };
 
     /// <summary>An option of the tool, as the user writes it.</summary>

@@ -1,9 +1,11 @@
 using System;
 using System.IO;
+using System.Linq;
 using Hexad.Benchmark;
 using Hexad.Cli;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -77,6 +79,33 @@ public sealed class MachineAccessTests : IDisposable
     {
         File.Delete(_machine.SettingsFile);
         Assert.Contains(_machine.Root, ArgumentParser.Parse("hexad cli", ["ping"], false, Variable).Message);
+    }
+
+    [Fact]
+    public void A_user_who_may_not_read_the_directory_is_advised_to_use_sudo()
+    {
+        string Advice(string host, int port) => MachineAccess.AdviceIfUnreachable(new Endpoint(host, port), _machine.Root);
+        Assert.Empty(Advice("127.0.0.1", 6379));
+        File.Delete(_machine.SettingsFile);
+        Assert.Empty(Advice("127.0.0.1", 6379));
+        // Even root gets "access denied" when it opens a directory as a file.
+        Directory.CreateDirectory(_machine.SettingsFile);
+        Assert.Contains("sudo", Advice("127.0.0.1", 6379));
+        Assert.Empty(Advice("127.0.0.1", 7000) + Advice("192.0.2.9", 6379));
+    }
+
+    [Theory]
+    [InlineData("5 gone")]
+    [InlineData("25 gone")]
+    public void Recover_advises_join_and_drain_for_a_lost_machine(string loss)
+    {
+        ObservedCluster cluster = new ClusterState(["1 facts_manager_phase:idle", loss]).Observe(1, 2, 3, 4, 5, 6);
+        string Advice(Credentials login) => string.Join('\n', RecoveryPlan.Of(cluster.Nodes, ClusterLog.CommandsFor(login: login))
+            .Incidents.SelectMany(static incident => incident.Ways.Select(static way => $"{way}").Concat(incident.Afterwards)));
+        string onMachine = Advice(Cli("--cluster recover").Credentials);
+        Assert.Matches("(?s)hexad join.*hexad drain IP --lost", onMachine);
+        Assert.DoesNotMatch("MACHINE lost|NEW-NODE", onMachine);
+        Assert.Contains("drain MACHINE lost", Advice(Credentials.None));
     }
 
     private static string Text(Credentials login) => $"{login.User}:{login.Password}{(login.Tls is null ? "" : " TLS")}";

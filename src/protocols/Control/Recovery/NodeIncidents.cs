@@ -42,15 +42,20 @@ internal sealed class NodeIncidents(ObservedCluster cluster, CommandText command
         string[] names = [.. cluster.Absent.Select(cluster.Name).Except(named).Order(StringComparer.Ordinal)];
         if (names.Length == 0) yield break;
         string removal = cluster.Manager is null ? $"del-node {cluster.Any} OLD-NODE" : $"manage {cluster.Any} drain MACHINE lost";
-        yield return new Incident(IncidentKind.AbsentNode, $"These nodes do not respond: {string.Join(", ", names)}.",
+        WayOut[] ifGone = commands.IsOnMachine && cluster.Manager is not null ?
         [
-            new WayOut("Start them, one at a time.", "A member of a shard that serves catches up by itself."),
+            new WayOut($"If a machine is gone for good, {commands.ReplaceMachine(cluster.Any)}",
+                "The cluster loses no key that it has now."),
+        ] :
+        [
             new WayOut("Replace each that is gone, or whose records are damaged: move its directory aside, start an empty node, and run\n"
                 + commands.Tool($"recover {cluster.Any} {commands.Option("to")} NEW-NODE"),
                 "The cluster loses no key that it has now. After a takeover or a lost shard, keep the old directory: it may have more."),
             new WayOut($"Go on without each that is gone for good:\n{commands.Tool(removal)}",
                 "The same holds, and the cluster has fewer nodes."),
-        ]);
+        ];
+        yield return new Incident(IncidentKind.AbsentNode, $"These nodes do not respond: {string.Join(", ", names)}.",
+            [new WayOut("Start them, one at a time.", "A member of a shard that serves catches up by itself."), .. ifGone]);
     }
 
     /// <summary>

@@ -119,8 +119,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
 
     private string[] Removals(string[] absent) => absent.Length == 0 ? [] : cluster.Manager is not null ?
     [
-        "The manager makes a new shard when it has enough spares. If a machine is gone for good, let another one join, and then:",
-        commands.Tool($"manage {cluster.Any} drain MACHINE lost"),
+        "The manager makes a new shard when it has enough spares. If a machine is gone for good, " + commands.ReplaceMachine(cluster.Any),
     ] :
     [
         "When the lost nodes are gone for good, remove them:",
