@@ -178,13 +178,14 @@ public sealed class ChangesModule : IModule, IChangeLog
         text.Line("changes_enabled", IsOn);
         if (Math.Max(Settings.Era, OfCluster.Era) is > 0 and var era) text.Line("changes_stream", StreamOf(era));
         _overview.AddInfo(text, Math.Max(_node.Now.Wall.Value, Math.Max(_primary.Clock.Last, _marks.Last.Stamp)));
+        if (Served.Era == 0) return;
+        text.Line("changes_max_age_ms", Served.MaxAgeMs);
+        text.Line("changes_max_bytes", Served.MaxBytes);
+        text.Line("changes_open_reads", Reads.Count);
         if (!IsOn) return;
         text.Line("changes_stamp_ahead_ms", Math.Max(0, _primary.Clock.Last - _node.Now.Wall.Value));
-        text.Line("changes_max_age_ms", Settings.MaxAgeMs);
-        text.Line("changes_max_bytes", Settings.MaxBytes);
         text.Line("changes_kept_files", _files.Kept.Count());
         text.Line("changes_kept_bytes", _files.Kept.Sum(static file => file.Bytes));
-        text.Line("changes_open_reads", Reads.Count);
         text.Line("changes_open_moves", _marks.State.Moves.Length);
     }
 
