@@ -137,11 +137,13 @@ internal sealed class Inbox(
 
     /// <summary>
     /// What a node had, and what it wanted, is told by its newest words only: these may have been overtaken on the other link, and who has
-    /// just started remembers none but the config epoch, which never falls.
+    /// just started remembers none but the config epoch. That orders only claims to slots: a replica announces the epoch of its primary,
+    /// and returns to its own when it is reset.
     /// </summary>
     private static bool IsOvertaken(ClusterNode sender, in BusPacket packet) =>
         (packet.Badge is not null && PacketStamp.Of(packet).IsOlderThan(sender.LastStamp))
-        || (packet.ClaimsPrimary && packet.ConfigEpoch < sender.ConfigEpoch);
+        || (packet.ClaimsPrimary && packet.ConfigEpoch < sender.ConfigEpoch
+            && (sender.Slots.Count > 0 || packet.Slots.ContainsAnyExcept((byte)0)));
 
     private void LookAtHandOver(ClusterNode sender, in BusPacket packet)
     {

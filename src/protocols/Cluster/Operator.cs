@@ -217,6 +217,8 @@ public sealed class Operator
         _state.ManualFailover.Reset();
         _election.Stop();
         _claims.MakePrimary(me);
+        // The others know this node by the epoch of its former primary, and can take packets with a smaller one for outdated.
+        BumpEpoch();
         _state.Effects.DropAllData();
         me.ShardId = _state.SeededRandom.Id();
         Changed();

@@ -88,6 +88,30 @@ public sealed class SpareTests
     }
 
     [Fact]
+    public void A_spare_reports_the_present_limits_of_the_log_and_its_own_reads()
+    {
+        Release(Source[1]);
+        Assert.Equal(Ok, Source.Ask(Source[0], "CLUSTER CHANGES ON 7 123000 456000"));
+        _both.Net.Run(2500);
+        string info = Source.Call(Connect(Source[1]), "INFO", "changes");
+        Assert.Contains("changes_max_age_ms:123000\r\nchanges_max_bytes:456000\r\nchanges_open_reads:0\r\n", info);
+    }
+
+    [Fact]
+    public void A_released_replica_still_votes_for_a_member_that_has_restarted_since()
+    {
+        _both.Net.Run(2000);
+        Release(Source[1]);
+        _both.Net.Run(2000);
+        Source[2].Kill();
+        Source[2].Boot();
+        _both.Net.Run(3000);
+        Source[0].Kill();
+        _both.Net.Run(6000);
+        Assert.Equal("primary", Source.Info(Source[2], "state", "durability"));
+    }
+
+    [Fact]
     public void A_spare_of_a_standby_tells_the_role_of_its_cluster()
     {
         Region standby = _both.Follow().Standby;
