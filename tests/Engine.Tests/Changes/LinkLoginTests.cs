@@ -77,13 +77,18 @@ public sealed class LinkLoginTests
     }
 
     [Fact]
-    public void A_slow_TLS_handshake_is_not_begun_anew()
+    public void A_slow_TLS_handshake_gets_more_time_in_the_next_attempt()
     {
         Assert.Equal(Ok, _source.Ask(0, "CONFIG SET tls-port 7299"));
         var standby = new Follower(_source.Net, 7299, static it => it.StandbyTls = true);
         standby.Host.TlsHandshakeMs = 8000;
         standby.Pin().Pull();
-        Assert.Empty(standby.Problems);
+        Assert.Single(standby.Problems);
+
+        // After a success, a node that hangs is given up as early as at first.
+        standby.Host.Step(standby.Link.Dispose);
+        standby.Pull();
+        Assert.Equal(2, standby.Problems.Count);
     }
 
     [Theory]

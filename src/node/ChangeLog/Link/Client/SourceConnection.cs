@@ -27,7 +27,10 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
 
     public MonotonicMs NextWake => Stage is ConnectionStage.ReadingPassword or ConnectionStage.Idle or ConnectionStage.Closed
         ? ChangesModule.Never
-        : _heardAt + SilentMs;
+        : _heardAt + PatienceMs;
+
+    // A node that hangs should be given up soon, but on a busy machine some handshake has to end. The host limits its time.
+    private int PatienceMs => _link is { IsInHandshake: true } ? SilentMs << owner.LateHandshakeCount : SilentMs;
 
     private Endpoint Address => owner.Address;
 
@@ -65,8 +68,10 @@ internal sealed class SourceConnection(NodeState node, ServingModule serving, So
 
     public void Tick()
     {
-        if (_link is { IsInHandshake: true }) _heardAt = node.Now.Monotonic;
-        if (node.Now.Monotonic >= NextWake) Fail(SourceProblem.Silent(Address, SilentMs));
+        if (node.Now.Monotonic < NextWake) return;
+        SourceProblem problem = SourceProblem.Silent(Address, PatienceMs);
+        if (_link is { IsInHandshake: true }) owner.LateHandshakeCount++;
+        Fail(problem);
     }
 
     public void Close()

@@ -63,6 +63,9 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
     /// <summary>The number of attempts that have failed. After each, the next address of a name comes first.</summary>
     internal int FailureCount { get; private set; }
 
+    /// <summary>The number of TLS handshakes that were given up since the last success.</summary>
+    internal int LateHandshakeCount { get; set; }
+
     private bool MaySend =>
         _request is not null && _request != _decoding && _connection?.Stage is null or ConnectionStage.Idle or ConnectionStage.Closed;
 
@@ -198,7 +201,7 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
             return;
         }
 
-        (Problem, _retryMs) = (null, FirstRetryMs);
+        (Problem, _retryMs, LateHandshakeCount) = (null, FirstRetryMs, 0);
         if (outcome == ReplyOutcome.Complete)
         {
             _request = null;
