@@ -171,7 +171,7 @@ public sealed record ClusterRequest
     /// <summary>What rebalancing distributes evenly: slots, keys or memory.</summary>
     public string By { get; init; } = "slots";
 
-    /// <summary>The timeout of MIGRATE, in milliseconds.</summary>
+    /// <summary>The timeout of MIGRATE and of a silent snapshot, in milliseconds.</summary>
     public int TimeoutMs { get; init; } = 60_000;
 
     /// <summary>The number of keys for each MIGRATE.</summary>

@@ -18,11 +18,13 @@ namespace Hexad.Backup;
 internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterLog log) : IDisposable
 {
     // Well below the default of cluster-call-timeout, and above that of repl-diskless-sync-delay.
-    private const int HoldMs = 15_000, DrainMs = 5_000, HandoverMs = 2_000, ProgressEveryMs = 100;
+    private const int HoldMs = 15_000, DrainMs = 5_000, HandoverMs = 2_000, ProgressEveryMs = 100, LeastSilenceMs = 5_000;
 
     private static readonly string[] StreamedSnapshot = ["REPLCONF", "capa", "eof", "rdb-only", "1"];
 
     private readonly Dictionary<ClusterNode, Download> _downloads = [];
+
+    private int SilenceMs => Math.Max(LeastSilenceMs, request.TimeoutMs);
 
     /// <summary>Whether clients can run transactions across shards.</summary>
     public static bool IsNeeded(ClusterMap map) =>
@@ -72,7 +74,7 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
     /// <summary>Receives all files at once, since a node gives up on a reader that waits.</summary>
     public void Receive(Func<ClusterNode, string> fileOf)
     {
-        foreach ((ClusterNode master, Download download) in _downloads) download.Start(fileOf(master));
+        foreach ((ClusterNode master, Download download) in _downloads) download.Start(fileOf(master), SilenceMs);
     }
 
     /// <summary>Waits for the file of a primary, or fetches it if it has not begun here; false after an error, which is printed.</summary>
@@ -84,7 +86,7 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
     // The disk of the primary may be full. One that refuses to stream, as for a user without the right to REPLCONF, writes a file first.
     private bool Fetch(ClusterNode master, string file, Action<long> advance)
     {
-        master.TryRequest(out _, out _, StreamedSnapshot);
+        if (master.TryRequest(out Reply reply, out _, StreamedSnapshot) || reply.IsError) master.SetTimeout(SilenceMs);
         var stream = new ReplicationStream(master.Connection, log.Console) { Transferred = count => advance(count), IsPrivate = true };
         return stream.SaveDump(file) == 0;
     }
@@ -147,7 +149,11 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
 
         public Task<int>? Saving { get; private set; }
 
-        public void Start(string file) => Saving = Ambient.Start(() => Stream.SaveDump(file));
+        public void Start(string file, int silenceMs)
+        {
+            _source.SetTimeout(silenceMs);
+            Saving = Ambient.Start(() => Stream.SaveDump(file));
+        }
 
         public void AwaitEnd()
         {

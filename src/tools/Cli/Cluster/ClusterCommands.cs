@@ -130,6 +130,7 @@ public static class ClusterCommands
             ("max-age <arg>", "How far back a continuous backup reaches, such as 36h or 30d (default: as before, or 7d)"),
             ("snapshot-every <arg>", "The time between its snapshots (default: 24h)"), MinSnapshots,
             ("patience <arg>", "Seconds to wait for changes that only a dead node has, before a new snapshot (default: 60)"),
+            ("timeout <arg>", "Milliseconds for which a node may be silent in its snapshot (default: 60000, at least 5000)"),
             ("with-settings", "Also saves the shared users and options")),
         new("backup-check", 1, "backup_directory", "Checks without a cluster that a backup is whole, and says which times it covers.",
             KeyFile, NoEncryption, InstanceRole,
