@@ -39,8 +39,7 @@ public sealed class ManagedClusterTests
         Manage(scene, scene.Nodes);
         scene.Write("MSET a 1 b 2 c 3");
         Ask(scene.Cluster, "SET {b}old 1");
-        // The snapshot has one or two keys, and a backup gives up after five seconds of silence.
-        Ask(scene.Nodes[0].Endpoint, "CONFIG SET rdb-key-save-delay 2200000");
+        Ask(scene.Nodes[0].Endpoint, "CONFIG SET rdb-key-save-delay 3000000");
         Action release = StallMoves(scene);
         Join(scene, node);
         scene.Until(() => Ask(node.Endpoint, "INFO facts").Contains("code:move-slots", StringComparison.Ordinal));
@@ -62,13 +61,17 @@ public sealed class ManagedClusterTests
         Machine node = scene.Nodes[2];
         Finish(scene.Start($"manage {node} on --cluster-no-spares"));
         Finish(scene.Start($"manage {node} add new {AddNode(scene)}"));
+        // The clock of the tool is ten minutes behind.
+        Array.ForEach(scene.Nodes, static it => it.StepClock(600));
         // No manager runs, so the backup waits for a minute.
         ITool backup = scene.Start($"backup {node} {Directory.CreateDirectory($"{scene.Folder}/backup").FullName}");
         Ambient.Sleep(2000);
         long first = Deadline();
         Ambient.Sleep(31_000);
         backup.Kill();
-        Assert.InRange(Deadline(), first + 1, Ambient.UnixMs + 180_000);
+        long clusterMs = Ambient.UnixMs + 600_000;
+        Assert.InRange(first, clusterMs, Deadline() - 1);
+        Assert.InRange(Deadline(), clusterMs, clusterMs + 180_000);
 
         long Deadline() => long.Parse(Ask(node.Endpoint, "CLUSTER FACTS GET manager:goal").Split("slots-held ")[1].Split('\n')[0],
             CultureInfo.InvariantCulture);

@@ -142,6 +142,14 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         return goal is null ? null : change(goal);
     });
 
+    /// <summary>The time of a member. Managers compare deadlines with that, and the clock of a tool's machine may differ.</summary>
+    internal long ReadUnixMs()
+    {
+        using ClusterNode? node = ClusterNode.LoadAny(_members[0], ClusterLog.Quiet(), credentials);
+        return node is not null && node.TryRequest(out Reply info, out _, "INFO", "server")
+            ? InfoText.Number(info.Text, "server_time_usec") / 1000 : Ambient.UnixMs;
+    }
+
     /// <summary>Changes the deadlines of the holds. That voids no step, and leaves the status as it is.</summary>
     internal bool RenewHolds(Func<long, long> renew) => Commit(facts =>
     {

@@ -21,8 +21,9 @@ internal static class SlotHold
             || (found.FormerShards == 0 && found.Machines.All(static machine => machine.State == MachineState.Active))) return command();
         long id = BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))) % RenewEveryMs;
         log.Step(">>> Asking the manager to move no slots until this command has ended...");
+        long unixMs = cluster.ReadUnixMs();
         bool isHeld = cluster.Amend(goal =>
-            (goal with { SlotHolds = [.. goal.SlotHolds, NextDeadline(id)] }).WithoutExpiredHolds(Ambient.UnixMs));
+            (goal with { SlotHolds = [.. goal.SlotHolds, NextDeadline(id, unixMs)] }).WithoutExpiredHolds(unixMs));
         using var ended = new CancellationTokenSource();
         Task<bool> renewal = Ambient.Start(() => Renew(member, request.Credentials, id, ended.Token));
         try
@@ -43,7 +44,7 @@ internal static class SlotHold
     }
 
     // A deadline grows by whole periods. Its remainder identifies the hold, also after a renewal with an unknown outcome.
-    private static long NextDeadline(long id) => (Ambient.UnixMs / RenewEveryMs + LeasePeriods) * RenewEveryMs + id;
+    private static long NextDeadline(long id, long unixMs) => (unixMs / RenewEveryMs + LeasePeriods) * RenewEveryMs + id;
 
     private static long IdOf(long deadline) => deadline % RenewEveryMs;
 
@@ -55,7 +56,8 @@ internal static class SlotHold
         while (!ended.IsCancellationRequested)
         {
             // Peek chooses a node that responds.
-            isRenewed = cluster.Peek(out _) is not null && cluster.RenewHolds(until => IdOf(until) == id ? NextDeadline(id) : until);
+            isRenewed = cluster.Peek(out _) is not null
+                && cluster.RenewHolds(until => IdOf(until) == id ? NextDeadline(id, cluster.ReadUnixMs()) : until);
             Ambient.SleepUnlessCanceled(RenewEveryMs, ended);
         }
 
