@@ -93,7 +93,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         if (step.Orders.FirstOrDefault(order => !runner.Run(order with { ReplyTimeoutMs = null })) is not { } failed) return null;
         // The text becomes one line of the status, which commands print as progress.
         string error = string.Join(' ', quiet.Report.Errors).Replace("[ERR] ", "", StringComparison.Ordinal)
-            .Replace(".\n", "\n", StringComparison.Ordinal).ReplaceLineEndings(". ");
+            .Replace(":\n", ": ", StringComparison.Ordinal).Replace(".\n", "\n", StringComparison.Ordinal).ReplaceLineEndings(". ");
         print($"Failed: {error}");
         return (failed, error);
     }
