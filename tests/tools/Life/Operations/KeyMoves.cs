@@ -102,7 +102,7 @@ internal static partial class KeyMoves
         life.Insist(machine.Endpoint, "FLUSHALL");
         life.Insist(machine.Endpoint, "FUNCTION", "FLUSH");
         Finish(life, life.Operator.Achieve(life.Rehearsal, () => $"restore {machine} {life.Backup.Folder} --cluster-until {untilMs}"));
-        Compare(life, machine.Endpoint, name);
+        Compare(life, new Endpoint(machine.Host, Machine.PrimaryPort), name);
     }
 
     /// <summary>Runs the command for an open move, if another command has printed one.</summary>
