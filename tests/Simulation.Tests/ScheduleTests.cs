@@ -70,6 +70,11 @@ public sealed class ScheduleTests
     public void A_node_that_was_not_asked_is_not_taken_for_silent() =>
         Assert.Empty(new Schedule(Scenario.Draw(700841, isDurable: true)).Run().Violations);
 
+    /// <summary>The order arrives when the script has ended, and the member has only snapshots.</summary>
+    [Fact, Trait("length", "long")]
+    public void A_late_SHUTDOWN_NOSAVE_is_no_clean_restart() => Assert.Empty(new Schedule(
+        Scenario.Draw(462, isDurable: true).WithLoads("transactions").Only(static fault => fault.Number <= 6)).Run().Violations);
+
     [Fact]
     public void A_scenario_replays_byte_by_byte_and_its_variants_differ()
     {

@@ -57,6 +57,7 @@ public sealed class MemberFaults(VirtualCluster cluster, SeededRandom random) : 
         {
             case 0:
                 Tell($"SHUTDOWN NOSAVE for {seat}");
+                process.IsToldNotToSave = true;
                 Cluster.Operator.Send(seat.Address, null, "SHUTDOWN", "NOSAVE");
                 await AwaitEnd(seat, process, "SHUTDOWN NOSAVE");
                 break;

@@ -101,8 +101,11 @@ public sealed class Process : IHost, IStation, IScheduled
     /// <summary>Whether it is in the middle of a script of <see cref="EndlessSteps"/>.</summary>
     public bool IsInEndlessScript => IsInScript && _scriptReadings > EndlessScriptReadings;
 
-    /// <summary>Whether it has shut down as it should: with success, and not in the middle of a script, where it cannot save.</summary>
-    public bool HasShutDown => ExitCode == 0 && !_exitsInScript;
+    /// <summary>Whether SHUTDOWN NOSAVE has been sent to it.</summary>
+    public bool IsToldNotToSave { get; set; }
+
+    /// <summary>Whether it has shut down with success, and had to save: not in the middle of a script, and not with NOSAVE.</summary>
+    public bool HasShutDown => ExitCode == 0 && !_exitsInScript && !IsToldNotToSave;
 
     /// <summary>Whether no fault affects its files now.</summary>
     public bool IsDiskWell => Machine.Disk.IsWell(Folder);
