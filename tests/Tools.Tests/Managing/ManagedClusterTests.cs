@@ -77,6 +77,26 @@ public sealed class ManagedClusterTests
             CultureInfo.InvariantCulture);
     });
 
+    [Theory]
+    [InlineData(7200)]
+    [InlineData(-7200)]
+    public void Pauses_and_the_status_do_not_depend_on_the_clock_of_the_tool(int seconds) => Play(scene =>
+    {
+        Machine node = scene.Nodes[2];
+        Array.ForEach(scene.Nodes, it => it.StepClock(seconds));
+        Finish(scene.Start($"manage {node} on --cluster-no-spares"));
+        AwaitPhase("waiting");
+        Finish(scene.Start($"manage {node} pause 10s"));
+        AwaitPhase("paused");
+        Finish(scene.Start($"rebalance {node}"));
+        Ambient.Sleep(10_000);
+        AwaitPhase("waiting");
+        Assert.Contains("Pause it first", Finish(scene.Start($"rebalance {node}"), exitCode: 1));
+
+        void AwaitPhase(string phase) =>
+            scene.Until(() => Ask(node.Endpoint, "INFO facts").Contains($":{phase}\r\n", StringComparison.Ordinal));
+    });
+
     [Fact]
     public void A_slow_move_of_slots_gives_way_to_a_repair() => Play(static scene =>
     {

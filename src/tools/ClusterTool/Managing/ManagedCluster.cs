@@ -53,7 +53,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     });
 
     /// <summary>No step begins for this time. Copies and moves of slots that are under way go on.</summary>
-    public bool Pause(long ms) => Amend(goal => goal with { PausedUntilUnixMs = Ambient.UnixMs + ms });
+    public bool Pause(long ms) => Amend(goal => goal with { PausedUntilUnixMs = ReadUnixMs() + ms });
 
     public bool Resume() => Amend(static goal => goal with { PausedUntilUnixMs = 0, ToolPauseUntilUnixMs = 0, SlotHolds = [] });
 
@@ -111,7 +111,8 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
             hasAnswer = true;
             if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal) continue;
             (_members, fault) = ([.. goal.Addresses.Select(Formation.EndpointOf).Prepend(endpoint).Distinct()], null);
-            return (goal, ManagerStatus.Shown(goal, entries.GetValueOrDefault(ManagerStatus.Entry), Ambient.UnixMs, log.Commands));
+            string? status = entries.GetValueOrDefault(ManagerStatus.Entry);
+            return (goal, ManagerStatus.Shown(goal, status, ClusterClock.UnixMsOf(node), log.Commands));
         }
 
         fault = hasAnswer ? null : quiet.Report.Errors[^1];
@@ -125,7 +126,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         string? present = entries.GetValueOrDefault(ClusterGoal.Entry);
         if (change(ClusterGoal.Parse(present)) is not { } goal) return false;
         if (goal.Fault is { } fault) return Refuse(fault);
-        ManagerStatus status = ManagerStatus.Of(new Wait(WaitReason.NewGoal, "no manager has seen the new goal yet"), Ambient.UnixMs) with
+        ManagerStatus status = ManagerStatus.Of(new Wait(WaitReason.NewGoal, "no manager has seen the new goal yet"), ReadUnixMs()) with
         {
             LostIds = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry))?.LostIds ?? [],
         };
@@ -146,8 +147,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     internal long ReadUnixMs()
     {
         using ClusterNode? node = ClusterNode.LoadAny(_members[0], ClusterLog.Quiet(), credentials);
-        return node is not null && node.TryRequest(out Reply info, out _, "INFO", "server")
-            ? InfoText.Number(info.Text, "server_time_usec") / 1000 : Ambient.UnixMs;
+        return node is null ? Ambient.UnixMs : ClusterClock.UnixMsOf(node);
     }
 
     /// <summary>Changes the deadlines of the holds. That voids no step, and leaves the status as it is.</summary>

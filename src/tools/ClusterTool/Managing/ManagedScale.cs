@@ -14,16 +14,15 @@ internal sealed class ManagedScale(ClusterRequest request, ClusterLog log)
     // If a run is killed, the manager goes on after this time.
     private const int PauseMs = 3_600_000, RetryMs = 1000;
 
-    private readonly long _pausedUntil = Ambient.UnixMs + PauseMs;
-
     public int Run(Func<int> command)
     {
         if (request.Delay is { } delay && TimeText.DurationMsOf(delay) is not >= 1000)
             return log.Fail($"{log.Option("delay")} needs a duration of a second or more, such as 90s or 10m.");
         if (request.DryRun) return command();
-        if (!Amend(goal => goal with { ToolPauseUntilUnixMs = _pausedUntil, FormerShards = 0 })) return 1;
+        long pausedUntil = (Find(ClusterLog.Quiet())?.ReadUnixMs() ?? Ambient.UnixMs) + PauseMs;
+        if (!Amend(goal => goal with { ToolPauseUntilUnixMs = pausedUntil, FormerShards = 0 })) return 1;
         bool isDone = command() == 0 && (request.Command == "shrink" ? Amend(Shrunk) : Retry(SwitchOn));
-        return Amend(goal => goal.WithoutToolPause(_pausedUntil)) && isDone ? 0 : 1;
+        return Amend(goal => goal.WithoutToolPause(pausedUntil)) && isDone ? 0 : 1;
     }
 
     // The goal can have another name for a listed node, if an operator has made it. The manager adds such a member again.
@@ -36,8 +35,10 @@ internal sealed class ManagedScale(ClusterRequest request, ClusterLog log)
     private bool SwitchOn(ClusterLog quiet) =>
         new ManageCommand(request, quiet, Formation.EndpointOf(request.Arguments[0])).Run(["on", .. request.Arguments]) == 0;
 
-    private bool Amend(Func<ClusterGoal, ClusterGoal> change) => Retry(quiet =>
-        ManagerGuard.ManagedMember(request) is not { } member || new ManagedCluster(member, request.Credentials, quiet).Amend(change));
+    private bool Amend(Func<ClusterGoal, ClusterGoal> change) => Retry(quiet => Find(quiet)?.Amend(change) ?? true);
+
+    private ManagedCluster? Find(ClusterLog quiet) =>
+        ManagerGuard.ManagedMember(request) is { } member ? new ManagedCluster(member, request.Credentials, quiet) : null;
 
     private bool Retry(Func<ClusterLog, bool> attempt)
     {

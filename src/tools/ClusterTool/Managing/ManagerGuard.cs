@@ -16,10 +16,10 @@ public static class ManagerGuard
         if (request.DryRun || request.Simulate || ManagedMember(request) is not { } member) return command();
         var cluster = new ManagedCluster(member, request.Credentials, log);
         // INFO can be a second behind.
-        if (cluster.Peek(out string? fault) is not var (goal, _)) return fault is null ? command() : log.Fail(fault);
+        if (cluster.Peek(out string? fault) is not var (_, status)) return fault is null ? command() : log.Fail(fault);
         if (request.Command == "durability")
             return log.Fail($"The manager needs durable shards. Switch it off first: {log.Commands.Tool($"manage {member} off")}");
-        if (!goal.IsPaused(Ambient.UnixMs))
+        if (status.Phase != ManagerPhase.Paused)
         {
             return log.Fail($"This cluster is managed, and its manager could undo {request.Command}. Pause it first: "
                 + log.Commands.Tool($"manage {member} pause 1h"));

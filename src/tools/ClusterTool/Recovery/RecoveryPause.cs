@@ -18,7 +18,8 @@ internal sealed class RecoveryPause(Credentials credentials, ClusterLog log)
     /// <summary>It fails while the shard of slot 0 has stopped. No manager can act then, and the caller tries again later.</summary>
     public void Begin(IReadOnlyList<ObservedNode> nodes)
     {
-        (_, long untilUnixMs) = _begun ??= (new ObservedCluster(nodes), Ambient.UnixMs + PauseMs);
+        long unixMs = (nodes.Max(static node => node.Info.Number("server_time_usec")) / 1000) ?? Ambient.UnixMs;
+        (_, long untilUnixMs) = _begun ??= (new ObservedCluster(nodes), unixMs + PauseMs);
         if (_isPaused || OwnerIn(nodes) is not { } owner) return;
         _isPaused = new ManagedCluster(owner, credentials, ClusterLog.Quiet()) { PatienceMs = 0 }
             .Amend(goal => goal with { ToolPauseUntilUnixMs = untilUnixMs });

@@ -1,10 +1,9 @@
 using Hexad.Client;
-using Hexad.ClusterTool;
 
-namespace Hexad.Backup;
+namespace Hexad.ClusterTool;
 
-/// <summary>Decides whether a deadline has passed for a cluster, whatever the clock of this machine shows.</summary>
-internal sealed class ClusterClock(ClusterNode node)
+/// <summary>The time of a cluster, whatever the clock of this machine shows.</summary>
+public sealed class ClusterClock(ClusterNode node)
 {
     // The node has read its clock before this machine, so the estimate is never ahead.
     private readonly long _offsetMs = UnixMsOf(node) - Ambient.NowMs;
@@ -12,8 +11,8 @@ internal sealed class ClusterClock(ClusterNode node)
     /// <summary>Takes a reply of PEXPIRETIME.</summary>
     public bool HasPassed(long deadlineMs) => deadlineMs >= 0 && deadlineMs <= Ambient.NowMs + _offsetMs;
 
-    // Servers before Redis 6.2 do not have the field.
-    private static long UnixMsOf(ClusterNode node) =>
+    /// <summary>The local time if the node does not tell its own, like servers before Redis 6.2.</summary>
+    internal static long UnixMsOf(ClusterNode node) =>
         node.TryRequest(out Reply info, out _, "INFO", "server") && InfoText.Number(info.Text, "server_time_usec") is > 0 and var us
             ? us / 1000
             : Ambient.UnixMs;
