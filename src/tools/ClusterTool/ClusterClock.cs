@@ -8,8 +8,10 @@ public sealed class ClusterClock(ClusterNode node)
     // The node has read its clock before this machine, so the estimate is never ahead.
     private readonly long _offsetMs = UnixMsOf(node) - Ambient.NowMs;
 
+    internal long UnixMs => Ambient.NowMs + _offsetMs;
+
     /// <summary>Takes a reply of PEXPIRETIME.</summary>
-    public bool HasPassed(long deadlineMs) => deadlineMs >= 0 && deadlineMs <= Ambient.NowMs + _offsetMs;
+    public bool HasPassed(long deadlineMs) => deadlineMs >= 0 && deadlineMs <= UnixMs;
 
     /// <summary>The local time if the node does not tell its own, like servers before Redis 6.2.</summary>
     internal static long UnixMsOf(ClusterNode node) =>

@@ -80,7 +80,7 @@ public sealed class ManagedClusterTests
     [Theory]
     [InlineData(7200)]
     [InlineData(-7200)]
-    public void Pauses_and_the_status_do_not_depend_on_the_clock_of_the_tool(int seconds) => Play(scene =>
+    public void Pauses_and_the_status_follow_the_clock_of_the_cluster(int seconds) => Play(scene =>
     {
         Machine node = scene.Nodes[2];
         Array.ForEach(scene.Nodes, it => it.StepClock(seconds));
@@ -88,9 +88,11 @@ public sealed class ManagedClusterTests
         AwaitPhase("waiting");
         Finish(scene.Start($"manage {node} pause 10s"));
         AwaitPhase("paused");
+        ITool manager = scene.Start($"manage {scene.Nodes[0]} run");
+        scene.Until(() => manager.Output.Contains("is paused", StringComparison.Ordinal));
         Finish(scene.Start($"rebalance {node}"));
         Ambient.Sleep(10_000);
-        AwaitPhase("waiting");
+        AwaitPhase("idle");
         Assert.Contains("Pause it first", Finish(scene.Start($"rebalance {node}"), exitCode: 1));
 
         void AwaitPhase(string phase) =>

@@ -96,7 +96,7 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
         using ClusterNode? first = ClusterNode.LoadAny(endpoint, log, request.Credentials);
         if (first is null) return 1;
         if (WhyUnmanageable(first.Observe()) is { } obstacle) return log.Fail(obstacle);
-        bool isOn = _cluster.Change(present => WithNodes(present, first, listed) is not { } goal ? null : goal with
+        bool isOn = _cluster.Change((present, _) => WithNodes(present, first, listed) is not { } goal ? null : goal with
         {
             Replicas = request.ReplicasText is null ? goal.Replicas : request.Replicas,
             DelayMs = delayMs ?? goal.DelayMs,

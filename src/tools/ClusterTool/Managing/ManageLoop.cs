@@ -90,9 +90,10 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
 
     private void Lead(ClusterNode leader, CancellationToken token)
     {
+        var clock = new ClusterClock(leader);
         ClusterFacts facts = ManagedCluster.FactsOf(leader);
         string? text = facts.ReadCopy(ClusterGoal.Entry).GetValueOrDefault(ClusterGoal.Entry);
-        if (ClusterGoal.Parse(text) is not { } goal || goal.IsPaused(Ambient.UnixMs))
+        if (ClusterGoal.Parse(text) is not { } goal || goal.IsPaused(clock.UnixMs))
         {
             StandBy(ClusterGoal.Parse(text) is null ? "the cluster is not managed" : "the manager is paused");
             return;
@@ -103,7 +104,7 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
         if (seen != _seen) (_seen, _changedMs) = (seen, Ambient.NowMs);
         else if (Ambient.NowMs < _roundMs) return;
         _term ??= new ManagerTerm(credentials, log.Commands, Print);
-        Decision? decision = _term.Round(facts, leader.Id, token);
+        Decision? decision = _term.Round(facts, clock, leader.Id, token);
         if (decision is Step or GoalChange) _changedMs = Ambient.NowMs;
         long longestMs = decision is Wait { Reason: WaitReason.NotInSync or WaitReason.Snapshot } ? GlanceMs : LongestPauseMs;
         _roundMs = Ambient.NowMs + (decision is Done ? Math.Min(goal.DelayMs, ManagerStatus.RenewalMs)

@@ -27,7 +27,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         if (goal.Fault is { } fault) return Refuse(fault);
         var formation = new Formation(goal, credentials, log);
         _members = [formation.First];
-        return (Peek(out _) is not null || (formation.CreateShards(logsChanges) && Change(present => present ?? formation.Goal)))
+        return (Peek(out _) is not null || (formation.CreateShards(logsChanges) && Change((present, _) => present ?? formation.Goal)))
             && formation.JoinSpares();
     }
 
@@ -53,12 +53,12 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     });
 
     /// <summary>No step begins for this time. Copies and moves of slots that are under way go on.</summary>
-    public bool Pause(long ms) => Amend(goal => goal with { PausedUntilUnixMs = ReadUnixMs() + ms });
+    public bool Pause(long ms) => Amend((goal, unixMs) => goal with { PausedUntilUnixMs = unixMs + ms });
 
     public bool Resume() => Amend(static goal => goal with { PausedUntilUnixMs = 0, ToolPauseUntilUnixMs = 0, SlotHolds = [] });
 
     /// <summary>Deletes the goal. The nodes stay as they are.</summary>
-    public bool SwitchOff() => Commit(static facts => facts.TryAmend(Unchanged([]), new Dictionary<string, string?>()));
+    public bool SwitchOff() => Commit(static (facts, _) => facts.TryAmend(Unchanged([]), new Dictionary<string, string?>()));
 
     /// <summary>Observes the cluster. That works without a quorum too, from a node's own copy of the goal.</summary>
     public ManagedState? Read()
@@ -119,14 +119,17 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         return null;
     }
 
-    /// <summary>Commits a function of the goal, which prints its refusal and returns null. It voids a step that has not begun.</summary>
-    internal bool Change(Func<ClusterGoal?, ClusterGoal?> change) => Commit(facts =>
+    /// <summary>
+    /// Commits a function of the goal and the cluster's time, which prints its refusal and returns null. It voids a step that has not
+    /// begun.
+    /// </summary>
+    internal bool Change(Func<ClusterGoal?, long, ClusterGoal?> change) => Commit((facts, unixMs) =>
     {
         Dictionary<string, string> entries = facts.Read(ClusterGoal.Prefix);
         string? present = entries.GetValueOrDefault(ClusterGoal.Entry);
-        if (change(ClusterGoal.Parse(present)) is not { } goal) return false;
+        if (change(ClusterGoal.Parse(present), unixMs) is not { } goal) return false;
         if (goal.Fault is { } fault) return Refuse(fault);
-        ManagerStatus status = ManagerStatus.Of(new Wait(WaitReason.NewGoal, "no manager has seen the new goal yet"), ReadUnixMs()) with
+        ManagerStatus status = ManagerStatus.Of(new Wait(WaitReason.NewGoal, "no manager has seen the new goal yet"), unixMs) with
         {
             LostIds = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry))?.LostIds ?? [],
         };
@@ -137,25 +140,20 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     });
 
     /// <summary>The same for a goal that exists.</summary>
-    internal bool Amend(Func<ClusterGoal, ClusterGoal?> change) => Change(goal =>
+    internal bool Amend(Func<ClusterGoal, long, ClusterGoal?> change) => Change((goal, unixMs) =>
     {
         if (goal is null) log.Fail(NotManaged);
-        return goal is null ? null : change(goal);
+        return goal is null ? null : change(goal, unixMs);
     });
 
-    /// <summary>The time of a member. Managers compare deadlines with that, and the clock of a tool's machine may differ.</summary>
-    internal long ReadUnixMs()
-    {
-        using ClusterNode? node = ClusterNode.LoadAny(_members[0], ClusterLog.Quiet(), credentials);
-        return node is null ? Ambient.UnixMs : ClusterClock.UnixMsOf(node);
-    }
+    internal bool Amend(Func<ClusterGoal, ClusterGoal?> change) => Amend((goal, _) => change(goal));
 
-    /// <summary>Changes the deadlines of the holds. That voids no step, and leaves the status as it is.</summary>
-    internal bool RenewHolds(Func<long, long> renew) => Commit(facts =>
+    /// <summary>Changes the deadline of each hold, given the cluster's time. That voids no step, and leaves the status as it is.</summary>
+    internal bool RenewHolds(Func<long, long, long> renew) => Commit((facts, unixMs) =>
     {
         string? present = facts.Read(ClusterGoal.Prefix).GetValueOrDefault(ClusterGoal.Entry);
         if (ClusterGoal.Parse(present) is not { } goal) return Refuse(NotManaged);
-        string renewed = (goal with { SlotHolds = [.. goal.SlotHolds.Select(renew)] }).Encode();
+        string renewed = (goal with { SlotHolds = [.. goal.SlotHolds.Select(until => renew(until, unixMs))] }).Encode();
         return renewed == present || facts.TryAmend(new Dictionary<string, string?> { [ClusterGoal.Entry] = renewed },
             new Dictionary<string, string?> { [ClusterGoal.Entry] = present }) ? true : null;
     });
@@ -187,7 +185,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     }
 
     // An attempt returns null if another change has come first.
-    private bool Commit(Func<ClusterFacts, bool?> attempt)
+    private bool Commit(Func<ClusterFacts, long, bool?> attempt)
     {
         for (long startMs = Ambient.NowMs; ; Ambient.Sleep(RetryMs))
         {
@@ -195,7 +193,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
             if (node is null) return false;
             try
             {
-                if (attempt(FactsOf(node)) is { } isDone) return isDone;
+                if (attempt(FactsOf(node), ClusterClock.UnixMsOf(node)) is { } isDone) return isDone;
             }
             catch (FactsException refusal)
             {

@@ -19,10 +19,10 @@ internal sealed class ManagedScale(ClusterRequest request, ClusterLog log)
         if (request.Delay is { } delay && TimeText.DurationMsOf(delay) is not >= 1000)
             return log.Fail($"{log.Option("delay")} needs a duration of a second or more, such as 90s or 10m.");
         if (request.DryRun) return command();
-        long pausedUntil = (Find(ClusterLog.Quiet())?.ReadUnixMs() ?? Ambient.UnixMs) + PauseMs;
-        if (!Amend(goal => goal with { ToolPauseUntilUnixMs = pausedUntil, FormerShards = 0 })) return 1;
-        bool isDone = command() == 0 && (request.Command == "shrink" ? Amend(Shrunk) : Retry(SwitchOn));
-        return Amend(goal => goal.WithoutToolPause(pausedUntil)) && isDone ? 0 : 1;
+        long? pausedUntil = null;
+        if (!Amend((goal, unixMs) => goal with { ToolPauseUntilUnixMs = pausedUntil ??= unixMs + PauseMs, FormerShards = 0 })) return 1;
+        bool isDone = command() == 0 && (request.Command == "shrink" ? Amend((goal, _) => Shrunk(goal)) : Retry(SwitchOn));
+        return Amend((goal, _) => goal.WithoutToolPause(pausedUntil ?? 0)) && isDone ? 0 : 1;
     }
 
     // The goal can have another name for a listed node, if an operator has made it. The manager adds such a member again.
@@ -35,10 +35,8 @@ internal sealed class ManagedScale(ClusterRequest request, ClusterLog log)
     private bool SwitchOn(ClusterLog quiet) =>
         new ManageCommand(request, quiet, Formation.EndpointOf(request.Arguments[0])).Run(["on", .. request.Arguments]) == 0;
 
-    private bool Amend(Func<ClusterGoal, ClusterGoal> change) => Retry(quiet => Find(quiet)?.Amend(change) ?? true);
-
-    private ManagedCluster? Find(ClusterLog quiet) =>
-        ManagerGuard.ManagedMember(request) is { } member ? new ManagedCluster(member, request.Credentials, quiet) : null;
+    private bool Amend(Func<ClusterGoal, long, ClusterGoal> change) => Retry(quiet =>
+        ManagerGuard.ManagedMember(request) is not { } member || new ManagedCluster(member, request.Credentials, quiet).Amend(change));
 
     private bool Retry(Func<ClusterLog, bool> attempt)
     {

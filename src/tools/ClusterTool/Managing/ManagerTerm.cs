@@ -20,17 +20,17 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
 
     /// <summary>Decides and acts once. Null if the decision was outdated before it was committed.</summary>
     /// <exception cref="FactsException">The shard of slot 0 commits nothing.</exception>
-    public Decision? Round(ClusterFacts facts, string leaderId, CancellationToken token)
+    public Decision? Round(ClusterFacts facts, ClusterClock clock, string leaderId, CancellationToken token)
     {
         Dictionary<string, string> entries = facts.Read(ClusterGoal.Prefix);
-        if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal || goal.IsPaused(Ambient.UnixMs)) return null;
-        goal = goal.WithoutExpiredHolds(Ambient.UnixMs);
+        if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal || goal.IsPaused(clock.UnixMs)) return null;
+        goal = goal.WithoutExpiredHolds(clock.UnixMs);
         var stored = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry));
         _manager ??= new ManagedReconciler(stored?.LostIds ?? [], commands);
         string stepId = Convert.ToHexStringLower(Ambient.RandomBytes(12));
         var fence = new Fence(ManagerStatus.StepEntry, stepId);
         Decision decision = Decide(goal, leaderId, fence);
-        ManagerStatus status = ManagerStatus.Of(decision, Ambient.UnixMs) with { LostIds = _manager.LostIds };
+        ManagerStatus status = ManagerStatus.Of(decision, clock.UnixMs) with { LostIds = _manager.LostIds };
         if (decision is Done or Wait && stored is not null && (status with { UnixMs = stored.UnixMs }).Encode() == stored.Encode()
             && Math.Abs(status.UnixMs - stored.UnixMs) < ManagerStatus.RenewalMs) return decision;
 
@@ -38,7 +38,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         if (decision is GoalChange change) values[ClusterGoal.Entry] = change.Goal.Encode();
         if (token.IsCancellationRequested || !facts.TryAmend(values, ManagedCluster.Unchanged(entries))) return null;
         print($"{status.Phase}: {status.Text}");
-        if (decision is Step step) _manager.Attempted(step, Take(step, () => Watch(facts, fence), token), Ambient.NowMs);
+        if (decision is Step step) _manager.Attempted(step, Take(step, () => Watch(facts, clock, fence), token), Ambient.NowMs);
         return decision;
     }
 
@@ -69,14 +69,14 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
     }
 
     /// <summary>Keeps the health of the nodes and the time of the status current during a step; true if a repair waits for it.</summary>
-    private bool Watch(ClusterFacts facts, Fence fence)
+    private bool Watch(ClusterFacts facts, ClusterClock clock, Fence fence)
     {
         Dictionary<string, string> entries = facts.Read(ClusterGoal.Prefix);
-        if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal || goal.IsPaused(Ambient.UnixMs)) return false;
+        if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal || goal.IsPaused(clock.UnixMs)) return false;
         if (ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry)) is { } status
-            && Ambient.UnixMs - status.UnixMs >= ManagerStatus.RenewalMs)
+            && clock.UnixMs - status.UnixMs >= ManagerStatus.RenewalMs)
         {
-            Dictionary<string, string?> renewed = new() { [ManagerStatus.Entry] = (status with { UnixMs = Ambient.UnixMs }).Encode() };
+            Dictionary<string, string?> renewed = new() { [ManagerStatus.Entry] = (status with { UnixMs = clock.UnixMs }).Encode() };
             if (!facts.TryAmend(renewed, ManagedCluster.Unchanged(entries))) return false;
         }
 

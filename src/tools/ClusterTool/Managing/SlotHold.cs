@@ -21,8 +21,7 @@ internal static class SlotHold
             || (found.FormerShards == 0 && found.Machines.All(static machine => machine.State == MachineState.Active))) return command();
         long id = BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))) % RenewEveryMs;
         log.Step(">>> Asking the manager to move no slots until this command has ended...");
-        long unixMs = cluster.ReadUnixMs();
-        bool isHeld = cluster.Amend(goal =>
+        bool isHeld = cluster.Amend((goal, unixMs) =>
             (goal with { SlotHolds = [.. goal.SlotHolds, NextDeadline(id, unixMs)] }).WithoutExpiredHolds(unixMs));
         using var ended = new CancellationTokenSource();
         Task<bool> renewal = Ambient.Start(() => Renew(member, request.Credentials, id, ended.Token));
@@ -57,7 +56,7 @@ internal static class SlotHold
         {
             // Peek chooses a node that responds.
             isRenewed = cluster.Peek(out _) is not null
-                && cluster.RenewHolds(until => IdOf(until) == id ? NextDeadline(id, cluster.ReadUnixMs()) : until);
+                && cluster.RenewHolds((until, unixMs) => IdOf(until) == id ? NextDeadline(id, unixMs) : until);
             Ambient.SleepUnlessCanceled(RenewEveryMs, ended);
         }
 

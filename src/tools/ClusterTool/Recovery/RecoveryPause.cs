@@ -12,17 +12,17 @@ internal sealed class RecoveryPause(Credentials credentials, ClusterLog log)
     private const int PauseMs = 3_600_000;
 
     // The cluster before the first change, and the end of the pause that this run has asked for.
-    private (ObservedCluster Cluster, long UntilUnixMs)? _begun;
+    private ObservedCluster? _before;
+    private long? _untilUnixMs;
     private bool _isPaused;
 
     /// <summary>It fails while the shard of slot 0 has stopped. No manager can act then, and the caller tries again later.</summary>
     public void Begin(IReadOnlyList<ObservedNode> nodes)
     {
-        long unixMs = (nodes.Max(static node => node.Info.Number("server_time_usec")) / 1000) ?? Ambient.UnixMs;
-        (_, long untilUnixMs) = _begun ??= (new ObservedCluster(nodes), unixMs + PauseMs);
+        _before ??= new ObservedCluster(nodes);
         if (_isPaused || OwnerIn(nodes) is not { } owner) return;
         _isPaused = new ManagedCluster(owner, credentials, ClusterLog.Quiet()) { PatienceMs = 0 }
-            .Amend(goal => goal with { ToolPauseUntilUnixMs = untilUnixMs });
+            .Amend((goal, unixMs) => goal with { ToolPauseUntilUnixMs = _untilUnixMs ??= unixMs + PauseMs });
         if (!_isPaused) return;
         log.Step(">>> The manager is paused until this command has succeeded, or for an hour. To end that sooner: "
             + log.Commands.Tool($"manage {owner} resume"));
@@ -30,11 +30,11 @@ internal sealed class RecoveryPause(Credentials credentials, ClusterLog log)
 
     public void End(IReadOnlyList<ObservedNode> nodes)
     {
-        if (_begun is not var (before, untilUnixMs) || OwnerIn(nodes) is not { } owner) return;
+        if (_before is not { } before || OwnerIn(nodes) is not { } owner) return;
         NodeView[] known = [.. nodes.SelectMany(static node => node.Views)];
         NodeView[] removed = [.. before.Missing.Where(old => known.All(view => view.Id != old.Id))];
         int formerShards = ShardsOf(before) > nodes.Count(static node => node.Serves) ? ShardsOf(before) : 0;
-        bool isAmended = new ManagedCluster(owner, credentials, log).Amend(goal => goal.WithoutToolPause(untilUnixMs)
+        bool isAmended = new ManagedCluster(owner, credentials, log).Amend(goal => goal.WithoutToolPause(_untilUnixMs ?? 0)
             .Without([.. goal.Addresses.Where(address => IsAt(removed, address) && !IsAt(known, address))]) with
         {
             FormerShards = Math.Max(goal.FormerShards, formerShards),
