@@ -11,7 +11,8 @@ public sealed class Machine
 {
     private const long WallStartUs = 1_700_000_000_000_000;
     private readonly World _world;
-    private readonly Dictionary<int, ListenerSlot> _listeners = [];
+    private readonly List<ListenerSlot> _listeners = [];
+    private long _computesUntilUs;
     private long _baseUs;
     private long _monotonicAtBaseUs;
     private long _wallAtBaseUs;
@@ -56,6 +57,15 @@ public sealed class Machine
 
     /// <summary>Everything started on it that has not ended.</summary>
     public List<Process> Processes { get; } = [];
+
+    /// <summary>How many times longer than usual its computations take: 16 is a machine with about 6 % of a core.</summary>
+    public int Slowness { get; set; } = 1;
+
+    /// <summary>The same for the event loops, which share the processor with the work of <see cref="Compute"/>.</summary>
+    internal int LoopSlowness => _computesUntilUs > _world.NowUs ? 2 * Slowness : Slowness;
+
+    /// <summary>Raised when the power has failed, before the disk loses anything.</summary>
+    public event System.Action? PowerFailed;
 
     /// <summary>Both clocks, now.</summary>
     public StepTime Clock
@@ -104,7 +114,9 @@ public sealed class Machine
         IsOn = false;
         for (int i = Processes.Count - 1; i >= 0; i--) Processes[i].Vanish();
         Invariant.That(Processes.Count == 0);
+        PowerFailed?.Invoke();
         _listeners.Clear();
+        _computesUntilUs = 0;
         Disk.PowerFailure();
         _world.Counters.Count(Counter.MachineCrashes);
     }
@@ -122,31 +134,43 @@ public sealed class Machine
         return _nextEphemeralPort;
     }
 
-    internal string? Open(Process process, Hexad.Serving.Seam.Listener listener)
+    /// <summary>Queues work for the one processor, and returns the time at which it is done.</summary>
+    public long Compute(long us) => _computesUntilUs = System.Math.Max(_computesUntilUs, _world.NowUs) + (us * Slowness);
+
+    /// <summary>Begins to listen; returns the error, or null.</summary>
+    public string? Open(IAcceptor owner, Hexad.Serving.Seam.Listener listener)
     {
         if (listener.IsUnix || listener.At.Address == "::*" || listener.At.Address.Contains(':')) return null;
         string address = listener.At.Address;
         if (address is not ("*" or "0.0.0.0" or "127.0.0.1") && address != Address) return "Cannot assign requested address";
-        return _listeners.TryAdd(listener.At.Port, new ListenerSlot(process, listener)) ? null : "Address already in use";
+        if (ListenersAt(listener.At.Port) is [var other, ..] && !(other.Listener.IsShared && listener.IsShared))
+            return "Address already in use";
+        _listeners.Add(new ListenerSlot(owner, listener));
+        return null;
     }
 
-    internal void Close(Hexad.Serving.Seam.Listener listener)
-    {
-        if (_listeners.TryGetValue(listener.At.Port, out ListenerSlot slot) && slot.Listener == listener)
-            _listeners.Remove(listener.At.Port);
-    }
+    public void Close(Hexad.Serving.Seam.Listener listener) => _listeners.RemoveAll(slot => slot.Listener == listener);
+
+    internal bool HasListener(Hexad.Serving.Seam.Listener listener) => _listeners.Exists(slot => slot.Listener == listener);
 
     internal void CloseAllOf(Process process)
     {
         foreach (Hexad.Serving.Seam.Listener listener in process.Listeners) Close(listener);
     }
 
-    internal bool TryListener(int port, out Process? process, out Hexad.Serving.Seam.Listener? listener)
+    internal bool TryListener(int port, out IAcceptor? owner, out Hexad.Serving.Seam.Listener? listener)
     {
-        bool found = _listeners.TryGetValue(port, out ListenerSlot slot);
-        (process, listener) = (slot.Process, slot.Listener);
-        return found;
+        List<ListenerSlot> found = ListenersAt(port);
+        (owner, listener) = found switch
+        {
+            [] => default,
+            [var only] => only,
+            _ => found[_world.ChanceOfNetwork.Below(found.Count)],
+        };
+        return found.Count > 0;
     }
+
+    private List<ListenerSlot> ListenersAt(int port) => _listeners.FindAll(slot => slot.Listener.At.Port == port);
 
     private void Rebase()
     {
@@ -156,5 +180,5 @@ public sealed class Machine
 
     private long Drifted(long us) => us + us * DriftPpm / 1_000_000;
 
-    private readonly record struct ListenerSlot(Process Process, Hexad.Serving.Seam.Listener Listener);
+    private readonly record struct ListenerSlot(IAcceptor Owner, Hexad.Serving.Seam.Listener Listener);
 }

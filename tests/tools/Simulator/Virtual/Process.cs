@@ -23,7 +23,7 @@ public enum ProcessState
 /// process runs; then everything that waits is given to the node as one batch, and the node's effects are carried out
 /// in their order. A batch takes virtual CPU time, during which more may gather.
 /// </summary>
-public sealed class Process : IHost, IStation, IScheduled
+public sealed class Process : IHost, IAcceptor, IScheduled
 {
     /// <summary>The length of a loop that takes about a minute.</summary>
     public const int EndlessSteps = 8_000_000;
@@ -129,6 +129,11 @@ public sealed class Process : IHost, IStation, IScheduled
     /// <summary>The last lines of its log.</summary>
     public Queue<string> LastLog { get; } = new();
 
+    /// <inheritdoc/>
+    public TlsIdentity? Tls { get; private set; }
+
+    bool IAcceptor.IsPaused => State == ProcessState.Paused;
+
     internal OldMessages OldMessages { get; }
 
     // ---- what happens to the process
@@ -212,7 +217,7 @@ public sealed class Process : IHost, IStation, IScheduled
 
     // ---- inputs
 
-    internal void Accepted(Socket socket, Listener listener) => Give(new Input(InputKind.Accept, socket, listener, default));
+    void IAcceptor.Accepted(Socket socket, Listener listener) => Give(new Input(InputKind.Accept, socket, listener, default));
 
     void IStation.Opened(Socket socket) => Give(new Input(InputKind.Opened, socket, null, default));
 
@@ -234,7 +239,23 @@ public sealed class Process : IHost, IStation, IScheduled
 
     internal void Drained(Link link) => Give(new Input(InputKind.Drained, link, null, default));
 
-    internal void WorkFinished(Work work) => Give(new Input(InputKind.Work, work, null, default));
+    internal void WorkFinished(Work work)
+    {
+        if (work is TlsWork tls) LoadCertificates(tls);
+        Give(new Input(InputKind.Work, work, null, default));
+    }
+
+    // Without files in its options, a node has handshakes that verify nothing.
+    private void LoadCertificates(TlsWork work)
+    {
+        string? own = work.Settings.CertificateFile, trusted = work.Settings.AuthorityFile;
+        TlsIdentity? loaded =
+            _world.Certificates.Load(Machine.Disk, own is null ? null : Absolute(own), trusted is null ? null : Absolute(trusted));
+        work.Error = loaded is null ? $"Failed to load {own} or {trusted}" : null;
+        work.IsUnchanged = work.OnlyIfChanged && loaded == Tls;
+        (work.Server, work.Authority) = (loaded?.Own?.Shown, loaded?.Authorities?[0].Shown);
+        Tls = loaded ?? Tls;
+    }
 
     private void Give(in Input input)
     {
@@ -299,7 +320,7 @@ public sealed class Process : IHost, IStation, IScheduled
         _world.Watcher?.Stepped(this);
         _inBatch = false;
         SeededRandom dice = _world.ChanceOfProcesses;
-        _busyUntilUs = _world.NowUs + 5 + (dice.Below(64) == 0 ? dice.Below(5_000) : dice.Below(40));
+        _busyUntilUs = _world.NowUs + ((5 + (dice.Below(64) == 0 ? dice.Below(5_000) : dice.Below(40))) * Machine.LoopSlowness);
         if (_inputs.Count > 0) RunAt(_busyUntilUs);
         else if (_exitCode is { } code && _disk.IsIdle) Exited(code);
         if (State != ProcessState.Ended) ScheduleWake();

@@ -75,6 +75,7 @@ internal sealed class ProcessLinks(World world, Process process)
         Link link = ((LinkTag)socket.Tag!).Link;
         if (!Knows(link)) return;
         link.Local = socket.Local;
+        link.IsInHandshake = false;
         process.Occupant.Node.LinkOpened(now, link);
         if (!link.Output.IsEmpty) process.Flush(link);
     }
@@ -131,7 +132,9 @@ internal sealed class ProcessLinks(World world, Process process)
     public void Dial(Link link)
     {
         if (!_links.Contains(link)) return;
-        var socket = new Socket(world, process) { KeepAliveSeconds = link.KeepAliveSeconds };
+        TlsRequest? tls = !link.UsesTls ? null : new TlsRequest(
+            process.Tls ?? new TlsIdentity(null, []), TlsHandshake.HostTimeoutMs, link.ChecksHostName ? link.Remote.Address : null);
+        var socket = new Socket(world, process) { KeepAliveSeconds = link.KeepAliveSeconds, Tls = tls };
         socket.Tag = new LinkTag(link);
         link.HostState = socket;
         socket.Dial(link.Remote, link.ConnectTimeoutMs);

@@ -24,6 +24,19 @@ public interface IStation
     void Failed(Socket socket, LinkFault fault);
 }
 
+/// <summary>A station that listens.</summary>
+public interface IAcceptor : IStation
+{
+    /// <summary>Whether only its kernel runs, which completes no TLS handshake.</summary>
+    bool IsPaused { get; }
+
+    /// <summary>Its certificates; null if it has none.</summary>
+    TlsIdentity? Tls { get; }
+
+    /// <summary>A connection has come in, and its handshake is done.</summary>
+    void Accepted(Socket socket, Listener listener);
+}
+
 /// <summary>
 /// One end of a TCP connection: what a kernel knows of it. Bytes given to <see cref="Send"/> belong to the kernel: they
 /// arrive even when the process closes the socket or dies, though perhaps late, after what a newer connection brought.
@@ -47,6 +60,9 @@ public sealed class Socket : IScheduled
     }
 
     public IStation Owner { get; }
+
+    /// <summary>How it connects; null: without TLS.</summary>
+    public TlsRequest? Tls { get; init; }
 
     /// <summary>What the owner knows of the socket: a link, a client's state.</summary>
     public object? Tag { get; set; }
@@ -151,7 +167,7 @@ public sealed class Socket : IScheduled
     }
 
     /// <summary>The machine lost its power: nobody is told.</summary>
-    internal void Vanish()
+    public void Vanish()
     {
         if (IsOpen) _world.Counters.Count(Counter.HalfOpenLinks);
         IsOpen = IsDialling = false;
@@ -213,19 +229,18 @@ public sealed class Socket : IScheduled
                 network.Trouble(here, there, _world.NowUs);
                 _world.At(_world.NowUs + roundTripUs, this, Refuse);
             }
-            else if (!there.TryListener(Remote.Port, out Process? process, out Listener? listener))
+            else if (!there.TryListener(Remote.Port, out IAcceptor? server, out Listener? listener))
             {
                 _world.Counters.Count(Counter.RefusedConnects);
                 _world.At(_world.NowUs + roundTripUs, this, Refuse);
             }
+            else if (Tls is not null)
+            {
+                new TlsHandshake(_world, this, server!, listener!).Begin();
+            }
             else
             {
-                Endpoint reached = Remote.Address == there.Name ? Remote with { Address = there.Address } : Remote;
-                var accepted = new Socket(_world, process!) { Local = reached, Remote = Local, IsOpen = true, Peer = this };
-                Join(accepted);
-                Peer = accepted;
-                process!.Accepted(accepted, listener!);
-                _world.At(_world.NowUs + roundTripUs, this, Establish);
+                ConnectTo(listener!.UsesTls ? new PlainTextRefusal(there) : server!, listener, roundTripUs);
             }
 
             return;
@@ -243,6 +258,16 @@ public sealed class Socket : IScheduled
         if (there is not null) network.Trouble(here, there, againAtUs);
         _world.At(againAtUs, this, Dialling);
         _dialPauseUs *= 2;
+    }
+
+    internal void ConnectTo(IAcceptor server, Listener listener, long delayUs)
+    {
+        Endpoint reached = Remote.Address == server.Machine.Name ? Remote with { Address = server.Machine.Address } : Remote;
+        var accepted = new Socket(_world, server) { Local = reached, Remote = Local, IsOpen = true, Peer = this };
+        Join(accepted);
+        Peer = accepted;
+        server.Accepted(accepted, listener);
+        _world.At(_world.NowUs + delayUs, this, Establish);
     }
 
     private void Join(Socket accepted)
@@ -268,7 +293,7 @@ public sealed class Socket : IScheduled
         if (IsOpen && (Incoming!.HasUnread || Incoming.IsAtEnd)) Owner.Readable(this);
     }
 
-    private void FailDial(LinkFault fault)
+    internal void FailDial(LinkFault fault)
     {
         if (!IsDialling || !Owner.Machine.IsOn || Owner.Machine.Boot != _boot) return;
         IsDialling = false;

@@ -81,6 +81,12 @@ public sealed class World
     /// <summary>Host names that lead each connection to another listener, as those of load balancers do.</summary>
     public Dictionary<string, System.Func<Endpoint>> Balancers { get; } = [];
 
+    /// <summary>The certificates on all disks.</summary>
+    public CertificateFiles Certificates { get; } = new();
+
+    /// <summary>How many TLS handshakes have cost a server time.</summary>
+    public long HandshakeCount { get; internal set; }
+
     /// <summary>What has been counted.</summary>
     public Counters Counters { get; } = new();
 
