@@ -189,7 +189,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !StandbyGuard.MayBackUp(map, log)) return 1;
         if (request.DryRun) return OrdinaryUpload.Run(request, log, folder, map.Identity, () => Backup(map, folder));
-        FileStream? folderLock = null;
+        Stream? folderLock = null;
         if (!Change(folder, () => folderLock = BackupFolder.TryLock(folder))) return 1;
         using (folderLock)
         {
@@ -295,7 +295,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         return false;
     }
 
-    private bool Delete(string file) => Change(file, () => File.Delete(file));
+    private bool Delete(string file) => Change(file, () => Files.Delete(file));
 
     /// <summary>Changes a file or the folder of a backup; false after an error, which is printed.</summary>
     private bool Change(string path, Action change)
@@ -336,7 +336,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
 
     /// <summary>restore host:port path — see <see cref="RestoreCommand"/>; returns the exit code.</summary>
     public int Restore(Endpoint endpoint, string folder) =>
-        Read(folder, (path, files) => new RestoreCommand(request, log) { Files = files }.Run(endpoint, path));
+        Read(folder, (path, files) => new RestoreCommand(request, log) { Storage = files }.Run(endpoint, path));
 
     /// <summary>The <see cref="SlotRestore"/> of <c>recover</c>.</summary>
     public static bool RestoreSlots(ClusterRequest request, ClusterLog log, Endpoint cluster, string dump) =>

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Hexad.Client;
 
 namespace Hexad.Bucket;
 
@@ -46,15 +47,15 @@ public sealed class BucketCopy
     public void Download(string file, string directory)
     {
         string path = Path.Combine(directory, file), draft = path + ".part";
-        if (File.Exists(path)) return;
+        if (Files.Exists(path)) return;
         long length = LengthOf(file) ?? throw new InvalidDataException($"{Address}/{file} is missing.");
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        using (FileStream output = File.Create(draft))
+        Files.CreateFolder(Path.GetDirectoryName(path)!);
+        using (Stream output = Files.Create(draft))
         {
             while (output.Position < length) output.Write(ReadFrom(file, output.Position));
         }
 
-        File.Move(draft, path);
+        Files.Move(draft, path);
     }
 
     // The writer may have merged a piece into a larger one since the index was read.

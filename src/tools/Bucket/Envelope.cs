@@ -11,6 +11,7 @@ using System.IO;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
+using Hexad.Client;
 
 namespace Hexad.Bucket;
 
@@ -59,7 +60,7 @@ public sealed class Envelope(IObjectStore store, KeyRing keys)
         (head[FormatAt], head[CompressionAt]) = (Format, (byte)compression);
         BinaryPrimitives.WriteInt32LittleEndian(head[LengthAt..], contents.Length);
         Convert.FromHexString(keys.FirstId).CopyTo(head[KeyAt..]);
-        RandomNumberGenerator.Fill(head[SaltAt..]);
+        Ambient.RandomBytes(head.Length - SaltAt).CopyTo(head[SaltAt..]);
         Seal(name, head, body, _buffer.AsSpan(BodyAt + body.Length, TagBytes));
         return store.Write(name, new ArraySegment<byte>(_buffer, 0, BodyAt + body.Length + TagBytes), ifVersion);
     }

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
+using Hexad.Client;
 
 namespace Hexad.Bucket;
 
@@ -70,7 +71,7 @@ public sealed class KeyRing
     {
         try
         {
-            using var reader = new StreamReader(path);
+            using var reader = new StreamReader(Files.OpenRead(path));
             char[] text = new char[MaxFileChars + 1];
             int length = reader.ReadBlock(text);
             return length <= MaxFileChars ? new string(text, 0, length) : throw new IOException("It is larger than 64 kB.");

@@ -11,6 +11,7 @@ using System.Xml;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Hexad.Client;
 
 namespace Hexad.Bucket;
 
@@ -37,6 +38,11 @@ public sealed class S3Store : IObjectStore
     }
 
     public string Address { get; }
+
+    /// <summary>Opens a real bucket, or the simulator's. The arguments are those of <see cref="S3Settings"/>.</summary>
+    /// <exception cref="IOException">The address or the settings are wrong.</exception>
+    public static IObjectStore Open(string address, Func<string, string?> variables, bool usesInstanceRole) =>
+        Ambient.Host?.OpenBucket(address, variables) ?? new S3Store(address, new S3Settings(variables, usesInstanceRole));
 
     /// <summary>Whether a text is meant as the address of a bucket, not as a path.</summary>
     public static bool IsAddress(string text) => text.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase);

@@ -183,7 +183,7 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
     {
         string path = Path.Combine(directory, name);
         if (_buffer.Length < length) _buffer = new byte[length];
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        using Stream file = Files.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
         file.Position = offset;
         return file.ReadAtLeast(_buffer.AsSpan(0, length), length, throwOnEndOfStream: false) == length ? _buffer.AsSpan(0, length)
             : throw new InvalidDataException($"{path} ends early.");

@@ -19,7 +19,7 @@ public sealed class UploadRecord
     public UploadRecord(string? path)
     {
         _path = path;
-        string[] words = File.Exists(path) ? File.ReadAllText(path).Trim().Split(' ') : [];
+        string[] words = Files.Exists(path) ? Files.ReadAllText(path).Trim().Split(' ') : [];
         if (words is [var id, var last, var next] && words.All(BucketIndex.IsId)) (Id, _lastToken, NextToken) = (id, last, next);
         else ChooseNewId();
     }
@@ -47,10 +47,10 @@ public sealed class UploadRecord
         {
             var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.Write, BufferSize = 0 };
             if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-            using var file = new FileStream(_path, options);
+            using Stream file = Files.Open(_path, options);
             file.Write(Encoding.ASCII.GetBytes($"{id} {lastToken} {nextToken}\n"));
             file.SetLength(file.Position);
-            PosixSync.Flush(file);
+            Files.Sync(file);
         }
 
         (Id, _lastToken, NextToken) = (id, lastToken, nextToken);

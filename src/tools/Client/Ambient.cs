@@ -33,6 +33,19 @@ public static class Ambient
     /// <summary>The wall clock.</summary>
     public static long UnixMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
+    /// <summary>The name of this machine.</summary>
+    public static string HostName => Host?.HostName ?? Environment.MachineName;
+
+    /// <summary>An environment variable; null if it is not set.</summary>
+    public static string? Variable(string name) => Host is { } host ? host.Variable(name) : Environment.GetEnvironmentVariable(name);
+
+    /// <summary>Sets an environment variable of this process. Null removes it.</summary>
+    public static void SetVariable(string name, string? value)
+    {
+        if (Host is { } host) host.SetVariable(name, value);
+        else Environment.SetEnvironmentVariable(name, value);
+    }
+
     /// <summary>The time since a <see cref="Timestamp"/>.</summary>
     public static TimeSpan Elapsed(long timestamp) => Time.GetElapsedTime(timestamp);
 

@@ -36,8 +36,7 @@ public sealed class ClientTls(TlsContextOptions options, string? serverName)
     {
         try
         {
-            if (!File.Exists(file)) return default;
-            return (File.ResolveLinkTarget(Path.GetFullPath(file), returnFinalTarget: true) ?? new FileInfo(file)).LastWriteTimeUtc;
+            return Files.Exists(file) ? Files.WriteTimeOf(file) : default;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -1,7 +1,6 @@
 using System;
 using System.Buffers.Text;
 using System.Collections.Generic;
-using System.IO;
 using System.Net;
 using System.Net.Sockets;
 using Hexad.Core;
@@ -130,7 +129,7 @@ public sealed class Connection : IDisposable
             {
                 last = new ConnectionException(
                     e.SocketErrorCode == SocketError.TimedOut ? ConnectionFault.TimedOut : ConnectionFault.Refused,
-                    endpoint.SocketPath is { } path && !File.Exists(path) ? "No such file or directory" : Reason(e))
+                    endpoint.SocketPath is { } path && !Files.Exists(path) ? "No such file or directory" : Reason(e))
                 {
                     IsAbsent = e.SocketErrorCode == SocketError.ConnectionRefused && last?.IsAbsent != false,
                 };

@@ -4,11 +4,26 @@ using System.Threading.Tasks;
 
 namespace Hexad.Client;
 
-/// <summary>What the simulator gives a tool in place of the operating system, through <see cref="Ambient"/>. Files stay real.</summary>
+/// <summary>What the simulator gives a tool in place of the operating system, through <see cref="Ambient"/>.</summary>
 public interface IToolHost
 {
     /// <summary>The clocks and timers.</summary>
     TimeProvider Time { get; }
+
+    /// <summary>The files of the tool's machine.</summary>
+    IFileSystem Files { get; }
+
+    /// <summary>The name of the tool's machine.</summary>
+    string HostName { get; }
+
+    /// <summary>An environment variable; null if it is not set.</summary>
+    string? Variable(string name);
+
+    /// <summary>Sets an environment variable of the tool. Null removes it.</summary>
+    void SetVariable(string name, string? value);
+
+    /// <summary>The objects at an address of the form s3://BUCKET/PREFIX, with the login that these AWS variables give.</summary>
+    IObjectStore OpenBucket(string address, Func<string, string?> variables);
 
     /// <summary>Lets time pass until a condition holds; false after the timeout, of which -1 means none.</summary>
     bool Wait(Func<bool>? condition, int timeoutMs);

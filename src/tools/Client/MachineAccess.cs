@@ -35,7 +35,7 @@ public sealed class MachineAccess
     {
         // ID ADDRESS:PORT@BUS-PORT,... FLAGS ...
         string file = Path.Join(machine.NodeFolder(0), "nodes.conf");
-        return (File.Exists(file) ? File.ReadAllLines(file) : []).Select(static line => line.Split(' ', '@'))
+        return (Files.Exists(file) ? Files.ReadAllLines(file) : []).Select(static line => line.Split(' ', '@'))
             .Select(static words => words is [{ Length: 40 }, var at, ..] && at.LastIndexOf(':') is > 0 and var colon ? at[..colon] : null)
             .OfType<string>().Distinct();
     }
@@ -62,7 +62,7 @@ public sealed class MachineAccess
         if (server is not { Host: "127.0.0.1", Port: MachineSettings.DefaultPort }) return "";
         try
         {
-            File.OpenHandle(new MachineDirectory(directory).SettingsFile).Dispose();
+            Files.OpenRead(new MachineDirectory(directory).SettingsFile).Dispose();
             return "";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

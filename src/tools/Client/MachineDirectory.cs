@@ -48,12 +48,12 @@ public sealed class MachineDirectory(string path)
     public string LogFile => PathOf("service.log");
 
     /// <summary>Whether it is the directory of a machine, and this user may read it.</summary>
-    public bool Exists => File.Exists(SettingsFile);
+    public bool Exists => Files.Exists(SettingsFile);
 
     /// <summary>The settings, which are read once. Setting them writes nothing.</summary>
     public MachineSettings Settings
     {
-        get => _settings ??= MachineSettings.Parse(File.ReadAllText(SettingsFile), SettingsFile);
+        get => _settings ??= MachineSettings.Parse(Files.ReadAllText(SettingsFile), SettingsFile);
         set => _settings = value;
     }
 
@@ -75,7 +75,7 @@ public sealed class MachineDirectory(string path)
 
     /// <summary>The directory of <c>--dir</c>, or else of <see cref="Variable"/>, or else of the package. It need not exist.</summary>
     public static MachineDirectory Choose(string? flag) =>
-        new(flag ?? (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } named ? named : PackagePath));
+        new(flag ?? (Ambient.Variable(Variable) is { Length: > 0 } named ? named : PackagePath));
 
     public string PathOf(string name) => Path.Join(Root, name);
 
@@ -85,10 +85,10 @@ public sealed class MachineDirectory(string path)
     public string SecretFile(string name) => Path.Join(SecretsFolder, name);
 
     /// <summary>The text of a secret, without its last line break.</summary>
-    public string Secret(string name) => File.ReadAllText(SecretFile(name)).TrimEnd('\n');
+    public string Secret(string name) => Files.ReadAllText(SecretFile(name)).TrimEnd('\n');
 
     /// <summary>Like <see cref="Secret"/>; null if there is none.</summary>
-    public string? FindSecret(string name) => File.Exists(SecretFile(name)) ? Secret(name) : null;
+    public string? FindSecret(string name) => Files.Exists(SecretFile(name)) ? Secret(name) : null;
 
     /// <summary>The value of a secret, followed by the others that count while it is rotated.</summary>
     public string[] AcceptedSecrets(string name) =>
@@ -99,7 +99,7 @@ public sealed class MachineDirectory(string path)
 
     /// <summary>All secrets by their names.</summary>
     public Dictionary<string, string> ReadSecrets() =>
-        Directory.GetFiles(SecretsFolder).Select(static file => Path.GetFileName(file)).Where(MachineSecrets.IsName)
+        Files.ListFiles(SecretsFolder).Select(static file => Path.GetFileName(file)).Where(MachineSecrets.IsName)
             .ToDictionary(static name => name, Secret);
 
     /// <summary>Stores a secret on this machine alone. An empty text deletes it.</summary>
@@ -112,14 +112,14 @@ public sealed class MachineDirectory(string path)
     /// <summary>Deletes a file durably, if it exists.</summary>
     public static void Delete(string file)
     {
-        File.Delete(file);
-        PosixSync.FlushFolder(Path.GetDirectoryName(file)!);
+        Files.Delete(file);
+        Files.SyncFolder(Path.GetDirectoryName(file)!);
     }
 
     /// <summary>Replaces a file atomically and durably, unless it has this text. Only its owner can read it.</summary>
     public static void Write(string file, string text)
     {
-        if (!File.Exists(file) || File.ReadAllText(file) != text) PrivateFiles.Replace(file, Encoding.UTF8.GetBytes(text));
+        if (!Files.Exists(file) || Files.ReadAllText(file) != text) PrivateFiles.Replace(file, Encoding.UTF8.GetBytes(text));
     }
 }
 

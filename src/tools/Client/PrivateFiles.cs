@@ -9,7 +9,7 @@ public static class PrivateFiles
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>Creates or empties a file. It has no buffer, so closing it cannot fail on a full disk.</summary>
-    public static FileStream Create(string path)
+    public static Stream Create(string path)
     {
         var options = new FileStreamOptions
         {
@@ -19,24 +19,23 @@ public static class PrivateFiles
             BufferSize = 0,
         };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = Owner;
-        return new FileStream(path, options);
+        return Files.Open(path, options);
     }
 
     /// <summary>Writes a file so that readers, also after a power failure, find either all of the old content or all of the new.</summary>
     public static void Replace(string path, ReadOnlySpan<byte> content)
     {
         string draft = path + ".new";
-        using (FileStream file = Create(draft))
+        using (Stream file = Create(draft))
         {
             file.Write(content);
-            PosixSync.Flush(file);
+            Files.Sync(file);
         }
 
-        File.Move(draft, path, overwrite: true);
-        PosixSync.FlushFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        Files.Move(draft, path, overwrite: true);
+        Files.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
     }
 
-    /// <summary>Creates a directory unless it exists.</summary>
-    public static DirectoryInfo CreateFolder(string path) =>
-        OperatingSystem.IsWindows() ? Directory.CreateDirectory(path) : Directory.CreateDirectory(path, Owner | UnixFileMode.UserExecute);
+    /// <summary>Creates a directory unless it exists, and returns its full path.</summary>
+    public static string CreateFolder(string path) => Files.CreateFolder(path, isPrivate: true);
 }

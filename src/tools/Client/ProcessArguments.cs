@@ -28,7 +28,7 @@ public static class ProcessArguments
     /// <summary>The value of an environment variable; null if it is not set.</summary>
     public static string? Variable(string name)
     {
-        string? value = Environment.GetEnvironmentVariable(name);
+        string? value = Ambient.Variable(name);
         if (value is null || !value.Contains(Replacement)) return value;
         string? entry = Array.Find(Entries("/proc/self/environ"), each => each.StartsWith(name + "=", StringComparison.Ordinal));
         return entry?[(name.Length + 1)..] ?? value;

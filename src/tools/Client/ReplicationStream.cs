@@ -143,16 +143,16 @@ public sealed class ReplicationStream(Connection connection, ToolConsole console
     /// </summary>
     private long TransferToFile(long length, byte[] mark, string file)
     {
-        bool isDirect = new FileInfo(file) is { Exists: true } old && (old.Length == 0 || old.LinkTarget is not null);
+        bool isDirect = Files.Exists(file) && (Files.IsLink(file) || Files.LengthOf(file) == 0);
         string written = isDirect ? file : file + ".part";
         long transferred;
-        using (FileStream target = IsPrivate ? PrivateFiles.Create(written) : new(written, FileMode.Create, FileAccess.Write))
+        using (Stream target = IsPrivate ? PrivateFiles.Create(written) : Files.Open(written, FileMode.Create, FileAccess.Write))
         {
             transferred = Transfer(length, mark, target);
-            PosixSync.Flush(target);
+            Files.Sync(target);
         }
 
-        if (!isDirect) File.Move(written, file, overwrite: true);
+        if (!isDirect) Files.Move(written, file, overwrite: true);
         return transferred;
     }
 

@@ -44,7 +44,7 @@ public sealed class KubernetesZone(Func<string, string?> environment, string acc
         string[] trust = ["--tls", "--cacert", $"{AccountFolder}/ca.crt"];
         for (int at = 0; at < trust.Length; at++) tls.TryTake(trust, ref at);
         var options = new ConnectOptions { ConnectTimeoutMs = TimeoutMs, ReplyTimeoutMs = TimeoutMs, Tls = tls.Result };
-        Console.WriteLine(new KubernetesZone(Environment.GetEnvironmentVariable, AccountFolder, options)
+        Console.WriteLine(new KubernetesZone(Ambient.Variable, AccountFolder, options)
             .Store(service, file, TimeSpan.FromSeconds(PatienceSeconds)));
         return 0;
     }
@@ -73,13 +73,13 @@ public sealed class KubernetesZone(Func<string, string?> environment, string acc
     private static void Replace(string file, string text)
     {
         string draft = file + ".tmp";
-        using (var stream = new FileStream(draft, FileMode.Create))
+        using (Stream stream = Files.Open(draft, FileMode.Create, FileAccess.ReadWrite))
         {
             stream.Write(Encoding.ASCII.GetBytes(text));
-            PosixSync.Flush(stream);
+            Files.Sync(stream);
         }
 
-        File.Move(draft, file, overwrite: true);
+        Files.Move(draft, file, overwrite: true);
     }
 
     /// <summary>The zone; empty if the machine has none; null if it is not known, with the reason.</summary>
@@ -110,7 +110,7 @@ public sealed class KubernetesZone(Func<string, string?> environment, string acc
         if (environment("KUBERNETES_SERVICE_HOST") is not { } host
             || !ushort.TryParse(environment("KUBERNETES_SERVICE_PORT"), out ushort port))
             throw new IOException("KUBERNETES_SERVICE_HOST or KUBERNETES_SERVICE_PORT is not set");
-        string Account(string name) => File.ReadAllText(Path.Combine(accountFolder, name)).Trim();
+        string Account(string name) => Files.ReadAllText(Path.Combine(accountFolder, name)).Trim();
         string selector = Uri.EscapeDataString($"kubernetes.io/service-name={service}");
         // With HTTP/1.0, the response is not chunked, and ends with the connection.
         string request = $"GET /apis/discovery.k8s.io/v1/namespaces/{Account("namespace")}/endpointslices?labelSelector={selector} "

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Text;
+using Hexad.Client;
 using Hexad.Core;
 
 namespace Hexad.ClusterTool;
@@ -32,7 +33,7 @@ public sealed class StateFile
     public string? FilePath => _path;
 
     /// <summary>Whether an earlier run was interrupted.</summary>
-    public bool Exists => File.Exists(_path);
+    public bool Exists => Files.Exists(_path);
 
     /// <summary>Where programs keep such files, as the XDG Base Directory Specification says; null without a home directory.</summary>
     public static string? FolderOf(Func<string, string?> environment)
@@ -43,7 +44,7 @@ public sealed class StateFile
     }
 
     /// <summary>What the earlier run has written.</summary>
-    public string[] Read() => File.ReadAllLines(_path!);
+    public string[] Read() => Files.ReadAllLines(_path!);
 
     /// <summary>Creates the file before the first change.</summary>
     public void Write(IEnumerable<string> lines)
@@ -51,9 +52,9 @@ public sealed class StateFile
         if (_path is null) return;
         try
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
-            File.WriteAllLines(_path + ".new", lines);
-            File.Move(_path + ".new", _path, overwrite: true);
+            Files.CreateFolder(Path.GetDirectoryName(_path)!);
+            Files.WriteAllLines(_path + ".new", lines);
+            Files.Move(_path + ".new", _path, overwrite: true);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -64,6 +65,6 @@ public sealed class StateFile
     /// <summary>Deletes the file after the last change.</summary>
     public void Delete()
     {
-        if (_path is not null) File.Delete(_path);
+        if (_path is not null) Files.Delete(_path);
     }
 }

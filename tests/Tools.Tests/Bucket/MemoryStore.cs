@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Hexad.Bucket;
+using Hexad.Client;
 
 namespace Hexad.Tools.Tests;
 

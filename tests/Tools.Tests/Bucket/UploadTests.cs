@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Text;
 using Hexad.Bucket;
+using Hexad.Client;
 using Xunit;
 
 namespace Hexad.Tools.Tests;

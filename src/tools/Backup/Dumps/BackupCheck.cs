@@ -64,7 +64,7 @@ internal sealed class BackupCheck(ClusterLog log, BackupFiles files)
     private string? CommandFor(string path)
     {
         if (DumpServer.ManifestIn(path) is { } manifest) return $"{Invocation.Of("check-aof")} {Invocation.Word(manifest)}";
-        if (!File.Exists(path)) return null;
+        if (!Files.Exists(path)) return null;
         return Path.GetExtension(path) switch
         {
             ".json" => log.Commands.Tool($"backup-check {Invocation.Word(Path.GetDirectoryName(Path.GetFullPath(path))!)}"),

@@ -1,4 +1,5 @@
 using System.IO;
+using Hexad.Client;
 
 namespace Hexad.Backup;
 
@@ -8,10 +9,7 @@ public class BackupFiles
     public static BackupFiles OnDisk { get; } = new();
 
     /// <summary>Returns null if the file is missing.</summary>
-    public virtual long? LengthOf(string path) => File.Exists(path)
-        && (File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true) ?? new FileInfo(path)) is FileInfo { Exists: true } file
-        ? file.Length
-        : null;
+    public virtual long? LengthOf(string path) => Files.StatusOf(path)?.Length;
 
     /// <summary>The path at which a file can be opened.</summary>
     /// <exception cref="IOException">It cannot be downloaded now.</exception>

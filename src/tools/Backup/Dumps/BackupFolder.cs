@@ -63,23 +63,24 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
     private const string ManifestName = "nodes.json", Draft = ".new", LockName = "backup.lock";
 
     private readonly BackupFiles _files = files ?? BackupFiles.OnDisk;
-    private readonly bool _hasEarlier = Path.Combine(folder, ManifestName) is var path && (File.Exists(path) || File.Exists(path + Draft));
+    private readonly bool _hasEarlier =
+        Path.Combine(folder, ManifestName) is var path && (Files.Exists(path) || Files.Exists(path + Draft));
 
     /// <summary>The path of the manifest.</summary>
     public string Manifest { get; } = Path.Combine(folder, ManifestName);
 
     // The earlier backup has given way, and some files of its successor are still drafts.
-    private bool IsHalfPublished => !File.Exists(Manifest) && File.Exists(Manifest + Draft);
+    private bool IsHalfPublished => !Files.Exists(Manifest) && Files.Exists(Manifest + Draft);
 
     /// <summary>Creates and locks a folder, until the result is disposed or this process ends. Null if another has the lock.</summary>
-    public static FileStream? TryLock(string folder)
+    public static Stream? TryLock(string folder)
     {
-        string path = Path.Combine(PrivateFiles.CreateFolder(folder).FullName, LockName);
+        string path = Path.Combine(PrivateFiles.CreateFolder(folder), LockName);
         try
         {
-            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, 0, FileOptions.DeleteOnClose);
+            return Files.Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, 0, FileOptions.DeleteOnClose);
         }
-        catch (IOException) when (File.Exists(path))
+        catch (IOException) when (Files.Exists(path))
         {
             return null;
         }
@@ -92,7 +93,7 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
     public void Prepare()
     {
         if (IsHalfPublished && Read(out _) is { } dumps) Rename(dumps.Select(static dump => dump.File));
-        File.Delete(Manifest + Draft);
+        Files.Delete(Manifest + Draft);
     }
 
     /// <summary>Writes the manifest, and lets the drafts of these dumps replace the earlier backup.</summary>
@@ -103,26 +104,26 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
             if (!readers.TryExclude(folder)) throw new IOException("A restore or a check is reading the earlier backup.");
         }
 
-        using (FileStream file = PrivateFiles.Create(Manifest + Draft))
+        using (Stream file = PrivateFiles.Create(Manifest + Draft))
         {
             file.Write(Encoding.UTF8.GetBytes(manifest));
-            PosixSync.Flush(file);
+            Files.Sync(file);
         }
 
-        PosixSync.FlushFolder(folder);
-        File.Delete(Manifest);
-        PosixSync.FlushFolder(folder);
+        Files.SyncFolder(folder);
+        Files.Delete(Manifest);
+        Files.SyncFolder(folder);
         Rename(dumps.Select(DraftOf));
     }
 
     /// <summary>Deletes the drafts of a backup that has failed, unless the earlier one has given way to them.</summary>
     public void Discard(IEnumerable<string> dumps)
     {
-        if (!File.Exists(Manifest)) return;
+        if (!Files.Exists(Manifest)) return;
         foreach (string file in dumps.Prepend(Manifest))
         {
-            File.Delete(file + Draft);
-            File.Delete(file + Draft + ".part");
+            Files.Delete(file + Draft);
+            Files.Delete(file + Draft + ".part");
         }
     }
 
@@ -143,7 +144,7 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
         string manifest = readsDrafts ? Manifest + Draft : Manifest;
         try
         {
-            using JsonDocument document = JsonDocument.Parse(File.ReadAllText(_files.Fetch(manifest)));
+            using JsonDocument document = JsonDocument.Parse(Files.ReadAllText(_files.Fetch(manifest)));
             byte[]? settings = document.RootElement.EnumerateArray()
                 .Select(static node => node.TryGetProperty("settings", out JsonElement text) ? text.GetBytesFromBase64() : null)
                 .FirstOrDefault();
@@ -183,7 +184,7 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
     /// <summary>The CRC-64 of a dump without its last 8 bytes. In an intact one, those are this number, or 0 without rdbchecksum.</summary>
     public static string ChecksumOf(string dump, out bool isIntact)
     {
-        using FileStream file = File.OpenRead(dump);
+        using Stream file = Files.OpenRead(dump);
         byte[] piece = new byte[PieceBytes];
         ulong checksum = 0;
         for (long left = file.Length - sizeof(ulong); left > 0; left -= PieceBytes)
@@ -208,7 +209,7 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
     {
         string file = DumpOf(
             node.GetProperty("host").GetString()!, node.GetProperty("port").GetInt32(), node.GetProperty("name").GetString()!);
-        return new BackupDump(readsDrafts && File.Exists(file + Draft) ? file + Draft : file,
+        return new BackupDump(readsDrafts && Files.Exists(file + Draft) ? file + Draft : file,
             node.TryGetProperty("keys", out JsonElement keys) ? keys.GetInt64() : 0, SlotsOf(node))
         {
             Checksum = node.TryGetProperty("checksum", out JsonElement checksum) ? checksum.GetString() : null,
@@ -223,9 +224,9 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
     private void Rename(IEnumerable<string> dumps)
     {
         foreach (string file in dumps)
-            if (file != PublishedName(file)) File.Move(file, PublishedName(file), overwrite: true);
-        PosixSync.FlushFolder(folder);
-        File.Move(Manifest + Draft, Manifest);
-        PosixSync.FlushFolder(folder);
+            if (file != PublishedName(file)) Files.Move(file, PublishedName(file), overwrite: true);
+        Files.SyncFolder(folder);
+        Files.Move(Manifest + Draft, Manifest);
+        Files.SyncFolder(folder);
     }
 }

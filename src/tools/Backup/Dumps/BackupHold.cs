@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using Hexad.Client;
 using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
@@ -14,7 +15,7 @@ public sealed class BackupHold : IDisposable
     // Above the time for which a writer has its lock.
     private const int PatienceMs = 5_000;
 
-    private readonly List<FileStream> _locks = [];
+    private readonly List<Stream> _locks = [];
 
     /// <summary>Holds the backups in these directories. One that cannot be opened is left out: reading it reports the reason.</summary>
     public BackupHold(params IEnumerable<string> folders)
@@ -31,7 +32,7 @@ public sealed class BackupHold : IDisposable
     {
         try
         {
-            _locks.Add(new FileStream(new BackupFolder(folder).Manifest, FileMode.Open, access, share, bufferSize: 0));
+            _locks.Add(Files.Open(new BackupFolder(folder).Manifest, FileMode.Open, access, share, bufferSize: 0));
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

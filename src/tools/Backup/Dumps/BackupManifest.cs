@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
+using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 
@@ -29,7 +29,7 @@ internal sealed class BackupManifest(BackupFolder backup)
     {
         string file = backup.DraftOf(backup.DumpOf(primary)), text = $",\n    \"checksum\": \"{BackupFolder.ChecksumOf(file, out _)}\"";
         if (!IsStamped) return text;
-        text += $",\n    \"bytes\": {new FileInfo(file).Length},\n    \"only_these_slots\": true";
+        text += $",\n    \"bytes\": {Files.LengthOf(file)},\n    \"only_these_slots\": true";
         if (!IsCut) text += ",\n    \"needs_replay\": true";
         return ReplayOptions.Of(primary) is { } options ? $"{text},\n    \"options\": \"{options}\"" : text;
     }

@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using Hexad.Client;
 using Hexad.Core;
 using Hexad.Persistence.Aof;
 using Hexad.Persistence.Rdb;
@@ -14,7 +15,7 @@ internal static class DumpFacts
     /// <exception cref="InvalidDataException">The file is damaged before its keys.</exception>
     public static RdbFacts Of(string file)
     {
-        using var reader = new BinaryReader(File.OpenRead(file));
+        using var reader = new BinaryReader(Files.OpenRead(file));
         return RdbHead.Read(() => reader.ReadBytes(PieceBytes), out string fault)?.Facts
             ?? throw new InvalidDataException($"{file} cannot be read: {fault}.");
     }
@@ -25,7 +26,7 @@ internal static class DumpFacts
         try
         {
             if (DumpServer.ManifestIn(path) is not { } manifest) return Of(path).KeyGroups;
-            AofFile? first = AofManifest.Parse(File.ReadAllText(manifest), out _, out _)?.Base;
+            AofFile? first = AofManifest.Parse(Files.ReadAllText(manifest), out _, out _)?.Base;
             return first is null ? KeyGroups.None : Of(Path.Combine(path, first.Name)).KeyGroups;
         }
         catch (Exception e) when (HistoryFolder.IsFault(e))

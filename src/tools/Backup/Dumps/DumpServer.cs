@@ -40,10 +40,11 @@ internal sealed class DumpServer : IDisposable
 
     /// <summary>The manifest of an append-only file in a directory; null if that is no such directory.</summary>
     public static string? ManifestIn(string path) =>
-        Directory.Exists(path) && Directory.GetFiles(path, "*.manifest", new EnumerationOptions()) is [string manifest] ? manifest : null;
+        Array.FindAll(Files.ListVisible(path), static file => Path.GetExtension(file) == ".manifest" && Files.Exists(file))
+            is [string manifest] ? manifest : null;
 
     /// <summary>What its log says about commands of <c>changes</c> that have failed.</summary>
-    public IEnumerable<string> Failures => File.ReadLines(LogFile).Select(static line => line.Split("== CRITICAL == ", 2))
+    public IEnumerable<string> Failures => Files.ReadLines(LogFile).Select(static line => line.Split("== CRITICAL == ", 2))
         .Where(static parts => parts.Length == 2).Select(static parts => parts[1]);
 
     /// <summary>The number of keys in all databases of such a server.</summary>
@@ -77,7 +78,7 @@ internal sealed class DumpServer : IDisposable
         while (!server.IsLoaded(log))
         {
             if (!scratch.WaitForExit(LookEveryMs)) continue;
-            string text = File.Exists(server.LogFile) ? File.ReadAllText(server.LogFile) : "";
+            string text = Files.Exists(server.LogFile) ? Files.ReadAllText(server.LogFile) : "";
             log.Bad($"[ERR] {file} cannot be loaded:\n{text[Math.Max(0, text.Length - LogEndBytes)..]}");
             server.Dispose();
             return null;
@@ -100,26 +101,26 @@ internal sealed class DumpServer : IDisposable
     {
         if (ManifestIn(path) is not { } manifest)
         {
-            File.CreateSymbolicLink(Path.Combine(_folder, "dump.rdb"), Path.GetFullPath(path));
+            Files.CreateLink(Path.Combine(_folder, "dump.rdb"), Path.GetFullPath(path));
             return ["--appendonly", "no"];
         }
 
-        string copy = Directory.CreateDirectory(Path.Combine(_folder, "appendonlydir")).FullName;
-        foreach (string file in Directory.GetFiles(path)) File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+        string copy = Files.CreateFolder(Path.Combine(_folder, "appendonlydir"));
+        foreach (string file in Files.ListFiles(path)) Files.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
         return ["--appendonly", "yes", "--appendfilename", Path.GetFileNameWithoutExtension(manifest)];
     }
 
     // As an append-only file, in which nothing expires before its end. The server writes only to the last file.
     private string[] Provide(BackupDump dump)
     {
-        string folder = Directory.CreateDirectory(Path.Combine(_folder, "appendonlydir")).FullName;
-        File.CreateSymbolicLink(Path.Combine(folder, "replay.1.base.rdb"), Path.GetFullPath(dump.Fetch()));
+        string folder = Files.CreateFolder(Path.Combine(_folder, "appendonlydir"));
+        Files.CreateLink(Path.Combine(folder, "replay.1.base.rdb"), Path.GetFullPath(dump.Fetch()));
         string others = dump.MayHaveOtherKeys ? Slots.Where(slot => !dump.Slots.Has(slot)).Describe(',') : "";
-        File.WriteAllBytes(Increment(1), others.Length == 0 ? [] : ShardReplay.Command("CLUSTER", "SYNCSLOTS", "DROPPED", others));
-        if (dump.Changes is null) File.WriteAllText(Increment(2), "");
-        else File.CreateSymbolicLink(Increment(2), dump.Changes);
-        File.WriteAllText(Increment(3), "");
-        File.WriteAllText(Path.Combine(folder, "replay.manifest"), "file replay.1.base.rdb seq 1 type b\n"
+        Files.WriteAllBytes(Increment(1), others.Length == 0 ? [] : ShardReplay.Command("CLUSTER", "SYNCSLOTS", "DROPPED", others));
+        if (dump.Changes is null) Files.WriteAllText(Increment(2), "");
+        else Files.CreateLink(Increment(2), dump.Changes);
+        Files.WriteAllText(Increment(3), "");
+        Files.WriteAllText(Path.Combine(folder, "replay.manifest"), "file replay.1.base.rdb seq 1 type b\n"
             + string.Concat(Enumerable.Range(1, 3).Select(static number => $"file replay.{number}.incr.aof seq {number} type i\n")));
         return ["--appendonly", "yes", "--appendfilename", "replay", "--appendfsync", "no", "--auto-aof-rewrite-percentage", "0"];
 
@@ -128,7 +129,7 @@ internal sealed class DumpServer : IDisposable
 
     private bool IsLoaded(ClusterLog log)
     {
-        if (!File.Exists(Socket)) return false;
+        if (!Files.Exists(Socket)) return false;
         try
         {
             using Connection connection = Connection.Open(new Endpoint("", 0, Socket));

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -15,17 +14,17 @@ internal sealed class ScratchServer : IDisposable
     /// <summary>Starts it empty, or with the definitions in an RDB file.</summary>
     public ScratchServer(int databases, ClusterLog log, byte[]? definitions = null)
     {
-        string file = Path.GetTempFileName();
+        string file = Files.CreateTemporary();
         try
         {
-            File.WriteAllBytes(file, definitions ?? [.. "REDIS0009"u8, 0xFF, .. new byte[sizeof(ulong)]]);
+            Files.WriteAllBytes(file, definitions ?? [.. "REDIS0009"u8, 0xFF, .. new byte[sizeof(ulong)]]);
             _server = DumpServer.Load(new BackupDump(file, 0, Slots.All), databases, log, out ClusterNode? node)
                 ?? throw new ImportException("The temporary server does not start.");
             Node = node!;
         }
         finally
         {
-            File.Delete(file);
+            Files.Delete(file);
         }
     }
 

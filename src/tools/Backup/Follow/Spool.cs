@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using Hexad.Client;
 
 namespace Hexad.Backup;
 
@@ -9,7 +10,7 @@ internal sealed class Spool : IDisposable
 {
     private const int FileBytes = 256 << 20;
 
-    private readonly List<FileStream> _files = [];
+    private readonly List<Stream> _files = [];
     private long _readInFirst;
 
     public long Length { get; private set; }
@@ -18,9 +19,9 @@ internal sealed class Spool : IDisposable
     {
         if (_files.Count == 0 || _files[^1].Position >= FileBytes)
         {
-            string path = Path.GetTempFileName();
-            _files.Add(new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0));
-            File.Delete(path);
+            string path = Files.CreateTemporary();
+            _files.Add(Files.Open(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0));
+            Files.Delete(path);
         }
 
         _files[^1].Write(bytes);
@@ -31,10 +32,13 @@ internal sealed class Spool : IDisposable
     public ReadOnlySpan<byte> Read(Span<byte> buffer)
     {
         if (Length == 0) return [];
-        FileStream first = _files[0];
-        int count = RandomAccess.Read(first.SafeFileHandle, buffer, _readInFirst);
+        Stream first = _files[0];
+        long end = first.Position;
+        first.Position = _readInFirst;
+        int count = first.Read(buffer);
+        first.Position = end;
         (_readInFirst, Length) = (_readInFirst + count, Length - count);
-        if (_readInFirst < first.Position) return buffer[..count];
+        if (_readInFirst < end) return buffer[..count];
         first.Dispose();
         _files.RemoveAt(0);
         _readInFirst = 0;

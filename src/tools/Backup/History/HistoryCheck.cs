@@ -74,7 +74,7 @@ public sealed class HistoryCheck(ClusterRequest request, HistoryFolder history, 
     {
         BackupDump[] dumps = [.. history.DumpsOf(snapshot)];
         var own = new ClusterLog(log.Console, log.Commands);
-        if (new BackupCheck(own, history.Files).Run(history.FolderOf(snapshot)) == 0)
+        if (new BackupCheck(own, history.Storage).Run(history.FolderOf(snapshot)) == 0)
             Array.ForEach(dumps, dump => StampedSnapshot.MarkOf(dump.Fetch(), span.Era));
         log.Report.Errors.AddRange(own.Report.Errors);
         log.Report.Warnings.AddRange(own.Report.Warnings);

@@ -30,16 +30,16 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     public bool Exists => Parts.Any() || BeginsAsIndex();
 
     /// <summary>Whether it has no name that a writer would replace or delete.</summary>
-    internal bool IsUnused => !Files.Has(IndexFile) && !Named.Any();
+    internal bool IsUnused => !Storage.Has(IndexFile) && !Named.Any();
 
     /// <summary>Whether a later release has written the index, and so perhaps other files in forms that this one does not know.</summary>
-    internal bool HasNewerFormat => Files.Has(IndexFile)
-        && File.ReadLines(Files.Fetch(IndexFile)).FirstOrDefault("").Split(' ') is [HistoryIndex.Format, var version]
+    internal bool HasNewerFormat => Storage.Has(IndexFile)
+        && Files.ReadLines(Storage.Fetch(IndexFile)).FirstOrDefault("").Split(' ') is [HistoryIndex.Format, var version]
         && CNumber.Integer(version) > CNumber.Integer(HistoryIndex.Version);
 
     internal string IndexFile { get; } = Path.Combine(path, IndexName);
 
-    internal BackupFiles Files { get; } = files ?? BackupFiles.OnDisk;
+    internal BackupFiles Storage { get; } = files ?? BackupFiles.OnDisk;
 
     internal string Draft { get; } = Path.Combine(path, "snapshot.new");
 
@@ -54,8 +54,8 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
         }
     }
 
-    private IEnumerable<(string Path, long Number)> Named => !Directory.Exists(path) ? []
-        : Directory.EnumerateFileSystemEntries(path, "*", new EnumerationOptions())
+    private IEnumerable<(string Path, long Number)> Named =>
+        Files.ListVisible(path)
             .Select(static part => (Path: part, Name: PartName().Match(Path.GetFileName(part))))
             .Where(static it => it.Name.Success).Select(static it => (it.Path, CNumber.Integer(it.Name.Groups["number"].Value)));
 
@@ -64,17 +64,17 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
 
     /// <summary>The checksum of the nodes.json in a directory.</summary>
     internal static string ChecksumOf(string backup) =>
-        $"{Crc64.Of(Encoding.UTF8.GetBytes(File.ReadAllText(new BackupFolder(backup).Manifest).ReplaceLineEndings("\n").Trim())):x16}";
+        $"{Crc64.Of(Encoding.UTF8.GetBytes(Files.ReadAllText(new BackupFolder(backup).Manifest).ReplaceLineEndings("\n").Trim())):x16}";
 
     /// <summary>Deletes a segment or a snapshot, if it exists.</summary>
     public static void Delete(string part)
     {
-        if (Directory.Exists(part)) Directory.Delete(part, recursive: true);
-        else File.Delete(part);
+        if (Files.FolderExists(part)) Files.DeleteFolder(part, recursive: true);
+        else Files.Delete(part);
     }
 
     /// <summary>Keeps all snapshots and changes from retention. An index that is read afterwards names only files that stay.</summary>
-    public BackupHold Hold() => new(Parts.Select(static part => part.Path).Where(Directory.Exists));
+    public BackupHold Hold() => new(Parts.Select(static part => part.Path).Where(Files.FolderExists));
 
     /// <summary>The paths of a run of segments.</summary>
     internal IEnumerable<string> Segments(long first, long last)
@@ -90,10 +90,10 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     /// <summary>Reads history.txt.</summary>
     public HistoryIndex ReadIndex()
     {
-        if (!Files.Has(IndexFile)) throw new InvalidDataException($"{IndexFile} is missing.");
+        if (!Storage.Has(IndexFile)) throw new InvalidDataException($"{IndexFile} is missing.");
         try
         {
-            HistoryIndex index = HistoryIndex.Parse(File.ReadAllText(Files.Fetch(IndexFile)));
+            HistoryIndex index = HistoryIndex.Parse(Files.ReadAllText(Storage.Fetch(IndexFile)));
             return index.Id is null ? WithOrigins(index) : index;
         }
         catch (InvalidDataException e)
@@ -105,19 +105,19 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     /// <summary>The dumps of a snapshot that have slots. Their own checksums are left to the caller.</summary>
     internal List<BackupDump> DumpsOf(HistorySnapshot snapshot)
     {
-        var backup = new BackupFolder(FolderOf(snapshot), Files);
-        if (!Files.Has(backup.Manifest)) throw new InvalidDataException($"{backup.Manifest} is missing.");
-        if (ChecksumOf(Path.GetDirectoryName(Files.Fetch(backup.Manifest))!) != snapshot.Checksum)
+        var backup = new BackupFolder(FolderOf(snapshot), Storage);
+        if (!Storage.Has(backup.Manifest)) throw new InvalidDataException($"{backup.Manifest} is missing.");
+        if (ChecksumOf(Path.GetDirectoryName(Storage.Fetch(backup.Manifest))!) != snapshot.Checksum)
             throw new InvalidDataException($"{backup.Manifest} is damaged, or belongs to another snapshot.");
         return backup.Read(out string fault)?.FindAll(static dump => dump.Slots.Count > 0) ?? throw new InvalidDataException(fault);
     }
 
     internal long BytesOf(HistorySnapshot snapshot) => DumpsOf(snapshot).Sum(dump => LengthOf(dump.File));
 
-    internal long LengthOf(string file) => Files.LengthOf(file) ?? throw new InvalidDataException($"{file} is missing.");
+    internal long LengthOf(string file) => Storage.LengthOf(file) ?? throw new InvalidDataException($"{file} is missing.");
 
-    internal FileStream Open(string file) => !Files.Has(file) ? throw new InvalidDataException($"{file} is missing.")
-        : new(Files.Fetch(file), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+    internal Stream Open(string file) => !Storage.Has(file) ? throw new InvalidDataException($"{file} is missing.")
+        : Files.Open(Storage.Fetch(file), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
 
     /// <summary>Which file a restore from a snapshot to the end of its span would miss, by names and lengths; null if none.</summary>
     internal string? FaultOf(HistorySpan span, HistorySnapshot snapshot)
@@ -168,9 +168,9 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     internal long WholeUntil(HistorySpan span, HistorySnapshot snapshot)
     {
         ChangePosition position = snapshot.Start.Position;
-        foreach (string name in Segments(snapshot.Start.Segment, span.End.Segment).TakeWhile(Files.Has))
+        foreach (string name in Segments(snapshot.Start.Segment, span.End.Segment).TakeWhile(Storage.Has))
         {
-            using FileStream file = Open(name);
+            using Stream file = Open(name);
             while (ChangeBlock.Read(file) is { } block && block.Era == span.Era && block.After == position
                 && block.ReadChanges(file) is not null) position = block.Through;
         }
@@ -186,7 +186,7 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
         for (long segment = start.Segment; segment <= span.End.Segment && position.WholeStamp < through; segment++)
         {
             string name = SegmentOf(segment);
-            using FileStream file = Open(name);
+            using Stream file = Open(name);
             long length = segment == span.End.Segment ? span.End.Length : file.Length;
             for (long offset = 0; offset < length && position.WholeStamp < through; file.Position = offset)
             {
@@ -214,8 +214,8 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     {
         try
         {
-            return Files.Has(IndexFile)
-                && File.ReadLines(Files.Fetch(IndexFile)).FirstOrDefault("").StartsWith(HistoryIndex.Format, StringComparison.Ordinal);
+            return Storage.Has(IndexFile)
+                && Files.ReadLines(Storage.Fetch(IndexFile)).FirstOrDefault("").StartsWith(HistoryIndex.Format, StringComparison.Ordinal);
         }
         catch (Exception e) when (IsFault(e))
         {

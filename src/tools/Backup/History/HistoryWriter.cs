@@ -22,7 +22,7 @@ public sealed class HistoryWriter : IDisposable
     private const int IdBytes = 8;
 
     private readonly HistoryFolder _folder;
-    private FileStream? _segment;
+    private Stream? _segment;
     private HistoryIndex _stored;
     private HistoryPlace? _snapshotStart;
 
@@ -57,7 +57,7 @@ public sealed class HistoryWriter : IDisposable
         }
 
         // Without a buffer, closing it cannot fail on a full disk.
-        _segment = new FileStream(
+        _segment = Files.Open(
             _folder.SegmentOf(last.End.Segment), FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
         _segment.SetLength(last.End.Length);
         _segment.Position = last.End.Length;
@@ -110,7 +110,7 @@ public sealed class HistoryWriter : IDisposable
         if (_snapshotStart is not { } start) return false;
         var snapshot = new HistorySnapshot(Math.Max(stamp, start.Position.Stamp), start, HistoryFolder.ChecksumOf(_folder.Draft));
         HistoryFolder.Delete(_folder.FolderOf(snapshot));
-        Directory.Move(_folder.Draft, _folder.FolderOf(snapshot));
+        Files.MoveFolder(_folder.Draft, _folder.FolderOf(snapshot));
         Span = Open with { Snapshots = [.. Open.Snapshots, snapshot], Origin = _folder.OriginOf(snapshot, Open.Era) };
         _snapshotStart = null;
         Commit();
@@ -123,9 +123,9 @@ public sealed class HistoryWriter : IDisposable
         if (Span is not { Snapshots: [var first, ..] } span) return;
         HistorySpan? listed = _stored.Spans is [.., var last] && last.Snapshots[0] == first ? last : null;
         if (listed?.End == span.End && listed.Snapshots.Count == span.Snapshots.Count && listed.Ending == span.Ending) return;
-        PosixSync.Flush(_segment!);
+        Files.Sync(_segment!);
         // New names must be on disk before an index that has them.
-        if (listed?.End.Segment != span.End.Segment || listed.Snapshots.Count != span.Snapshots.Count) PosixSync.FlushFolder(_folder.Root);
+        if (listed?.End.Segment != span.End.Segment || listed.Snapshots.Count != span.Snapshots.Count) Files.SyncFolder(_folder.Root);
         Store(listed is null ? _stored.WithNext(span) : _stored.WithLast(span));
     }
 
@@ -166,7 +166,7 @@ public sealed class HistoryWriter : IDisposable
 
     private void BeginSegment()
     {
-        PosixSync.Flush(_segment!);
+        Files.Sync(_segment!);
         _segment!.Dispose();
         Span = Open with { End = new HistoryPlace(Open.End.Position, Open.End.Segment + 1) };
         _segment = PrivateFiles.Create(_folder.SegmentOf(Open.End.Segment));
@@ -176,14 +176,14 @@ public sealed class HistoryWriter : IDisposable
     {
         if (index.Id is null) index = index with { Id = Convert.ToHexStringLower(Ambient.RandomBytes(IdBytes)) };
         string draft = _folder.IndexFile + ".new";
-        using (FileStream file = PrivateFiles.Create(draft))
+        using (Stream file = PrivateFiles.Create(draft))
         {
             file.Write(Encoding.UTF8.GetBytes($"{index}"));
-            PosixSync.Flush(file);
+            Files.Sync(file);
         }
 
-        File.Move(draft, _folder.IndexFile, overwrite: true);
-        PosixSync.FlushFolder(_folder.Root);
+        Files.Move(draft, _folder.IndexFile, overwrite: true);
+        Files.SyncFolder(_folder.Root);
         _stored = index;
     }
 

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Hexad.Client;
 
 namespace Hexad.Backup;
 
@@ -14,8 +15,8 @@ internal static class IndexRebuild
         List<HistorySpan> spans = [];
         foreach (long segment in folder.Parts.Select(static part => part.Number).Distinct().Order())
         {
-            if (!File.Exists(folder.SegmentOf(segment))) continue;
-            using FileStream file = File.OpenRead(folder.SegmentOf(segment));
+            if (!Files.Exists(folder.SegmentOf(segment))) continue;
+            using Stream file = Files.OpenRead(folder.SegmentOf(segment));
             if (ChangeBlock.Read(file) is not { } first) continue;
             var start = new HistoryPlace(first.After, segment);
             bool continues = spans is [.., var last] && last.Era == first.Era && last.End.Position == first.After
@@ -33,7 +34,7 @@ internal static class IndexRebuild
     private static HistorySnapshot[] SnapshotAt(HistoryFolder folder, HistoryPlace start, long era, Action<string> report)
     {
         var snapshot = new HistorySnapshot(start.Position.Stamp, start, "");
-        if (!Directory.Exists(folder.FolderOf(snapshot))) return [];
+        if (!Files.FolderExists(folder.FolderOf(snapshot))) return [];
         try
         {
             snapshot = snapshot with { Checksum = HistoryFolder.ChecksumOf(folder.FolderOf(snapshot)) };

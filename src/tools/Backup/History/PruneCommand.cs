@@ -18,11 +18,12 @@ internal sealed class PruneCommand(ClusterRequest request, ClusterLog log, Histo
     /// <summary>Carries out the requests in a directory. The files that they drop are left to the caller.</summary>
     public static void Serve(HistoryFolder folder, HistoryWriter writer)
     {
-        foreach (string file in Directory.GetFiles(folder.Root, $"{Prefix}*"))
+        foreach (string file in Files.ListFiles(folder.Root))
         {
+            if (!Path.GetFileName(file).StartsWith(Prefix, StringComparison.Ordinal)) continue;
             if (!long.TryParse(Path.GetFileName(file).AsSpan(Prefix.Length), out long last)) continue;
             DropThrough(writer, last);
-            File.Delete(file);
+            Files.Delete(file);
         }
     }
 
@@ -71,7 +72,7 @@ internal sealed class PruneCommand(ClusterRequest request, ClusterLog log, Histo
 
     private bool Prune(HistorySnapshot last)
     {
-        using FileStream? folderLock = BackupFolder.TryLock(history.Root);
+        using Stream? folderLock = BackupFolder.TryLock(history.Root);
         if (folderLock is null)
         {
             AskRunningBackup(Path.Combine(history.Root, $"{Prefix}{last.Start.Segment}"));
@@ -92,10 +93,10 @@ internal sealed class PruneCommand(ClusterRequest request, ClusterLog log, Histo
     {
         PrivateFiles.Create(file).Dispose();
         if (AwaitDeletion(file)) return;
-        File.Delete(file);
+        Files.Delete(file);
         throw new IOException("The running backup has not answered. Stop it, and run this command again.");
     }
 
     private bool AwaitDeletion(string path) =>
-        Polling.Until(() => !Path.Exists(path), (int)Math.Min(request.PatienceSeconds * 1000L, int.MaxValue));
+        Polling.Until(() => !Files.PathExists(path), (int)Math.Min(request.PatienceSeconds * 1000L, int.MaxValue));
 }

@@ -77,7 +77,7 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
     /// <exception cref="IOException">A segment is missing or damaged, or a temporary file cannot be written.</exception>
     public long Fill()
     {
-        List<(FileStream File, ShardReplay Replay)> shards = [];
+        List<(Stream File, ShardReplay Replay)> shards = [];
         var shardOfSlot = new (ShardReplay? Replay, long Stamp)[Layout.SlotCount];
         long reached = Snapshots[^1].Stamp / 1000, count = 0;
         var progress = new Progress(log, "seconds of changes read", (through / 1000) - reached);
@@ -85,12 +85,12 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
         {
             foreach ((BackupDump dump, long stamp) in _chosen.OrderBy(static it => it.Dump.Slots.Next(0, present: true)))
             {
-                var file = new FileStream(
-                    Path.Combine(_folder.Root, $"{shards.Count}"), FileMode.Create, FileAccess.Write, FileShare.Read, BufferBytes);
+                string path = Path.Combine(_folder.Root, $"{shards.Count}");
+                Stream file = Files.Open(path, FileMode.Create, FileAccess.Write, FileShare.Read, BufferBytes);
                 shards.Add((file, new ShardReplay(file, dump.Slots)));
                 foreach (int slot in Enumerable.Range(0, Layout.SlotCount).Where(dump.Slots.Has))
                     shardOfSlot[slot] = (shards[^1].Replay, stamp);
-                Dumps.Add(dump with { Changes = file.Name });
+                Dumps.Add(dump with { Changes = path });
             }
 
             foreach (SavedChange change in history.Read(span, Snapshots[^1].Start, Stamp))

@@ -69,7 +69,7 @@ internal sealed class StampedSnapshot(ClusterRequest request, ClusterLog log, st
             foreach ((string id, (string file, _)) in _dumps.Where(dump => !IsCommitted(dump.Value.File, map.Find(dump.Key))).ToArray())
             {
                 _dumps.Remove(id);
-                File.Delete(file);
+                Files.Delete(file);
             }
 
             SlotSet lacking = Slots.Where(slot => !_dumps.Values.Any(dump => dump.Mark.Slots.Has(slot)));
@@ -103,7 +103,7 @@ internal sealed class StampedSnapshot(ClusterRequest request, ClusterLog log, st
         {
             ClusterNode primary = map.Find(id)!;
             primary.Slots.Set(Slots.Where(slot => mark.Slots.Has(slot) && given.Add(slot)).Bits);
-            if (file != _backup.DumpOf(primary)) File.Move(file, _backup.DumpOf(primary));
+            if (file != _backup.DumpOf(primary)) Files.Move(file, _backup.DumpOf(primary));
         }
 
         var manifest = new BackupManifest(_backup) { IsStamped = true, IsCut = isCut, Settings = settings };

@@ -25,7 +25,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     /// <summary>Whether <c>only-slots</c> refers to the key groups of the files, and not to those of the cluster.</summary>
     public bool AreSlotsOfSource { get; init; }
 
-    public BackupFiles Files { get; init; } = BackupFiles.OnDisk;
+    public BackupFiles Storage { get; init; } = BackupFiles.OnDisk;
 
     // The option for the same time in another command.
     private string Time => _replay is null ? "" : $" {log.Option("until")} {ChangePosition.EndOf(_replay.Stamp)}";
@@ -35,7 +35,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     {
         if (ChosenSlots(path) is not { } slots) return 1;
         log.Step($">>> Restoring {path} to cluster {endpoint.Host}:{endpoint.Port}");
-        var history = new HistoryFolder(path, Files);
+        var history = new HistoryFolder(path, Storage);
         using BackupHold hold = history.Exists ? history.Hold() : new BackupHold(path);
         if (!history.Exists && request is { Until: null, BeforeFlush: false }) return Run(endpoint, path, slots);
         using (_replay = new RestoreTime(request, log, history, endpoint).Prepare(slots))
@@ -220,7 +220,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     private static bool HasStandby(ClusterNode primary) =>
         primary.TryRequest(out Reply info, out _, "INFO", "changes") && InfoText.Field(info.Text, "changes_standby_position") is not null;
 
-    private static bool IsOfOneNode(string path) => File.Exists(path) || DumpServer.ManifestIn(path) is not null;
+    private static bool IsOfOneNode(string path) => Files.Exists(path) || DumpServer.ManifestIn(path) is not null;
 
     // The files of one node may also be those of a whole server, unless they only fill gaps.
     private bool IsOfOneShard(string path) =>
@@ -262,7 +262,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         }
 
         List<BackupDump>? dumps = _replay is not null ? [.. _replay.Dumps]
-            : File.Exists(path) ? [new BackupDump(path, 0, slots)] : new BackupFolder(path, Files).Read(out unreadable);
+            : Files.Exists(path) ? [new BackupDump(path, 0, slots)] : new BackupFolder(path, Storage).Read(out unreadable);
         if (request.OnlySlots is not null) dumps?.RemoveAll(dump => !dump.Slots.Overlaps(slots.Bits));
         List<string> faults = dumps is null ? [unreadable]
             : _replay is not null ? [] : [.. dumps.Select(BackupFolder.FaultOf).OfType<string>()];

@@ -52,10 +52,10 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
     public bool CopyFrom(ClusterNode source)
     {
         if (source.TryRequest(out Reply commands, out _, List)) return Create(commands);
-        string file = Path.GetTempFileName();
+        string file = Files.CreateTemporary();
         try
         {
-            File.WriteAllBytes(file, HeadOfDump(source.Endpoint));
+            Files.WriteAllBytes(file, HeadOfDump(source.Endpoint));
             using DumpServer? server = DumpServer.Load(new BackupDump(file, 0, Slots.All), databases: 1, log, out ClusterNode? dump);
             using (dump)
             {
@@ -70,7 +70,7 @@ internal sealed class SearchDefinitions(ClusterRequest request, ClusterMap map, 
         }
         finally
         {
-            File.Delete(file);
+            Files.Delete(file);
         }
 
         return true;

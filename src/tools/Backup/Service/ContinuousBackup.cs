@@ -40,7 +40,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
     public ChainLink? Link { get; init; }
 
     /// <summary>The name under which the cluster lists it, after <see cref="NamePrefix"/>.</summary>
-    public string Name { get; init; } = Environment.MachineName.Replace(' ', '-');
+    public string Name { get; init; } = Ambient.HostName.Replace(' ', '-');
 
     /// <summary>Runs until SIGTERM or SIGINT; returns the exit code.</summary>
     public int Run()
@@ -67,7 +67,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
                 + $"{request.SnapshotEvery ?? "24h"} and a history of {request.MaxAge ?? TextOf(ageMs)}");
             if (!request.WithSettings) log.Line(SavedSettings.NoteOfAbsence(log));
             if (request.DryRun) return new PlanRun(request, log).Run(new Plan([]) { IsShown = true });
-            using FileStream? folderLock = BackupFolder.TryLock(folder.Root);
+            using Stream? folderLock = BackupFolder.TryLock(folder.Root);
             if (folderLock is null) return Fail($"Another backup is being written to {folder.Root}. Nothing was changed.");
             HistoryFolder.Delete(folder.Draft);
             using var history = new SharedWriter(folder, _log);
@@ -101,7 +101,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
         : _everyMs is null ? $"'{request.SnapshotEvery}' is no duration such as 90m or 24h."
         : request.MinSnapshots < 1 ? $"{log.Option("min-snapshots")} takes a number of at least 1."
         : request.PatienceSeconds < 0 ? $"{log.Option("patience")} takes a number of seconds."
-        : File.Exists(new BackupFolder(folder.Root).Manifest) ? $"{folder.Root} has an ordinary backup. Use another directory."
+        : Files.Exists(new BackupFolder(folder.Root).Manifest) ? $"{folder.Root} has an ordinary backup. Use another directory."
         : null;
 
     private int Serve(SharedWriter history, RetentionDuty retention, CancellationToken stopping)

@@ -1,4 +1,3 @@
-using System;
 using System.IO;
 using Hexad.Bucket;
 using Hexad.Client;
@@ -20,8 +19,7 @@ internal static class BucketAccess
         }
 
         KeyRing keys = options.KeyFile is { } file ? KeyRing.Read(file) : KeyRing.None;
-        var settings = new S3Settings(options.Variables ?? Environment.GetEnvironmentVariable, options.UsesInstanceRole);
-        return new Envelope(new S3Store(address, settings), keys);
+        return new Envelope(S3Store.Open(address, options.Variables ?? Ambient.Variable, options.UsesInstanceRole), keys);
     }
 
     /// <summary>Why a backup cannot be written with these options; null if it can.</summary>

@@ -16,7 +16,7 @@ public sealed class BucketFiles : BackupFiles
     public BucketFiles(BackupChain chain, string directory)
     {
         (_chain, _directory) = (chain, directory);
-        File.WriteAllText(Path.Combine(directory, chain.Last.Summary.ManifestName), chain.Manifest);
+        Files.WriteAllText(Path.Combine(directory, chain.Last.Summary.ManifestName), chain.Manifest);
     }
 
     /// <summary>Runs a command on the backup at an address, and returns its exit code.</summary>

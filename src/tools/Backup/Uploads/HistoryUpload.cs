@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Hexad.Bucket;
+using Hexad.Client;
 
 namespace Hexad.Backup;
 
@@ -21,7 +22,7 @@ public sealed class HistoryUpload(HistoryFolder folder, Upload upload, ChainLink
         if (_published?.Spans is not [.., var sent] || !SnapshotsOf(index).SequenceEqual(SnapshotsOf(_published))) return true;
         HistorySpan span = index.Spans[^1];
         if (span.End.Segment != sent.End.Segment || span.Ending != sent.Ending || sent.Last < sent.Snapshots[^1].Stamp) return true;
-        using FileStream file = folder.Open(folder.SegmentOf(span.End.Segment));
+        using Stream file = folder.Open(folder.SegmentOf(span.End.Segment));
         for (file.Position = sent.End.Length; file.Position < span.End.Length;)
             if (ChangeBlock.Read(file)?.ReadChanges(file) is not []) return true;
         return false;
@@ -79,17 +80,17 @@ public sealed class HistoryUpload(HistoryFolder folder, Upload upload, ChainLink
         let length = LengthOf(name)
         where length is not null
         select new LocalFile(name, Math.Min(length.Value, isLast ? span.End.Length : long.MaxValue), Compression.None,
-            Grows: (isLast && span.Ending == SpanEnding.None) || length != folder.Files.LengthOf(path));
+            Grows: (isLast && span.Ending == SpanEnding.None) || length != folder.Storage.LengthOf(path));
 
     private LocalFile[] FilesOf(HistorySnapshot snapshot)
     {
         string path = folder.FolderOf(snapshot), start = $"{Path.GetFileName(path)}/";
-        return [.. (Directory.Exists(path) ? Directory.GetFiles(path) : []).Select(file => start + Path.GetFileName(file))
+        return [.. (Files.FolderExists(path) ? Files.ListFiles(path) : []).Select(file => start + Path.GetFileName(file))
             .Union(upload.SentFiles.Where(name => name.StartsWith(start, StringComparison.Ordinal)))
             .Select(name => new LocalFile(name, LengthOf(name) ?? 0, Compression.Brotli))];
     }
 
     // The bucket keeps what the directory has lost.
     private long? LengthOf(string name) =>
-        Enumerable.Max([folder.Files.LengthOf(Path.Combine(folder.Root, name)), upload.SentBytesOf(name)]);
+        Enumerable.Max([folder.Storage.LengthOf(Path.Combine(folder.Root, name)), upload.SentBytesOf(name)]);
 }

@@ -41,11 +41,11 @@ internal static class OrdinaryUpload
     private static void Send(Upload upload, BackupFolder backup, long takenMs, string cluster)
     {
         List<BackupDump> dumps = backup.Read(out string fault) ?? throw new InvalidDataException(fault);
-        LocalFile[] files = [.. dumps.Select(static dump => new FileInfo(dump.File))
-            .Select(static file => new LocalFile(file.Name, file.Length, Compression.Brotli))];
+        LocalFile[] files = [.. dumps.Select(static dump => dump.File)
+            .Select(static file => new LocalFile(Path.GetFileName(file), Files.LengthOf(file), Compression.Brotli))];
         upload.Prepare(takenMs);
         foreach (LocalFile file in files) upload.Send(file);
-        (string name, string text) = (Path.GetFileName(backup.Manifest), File.ReadAllText(backup.Manifest));
+        (string name, string text) = (Path.GetFileName(backup.Manifest), Files.ReadAllText(backup.Manifest));
         upload.Publish(new BackupSummary(name, text, takenMs, takenMs, dumps.Sum(static dump => dump.Keys), cluster), files, []);
     }
 }

@@ -27,7 +27,7 @@ public sealed class MachineCertificates(MachineDirectory machine)
     public TlsFiles Files => new(machine.PathOf("machine.pem"), machine.PathOf("machine.pem"), machine.PathOf("cluster-ca.crt"));
 
     /// <summary>Whether the operator provides the certificates of the nodes.</summary>
-    public bool AreOwn => File.Exists(machine.SecretFile(MachineSecrets.OwnAuthority));
+    public bool AreOwn => Client.Files.Exists(machine.SecretFile(MachineSecrets.OwnAuthority));
 
     /// <summary>The files of the nodes.</summary>
     public TlsFiles NodeFiles => AreOwn
@@ -68,7 +68,7 @@ public sealed class MachineCertificates(MachineDirectory machine)
     {
         try
         {
-            string pem = File.ReadAllText(Files.CertificateFile);
+            string pem = Client.Files.ReadAllText(Files.CertificateFile);
             using X509Certificate2 current = TlsFiles.WithKey(pem, pem);
             TimeSpan age = now - new DateTimeOffset(current.NotBefore);
             return current.Issuer == authority.Name && age >= TimeSpan.Zero && age < RenewalAge

@@ -19,7 +19,7 @@ public sealed record TlsFiles(string CertificateFile, string KeyFile, string Aut
     {
         try
         {
-            using X509Certificate2 certificate = WithKey(File.ReadAllText(CertificateFile), File.ReadAllText(KeyFile));
+            using X509Certificate2 certificate = WithKey(Files.ReadAllText(CertificateFile), Files.ReadAllText(KeyFile));
             DateTimeOffset from = certificate.NotBefore, until = certificate.NotAfter;
             if (now < from || now > until) return $"{CertificateFile} is valid from {from:u} until {until:u}, but the clock shows {now:u}.";
             if (!Allows(certificate, CertificateAuthority.ServerUsage) || !Allows(certificate, CertificateAuthority.ClientUsage))
@@ -67,8 +67,8 @@ public sealed record TlsFiles(string CertificateFile, string KeyFile, string Aut
         X509ChainPolicy policy = chain.ChainPolicy;
         (policy.TrustMode, policy.RevocationMode) = (X509ChainTrustMode.CustomRootTrust, X509RevocationMode.NoCheck);
         (policy.DisableCertificateDownloads, policy.VerificationTime) = (true, now.UtcDateTime);
-        policy.CustomTrustStore.ImportFromPemFile(AuthorityFile);
-        policy.ExtraStore.ImportFromPemFile(CertificateFile);
+        policy.CustomTrustStore.ImportFromPem(Files.ReadAllText(AuthorityFile));
+        policy.ExtraStore.ImportFromPem(Files.ReadAllText(CertificateFile));
         return chain.Build(certificate) ? null : $"{CertificateFile} does not lead to a root certificate in {AuthorityFile}: "
             + $"{string.Join("; ", chain.ChainStatus.Select(static status => status.StatusInformation.Trim()))}.";
     }

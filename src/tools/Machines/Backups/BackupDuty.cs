@@ -117,9 +117,9 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
 
     private void DeleteSpoolsBefore(long number)
     {
-        if (!Directory.Exists(SpoolOf(machine))) return;
-        foreach (string old in Directory.GetDirectories(SpoolOf(machine)).Where(it => InfoFields.NumberIn(Path.GetFileName(it)) < number))
-            Directory.Delete(old, recursive: true);
+        if (!Files.FolderExists(SpoolOf(machine))) return;
+        foreach (string old in Files.ListFolders(SpoolOf(machine)).Where(it => InfoFields.NumberIn(Path.GetFileName(it)) < number))
+            Files.DeleteFolder(old, recursive: true);
     }
 
     private sealed record Writer(

@@ -80,11 +80,11 @@ internal static class BackupTarget
             throw new MachineException($"{path} is temporary, so a restart would delete the backup. Use {PackageFolder}.");
         try
         {
-            if (File.Exists(path) || (Directory.Exists(path) && !new HistoryFolder(path).Exists && File.Exists($"{path}/nodes.json")))
+            if (Files.Exists(path) || (Files.FolderExists(path) && !new HistoryFolder(path).Exists && Files.Exists($"{path}/nodes.json")))
                 throw new MachineException($"{path} is a file, or has an ordinary backup. Use another directory.");
             string existing = path;
-            while (!Path.Exists(existing)) existing = Path.GetDirectoryName(existing)!;
-            File.Create(Path.Join(existing, Path.GetRandomFileName()), 1, FileOptions.DeleteOnClose).Dispose();
+            while (!Files.PathExists(existing)) existing = Path.GetDirectoryName(existing)!;
+            Files.Create(Path.Join(existing, Convert.ToHexStringLower(Ambient.RandomBytes(8))), FileOptions.DeleteOnClose).Dispose();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -102,13 +102,13 @@ internal static class BackupTarget
         {
             secrets[LoginSecret] = string.Concat(Variables.Select(static name => $"{name}={Variable(name)}\n"))
                 + (usesInstanceRole ? $"{InstanceRole}=yes" : "");
-            secrets[AuthoritySecret] = Variable(BundleVariable) is { } bundle ? File.ReadAllText(bundle) : "";
+            secrets[AuthoritySecret] = Variable(BundleVariable) is { } bundle ? Files.ReadAllText(bundle) : "";
         }
 
         BucketOptions options = (secrets.TryGetValue(LoginSecret, out string? login) ? OptionsOf(login) : StoredOptions(machine))
             ?? throw new MachineException($"All machines need the login of the bucket. Set {Variables[0]} and {Variables[1]} for this "
                 + "command; sudo passes them on with -E.");
-        using var store = new S3Store(address, new S3Settings(options.Variables!, options.UsesInstanceRole));
+        using IObjectStore store = S3Store.Open(address, options.Variables!, options.UsesInstanceRole);
         // It stays, since a locked bucket refuses deletions.
         const string Probe = "write-test";
         store.Write(Probe, "Hexad has tested its login with this object.\n"u8.ToArray());
@@ -121,7 +121,7 @@ internal static class BackupTarget
     {
         if (machine.FindSecret(LoginSecret) is not { } login) return null;
         // The library of AWS reads this one itself.
-        Environment.SetEnvironmentVariable(
+        Ambient.SetVariable(
             BundleVariable, machine.FindSecret(AuthoritySecret) is null ? null : machine.SecretFile(AuthoritySecret));
         return OptionsOf(login) with { KeyFile = machine.SecretFile(KeySecret) };
     }
@@ -143,7 +143,7 @@ internal static class BackupTarget
 
     private static bool IsWithin(string path, string folder) => $"{path}/".StartsWith($"{folder}/", StringComparison.Ordinal);
 
-    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name)?.Trim() is [_, ..] value ? value : null;
+    private static string? Variable(string name) => Ambient.Variable(name)?.Trim() is [_, ..] value ? value : null;
 
     private static BucketOptions OptionsOf(string login)
     {
@@ -158,6 +158,6 @@ internal static class BackupTarget
         string? stored = machine.FindSecret(KeySecret);
         if (keyFile is null) return stored ?? Convert.ToHexStringLower(Ambient.RandomBytes(KeyBytes));
         KeyRing.Read(keyFile);
-        return string.Join('\n', File.ReadLines(keyFile).Union(stored?.Split('\n') ?? []));
+        return string.Join('\n', Files.ReadLines(keyFile).Union(stored?.Split('\n') ?? []));
     }
 }

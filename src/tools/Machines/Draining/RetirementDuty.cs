@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 
 using Hexad.Client;
@@ -41,15 +40,15 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
         ];
         MachineDirectory.Write(machine.PathOf(NewMachine.IncompleteMark), "");
         MachineDirectory.Write(machine.PathOf(RetiredMark), "");
-        foreach (string file in files.Where(File.Exists)) MachineDirectory.Delete(file);
-        if (Directory.Exists(machine.SecretsFolder)) Directory.Delete(machine.SecretsFolder, recursive: true);
+        foreach (string file in files.Where(Files.Exists)) MachineDirectory.Delete(file);
+        if (Files.FolderExists(machine.SecretsFolder)) Files.DeleteFolder(machine.SecretsFolder, recursive: true);
         MachineDirectory.Delete(machine.SettingsFile);
     }
 
     /// <summary>Finishes a deletion of the secrets that was interrupted, and then throws.</summary>
     public static void RequireNotRetired(MachineDirectory machine)
     {
-        if (!File.Exists(machine.PathOf(RetiredMark))) return;
+        if (!Files.Exists(machine.PathOf(RetiredMark))) return;
         DeleteSecrets(machine);
         throw new MachineException("This machine has been taken out of its cluster, and has deleted its secrets. It can join again.");
     }
@@ -70,7 +69,7 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
         }
 
         // Its own nodes cannot know: they have been reset, or the others have forgotten them.
-        string[] others = File.Exists(file) ? [.. File.ReadAllLines(file).Except([self])] : [];
+        string[] others = Files.Exists(file) ? [.. Files.ReadAllLines(file).Except([self])] : [];
         if (others.Length == 0 || !ConfirmsRemoval(others[_questionCount++ % others.Length])) return;
         DeleteSecrets(machine);
         context.Log("This machine has been taken out of its cluster. It has deleted its secrets, and stops.");

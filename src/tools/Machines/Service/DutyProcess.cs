@@ -124,7 +124,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     {
         lock (_lock)
         {
-            DateTime writeTime = File.GetLastWriteTimeUtc(machine.Certificates.Files.CertificateFile);
+            DateTime writeTime = Files.WriteTimeOf(machine.Certificates.Files.CertificateFile);
             if (_tls?.WriteTime != writeTime) _tls = (writeTime, ContextOf(machine.Certificates.Files));
             return _tls.Value.Context;
         }

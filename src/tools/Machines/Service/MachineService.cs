@@ -26,11 +26,11 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
     public static bool IsRunning(MachineDirectory machine)
     {
         if (!HasRun(machine)) return false;
-        using FileStream? free = TryLock(machine, FileMode.Open, FileShare.Read);
+        using Stream? free = TryLock(machine, FileMode.Open, FileShare.Read);
         return free is null;
     }
 
-    public static bool HasRun(MachineDirectory machine) => File.Exists(LockFileOf(machine));
+    public static bool HasRun(MachineDirectory machine) => Files.Exists(LockFileOf(machine));
 
     /// <summary>The command line of <c>hexad service</c>. It names the program by the path that an upgrade replaces.</summary>
     public static (string Program, string[] Arguments) CommandFor(MachineDirectory machine, string verb) =>
@@ -39,9 +39,9 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
     /// <summary>Runs until a signal; returns the exit code. <paramref name="whenStarted"/> runs on another thread.</summary>
     public int Run(Action? whenStarted = null)
     {
-        using FileStream held = Lock();
+        using Stream held = Lock();
         RetirementDuty.RequireNotRetired(machine);
-        File.WriteAllText(machine.PidFile, $"{Environment.ProcessId}\n");
+        Files.WriteAllText(machine.PidFile, $"{Environment.ProcessId}\n");
         RenewCertificate();
         var configs = new NodeConfigs(machine);
         configs.Write();
@@ -52,26 +52,26 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
         int code = runServer(configs.ServerArguments);
         stopping.Cancel();
         duties.Join();
-        File.Delete(machine.PidFile);
+        Files.Delete(machine.PidFile);
         return code;
     }
 
     private static string LockFileOf(MachineDirectory machine) => machine.PathOf("lock");
 
-    private static FileStream? TryLock(MachineDirectory machine, FileMode mode, FileShare share)
+    private static Stream? TryLock(MachineDirectory machine, FileMode mode, FileShare share)
     {
         try
         {
-            return new FileStream(LockFileOf(machine), mode, FileAccess.Read, share);
+            return Files.Open(LockFileOf(machine), mode, FileAccess.Read, share);
         }
-        catch (IOException) when (File.Exists(LockFileOf(machine)))
+        catch (IOException) when (Files.Exists(LockFileOf(machine)))
         {
             return null;
         }
     }
 
     // A tool that asks whether the service runs holds the lock briefly.
-    private FileStream Lock()
+    private Stream Lock()
     {
         for (int attempt = 0; attempt < LockAttempts; attempt++, Ambient.Sleep(10))
             if (TryLock(machine, FileMode.OpenOrCreate, FileShare.None) is { } held) return held;

@@ -8,7 +8,6 @@
 using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 
 using Hexad.Client;
@@ -68,7 +67,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         _announcedAtMs.Where(static last => Ambient.NowMs - last.Value < AnnouncementMs).Select(static last => last.Key);
 
     public static bool IsPending(MachineDirectory machine) =>
-        File.Exists(machine.PathOf(FoundingFile)) || File.Exists(machine.PathOf(JoiningFile));
+        Files.Exists(machine.PathOf(FoundingFile)) || Files.Exists(machine.PathOf(JoiningFile));
 
     public static void MarkFounder(MachineDirectory machine, IEnumerable<Endpoint> source)
     {
@@ -102,7 +101,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     /// <summary>Notes a joining machine, and returns the state of the cluster.</summary>
     public MembershipState Announce(string address)
     {
-        if (File.Exists(machine.PathOf(JoiningFile))) throw new MachineException($"{Self.Host} is still joining too.");
+        if (Files.Exists(machine.PathOf(JoiningFile))) throw new MachineException($"{Self.Host} is still joining too.");
         if (State.Phase != MembershipPhase.Member) _announcedAtMs[machine.Settings.ServiceAt(address)] = Ambient.NowMs;
         return State.Phase == MembershipPhase.Waiting ? StateWith(1 + JoiningMachines.Count()) : State;
     }
@@ -113,7 +112,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         if (State.Phase == MembershipPhase.Member) return;
         try
         {
-            if (File.Exists(machine.PathOf(FoundingFile))) Found(log);
+            if (Files.Exists(machine.PathOf(FoundingFile))) Found(log);
             else Join(log);
         }
         catch (Exception e) when (MachineException.IsExpected(e))
@@ -197,5 +196,5 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         MachineDirectory.Write(machine.PathOf(name), string.Concat(services.Select(static service => $"{service}\n")));
 
     private List<Endpoint> Read(string name) =>
-        File.Exists(machine.PathOf(name)) ? Peers.Endpoints(File.ReadAllLines(machine.PathOf(name))) : [];
+        Files.Exists(machine.PathOf(name)) ? Peers.Endpoints(Files.ReadAllLines(machine.PathOf(name))) : [];
 }

@@ -16,7 +16,7 @@ internal sealed class ServiceControl(MachineDirectory machine)
     private const string Unit = "hexad.service";
     private const int LookEveryMs = 100, ReadyMs = 30_000, JoinMs = 60_000, StopMs = 600_000;
 
-    public bool UsesSystemd => machine.Root == MachineDirectory.PackagePath && Directory.Exists("/run/systemd/system")
+    public bool UsesSystemd => machine.Root == MachineDirectory.PackagePath && Files.FolderExists("/run/systemd/system")
         && Execute("systemctl", "cat", Unit) == 0;
 
     private string Log => UsesSystemd ? "'journalctl -u hexad'" : machine.LogFile;
@@ -58,7 +58,7 @@ internal sealed class ServiceControl(MachineDirectory machine)
         }
 
         (string program, string[] arguments) = MachineService.CommandFor(machine, "run");
-        if (File.Exists(machine.LogFile)) File.Move(machine.LogFile, machine.LogFile + ".1", overwrite: true);
+        if (Files.Exists(machine.LogFile)) Files.Move(machine.LogFile, machine.LogFile + ".1", overwrite: true);
         int pid = ServerProcess.Start(program, arguments, machine.LogFile, out string fault)
             ?? throw new MachineException($"Cannot start the service: {fault}");
         while (ServerProcess.IsAlive(pid) && !MachineService.IsRunning(machine)) Ambient.Sleep(LookEveryMs / 5);
@@ -72,7 +72,7 @@ internal sealed class ServiceControl(MachineDirectory machine)
     {
         if (UsesSystemd) Require("systemctl", "stop", Unit);
         if (!MachineService.IsRunning(machine)) return;
-        if (!int.TryParse(File.ReadAllText(machine.PidFile), out int pid) || pid <= 0 || !Terminate(pid))
+        if (!int.TryParse(Files.ReadAllText(machine.PidFile), out int pid) || pid <= 0 || !Terminate(pid))
             throw new MachineException($"Cannot stop the process of {machine.PidFile}.");
         for (long start = Ambient.NowMs; MachineService.IsRunning(machine); Ambient.Sleep(LookEveryMs))
             if (Ambient.NowMs - start > StopMs) throw new MachineException($"The service has not stopped. See {machine.NodeFolder(0)}.");
@@ -150,6 +150,6 @@ internal sealed class ServiceControl(MachineDirectory machine)
         Ambient.Sleep(LookEveryMs);
         if (MachineService.IsRunning(machine)) return;
         throw new MachineException($"The service has ended. See {Log}."
-            + (File.Exists(machine.LogFile) ? "\n" + string.Join('\n', File.ReadLines(machine.LogFile).TakeLast(5)) : ""));
+            + (Files.Exists(machine.LogFile) ? "\n" + string.Join('\n', Files.ReadLines(machine.LogFile).TakeLast(5)) : ""));
     }
 }

@@ -30,7 +30,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         {
             string[] reply = request switch
             {
-                ["HELLO", ..] => [File.ReadAllText(machine.Certificates.Files.AuthorityFile), Versions.Hexad, $"{Ambient.UnixMs}"],
+                ["HELLO", ..] => [Files.ReadAllText(machine.Certificates.Files.AuthorityFile), Versions.Hexad, $"{Ambient.UnixMs}"],
                 ["JOIN", var token] => Invite(JoinToken.Parse(token)),
                 [var name, var key, .. var arguments] when IsServiceKey(key) => AnswerMachine(name, arguments),
                 _ => throw new MachineException($"The service of {machine.Settings.Address} has other secrets than its caller."),

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 
 using Hexad.Client;
@@ -39,7 +38,7 @@ internal sealed class InitCommand(CommandLine line)
     public void SetUp()
     {
         JoinToken? token = line.Value("--standby-of") is { } text
-            ? JoinToken.Parse(File.Exists(text) ? File.ReadAllText(text) : text) : null;
+            ? JoinToken.Parse(Files.Exists(text) ? Files.ReadAllText(text) : text) : null;
         if (Machine.Exists)
         {
             _new.RequireSame(WithOptions(Machine.Settings with { StandbyOf = token?.Cluster ?? Machine.Settings.StandbyOf }));
@@ -126,7 +125,7 @@ internal sealed class InitCommand(CommandLine line)
 
         Dictionary<string, string> secrets = Rotation.Internal.Append(MachineSecrets.Password).Append(MachineSecrets.Authority)
             .ToDictionary(static name => name, Rotation.NewValue);
-        if (line.Value("--cacert") is { } file) secrets[MachineSecrets.OwnAuthority] = File.ReadAllText(file) + "\n";
+        if (line.Value("--cacert") is { } file) secrets[MachineSecrets.OwnAuthority] = Files.ReadAllText(file) + "\n";
         return secrets;
     }
 }

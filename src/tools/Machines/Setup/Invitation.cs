@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 
 using Hexad.Client;
@@ -47,10 +46,10 @@ internal sealed record Invitation(MachineSettings Settings, List<Endpoint> Servi
     private static Invitation Fetch(JoinToken token, Endpoint service)
     {
         string authorities = Greet(token, service);
-        string file = Path.GetTempFileName();
+        string file = Files.CreateTemporary();
         try
         {
-            File.WriteAllText(file, authorities);
+            Files.WriteAllText(file, authorities);
             // It keeps the authorities when their file is gone.
             var tls = new ClientTls(new TlsContextOptions { AuthorityFile = file }, null);
             if (Peers.Send(service, tls, "JOIN", $"{token}") is not [var settings, var services, .. var secrets]) throw Strange(service);
@@ -62,7 +61,7 @@ internal sealed record Invitation(MachineSettings Settings, List<Endpoint> Servi
         }
         finally
         {
-            File.Delete(file);
+            Files.Delete(file);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.IO;
 
 using Hexad.Client;
 
@@ -20,7 +19,7 @@ internal sealed class JoinCommand(CommandLine line)
         JoinToken token = JoinToken.Parse((line.Argument, line.Value("--token-file")) switch
         {
             ({ } text, null) => text,
-            (null, { } file) => File.ReadAllText(file),
+            (null, { } file) => Files.ReadAllText(file),
             _ => throw new MachineException($"Give either a token or --token-file. {JoinToken.Advice}"),
         });
         if (Machine.Exists)

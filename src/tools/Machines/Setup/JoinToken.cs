@@ -2,7 +2,6 @@ using System;
 using System.Buffers.Text;
 using System.Collections.Generic;
 using System.Globalization;
-using System.IO;
 using System.Linq;
 using System.Net;
 using System.Security.Cryptography;
@@ -25,7 +24,7 @@ internal sealed record JoinToken(string Cluster, long ExpirationUnixSeconds, str
     public static JoinToken Issue(MachineDirectory machine, IEnumerable<Endpoint> services, long expirationUnixMs)
     {
         (string cluster, long expiration) = (machine.Settings.Cluster, expirationUnixMs / 1000);
-        return new JoinToken(cluster, expiration, HashOf(File.ReadAllText(machine.Certificates.Files.AuthorityFile)),
+        return new JoinToken(cluster, expiration, HashOf(Files.ReadAllText(machine.Certificates.Files.AuthorityFile)),
             Sign(machine, expiration), [.. services.Take(MaxAddresses)]);
     }
 

@@ -75,7 +75,7 @@ internal sealed class NewMachine(CommandLine line)
             throw new MachineException($"This machine is set up already, and {Machine.SettingsFile} has '{present.TrimEnd()}'.");
         if (line.Value("--cert") is not { } given) return;
         TlsFiles files = Machine.Certificates.NodeFiles;
-        if (File.ReadAllText(given) == File.ReadAllText(files.CertificateFile)) return;
+        if (Files.ReadAllText(given) == Files.ReadAllText(files.CertificateFile)) return;
         throw new MachineException("This machine is set up already, with another certificate."
             + (Machine.Certificates.AreOwn ? $" To renew it, overwrite {files.CertificateFile} and {files.KeyFile}." : ""));
     }
@@ -84,8 +84,8 @@ internal sealed class NewMachine(CommandLine line)
     {
         if (Machine.Root.AsSpan().ContainsAny("*?[\\"))
             throw new MachineException($"The path {Machine.Root} has one of the characters * ? [ \\. Name another with --dir.");
-        bool isUsed = Machine.Exists || File.Exists(Machine.Root)
-            || (Directory.Exists(Machine.Root) && Entries().Length > 0 && !File.Exists(Machine.PathOf(IncompleteMark)));
+        bool isUsed = Machine.Exists || Files.Exists(Machine.Root)
+            || (Files.FolderExists(Machine.Root) && Entries().Length > 0 && !Files.Exists(Machine.PathOf(IncompleteMark)));
         if (isUsed) throw new MachineException($"{Machine.Root} is not an empty directory. Move it away, or name another with --dir.");
     }
 
@@ -106,11 +106,11 @@ internal sealed class NewMachine(CommandLine line)
     public void Write(MachineSettings settings, Dictionary<string, string> secrets, Action addFiles)
     {
         RequireUnusedDirectory();
-        bool existed = Directory.Exists(Machine.Root);
+        bool existed = Files.FolderExists(Machine.Root);
         PrivateFiles.CreateFolder(Machine.Root);
         string mark = Machine.PathOf(IncompleteMark);
         // Its lock keeps a second command out.
-        using var held = new FileStream(mark, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+        using Stream held = Files.Open(mark, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         RequireUnusedDirectory();
         try
         {
@@ -128,8 +128,8 @@ internal sealed class NewMachine(CommandLine line)
         catch (Exception e) when (MachineException.IsExpected(e))
         {
             Clear();
-            File.Delete(mark);
-            if (!existed) Directory.Delete(Machine.Root);
+            Files.Delete(mark);
+            if (!existed) Files.DeleteFolder(Machine.Root);
             throw;
         }
     }
@@ -146,19 +146,19 @@ internal sealed class NewMachine(CommandLine line)
         if (!areOwn) return;
         var given = new TlsFiles(line.Value("--cert")!, line.Value("--key")!, line.Value("--cacert") ?? Machine.TrustFile);
         if (given.WhyUnfit([ClientAccess.HostOf(Machine)], Ambient.Time.GetUtcNow()) is { } fault) throw new MachineException(fault);
-        MachineDirectory.Write(Machine.Certificates.NodeFiles.CertificateFile, File.ReadAllText(given.CertificateFile));
-        MachineDirectory.Write(Machine.Certificates.NodeFiles.KeyFile, File.ReadAllText(given.KeyFile));
+        MachineDirectory.Write(Machine.Certificates.NodeFiles.CertificateFile, Files.ReadAllText(given.CertificateFile));
+        MachineDirectory.Write(Machine.Certificates.NodeFiles.KeyFile, Files.ReadAllText(given.KeyFile));
     }
 
-    private FileSystemInfo[] Entries() => Array.FindAll(
-        new DirectoryInfo(Machine.Root).GetFileSystemInfos(), static entry => entry.Name is not ("lost+found" or IncompleteMark));
+    private string[] Entries() =>
+        Array.FindAll(Files.List(Machine.Root), static entry => Path.GetFileName(entry) is not ("lost+found" or IncompleteMark));
 
     private void Clear()
     {
-        foreach (FileSystemInfo entry in Entries())
+        foreach (string entry in Entries())
         {
-            if (entry is DirectoryInfo folder) folder.Delete(recursive: true);
-            else entry.Delete();
+            if (Files.FolderExists(entry)) Files.DeleteFolder(entry, recursive: true);
+            else Files.Delete(entry);
         }
     }
 }

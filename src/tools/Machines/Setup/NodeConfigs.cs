@@ -38,11 +38,12 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     public void Write()
     {
         int[] nodes = [.. Enumerable.Range(0, Settings.NodeCount)];
-        string formerRoot = nodes.Where(index => File.Exists(FileOf(index)))
-            .Select(index => InstanceConfig.RootOf(File.ReadAllText(FileOf(index)), Path.GetFileName(machine.NodeFolder(index)), "pid"))
+        string formerRoot = nodes.Where(index => Files.Exists(FileOf(index)))
+            .Select(index => InstanceConfig.RootOf(Files.ReadAllText(FileOf(index)), Path.GetFileName(machine.NodeFolder(index)), "pid"))
             .FirstOrDefault(root => root is not null && root != machine.Root) ?? machine.Root;
         void Ensure(string file, string text) =>
-            MachineDirectory.Write(file, File.Exists(file) ? InstanceConfig.Move(File.ReadAllText(file), formerRoot, machine.Root) : text);
+            MachineDirectory.Write(
+                file, Files.Exists(file) ? InstanceConfig.Move(Files.ReadAllText(file), formerRoot, machine.Root) : text);
 
         WriteSecrets();
         Ensure(machine.CommonConfigFile, Common());

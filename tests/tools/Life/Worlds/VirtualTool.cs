@@ -58,6 +58,13 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     public TimeProvider Time => this;
 
+    public IFileSystem Files => RealFileSystem.Instance;
+
+    public string HostName => Machine.Address;
+
+    /// <summary>Its environment, which begins as a copy of that of the tool that has started it.</summary>
+    public Dictionary<string, string?> Variables { get; } = new((Ambient.Host as VirtualTool)?.Variables ?? []);
+
     public override long TimestampFrequency => 1_000_000;
 
     private bool HasEnded => _exitCode is not null || _world.Scheduler.Crash is not null;
@@ -128,6 +135,13 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
             endpoint = Resources.OfType<VirtualScratchFolder>().First(folder => folder.SocketPath == path).Endpoint;
         return new VirtualTransport(this, Machine, endpoint, options);
     }
+
+    public string? Variable(string name) => Variables.GetValueOrDefault(name);
+
+    public void SetVariable(string name, string? value) => Variables[name] = value;
+
+    public IObjectStore OpenBucket(string address, Func<string, string?> variables) =>
+        throw new IOException($"There is no bucket at {address}.");
 
     public IScratchFolder CreateScratchFolder() => new VirtualScratchFolder(this, _world);
 

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 
-namespace Hexad.Bucket;
+namespace Hexad.Client;
 
 /// <summary>The bytes of an object, and its ETag.</summary>
 public sealed record StoredObject(byte[] Bytes, string Version);
