@@ -1,4 +1,3 @@
-
 using Hexad.Client;
 
 namespace Hexad.Machines;
