@@ -92,8 +92,8 @@ public sealed partial class AdviceTests
             name => Assert.Contains(tests, text => text.Contains("void " + name, StringComparison.Ordinal)));
     }
 
-    private static bool IsAdvice(string line) =>
-        !NoMessage().IsMatch(line) && Text().Match(line).Value is var text && Sentence().IsMatch(text) && Advice().IsMatch(text);
+    private static bool IsAdvice(string line) => line.Contains(".ForCluster(\"readers\"", StringComparison.Ordinal)
+        || (!NoMessage().IsMatch(line) && Text().Match(line).Value is var text && Sentence().IsMatch(text) && Advice().IsMatch(text));
 
     [GeneratedRegex(
         """^\s*(//|\[Command)|Summary =|syntax:|History =|"    |log\.Step\(|Order\.Say\(|(new (Plan)?(Step)?\(|On\(\w+, )"[a-z]+", """)]

@@ -59,7 +59,7 @@ public sealed partial class ZoneTests
 
     private static void FollowAdvice(VirtualCluster cluster)
     {
-        foreach (Match move in Forecast(cluster).SelectMany(static finding => Move().Matches(finding.Remedy)))
+        foreach (Match move in Forecast(cluster).SelectMany(static finding => Move().Matches(finding.Remedy.Text)))
         {
             NodeSeat seat = cluster.Seats.Single(seat => $"{seat.Port}" == move.Groups[1].Value);
             if (move.Value.Contains("REPLICATE", StringComparison.Ordinal)) cluster.Inspector.Durable?.Withdraws(seat.Name);

@@ -37,7 +37,7 @@ public sealed class DiagnosisTests
     [InlineData("Master m4:7 has no slots.",
         "m1:1 master 0-5460", "m2:2 master 5461-10922", "m3:3 master 10923-16383", "m2:4 1", "m3:5 2", "m1:6 3", "m4:7 master")]
     public void A_layout_that_cannot_last_is_named(string problem, params string[] nodes) =>
-        Assert.Contains(Find(Nodes(nodes), []), finding => finding.Problem == problem && finding.Remedy.Length > 0);
+        Assert.Contains(Find(Nodes(nodes), []), finding => finding.Problem == problem && finding.Remedy.Text.Length > 0);
 
     [Fact]
     public void One_shard_with_two_replicas_on_three_machines_is_sound() =>
@@ -98,7 +98,7 @@ public sealed class DiagnosisTests
                 "The option requirepass differs between nodes.",
             ],
             findings.Select(static finding => finding.Problem));
-        Assert.EndsWith("-h m2 -p 4 CONFIG SET maxmemory '0', then CONFIG REWRITE", findings[2].Remedy, StringComparison.Ordinal);
+        Assert.EndsWith("-h m2 -p 4 CONFIG SET maxmemory '0', then CONFIG REWRITE", findings[2].Remedy.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class DiagnosisTests
         nodes[1] = With(nodes[1], "main_thread_busy_percent:97 main_thread_cpu_percent:96");
         Finding finding = Assert.Single(Find(nodes, []));
         Assert.Equal("The thread that runs the commands of m2:2 is 97% busy.", finding.Problem);
-        Assert.Contains("raise io-threads (now 1)", finding.Remedy, StringComparison.Ordinal);
+        Assert.Contains("raise io-threads (now 1)", finding.Remedy.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -118,8 +118,8 @@ public sealed class DiagnosisTests
         List<ObservedNode> nodes = Nodes(Sound);
         nodes[1] = With(nodes[1], "main_thread_busy_percent:100 main_thread_cpu_percent:48");
         Finding finding = Assert.Single(Find(nodes, []));
-        Assert.Contains("gets only 48% of a CPU", finding.Remedy, StringComparison.Ordinal);
-        Assert.DoesNotContain("io-threads", finding.Remedy, StringComparison.Ordinal);
+        Assert.Contains("gets only 48% of a CPU", finding.Remedy.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("io-threads", finding.Remedy.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -147,9 +147,9 @@ public sealed class DiagnosisTests
         Finding finding = Assert.Single(Find(Nodes(layout)[..4], []));
         Assert.Equal((FindingCode.MachineAbsent, "m3"), (finding.Code, finding.Subject));
         Assert.EndsWith("one copy now: m2:2, m1:6.", finding.Reason, StringComparison.Ordinal);
-        Assert.EndsWith("del-node m1:1 5\nhexad cli --cluster del-node m1:1 3", finding.Remedy, StringComparison.Ordinal);
+        Assert.EndsWith("del-node m1:1 5\nhexad cli --cluster del-node m1:1 3", finding.Remedy.Text, StringComparison.Ordinal);
         Assert.Equal("hexad cli -h m3 -p 3 CLUSTER FAILOVER",
-            Find(Nodes(layout), []).Single(static found => found.Code == FindingCode.UnevenPrimaries).Remedy);
+            Find(Nodes(layout), []).Single(static found => found.Code == FindingCode.UnevenPrimaries).Remedy.Text);
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class DiagnosisTests
         List<ObservedNode> nodes = Nodes(Sound);
         Finding finding = Find(nodes, [nodes[0].Views[5] with { Id = "x", Port = 9 }])[0];
         Assert.Equal("Node m1:9 does not respond.", finding.Problem);
-        Assert.EndsWith("--cluster del-node m1:1 x", finding.Remedy, StringComparison.Ordinal);
+        Assert.EndsWith("--cluster del-node m1:1 x", finding.Remedy.Text, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -171,8 +171,8 @@ public sealed class DiagnosisTests
         if (flags.Length > 0) view = view with { Flags = flags.Split(',') };
         Finding finding = Find(nodes, [view], Absence.LeftOut)[0];
         Assert.Equal(problem, finding.Problem);
-        Assert.Contains(option, finding.Remedy, StringComparison.Ordinal);
-        Assert.DoesNotContain("del-node", finding.Remedy, StringComparison.Ordinal);
+        Assert.Contains(option, finding.Remedy.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("del-node", finding.Remedy.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -183,7 +183,7 @@ public sealed class DiagnosisTests
         NodeView[] shard = [.. nodes[0].Views.Where(view => view.Id == lost || view.MasterId == lost)];
         nodes.RemoveAll(node => node.Self.Id == lost || node.Self.MasterId == lost);
         Finding finding = Find(nodes, [.. shard]).Single(static each => each.Code == FindingCode.ShardLost);
-        Assert.Matches(@"recover \S+$", finding.Remedy);
+        Assert.Matches(@"recover \S+$", finding.Remedy.Text);
     }
 
     [Fact]
@@ -197,7 +197,7 @@ public sealed class DiagnosisTests
 
     [Fact]
     public void A_node_that_belongs_to_no_cluster_yet_is_told_to_create_one() =>
-        Assert.Contains("--cluster create", Find(Nodes("m1:1 master"), [])[0].Remedy, StringComparison.Ordinal);
+        Assert.Contains("--cluster create", Find(Nodes("m1:1 master"), [])[0].Remedy.Text, StringComparison.Ordinal);
 
     [Fact]
     public void A_replica_that_does_not_follow_its_master_is_named()
@@ -226,8 +226,8 @@ public sealed class DiagnosisTests
         nodes.RemoveAt(1);
         List<Finding> findings = Find(nodes, [lost with { Host = "", Port = 0 }]);
         Assert.Equal("Nobody knows the address of node 2.", findings[1].Problem);
-        Assert.Contains("-h m1 -p 1 CLUSTER MEET NEW-HOST NEW-PORT", findings[1].Remedy, StringComparison.Ordinal);
-        Assert.All(findings, static found => Assert.DoesNotContain("fix", found.Remedy, StringComparison.Ordinal));
+        Assert.Contains("-h m1 -p 1 CLUSTER MEET NEW-HOST NEW-PORT", findings[1].Remedy.Text, StringComparison.Ordinal);
+        Assert.All(findings, static found => Assert.DoesNotContain("fix", found.Remedy.Text, StringComparison.Ordinal));
     }
 
     /// <summary>The commands can be copied: they lead to the same cluster, in the form of the program that was started.</summary>
@@ -240,7 +240,7 @@ public sealed class DiagnosisTests
         CommandText commands = ClusterLog.CommandsFor(CommandLineForm.RedisTrib, credentials);
         Finding finding = Assert.Single(new Diagnosis(new ObservedCluster(nodes), commands).Findings());
         string options = """--tls --cacert 'a b.crt' --user 'o'\''neil' --pass PASSWORD""";
-        Assert.Equal($"redis-trib add-node NEW-NODE m1:1 --slave --master-id 2 {options}", finding.Remedy);
+        Assert.Equal($"redis-trib add-node NEW-NODE m1:1 --slave --master-id 2 {options}", finding.Remedy.Text);
     }
 
     [Fact]

@@ -90,9 +90,15 @@ public sealed class FindingTests
         string.Join(' ', new ClusterState(each.Changes).Findings(1, 2, 3, 4, 5, 6).Select(static found => found.Code))));
 
     [Fact]
+    public void Each_command_in_a_remedy_is_a_value() => Assert.All(
+        Cases.SelectMany(static each => new ClusterState(each.Changes).Findings(1, 2, 3, 4, 5, 6)),
+        static found => Assert.Equal(found.Remedy.Commands.Select(static command => command.Text),
+            found.Remedy.Parts.Where(static part => part.Contains("hexad cli"))));
+
+    [Fact]
     public void A_lost_machine_has_a_remedy_for_both_kinds_of_managed_cluster() => Assert.Matches(
         "hexad drain IP --lost.*manage .* drain MACHINE lost$",
-        new ClusterState(["1 facts_manager_phase:idle", "5 gone"]).Findings(1, 2, 3, 4, 6).Single().Remedy);
+        new ClusterState(["1 facts_manager_phase:idle", "5 gone"]).Findings(1, 2, 3, 4, 6).Single().Remedy.Text);
 
     [Fact]
     public void What_is_unknown_is_no_finding() => Assert.Empty(
@@ -117,7 +123,7 @@ public sealed class FindingTests
     {
         StandbyStatus status = StandbyStatus.Of(name =>
             name == "state" ? "following" : name == "cause" ? "source-unreachable" : name == known ? "7" : null)!;
-        Assert.Matches($"{command}$", StandbyText.Trouble("a:1", status, CommandText.Plain)!.Remedy);
+        Assert.Matches($"{command}$", StandbyText.Trouble("a:1", status, CommandText.Plain)!.Remedy.Text);
     }
 
     private static string[] Backup(int restorable, int uploaded) =>

@@ -46,7 +46,7 @@ public sealed partial class OutageForecastTests
     public void The_moves_that_are_advised_mend_it(string layout)
     {
         Arrange(layout);
-        Assert.True(Follow(Forecast().Findings().Single().Remedy) > 0);
+        Assert.True(Follow(Forecast().Findings().Single().Remedy.Text) > 0);
         Assert.Empty(Forecast().Findings());
     }
 
@@ -61,7 +61,7 @@ public sealed partial class OutageForecastTests
             random.Shuffle(machines);
             string layout = string.Join(' ', machines.Chunk(size).Select(static shard => string.Join(',', shard)));
             Arrange(layout);
-            if (Forecast().Findings().SingleOrDefault() is { } finding) Follow(finding.Remedy);
+            if (Forecast().Findings().SingleOrDefault() is { } finding) Follow(finding.Remedy.Text);
             Assert.False(Forecast().Findings().Any(), layout);
         }
     }
@@ -70,9 +70,9 @@ public sealed partial class OutageForecastTests
     public void With_two_zones_a_node_is_added_and_then_takes_over()
     {
         Arrange("a1,b1 a2,b2 b1,a1");
-        Match add = AddNode().Match(Forecast().Findings().Single().Remedy);
+        Match add = AddNode().Match(Forecast().Findings().Single().Remedy.Text);
         _shards.Single(shard => $"{shard[0].Id}" == add.Groups[1].Value).Add((7, "c1"));
-        Assert.Equal(1, Follow(Forecast().Findings().Single().Remedy));
+        Assert.Equal(1, Follow(Forecast().Findings().Single().Remedy.Text));
         Assert.Empty(Forecast().Findings());
     }
 
@@ -80,7 +80,7 @@ public sealed partial class OutageForecastTests
     public void Four_primaries_in_three_zones_need_a_fifth()
     {
         Arrange("a1,b1 a2,c1 b2,c2 c1,b1");
-        Assert.Contains("Add a fifth shard", Forecast().Findings().Single().Remedy, StringComparison.Ordinal);
+        Assert.Contains("Add a fifth shard", Forecast().Findings().Single().Remedy.Text, StringComparison.Ordinal);
         Arrange("a1,b1 a2,c1 b2,c2 c1,b1 b1,a1");
         Assert.Empty(Forecast().Findings());
     }

@@ -48,14 +48,13 @@ internal static class StatusPage
 
     private static void Write(Utf8JsonWriter json, OwnObservation observation, CommandText commands)
     {
-        const string Mark = "\0";
         json.WriteString("doctor", commands.Tool($"doctor {observation.Observed.Any}"));
         json.WriteStartObject("standbyCauses");
         foreach (string cause in observation.Observed.Nodes.Select(static node => node.Info["standby_cause"]).OfType<string>().Distinct())
             json.WriteString(cause, StandbyText.Why(cause));
         json.WriteEndObject();
         json.WriteStartArray("findings");
-        foreach (Finding found in observation.Findings(commands with { Mark = Mark }))
+        foreach (Finding found in observation.Findings(commands))
         {
             json.WriteStartObject();
             foreach ((string name, string value) in found.Labels) json.WriteString(name, value);
@@ -63,7 +62,7 @@ internal static class StatusPage
             json.WriteString("reason", found.Reason);
             // Text and commands alternate.
             json.WriteStartArray("remedy");
-            foreach (string part in found.Remedy.Split(Mark)) json.WriteStringValue(part);
+            foreach (string part in found.Remedy.Parts) json.WriteStringValue(part);
             json.WriteEndArray();
             json.WriteEndObject();
         }

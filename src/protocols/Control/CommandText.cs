@@ -42,29 +42,48 @@ public sealed record CommandText(CommandLineForm Form)
     /// <summary>Whether the user is on a machine of this cluster that <c>hexad init</c> or <c>hexad join</c> has set up.</summary>
     public bool IsOnMachine { get; init; }
 
-    /// <summary>Written before and after each command, so that a page can set it apart.</summary>
-    public string Mark { get; init; } = "";
+    /// <summary>What leads a verb such as <c>drain</c> to the directory of this machine.</summary>
+    public CommandFrame MachineFrame { get; init; } = new("hexad");
 
     /// <summary>Returns <c>hexad restore</c> with these arguments, if the user has started that. Only it has the bucket's login.</summary>
     public Func<string, string>? MachineRestore { get; init; }
 
     private string Login => Tls + (User is null ? "" : $" --user {Word(User)}") + (HasPassword ? " --pass PASSWORD" : "");
 
+    private CommandFrame ClusterFrame =>
+        Form == CommandLineForm.RedisCli ? new($"{Program("cli")}{Login} --cluster") : new(Program("trib"), Login);
+
+    /// <summary>A verb of <c>hexad</c> on this machine.</summary>
+    public AdvisedCommand ForMachine(string verb, params Argument[] arguments) =>
+        new(CommandProgram.Machine, verb, arguments) { Frame = MachineFrame };
+
+    /// <summary>A command of the cluster tool.</summary>
+    public AdvisedCommand ForCluster(string verb, params Argument[] arguments) =>
+        new(CommandProgram.Cluster, verb, arguments) { Frame = ClusterFrame, NeedsPassword = HasPassword };
+
+    /// <summary>A command for a single node.</summary>
+    public AdvisedCommand ForNode(string host, int port, string verb, params Argument[] arguments) =>
+        new(CommandProgram.Node, verb, arguments) { Frame = NodeFrame(host, port), NeedsPassword = HasPassword };
+
+    /// <summary>An argument that may need quotes.</summary>
+    public Argument Quoted(string value) => new(value, Word(value));
+
     /// <summary>An option of the cluster tool.</summary>
     public string Option(string name) => (Form == CommandLineForm.RedisCli ? "--cluster-" : "--") + name;
 
-    /// <summary>A command of the cluster tool.</summary>
-    public string Tool(string command) => Mark + (Form == CommandLineForm.RedisCli
-        ? $"{Program("cli")}{Login} --cluster {command}" : $"{Program("trib")} {command}{Login}") + Mark;
+    /// <summary>The text of <see cref="ForCluster"/>, for a message that is no finding.</summary>
+    public string Tool(string command) => ClusterFrame.Around(command);
 
     /// <summary>A further restore to the cluster at this address.</summary>
     public string Restore(string address, string arguments) => MachineRestore?.Invoke(arguments) ?? Tool($"restore {address} {arguments}");
 
     /// <summary>How to replace a lost machine of the managed cluster at this address: the end of a sentence, and a command.</summary>
     public string ReplaceMachine(string address) => IsOnMachine
-        ? $"run 'hexad join' on another one, and then here:\n{Mark}hexad drain IP --lost{Mark}"
+        ? "run 'hexad join' on another one, and then here:\nhexad drain IP --lost"
         : $"let another one join, and then:\n{Tool($"manage {address} drain MACHINE lost")}";
 
-    /// <summary>A command for a single node.</summary>
-    public string Node(string host, int port, string command) => $"{Mark}{Program("cli")}{Login} -h {host} -p {port} {command}{Mark}";
+    /// <summary>The text of <see cref="ForNode"/>, for a message that is no finding.</summary>
+    public string Node(string host, int port, string command) => NodeFrame(host, port).Around(command);
+
+    private CommandFrame NodeFrame(string host, int port) => new($"{Program("cli")}{Login} -h {host} -p {port}");
 }

@@ -19,6 +19,9 @@ public sealed class ClusterReport
     /// <summary>What the command found: nodes, replies, problems. Each is an object with these fields.</summary>
     public List<IReadOnlyList<(string Name, object? Value)>> Results { get; } = [];
 
+    /// <summary>All findings, with the notes; null if the command has made no diagnosis.</summary>
+    public IReadOnlyList<Finding>? Findings { get; set; }
+
     /// <summary>The warnings.</summary>
     public List<string> Warnings { get; } = [];
 
@@ -44,6 +47,7 @@ public sealed class ClusterReport
             json.WriteEndArray();
             Texts(json, "warnings", Warnings);
             Texts(json, "errors", Errors);
+            if (Findings is not null) FindingJson.Write(json, Findings);
             json.WriteEndObject();
         }
 

@@ -16,12 +16,13 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || Diagnose(map) is not var (cluster, all)) return 1;
         List<Finding> findings = all.FindAll(static found => found.Severity > Severity.Note);
+        log.Report.Findings = all;
         CopyingScripts.Show(map, log);
         foreach (Finding found in findings)
         {
             log.Bad(found.Problem);
             log.Line($"   {found.Reason}\n   To mend it: {found.Remedy}");
-            log.Report.Results.Add([("problem", found.Problem), ("reason", found.Reason), ("remedy", found.Remedy), .. found.Labels]);
+            log.Report.Results.Add([("problem", found.Problem), ("reason", found.Reason), ("remedy", found.Remedy.Text), .. found.Labels]);
         }
 
         foreach (Finding note in all.Except(findings)) log.Warn(note.ToLine());

@@ -119,6 +119,7 @@ internal sealed class CommandLine
     public CommandText Commands => ClusterLog.CommandsFor() with
     {
         Program = name => (Value("--dir") is { } dir ? $"{MachineDirectory.Variable}={Invocation.Word(dir)} " : "") + Invocation.Of(name),
+        MachineFrame = new CommandFrame(Invocation.Command, Value("--dir") is { } folder ? $" --dir {Invocation.Word(folder)}" : ""),
     };
 
     public bool Has(string flag) => Value(flag) is not null;
@@ -136,8 +137,7 @@ internal sealed class CommandLine
         : throw new MachineException($"{flag} needs a duration such as 30s, 10m or 2h, not '{text}'.");
 
     /// <summary>Another command for the same directory, as the operator has to type it.</summary>
-    public string Typed(string arguments) =>
-        $"{Invocation.Command} {arguments}" + (Value("--dir") is { } folder ? $" --dir {Invocation.Word(folder)}" : "");
+    public string Typed(string arguments) => Commands.MachineFrame.Around(arguments);
 
     /// <summary>Prints a line at once.</summary>
     public void Print(string line)

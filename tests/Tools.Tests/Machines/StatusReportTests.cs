@@ -37,6 +37,27 @@ public sealed class StatusReportTests
     [InlineData("1 facts_reader0:kind=backup,id=a,name=hexad-backup:own:1,uploaded_at_ms=999000", "no whole snapshot")]
     public void It_is_not_OK_with(string change, string expected) => Assert.Contains(expected, Risks(Report(change)));
 
+    [Fact]
+    public void The_JSON_says_where_and_when_to_run_each_command()
+    {
+        string json = new ClusterReport { Findings = Report("35 gone").Problems() }.Write("status", isDryRun: false, exitCode: 1);
+        Assert.Contains("""
+            {"code":"machine-absent","severity":"risk","subject":"m3","problem":"The machine m3 does not respond.","reason":"","remedy":
+            "Run 'hexad service start' there. If it is gone for good, let another machine join, and then: hexad drain m3 --lost",
+            "commands":[{"program":"machine","verb":"service","arguments":["start"],"placeholders":[],"machine":"m3","condition":"none",
+            "subject":"","text":"hexad service start"},{"program":"machine","verb":"drain","arguments":["m3","--lost"],"placeholders":[],
+            "machine":null,"condition":"gone-for-good","subject":"m3","text":"hexad drain m3 --lost"}]}
+            """.ReplaceLineEndings(""), json);
+    }
+
+    [Fact]
+    public void A_set_up_that_fails_shows_its_error_and_advises_no_wait()
+    {
+        Finding found = StatusCommand.SetupFinding(new MembershipState(MembershipPhase.Failing, "No space left"), "m1", CommandText.Plain);
+        Assert.Equal((FindingCode.SetupFailing, "No space left"), (found.Code, found.Reason));
+        Assert.Empty(found.Remedy.Commands);
+    }
+
     [Theory]
     [InlineData("refused", null, "refused")]
     [InlineData(null, "certificate: No space left", "On m3, certificate: No space left")]
@@ -84,7 +105,7 @@ public sealed class StatusReportTests
     {
         StatusReport report = Report();
         report = report with { State = report.State with { Goal = report.State.Goal with { KeepsSpares = true } } };
-        Assert.Contains("Too few spares", Assert.Single(report.Problems()).Text);
+        Assert.Contains("Too few spares", Assert.Single(report.Problems()).Problem);
     }
 
     [Fact]
@@ -108,6 +129,6 @@ public sealed class StatusReportTests
         var state = new ManagedState(goal, cluster.Manager!, cluster);
         return new StatusReport(state, new Diagnosis(cluster, CommandText.Plain).Findings(),
             goal.Machines.ToDictionary(static it => it.Name, it => new ServiceHealth(state.NodesOf(it).Any() ? null : "refused", [])),
-            new BackupAssignment(2, "m2", "s3://backups/shop"), static words => $"hexad {words}");
+            new BackupAssignment(2, "m2", "s3://backups/shop"), CommandText.Plain);
     }
 }

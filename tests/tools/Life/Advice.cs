@@ -5,12 +5,14 @@ using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.Life;
 
 /// <summary>
 /// Reads the commands that a tool prints. They run as printed, with their own login and TLS options. The operator adds only what no tool
-/// can know: the words in capitals, and whether a condition such as "if it is gone for good" holds.
+/// can know: the placeholders, and whether a condition such as "if it is gone for good" holds. Findings have their commands as values.
+/// A refusal is only text, since it may be the error of a node.
 /// </summary>
 internal sealed partial class Advice(ClusterLife life)
 {
@@ -18,8 +20,9 @@ internal sealed partial class Advice(ClusterLife life)
 
     public static string[] Split(string line) => [.. QuotedText.Split(line)!.Select(Encoding.UTF8.GetString)];
 
-    /// <summary>The output of <c>doctor</c> from its first finding on.</summary>
-    public static string Findings(string output) => output[Finding().Match(output).Index..];
+    /// <summary>What <c>doctor</c> has found, or why it could not look.</summary>
+    public static string Findings(string output) => PrintedFinding.AllIn(output) is [_, ..] findings
+        ? string.Join('\n', findings.Select(static found => $"{found.Problem} {found.Remedy}")) : output;
 
     /// <summary>Adds the option that a refusal names; null if there is none.</summary>
     public string[]? Amend(string[] arguments, string error)
@@ -40,18 +43,19 @@ internal sealed partial class Advice(ClusterLife life)
 
     public IEnumerable<string[]> CommandsIn(Side side, string text)
     {
-        foreach (string[] words in Command().Matches(text).Select(static match => match.Groups[1].Value).Distinct().Select(Split))
+        IEnumerable<PrintedCommand> commands = PrintedFinding.AllIn(text) is [_, ..] findings
+            ? findings.SelectMany(static found => found.Commands) : PrintedCommand.AllInProse(PrintedFinding.ProseOf(text));
+        foreach (PrintedCommand command in commands.DistinctBy(static command => command.Text).Where(command => Applies(side, command)))
         {
-            if (!Applies(side, words)) continue;
-            string[] filled = [.. words.Select(word => Fill(side, word))];
-            if (!filled.Any(Placeholder().IsMatch)) yield return ["--no-auth-warning", .. filled];
+            if (command.Fill(placeholder => ValueOf(side, placeholder)) is ["cli", .. var arguments])
+                yield return ["--no-auth-warning", .. arguments.Select(argument => WithLocalPath(side, argument))];
         }
     }
 
-    /// <summary>Does what a text advises in words, apart from starting nodes and waiting.</summary>
+    /// <summary>Does what a finding advises in words, apart from starting nodes and waiting.</summary>
     public void FollowProse(string text)
     {
-        if (!text.Contains("send FUNCTION LOAD REPLACE for each to the primary-port of the source")) return;
+        if (!PrintedFinding.AllIn(text).Any(static found => found is { Code: FindingCode.SidesDiffer, Subject: "libraries" })) return;
         foreach (Reply library in life.Source.Machines.SelectMany(it => life.Call(it.Endpoint, "FUNCTION", "LIST", "WITHCODE").Elements))
             life.Call(life.Source.Balancer, "FUNCTION", "LOAD", "REPLACE", library.Find("library_code")!.Text);
     }
@@ -64,9 +68,10 @@ internal sealed partial class Advice(ClusterLife life)
             .Order(StringComparer.Ordinal).LastOrDefault(position => long.Parse(position.Split('-')[0]) <= wantedMs);
     }
 
-    private bool Applies(Side side, string[] words)
+    private bool Applies(Side side, PrintedCommand command)
     {
-        switch (words.SkipWhile(static word => word != "--cluster").Skip(1).ToArray())
+        if (command.Condition == Precondition.Chosen) return false;
+        switch ((string[])[command.Verb, .. command.Arguments])
         {
             // The operator decides on the roles, and on what to overwrite. The backup is a service.
             case ["promote" or "switch" or "lost" or "backup" or "create", ..] or ["durability", _, "off"]:
@@ -76,7 +81,7 @@ internal sealed partial class Advice(ClusterLife life)
                 return IsGone(side, node);
             case ["readers", _, "remove", string id]:
                 return side != life.Source || !life.Backup.HasId(id);
-            case ["recover", .., "NEW-NODE"]:
+            case ["recover", ..] when command.Placeholders.Contains(Placeholder.NewNode):
                 return side.Members().Any(member => IsGone(side, member.Id));
             case ["standby", .., "--cluster-replace"]:
                 life.Check(() => ClusterLife.Require(life.Episode.Has(Events.HistoryEnded), Rule.NoDestruction,
@@ -84,23 +89,27 @@ internal sealed partial class Advice(ClusterLife life)
                 return true;
             default:
                 // "If you cannot wait", a transaction can be ended by hand.
-                return !words.Contains("TRANSACTIONS");
+                return command is not { Verb: "CLUSTER", Arguments: ["TRANSACTIONS", ..] };
         }
     }
 
     private bool IsGone(Side side, string node) => side.Machines.All(machine =>
         $"{machine}" != node && life.Call(machine.Endpoint, "CLUSTER", "MYID") is { IsError: false } id && id.Text != node);
 
-    private string Fill(Side side, string word) => word switch
+    private string? ValueOf(Side side, Placeholder placeholder) => placeholder switch
     {
-        "PASSWORD" => Settings.Password,
-        "NEW-NODE" => $"{side.Spare()}",
-        "STANDBY-NODE" => $"{life.Standby.Any}",
-        "SOURCE-NODE" => $"{life.Source.Any}",
-        "SOURCE-ADDRESS" => $"{life.Source}",
-        "BACKUP" or "FOLDER" => life.Backup.Folder,
-        _ => side.Machines.FirstOrDefault(machine => word.StartsWith($"{machine.Folder}/")) is { } owner ? MoveAway(owner, word) : word,
+        Placeholder.Password => Settings.Password,
+        Placeholder.NewNode => $"{side.Spare()}",
+        Placeholder.StandbyNode => $"{life.Standby.Any}",
+        Placeholder.SourceNode => $"{life.Source.Any}",
+        Placeholder.SourceAddress => $"{life.Source}",
+        Placeholder.Backup or Placeholder.Folder => life.Backup.Folder,
+        _ => null,
     };
+
+    private string WithLocalPath(Side side, string argument) =>
+        side.Machines.FirstOrDefault(machine => argument.StartsWith($"{machine.Folder}/")) is { } owner
+            ? MoveAway(owner, argument) : argument;
 
     // A file that a node has kept moves to the operator's machine.
     private string MoveAway(Machine machine, string path)
@@ -111,18 +120,9 @@ internal sealed partial class Advice(ClusterLife life)
         return moved;
     }
 
-    [GeneratedRegex(@"(?:redis-cli|hexad cli) (-.*?)(?=[.,;] |\.?$| reports | shows )", RegexOptions.Multiline)]
-    private static partial Regex Command();
-
-    [GeneratedRegex("^([A-Z]+[-:][A-Z]+|AGE|ID|SIZE|SLOT|VALUE|TIME)$")]
-    private static partial Regex Placeholder();
-
     [GeneratedRegex(@"(?:[Aa]dd|again with) (--cluster-[a-z-]+)[.,]")]
     private static partial Regex Flag();
 
     [GeneratedRegex(@"--cluster-until (\d+-\d+)")]
     private static partial Regex Position();
-
-    [GeneratedRegex(@"^.*\n   .*\n   To mend it", RegexOptions.Multiline)]
-    private static partial Regex Finding();
 }

@@ -25,7 +25,7 @@ internal sealed class AbsenceFindings(ObservedCluster cluster, CommandText comma
             .. cluster.Nodes.Where(static node => node.MissingAnswer is not null).GroupBy(static node => node.MissingAnswer!)
                 .Select(nodes => Finding.Risk(FindingCode.NotExamined, Diagnosis.Addresses(nodes),
                     $"There are no figures from {Diagnosis.Addresses(nodes)}.", nodes.Key,
-                    $"Examine them with your own login: {commands.Tool($"doctor {cluster.Any}")}")),
+                    "Examine them with your own login: " + commands.ForCluster("doctor", cluster.Any))),
         ];
     }
 
@@ -57,11 +57,14 @@ internal sealed class AbsenceFindings(ObservedCluster cluster, CommandText comma
                 "Another node has answered at its last one, as a node does that has lost its files. That may have taken its place.");
         // While a slot is not served, an absent node may have the only copy of some keys.
         bool mayRemove = cluster.CoveredSlots == Layout.SlotCount && !cluster.Nodes.Any(static node => node.HasStopped);
-        IEnumerable<string> ifGone = mayRemove ? nodes.Select(node => $"del-node {cluster.Any} {node.Id}") : [$"recover {cluster.Any}"];
+        IEnumerable<AdvisedCommand> ifGone = mayRemove
+            ? nodes.Select(node => commands.ForCluster("del-node", cluster.Any, node.Id).If(Precondition.GoneForGood, node.Id))
+            : [commands.ForCluster("recover", cluster.Any).If(Precondition.GoneForGood, subject)];
+        ObservedNode asked = cluster.Nodes[0];
+        AdvisedCommand meet = commands.ForNode(asked.Host, asked.Port, "CLUSTER", "MEET", Placeholder.NewHost, Placeholder.NewPort);
         return new Finding(serves ? Severity.Fault : Severity.Risk, code, subject, problem,
             (serves ? "Until a replica has taken its place, nobody serves its slots." : reason) + effects,
             (hasAddress ? "Start it again. If it runs, but has a new address: " : "If it runs, tell the others where: ")
-            + commands.Node(cluster.Nodes[0].Host, cluster.Nodes[0].Port, "CLUSTER MEET NEW-HOST NEW-PORT")
-            + $". If it is gone for good: {string.Join('\n', ifGone.Select(commands.Tool))}");
+            + meet.If(Precondition.AddressChanged, subject) + ". If it is gone for good: " + Remedy.Join("\n", ifGone));
     }
 }

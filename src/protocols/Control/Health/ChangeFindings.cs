@@ -18,7 +18,7 @@ public static class ChangeFindings
         {
             yield return Finding.Fault(FindingCode.LogOff, node.Address,
                 $"{node.Address}: the log of changes is off for this shard, but not for all.",
-                "Readers of its slots get an error.", commands.Tool($"changes {node.Address} on"));
+                "Readers of its slots get an error.", commands.ForCluster("changes", node.Address, "on"));
         }
 
         foreach (ObservedNode node in nodes.Where(static node => node.LogsChanges && node.Info["aof_enabled"] == "0"))
@@ -37,8 +37,8 @@ public static class ChangeFindings
             yield return Finding.Risk(FindingCode.ReaderAtRisk, "",
                 $"Readers that need changes which are deleted or will be soon: {count}. The slowest, {name}, is {lagMs / 1000} s behind.",
                 "A reader that falls out of the history has to copy all keys again.",
-                "let it catch up, or keep more history: "
-                    + commands.Tool($"changes {first.Address} on {commands.Option("max-age")} AGE {commands.Option("max-size")} SIZE"));
+                "let it catch up, or keep more history: " + commands.ForCluster("changes", first.Address, "on",
+                    commands.Option("max-age"), Placeholder.Age, commands.Option("max-size"), Placeholder.Size).If(Precondition.Chosen));
         }
 
         foreach (Finding finding in OfBackup(first, commands)) yield return finding;
@@ -77,7 +77,7 @@ public static class ChangeFindings
             // A cluster may have the log for its stream alone.
             yield return Finding.Note(FindingCode.NoBackup, "", "No continuous backup reads the log of changes.",
                 "The data cannot be restored to a time.",
-                commands.Tool($"backup {node.Address} FOLDER {commands.Option("continuous")}"));
+                commands.ForCluster("backup", node.Address, Placeholder.Folder, commands.Option("continuous")).If(Precondition.Chosen));
         }
 
         if (info.Number("facts_backups_lacking_settings") > 0)

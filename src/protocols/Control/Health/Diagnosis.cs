@@ -73,22 +73,23 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
 
     private IEnumerable<Finding> Slots()
     {
-        string fix = commands.Tool($"fix {cluster.Any}");
+        AdvisedCommand fix = commands.ForCluster("fix", cluster.Any);
         if (cluster.OpenSlots is [_, ..] open)
         {
             yield return Finding.Risk(FindingCode.OpenSlots, "", $"{open.Length} slots are half moved: {string.Join(',', open)}.",
                 "Commands with several keys fail in them, and no other slots can be moved.",
-                $"If a command of hexad was interrupted, run it again. Otherwise: {fix}");
+                "If a command of hexad was interrupted, run it again. Otherwise: " + fix.If(Precondition.Persists));
         }
 
         // The slots of an absent primary are in the finding about its shard.
         if (cluster.CoveredSlots < Layout.SlotCount && cluster.Missing.All(static node => node.Slots.Count == 0))
         {
+            Argument address = Placeholder.HostAndPort;
+            AdvisedCommand create = commands.ForCluster("create", address, address, address);
             yield return Finding.Fault(FindingCode.UncoveredSlots, "",
                 $"No node that responds serves {Layout.SlotCount - cluster.CoveredSlots} of {Layout.SlotCount} slots.",
                 "By default, the whole cluster accepts no commands then (cluster-require-full-coverage).",
-                Nodes.Count == 1 && cluster.CoveredSlots == 0
-                    ? $"{commands.Tool("create HOST:PORT HOST:PORT HOST:PORT")}. To use this node alone: {fix}" : fix);
+                Nodes.Count == 1 && cluster.CoveredSlots == 0 ? create + ". To use this node alone: " + fix.If(Precondition.Chosen) : fix);
         }
     }
 
@@ -108,8 +109,8 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         select Finding.Risk(FindingCode.StrayKeys, node.Address,
             $"Master {node.Address} has keys of slots that others serve: {Layout.Text(node.OldKeys!, brackets: false)}.",
             "They are from an older dump or an interrupted move. No client can read them, and these slots cannot be moved to this node.",
-            $"CLUSTER GETKEYSINSLOT lists them. If nobody needs them, for each slot: "
-            + commands.Node(node.Host, node.Port, "CLUSTER FLUSHSLOT SLOT"));
+            "CLUSTER GETKEYSINSLOT lists them. If nobody needs them, for each slot: "
+            + commands.ForNode(node.Host, node.Port, "CLUSTER", "FLUSHSLOT", Placeholder.Slot).If(Precondition.DataUnneeded, node.Address));
 
     /// <summary>Whether the nodes that vote keep a majority when one is lost.</summary>
     private IEnumerable<Finding> FewVoters()
@@ -135,7 +136,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
             if (!replicas.Any() && master.HasReported && master.Durability?.Warnings.Contains("one-copy") != true)
             {
                 yield return Finding.Risk(FindingCode.NoReplica, master.Address, $"Master {master.Address} has no replica.",
-                    "If it is lost, so are its keys, and nobody serves its slots.", AddReplica($" {Option("master-id")} {master.Id}"));
+                    "If it is lost, so are its keys, and nobody serves its slots.", AddReplica(Option("master-id"), master.Id));
             }
 
             foreach (ObservedNode replica in replicas.Where(static replica => replica.IsLinkUp == false && !replica.HasStopped))
@@ -156,7 +157,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
             .Select(replica => Finding.Note(FindingCode.UnevenPrimaries, primary.Location.Machine,
                 $"Machine {primary.Location.Machine} has {onMachine[primary.Location.Machine]} of {primaries.Length} masters.",
                 "It does more of the work, and its loss interrupts more shards.",
-                commands.Node(replica.Host, replica.Port, "CLUSTER FAILOVER")))).Take(1);
+                commands.ForNode(replica.Host, replica.Port, "CLUSTER", "FAILOVER")))).Take(1);
     }
 
     private IEnumerable<Finding> Load()
@@ -165,7 +166,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         foreach (ObservedNode empty in masters.Where(static node => node.Self.Slots.Count == 0 && !node.HasLostSlots))
         {
             yield return Finding.Risk(FindingCode.EmptyPrimary, empty.Address, $"Master {empty.Address} has no slots.", "It does no work.",
-                $"{commands.Tool($"rebalance {cluster.Any} {Option("use-empty-masters")}")}"
+                commands.ForCluster("rebalance", cluster.Any, Option("use-empty-masters"))
                 + ". If you are shrinking the cluster, finish that with del-node instead");
         }
 
@@ -177,12 +178,13 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         if (heaviest.Keys <= share * (1 + LoadTolerance)) yield break;
         yield return Finding.Risk(FindingCode.UnevenKeys, heaviest.Address,
             $"Master {heaviest.Address} has {heaviest.Keys} of {total} keys, {heaviest.Keys / share:F1} times its share.",
-            "It runs out of memory or CPU time before the others.", commands.Tool($"rebalance {cluster.Any} {Option("by")} keys"));
+            "It runs out of memory or CPU time before the others.", commands.ForCluster("rebalance", cluster.Any, Option("by"), "keys"));
     }
 
     internal static string Addresses(IEnumerable<ObservedNode> some) => string.Join(", ", some.Select(static node => node.Address));
 
-    private string AddReplica(string options = "") => commands.Tool($"add-node NEW-NODE {cluster.Any} {Option("slave")}{options}");
+    private AdvisedCommand AddReplica(params Argument[] options) =>
+        commands.ForCluster("add-node", [Placeholder.NewNode, cluster.Any, Option("slave"), .. options]);
 
     private string Option(string name) => commands.Option(name);
 }

@@ -38,7 +38,8 @@ internal sealed class DifferenceFindings(ObservedCluster cluster, CommandText co
         yield return Finding.Risk(FindingCode.NoMasterauth, Addresses(without),
             $"Clients need a password (requirepass), but these nodes have no masterauth: {Addresses(without)}.",
             "As replicas, they get no data after the next failover or interruption.",
-            commands.Tool($"call {cluster.Any} CONFIG SET masterauth PASSWORD") + ", then the same with CONFIG REWRITE");
+            commands.ForCluster("call", cluster.Any, "CONFIG", "SET", "masterauth", Placeholder.Password)
+            + ", then the same with CONFIG REWRITE");
     }
 
     /// <summary>Names users and nodes, but no rules: they have the hashes of passwords.</summary>
@@ -57,7 +58,8 @@ internal sealed class DifferenceFindings(ObservedCluster cluster, CommandText co
                     : $"The ACL user {name} has other rules or passwords on {string.Join(" than on ", rules!.Select(Addresses))}.",
                 "What a client may do depends on the node, and changes with a failover.",
                 "Compare ACL LIST of these nodes. Give all nodes the same users in their ACL files (then ACL LOAD) or configuration "
-                + $"files: ACL SETUSER alone is forgotten in a restart, and so is {commands.Tool("copy-config RIGHT-NODE")}.");
+                + "files: ACL SETUSER alone is forgotten in a restart, and so is "
+                + commands.ForCluster("copy-config", Placeholder.RightNode).If(Precondition.Chosen) + ".");
         }
     }
 
@@ -70,7 +72,7 @@ internal sealed class DifferenceFindings(ObservedCluster cluster, CommandText co
         if (odd.Length == 0) yield break;
         yield return Finding.Risk(code, odd, $"These nodes have other {kind} than most: {odd}.",
             "What a client may do depends on the node, and changes with a failover.",
-            $"List the differences: {commands.Tool($"doctor {cluster.Any}")}");
+            "List the differences: " + commands.ForCluster("doctor", cluster.Any));
     }
 
     private IEnumerable<Finding> Groups()
@@ -79,7 +81,8 @@ internal sealed class DifferenceFindings(ObservedCluster cluster, CommandText co
         {
             yield return Finding.Fault(FindingCode.GroupsChanging, "", "A move of keys to other key groups has not ended.",
                 "These keys get TRYAGAIN, and no slot moves.",
-                $"Unless it is still running, finish it: {commands.Tool($"key-groups {closed.Address} {commands.Option("move-keys")}")}");
+                "Unless it is still running, finish it: "
+                + commands.ForCluster("key-groups", closed.Address, commands.Option("move-keys")).If(Precondition.Persists));
             yield break;
         }
 

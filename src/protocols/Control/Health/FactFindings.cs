@@ -14,14 +14,14 @@ public static class FactFindings
         {
             yield return Finding.Fault(FindingCode.AwaitsFacts, node.Address,
                 $"{node.Address} has yet to compare its users with those of the cluster.", "It admits no clients.",
-                $"start the other nodes. If they are lost: {commands.Tool($"recover {node.Address}")}");
+                "start the other nodes. If they are lost: " + commands.ForCluster("recover", node.Address).If(Precondition.GoneForGood));
         }
 
         foreach (ObservedNode node in nodes.Where(static node => node.Info["facts_inheriting"] == "1"))
         {
             yield return Finding.Fault(FindingCode.AwaitsFacts, node.Address,
                 $"{node.Address} has slots, but has yet to take the role of its cluster.", "It serves no keys.",
-                node.IsMember ? "wait until the other shards serve" : commands.Tool($"durability {node.Address} on"));
+                node.IsMember ? "wait until the other shards serve" : commands.ForCluster("durability", node.Address, "on"));
         }
 
         if (nodes.FirstOrDefault(static node => node.Serves && node.LogsChanges) is not { } first) yield break;
@@ -33,7 +33,8 @@ public static class FactFindings
             yield return new Finding(isHidden ? Severity.Risk : Severity.Note, FindingCode.ReaderSilent, reader.Id,
                 $"The {reader.Kind} {reader.Id} is registered, and has been silent for {reader.IdleMs / 60_000} minutes.",
                 "It gets no changes, and nodes that leave may have to wait for it.",
-                $"start it. If it is gone for good: {commands.Tool($"readers {first.Address} remove {reader.Id}")}");
+                "start it. If it is gone for good: "
+                + commands.ForCluster("readers", first.Address, "remove", reader.Id).If(Precondition.GoneForGood, reader.Id));
         }
     }
 }

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Hexad.Control;
 
 /// <summary>How much a finding matters, from the least to the most.</summary>
@@ -29,6 +27,10 @@ public enum FindingCode
     ManagerAbsent, ManagerPaused, ManagerWaits, ManagerWorks,
     TwoSidesWrite, Importing,
     NodeRemoved,
+
+    // Only "hexad status" has these.
+    AwaitsMachines, SetupUnfinished, SetupFailing, ServiceStopped, ClusterNotExamined, NotManaged, MachineJoining, MachineLeaving,
+    MachinePartlyUp, DutyFailing, FewCopies, FewSpares, BackupStopped, OldSecretAccepted,
 }
 
 /// <summary>Something that is wrong.</summary>
@@ -36,24 +38,20 @@ public enum FindingCode
 /// <param name="Code">Its kind.</param>
 /// <param name="Subject">The addresses of its nodes, or the name of a machine, user or option; empty for the whole cluster.</param>
 /// <param name="Problem">What is wrong.</param>
-/// <param name="Reason">Why it matters.</param>
+/// <param name="Reason">Why it matters; empty if that is plain.</param>
 /// <param name="Remedy">The command or option that mends it.</param>
-public sealed record Finding(Severity Severity, FindingCode Code, string Subject, string Problem, string Reason, string Remedy)
+public sealed record Finding(Severity Severity, FindingCode Code, string Subject, string Problem, string Reason, Remedy Remedy)
 {
     /// <summary>What programs get, in JSON and as labels of a metric: <c>code=node-absent</c>.</summary>
-    public (string Name, string Value)[] Labels =>
-    [
-        ("code", JsonNamingPolicy.KebabCaseLower.ConvertName($"{Code}")), ("severity", $"{Severity}".ToLowerInvariant()),
-        ("subject", Subject),
-    ];
+    public (string Name, string Value)[] Labels => [("code", Codes.Of(Code)), ("severity", Codes.Of(Severity)), ("subject", Subject)];
 
-    public static Finding Fault(FindingCode code, string subject, string problem, string reason, string remedy) =>
+    public static Finding Fault(FindingCode code, string subject, string problem, string reason, Remedy remedy) =>
         new(Severity.Fault, code, subject, problem, reason, remedy);
 
-    public static Finding Risk(FindingCode code, string subject, string problem, string reason, string remedy) =>
+    public static Finding Risk(FindingCode code, string subject, string problem, string reason, Remedy remedy) =>
         new(Severity.Risk, code, subject, problem, reason, remedy);
 
-    public static Finding Note(FindingCode code, string subject, string problem, string reason, string remedy) =>
+    public static Finding Note(FindingCode code, string subject, string problem, string reason, Remedy remedy) =>
         new(Severity.Note, code, subject, problem, reason, remedy);
 
     /// <summary>What people get, in one line.</summary>

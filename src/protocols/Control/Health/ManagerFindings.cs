@@ -10,17 +10,18 @@ internal sealed class ManagerFindings(ObservedCluster cluster, CommandText comma
     public IEnumerable<Finding> Amend(IEnumerable<Finding> findings) => cluster.Manager is not { } status ? findings
         : findings.Select(found => found with { Remedy = RemedyOf(found) }).Concat(Of(status));
 
-    private string RemedyOf(Finding found) => found.Code switch
+    private Remedy RemedyOf(Finding found) => found.Code switch
     {
         FindingCode.OneCopy or FindingCode.NoReplica or FindingCode.UnevenPrimaries =>
-            $"Wait for the manager. It shows its goal, and what it lacks: {Manage("status")}",
-        FindingCode.OutageRisk when cluster.Manager!.Phase != ManagerPhase.Idle => $"Wait for the manager: {Manage("status")}",
+            "Wait for the manager. It shows its goal, and what it lacks: " + Manage("status"),
+        FindingCode.OutageRisk when cluster.Manager!.Phase != ManagerPhase.Idle => "Wait for the manager: " + Manage("status"),
         FindingCode.MachineAbsent or FindingCode.NodeAbsent when found.Severity == Severity.Risk =>
             "Start it again. The manager replaces its copies after the delay. If its machine is gone for good, let another one join, "
-            + $"and then run {commands.Mark}hexad drain IP --lost{commands.Mark} on a machine. "
-            + $"If 'hexad init' has not made this cluster: {Manage("drain MACHINE lost")}",
+            + "and then run " + CommandText.Plain.ForMachine("drain", Placeholder.Ip, "--lost").If(Precondition.GoneForGood, found.Subject)
+            + " on a machine. If 'hexad init' has not made this cluster: "
+            + Manage("drain", Placeholder.Machine, "lost").If(Precondition.GoneForGood, found.Subject),
         FindingCode.OutageRisk or FindingCode.UnevenKeys or FindingCode.UnevenMemory =>
-            $"{Manage("pause 1h")}. Then: {found.Remedy.TrimEnd('.')}. Then: {Manage("resume")}",
+            Manage("pause", "1h") + ". Then: " + found.Remedy.WithoutFullStop() + ". Then: " + Manage("resume"),
         _ => found.Remedy,
     };
 
@@ -38,12 +39,12 @@ internal sealed class ManagerFindings(ObservedCluster cluster, CommandText comma
         [
             Finding.Risk(FindingCode.ManagerAbsent, "", Sentence(status), "Lost copies are not replaced.",
                 "Start the service on each machine, or run this there with its nodes: "
-                + commands.Tool("manage HOST:PORT run HOST:PORT ...")),
+                + commands.ForCluster("manage", Placeholder.HostAndPort, "run", Placeholder.HostAndPort, Placeholder.MoreNodes)),
         ],
         _ => [],
     };
 
     private static string Sentence(ManagerStatus status) => status.Text.TrimEnd('.') + ".";
 
-    private string Manage(string action) => commands.Tool($"manage {cluster.Any} {action}");
+    private AdvisedCommand Manage(params Argument[] action) => commands.ForCluster("manage", [cluster.Any, .. action]);
 }

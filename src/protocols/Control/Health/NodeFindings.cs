@@ -18,15 +18,18 @@ public static class NodeFindings
     /// <summary>A node runs, but the login that works on <paramref name="model"/> does not work there.</summary>
     public static Finding Locked(NodeView node, string model, CommandText commands)
     {
-        string change = commands.User is { } user ? $"ACL SETUSER {commands.Word(user)} on '>PASSWORD' +@all"
-            : $"CONFIG SET requirepass {(commands.HasPassword ? "PASSWORD" : "''")}";
         CommandText anonymous = commands with { User = null, HasPassword = false };
+        Argument password = commands.HasPassword ? Placeholder.Password : new Argument("", "''");
+        var passwordRule = new Argument(">PASSWORD", "'>PASSWORD'", Placeholder.Password);
+        AdvisedCommand change = commands.User is { } user
+            ? anonymous.ForNode(node.Host, node.Port, "ACL", "SETUSER", commands.Quoted(user), "on", passwordRule, "+@all")
+            : anonymous.ForNode(node.Host, node.Port, "CONFIG", "SET", "requirepass", password);
         return Finding.Risk(FindingCode.LoginRefused, node.Address,
             $"Node {node.Host}:{node.Port} runs, but {(commands.HasPassword ? "refuses the" : "asks for a")} password.",
             "It cannot be examined, and other nodes may not be able to log in either. "
             + "If it has replied LOADING, it only waits for the shared settings: follow that error instead.",
             $"Give it the login of {model}. Add the one that it has now (--user, --pass), if any, to the first of these commands:\n"
-            + $"{anonymous.Node(node.Host, node.Port, change)}\n{commands.Tool($"copy-config {model}")}");
+            + change + "\n" + commands.ForCluster("copy-config", model));
     }
 
     /// <summary>Null unless the first node knows a cluster that does not know it. Its view of that cluster proves nothing.</summary>
@@ -40,20 +43,21 @@ public static class NodeFindings
             $"Node {cluster.Any} is not a member of the cluster of {owners[0].Address}.",
             "It was removed while it was down, or has not finished joining. Its clients may read old data.",
             "Stop it. To use it again, start it with an empty directory, and run: "
-            + commands.Tool($"add-node {cluster.Any} {owners[0].Address} {commands.Option("slave")}"));
+            + commands.ForCluster("add-node", cluster.Any, owners[0].Address, commands.Option("slave")));
     }
 
     /// <summary>A member has saved the data that it has given up.</summary>
-    public static Finding Kept(string address, string path, CommandText commands)
+    public static Finding Kept(ObservedNode node, string path, CommandText commands)
     {
-        string restore = commands.Tool($"restore {address} {commands.Word(path)} {commands.Option("only-missing")}");
+        string address = node.Address;
+        AdvisedCommand restore = commands.ForCluster("restore", address, commands.Quoted(path), commands.Option("only-missing"));
         bool hasScript = path.Contains("kept-script-", StringComparison.Ordinal);
         string reason = path.Contains("kept-committed-", StringComparison.Ordinal)
             ? "That has acknowledged writes which the cluster has lost: a member was elected with old files, such as a copy of its own."
             : "That may have acknowledged writes which the cluster lacks.";
         return Finding.Risk(FindingCode.KeptData, address, $"Node {address} has given up data, and keeps it in {path}.",
             reason + (hasScript ? " It also has a part of a script's writes." : ""),
-            $"Copy its missing keys, on that machine: {restore}\n"
+            "Copy its missing keys, on that machine: " + (restore with { Machine = node.Host }) + "\n"
             + "Existing keys keep their values, and deleted ones come back. Then move the file out of that directory.");
     }
 }

@@ -45,12 +45,12 @@ public static class OptionComparison
                     : $"The option {name} is {string.Join(", and ", values.Select(static group =>
                         $"'{group.Key}' on {Diagnosis.Addresses(group)}"))}.",
                 "After a failover, the shard behaves differently.",
-                Remedy(name, isSecret ? null : values[0].Key, [.. values.Skip(1).SelectMany(static group => group)], commands));
+                RemedyOf(name, isSecret ? null : values[0].Key, [.. values.Skip(1).SelectMany(static group => group)], commands));
         }
     }
 
     // A secret has no value.
-    private static string Remedy(string name, string? value, List<ObservedNode> others, CommandText commands)
+    private static Remedy RemedyOf(string name, string? value, List<ObservedNode> others, CommandText commands)
     {
         if (FixedAtStart.Contains(name))
         {
@@ -58,8 +58,9 @@ public static class OptionComparison
                 + "It takes effect with a restart.";
         }
 
-        string word = value is null ? "VALUE" : $"'{value.Replace("'", @"'\''", StringComparison.Ordinal)}'";
-        return commands.Node(others[0].Host, others[0].Port, $"CONFIG SET {name} {word}") + ", then CONFIG REWRITE"
+        Argument wanted = value is null ? Placeholder.Value
+            : new Argument(value, $"'{value.Replace("'", @"'\''", StringComparison.Ordinal)}'");
+        return commands.ForNode(others[0].Host, others[0].Port, "CONFIG", "SET", name, wanted) + ", then CONFIG REWRITE"
             + (others.Count > 1 ? $"; the same on {Diagnosis.Addresses(others.Skip(1))}" : "");
     }
 

@@ -56,7 +56,7 @@ public sealed class OutageForecast
             yield return Finding.Risk(FindingCode.NoZone, "",
                 $"These nodes name no zone, unlike the others: {string.Join(", ", nameless.Select(Address))}.",
                 "They count as a zone of their own when shards and voters are spread.",
-                $"{Command(nameless[0], "CONFIG SET availability-zone ZONE")}, then CONFIG REWRITE, on each of them");
+                Command(nameless[0], "CONFIG", "SET", "availability-zone", Placeholder.Zone) + ", then CONFIG REWRITE, on each of them");
         }
 
         List<Outage> outages = [.. Domains(isZone: true).Where(zone => HasZones && zone.Name.Length > 0).Concat(Domains(isZone: false))
@@ -64,7 +64,7 @@ public sealed class OutageForecast
         if (outages.Count == 0) yield break;
         yield return Finding.Risk(FindingCode.OutageRisk, "",
             string.Join(' ', outages.Select(outage => $"The loss of {outage.Domain} would stop {Name([.. outage.Stopped])}.")),
-            string.Join(' ', outages.Select(Cause)), Remedy(outages));
+            string.Join(' ', outages.Select(Cause)), RemedyOf(outages));
     }
 
     private static bool Serves(NodeView view) => !view.IsSlave && view.Slots.Count > 0;
@@ -101,17 +101,17 @@ public sealed class OutageForecast
     }
 
     /// <summary>What can be done with the nodes that are there comes first.</summary>
-    private string Remedy(List<Outage> outages)
+    private Remedy RemedyOf(List<Outage> outages)
     {
         if (_missing.Count > 0) return "Bring back the nodes that do not respond.";
-        if (!ListsMoves) return $"See which nodes to move: {_commands.Tool($"doctor {_nodes[0].Address}")}";
+        if (!ListsMoves) return "See which nodes to move: " + _commands.ForCluster("doctor", _nodes[0].Address);
         bool movesPrimaries = _primariesVote && _shards.Any(static shard => shard.Record is null);
-        List<string> steps = [.. Moves(movesPrimaries).Select(move => Command(_nodes.First(node => node.Id == move.Node!.Id),
-            move.Kind == MoveKind.Promote ? "CLUSTER FAILOVER" : $"CLUSTER REPLICATE {move.PrimaryId}"))];
+        List<AdvisedCommand> steps = [.. Moves(movesPrimaries).Select(move => Command(_nodes.First(node => node.Id == move.Node!.Id),
+            "CLUSTER", move.Kind == MoveKind.Promote ? ["FAILOVER"] : ["REPLICATE", move.PrimaryId!]))];
         if (steps.Count > 0)
         {
-            return $"Run these one by one, and wait after each until {_commands.Tool($"check {_nodes[0].Address}")} reports no error: "
-                + string.Join("; ", steps);
+            return "Run these one by one, and wait after each until " + _commands.ForCluster("check", _nodes[0].Address)
+                + " reports no error: " + Remedy.Join("; ", steps);
         }
 
         (FailureDomain domain, PlacedShard[] withoutCopy, PlacedShard[] withoutMajority) = outages[0];
@@ -121,13 +121,13 @@ public sealed class OutageForecast
         if (withoutCopy.Length == 0 && movesPrimaries && _shards.Length == 4 && Domains(domain.IsZone).Length == FewestVoters)
         {
             return $"Of four primaries, which vote, one of three {domain.Kind}s always has half. Add a fifth shard, or give each shard its "
-                + $"own voters: {_commands.Tool($"durability {_nodes[0].Address} on")}";
+                + "own voters: " + _commands.ForCluster("durability", _nodes[0].Address, "on").If(Precondition.Chosen);
         }
 
-        string add = $"add-node NEW-NODE {_nodes[0].Address} {_commands.Option("slave")} "
-            + $"{_commands.Option("master-id")} {needy.Primary.Id}";
+        AdvisedCommand add = _commands.ForCluster("add-node", Placeholder.NewNode, _nodes[0].Address, _commands.Option("slave"),
+            _commands.Option("master-id"), needy.Primary.Id);
         return $"Use three {domain.Kind}s or more, with about as many nodes each. Add a node of another {domain.Kind}, and run this "
-            + $"command again: {_commands.Tool(add)}"
+            + "command again: " + add
             + (domain.IsZone ? "" : ". Set cluster-machine on nodes whose addresses do not show their machines.");
     }
 
@@ -160,8 +160,8 @@ public sealed class OutageForecast
         _nodes.CountBy(node => FailureDomain.Of(node, kind.IsZone)).Sum(domain => Math.Min(domain.Value, (voters.Count - 1) / 2))
             >= voters.Count;
 
-    private string Command(ObservedNode node, string command) =>
-        _commands.Node(node.Host, node.Port, command);
+    private AdvisedCommand Command(ObservedNode node, string verb, params Argument[] arguments) =>
+        _commands.ForNode(node.Host, node.Port, verb, arguments);
 
     private sealed record Outage(FailureDomain Domain, PlacedShard[] WithoutCopy, PlacedShard[] WithoutMajority)
     {

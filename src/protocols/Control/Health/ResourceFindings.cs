@@ -42,7 +42,7 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
             yield return Finding.Risk(FindingCode.ThreadSaturated, node.Address,
                 $"The thread that runs the commands of {node.Address} is {busyPercent}% busy.",
                 "Calls wait for each other, and the node cannot take more of them.",
-                $"If {commands.Node(node.Host, node.Port, "SLOWLOG GET")} shows long calls, change those. {remedy} "
+                "If " + commands.ForNode(node.Host, node.Port, "SLOWLOG", "GET") + $" shows long calls, change those. {remedy} "
                 + "Otherwise, add a shard.");
         }
     }
@@ -50,23 +50,23 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
     /// <summary>A node that has just refused a write is a little below its limit again, because that request is gone.</summary>
     private IEnumerable<Finding> Memory(bool isCluster)
     {
-        const string Raise = "CONFIG SET maxmemory BYTES";
         static double Fill(ObservedNode node) => (double)(node.UsedBytes ?? 0) / (node.Info.Number("maxmemory") ?? 1);
         ObservedNode[] limited = [.. cluster.Reported.Where(static node => node.Serves && node.Info.Number("maxmemory") > 0)];
         double average = limited.Select(Fill).DefaultIfEmpty().Average();
-        string rebalance = commands.Tool($"rebalance {cluster.Any} {commands.Option("by")} memory");
+        AdvisedCommand rebalance = commands.ForCluster("rebalance", cluster.Any, commands.Option("by"), "memory");
         foreach (ObservedNode master in limited.Where(static node => Fill(node) >= NearlyFull))
         {
             string policy = master.Info["maxmemory_policy"] ?? "noeviction";
             string use = $"Master {master.Address} uses {Fill(master) * 100:F0}% of maxmemory";
             if (policy == "noeviction" || (policy.StartsWith("volatile", StringComparison.Ordinal) && !master.Info.HasExpiringKeys))
             {
+                AdvisedCommand raise = isCluster ? commands.ForCluster("call", cluster.Any, "CONFIG", "SET", "maxmemory", Placeholder.Bytes)
+                    : commands.ForNode(master.Host, master.Port, "CONFIG", "SET", "maxmemory", Placeholder.Bytes);
                 yield return new Finding(Fill(master) >= 1 ? Severity.Fault : Severity.Risk, FindingCode.MemoryFull, master.Address,
                     $"{use}, and can evict no keys ({policy}).", "At the limit, it refuses writes with the error OOM.",
-                    "Delete keys, add a shard, or raise the limit: "
-                    + (isCluster ? commands.Tool($"call {cluster.Any} {Raise}") : commands.Node(master.Host, master.Port, Raise))
+                    "Delete keys, add a shard, or raise the limit: " + raise.If(Precondition.Chosen)
                     + ". For a cache, set maxmemory-policy to allkeys-lru."
-                    + (average < Roomy ? $" Or move slots to the shards that have room: {rebalance}" : ""));
+                    + (average < Roomy ? " Or move slots to the shards that have room: " + rebalance : ""));
             }
             else if (average < Roomy)
             {
@@ -98,7 +98,7 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
         if (Where(static node => node.Info.Number("txn_oldest_record_ms") >= OpenRecord.OldMs) is [_, ..] locked)
         {
             yield return Finding.Fault(FindingCode.OpenTransaction, locked, $"A transaction stays open on {locked}.",
-                "Calls wait for the slots that it has locked.", $"See what it waits for: {commands.Tool($"check {cluster.Any}")}");
+                "Calls wait for the slots that it has locked.", "See what it waits for: " + commands.ForCluster("check", cluster.Any));
         }
 
         if (Where(static node => node.Info["loading"] == "1") is not [_, ..] loading) yield break;

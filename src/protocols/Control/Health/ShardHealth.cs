@@ -40,9 +40,10 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
         {
             // The first sentence is the cause. The advice that follows it lacks the address, or is that of an older release.
             string reason = WithAddresses(status.StopReason).Split(". ")[0].TrimEnd('.');
-            string awaited = status.WaitsFor.Count == 0 ? "" : $"Start {Names(status.WaitsFor)}. If that is impossible: ";
+            Remedy remedy = status.WaitsFor.Count == 0 ? Recover
+                : $"Start {Names(status.WaitsFor)}. If that is impossible: " + Recover.If(Precondition.GoneForGood);
             yield return Finding.Fault(FindingCode.ShardStopped, node.Address,
-                $"The shard of {node.Address} has stopped.", reason + ".", awaited + Recover);
+                $"The shard of {node.Address} has stopped.", reason + ".", remedy);
         }
     }
 
@@ -57,7 +58,7 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
                 yield return Finding.Fault(FindingCode.NoPrimary, node.Address,
                     $"The shard of {node.Address} has no primary that responds.", "It serves no clients.",
                     "Wait some seconds for the election. If it stays so, look whether a majority of its voters reach each other: "
-                    + $"{Names(status.Voters)}. Then: {Recover}");
+                    + $"{Names(status.Voters)}. Then: " + Recover.If(Precondition.Persists));
             }
             else if (!status.IsOn)
             {
@@ -73,7 +74,7 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
             yield return Finding.Risk(FindingCode.ForeignReplica, node.Address,
                 $"Replica {node.Address} cannot be a member of a durable shard, and gets no data.",
                 "It is another server, or a release of Hexad without durable shards.",
-                $"Upgrade it, or remove it: {commands.Tool($"del-node {cluster.Any} {node.Self.Id}")}");
+                "Upgrade it, or remove it: " + commands.ForCluster("del-node", cluster.Any, node.Self.Id).If(Precondition.Chosen));
         }
 
         foreach (ObservedNode node in Nodes.Where(static node => node.Durability is { IsOn: true, State: "syncing" }))
@@ -92,17 +93,18 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
         {
             yield return Finding.Risk(FindingCode.OneCopy, single, $"Only one node has the data of these shards: {single}.",
                 "While that node is down, its shard stops. If it loses its data, acknowledged writes are lost.",
-                $"Start the other members, or add a replica: {commands.Tool($"add-node NEW-NODE {any} {commands.Option("slave")}")}");
+                "Start the other members, or add a replica: "
+                + commands.ForCluster("add-node", Placeholder.NewNode, any, commands.Option("slave")).If(Precondition.Persists));
         }
 
         foreach (ObservedNode node in Nodes.Where(static node => node.Durability is { KeptPath.Length: > 0 }))
-            yield return NodeFindings.Kept(node.Address, node.Durability!.KeptPath, commands);
+            yield return NodeFindings.Kept(node, node.Durability!.KeptPath, commands);
 
         if (Warned("no-majority") is { Length: > 0 } alone)
         {
             yield return Finding.Risk(FindingCode.NoMajority, alone, $"Most voters of the shards of {alone} do not answer.",
                 "These shards serve, but stop as soon as they lose a member.",
-                $"Start the voters. If they are gone for good: {Recover}");
+                "Start the voters. If they are gone for good: " + Recover.If(Precondition.GoneForGood));
         }
 
         if (Warned("no-persistence") is { Length: > 0 } inMemory)
@@ -127,10 +129,11 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
         .Select(lost => Finding.Fault(FindingCode.ShardLost, lost.Address,
             Nodes.Any(node => node.Self.MasterId == lost.Id) ? $"No replica has replaced {lost.Name}."
                 : $"No member of the shard of {lost.Name} responds.",
-            $"Nobody serves slots {Layout.Text(lost.Slots, brackets: false)}.", $"Start its nodes. If that is impossible: {Recover}"));
+            $"Nobody serves slots {Layout.Text(lost.Slots, brackets: false)}.",
+            "Start its nodes. If that is impossible: " + Recover.If(Precondition.GoneForGood, lost.Id)));
 
     /// <summary>Nodes whose disks fail, or whose data is not what it should be.</summary>
-    internal IEnumerable<Finding> Damages(string remedyOfReplay)
+    internal IEnumerable<Finding> Damages(Remedy remedyOfReplay)
     {
         foreach (ObservedNode node in Nodes)
         {
@@ -140,7 +143,8 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
                     && other is { Durability.State: "in-sync", Storage.CannotStore: false });
                 yield return Finding.Fault(FindingCode.CannotStore, node.Address, $"Node {node.Address} cannot store: {fault}.",
                     node.Self.IsSlave ? "As a replica, it cannot take over." : "As a primary, it refuses writes.",
-                    "Free space on its disk, or repair it." + (mayHandOver ? $" Or hand its shard over: {Recover}" : ""));
+                    "Free space on its disk, or repair it."
+                    + (mayHandOver ? " Or hand its shard over: " + Recover.If(Precondition.Persists) : ""));
             }
 
             if (node.Storage is { HasFailedReplay: true })
@@ -159,9 +163,9 @@ public sealed class ShardHealth(ObservedCluster cluster, CommandText commands)
         }
     }
 
-    public string Recover => commands.Tool($"recover {cluster.Any}");
+    public AdvisedCommand Recover => commands.ForCluster("recover", cluster.Any);
 
-    private string SwitchOn => commands.Tool($"durability {cluster.Any} on");
+    private AdvisedCommand SwitchOn => commands.ForCluster("durability", cluster.Any, "on");
 
     private string Warned(string warning) => Addresses(status => status.Warnings.Contains(warning));
 

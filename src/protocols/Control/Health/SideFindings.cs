@@ -65,7 +65,8 @@ public static class SideFindings
                 + (node.Info["standby_fence_detail"] is [_, ..] detail ? $" ({detail})." : "."),
             "Until then both sides can accept writes.",
             "keep clients away from it. It is sealed as soon as all its shards can be reached. If it is gone for good: "
-                + commands.Tool($"call {cluster.Any} CLUSTER STANDBY NOFENCE"));
+                + commands.ForCluster("call", cluster.Any, "CLUSTER", "STANDBY", "NOFENCE")
+                    .If(Precondition.GoneForGood, node.Info["standby_source"] ?? ""));
 
     private static bool IsChecked(InfoFields node) => node["state"] == "checked";
 

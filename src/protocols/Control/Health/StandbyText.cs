@@ -35,8 +35,9 @@ public static class StandbyText
         : $"A promotion would lose what the source has written after {commands.Time(status.Stamp)}.";
 
     /// <summary>The command that promotes a standby whose source is lost.</summary>
-    public static string Takeover(this CommandText commands, string address, StandbyStatus status) =>
-        commands.Tool($"promote {address}{(status.CanFence ? $" {commands.Option("fence")}" : "")}");
+    public static AdvisedCommand Takeover(this CommandText commands, string address, StandbyStatus status) =>
+        commands.ForCluster("promote", status.CanFence ? [address, commands.Option("fence")] : [address])
+            .If(Precondition.GoneForGood, status.Source);
 
     /// <summary>Why a cluster neither accepts writes nor keeps up with a source; null if it does one of these.</summary>
     public static Finding? Trouble(string address, StandbyStatus status, CommandText commands)
@@ -46,7 +47,7 @@ public static class StandbyText
             return Finding.Risk(FindingCode.Importing, "", commands.Role(address, status),
                 $"It stays current only while import runs with {commands.Option("follow")}.",
                 $"cut over by the same command with {commands.Option("cut-over")} instead. To give the import up: "
-                + commands.Tool($"import {address} {commands.Option("cancel")}"));
+                + commands.ForCluster("import", address, commands.Option("cancel")).If(Precondition.Chosen));
         }
 
         if (status.IsSealed || status.State == StandbyState.Mixed)
@@ -58,7 +59,7 @@ public static class StandbyText
 
         bool isInStep = status is { State: StandbyState.Following, LagMs: < LagToleranceMs, NeedsOperator: false };
         if (!status.IsStandby || isInStep) return null;
-        (string why, string remedy) = Cause(address, status, commands);
+        (string why, Remedy remedy) = Cause(address, status, commands);
         // After its first sentence, the node's text has the same advice in other words.
         string detail = status.NeedsNewCopy ? status.Detail.Split(". ")[0] : status.Detail;
         bool hasStopped = status.NeedsOperator || status.State == StandbyState.Stopped;
@@ -71,37 +72,41 @@ public static class StandbyText
     /// <summary>The words for a <c>standby_cause</c>.</summary>
     public static string Why(string cause) => Cause("", new(StandbyState.Following, false) { Cause = cause }, CommandText.Plain).Why;
 
-    private static string Ending(string address, StandbyStatus status, CommandText commands)
+    private static Remedy Ending(string address, StandbyStatus status, CommandText commands)
     {
         if (status.Successor.Length == 0) return "run the interrupted command again: standby, switch or promote";
-        string successor = commands.Word(status.Successor);
-        return !status.IsSuperseded ? $"finish the switch: {commands.Tool($"switch {address} {successor}")}"
-            : $"list the writes that only this side has: {commands.Tool($"lost {successor} {address}")}. Then delete its keys and make it "
-                + $"the standby: {commands.Tool($"standby {address} {successor} {commands.Option("replace")}")}";
+        Argument successor = commands.Quoted(status.Successor);
+        if (!status.IsSuperseded) return "finish the switch: " + commands.ForCluster("switch", address, successor);
+        return "list the writes that only this side has: " + commands.ForCluster("lost", successor, address)
+            + ". Then delete its keys and make it the standby: " + NewCopy(address, successor, commands);
     }
 
-    private static (string Why, string Remedy) Cause(string address, StandbyStatus status, CommandText commands)
+    private static AdvisedCommand NewCopy(string address, Argument source, CommandText commands) =>
+        commands.ForCluster("standby", address, source, commands.Option("replace")).If(Precondition.DataUnneeded, address);
+
+    private static (string Why, Remedy Remedy) Cause(string address, StandbyStatus status, CommandText commands)
     {
-        string follow = commands.Tool($"standby {address} {commands.Word(status.Source)}");
-        string ifLost = $". If the source is lost for good: {commands.Takeover(address, status)}";
-        string anew = "it may have the only copy of some writes, so make a backup of it first. Then delete its keys and copy again: "
-            + commands.Tool($"standby {address} {commands.Word(status.Source)} {commands.Option("replace")}");
+        AdvisedCommand follow = commands.ForCluster("standby", address, commands.Quoted(status.Source));
+        Remedy ifLost = ". If the source is lost for good: " + commands.Takeover(address, status);
+        Remedy anew = "it may have the only copy of some writes, so make a backup of it first. Then delete its keys and copy again: "
+            + NewCopy(address, commands.Quoted(status.Source), commands);
         return status.Cause switch
         {
             "copying" => ("its first copy has not ended", "wait"),
             "source-unreachable" => ("it cannot read from its source",
                 "mend the network or the login. If the source has another address, name that: "
-                + commands.Tool($"standby {address} SOURCE-ADDRESS") + ifLost),
+                + commands.ForCluster("standby", address, Placeholder.SourceAddress).If(Precondition.AddressChanged, status.Source)
+                + ifLost),
             "source-stalled" => ("a shard of the source has stopped, or has an open transaction", "run doctor on the source"),
             "other-shard" => ("one of its shards does not advance", "bring the nodes of that shard back"),
             "paused" => ("it moves slots", "wait"),
-            "stopped" => ("a promotion was begun, and not finished", $"run promote again, or let it follow again: {follow}"),
+            "stopped" => ("a promotion was begun, and not finished", "run promote again, or let it follow again: " + follow),
             "out-of-memory" => ("it has no memory left", "raise its maxmemory, or add a shard. It goes on by itself"),
             "disk" => ("it cannot store what it receives", "free or enlarge its disks. It goes on by itself"),
             "unsupported" => ("its source has a later release", "upgrade the standby. It goes on by itself"),
             "changes-lost" => ("the source no longer has the changes that it needs", anew),
             "new-era" => ("the source has begun a new stream, as after a takeover", anew),
-            "other-source" => ("another cluster answers at the address of its source", $"name the right address. If that is it, {anew}"),
+            "other-source" => ("another cluster answers at the address of its source", "name the right address. If that is it, " + anew),
             "diverged" => ("a change does not fit its data", anew),
             _ => ("it gets or applies changes more slowly than the source makes them",
                 "wait. If the lag keeps growing, give it more bandwidth or more shards"),

@@ -29,7 +29,7 @@ internal sealed class NodeIncidents(ObservedCluster cluster, CommandText command
         cluster.Busy.Select(static address => Of(IncidentKind.LongScript, NodeFindings.Busy(address)));
 
     public IEnumerable<Incident> KeptFiles() => cluster.Nodes.Where(static node => node.Durability is { KeptPath.Length: > 0 })
-        .Select(node => Of(IncidentKind.KeptFile, NodeFindings.Kept(node.Address, node.Durability!.KeptPath, commands)));
+        .Select(node => Of(IncidentKind.KeptFile, NodeFindings.Kept(node, node.Durability!.KeptPath, commands)));
 
     /// <summary><paramref name="chosen"/>: the address of the node with whose data the operator wants to go on.</summary>
     public IEnumerable<Incident> Replays(string? chosen) =>

@@ -60,7 +60,8 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
         if (other["facts_role"] is not (null or "none" or "promoted") || StandbyGuard.RefusesWrites(old)) yield break;
         yield return Finding.Risk(FindingCode.TwoSidesWrite, "", $"This cluster was promoted, and its former source {address} is open too.",
             "Each side gets writes that the other lacks.",
-            $"unless that was a rehearsal, seal the old side: {log.Commands.Tool($"promote {node.Address} {log.Option("fence")}")}");
+            "unless that was a rehearsal, seal the old side: "
+            + log.Commands.ForCluster("promote", node.Address, log.Option("fence")).If(Precondition.Chosen));
     }
 
     private IEnumerable<Finding> Differences(string address)

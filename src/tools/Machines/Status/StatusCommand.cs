@@ -16,7 +16,10 @@ internal static class StatusCommand
 
     public static readonly MachineCommand Command = new("status", "",
         "Shows the machines, the shards, the backup and what is wrong. It ends with OK and exit code 0 only if all is well.",
-        [new("--wait", "[SECONDS]", "Waits up to this long until all is well (default: 600)") { Implied = "600" }], Run);
+        [
+            new("--wait", "[SECONDS]", "Waits up to this long until all is well (default: 600)") { Implied = "600" },
+            new("--json", "", "Writes the findings as one JSON document; all other text goes to standard error"),
+        ], Run);
 
     private static int Run(CommandLine line)
     {
@@ -24,43 +27,69 @@ internal static class StatusCommand
         long deadline = Ambient.NowMs + ((line.Number("--wait", 0, int.MaxValue) ?? 0) * 1000L);
         for (int pauseMs = FirstPauseMs; ; Ambient.Sleep(pauseMs), pauseMs = Math.Min(LongestPauseMs, pauseMs * 5 / 4))
         {
-            (IEnumerable<string> overview, List<Problem> problems) = Look(line, machine);
+            (IEnumerable<string> overview, List<Finding> problems) = Look(line, machine);
             int count = problems.Count(static problem => problem.Severity > Severity.Note);
             if (count > 0 && Ambient.NowMs < deadline) continue;
-            foreach (string text in overview) line.Print(text);
-            foreach (Problem problem in problems) line.Print($"{problem.Severity}: {problem.Text}\n    {problem.Remedy}");
-            line.Print(count == 0 ? "OK" : count == 1 ? "1 problem" : $"{count} problems");
-            return count == 0 ? 0 : 1;
+            ToolConsole console = line.Has("--json") ? line.Console.OnStandardError() : line.Console;
+            foreach (string text in overview.Concat(problems.Select(TextOf))) console.WriteLine(text);
+            console.WriteLine(count == 0 ? "OK" : count == 1 ? "1 problem" : $"{count} problems");
+            console.Flush();
+            int exitCode = count == 0 ? 0 : 1;
+            if (line.Has("--json")) line.Print(new ClusterReport { Findings = problems }.Write(Command.Name, isDryRun: false, exitCode));
+            return exitCode;
         }
     }
 
-    private static (IEnumerable<string>, List<Problem>) Look(CommandLine line, MachineDirectory machine)
+    private static string TextOf(Finding found) =>
+        $"{found.Severity}: {found.Problem}{(found.Reason.Length > 0 ? " " : "")}{found.Reason}\n    {found.Remedy}";
+
+    private static (IEnumerable<string>, List<Finding>) Look(CommandLine line, MachineDirectory machine)
     {
-        bool runs = ServiceHealth.Of(machine, machine.Settings.Address).Answers;
+        CommandText commands = line.Commands;
+        string address = machine.Settings.Address;
+        bool runs = ServiceHealth.Of(machine, address).Answers;
         try
         {
             if (runs && MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state)
+                return ([], [SetupFinding(state, address, commands)]);
+            using NodeSession node = NodeSession.ToCluster(machine);
+            if (node.KnownGoal() is not { } goal)
             {
-                return ([], [new Problem(Severity.Fault, state.Text, state.Phase == MembershipPhase.Waiting
-                    ? $"To print a token for that: {line.Typed("token")}" : $"To wait: {line.Typed("status --wait")}")]);
+                return ([], [Unexamined(FindingCode.NotManaged,
+                    $"{node.Node} is in no managed cluster. If the manager was switched off: {commands.Tool($"manage {node.Node} on")}")]);
             }
 
-            StatusReport report = Observe(line, machine);
-            return ([.. report.Overview(), ""], [.. report.Problems(), .. OpenRotations(line, machine)]);
+            StatusReport report = Observe(line, machine, node, goal);
+            return ([.. report.Overview(), ""], [.. report.Problems(), .. OpenRotations(commands, machine)]);
         }
         catch (MachineException e)
         {
-            return ([], [new Problem(Severity.Fault, $"The cluster cannot be examined. {e.Message}", runs
-                ? $"Start all machines, and see {machine.PathOf("node-*/node.log")}. If some are lost: {line.Commands.Tool("recover")}"
-                : $"To start this machine: {line.Typed("service start")}")]);
+            return ([], [Unexamined(FindingCode.ClusterNotExamined, e.Message)]);
+        }
+
+        Finding Unexamined(FindingCode code, string reason)
+        {
+            const string Problem = "The cluster cannot be examined.";
+            Remedy startThis = "To start this machine: " + commands.ForMachine("service", "start");
+            Remedy startAll = $"Start all machines, and see {machine.PathOf("node-*/node.log")}. If some are lost: "
+                + commands.ForCluster("recover").If(Precondition.GoneForGood);
+            return runs ? Finding.Fault(code, "", Problem, reason, startAll)
+                : Finding.Fault(FindingCode.ServiceStopped, address, Problem, reason, startThis);
         }
     }
 
-    private static StatusReport Observe(CommandLine line, MachineDirectory machine)
+    /// <summary>For a machine that is no member yet.</summary>
+    internal static Finding SetupFinding(MembershipState state, string address, CommandText commands) => state.Phase switch
     {
-        using NodeSession node = NodeSession.ToCluster(machine);
-        ClusterGoal goal = node.KnownGoal() ?? throw new MachineException(
-            $"{node.Node} is in no managed cluster. If the manager was switched off: {line.Commands.Tool($"manage {node.Node} on")}");
+        MembershipPhase.Waiting =>
+            Finding.Fault(FindingCode.AwaitsMachines, "", state.Text, "", "To print a token for that: " + commands.ForMachine("token")),
+        MembershipPhase.Failing => Finding.Fault(FindingCode.SetupFailing, address, "A step of the set-up has failed.", state.Text,
+            "Mend that cause. The service repeats the step, and its log has the details."),
+        _ => Finding.Fault(FindingCode.SetupUnfinished, address, state.Text, "", "To wait: " + commands.ForMachine("status", "--wait")),
+    };
+
+    private static StatusReport Observe(CommandLine line, MachineDirectory machine, NodeSession node, ClusterGoal goal)
+    {
         var services = goal.Machines.ToDictionary(static it => it.Name, it => Ambient.Start(() => ServiceHealth.Of(machine, it.Name)));
         var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), line.Commands);
         var request = new ClusterRequest { Command = "doctor", Credentials = machine.Login };
@@ -70,13 +99,13 @@ internal static class StatusCommand
         var status = ManagerStatus.Shown(goal, node.Known(ManagerStatus.Entry), Ambient.UnixMs, line.Commands);
         return new StatusReport(new ManagedState(goal, status, cluster), findings,
             services.ToDictionary(static it => it.Key, static it => Ambient.ResultOf(it.Value)),
-            BackupAssignment.Parse(node.Known(BackupAssignment.Entry)), line.Typed);
+            BackupAssignment.Parse(node.Known(BackupAssignment.Entry)), line.Commands);
     }
 
-    private static IEnumerable<Problem> OpenRotations(CommandLine line, MachineDirectory machine) =>
+    private static IEnumerable<Finding> OpenRotations(CommandText commands, MachineDirectory machine) =>
         from name in Rotation.Internal.Concat([MachineSecrets.Password, MachineSecrets.Authority])
         where machine.AcceptedSecrets(name).Length > 1
-        select new Problem(Severity.Note, $"The old {name} is still accepted.", Rotation.Internal.Contains(name)
-            ? $"To end that: {line.Typed("rotate secrets")}"
-            : $"When all clients have the new one: {line.Typed($"rotate {name} --finish")}");
+        select Finding.Note(FindingCode.OldSecretAccepted, name, $"The old {name} is still accepted.", "", Rotation.Internal.Contains(name)
+            ? "To end that: " + commands.ForMachine("rotate", "secrets")
+            : "When all clients have the new one: " + commands.ForMachine("rotate", name, "--finish").If(Precondition.ClientsUpdated));
 }

@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -7,17 +6,14 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>Something that <c>hexad status</c> lists, with what to do. All is well if there are only notes.</summary>
-internal sealed record Problem(Severity Severity, string Text, string Remedy);
-
 /// <summary>The text of <c>hexad status</c> for one observation. It does no I/O.</summary>
 /// <param name="State">The goal and the nodes.</param>
 /// <param name="Findings">Those of <c>doctor</c>.</param>
 /// <param name="Services">By the address of their machine.</param>
 /// <param name="Backup">Null if there has never been one.</param>
-/// <param name="Typed">Returns a command of <c>hexad</c> as the operator has to type it.</param>
+/// <param name="Commands">Makes the commands of remedies.</param>
 internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> Findings,
-    IReadOnlyDictionary<string, ServiceHealth> Services, BackupAssignment? Backup, Func<string, string> Typed)
+    IReadOnlyDictionary<string, ServiceHealth> Services, BackupAssignment? Backup, CommandText Commands)
 {
     private ObservedCluster Cluster => State.Cluster;
 
@@ -28,8 +24,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     private IEnumerable<NodeView> Primaries => Cluster.Nodes[0].Views.Where(static view => view.Slots.Count > 0)
         .OrderBy(static view => Enumerable.Range(0, Layout.SlotCount).First(view.Slots.Has));
 
-    /// <summary>The worst first.</summary>
-    public List<Problem> Problems() =>
+    /// <summary>The worst first. All is well if there are only notes.</summary>
+    public List<Finding> Problems() =>
     [
         .. State.Goal.Machines.SelectMany(ProblemsOf).Concat(ShardProblems()).Concat(BackupProblems())
             .Concat(Findings.Where(found => !IsSaidOtherwise(found)).Select(ProblemOf))
@@ -57,7 +53,9 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         return rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
     }
 
-    private Problem ProblemOf(Finding found) => new(found.Code switch
+    private Finding ProblemOf(Finding found) => found with { Severity = SeverityOf(found), Remedy = "To mend it: " + found.Remedy };
+
+    private Severity SeverityOf(Finding found) => found.Code switch
     {
         // That follows each restart, and lasts as long as the delay. Missing copies and open joins are problems of their own.
         FindingCode.ManagerWaits when State.Status.Code == "returned" => Severity.Note,
@@ -66,7 +64,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         // That is usual with key groups. A shard that fills up has a finding of its own.
         FindingCode.UnevenKeys => Severity.Note,
         _ => found.Severity,
-    }, $"{found.Problem} {found.Reason}", $"To mend it: {found.Remedy}");
+    };
 
     private static string Listed(IEnumerable<string> words) => string.Join(",", words.Distinct().DefaultIfEmpty("-"));
 
@@ -112,71 +110,84 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         _ => false,
     };
 
-    private IEnumerable<Problem> ProblemsOf(ManagedMachine machine)
+    private IEnumerable<Finding> ProblemsOf(ManagedMachine machine)
     {
         ServiceHealth service = Services[machine.Name];
         if (machine.State != MachineState.Lost && IsDown(machine))
         {
             bool needsOther = State.Goal.Machines.Count(other => other.Stays && other != machine) < ClusterGoal.FewestMachines;
-            yield return new Problem(Severity.Risk, $"The machine {machine.Name} does not respond.",
-                "Run 'hexad service start' there. If it is gone for good"
-                + $"{(needsOther ? ", let another machine join, and then" : "")}: {Typed($"drain {machine.Name} --lost")}");
+            AdvisedCommand start = CommandText.Plain.ForMachine("service", "start") with { Machine = machine.Name };
+            yield return Finding.Risk(FindingCode.MachineAbsent, machine.Name, $"The machine {machine.Name} does not respond.", "",
+                "Run '" + start + $"' there. If it is gone for good{(needsOther ? ", let another machine join, and then" : "")}: "
+                + Commands.ForMachine("drain", machine.Name, "--lost").If(Precondition.GoneForGood, machine.Name));
         }
         else if (machine.State != MachineState.Active)
         {
-            yield return Pending($"The machine {machine.Name} is {(machine.Stays ? "joining" : "being taken out")}.");
+            yield return machine.Stays ? Pending(FindingCode.MachineJoining, machine.Name, $"The machine {machine.Name} is joining.")
+                : Pending(FindingCode.MachineLeaving, machine.Name, $"The machine {machine.Name} is being taken out.");
         }
         else if (service.Silence is not null || State.NodesOf(machine).Count() < machine.Addresses.Count)
         {
-            yield return new Problem(Severity.Risk, $"The machine {machine.Name} is only partly in the cluster.",
+            yield return Finding.Risk(FindingCode.MachinePartlyUp, machine.Name,
+                $"The machine {machine.Name} is only partly in the cluster.", "",
                 service.Silence ?? "Unless it has just started, see the files node-*/node.log in its directory.");
         }
 
         foreach (string failure in service.Failures.Where(_ => machine.Stays))
-            yield return new Problem(Severity.Risk, $"On {machine.Name}, {failure}", "The service keeps trying. Its log has the details.");
+        {
+            yield return Finding.Risk(FindingCode.DutyFailing, machine.Name, $"On {machine.Name}, {failure}", "",
+                "The service keeps trying. Its log has the details.");
+        }
     }
 
-    private IEnumerable<Problem> ShardProblems()
+    private IEnumerable<Finding> ShardProblems()
     {
         int wanted = State.Goal.Replicas + 1;
         string[] lacking = [.. Primaries.Where(view => (Cluster.Find(view.Id)?.Durability?.InSync.Count(Cluster.Responds) ?? 0) < wanted)
             .Select(static view => view.Address)];
-        if (lacking.Length > 0)
-            yield return Pending($"The shards of {string.Join(", ", lacking)} have fewer than {wanted} copies in sync.");
+        if (string.Join(", ", lacking) is [_, ..] primaries)
+            yield return Pending(FindingCode.FewCopies, primaries, $"The shards of {primaries} have fewer than {wanted} copies in sync.");
         // Draining a lost machine keeps all shards, also those that have used up the spares.
         if (State.Goal.KeepsSpares && !State.Goal.Has(MachineState.Draining)
             && State.ShardCount > State.Goal.ShardsFor(State.Goal.Machines.Where(static machine => machine.Stays)))
         {
-            yield return new Problem(Severity.Note, "Too few spares are left to rebuild all copies of a lost machine.",
-                $"Let another machine join. To print a token for that: {Typed("token")}");
+            yield return Finding.Note(FindingCode.FewSpares, "", "Too few spares are left to rebuild all copies of a lost machine.", "",
+                "Let another machine join. To print a token for that: " + Commands.ForMachine("token"));
         }
     }
 
-    private IEnumerable<Problem> BackupProblems()
+    private IEnumerable<Finding> BackupProblems()
     {
         if (IsStandby) yield break;
         if (Backup is not { IsOn: true } backup)
         {
             if (Cluster.Nodes.Any(static node => node.LogsChanges) && !Readers.Any(static reader => reader.IsBackup))
-                yield return new Problem(Severity.Note, "There is no backup.", $"To begin one: {Typed("backup s3://BUCKET/PREFIX")}");
+            {
+                yield return Finding.Note(FindingCode.NoBackup, "", "There is no backup.", "",
+                    "To begin one: " + Commands.ForMachine("backup", Placeholder.Bucket).If(Precondition.Chosen));
+            }
+
             yield break;
         }
 
-        string move = $"To move it to this machine: {Typed($"backup {Invocation.Word(backup.Target)}")}";
+        Remedy move = "To move it to this machine: "
+            + Commands.ForMachine("backup", Commands.Quoted(backup.Target)).If(Precondition.Chosen);
         long? ageMs = (Cluster.Nodes[0].Info.Number("server_time_usec") / 1000) - backup.RestorableUntilMs(Readers);
         long toleranceMs = backup.IsBucket ? ChangeFindings.UploadToleranceMs : ChangeFindings.BackupToleranceMs;
         if (Services.GetValueOrDefault(backup.Machine) is not { Answers: true })
         {
-            yield return new Problem(Severity.Risk, $"The backup has stopped with its machine {backup.Machine}.",
+            yield return Finding.Risk(FindingCode.BackupStopped, backup.Machine,
+                $"The backup has stopped with its machine {backup.Machine}.", "",
                 backup.IsBucket ? $"Another machine begins a new snapshot within {BackupWatch.LongestWaitMs / 60_000} minutes." : move);
         }
         else if (ageMs is null || ageMs > toleranceMs || backup.ReaderIn(Readers)?.IdleMs > BackupAssignment.SilenceMs)
         {
-            yield return new Problem(Severity.Risk,
-                ageMs is null ? "The backup has no whole snapshot yet." : $"The backup lacks the last {ageMs / 1000} s.",
+            yield return Finding.Risk(FindingCode.BackupBehind, backup.Machine,
+                ageMs is null ? "The backup has no whole snapshot yet." : $"The backup lacks the last {ageMs / 1000} s.", "",
                 $"Wait, or see the service's log on {backup.Machine}.");
         }
     }
 
-    private Problem Pending(string text) => new(Severity.Risk, text, $"To wait for the manager: {Typed("status --wait")}");
+    private Finding Pending(FindingCode code, string subject, string problem) =>
+        Finding.Risk(code, subject, problem, "", "To wait for the manager: " + Commands.ForMachine("status", "--wait"));
 }
