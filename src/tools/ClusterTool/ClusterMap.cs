@@ -13,10 +13,9 @@ public sealed class ClusterMap : IDisposable
     private const int SlowLoadMs = 1000, MaxParallelDials = 128;
 
     private readonly List<ClusterNode> _nodes = [];
+    private readonly Credentials _credentials;
 
-    private ClusterMap()
-    {
-    }
+    private ClusterMap(Credentials credentials) => _credentials = credentials;
 
     /// <summary>The nodes that can be reached.</summary>
     public IReadOnlyList<ClusterNode> Nodes => _nodes;
@@ -48,7 +47,7 @@ public sealed class ClusterMap : IDisposable
     public static ClusterMap? From(ClusterNode? start, ClusterLog log, Credentials credentials)
     {
         if (start is null) return null;
-        var map = new ClusterMap();
+        var map = new ClusterMap(credentials);
         map._nodes.Add(start);
         long startMs = Ambient.NowMs;
         Queue<Task<ClusterNode?>> dials = [];
@@ -71,6 +70,17 @@ public sealed class ClusterMap : IDisposable
 
     /// <summary>The node with this id, or with this address, which users have at hand more often; null if there is none.</summary>
     public ClusterNode? Find(string id) => _nodes.Find(n => n.Id.Equals(id, StringComparison.OrdinalIgnoreCase) || n.Address == id);
+
+    /// <summary>
+    /// The node that a user means by an id or an address; null if there is none. An address that the cluster does not use, such as a host
+    /// name or a forwarded port, is asked for its id.
+    /// </summary>
+    public ClusterNode? Resolve(string name)
+    {
+        if (Find(name) is { } found) return found;
+        if (_nodes.SelectMany(static node => node.Others).FirstOrDefault(view => view.Address == name) is { } known) return Find(known.Id);
+        return ClusterNode.IdAt(name, _credentials) is { } id ? Find(id) : null;
+    }
 
     /// <summary>The first node whose id starts with this text; null if there is none.</summary>
     public ClusterNode? FindAbbreviated(string start) => _nodes.Find(n => n.Id.StartsWith(start, StringComparison.OrdinalIgnoreCase));

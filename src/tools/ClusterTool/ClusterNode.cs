@@ -124,6 +124,13 @@ public sealed class ClusterNode : IDisposable
         return null;
     }
 
+    /// <summary>The id of the node that answers at <c>host:port</c>; null if none does. Prints nothing.</summary>
+    internal static string? IdAt(string address, Credentials credentials)
+    {
+        using ClusterNode? node = Endpoint.TryParse(address, out Endpoint at) ? Load(at, ClusterLog.Quiet(), credentials) : null;
+        return node?.Id;
+    }
+
     private static ClusterNode? Load(Endpoint endpoint, ClusterLog log, Credentials credentials, out bool isAbsent, out NodeView? behind)
     {
         behind = null;
@@ -139,8 +146,9 @@ public sealed class ClusterNode : IDisposable
     private ClusterNode Direct()
     {
         if (!IsSingleShard || Others.Count == 0 || View.BehindRelay(Endpoint) is not { } own) return this;
-        ClusterNode? direct = Connect(own, _log, _credentials);
+        ClusterNode? direct = Connect(own, ClusterLog.Quiet(), _credentials);
         bool isSame = direct is not null && direct.IsClusterNode(out _) && direct.LoadView() && direct.Id == Id;
+        direct?.ReportTo(_log);
         (isSame ? this : direct)?.Dispose();
         return isSame ? direct! : this;
     }
@@ -516,6 +524,9 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Adds this node to the cluster of another node.</summary>
     public bool Meet(ClusterNode other)
     {
+        // A forwarded port may exist only on the machine of the tool.
+        if (other.View.BehindRelay(other.Endpoint) is { } own && IPAddress.TryParse(own.Host, out _))
+            return Do("CLUSTER", "MEET", own.Host, $"{own.Port}", $"{other.View.BusPort}");
         if (other.ResolveHost() is not { } otherHost) return false;
         string[] command = ["CLUSTER", "MEET", otherHost, other.Endpoint.Port.ToString()];
         if (other.View.BusPort != other.Endpoint.Port + Layout.BusPortOffset) command = [.. command, other.View.BusPort.ToString()];

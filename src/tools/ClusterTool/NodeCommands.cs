@@ -93,7 +93,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
 
     /// <summary>Whether an earlier run of the same command has done everything.</summary>
     private bool IsAddedReplica(ClusterMap map, ClusterNode node) => request.Slave && node.IsReplica
-        && (request.MasterId is not { } id || map.Find(id)?.Id == node.View.MasterId);
+        && (request.MasterId is not { } id || map.Resolve(id)?.Id == node.View.MasterId);
 
     /// <summary>del-node host:port id — removes a node without slots; returns the exit code.</summary>
     public int Remove(Endpoint endpoint, string id)
@@ -104,7 +104,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         var state = new StateFile(request, log, id);
         ObservedCluster cluster = Observe(map);
         var removal = new Removal(cluster, log.Commands) { AcceptsGap = request.AcceptGap };
-        ObservedNode? leaving = cluster.Find(map.Find(id)?.Id);
+        ObservedNode? leaving = cluster.Find(map.Resolve(id)?.Id);
         NodeView? view = leaving?.Self
             ?? map.Nodes.SelectMany(static node => node.Others).FirstOrDefault(other => other.Id == id || other.Address == id);
         if (view is null)
@@ -238,7 +238,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         if (request.MasterId is { } id)
         {
             // CLUSTER REPLICATE would fail for a replica, too, but only after the node has been added.
-            ClusterNode? found = map.Find(id);
+            ClusterNode? found = map.Resolve(id);
             if (found is { IsReplica: true })
                 log.Bad($"[ERR] {id} is a replica. Use the ID of its master: {found.View.MasterId}");
             else if (found is null || found.Id == added.Id)

@@ -1,9 +1,10 @@
+using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>Where to connect to a node that has answered at a <c>primary-port</c>.</summary>
+/// <summary>Where to connect to a node that has answered at a <c>primary-port</c>, or at a forwarded port.</summary>
 internal static class NodeEndpoints
 {
     /// <summary>
@@ -16,4 +17,10 @@ internal static class NodeEndpoints
     /// <summary>Its ordinary port, given an address at which it has answered. A node that has met no other has no host yet.</summary>
     public static Endpoint OrdinaryPort(this NodeView view, Endpoint asked) =>
         new(view.Host.Length > 0 ? view.Host : asked.Host, view.Port);
+
+    /// <summary>The address at which another member reaches it. The tool's own way there may exist only on the tool's machine.</summary>
+    public static Endpoint AsSeenBy(this ClusterNode node, ClusterNode peer) =>
+        peer.Others.FirstOrDefault(view => view.Id == node.Id) is { Host.Length: > 0, Port: > 0 } seen
+            ? new Endpoint(seen.Host, seen.Port)
+            : node.Endpoint;
 }

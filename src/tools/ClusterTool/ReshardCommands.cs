@@ -267,7 +267,7 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
 
     private ClusterNode? Master(ClusterMap map, string id)
     {
-        ClusterNode? node = map.Find(id);
+        ClusterNode? node = map.Resolve(id);
         if (node is { IsReplica: false }) return node;
         log.Bad($"*** The specified node ({id}) is not known or not a master, please retry.");
         return null;
@@ -285,7 +285,7 @@ public sealed class ReshardCommands(ClusterRequest request, ClusterLog log)
                 return false;
             }
 
-            if ((map.Find(text[..equals]) ?? map.FindAbbreviated(text[..equals])) is not { } node)
+            if ((map.Resolve(text[..equals]) ?? map.FindAbbreviated(text[..equals])) is not { } node)
             {
                 log.Bad($"*** No such master node {text[..equals]}");
                 return false;

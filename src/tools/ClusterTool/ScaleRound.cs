@@ -18,9 +18,11 @@ internal sealed class ScaleRound : IDisposable
         // A node that cannot be loaded is a reason to wait, and no error yet.
         var quiet = ClusterLog.Quiet();
         (string? silence, int stoppedCount) = (null, 0);
-        foreach (Endpoint endpoint in endpoints)
+        foreach ((int index, Endpoint endpoint) in endpoints.Index())
         {
-            if (!TryObserve(endpoint, out bool isAbsent)) silence ??= quiet.Report.Errors[^1];
+            // The node that answers is the listed one, also if the connection has gone on to its own port.
+            if (TryObserve(endpoint, out bool isAbsent)) addresses[index] = nodes[^1].Address;
+            else silence ??= quiet.Report.Errors[^1];
             if (isAbsent) stoppedCount++;
         }
 

@@ -139,7 +139,7 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
 
     private bool Migrate(ClusterNode source, ClusterNode target, int slot, int database, byte[][] keys)
     {
-        if (source.Call(MigrateCommand(request, target, database, keys, replace: false)) is not { } reply) return false;
+        if (source.Call(MigrateCommand(request, target.AsSeenBy(source), database, keys, replace: false)) is not { } reply) return false;
         if (!reply.IsError) return true;
         bool busy = ForeignText.ErrorOf(reply.Text) == KnownError.KeyOnTarget;
         bool unserved = !busy && !IsServed(source, slot);
@@ -156,7 +156,7 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
         }
 
         if (busy && !target.InDatabase(database, () => MayReplace(source, target, keys))) return false;
-        if (source.Call(MigrateCommand(request, target, database, keys, replace: busy)) is not { } again) return false;
+        if (source.Call(MigrateCommand(request, target.AsSeenBy(source), database, keys, replace: busy)) is not { } again) return false;
         if (!again.IsError) return true;
         log.Bad($"\nNode {source.Address} replied with error:\n{again.Text}");
         return false;
@@ -165,9 +165,9 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
     // MIGRATE host port "" db timeout [REPLACE] [AUTH password | AUTH2 user password] KEYS key …
 
     /// <summary>The command that moves keys to another node.</summary>
-    public static byte[][] MigrateCommand(ClusterRequest request, ClusterNode target, int database, byte[][] keys, bool replace)
+    public static byte[][] MigrateCommand(ClusterRequest request, Endpoint target, int database, byte[][] keys, bool replace)
     {
-        var words = new List<string> { "MIGRATE", target.Endpoint.Host, target.Endpoint.Port.ToString(), "", database.ToString(),
+        var words = new List<string> { "MIGRATE", target.Host, target.Port.ToString(), "", database.ToString(),
             request.TimeoutMs.ToString() };
         if (replace) words.Add("REPLACE");
         words.AddRange(AuthArguments(request.Credentials));

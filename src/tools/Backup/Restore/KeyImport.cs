@@ -176,7 +176,7 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
 
     private bool Migrate(Route route, byte[][] keys)
     {
-        byte[][] command = SlotMover.MigrateCommand(request, route.Target, route.Database, keys, request.Replace);
+        byte[][] command = SlotMover.MigrateCommand(request, route.Target.Endpoint, route.Database, keys, request.Replace);
         if (route.Source.Call(Moves ? command : [.. command[..MigrateOptionsAt], .. Words("COPY"), .. command[MigrateOptionsAt..]])
             is not { } reply) return false;
         if (reply.IsError)

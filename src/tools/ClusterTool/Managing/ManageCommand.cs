@@ -75,11 +75,13 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
     private int Add(ManagedMachine machine)
     {
         if (_cluster.Read() is not { } state) return 1;
+        HashSet<string> ids = [];
         foreach (string address in machine.Addresses.Except(state.Goal.Addresses))
         {
             using ClusterNode? node = ClusterNode.Load(Formation.EndpointOf(address), log, request.Credentials);
             if (node is null) return 1;
             if (state.Cluster.Find(node.Id) is { } member) return log.Fail($"{address} is the member {member.Address}.");
+            if (!ids.Add(node.Id)) return log.Fail($"Node {address} is specified twice.");
             if (Joining.WhyNoSpare(node.Observe(NodeFit.Options), state.Cluster) is { } reason) return log.Fail(reason);
         }
 
@@ -114,7 +116,9 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
         if (added.Length == 0) return present;
         using var watch = new NodeWatch(() => request.Credentials);
         Membership survey = watch.Survey(all);
-        ObservedNode[] nodes = [.. survey.Listed.OrderBy(node => added.Contains(node.Address)).DistinctBy(static node => node.Id)
+        // Of two addresses of a node, the goal keeps the one that it has. A forwarded port comes last, since managers may not reach it.
+        ObservedNode[] nodes = [.. survey.Listed.OrderBy(node => added.Contains(node.Address))
+            .ThenBy(static node => Formation.EndpointOf(node.Address).Port != node.Self.Port).DistinctBy(static node => node.Id)
             .Where(node => added.Contains(node.Address))];
         int[] counts = [.. survey.Members.Where(static node => node.Serves).Select(node => survey.Cluster.Replicas[node.Id].Count())];
         string? refusal = added.Except(survey.Listed.Select(static node => node.Address)).Select(address =>

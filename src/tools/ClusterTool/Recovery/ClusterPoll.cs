@@ -58,6 +58,8 @@ internal sealed class ClusterPoll
                     continue;
                 }
 
+                // The first node answers again at its own address, if the operator has named another.
+                if (poll.Nodes.Exists(node => node.Id == answer.Node.Id)) continue;
                 poll.Nodes.Add(answer.Node);
                 heardOf.AddRange(answer.Views.Where(static view => !view.IsMyself));
             }

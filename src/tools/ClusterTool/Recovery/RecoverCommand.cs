@@ -22,7 +22,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private readonly List<string> _afterwards = [];
     private readonly RecoveryPause _pause = new(request.Credentials, log);
     private Endpoint _first = endpoint;
-    private string? _spare = request.To;
+    private string? _chosen = request.From, _spare = request.To;
     private ClusterPoll _poll = null!;
     private RecoveryPlan _plan = null!;
 
@@ -35,7 +35,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         if (_spare is not null && !Endpoint.TryParse(_spare, out _))
             return log.Fail($"{log.Option("to")} needs host:port of an empty node.");
         if (!Look()) return Unreachable();
-        if (request.From is { } chosen && !_poll.Nodes.Exists(node => node.Address == chosen))
+        if (_chosen is { } chosen && !_poll.Nodes.Exists(node => node.Address == chosen))
             return log.Fail($"{chosen} is none of the nodes that respond: {string.Join(", ", _poll.Nodes.Select(static n => n.Address))}.");
         if (_poll.Nodes.Exists(node => node.Address == _spare && node.Self.Slots.Count > 0))
             return log.Fail($"{_spare} has slots, and {log.Option("to")} needs an empty node. Nothing was changed.");
@@ -61,8 +61,17 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private bool Look()
     {
         _poll = ClusterPoll.Take(_first, request.Credentials);
-        _plan = RecoveryPlan.Of(_poll.Nodes, log.Commands, request.From, _spare, _poll.Busy, earlier: _plan);
+        (_chosen, _spare) = (AsPolled(_chosen), AsPolled(_spare));
+        _plan = RecoveryPlan.Of(_poll.Nodes, log.Commands, _chosen, _spare, _poll.Busy, earlier: _plan);
         return _poll.Fault is null;
+    }
+
+    /// <summary>The address under which the poll has a node that the operator has named. That of any other node stays.</summary>
+    private string? AsPolled(string? address)
+    {
+        if (address is null || _poll.Nodes.Exists(node => node.Address == address)) return address;
+        string? id = ClusterNode.IdAt(address, request.Credentials);
+        return _poll.Nodes.Find(node => node.Id == id)?.Address ?? address;
     }
 
     private void Show()
@@ -106,7 +115,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     {
         foreach (string address in _plan.MustBeStopped)
             if (_poll.ErrorOf(address) is { } error) return $"{address} runs, and may serve its slots. It replies: {error}";
-        if (request.From is { } chosen && _sent.Count == 0 && !_plan.Orders.Any(order => order.Address == chosen))
+        if (_chosen is { } chosen && _sent.Count == 0 && !_plan.Orders.Any(order => order.Address == chosen))
             return $"No way out goes on with {chosen}. Nothing was changed.";
         return _plan.Repeated(_sent) is { } repeated
             ? $"This has not helped: {repeated}. The log of {repeated.Address} names the reason."
