@@ -58,15 +58,31 @@ public sealed class ReplyReaderTests
         Assert.Throws<ProtocolException>(() => ReadAll([bytes]));
     }
 
+    [Theory]
+    [InlineData("%|*~>$!=", "9223372036854775807")]
+    [InlineData("%|*~>$!=", "4611686018427387904")]
+    [InlineData("%|*~>$!=", "-9223372036854770000")]
+    [InlineData("%|*~>$!=", "0000000000000000000000000000000000099999")]
+    [InlineData("%|", "1073741824")]
+    [InlineData("!=", "2147483647")]
+    public void A_length_that_overflows_or_is_padded_is_a_protocol_error(string types, string length) => Assert.All(types, type =>
+    {
+        var reader = new ReplyReader();
+        reader.Append(Encoding.ASCII.GetBytes($"{type}{length}\r\n"));
+        Assert.False(reader.TryTakeHeader(out _, out _));
+        Assert.Throws<ProtocolException>(() => reader.TryRead(out _));
+    });
+
     // CVE-2021-32762: the client reserved memory for as many elements as the server promised.
     [Theory]
     [InlineData("*2147483647\r\n:1\r\n")]
     [InlineData("%1073741823\r\n:1\r\n")]
-    [InlineData("$2147483647\r\nx")]
-    public void A_promise_reserves_little_memory(string bytes)
+    [InlineData("$2000000000\r\nx")]
+    [InlineData("*9999\r\n", 500)]
+    public void A_promise_reserves_little_memory(string bytes, int depth = 1)
     {
         var reader = new ReplyReader();
-        reader.Append(Encoding.Latin1.GetBytes(bytes));
+        for (int i = 0; i < depth; i++) reader.Append(Encoding.Latin1.GetBytes(bytes));
         long before = GC.GetAllocatedBytesForCurrentThread();
         Assert.False(reader.TryRead(out _));
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000_000);

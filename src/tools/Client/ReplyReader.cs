@@ -25,6 +25,15 @@ public sealed class ReplyReader
     private const int LongStringBytes = 64 * 1024;
     private const int ManyElements = 1000;
 
+    // The header of a string is parsed again whenever more of the string arrives, so it must be short.
+    private const int NumberLimitBytes = 32;
+
+    // A whole string must fit into the buffer, which is one array, with room to receive.
+    private const int StringLimitBytes = int.MaxValue - LineLimitBytes;
+
+    // What an aggregate reserves before its elements have arrived.
+    private const int ReservedElements = 16;
+
     private static readonly Reply Ok = Reply.Scalar(ReplyKind.Status, "OK");
 
     private readonly Stack<OpenAggregate> _open = new();
@@ -95,9 +104,9 @@ public sealed class ReplyReader
             (byte)'$' => ReplyKind.Bulk, (byte)'*' => ReplyKind.Array, (byte)'~' => ReplyKind.Set, (byte)'%' => ReplyKind.Map, _ => kind,
         };
         if (kind == ReplyKind.Null) return false;
-        int lineEnd = pending.IndexOf("\r\n"u8);
+        int lineEnd = pending[..Math.Min(pending.Length, NumberLimitBytes)].IndexOf("\r\n"u8);
         if (lineEnd < 0) return false;
-        long number = Number(pending[1..lineEnd]) * (kind == ReplyKind.Map ? 2 : 1);
+        Int128 number = (Int128)Number(pending[1..lineEnd]) * (kind == ReplyKind.Map ? 2 : 1);
         // TryRead reports a length that is out of range.
         if (number <= (kind == ReplyKind.Bulk ? LongStringBytes : ManyElements) || number > int.MaxValue) return false;
         _start += lineEnd + 2;
@@ -190,7 +199,7 @@ public sealed class ReplyReader
     {
         item = null;
         long length = Number(lengthText);
-        if (length is < -1 or > int.MaxValue) throw new ProtocolException("Protocol error, bulk length out of range");
+        if (length is < -1 or > StringLimitBytes) throw new ProtocolException("Protocol error, bulk length out of range");
         if (length == -1)
         {
             _start += headerLength;
@@ -220,7 +229,7 @@ public sealed class ReplyReader
     {
         long count = Number(countText);
         if (count == -1) return Reply.Null();
-        if (count < 0 || count * width > int.MaxValue) throw new ProtocolException("Protocol error, multi-bulk length out of range");
+        if (count < 0 || count > int.MaxValue / width) throw new ProtocolException("Protocol error, multi-bulk length out of range");
         if (count == 0) return kind == ReplyKind.Attribute ? null : Reply.Aggregate(kind, []);
         if (_open.Count >= DepthLimit) throw new ProtocolException("Protocol error, the reply is nested too deeply");
         _open.Push(new OpenAggregate(kind, (int)count * width, kind == ReplyKind.Attribute ? null : _attribute));
@@ -239,7 +248,7 @@ public sealed class ReplyReader
     private static long Number(ReadOnlySpan<byte> text)
     {
         if (text is [(byte)'+', ..]) text = text[1..];
-        if (!Utf8Parser.TryParse(text, out long value, out int used) || used != text.Length)
+        if (text.Length > NumberLimitBytes || !Utf8Parser.TryParse(text, out long value, out int used) || used != text.Length)
             throw new ProtocolException("Protocol error, bad number in a reply");
         return value;
     }
@@ -251,6 +260,6 @@ public sealed class ReplyReader
         public ReplyKind Kind { get; } = kind;
         public int Expected { get; } = expected;
         public Reply? Attribute { get; } = attribute;
-        public List<Reply> Elements { get; } = new(Math.Min(expected, 1024));
+        public List<Reply> Elements { get; } = new(Math.Min(expected, ReservedElements));
     }
 }
