@@ -14,7 +14,7 @@ namespace Hexad.Life;
 /// can know: the placeholders, and whether a condition such as "if it is gone for good" holds. Findings have their commands as values.
 /// A refusal is only text, since it may be the error of a node.
 /// </summary>
-internal sealed partial class Advice(ClusterLife life)
+internal sealed partial class Advice(HandRunLife life)
 {
     private const string Until = "--cluster-until";
 

@@ -13,12 +13,19 @@ internal sealed class Choices
           --seed N          of the first life (default: a random one)
           --lives N         how many (default: 1)
           --minutes N       begins lives for that long instead
-          --episodes N      of each life (default: 4)
+          --jobs N          in the simulator, plays this many at once (default: 1)
+          --episodes N      of each life (default: 12)
           --operations A,B  draws only these
           --in-order        plays them in that order
           --faults A,B      draws only these, or none
-          --managed         the cluster runs itself (default: for each fifth seed, and if a named operation or fault needs it)
-          --unfenced        late steps of managers are taken without their checks, which must break a rule
+          --managed         the machines of "hexad init" (default in the simulator: three seeds in four)
+          --by-hand         a cluster that is run with "hexad cli --cluster"; a named operation or fault can decide that too
+          --with FEATURES   None, Standby, Backup or All, besides what the named operations and faults need (default: drawn)
+          --only 3,5,5.1    keeps only these episodes and faults of those that are drawn, or none
+          --thorough        restores the backup after each episode, and not only after the last
+          --plant NAME      puts a fault into Hexad, which must break a rule
+          --unfenced        the same as --plant UnfencedManager
+          --no-shrink       in the simulator, does not look for the fewest episodes and faults that fail
           --group-keys N    the size of a key group that is moved (default: 30)
           --stories FOLDER  gets the story of each life that fails
           --verbose         prints the stories
@@ -26,29 +33,46 @@ internal sealed class Choices
           --twice           in the simulator, plays each life twice and compares
         """;
 
-    private static readonly Fault[] Known = [.. Life.Faults.All, .. FleetFaults.All];
+    /// <summary>The options that decide what a seed draws.</summary>
+    private static readonly string[] DrawingOptions =
+    [
+        "--simulated", "--episodes", "--operations", "--in-order", "--faults", "--managed", "--by-hand", "--with", "--thorough", "--plant",
+        "--unfenced", "--group-keys", "--twice",
+    ];
 
-    private readonly bool _isManaged;
+    private readonly string[]? _operations, _faults, _parts;
+    private readonly Features? _features;
+    private readonly Plant _plant;
+    private readonly int _episodes = 12, _groupKeys = 30;
+    private readonly bool _isInOrder, _isThorough;
+    private readonly string _drawing = "";
 
     /// <exception cref="FormatException">An argument is wrong.</exception>
     public Choices(string[] arguments)
     {
         for (int at = 0; at < arguments.Length; at++)
         {
-            string option = arguments[at];
+            (string option, int first) = (arguments[at], at);
             switch (option)
             {
                 case "--simulated": IsSimulated = true; break;
                 case "--seed": Seed = (ulong)Number(); break;
                 case "--lives": Lives = Number(); break;
                 case "--minutes": (Minutes, Lives) = (Number(), int.MaxValue); break;
-                case "--episodes": Episodes = Number(); break;
-                case "--operations": Operations = Named(Value(), Operation.Known, static each => each.Name); break;
-                case "--faults": Faults = Value() is not "none" and var names ? Named(names, Known, static each => each.Name) : []; break;
-                case "--in-order": IsInOrder = true; break;
-                case "--managed": _isManaged = true; break;
-                case "--unfenced": IsUnfenced = true; break;
-                case "--group-keys": GroupKeys = Number(); break;
+                case "--jobs": Jobs = Math.Max(1, Number()); break;
+                case "--episodes": _episodes = Number(); break;
+                case "--operations": _operations = Value().Split(','); break;
+                case "--faults": _faults = List(); break;
+                case "--only": _parts = List(); break;
+                case "--in-order": _isInOrder = true; break;
+                case "--managed": Kinds = [LifeKind.Managed]; break;
+                case "--by-hand": Kinds = [LifeKind.ByHand]; break;
+                case "--with": _features = Named<Features>(Value()); break;
+                case "--thorough": _isThorough = true; break;
+                case "--plant": (_plant, Kinds) = (Named<Plant>(Value()), [LifeKind.Managed]); break;
+                case "--unfenced": (_plant, Kinds) = (Plant.UnfencedManager, [LifeKind.Managed]); break;
+                case "--no-shrink": Shrinks = false; break;
+                case "--group-keys": _groupKeys = Number(); break;
                 case "--stories": Stories = Path.GetFullPath(Value()); break;
                 case "--verbose": IsVerbose = true; break;
                 case "--log": IsVerbose = ShowsLog = true; break;
@@ -56,13 +80,18 @@ internal sealed class Choices
                 default: throw new FormatException(Usage);
             }
 
-            if (option is "--episodes" or "--operations" or "--faults" or "--group-keys") Drawing += $" {option} {arguments[at]}";
-            if (option is "--in-order" or "--managed" or "--unfenced") Drawing += $" {option}";
+            if (DrawingOptions.Contains(option)) _drawing += $" {string.Join(' ', arguments[first..(at + 1)])}";
 
+            string[] List() => Value() is not "none" and var names ? names.Split(',') : [];
             string Value() => ++at < arguments.Length ? arguments[at] : throw new FormatException($"{option} needs a value.");
             int Number() =>
                 int.TryParse(Value(), out int number) && number >= 0 ? number : throw new FormatException($"{option} needs a number.");
         }
+
+        foreach (string name in _operations ?? []) Kinds = KindsWith(name, static kind => kind.Operations);
+        foreach (string name in _faults ?? []) Kinds = KindsWith(name, static kind => kind.Faults);
+        if (!IsSimulated) (Kinds, Jobs) = (Kinds[..1], 1);
+        Shrinks &= IsSimulated && _parts is null && !IsVerbose;
     }
 
     public bool IsSimulated { get; }
@@ -73,18 +102,15 @@ internal sealed class Choices
 
     public int Minutes { get; } = int.MaxValue;
 
-    public int Episodes { get; } = 4;
+    public int Jobs { get; } = 1;
 
-    public int GroupKeys { get; } = 30;
+    public bool Shrinks { get; } = true;
 
-    public bool IsInOrder { get; }
+    /// <summary>The kinds that can be drawn. Of two, the first gets one seed in four.</summary>
+    public LifeKind[] Kinds { get; } = [LifeKind.ByHand, LifeKind.Managed];
 
-    public bool IsUnfenced { get; }
-
-    /// <summary>Null unless some are named, like the faults.</summary>
-    public Operation[]? Operations { get; }
-
-    public Fault[]? Faults { get; }
+    /// <summary>Whether the lives can reach all that their kinds count.</summary>
+    public bool DrawsEverything => IsSimulated && _operations is null && _faults is null && _features is null && _parts is null;
 
     public string? Stories { get; }
 
@@ -94,15 +120,62 @@ internal sealed class Choices
 
     public bool PlaysTwice { get; }
 
-    /// <summary>The options that decide what a seed draws.</summary>
-    public string Drawing { get; } = "";
+    public LifePlan PlanOf(ulong seed)
+    {
+        var dice = new Dice(seed);
+        LifeKind kind = seed % 4 == 0 ? Kinds[0] : Kinds[^1];
+        Features drawn = DrawFeatures(dice), features = _features ?? drawn;
+        Operation[]? operations = Rows(kind.Operations, _operations);
+        Fault[]? faults = Rows(kind.Faults, _faults);
+        foreach (Drawable named in (Drawable[])[.. operations ?? [], .. faults ?? []]) features |= named.Needs;
+        operations ??= Array.FindAll(kind.Operations, IsPossible);
+        faults ??= Array.FindAll(kind.Faults, IsPossible);
+        ulong creationSeed = dice.NextSeed();
+        PlannedEpisode[] episodes = [.. Enumerable.Range(1, _episodes).Select(number => DrawEpisode(number, dice, operations, faults))];
+        var plan = new LifePlan(seed, kind, features, creationSeed, episodes)
+        {
+            Plant = _plant,
+            IsThorough = _isThorough,
+            GroupKeys = _groupKeys,
+        };
+        return plan.Only(part => _parts?.Contains(part) ?? true);
 
-    public bool IsManaged(ulong seed) => _isManaged || Faults?.Intersect(FleetFaults.All).Any() == true
-        || (Operations?.Intersect(FleetOperations.Own).Any() ?? (seed % 5 == 0));
+        bool IsPossible(Drawable row) => row.Weight > 0 && features.HasFlag(row.Needs);
+    }
 
-    private static T[] Named<T>(string names, T[] all, Func<T, string> nameOf) =>
-    [
-        .. names.Split(',').Select(name => all.FirstOrDefault(each => nameOf(each) == name)
-            ?? throw new FormatException($"{name} is none of {string.Join(", ", all.Select(nameOf))}.")),
-    ];
+    /// <summary>The arguments that play a life of this run again.</summary>
+    public string ArgumentsOf(LifePlan plan) =>
+        $"--seed {plan.Seed}{_drawing} --only {string.Join(',', plan.Parts.DefaultIfEmpty("none"))}";
+
+    // A third of the lives have each feature, and a tenth have both.
+    private static Features DrawFeatures(Dice dice) => dice.Below(30) switch
+    {
+        < 3 => Features.All,
+        < 10 => Features.Standby,
+        < 17 => Features.Backup,
+        _ => Features.None,
+    };
+
+    private PlannedEpisode DrawEpisode(int number, Dice dice, Operation[] operations, Fault[] faults)
+    {
+        Operation operation = _isInOrder ? operations[(number - 1) % operations.Length] : dice.Weighted(operations, WeightOf);
+        int faultCount = faults.Length == 0 ? 0 : dice.Of(0, 1, 1, 2, 2, 3);
+        Fault[] drawn = [.. Enumerable.Range(0, faultCount).Select(_ => dice.Weighted(faults, WeightOf)).Distinct()];
+        return new PlannedEpisode(number, dice.NextSeed(), operation,
+            [.. drawn.Select((fault, index) => new PlannedFault($"{number}.{index + 1}", dice.NextSeed(), fault))]);
+
+        static int WeightOf(Drawable row) => Math.Max(1, row.Weight);
+    }
+
+    private static T[]? Rows<T>(T[] table, string[]? names) where T : Drawable =>
+        names?.Select(name => table.First(row => row.Name == name)).ToArray();
+
+    private LifeKind[] KindsWith(string name, Func<LifeKind, Drawable[]> table) =>
+        Array.FindAll(Kinds, kind => table(kind).Any(row => row.Name == name)) is [_, ..] kinds ? kinds
+            : throw NoneOf(name, [.. Kinds.SelectMany(table).Select(static row => row.Name).Distinct()]);
+
+    private static T Named<T>(string name) where T : struct, Enum =>
+        Enum.GetNames<T>().Contains(name) ? Enum.Parse<T>(name) : throw NoneOf(name, Enum.GetNames<T>());
+
+    private static FormatException NoneOf(string name, string[] names) => new($"{name} is none of {string.Join(", ", names)}.");
 }

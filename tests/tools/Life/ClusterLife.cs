@@ -1,106 +1,104 @@
-// The life of a cluster that has everything on: durable shards, primary-port, users, key groups, an index, the log, a backup and a standby.
+// The life of a cluster, whoever runs it: an operator by hand, or the service of "hexad init".
 //
-//   create ─▶ episode: an operation ──┬─▶ the operator follows doctor ─▶ checks ─▶ next episode
+//   create ─▶ episode: an operation ──┬─▶ the operator mends what is left ─▶ checks ─▶ next episode
 //                      and faults ────┘
 //
 // It is blocking code that knows only what users know: command lines, their output, and replies.
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Wire.Bus;
 
 namespace Hexad.Life;
 
-internal sealed class ClusterLife
+internal abstract class ClusterLife
 {
     private const int PatienceMs = 120_000;
 
-    private readonly Choices _choices;
     private readonly Story _story;
     private readonly long _bornMs = Ambient.NowMs;
 
-    public ClusterLife(IWorld world, ulong seed, Choices choices, Story story)
+    protected ClusterLife(IWorld world, LifePlan plan, Story story)
     {
-        (World, Dice, _choices, _story) = (world, new Dice(seed), choices, story);
-        Settings = new Settings(Dice, choices.IsManaged(seed));
-        (Source, Standby, Rehearsal) = (new Side(this, 1), new Side(this, 2), new Side(this, 3));
-        Fleet = choices.IsManaged(seed) ? new Fleet(this, Source) : null;
-        (Operator, Backup) = (new Operator(this), new BackupService(this));
-        (Writer, Reader) = (new Writer(this, Dice.Split()), new ChangeReader(this));
+        (World, Plan, Dice, _story) = (world, plan, new Dice(plan.CreationSeed), story);
+        Writers = new Writers(this);
+        Reader = new ChangeReader(this);
     }
 
     public IWorld World { get; }
 
-    /// <summary>Those of the main thread.</summary>
+    public LifePlan Plan { get; }
+
+    /// <summary>The dice of the main thread.</summary>
     public Dice Dice { get; private set; }
 
-    public Settings Settings { get; }
-
-    public int GroupKeys => _choices.GroupKeys;
-
-    public bool IsUnfenced => _choices.IsUnfenced;
-
-    /// <summary>Null unless a side is managed.</summary>
-    public Fleet? Fleet { get; }
-
-    public Side Source { get; private set; }
-
-    public Side Standby { get; private set; }
-
-    /// <summary>Where backups are restored to check them.</summary>
-    public Side Rehearsal { get; }
-
-    public Side AnySide => Dice.Of(Source, Source, Standby);
-
-    public Machine[] Machines => [.. Source.Machines, .. Standby.Machines];
-
-    public Operator Operator { get; }
-
-    public BackupService Backup { get; }
-
-    public Writer Writer { get; }
+    public Writers Writers { get; }
 
     public ChangeReader Reader { get; }
 
-    public Ledger Ledger { get; } = new();
+    public Ledger Ledger { get; } = new(static () => Ambient.UnixMs);
+
+    public Outages Outages { get; } = new(static () => Ambient.NowMs);
 
     public Episode Episode { get; private set; } = new(0, "Create");
 
-    public static void Require(bool holds, Rule rule, string text)
+    /// <summary>Whether the checks of this episode include a restore, which costs more than all others together.</summary>
+    public bool IsRestoreDue => Has(Features.Backup) && (Plan.IsThorough || Episode.Number == (Plan.Episodes.LastOrDefault()?.Number ?? 0));
+
+    /// <summary>The cluster that the application uses now.</summary>
+    public abstract ICluster Source { get; }
+
+    /// <summary>How long one fault may keep a client from writing.</summary>
+    public virtual int FailoverMs => 10_000;
+
+    public static void Require(bool holds, Rule rule, string text, KnownFault known = KnownFault.None)
     {
-        if (!holds) throw new ViolationException(rule, text);
+        if (!holds) throw new ViolationException(rule, text, known);
     }
 
     /// <summary>Repeats a check, which returns what is wrong, until it passes.</summary>
-    public static void Eventually(Rule rule, int withinMs, Func<string?> check)
+    public static void Eventually(Rule rule, int withinMs, Func<string?> check, KnownFault known = KnownFault.None)
     {
         long endMs = Ambient.NowMs + withinMs;
         for (int pauseMs = 50; check() is { } fault; pauseMs = Math.Min(2 * pauseMs, 4000))
         {
-            Require(Ambient.NowMs < endMs, rule, fault);
+            Require(Ambient.NowMs < endMs, rule, fault, known);
             Ambient.Sleep(pauseMs);
         }
     }
 
     public void Live()
     {
-        // On real processes the number of draws depends on timing. So that a seed still gives the same episodes, each has its own dice.
-        Dice episodes = Dice.Split();
         try
         {
-            Tell($"{Settings}");
-            Creation.Run(this);
-            for (int number = 1; number <= _choices.Episodes; number++) Play(number, episodes.Split());
+            using (Measure(Phase.Creation))
+            {
+                Tell($"A {Plan.Kind.Name} life, with: {Plan.Features}");
+                Create();
+            }
+
+            Conclude();
+            foreach (PlannedEpisode episode in Plan.Episodes) Play(episode);
         }
         finally
         {
-            Fleet?.TellOutput();
-            Writer.Stop();
+            End();
+            Writers.Stop();
             Reader.Stop();
             Episode.AwaitFaults();
         }
     }
 
+    public bool Has(Features features) => Plan.Features.HasFlag(features);
+
     public void Tell(string text) => _story.Tell(Ambient.NowMs - _bornMs, text);
+
+    /// <summary>Counts a <see cref="LifeEvent"/>, or one of <see cref="LifeKind.Events"/>.</summary>
+    public void Count(Enum reached) => _story.Count(reached);
+
+    /// <summary>Charges events and CPU time to a phase, until the result is disposed. Only the main thread may call it.</summary>
+    public IDisposable Measure(Phase phase) => _story.Costs.Enter(phase);
 
     /// <summary>Runs a check after whose failure the life can go on.</summary>
     public void Check(Action check)
@@ -115,18 +113,17 @@ internal sealed class ClusterLife
         }
     }
 
-    /// <summary>After a switch or a promotion, the clients and a new backup move to the new source.</summary>
-    public void ExchangeRoles()
-    {
-        (Source, Standby) = (Standby, Source);
-        Writer.Sides = [Source];
-        Backup.BeginAnew();
-    }
+    /// <summary>Lets all shards lose the writes from a time until now.</summary>
+    public void ForgiveLoss(long fromUnixMs) => Forgive(fromUnixMs, "all slots", static _ => true);
+
+    /// <summary>The same for some slots. Key groups decide the slot of a key, so a node is asked for it.</summary>
+    public void ForgiveLoss(long fromUnixMs, SlotSet slots, Func<Endpoint> node) => Forgive(fromUnixMs, $"{slots.Count} slots",
+        key => slots.Has((int)Insist(node, "CLUSTER", "KEYSLOT", key.Name).Integer));
 
     /// <summary>Sends a command as the operator. A failed connection gives an error reply.</summary>
     public Reply Call(Endpoint endpoint, params string[] command)
     {
-        using var caller = new Caller(World, "operator");
+        using var caller = new Caller(this, Role.Operator);
         return caller.Call(endpoint, command);
     }
 
@@ -141,37 +138,88 @@ internal sealed class ClusterLife
         return reply;
     }
 
-    private void Play(int number, Dice dice)
+    /// <summary>It is asked for each new connection, since passwords and authorities can change.</summary>
+    public abstract Login LoginFor(Role role, Endpoint endpoint);
+
+    /// <summary>The operator does what the tools advise, until they find nothing.</summary>
+    public abstract void Mend();
+
+    /// <summary>Checks what must hold after <see cref="Mend"/>, beginning with <see cref="DataChecks.Run"/>.</summary>
+    public abstract void CheckHealth();
+
+    /// <summary>Sets everything up, and calls <see cref="StartClients"/> when the source serves.</summary>
+    protected abstract void Create();
+
+    /// <summary>Chooses what a fault will strike. It runs on the main thread, while the cluster is healthy.</summary>
+    protected abstract Strike Aim(Fault fault, Dice dice);
+
+    /// <summary>Runs at the end, also after a violation.</summary>
+    protected virtual void End()
     {
-        Operation[] operations = _choices.Operations ?? (Fleet is null ? Operation.All : FleetOperations.All);
-        Fault[] possible = _choices.Faults ?? [.. Faults.All, .. Fleet is null ? [] : FleetFaults.All];
-        Operation operation = _choices.IsInOrder ? operations[(number - 1) % operations.Length]
-            : dice.Weighted(operations, static each => each.Weight);
-        Fault[] faults = [.. Enumerable.Range(0, possible.Length == 0 ? 0 : dice.Of(0, 1, 1, 2, 2, 3))
-            .Select(_ => dice.Weighted(possible, static each => each.Weight)).Distinct()];
-        (Dice, Episode) = (dice, new Episode(number, string.Join(" + ", [operation.Name, .. faults.Select(static each => each.Name)])));
-        _story.Begin(Episode);
-        Expect([.. faults.Select(static fault => fault.Harm)]);
-        Writer.Resume();
-        foreach (Strike strike in Array.ConvertAll(faults, fault => new Strike(this, fault, dice.Split()))) Episode.StartFault(strike.Run);
-        Ambient.Sleep(Strike.LeadMs);
-        operation.Run(this);
-        Episode.AwaitFaults();
-        Fleet?.Settle();
-        Operator.Mend();
-        Source.Tidy();
-        Standby.Tidy();
-        HealthChecks.Run(this);
+    }
+
+    /// <summary>Creates the application's index and library, and starts its writers and its reader.</summary>
+    protected void StartClients()
+    {
+        Insist(Source.Balancer, "FT.CREATE", Contents.Index, "PREFIX", "1", $"{Key.Indexed}:", "SCHEMA", "title", "TEXT");
+        Insist(Source.Balancer, Contents.LibraryLoad(Contents.Library, 0));
+        Writers.Resume();
+        Reader.Start();
+    }
+
+    private void Play(PlannedEpisode planned)
+    {
+        (Dice, Episode) = (new Dice(planned.Seed), new Episode(planned.Number, $"{planned}"));
+        _story.Begin(planned);
+        using (Measure(Phase.Operation))
+        {
+            Expect([.. planned.Faults.Select(static each => each.Fault.Harm)]);
+            Writers.Resume();
+            (Fault, Strike)[] strikes = Array.ConvertAll(planned.Faults, each => (each.Fault, Aim(each.Fault, new Dice(each.Seed))));
+            foreach ((Fault fault, Strike strike) in strikes) Episode.StartFault(() => Inflict(fault, strike));
+            Ambient.Sleep(Strike.LeadMs);
+            planned.Operation.Play(this);
+            _story.Count(planned.Operation);
+            Episode.AwaitFaults();
+        }
+
+        Conclude();
     }
 
     private void Expect(Harm[] harms)
     {
-        // A crash may hit the only member that is in sync.
-        if (harms.Contains(Harm.Crash) && !Settings.SyncsAlways) Episode.Note(Events.CopiesLost);
-
         // Another member has the history, unless that is struck too.
         if (harms.Contains(Harm.History) && harms.Count(static harm => harm is Harm.History or Harm.Crash or Harm.Absence) > 1)
             Episode.Note(Events.HistoryEnded);
         if (harms.Contains(Harm.Clock)) Ledger.ClockErrorMs = Ledger.SkewedClockErrorMs;
+    }
+
+    private void Inflict(Fault fault, Strike strike)
+    {
+        strike.AwaitBeginning();
+        Tell($"! {fault.Name} begins at {strike}");
+        using (Outages.Allow(fault.Impact, strike.Cluster)) fault.Play(strike);
+        Tell($"! {fault.Name} ends");
+        _story.Count(fault);
+    }
+
+    private void Conclude()
+    {
+        using (Measure(Phase.Mending)) Mend();
+        Outages.EndAllowances();
+        using (Measure(Phase.Checks)) CheckHealth();
+        string? outage = Outages.Judge(FailoverMs, _bornMs);
+        Check(() => Require(outage is null, Rule.NoOutage, $"{outage}"));
+    }
+
+    private void Forgive(long fromUnixMs, string where, Func<Key, bool> isAffected)
+    {
+        // A restore that follows the loss would undo later deletions of the same keys.
+        Writers.TakeNewKeys();
+        long untilMs = Ambient.UnixMs;
+        HashSet<Key> keys = [.. Ledger.Keys.Where(isAffected)];
+        Ledger.Forgive(keys, fromUnixMs, untilMs);
+        Tell($"The writes of the last {untilMs - fromUnixMs} ms to {where} may be lost");
+        Count(LifeEvent.LossForgiven);
     }
 }

@@ -10,7 +10,9 @@ internal sealed class Dice(ulong seed)
 {
     private readonly SeededRandom _random = new(seed);
 
-    public Dice Split() => new(_random.Next());
+    public ulong NextSeed() => _random.Next();
+
+    public Dice Split() => new(NextSeed());
 
     public int Below(int bound) => _random.Below(bound);
 

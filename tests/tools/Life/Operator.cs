@@ -16,15 +16,11 @@ internal sealed record Result(string[] Arguments, int ExitCode, string Output)
 }
 
 /// <summary>Types command lines, and then what they print. Commands are written without <c>hexad cli --cluster</c> and the login.</summary>
-internal sealed class Operator(ClusterLife life)
+internal sealed class Operator(HandRunLife life)
 {
     private const int Attempts = 5, CommandMs = 300_000, MendMs = 70_000, ToldLines = 40;
 
     private readonly Advice _advice = new(life);
-    private string? _help;
-
-    /// <summary>Whether the program has a command or an option. It may be an earlier release.</summary>
-    public bool Knows(string word) => (_help ??= Type("help").Output).Contains(word);
 
     public string[] Login(string user) => [.. life.World.TlsOptions, "--user", user, "--pass", Settings.Password, "--no-auth-warning"];
 
@@ -80,7 +76,7 @@ internal sealed class Operator(ClusterLife life)
         {
             StartServices();
             Ambient.Sleep(round == 0 && !life.Episode.HasFaults ? 500 : 2000 * (round + 1));
-            (Side Side, Result Doctor)[] sick = [.. ((Side[])[life.Source, life.Standby])
+            (Side Side, Result Doctor)[] sick = [.. life.Sides
                 .Select(side => (Side: side, Doctor: Type($"doctor {side.Any}"))).Where(static each => !each.Doctor.IsOk)];
             if (sick.Length == 0) return;
             ClusterLife.Require(Ambient.NowMs < endMs, Rule.NoDeadEnd, $"doctor keeps finding: {Advice.Findings(sick[0].Doctor.Output)}"
@@ -95,6 +91,7 @@ internal sealed class Operator(ClusterLife life)
         _advice.FollowProse(text);
         foreach (string[] arguments in depth == 0 ? [] : _advice.CommandsIn(side, text))
         {
+            life.Count(HandRunEvent.AdviceFollowed);
             Result result = RunAndAmend(arguments);
             if (!result.IsOk || arguments is [.., "recover", _]) Follow(_advice.SideOf(arguments) ?? side, result.Output, depth - 1);
         }
@@ -122,8 +119,9 @@ internal sealed class Operator(ClusterLife life)
         ITool tool = life.World.StartTool(arguments, string.Concat(Enumerable.Repeat($"{answer}\n", 10)));
         bool hasEnded = tool.WaitForExit(killAfterMs ?? CommandMs);
         tool.Kill();
+        if (!hasEnded) life.Count(HandRunEvent.ToolKilled);
         var result = new Result(arguments, tool.ExitCode!.Value, tool.Output);
-        string end = string.Join('\n', result.Output.Split('\n').TakeLast(arguments is [.., "help"] ? 0 : ToldLines));
+        string end = string.Join('\n', result.Output.Split('\n').TakeLast(ToldLines));
         life.Tell($"{(hasEnded ? $"exit code {result.ExitCode}" : "killed")}\n{end}");
         ClusterLife.Require(hasEnded || killAfterMs is not null, Rule.NoDeadEnd, $"{line} does not end\n{end}");
         if (answer == "yes") NoteConsent(arguments, result);
@@ -133,8 +131,6 @@ internal sealed class Operator(ClusterLife life)
     private void NoteConsent(string[] arguments, Result result)
     {
         if (arguments.Contains("--cluster-accept-gap")) life.Episode.Note(Events.HistoryEnded);
-        if (!arguments.Contains("recover") || !result.HasAsked || !life.Episode.Has(Events.CopiesLost)) return;
-        life.Episode.Note(Events.HistoryEnded);
-        if (_advice.SideOf(arguments) == life.Source) life.Ledger.GiveUp(life.Episode);
+        if (arguments.Contains("recover") && result.HasAsked && _advice.SideOf(arguments) is { } side) life.Hazards.ConfirmLoss(side);
     }
 }

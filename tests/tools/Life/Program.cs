@@ -63,36 +63,33 @@ internal static class Program
     private static int Play(Choices choices)
     {
         var clock = Stopwatch.StartNew();
-        List<string> known = [];
         (int lives, int failed, int episodes, long livedMs) = (0, 0, 0, 0);
         for (ulong seed = choices.Seed; lives < choices.Lives && clock.Elapsed.TotalMinutes < choices.Minutes; seed++, lives++)
         {
             (Story story, string text) = Live(choices, seed);
-            if (choices.PlaysTwice && Live(choices, seed).Text != text) story.Violations.Add("The second run of this seed differs.");
+            if (choices.PlaysTwice && Live(choices, seed).Text != text) story.Report(new(Rule.NoCrash, "The second run differs."));
             (episodes, livedMs) = (episodes + story.Episodes, livedMs + story.LastMs);
-            known.AddRange(story.Violations.Select(KnownFaults.NameOf).OfType<string>().Distinct());
-            List<string> found = story.Violations.FindAll(static violation => KnownFaults.NameOf(violation) is null);
+            List<Violation> found = story.Violations;
             Console.WriteLine($"seed {seed}: {story.Episodes} episodes in {story.LastMs / 1000} s");
             if (found.Count == 0) continue;
             failed++;
-            found.ForEach(violation => Console.WriteLine($"seed {seed}: {violation.Split('\n')[0]}"));
+            found.ForEach(violation => Console.WriteLine($"seed {seed}: {violation}"));
             if (choices.Stories is { } folder) File.WriteAllText($"{Directory.CreateDirectory(folder).FullName}/{seed}.txt", text);
         }
 
-        foreach ((string name, int count) in known.CountBy(static name => name)) Console.WriteLine($"known, in {count} lives: {name}");
         Console.WriteLine($"{lives} lives from seed {choices.Seed} on, with {episodes} episodes in {livedMs / 1000} s: {failed} failed");
         if (failed == 0) return 0;
-        Console.WriteLine($"again: scripts/life{(choices.IsSimulated ? " --simulated" : "")}{choices.Drawing} --verbose --seed SEED");
         return Broken;
     }
 
     private static (Story Story, string Text) Live(Choices choices, ulong seed)
     {
-        var story = new Story(choices.IsVerbose ? Console.Out : null);
+        var story = new Story(choices.IsVerbose ? Console.Out : null, new Costs(static () => default));
+        LifePlan plan = choices.PlanOf(seed);
         using IWorld world = choices.IsSimulated ? new VirtualWorld(seed, choices.ShowsLog ? Console.Out : null) : new RealWorld(Binary!);
         try
         {
-            world.Run(() => new ClusterLife(world, seed, choices, story).Live());
+            world.Run(() => plan.Kind.Create(world, plan, story).Live());
         }
         catch (Exception thrown)
         {

@@ -7,9 +7,9 @@ internal sealed class Settings
 
     private readonly string[] _drawn;
 
-    public Settings(Dice dice, bool isManaged)
+    public Settings(Dice dice)
     {
-        (IsSingleShard, SyncsAlways) = (dice.OneIn(5) && !isManaged, !dice.OneIn(4) || isManaged);
+        (IsSingleShard, SyncsAlways) = (dice.OneIn(5), !dice.OneIn(4));
         _drawn =
         [
             IsSingleShard ? "cluster-single-shard yes" : "cluster-databases 2",
@@ -24,6 +24,7 @@ internal sealed class Settings
             $"hash-max-listpack-entries {dice.Of(1, 128)}",
             $"set-max-listpack-entries {dice.Of(1, 128)}",
             $"stream-idmp-maxsize {dice.Of(100, 100, 500)}",
+            $"primary-port-unknown-outcome {dice.Of("error", "close")}",
         ];
     }
 
@@ -32,7 +33,7 @@ internal sealed class Settings
     public bool SyncsAlways { get; }
 
     /// <summary>Each user has the rights that the manual names for it.</summary>
-    public string Configuration(bool hasFence) => $"""
+    public string Configuration => $"""
         cluster-enabled yes
         primary-port {Machine.PrimaryPort}
         metrics-port {Machine.MetricsPort}
@@ -44,7 +45,7 @@ internal sealed class Settings
         user operator on >{Password} ~* &* +@all
         user app on >{Password} ~* &* +@all -@admin
         user reader on >{Password} %R~* +xchanges +info
-        user standby on >{Password} %R~* +xchanges {(hasFence ? "+cluster|fence" : "")}
+        user standby on >{Password} %R~* +xchanges +cluster|fence
         user backup on >{Password} %R~* +xchanges +info +sync +psync +replconf +exists +dbsize {BackupSubcommands}
         {string.Join('\n', _drawn)}
         """;

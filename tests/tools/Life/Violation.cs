@@ -16,8 +16,16 @@ internal enum Rule
 
     /// <summary>Nothing is destroyed unasked, or before all checks have passed.</summary>
     NoDestruction,
+
+    /// <summary>Writers wait or get errors only as far as a fault or an operation explains that.</summary>
+    NoOutage,
     NoCrash,
 }
 
 /// <summary>A rule is broken. The first line of the message says how, and the others are evidence.</summary>
-internal sealed class ViolationException(Rule rule, string text) : Exception($"{rule}: {text}");
+internal sealed class ViolationException(Rule rule, string text, KnownFault known = KnownFault.None) : Exception($"{rule}: {text}")
+{
+    public Rule Rule => rule;
+
+    public KnownFault Known => known;
+}

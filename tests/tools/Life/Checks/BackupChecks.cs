@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Hexad.Client;
 
@@ -6,17 +7,20 @@ namespace Hexad.Life;
 /// <summary>Restores the backup into an empty cluster, and looks at the data. The application does not write meanwhile.</summary>
 internal static class BackupChecks
 {
-    public static void Run(ClusterLife life)
+    /// <summary>How far a healthy backup may be behind.</summary>
+    public const int LagMs = 1000;
+
+    public static void Run(HandRunLife life)
     {
-        long endMs = Ambient.UnixMs;
-        Ambient.Sleep(1000);
-        HealthChecks.Eventually(life, () => FaultOfLatest(life));
+        long endMs = Ambient.UnixMs - LagMs;
+        DataChecks.Eventually(life, () => FaultOfLatest(life));
+        life.Count(HandRunEvent.RestoredToLatest);
         if (life.Episode.Number == 0 || life.Episode.Has(Events.KeysDeleted | Events.CopiesLost)) return;
         life.Check(() => RestoreTo(life, life.Episode.BeganMs + life.Dice.Below((int)(endMs - life.Episode.BeganMs))));
     }
 
     /// <summary>Says how the end of the backup differs from the source; null if it does not.</summary>
-    public static string? FaultOfLatest(ClusterLife life)
+    public static string? FaultOfLatest(HandRunLife life)
     {
         life.Backup.TellOutput();
         (Result restore, Contents? contents) = Rehearse(life, $"{life.Backup.Folder} --cluster-until latest");
@@ -25,17 +29,32 @@ internal static class BackupChecks
     }
 
     /// <summary>The contents are null if the restore has failed.</summary>
-    public static (Result Restore, Contents? Contents) Rehearse(ClusterLife life, string arguments)
+    public static (Result Restore, Contents? Contents) Rehearse(HandRunLife life, string arguments)
     {
-        Machine machine = life.Rehearsal.Machines[0];
-        life.Insist(machine.Endpoint, "FLUSHALL");
-        life.Insist(machine.Endpoint, "FUNCTION", "FLUSH");
+        using IDisposable phase = life.Measure(Phase.Restores);
+        Machine machine = EmptyNode(life);
         Result restore = life.Operator.TypeAndAmend($"restore {machine} {arguments}");
         KeyMoves.Finish(life, restore);
         return (restore, restore.IsOk ? Contents.Of(life, machine.Endpoint) : null);
     }
 
-    private static void RestoreTo(ClusterLife life, long untilMs)
+    /// <summary>Returns the only node of the cluster for rehearsals, which is set up at its first use.</summary>
+    public static Machine EmptyNode(HandRunLife life)
+    {
+        if (life.Rehearsal.Machines.Length == 0)
+        {
+            Endpoint node = life.Rehearsal.Add(1)[0].Endpoint;
+            life.Insist(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+            life.Insist(node, "EXISTS", "any");
+        }
+
+        Machine machine = life.Rehearsal.Machines[0];
+        life.Insist(machine.Endpoint, "FLUSHALL");
+        life.Insist(machine.Endpoint, "FUNCTION", "FLUSH");
+        return machine;
+    }
+
+    private static void RestoreTo(HandRunLife life, long untilMs)
     {
         (Result restore, Contents? contents) = Rehearse(life, $"{life.Backup.Folder} --cluster-until {untilMs}");
         if (contents is null)
@@ -47,6 +66,7 @@ internal static class BackupChecks
             return;
         }
 
+        life.Count(HandRunEvent.RestoredToTime);
         string? fault = life.Ledger.Judge(contents, untilMs);
         ClusterLife.Require(fault is null, Rule.NoFalseOk, $"a restore to a time {fault}\n{restore.Output}");
     }

@@ -4,7 +4,7 @@ using System.Threading;
 namespace Hexad.Life;
 
 /// <summary>The continuous backup of the source, under a service manager that always starts it with the same command line.</summary>
-internal sealed class BackupService(ClusterLife life)
+internal sealed class BackupService(HandRunLife life)
 {
     private readonly Lock _lock = new();
     private ITool? _tool;

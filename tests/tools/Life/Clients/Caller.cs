@@ -6,11 +6,18 @@ using Hexad.Client;
 namespace Hexad.Life;
 
 /// <summary>A user's connection, which is opened again after any error. Its own failure is an error reply too.</summary>
-internal sealed class Caller(IWorld world, string user) : IDisposable
+internal sealed class Caller(ClusterLife life, Role role) : IDisposable
 {
+    /// <summary>The codes of its own errors.</summary>
+    public const string NotSent = "NOTSENT", NoReply = "NOREPLY";
+
     private const int ConnectMs = 2000, ReplyMs = 10_000, LookEveryMs = 500;
 
     private Connection? _connection;
+    private int _selected;
+
+    /// <summary>The database that it selects before it sends commands.</summary>
+    public int Database { get; set; }
 
     /// <summary>If set, a call waits for its reply while this holds, instead of for some seconds.</summary>
     public Func<bool>? KeepsWaiting { get; init; }
@@ -24,42 +31,74 @@ internal sealed class Caller(IWorld world, string user) : IDisposable
     /// <summary>Returns an array of the replies, or the first error.</summary>
     public Reply Pipeline(Endpoint endpoint, IReadOnlyList<string[]> commands)
     {
+        Reply[] replies = Exchange(endpoint, commands);
+        return FirstError(replies) ?? Reply.Aggregate(ReplyKind.Array, replies);
+    }
+
+    /// <summary>Returns a reply for each command, also if the connection fails after some of them.</summary>
+    public Reply[] Exchange(Endpoint endpoint, IReadOnlyList<string[]> commands)
+    {
+        List<Reply> replies = [];
+        string code = NotSent;
         try
         {
-            if (_connection?.Endpoint != endpoint && Open(endpoint) is { IsError: true } refusal) return Fail(refusal.Text);
-            foreach (string[] command in commands) _connection!.Write(command);
-            _connection!.Flush();
-            while (KeepsWaiting is not null && !_connection.WaitReadable(LookEveryMs))
-                if (!KeepsWaiting()) return Fail("No reply");
-            Reply[] replies = [.. commands.Select(_ => _connection.Read())];
-            return replies.SelectMany(static reply => reply.Elements.Prepend(reply)).FirstOrDefault(static reply => reply.IsError)
-                is { } error ? Fail(error.Text) : Reply.Aggregate(ReplyKind.Array, replies);
+            Connection connection = Prepare(endpoint);
+            code = NoReply;
+            foreach (string[] command in commands) connection.Write(command);
+            connection.Flush();
+            while (replies.Count < commands.Count) replies.Add(Read(connection));
         }
         catch (ConnectionException failure)
         {
-            return Fail(failure.Message);
+            replies.AddRange(Enumerable.Repeat(Reply.Scalar(ReplyKind.Error, $"{code} {failure.Message}"), commands.Count - replies.Count));
         }
+
+        if (FirstError(replies) is not null) Dispose();
+        return [.. replies];
     }
 
     public void Dispose()
     {
         _connection?.Dispose();
-        _connection = null;
+        (_connection, _selected) = (null, 0);
     }
 
-    private Reply Open(Endpoint endpoint)
-    {
-        Dispose();
-        _connection = Connection.Open(endpoint, new() { Tls = world.Tls, ConnectTimeoutMs = ConnectMs, ReplyTimeoutMs = ReplyMs });
-        Reply login = _connection.Call("AUTH", user, Settings.Password);
+    private static Reply? FirstError(IEnumerable<Reply> replies) =>
+        replies.SelectMany(static reply => reply.Elements.Prepend(reply)).FirstOrDefault(static reply => reply.IsError);
 
-        // A single shard hides the cluster from other clients.
-        return login.IsError || endpoint.Port != Machine.Port ? login : _connection.Call("CLIENT", "CAPA", "cluster");
+    private Connection Prepare(Endpoint endpoint)
+    {
+        if (_connection is null || _connection.Endpoint != endpoint)
+        {
+            Dispose();
+            Login login = life.LoginFor(role, endpoint);
+            _connection = Connection.Open(endpoint, new() { Tls = login.Tls, ConnectTimeoutMs = ConnectMs, ReplyTimeoutMs = ReplyMs });
+            Demand(_connection, "AUTH", login.User, login.Password);
+            if (login.SeesCluster) Demand(_connection, "CLIENT", "CAPA", "cluster");
+        }
+
+        if (_selected != Database) Demand(_connection, "SELECT", $"{Database}");
+        _selected = Database;
+        return _connection;
     }
 
-    private Reply Fail(string text)
+    private void Demand(Connection connection, params string[] command)
     {
-        Dispose();
-        return Reply.Scalar(ReplyKind.Error, text);
+        connection.Write(command);
+        connection.Flush();
+        if (Read(connection) is { IsError: true } refusal) throw new ConnectionException(ConnectionFault.Refused, refusal.Text);
+    }
+
+    private Reply Read(Connection connection)
+    {
+        if (KeepsWaiting is null) return connection.Read();
+        Reply reply;
+        while (!connection.TryReadBuffered(out reply))
+        {
+            if (connection.WaitReadable(LookEveryMs)) return connection.Read();
+            if (!KeepsWaiting()) throw new ConnectionException(ConnectionFault.TimedOut, "The client has given up");
+        }
+
+        return reply;
     }
 }

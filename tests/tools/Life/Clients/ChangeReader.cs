@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
 
@@ -10,23 +11,24 @@ internal sealed class ChangeReader(ClusterLife life)
 {
     private const int PauseMs = 400;
 
-    private readonly HashSet<string> _seen = [];
+    private readonly HashSet<(string? Key, string Write)> _seen = [];
     private volatile bool _isStopped;
     private Task<bool>? _thread;
-    private (Side Side, string Stream, string Id)? _bookmark;
+    private (ICluster Side, string Stream, string Id)? _bookmark;
     private long _beganMs = long.MaxValue;
     private string _lastReply = "";
+    private string? _loss;
 
     public bool IsDown { get; set; }
 
     public void Start() => _thread = Ambient.Start(() =>
     {
         // TCP's keepalive would end a wait for a machine that is gone.
-        (Machine?, int?) peer = default;
-        using var caller = new Caller(life.World, "reader") { KeepsWaiting = () => !_isStopped && !IsDown && Peer() == peer };
+        object? peer = null;
+        using var caller = new Caller(life, Role.Reader) { KeepsWaiting = () => !_isStopped && !IsDown && Equals(Peer(), peer) };
         for (; !_isStopped; Ambient.Sleep(PauseMs))
         {
-            if (Peer() != peer) caller.Dispose();
+            if (!Equals(Peer(), peer)) caller.Dispose();
             peer = Peer();
             if (!IsDown) Read(caller);
         }
@@ -45,17 +47,23 @@ internal sealed class ChangeReader(ClusterLife life)
     {
         lock (_seen)
         {
-            return life.Ledger.Writes.FirstOrDefault(write => write.IsOwed && write.BeganMs > _beganMs && !_seen.Contains(write.Name))
-                is { } lacking ? $"the reader of changes lacks {lacking}, and gets {_lastReply}" : null;
+            if (_bookmark?.Side != life.Source) return $"the reader of changes cannot begin at the source, and gets {_lastReply}";
+            Effect? lacking = life.Ledger.Writes.Where(write => write.IsOwed && write.BeganMs > _beganMs)
+                .SelectMany(static write => write.Effects)
+                .FirstOrDefault(effect => effect.Value is not null && !_seen.Contains((effect.Key.Name, effect.Write.Name)));
+            return lacking is null ? null : $"the reader of changes lacks {lacking.Write.Name} in {lacking.Key}, and gets {_lastReply}";
         }
     }
 
-    private (Machine?, int?) Peer() => (_bookmark?.Side ?? life.Source).Target is { } target ? (target, target.Starts) : default;
+    /// <summary>Returns the CHANGESLOST that the source has replied since the last call, or null.</summary>
+    public string? TakeLoss() => Interlocked.Exchange(ref _loss, null);
+
+    private object? Peer() => (_bookmark?.Side ?? life.Source).Route;
 
     private void Read(Caller caller)
     {
-        Side source = life.Source;
-        (Side side, string stream, string id) = _bookmark
+        ICluster source = life.Source;
+        (ICluster side, string stream, string id) = _bookmark
             ?? (source, InfoText.Field(caller.Call(source.Balancer, "INFO", "changes").Text, "changes_stream") ?? "", "$");
         if (stream.Length == 0) return;
         _lastReply = "no reply";
@@ -67,11 +75,15 @@ internal sealed class ChangeReader(ClusterLife life)
             {
                 life.Tell($"The reader of changes begins anew: {reply.Text}");
                 (_bookmark, _beganMs) = (null, long.MaxValue);
+                if (side != life.Source) return;
+                _loss = reply.Text;
+                life.Count(LifeEvent.ChangesLost);
             }
 
             if (!reply.IsAggregate) return;
             if (_bookmark is null) _beganMs = Ambient.UnixMs;
-            _seen.UnionWith(Caller.Words(reply).SelectMany(Key.WritesIn));
+            foreach (Reply fields in reply.Elements[0].Elements[1].Elements.Select(static entry => entry.Elements[1]))
+                _seen.UnionWith(Caller.Words(fields).SelectMany(Key.WritesIn).Select(name => (fields.Find("key")?.Text, name)));
             _bookmark = (side, stream, reply.Elements[0].Elements[1].Elements[^1].Elements[0].Text);
         }
     }

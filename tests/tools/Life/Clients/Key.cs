@@ -1,39 +1,55 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.RegularExpressions;
 
 namespace Hexad.Life;
 
-/// <summary>A key that collects the names of the writes to it, such as <c>w17</c>.</summary>
-internal sealed partial record Key(int Database, string Prefix, int Episode)
+/// <summary>
+/// A key of the writers, whose prefix gives its type. It is judged as a set of cells: one for each element, which has the name of the write
+/// that has added it, such as <c>w17</c>; one that writes overwrite; and one for the expiration.
+/// </summary>
+internal sealed partial record Key(int Database, string Prefix, int Generation)
 {
-    /// <summary>The prefixes of the indexed keys, and of the key group.</summary>
-    public const string Indexed = "doc", Grouped = "jobs";
+    /// <summary>The prefixes. Hashes are indexed, and one kind of list is in a key group.</summary>
+    public const string Indexed = "doc", Grouped = "jobs", Set = "set", Ranks = "ranks", Stream = "events", Text = "text",
+        Scripted = "scripted", Plain = "value";
 
-    private static readonly (string Prefix, string Write, string Read)[] Types =
-    [
-        (Indexed, "HSET {0} {1} x", "HKEYS {0}"),
-        (Grouped, "RPUSH {0} {1}", "LRANGE {0} 0 -1"),
-        ("set", "SADD {0} {1}", "SMEMBERS {0}"),
-        ("ranks", "ZADD {0} 1 {1}", "ZRANGE {0} 0 -1"),
-        ("events", "XADD {0} * name {1}", "XRANGE {0} - +"),
-        ("text", "APPEND {0} {1}", "GET {0}"),
-        ("scripted", "EVAL return(redis.call('lpush',KEYS[1],ARGV[1])) 1 {0} {1}", "LRANGE {0} 0 -1"),
-    ];
+    /// <summary>The cells that are no elements.</summary>
+    public const string Latest = "latest", Expiration = "expiration";
 
-    public string Name => $"{Prefix}:{Episode}:{Database}";
+    /// <summary>The value of an element that has neither a score nor a value.</summary>
+    public const string Present = "present";
 
-    public string[] Read => string.Format(Type.Read, Name).Split(' ');
+    public static readonly string[] Prefixes = [Indexed, Grouped, Set, Ranks, Stream, Text, Scripted, Plain];
 
-    private (string Prefix, string Write, string Read) Type => Array.Find(Types, type => type.Prefix == Prefix);
+    public string Name => $"{Prefix}:{Generation}:{Database}";
 
-    /// <summary>Each episode has its own keys, so that a restore of missing keys brings back all writes of the earlier ones.</summary>
-    public static Key Draw(Dice dice, int database, int episode) => new(database, dice.Of(Types).Prefix, episode);
+    /// <summary>Whether its elements are in the order of their writes.</summary>
+    public bool IsSequence => Prefix is Grouped or Stream or Text or Scripted;
+
+    public string[] Read => Prefix switch
+    {
+        Indexed => ["HGETALL", Name],
+        Grouped or Scripted => ["LRANGE", Name, "0", "-1"],
+        Set => ["SMEMBERS", Name],
+        Ranks => ["ZRANGE", Name, "0", "-1", "WITHSCORES"],
+        Stream => ["XRANGE", Name, "-", "+"],
+        _ => ["GET", Name],
+    };
 
     public static IEnumerable<string> WritesIn(string text) => WriteName().Matches(text).Select(static match => match.Value);
 
-    public string[] Write(string name) => string.Format(Type.Write, Name, name).Split(' ');
+    /// <summary>Takes the strings of the reply to <see cref="Read"/> apart.</summary>
+    public IEnumerable<(string Cell, string Value)> CellsIn(string[] words) => Prefix switch
+    {
+        Indexed or Ranks => words.Chunk(2).Select(static pair => (pair[0], pair[1])),
+        Stream => words.Chunk(3).Select(static entry => (entry[1], entry[2])),
+        Text => words[0].TrimEnd(',').Split(',').Select(static name => (name, Present)),
+        Plain => [(Latest, words[0])],
+        _ => words.Select(static name => (name, Present)),
+    };
+
+    public override string ToString() => Name;
 
     [GeneratedRegex(@"w\d+")]
     private static partial Regex WriteName();

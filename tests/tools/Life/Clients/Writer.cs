@@ -1,56 +1,126 @@
+using System;
+using System.Collections.Generic;
 using System.Linq;
-using System.Threading;
-using System.Threading.Tasks;
 using Hexad.Client;
 
 namespace Hexad.Life;
 
-/// <summary>The application: single writes and transactions across shards on <c>primary-port</c>, each noted in the ledger.</summary>
-internal sealed class Writer(ClusterLife life, Dice dice)
+/// <summary>
+/// One connection of the application. It notes each write in the ledger, and each wait in the outages. After a failure it keeps to the
+/// same keys until it succeeds, so that the healthy shards do not hide one that is down.
+/// </summary>
+internal sealed class Writer : IDisposable
 {
-    private const int PauseMs = 200;
+    private const int ReplyMs = 12_000;
 
-    private CancellationTokenSource _stop = new();
-    private Task<bool>? _thread;
+    private readonly ClusterLife _life;
+    private readonly Dice _dice;
+    private readonly Caller _caller;
+    private readonly Dictionary<Key, string> _lastAdded = [];
+    private ICluster _cluster;
+    private object? _route;
+    private long _sentMs;
+    private Key[]? _failedKeys;
+    private Wait? _wait;
 
-    /// <summary>Where it writes. During a switch it tries both sides, so a write is lost if the wrong one takes it.</summary>
-    public Side[] Sides { get; set; } = [life.Source];
-
-    public void Resume() => _thread ??= Ambient.Start(() =>
+    public Writer(ClusterLife life, Dice dice)
     {
-        using var caller = new Caller(life.World, "app");
-        for (; !_stop.IsCancellationRequested; Ambient.SleepUnlessCanceled(PauseMs, _stop.Token)) Write(caller);
-        return true;
-    });
-
-    public void Stop()
-    {
-        _stop.Cancel();
-        if (_thread is not null) Ambient.ResultOf(_thread);
-        _stop.Dispose();
-        (_thread, _stop) = (null, new CancellationTokenSource());
+        (_life, _dice, _cluster) = (life, dice, life.Source);
+        _caller = new Caller(life, Role.Application)
+        {
+            KeepsWaiting = () => Equals(_cluster.Route, _route) && Ambient.NowMs < _sentMs + ReplyMs,
+        };
     }
 
-    /// <summary>Stops the thread, and makes some more writes. Returns the first error, or null.</summary>
-    public string? WriteLast(int count)
+    /// <summary>What the last reply of a write says of it, as the manual has it; null for a reply that no correct cluster gives.</summary>
+    public static WriteOutcome? OutcomeOf(Reply reply)
     {
-        Stop();
-        using var caller = new Caller(life.World, "app");
-        return Enumerable.Range(0, count).Select(_ => Write(caller)).FirstOrDefault(static reply => reply.IsError)?.Text;
+        if (!reply.IsError) return reply.IsNull || reply.Elements.Any(static each => each.IsError) ? null : WriteOutcome.Acknowledged;
+        return reply.Text.Split(' ')[0] switch
+        {
+            Caller.NoReply or "UNCOMMITTED" => WriteOutcome.InDoubt,
+            Caller.NotSent or "CLUSTERDOWN" or "TRYAGAIN" or "READONLY" or "MASTERDOWN" => WriteOutcome.Refused,
+            "EXECABORT" or "LOADING" or "MISCONF" or "NOREPLICAS" or "OOM" => WriteOutcome.Refused,
+            _ => null,
+        };
     }
 
-    private Reply Write(Caller caller)
+    /// <summary>Sends writes in one pipeline. Returns the first error, or null.</summary>
+    public string? Send(int count)
     {
-        int database = dice.Of(0, 0, 1);
-        Key[] keys = [.. Enumerable.Range(0, dice.Of(1, 1, 2, 3)).Select(_ => Key.Draw(dice, database, life.Episode.Number)).Distinct()];
-        Write write = life.Ledger.Begin(keys);
-        string[][] commands = [.. keys.Select(key => key.Write(write.Name))];
-        if (dice.OneIn(8)) commands = [.. commands, ["SET", $"session:{dice.Below(10)}", "x", "PX", $"{dice.Between(10, 20_000)}"]];
-        if (commands.Length > 1) commands = [["MULTI"], .. commands, ["EXEC"]];
-        Endpoint endpoint = dice.Of(Sides).Balancer;
-        Reply reply = caller.Call(endpoint, "SELECT", $"{database}");
-        if (!reply.IsError) reply = caller.Pipeline(endpoint, commands);
-        if (!reply.IsError && !reply.Elements[^1].IsNull) write.AcknowledgedMs = Ambient.UnixMs;
-        return reply;
+        _cluster = _dice.Of(_life.Writers.Targets ?? [_life.Source]);
+        if (!Equals(_cluster.Route, _route)) _caller.Dispose();
+        (_route, _sentMs) = (_cluster.Route, Ambient.NowMs);
+        _caller.Database = _failedKeys?[0].Database ?? _dice.Of(0, 0, 1);
+        Write[] writes = _life.Ledger.Begin(_failedKeys is null ? count : 1, Compose);
+        if (writes.Length > 1) _life.Count(LifeEvent.Pipeline);
+        string? error = Record(writes, _caller.Exchange(_cluster.Balancer, [.. writes.SelectMany(static write => write.Commands)]));
+        _wait = new Wait(_cluster, _wait?.FromMs ?? _sentMs, Ambient.NowMs, _wait?.Error ?? error);
+        if (error is null) EndWait();
+        return error;
+    }
+
+    public void Dispose()
+    {
+        EndWait();
+        _caller.Dispose();
+    }
+
+    private void Compose(Write write)
+    {
+        IEnumerable<string> prefixes = _failedKeys?.Select(static key => key.Prefix)
+            ?? Enumerable.Range(0, _dice.Of(1, 1, 2, 3)).Select(_ => _dice.Of(Key.Prefixes));
+        foreach (string prefix in prefixes.Distinct())
+        {
+            var key = new Key(_caller.Database, prefix, _life.Writers.Generation);
+            if (prefix != Key.Plain) ChangeCollection(write, key);
+            else if (_dice.OneIn(3)) write.Delete(key);
+            else write.Overwrite(key, expires: _dice.OneIn(2));
+        }
+
+        if (_dice.OneIn(8)) write.OpenSession(_dice.Below(10), _dice.Between(10, 20_000));
+    }
+
+    private void ChangeCollection(Write write, Key key)
+    {
+        write.Add(key);
+        if (_dice.OneIn(6) && _lastAdded.TryGetValue(key, out string? element)) write.Remove(key, element);
+        if (_dice.OneIn(6)) write.SetExpiration(key, expires: !_dice.OneIn(3));
+        _lastAdded[key] = write.Name;
+    }
+
+    private string? Record(Write[] writes, Reply[] replies)
+    {
+        string? firstError = null;
+        _failedKeys = null;
+        foreach (Write write in writes)
+        {
+            Reply[] own = replies[..write.Commands.Length];
+            replies = replies[own.Length..];
+            WriteOutcome? outcome = OutcomeOf(own[^1]);
+            if (outcome == WriteOutcome.Acknowledged)
+            {
+                _life.Ledger.Acknowledge(write);
+                _life.Count(LifeEvent.WriteAcknowledged);
+                continue;
+            }
+
+            string error = string.Join(' ', Caller.Words(Array.Find(own, static reply => reply.IsError) ?? own[^1]));
+            _life.Check(() => ClusterLife.Require(own.All(static reply => OutcomeOf(reply) is not null), Rule.NoOutage,
+                $"{write} gets a reply that no fault explains: {error}"));
+            if (outcome == WriteOutcome.Refused) write.Refuse();
+            _life.Count(outcome == WriteOutcome.Refused ? LifeEvent.WriteRefused : LifeEvent.WriteInDoubt);
+            if (_wait is null && firstError is null) _life.Tell($"{write} fails: {error}");
+            firstError ??= error;
+            _failedKeys ??= [.. write.Effects.Select(static effect => effect.Key)];
+        }
+
+        return firstError;
+    }
+
+    private void EndWait()
+    {
+        if (_wait is not null) _life.Outages.Add(_wait);
+        _wait = null;
     }
 }

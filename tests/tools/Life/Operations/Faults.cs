@@ -5,58 +5,26 @@ using Hexad.Client;
 
 namespace Hexad.Life;
 
-/// <summary>Something that happens during an operation, on a thread of its own. It is over when its method returns.</summary>
-/// <param name="Weight">How often it is drawn.</param>
-/// <param name="Run">What it does.</param>
-/// <param name="Harm">What it can do to a correct cluster.</param>
-internal sealed record Fault(int Weight, Action<Strike> Run, Harm Harm = Harm.None)
+/// <summary>One occurrence of a fault in a hand-run life.</summary>
+internal sealed class NodeStrike : Strike
 {
-    public string Name => Run.Method.Name;
-}
-
-internal enum Harm
-{
-    None,
-
-    /// <summary>A node loses what it has not synced.</summary>
-    Crash,
-
-    /// <summary>A node misses writes, and may never get their history.</summary>
-    Absence,
-
-    /// <summary>Stamps are less exact.</summary>
-    Clock,
-
-    /// <summary>A node loses history.</summary>
-    History,
-}
-
-/// <summary>One occurrence of a fault.</summary>
-internal sealed class Strike
-{
-    /// <summary>The operation begins this long after the episode, so that a fault can come before it.</summary>
-    public const int LeadMs = 1200;
-
-    private readonly Fault _fault;
-
-    public Strike(ClusterLife life, Fault fault, Dice dice)
+    public NodeStrike(HandRunLife life, Dice dice) : base(dice)
     {
-        (Life, _fault, Dice, Side) = (life, fault, dice, dice.Of(life.Source, life.Source, life.Standby));
-        (Shard, Others) = (Side.DrawShard(dice), [.. life.Machines.Except(Side.Machines)]);
-        (Machine, Neighbors) = (dice.Of(Shard), Side.Machines);
+        (Life, Side) = (life, life.DrawSide(dice));
+        (Shard, Others) = (dice.Of(Side.Shards()), [.. life.Machines.Except(Side.Machines)]);
+        (Machine, Neighbors) = (dice.Of(Shard.Machines), Side.Machines);
     }
 
-    public ClusterLife Life { get; }
+    public HandRunLife Life { get; }
 
-    public Dice Dice { get; }
+    public override ICluster Cluster => Side;
 
     public Side Side { get; }
 
     /// <summary>The one that it strikes.</summary>
     public Machine Machine { get; }
 
-    /// <summary>The machines of its shard.</summary>
-    public Machine[] Shard { get; }
+    public Shard Shard { get; }
 
     /// <summary>The machines of its side.</summary>
     public Machine[] Neighbors { get; }
@@ -64,41 +32,29 @@ internal sealed class Strike
     /// <summary>The machines of the other side.</summary>
     public Machine[] Others { get; }
 
-    public void Run()
-    {
-        Ambient.Sleep(Dice.OneIn(2) ? Dice.Below(LeadMs) : LeadMs + Dice.Between(5, 4000));
-        Life.Tell($"! {_fault.Name} begins at {Machine.Host}");
-        _fault.Run(this);
-        Life.Tell($"! {_fault.Name} ends");
-    }
-
-    /// <summary>Lets the fault last for a while, and then ends it.</summary>
-    public void Until(Action end)
-    {
-        Ambient.Sleep(Dice.Between(500, 20_000));
-        end();
-    }
+    public override string ToString() => Machine.Host;
 }
 
 internal static class Faults
 {
-    private const string LogFolder = "appendonlydir";
+    private const string LogFolder = "appendonlydir", Counter = "visits";
+    private const int HealthCheckMs = 4000;
 
-    public static readonly Fault[] All =
+    public static readonly Fault<NodeStrike>[] All =
     [
-        new(4, Crash, Harm.Crash),
-        new(1, ShardCrash, Harm.Crash),
-        new(2, Hang, Harm.Absence),
-        new(2, Isolation, Harm.Absence),
-        new(2, BrokenLine),
-        new(2, FullDisk, Harm.History),
-        new(1, ClockSkew, Harm.Clock),
-        new(1, ClockJump, Harm.Clock),
-        new(4, BackupDown),
-        new(1, FullBackupDisk),
+        new(4, Crash, Impact.Failover, Harm.Crash),
+        new(1, ShardCrash, Impact.Outage, Harm.Crash),
+        new(2, Hang, Impact.Failover, Harm.Absence),
+        new(2, Isolation, Impact.Failover, Harm.Absence),
+        new(2, BrokenLine, Needs: Features.Standby),
+        new(2, FullDisk, Impact.Failover, Harm.History),
+        new(1, ClockSkew, Harm: Harm.Clock),
+        new(1, ClockJump, Harm: Harm.Clock),
+        new(4, BackupDown, Needs: Features.Backup),
+        new(1, FullBackupDisk, Needs: Features.Backup),
         new(1, ReaderDown),
         new(2, Rewrite),
-        new(2, DamagedHistory, Harm.History),
+        new(2, DamagedHistory, Harm: Harm.History),
         new(1, Burst),
         new(1, SecondOperator),
     ];
@@ -110,75 +66,83 @@ internal static class Faults
         return damaged;
     }
 
-    private static void Crash(Strike at)
+    private static void Crash(NodeStrike at)
     {
+        at.Life.Hazards.Crash(at.Shard, memberCount: 1);
         at.Machine.Send(at.Dice.Of(NodeSignal.Kill, NodeSignal.PowerFailure));
         at.Until(at.Machine.Start);
     }
 
-    private static void ShardCrash(Strike at)
+    private static void ShardCrash(NodeStrike at)
     {
-        foreach (Machine machine in at.Shard) machine.Send(NodeSignal.PowerFailure);
-        at.Until(() => Array.ForEach(at.Shard, static machine => machine.Start()));
+        at.Life.Hazards.Crash(at.Shard, at.Shard.Machines.Length);
+        foreach (Machine machine in at.Shard.Machines) machine.Send(NodeSignal.PowerFailure);
+        at.Until(() => Array.ForEach(at.Shard.Machines, static machine => machine.Start()));
     }
 
-    private static void Hang(Strike at)
+    private static void Hang(NodeStrike at)
     {
         at.Machine.Send(NodeSignal.Pause);
         at.Until(() => at.Machine.Send(NodeSignal.Resume));
     }
 
-    private static void Isolation(Strike at)
+    private static void Isolation(NodeStrike at)
     {
         Machine[] rest = [.. at.Neighbors.Except([at.Machine])];
-        at.Until(at.Life.World.Cut([at.Machine], rest) + (at.Dice.OneIn(2) ? at.Life.World.Cut(rest, [at.Machine]) : null));
+        Action mend = at.Life.World.Cut([at.Machine], rest) + (at.Dice.OneIn(2) ? at.Life.World.Cut(rest, [at.Machine]) : null);
+        int durationMs = at.Dice.Between(500, 20_000);
+        Ambient.Sleep(Math.Min(durationMs, HealthCheckMs));
+        at.Side.Unhealthy = at.Machine;
+        Ambient.Sleep(Math.Max(0, durationMs - HealthCheckMs));
+        at.Side.Unhealthy = null;
+        mend();
     }
 
-    private static void BrokenLine(Strike at) => at.Until(at.Life.World.Cut(at.Neighbors, at.Others));
+    private static void BrokenLine(NodeStrike at) => at.Until(at.Life.World.Cut(at.Neighbors, at.Others));
 
-    private static void FullDisk(Strike at)
+    private static void FullDisk(NodeStrike at)
     {
         at.Machine.SetDiskFull(true);
         at.Until(() => at.Machine.SetDiskFull(false));
     }
 
-    private static void ClockSkew(Strike at) => StepClock(at, at.Dice.Of(-1, 1));
+    private static void ClockSkew(NodeStrike at) => StepClock(at, at.Dice.Of(-1, 1));
 
-    private static void ClockJump(Strike at) => StepClock(at, at.Dice.Of(-86_400, 86_400));
+    private static void ClockJump(NodeStrike at) => StepClock(at, at.Dice.Of(-86_400, 86_400));
 
-    private static void StepClock(Strike at, int seconds)
+    private static void StepClock(NodeStrike at, int seconds)
     {
         at.Machine.StepClock(seconds);
         at.Until(() => at.Machine.StepClock(-seconds));
     }
 
-    private static void BackupDown(Strike at)
+    private static void BackupDown(NodeStrike at)
     {
         at.Life.Backup.Stop(isKill: !at.Dice.OneIn(3));
         at.Until(at.Life.Backup.Start);
     }
 
     // The simulator gives the tools a real directory, which it cannot fill.
-    private static void FullBackupDisk(Strike at)
+    private static void FullBackupDisk(NodeStrike at)
     {
         if (at.Life.World is not RealWorld) return;
         RealWorld.SetFull(at.Life.World.Folder, true);
         at.Until(() => RealWorld.SetFull(at.Life.World.Folder, false));
     }
 
-    private static void ReaderDown(Strike at)
+    private static void ReaderDown(NodeStrike at)
     {
         at.Life.Reader.IsDown = true;
         at.Until(() => at.Life.Reader.IsDown = false);
     }
 
-    private static void Rewrite(Strike at)
+    private static void Rewrite(NodeStrike at)
     {
-        foreach (Machine machine in at.Shard) at.Life.Call(machine.Endpoint, "BGREWRITEAOF");
+        foreach (Machine machine in at.Shard.Machines) at.Life.Call(machine.Endpoint, "BGREWRITEAOF");
     }
 
     // A file that a rewrite has replaced is deleted, or one of its bits flips.
-    private static void DamagedHistory(Strike at)
+    private static void DamagedHistory(NodeStrike at)
     {
         Rewrite(at);
         Ambient.Sleep(500);
@@ -195,9 +159,12 @@ internal static class Faults
     }
 
     // More changes than one reply of the stream holds.
-    private static void Burst(Strike at) =>
-        at.Life.Call(at.Life.Source.Balancer, "EVAL", "for i = 1, 10001 do redis.call('incr', KEYS[1]) end", "1", Contents.Counter);
+    private static void Burst(NodeStrike at)
+    {
+        at.Life.Ledger.Admit(Counter);
+        at.Life.Call(at.Life.Source.Balancer, "EVAL", "for i = 1, 10001 do redis.call('incr', KEYS[1]) end", "1", Counter);
+    }
 
-    private static void SecondOperator(Strike at) =>
+    private static void SecondOperator(NodeStrike at) =>
         at.Life.Operator.Type($"{at.Dice.Of("rebalance", "fix")} {at.Machine} --cluster-by keys", answer: "no");
 }

@@ -15,30 +15,33 @@ internal static partial class KeyMoves
     private static readonly string[] Steps = ["Close", "Copy", "Delete", "Changing", "Give", "Open"];
 
     /// <summary>Keys that the application is writing join a group, and leave it again.</summary>
-    public static void MoveUsedKeys(ClusterLife life)
+    public static void MoveUsedKeys(HandRunLife life)
     {
         Side side = life.Source;
+
+        // The keys stay closed while the tool is interrupted.
+        life.Outages.Allow(Impact.Outage);
         foreach (string prefixes in (string[])["text:,doc:,events:,scripted:", "unused:"])
             life.Operator.Achieve(side, () => $"key-groups {side.Any} add used={prefixes} {Flag}");
     }
 
     /// <summary>Tells for how long a group among ten times as many other keys is closed.</summary>
-    public static void MoveManyKeys(ClusterLife life)
+    public static void MoveManyKeys(HandRunLife life)
     {
         if (Prepare(life) is not { } name) return;
-        Send(life, life.Source.Balancer, Enumerable.Range(0, OthersPerKey * life.GroupKeys).Chunk(KeysPerCall)
+        Send(life, life.Source.Balancer, Enumerable.Range(0, OthersPerKey * life.Plan.GroupKeys).Chunk(KeysPerCall)
             .Select(static some => "MSET " + string.Join(' ', some.Select(i => $"other{{{some[0]}}}{i} {i}"))));
         Compare(life, life.Standby.Balancer, name);
         string copied = CopiedSlots(life);
         Result result = life.Operator.Type($"key-groups {life.Source.Any} add {name}={name}: {Flag}");
         ClusterLife.Require(result.IsOk, Rule.NoDeadEnd, $"the move fails: {result.Error}");
-        life.Tell($"The move of {life.GroupKeys} keys: {Pause().Match(result.Output).Value}");
+        life.Tell($"The move of {life.Plan.GroupKeys} keys: {Pause().Match(result.Output).Value}");
         CompareSides(life, name);
         ClusterLife.Require(CopiedSlots(life) == copied, Rule.NoDestruction, "the standby has made a new copy");
     }
 
     /// <summary>At each step, the tool is killed, and sometimes a node. A restore to that time has all keys, too.</summary>
-    public static void KillKeyMove(ClusterLife life)
+    public static void KillKeyMove(HandRunLife life)
     {
         if (Prepare(life) is not { } name) return;
         foreach ((int index, string step) in Steps.Index())
@@ -46,21 +49,25 @@ internal static partial class KeyMoves
             string change = $"add {name}={name}{(index % 2 == 0 ? ":" : "-unused:")}";
             KillAt(life, change, step);
             long killedMs = Ambient.UnixMs;
-            if (life.Dice.OneIn(2)) life.Dice.Of(life.Machines).Send(NodeSignal.Kill);
-            life.Operator.Mend();
+            using (life.Outages.Allow(Impact.Failover))
+            {
+                if (life.Dice.OneIn(2)) life.Dice.Of(life.Machines).Send(NodeSignal.Kill);
+                life.Operator.Mend();
+            }
+
             life.Operator.Achieve(life.Source, () => $"key-groups {life.Source.Any} {change} {Flag}");
             CompareSides(life, name);
-            if (!life.Episode.HasFaults) Restore(life, name, killedMs);
+            if (life.Has(Features.Backup) && !life.Episode.HasFaults) Restore(life, name, killedMs);
         }
     }
 
-    public static void PromoteInKeyMove(ClusterLife life)
+    public static void PromoteInKeyMove(HandRunLife life)
     {
         if (Prepare(life) is not { } name) return;
         (Side old, Side heir) = (life.Source, life.Standby);
-        life.Writer.Stop();
+        life.Writers.Stop();
         life.Insist(old.Balancer, "SET", "last", name);
-        HealthChecks.Eventually(life, () => life.Call(heir.Balancer, "GET", "last").Text == name ? null : "the standby does not follow");
+        DataChecks.Eventually(life, () => life.Call(heir.Balancer, "GET", "last").Text == name ? null : "the standby does not follow");
         KillAt(life, $"add {name}={name}:", life.Dice.Of(Steps));
         Ambient.Sleep(life.Dice.Between(1, 1000));
         Finish(life, life.Operator.Achieve(heir, () => $"promote {heir}"));
@@ -72,19 +79,20 @@ internal static partial class KeyMoves
     }
 
     // Returns the name of the group, whose keys exist now; null for a single shard, which moves none.
-    private static string? Prepare(ClusterLife life)
+    private static string? Prepare(HandRunLife life)
     {
         if (life.Settings.IsSingleShard) return null;
         life.Operator.Mend();
+        foreach (string prefix in (string[])["moved", "tagged", "other", "last"]) life.Ledger.Admit(prefix);
         string name = $"moved{life.Episode.Number}";
-        Send(life, life.Source.Balancer, Enumerable.Range(0, life.GroupKeys).Chunk(KeysPerCall)
+        Send(life, life.Source.Balancer, Enumerable.Range(0, life.Plan.GroupKeys).Chunk(KeysPerCall)
             .Select(some => "MSET " + string.Join(' ', some.Select(i => $"{name}:{i} {i}"))));
         Send(life, life.Source.Balancer, ["SELECT 1", $"SET tagged{{{name}:x}} v PXAT {Deadline}"]);
         Ambient.Sleep(1000);
         return name;
     }
 
-    private static void KillAt(ClusterLife life, string change, string step)
+    private static void KillAt(HandRunLife life, string change, string step)
     {
         ITool tool = life.World.StartTool(
             [.. life.Operator.Login("operator"), "--cluster", .. Advice.Split($"key-groups {life.Source.Any} {change} {Flag}")], "yes\n");
@@ -96,37 +104,36 @@ internal static partial class KeyMoves
         ClusterLife.Require(HasBegun(), Rule.NoDeadEnd, $"the move ends before the step {step}\n{tool.Output}");
     }
 
-    private static void Restore(ClusterLife life, string name, long untilMs)
+    private static void Restore(HandRunLife life, string name, long untilMs)
     {
-        Machine machine = life.Rehearsal.Machines[0];
-        life.Insist(machine.Endpoint, "FLUSHALL");
-        life.Insist(machine.Endpoint, "FUNCTION", "FLUSH");
+        Machine machine = BackupChecks.EmptyNode(life);
         Finish(life, life.Operator.Achieve(life.Rehearsal, () => $"restore {machine} {life.Backup.Folder} --cluster-until {untilMs}"));
         Compare(life, new Endpoint(machine.Host, Machine.PrimaryPort), name);
     }
 
     /// <summary>Runs the command for an open move, if another command has printed one.</summary>
-    public static void Finish(ClusterLife life, Result result)
+    public static void Finish(HandRunLife life, Result result)
     {
         if (Finishing().Match(result.Output) is not { Success: true, Value: var command }) return;
         Result finished = life.Operator.Type(command);
         ClusterLife.Require(finished.IsOk, Rule.NoDeadEnd, $"{command} fails: {finished.Error}");
     }
 
-    private static string CopiedSlots(ClusterLife life) => string.Join(' ', life.Standby.Machines
+    private static string CopiedSlots(HandRunLife life) => string.Join(' ', life.Standby.Machines
         .Select(machine => InfoText.Field(life.Insist(machine.Endpoint, "INFO", "standby").Text, "standby_total_copied_slots")));
 
-    private static void CompareSides(ClusterLife life, string name)
+    private static void CompareSides(HandRunLife life, string name)
     {
         string SlotAt(Side side) => life.Insist(side.Machines[0].Endpoint, "CLUSTER", "KEYSLOT", $"{name}:0").Text;
         Compare(life, life.Source.Balancer, name);
-        HealthChecks.Eventually(life, () => SlotAt(life.Source) == SlotAt(life.Standby) ? null : "the standby has other key groups");
+        if (!life.Has(Features.Standby)) return;
+        DataChecks.Eventually(life, () => SlotAt(life.Source) == SlotAt(life.Standby) ? null : "the standby has other key groups");
         Compare(life, life.Standby.Balancer, name);
     }
 
-    private static void Compare(ClusterLife life, Endpoint endpoint, string name) => HealthChecks.Eventually(life, () =>
+    private static void Compare(HandRunLife life, Endpoint endpoint, string name) => DataChecks.Eventually(life, () =>
     {
-        IEnumerable<int> all = Enumerable.Range(0, life.GroupKeys);
+        IEnumerable<int> all = Enumerable.Range(0, life.Plan.GroupKeys);
         List<string> found =
         [
             .. Send(life, endpoint, all.Chunk(KeysPerCall).Select(some => "MGET " + string.Join(' ', some.Select(i => $"{name}:{i}")))),
@@ -136,14 +143,14 @@ internal static partial class KeyMoves
             : $"{endpoint} lacks moved keys, or has parked ones: {string.Join(' ', found.TakeLast(20))}";
     });
 
-    private static List<string> Send(ClusterLife life, Endpoint endpoint, IEnumerable<string> commands)
+    private static List<string> Send(HandRunLife life, Endpoint endpoint, IEnumerable<string> commands)
     {
-        using var caller = new Caller(life.World, "operator");
+        using var caller = new Caller(life, Role.Operator);
         List<string> words = [];
         foreach (string[][] batch in commands.Select(static command => command.Split(' ')).Chunk(5))
         {
             Reply replies = Reply.Null();
-            HealthChecks.Eventually(life, () => (replies = caller.Pipeline(endpoint, batch)).IsError ? replies.Text : null);
+            DataChecks.Eventually(life, () => (replies = caller.Pipeline(endpoint, batch)).IsError ? replies.Text : null);
             words.AddRange(Caller.Words(replies));
         }
 

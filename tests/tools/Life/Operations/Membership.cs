@@ -11,18 +11,18 @@ internal static class Membership
     private const int MostMachines = 6;
 
     /// <summary>The arguments of <c>create</c>, <c>scale</c> and <c>shrink</c>.</summary>
-    public static string Shape(ClusterLife life, Machine[] machines) =>
+    public static string Shape(HandRunLife life, Machine[] machines) =>
         $"{string.Join(' ', machines.Select(static machine => machine.Endpoint))} "
         + $"--cluster-replicas {(life.Settings.IsSingleShard ? machines.Length - 1 : 1)}";
 
-    public static void Resize(ClusterLife life)
+    public static void Resize(HandRunLife life)
     {
         Side side = life.AnySide;
         (int least, int most) = life.Settings.IsSingleShard ? (3, 4) : (4, MostMachines);
         ResizeTo(life, side, side.Machines.Length > least ? least : most);
     }
 
-    public static void AddShard(ClusterLife life)
+    public static void AddShard(HandRunLife life)
     {
         Side side = life.AnySide;
         if (life.Settings.IsSingleShard || side.Machines.Length > MostMachines) return;
@@ -34,7 +34,7 @@ internal static class Membership
         Goal(life, "the new shard has no slots", () => side.MachinesOf(side.Primaries()).Intersect(added).Any());
     }
 
-    public static void Reshard(ClusterLife life)
+    public static void Reshard(HandRunLife life)
     {
         Side side = life.AnySide;
         if (life.Settings.IsSingleShard) return;
@@ -43,20 +43,23 @@ internal static class Membership
             $"reshard {side.Any} --cluster-from all --cluster-to {side.Primaries()[shard].Id} --cluster-slots {slots} --cluster-yes");
     }
 
-    public static void Rebalance(ClusterLife life)
+    public static void Rebalance(HandRunLife life)
     {
         (Side side, string measure) = (life.AnySide, life.Dice.Of("slots", "keys", "memory"));
         if (!life.Settings.IsSingleShard) life.Operator.Achieve(side, () => $"rebalance {side.Any} --cluster-by {measure}");
     }
 
     /// <summary>A machine loses its files. The manual has three ways to replace its node.</summary>
-    public static void ReplaceMachine(ClusterLife life)
+    public static void ReplaceMachine(HandRunLife life)
     {
         Side side = life.AnySide;
         Machine lost = life.Dice.Of(side.Machines);
         string id = life.Insist(lost.Endpoint, "CLUSTER", "MYID").Text;
         // It may be the only member in sync, and the only one with some history.
-        if (life.Episode.HasFaults) life.Episode.Note(Events.CopiesLost | Events.HistoryEnded);
+        Shard shard = side.Shards().First(each => each.Machines.Contains(lost));
+        if (life.Hazards.IsStruck(shard)) life.Hazards.Endanger(shard, Ambient.UnixMs);
+        if (life.Episode.HasFaults) life.Episode.Note(Events.HistoryEnded);
+        life.Outages.Allow(Impact.Failover, side);
         Lose(life, lost);
         Ambient.Sleep(life.Dice.Between(2000, 15_000));
         switch (life.Dice.Below(3))
@@ -80,12 +83,16 @@ internal static class Membership
         Goal(life, "the lost node is still a member", () => side.Members().All(member => member.Id != id));
     }
 
-    public static void LoseShard(ClusterLife life)
+    public static void LoseShard(HandRunLife life)
     {
         Side side = life.AnySide;
         if (life.Settings.IsSingleShard) return;
-        life.Episode.Note(Events.CopiesLost);
-        Lose(life, side.DrawShard(life.Dice));
+        Shard shard = life.Dice.Of(side.Shards());
+
+        // The writers create the keys of this episode again, so the restore of the missing keys leaves them out.
+        life.Hazards.Endanger(shard, life.Episode.BeganMs);
+        life.Outages.Allow(Impact.Outage, side);
+        Lose(life, shard.Machines);
         Ambient.Sleep(life.Dice.Between(5000, 15_000));
         if (life.Dice.OneIn(3)) life.Operator.Type($"add-node {side.Spare()} {side.Any}");
 
@@ -95,18 +102,18 @@ internal static class Membership
         runs.Add(life.Operator.Achieve(side, () => $"recover {side.Any}", runs.Add));
         Ambient.Sleep(life.Dice.Between(100, 10_000));
         life.Operator.Follow(side, string.Concat(runs.Select(static run => run.Output)));
-        HealthChecks.StandbyRefusesWrites(life);
+        if (life.Has(Features.Standby)) DataChecks.RefusesWrites(life, life.Standby);
         ResizeTo(life, side, Math.Max(4, side.Machines.Length));
     }
 
-    public static void Lose(ClusterLife life, params Machine[] machines)
+    public static void Lose(HandRunLife life, params Machine[] machines)
     {
         life.Episode.AccidentMs = Ambient.UnixMs;
         life.Tell($"Lost: {string.Join(", ", machines.Select(static machine => machine.Host))}");
         foreach (Machine machine in machines) machine.Disable();
     }
 
-    private static void ResizeTo(ClusterLife life, Side side, int count)
+    private static void ResizeTo(HandRunLife life, Side side, int count)
     {
         Machine[] leaving = [.. side.Machines.OrderBy(_ => life.Dice.Below(100)).Skip(count)];
         side.Outsiders = [.. side.Outsiders, .. leaving];
@@ -125,9 +132,9 @@ internal static class Membership
     }
 
     // The node that is asked may learn of the result a little later.
-    private static void Goal(ClusterLife life, string failure, Func<bool> holds)
+    private static void Goal(HandRunLife life, string failure, Func<bool> holds)
     {
         life.Episode.AwaitFaults();
-        ClusterLife.Eventually(Rule.NoFalseOk, HealthChecks.GraceMs, () => holds() ? null : failure);
+        ClusterLife.Eventually(Rule.NoFalseOk, DataChecks.GraceMs, () => holds() ? null : failure);
     }
 }

@@ -8,7 +8,7 @@ namespace Hexad.Life;
 /// <summary>Backups, and the accidents that need them.</summary>
 internal static class Restores
 {
-    public static void OrdinaryBackup(ClusterLife life)
+    public static void OrdinaryBackup(HandRunLife life)
     {
         string folder = Directory.CreateDirectory($"{life.World.Folder}/dumps").FullName;
         Write[] before = [.. life.Ledger.Writes.Where(static write => write.IsOwed)];
@@ -19,9 +19,8 @@ internal static class Restores
         ClusterLife.Require(fault is null, Rule.NoFalseOk, $"a restore of an ordinary backup {fault}");
     }
 
-    public static void PruneAndCheck(ClusterLife life)
+    public static void PruneAndCheck(HandRunLife life)
     {
-        if (!life.Operator.Knows("backup-prune")) return;
         string rehearsal = $"backup-check {life.Backup.Folder} --cluster-rehearse";
         if (life.Operator.Type(rehearsal) is { IsOk: false } first && !first.Error.Contains("needs a span with two snapshots"))
             life.Operator.Achieve(life.Source, () => rehearsal);
@@ -30,21 +29,21 @@ internal static class Restores
     }
 
     /// <summary>Someone deletes a key of an earlier episode.</summary>
-    public static void UndoDeletion(ClusterLife life)
+    public static void UndoDeletion(HandRunLife life)
     {
-        Key key = life.Dice.Of<Key>([.. life.Ledger.Keys.Where(key => key.Episode < life.Episode.Number)]);
+        Key key = life.Dice.Of<Key>([.. life.Ledger.Keys.Where(key => key.Generation < life.Writers.Generation)]);
         long beforeMs = BeginAccident(life);
-        using var caller = new Caller(life.World, "app");
+        using var caller = new Caller(life, Role.Application);
         life.Tell($"DEL {key.Name}: {caller.Pipeline(life.Source.Balancer, [["SELECT", $"{key.Database}"], ["DEL", key.Name]]).Text}");
-        life.Writer.Resume();
+        life.Writers.Resume();
         Ambient.Sleep(life.Dice.Between(500, 3000));
-        string options = life.Dice.Of($"--cluster-pattern *:{key.Episode}:? --cluster-json", "--cluster-only-missing");
+        string options = life.Dice.Of($"--cluster-pattern *:{key.Generation}:? --cluster-json", "--cluster-only-missing");
         Result result = Restore(life, $"--cluster-until {beforeMs} {options}");
         life.Check(() => ClusterLife.Require(!options.Contains("pattern") || result.Output.Contains("\"differing\":0"), Rule.NoFalseOk,
             $"a restore calls keys different that nobody has touched\n{result.Output}"));
     }
 
-    public static void UndoFlush(ClusterLife life)
+    public static void UndoFlush(HandRunLife life)
     {
         long beforeMs = BeginAccident(life);
         life.Operator.Insist(life.Source, "FLUSHALL");
@@ -53,14 +52,18 @@ internal static class Restores
     }
 
     /// <summary>All machines of the source lose their files, and a new cluster gets their addresses. The services run on.</summary>
-    public static void LoseCluster(ClusterLife life)
+    public static void LoseCluster(HandRunLife life)
     {
         Machine[] machines = life.Source.Machines;
         life.Episode.AwaitFaults();
         life.Episode.Note(Events.CopiesLost | Events.HistoryEnded);
+        life.Outages.Allow(Impact.Outage);
+
+        // After a fault, the backup may not have caught up yet.
+        long savedMs = life.Episode.HasFaults ? life.Episode.BeganMs : Ambient.UnixMs - BackupChecks.LagMs;
         Membership.Lose(life, machines);
-        life.Writer.Stop();
-        life.Ledger.GiveUp(life.Episode);
+        life.Writers.Stop();
+        life.ForgiveLoss(savedMs);
         Ambient.Sleep(3000);
         machines = life.Settings.IsSingleShard ? machines : machines[..4];
         life.Source.Install(machines);
@@ -71,10 +74,11 @@ internal static class Restores
     }
 
     /// <summary>A bit flips in the backup. A restore gives the right data or says why not, and can do without one snapshot.</summary>
-    public static void RestoreDamagedBackup(ClusterLife life)
+    public static void RestoreDamagedBackup(HandRunLife life)
     {
         life.Operator.Mend();
         HealthChecks.Run(life);
+        BackupChecks.Run(life);
         life.Backup.Stop(isKill: false);
         string[] files = [.. Directory.GetFiles(life.Backup.Folder, "*", SearchOption.AllDirectories)
             .Where(static path => new FileInfo(path).Length > 0).Order(StringComparer.Ordinal)];
@@ -95,21 +99,22 @@ internal static class Restores
     }
 
     // Returns a time that has all writes so far, and not the accident.
-    private static long BeginAccident(ClusterLife life)
+    private static long BeginAccident(HandRunLife life)
     {
         // A gap in the history, or a shard that has stopped, would be another accident.
         if (life.Episode.MayEndHistory)
         {
             life.Operator.Mend();
             HealthChecks.Run(life);
+            BackupChecks.Run(life);
         }
 
-        life.Writer.Stop();
+        life.Writers.Stop();
         life.Episode.Note(Events.KeysDeleted);
         Ambient.Sleep(2 * (int)life.Ledger.ClockErrorMs);
         return life.Episode.AccidentMs = Ambient.UnixMs - life.Ledger.ClockErrorMs;
     }
 
-    private static Result Restore(ClusterLife life, string options) =>
+    private static Result Restore(HandRunLife life, string options) =>
         life.Operator.Achieve(life.Source, () => $"restore {life.Source.Any} {life.Backup.Folder} {options}");
 }

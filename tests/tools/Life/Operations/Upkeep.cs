@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Hexad.Client;
 
@@ -6,19 +7,18 @@ namespace Hexad.Life;
 /// <summary>Everyday operations.</summary>
 internal static class Upkeep
 {
-    public static string[] LibraryLoad(string name, int version) =>
-        ["FUNCTION", "LOAD", "REPLACE", $"#!lua name={name}\nredis.register_function('{name}', function() return {version} end)"];
-
-    public static void Failover(ClusterLife life)
+    public static void Failover(HandRunLife life)
     {
         Side side = life.AnySide;
         Machine replica = life.Dice.Of(side.MachinesOf(side.Members().Where(static member => !member.HasSlots)));
+        life.Outages.Allow(Impact.Failover, side);
         life.Tell($"CLUSTER FAILOVER at {replica}: {life.Call(replica.Endpoint, "CLUSTER", "FAILOVER").Text}");
     }
 
-    public static void RollingRestart(ClusterLife life)
+    public static void RollingRestart(HandRunLife life)
     {
         Side side = life.AnySide;
+        life.Outages.Allow(Impact.Failover, side);
         foreach (Machine machine in side.Machines)
         {
             life.Tell($"Restart of {machine}");
@@ -35,34 +35,39 @@ internal static class Upkeep
     }
 
     /// <summary>One machine is down or hangs for long. The application and the backup go on without it.</summary>
-    public static void RepairMachine(ClusterLife life)
+    public static void RepairMachine(HandRunLife life)
     {
         life.Episode.AwaitFaults();
         life.Operator.Mend();
         (Machine machine, NodeSignal signal) = (life.Dice.Of(life.Source.Machines), life.Dice.Of(NodeSignal.Pause, NodeSignal.Kill));
         life.Tell($"{signal} of {machine}, for long");
+        life.Outages.Allow(Impact.Failover);
         machine.Send(signal);
         if (life.Dice.OneIn(2)) life.Backup.Stop(isKill: true);
         life.Backup.Start();
-        Ambient.Sleep(4000);
-        ClusterLife.Eventually(Rule.NoFalseOk, HealthChecks.GraceMs,
-            () => life.Writer.WriteLast(5) is { } error ? $"without one node, the source refuses writes: {error}" : null);
-        life.Check(() => ClusterLife.Eventually(Rule.NoDeadEnd, HealthChecks.GraceMs,
-            () => BackupChecks.FaultOfLatest(life) is { } fault ? $"after the {signal} of one node, {fault}" : null));
+        Ambient.Sleep(life.FailoverMs + 1000);
+        ClusterLife.Eventually(Rule.NoFalseOk, DataChecks.GraceMs,
+            () => life.Writers.WriteLast(5) is { } error ? $"without one node, the source refuses writes: {error}" : null);
+        if (life.Has(Features.Backup))
+        {
+            life.Check(() => ClusterLife.Eventually(Rule.NoDeadEnd, DataChecks.GraceMs,
+                () => BackupChecks.FaultOfLatest(life) is { } fault ? $"after the {signal} of one node, {fault}" : null));
+        }
+
         machine.Send(NodeSignal.Resume);
     }
 
-    public static void ChangeLimits(ClusterLife life)
+    public static void ChangeLimits(HandRunLife life)
     {
         int days = 2 + life.Dice.Below(30);
         life.Operator.Achieve(life.Source, () => $"changes {life.Source.Any} on --cluster-max-age {days}d --cluster-max-size {days}gb");
         life.Operator.Mend();
-        HealthChecks.Eventually(life,
+        DataChecks.Eventually(life,
             () => life.Source.Info("changes", "changes_max_age_ms") == $"{days * 86_400_000L}" ? null : "the log has its old limits");
     }
 
     /// <summary>While the log is off, as version 0.5.0 needed it.</summary>
-    public static void AddKeyGroup(ClusterLife life)
+    public static void AddKeyGroup(HandRunLife life)
     {
         (Side side, string name) = (life.Source, $"group{life.Episode.Number}");
         life.Episode.Note(Events.HistoryEnded);
@@ -73,14 +78,14 @@ internal static class Upkeep
     }
 
     /// <summary>With shared settings, a user is deleted while a node is down.</summary>
-    public static void RevokeUser(ClusterLife life)
+    public static void RevokeUser(HandRunLife life)
     {
         Side side = life.AnySide;
-        if (!life.Operator.Knows("shared-settings")) return;
         life.Operator.Achieve(side, () => $"shared-settings {side.Any} on");
         life.Operator.Insist(side, "ACL", "SETUSER", "guest", "on", ">guest", "+ping");
         Machine absent = life.Dice.Of(side.Machines);
         life.Tell($"{absent} is stopped");
+        life.Outages.Allow(Impact.Failover, side);
         absent.Send(NodeSignal.Terminate);
         Ambient.Sleep(1000);
         life.Operator.Insist(side, "ACL", "DELUSER", "guest");
@@ -90,14 +95,14 @@ internal static class Upkeep
     }
 
     /// <summary>The backup is asked for settings that it may not read, and that are not shared. This expects no faults.</summary>
-    public static void BackUpSettings(ClusterLife life)
+    public static void BackUpSettings(HandRunLife life)
     {
         Side side = life.Source;
         bool IsReported() => life.Operator.Type($"doctor {side.Any}").Output.Contains("cannot save the users");
         life.Operator.Achieve(side, () => $"shared-settings {side.Any} off");
         life.Backup.BeginAnew(" --cluster-with-settings");
         ClusterLife.Eventually(Rule.NoFalseOk, 30_000, () => IsReported() ? null : "doctor overlooks a backup without its settings");
-        foreach (Side each in (Side[])[side, life.Standby])
+        foreach (Side each in life.Sides)
             life.Operator.Insist(each, "ACL", "SETUSER", "backup", "+cluster|settings", "+acl|list");
         ClusterLife.Eventually(Rule.NoDeadEnd, 30_000, () =>
             life.Backup.Output.Contains("--user ADMIN --pass PASSWORD --cluster shared-settings") ? null : life.Backup.Output);
@@ -106,39 +111,39 @@ internal static class Upkeep
     }
 
     /// <summary>For all shards, or for one.</summary>
-    public static void LoadLibrary(ClusterLife life)
+    public static void LoadLibrary(HandRunLife life)
     {
         life.Operator.Mend();
-        if (life.Dice.OneIn(2)) life.Insist(life.Source.Balancer, LibraryLoad(Contents.Library, life.Episode.Number));
-        else life.Insist(() => life.Dice.Of(life.Source.Machines).Endpoint, LibraryLoad($"local{life.Episode.Number}", 0));
+        if (life.Dice.OneIn(2)) life.Insist(life.Source.Balancer, Contents.LibraryLoad(Contents.Library, life.Episode.Number));
+        else life.Insist(() => life.Dice.Of(life.Source.Machines).Endpoint, Contents.LibraryLoad($"local{life.Episode.Number}", 0));
     }
 
     /// <summary>Wrong commands, dry runs, and questions that get a no. The checks of the episode find whatever they destroy.</summary>
-    public static void Mistype(ClusterLife life)
+    public static void Mistype(HandRunLife life)
     {
         (Side source, Side standby, string folder) = (life.Source, life.Standby, life.Backup.Folder);
-        (string Command, string Answer)[] mistakes =
+        (Features Needs, string Command, string Answer)[] mistakes =
         [
-            ($"standby {source} {standby}", "yes"),
-            ($"standby {source} {standby} --cluster-replace", "yes"),
-            ($"standby {source} {source} --cluster-replace", "yes"),
-            ($"standby {standby} {source.Machines[0].Host}:1 --cluster-replace --cluster-patience 3", "yes"),
-            ($"create {Membership.Shape(life, life.Machines)}", "yes"),
-            ($"add-node {life.Dice.Of(standby.Machines)} {source.Any}", "yes"),
-            ($"restore {source.Any} {folder} --cluster-until 1000000000 --cluster-replace", "yes"),
-            ($"restore {standby.Any} {folder} --cluster-until latest --cluster-replace", "yes"),
-            ($"restore {source.Any} {folder} --cluster-until latest", "yes"),
-            ($"backup {source.Any} {folder}", "yes"),
-            ($"changes {source.Any} off", "no"),
-            ($"promote {standby}", "no"),
-            ($"switch {source} {standby}", "no"),
-            ($"recover {source.Any}", "no"),
-            ($"restore {source.Any} {folder} --cluster-until latest --cluster-replace --cluster-dry-run", "yes"),
-            ($"shrink {Membership.Shape(life, [.. source.Machines.Take(4)])} --cluster-dry-run", "yes"),
+            (Features.Standby, $"standby {source} {standby}", "yes"),
+            (Features.Standby, $"standby {source} {standby} --cluster-replace", "yes"),
+            (Features.None, $"standby {source} {source} --cluster-replace", "yes"),
+            (Features.Standby, $"standby {standby} {source.Machines[0].Host}:1 --cluster-replace --cluster-patience 3", "yes"),
+            (Features.Standby, $"create {Membership.Shape(life, life.Machines)}", "yes"),
+            (Features.Standby, $"add-node {life.Dice.Of(life.Sides[^1].Machines)} {source.Any}", "yes"),
+            (Features.Backup, $"restore {source.Any} {folder} --cluster-until 1000000000 --cluster-replace", "yes"),
+            (Features.All, $"restore {standby.Any} {folder} --cluster-until latest --cluster-replace", "yes"),
+            (Features.Backup, $"restore {source.Any} {folder} --cluster-until latest", "yes"),
+            (Features.Backup, $"backup {source.Any} {folder}", "yes"),
+            (Features.None, $"changes {source.Any} off", "no"),
+            (Features.Standby, $"promote {standby}", "no"),
+            (Features.Standby, $"switch {source} {standby}", "no"),
+            (Features.None, $"recover {source.Any}", "no"),
+            (Features.Backup, $"restore {source.Any} {folder} --cluster-until latest --cluster-replace --cluster-dry-run", "yes"),
+            (Features.None, $"shrink {Membership.Shape(life, [.. source.Machines.Take(4)])} --cluster-dry-run", "yes"),
         ];
         for (int left = 3; left > 0; left--)
         {
-            (string command, string answer) = life.Dice.Of(mistakes);
+            (_, string command, string answer) = life.Dice.Of(Array.FindAll(mistakes, mistake => life.Has(mistake.Needs)));
             Result result = life.Operator.Type(command, answer);
             ClusterLife.Require(!result.IsOk || answer == "no" || command.EndsWith("dry-run"), Rule.NoFalseOk, $"{command} succeeds");
         }

@@ -1,0 +1,30 @@
+using System;
+
+namespace Hexad.Life;
+
+/// <summary>A subclass of <see cref="ClusterLife"/>, and the tables from which its episodes are drawn.</summary>
+/// <param name="Events">What it counts besides <see cref="LifeEvent"/>. A long run has to reach each.</param>
+internal sealed record LifeKind(
+    string Name, Operation[] Operations, Fault[] Faults, Enum[] Events, Func<IWorld, LifePlan, Story, ClusterLife> Create)
+{
+    public static readonly LifeKind ByHand = new("hand-run", HandRunOperations.All, Life.Faults.All, [.. Enum.GetValues<HandRunEvent>()],
+        static (world, plan, story) => new HandRunLife(world, plan, story));
+
+    /// <summary>The life of three seeds in four, of <c>--managed</c>, and of <c>--plant</c>.</summary>
+    public static readonly LifeKind Managed = ByHand;
+}
+
+/// <summary>What lives of each kind count.</summary>
+internal enum LifeEvent
+{
+    WriteAcknowledged,
+    WriteRefused,
+    WriteInDoubt,
+
+    /// <summary>A write whose client got no result has taken effect.</summary>
+    WriteInDoubtFound,
+    Pipeline,
+    LossForgiven,
+    ChangesLost,
+    StandbyCompared,
+}

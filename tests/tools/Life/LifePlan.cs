@@ -1,0 +1,55 @@
+using System;
+using System.Linq;
+
+namespace Hexad.Life;
+
+/// <summary>The costly parts that only some lives have.</summary>
+[Flags]
+internal enum Features
+{
+    None = 0,
+    Standby = 1,
+    Backup = 2,
+    All = Standby | Backup,
+}
+
+/// <summary>A fault that is put into Hexad, to show that lives find it.</summary>
+internal enum Plant
+{
+    None,
+    UnfencedManager,
+    UnsyncedSecret,
+    RestoreWithoutExpirations,
+}
+
+/// <summary>A life as data. Each episode and fault has its own seed, so it makes the same choices when others are left out.</summary>
+internal sealed record LifePlan(ulong Seed, LifeKind Kind, Features Features, ulong CreationSeed, PlannedEpisode[] Episodes)
+{
+    public Plant Plant { get; init; }
+
+    /// <summary>Whether the backup is restored after each episode, and not only after the last.</summary>
+    public bool IsThorough { get; init; }
+
+    /// <summary>The size of a key group that is moved.</summary>
+    public int GroupKeys { get; init; }
+
+    /// <summary>Its episodes and faults, such as <c>3</c> for an episode and <c>3.1</c> for the first fault in it.</summary>
+    public string[] Parts =>
+        [.. Episodes.SelectMany(static episode => episode.Faults.Select(static fault => fault.Part).Prepend(episode.Part))];
+
+    /// <summary>Keeps some of the <see cref="Parts"/>. The faults of an episode go with it.</summary>
+    public LifePlan Only(Func<string, bool> isKept) => this with
+    {
+        Episodes = [.. Episodes.Where(episode => isKept(episode.Part))
+            .Select(episode => episode with { Faults = Array.FindAll(episode.Faults, fault => isKept(fault.Part)) })],
+    };
+}
+
+internal sealed record PlannedEpisode(int Number, ulong Seed, Operation Operation, PlannedFault[] Faults)
+{
+    public string Part => $"{Number}";
+
+    public override string ToString() => string.Join(" + ", [Operation.Name, .. Faults.Select(static each => each.Fault.Name)]);
+}
+
+internal sealed record PlannedFault(string Part, ulong Seed, Fault Fault);
