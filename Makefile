@@ -17,7 +17,8 @@
 # make fuzz       fuzzes the parsers; TARGET=name SECONDS=n selects one and sets the duration
 # make sim        runs random schedules of the simulator; SCHEDULES=n sets their number, SEED=n repeats one
 # make chaos      counts the writes that real clusters of Hexad and Redis lose in faults; CHAOS="--help" lists the options
-# make life       operates real clusters with everything on, through faults; LIFE="--help" lists the options
+# make life       operates real or simulated clusters through faults; LIFE="--help" lists the options
+# make soak       plays simulated lives for MINUTES=60, and records the result; TRIALS="lives schedules" shares the time
 
 PREFIX ?= /usr/local
 INSTRUCTION_SET ?=
@@ -29,13 +30,15 @@ CHAOS ?=
 CASE ?=
 RELEASE ?=
 SECONDS ?= 60
+MINUTES ?= 60
+TRIALS ?= lives
 
 export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT = 1
 export DOTNET_CLI_TELEMETRY_OPTOUT = 1
 export DOTNET_NOLOGO = 1
 export INSTRUCTION_SET
 
-.PHONY: all install packages dist demo test test-rest test-all test-kubernetes test-arm64 test-packages lint format bench sim chaos life fuzz clean
+.PHONY: all install packages dist demo test test-rest test-all test-kubernetes test-arm64 test-packages lint format bench sim chaos life soak fuzz clean
 
 all:
 	@scripts/build
@@ -107,6 +110,10 @@ chaos:
 life:
 	@scripts/prepare build test
 	@scripts/life $(LIFE)
+
+soak:
+	@scripts/prepare build
+	@SEED="$(SEED)" scripts/soak "$(MINUTES)" $(TRIALS)
 
 fuzz:
 	@scripts/prepare build

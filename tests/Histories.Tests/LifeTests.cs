@@ -9,12 +9,14 @@ public sealed class LifeTests
 {
     private static readonly string Life = SourceTree.PathTo("tests/tools/Life/bin/Release/net10.0/Hexad.Life");
 
-    [Fact, Trait("length", "long")]
-    public void A_simulated_life_breaks_no_rule_and_repeats_from_its_seed() => AssertClean("--simulated", "--twice");
-
-    [Fact, Trait("length", "long")]
-    public void Doctor_reports_a_backup_until_it_can_save_the_settings() =>
-        AssertClean("--simulated", "--operations", "BackUpSettings", "--faults", "none");
+    [Theory, Trait("length", "long")]
+    [InlineData("by-hand")]
+    [InlineData("managed")]
+    public void The_named_lives_end_as_their_table_says(string kind)
+    {
+        Finished run = Run(["regressions", kind]);
+        Assert.True(run.Code == 0 && run.Output.Contains(": passed"), run.ToString());
+    }
 
     [Fact, Trait("length", "long")]
     public void A_life_of_real_processes_breaks_no_rule()
@@ -25,13 +27,16 @@ public sealed class LifeTests
                 + "iptables -t nat -A OUTPUT -d 10.0.0.1 -j DNAT --to 10.0.0.2",
         ]);
         Assert.SkipUnless(probe.Code == 0, "A network namespace with a firewall cannot be made here: " + probe.Error.Trim());
-        AssertClean("--operations", "Switch", "--faults", "none");
+        AssertClean("--operations", "Switch", "--with", "All", "--faults", "none");
     }
 
     [Theory]
     [InlineData("--lives needs a number", "--lives", "many")]
     [InlineData("--seed needs a value", "--seed")]
     [InlineData("Flood is none of Crash", "--faults", "Flood")]
+    [InlineData("Weed is none of", "--plant", "Weed")]
+    [InlineData("nothing is none of", "regressions", "nothing")]
+    [InlineData("the simulator knows no", "sim", "--lives")]
     public void A_wrong_command_line_is_explained(string expected, params string[] arguments)
     {
         Finished run = Run(arguments);
@@ -46,5 +51,5 @@ public sealed class LifeTests
     }
 
     private static Finished Run(string[] arguments) => Shell.Run("env",
-        [$"{SourceTree.BinaryVariable}={SourceTree.Hexad}", Life, .. arguments], limitMs: 600_000);
+        [$"{SourceTree.BinaryVariable}={SourceTree.Hexad}", Life, .. arguments], limitMs: 900_000);
 }

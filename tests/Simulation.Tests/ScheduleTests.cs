@@ -122,9 +122,9 @@ public sealed class ScheduleTests
     {
         Coverage coverage = new Schedule(Scenario.Of(new ClusterPlan(), [FaultKind.KillProcess])).Run().Coverage;
         Assert.Equal(1, coverage[FaultKind.KillProcess]);
-        Assert.Null(Campaign.WhyIncomplete(999, coverage));
-        Assert.Contains("KillPrimary", Campaign.WhyIncomplete(1_000, coverage));
-        Assert.DoesNotContain("KillProcess", Campaign.WhyIncomplete(1_000, coverage));
+        Assert.Null(ScheduleCampaign.WhyIncomplete(999, coverage));
+        Assert.Contains("KillPrimary", ScheduleCampaign.WhyIncomplete(1_000, coverage));
+        Assert.DoesNotContain("KillProcess", ScheduleCampaign.WhyIncomplete(1_000, coverage));
     }
 
     [Theory]
@@ -138,7 +138,7 @@ public sealed class ScheduleTests
     private static (int ExitCode, string Output) Run(params string[] arguments)
     {
         using var output = new StringWriter();
-        return (new Campaign(new Choices(arguments), output).Play(), output.ToString());
+        return (new ScheduleCampaign(new Choices(arguments), output).Play(), output.ToString());
     }
 
     private static void AssertClean(Scenario scenario, string arguments)

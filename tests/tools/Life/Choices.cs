@@ -9,6 +9,8 @@ internal sealed class Choices
 {
     public const string Usage = """
         usage: life [OPTION...]
+               life regressions [by-hand | managed | NAME] [OPTION...]   plays the named lives of CI
+               life sim ARGUMENT...                                      plays schedules, for scripts/sim
           --simulated       in the simulator; otherwise on real processes of the program in HEXAD_BINARY, with TLS
           --seed N          of the first life (default: a random one)
           --lives N         how many (default: 1)

@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
@@ -7,20 +6,22 @@ using System.Threading;
 
 namespace Hexad.Life;
 
-/// <summary>Plays the lives of consecutive seeds. It ends with 0 if they break no rule, apart from <see cref="KnownFaults"/>.</summary>
+/// <summary>Plays lives or schedules. It ends with 0 if they break no rule, apart from each <see cref="KnownFault"/>.</summary>
 internal static class Program
 {
     private const string Inside = "--inside";
     private const int Broken = 1, NotRun = 2;
 
-    private static string? Binary =>
+    public static string? Binary =>
         Environment.GetEnvironmentVariable("HEXAD_BINARY") is { Length: > 0 } path ? Path.GetFullPath(path) : null;
 
     private static int Main(string[] arguments)
     {
+        if (arguments is ["sim", .. var ofSchedules]) return Simulator.Program.Main(ofSchedules);
         Choices choices;
         try
         {
+            if (arguments is ["regressions", .. var rest]) return PlayRegressions(rest.FirstOrDefault(), [.. rest.Skip(1)]);
             choices = new Choices([.. arguments.Where(static word => word != Inside)]);
             if (!choices.IsSimulated && !File.Exists(Binary)) throw new FormatException("HEXAD_BINARY must name the program hexad.");
         }
@@ -60,42 +61,28 @@ internal static class Program
         return run.ExitCode;
     }
 
-    private static int Play(Choices choices)
+    private static int Play(Choices choices) => new LifeCampaign(choices, Console.Out).Play();
+
+    private static int PlayRegressions(string? name, string[] options)
     {
-        var clock = Stopwatch.StartNew();
-        (int lives, int failed, int episodes, long livedMs) = (0, 0, 0, 0);
-        for (ulong seed = choices.Seed; lives < choices.Lives && clock.Elapsed.TotalMinutes < choices.Minutes; seed++, lives++)
+        Regression[] chosen = name switch
         {
-            (Story story, string text) = Live(choices, seed);
-            if (choices.PlaysTwice && Live(choices, seed).Text != text) story.Report(new(Rule.NoCrash, "The second run differs."));
-            (episodes, livedMs) = (episodes + story.Episodes, livedMs + story.LastMs);
-            List<Violation> found = story.Violations;
-            Console.WriteLine($"seed {seed}: {story.Episodes} episodes in {story.LastMs / 1000} s");
-            if (found.Count == 0) continue;
-            failed++;
-            found.ForEach(violation => Console.WriteLine($"seed {seed}: {violation}"));
-            if (choices.Stories is { } folder) File.WriteAllText($"{Directory.CreateDirectory(folder).FullName}/{seed}.txt", text);
+            null => Regressions.All,
+            "by-hand" => Regressions.ByHand,
+            "managed" => Regressions.Managed,
+            _ => [Array.Find(Regressions.All, each => each.Name == name)
+                ?? throw new FormatException($"{name} is none of {string.Join(", ", Regressions.All.Select(static each => each.Name))}.")],
+        };
+        int failed = 0;
+        foreach (Regression regression in chosen)
+        {
+            var choices = new Choices(["--simulated", "--seed", "1", .. regression.Arguments.Split(' '), .. options]);
+            bool hasPassed = new LifeCampaign(choices, Console.Out, regression).Play() == 0;
+            Console.WriteLine($"{regression.Name}: {(hasPassed ? "passed" : "FAILED")}");
+            if (!hasPassed) failed++;
         }
 
-        Console.WriteLine($"{lives} lives from seed {choices.Seed} on, with {episodes} episodes in {livedMs / 1000} s: {failed} failed");
-        if (failed == 0) return 0;
-        return Broken;
-    }
-
-    private static (Story Story, string Text) Live(Choices choices, ulong seed)
-    {
-        var story = new Story(choices.IsVerbose ? Console.Out : null, new Costs(static () => default));
-        LifePlan plan = choices.PlanOf(seed);
-        using IWorld world = choices.IsSimulated ? new VirtualWorld(seed, choices.ShowsLog ? Console.Out : null) : new RealWorld(Binary!);
-        try
-        {
-            world.Run(() => plan.Kind.Create(world, plan, story).Live());
-        }
-        catch (Exception thrown)
-        {
-            story.Report(thrown as ViolationException ?? new(Rule.NoCrash, $"{thrown}"));
-        }
-
-        return (story, $"{story}".Replace(world.Folder, "."));
+        Console.WriteLine($"{chosen.Length} regressions, {failed} failed");
+        return failed == 0 ? 0 : Broken;
     }
 }

@@ -8,6 +8,9 @@ namespace Hexad.Life;
 /// <summary>A broken rule, and its episode, which is null for the creation.</summary>
 internal sealed record Violation(PlannedEpisode? Episode, Rule Rule, string Message)
 {
+    /// <summary>Two violations of the same kind have probably found the same bug.</summary>
+    public (Rule, Operation?) Kind => (Rule, Episode?.Operation);
+
     public override string ToString() => $"{(Episode is null ? "Create" : $"episode {Episode.Number}, {Episode}")}: {Message}";
 }
 

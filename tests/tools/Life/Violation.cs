@@ -20,6 +20,9 @@ internal enum Rule
     /// <summary>Writers wait or get errors only as far as a fault or an operation explains that.</summary>
     NoOutage,
     NoCrash,
+
+    /// <summary>In the simulator, a seed decides everything.</summary>
+    Repeatable,
 }
 
 /// <summary>A rule is broken. The first line of the message says how, and the others are evidence.</summary>

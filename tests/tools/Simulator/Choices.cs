@@ -28,6 +28,7 @@ public sealed class Choices
                 case "--bug": Bug = BugNamed(Next(arguments, ref i)); break;
                 case "--seed": Seed = Number<ulong>(Next(arguments, ref i)); break;
                 case "--schedules": Schedules = Number<int>(Next(arguments, ref i)); break;
+                case "--minutes": (Minutes, Schedules) = (Number<int>(Next(arguments, ref i)), int.MaxValue); break;
                 case "--jobs": Jobs = Number<int>(Next(arguments, ref i)); break;
                 case "--report": ReportEvery = Number<int>(Next(arguments, ref i)); break;
                 case "--variant": Variant = Number<int>(Next(arguments, ref i)); break;
@@ -59,6 +60,9 @@ public sealed class Choices
     public ulong Seed { get; } = 1;
 
     public int Schedules { get; } = 1;
+
+    /// <summary>For how long schedules begin.</summary>
+    public int Minutes { get; } = int.MaxValue;
 
     public int Jobs { get; } = 1;
 

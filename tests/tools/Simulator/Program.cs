@@ -4,9 +4,9 @@ using Hexad.Simulator.Scale;
 namespace Hexad.Simulator;
 
 /// <summary>
-/// The simulator as a program:
+/// The commands for schedules, which the program of <c>tests/tools/Life</c> runs after the word <c>sim</c>:
 ///
-///     run           [--seed N] [--schedules M] [--jobs J] [--report R] [--bug NAME] [--durable | --standby] [--no-shrink]
+///     run           [--seed N] [--schedules M | --minutes M] [--jobs J] [--report R] [--bug NAME] [--durable | --standby] [--no-shrink]
 ///     scenario NAME [--seed N] [--schedules M] [--bug NAME]
 ///     find-bug NAME [--seed N] [--schedules M] [--jobs J]
 ///     with any:     [--faults 1,4] [--variant V] [--load A,B] [--under A,B] [--verbose] [--log] [--key NAME] [--twice]
@@ -44,7 +44,7 @@ public static class Program
 
         if (choices.ScaleNodes is { } nodes)
             return new LargeCluster(nodes, choices.Seed, Console.Out) { Log = choices.Log ? Console.Out : null }.Play();
-        if (choices.TrafficShards is not { } shards) return new Campaign(choices, Console.Out).Play();
+        if (choices.TrafficShards is not { } shards) return new ScheduleCampaign(choices, Console.Out).Play();
         PortTraffic.Print(shards, choices.Seed, Console.Out);
         return 0;
     }
