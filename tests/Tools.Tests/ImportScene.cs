@@ -17,6 +17,8 @@ internal sealed class ImportScene(VirtualWorld world)
 
     public ITool Follower { get; private set; } = null!;
 
+    public VirtualWorld World => world;
+
     public string Folder => world.Folder;
 
     /// <summary>The one-server port of a node that responds.</summary>

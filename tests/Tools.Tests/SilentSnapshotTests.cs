@@ -1,4 +1,4 @@
-using System.IO;
+using Hexad.Client;
 using Xunit;
 using static Hexad.Tools.Tests.ImportScene;
 
@@ -15,7 +15,7 @@ public sealed class SilentSnapshotTests
     {
         Ask(scene.Cluster, "MSET {b}1 1 {b}2 2 {b}3 3 {b}4 4");
         Assert.All(scene.Nodes, static node => Assert.Equal("OK", Ask(node.Endpoint, "CONFIG SET rdb-key-save-delay 3000000")));
-        string backup = $"backup {scene.Nodes[0]} {Directory.CreateDirectory($"{scene.Folder}/backup").FullName}";
+        string backup = $"backup {scene.Nodes[0]} {Files.CreateFolder($"{scene.Folder}/backup")}";
         Finish(scene.Start(backup));
         Assert.Contains("has not been saved", Finish(scene.Start($"{backup} --cluster-timeout 6000"), exitCode: 1));
     }, isSingleShard ? 2 : 0, isSingleShard);

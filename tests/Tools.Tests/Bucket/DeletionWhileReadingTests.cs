@@ -18,7 +18,7 @@ public sealed class DeletionWhileReadingTests
     {
         var folder = new HistoryFolder(Path.Combine(scene.Folder, "backup"));
         ITool backup = scene.Start($"backup {scene.Nodes[0]} {folder.Root} --cluster-continuous --cluster-snapshot-every 2s");
-        scene.Until(() => File.Exists($"{folder.Root}/history.txt")
+        scene.Until(() => Files.Exists($"{folder.Root}/history.txt")
             && folder.ReadIndex().Spans is [{ Snapshots: [_, var second, ..] } span] && second.Stamp <= span.Last);
         backup.Kill();
         Assert.True(backup.WaitForExit(10_000));
@@ -42,7 +42,7 @@ public sealed class DeletionWhileReadingTests
         HistoryFolder Open(string downloads)
         {
             var chain = BackupChain.Find(objects, null, null, Assert.Fail);
-            return new(chain.Last.Address, new BucketFiles(chain, Directory.CreateDirectory($"{scene.Folder}/{downloads}").FullName));
+            return new(chain.Last.Address, new BucketFiles(chain, Files.CreateFolder($"{scene.Folder}/{downloads}")));
         }
     });
 

@@ -1,6 +1,5 @@
 using System;
 using System.Globalization;
-using System.IO;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Life;
@@ -19,7 +18,7 @@ public sealed class ManagedClusterTests
         Machine node = scene.Nodes[2];
         Manage(scene, scene.Nodes, AddNode(scene));
         Ask(scene.Cluster, "MSET a 1 b 2 c 3");
-        Directory.CreateDirectory($"{scene.Folder}/backup");
+        Files.CreateFolder($"{scene.Folder}/backup");
         Finish(scene.Start($"backup {node} {scene.Folder}/backup"));
         scene.Nodes[0].Send(NodeSignal.Kill);
         string output = Finish(scene.Start($"recover {node}"));
@@ -43,7 +42,7 @@ public sealed class ManagedClusterTests
         Action release = StallMoves(scene);
         Join(scene, node);
         scene.Until(() => Ask(node.Endpoint, "INFO facts").Contains("code:move-slots", StringComparison.Ordinal));
-        ITool backup = scene.Start($"backup {node} {Directory.CreateDirectory($"{scene.Folder}/backup").FullName}");
+        ITool backup = scene.Start($"backup {node} {Files.CreateFolder($"{scene.Folder}/backup")}");
         Ambient.Sleep(500);
         release();
         string import = Finish(scene.Import("--cluster-copy"));
@@ -64,7 +63,7 @@ public sealed class ManagedClusterTests
         // The clock of the tool is ten minutes behind.
         Array.ForEach(scene.Nodes, static it => it.StepClock(600));
         // No manager runs, so the backup waits for a minute.
-        ITool backup = scene.Start($"backup {node} {Directory.CreateDirectory($"{scene.Folder}/backup").FullName}");
+        ITool backup = scene.Start($"backup {node} {Files.CreateFolder($"{scene.Folder}/backup")}");
         Ambient.Sleep(2000);
         long first = Deadline();
         Ambient.Sleep(31_000);

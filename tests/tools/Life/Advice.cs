@@ -115,7 +115,7 @@ internal sealed partial class Advice(HandRunLife life)
     private string MoveAway(Machine machine, string path)
     {
         string name = Path.GetRelativePath(machine.Folder, path), moved = $"{life.World.Folder}/{Path.GetFileName(path)}";
-        if (machine.Read(name) is { } content) File.WriteAllBytes(moved, content);
+        if (machine.Read(name) is { } content) Files.WriteAllBytes(moved, content);
         machine.Delete(name);
         return moved;
     }

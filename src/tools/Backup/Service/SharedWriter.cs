@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
-using System.Threading;
 using Hexad.Client;
 
 namespace Hexad.Backup;
@@ -12,7 +11,7 @@ namespace Hexad.Backup;
 /// </summary>
 internal sealed class SharedWriter(HistoryFolder folder, ServiceLog log) : IDisposable
 {
-    private readonly Lock _lock = new();
+    private readonly ToolLock _lock = new();
     private HistoryWriter? _writer;
     private bool _isDisposed;
 
@@ -33,7 +32,7 @@ internal sealed class SharedWriter(HistoryFolder folder, ServiceLog log) : IDisp
 
     public T Use<T>(Func<HistoryWriter, T> function)
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             if (_isDisposed) throw new IOException("The backup has stopped.");
             try
@@ -59,7 +58,7 @@ internal sealed class SharedWriter(HistoryFolder folder, ServiceLog log) : IDisp
 
     public void Dispose()
     {
-        lock (_lock)
+        using (_lock.Enter())
         {
             _isDisposed = true;
             _writer?.Dispose();

@@ -1,5 +1,5 @@
-using System.IO;
 using System.Threading;
+using Hexad.Client;
 
 namespace Hexad.Life;
 
@@ -32,7 +32,7 @@ internal sealed class BackupService(HandRunLife life)
         Start();
     }
 
-    public bool HasId(string id) => File.Exists($"{Folder}/history.txt") && File.ReadAllText($"{Folder}/history.txt").Contains(id);
+    public bool HasId(string id) => Files.Exists($"{Folder}/history.txt") && Files.ReadAllText($"{Folder}/history.txt").Contains(id);
 
     public void Start()
     {

@@ -1,5 +1,4 @@
 using System;
-using System.IO;
 using System.Linq;
 using Hexad.Client;
 
@@ -10,7 +9,7 @@ internal static class Restores
 {
     public static void OrdinaryBackup(HandRunLife life)
     {
-        string folder = Directory.CreateDirectory($"{life.World.Folder}/dumps").FullName;
+        string folder = Files.CreateFolder($"{life.World.Folder}/dumps");
         Write[] before = [.. life.Ledger.Writes.Where(static write => write.IsOwed)];
         life.Operator.Achieve(life.Source, () => $"backup {life.Source.Any} {folder}");
         life.Operator.Achieve(life.Source, () => $"backup-check {folder}");
@@ -80,19 +79,20 @@ internal static class Restores
         HealthChecks.Run(life);
         BackupChecks.Run(life);
         life.Backup.Stop(isKill: false);
-        string[] files = [.. Directory.GetFiles(life.Backup.Folder, "*", SearchOption.AllDirectories)
-            .Where(static path => new FileInfo(path).Length > 0).Order(StringComparer.Ordinal)];
+        string[] files = [.. Files.ListFolders(life.Backup.Folder).Append(life.Backup.Folder).SelectMany(Files.ListFiles)
+            .Where(static path => Files.LengthOf(path) > 0).Order(StringComparer.Ordinal)];
         string file = life.Dice.Of(files);
-        byte[] whole = File.ReadAllBytes(file);
+        byte[] whole = Files.ReadAllBytes(file);
         life.Tell($"A bit flips in {file}");
-        File.WriteAllBytes(file, Faults.WithFlippedBit(life.Dice, whole));
+        Files.WriteAllBytes(file, Faults.WithFlippedBit(life.Dice, whole));
         (Result restore, Contents? contents) = BackupChecks.Rehearse(life, $"{life.Backup.Folder} --cluster-until latest");
-        File.WriteAllBytes(file, whole);
+        Files.WriteAllBytes(file, whole);
         bool saysWhole = restore.Arguments.Contains("latest") && !restore.Output.Contains("***");
         string? fault = contents is null ? null
             : saysWhole ? contents.DifferenceFrom(Contents.Of(life, life.Source.Balancer)) : life.Ledger.Judge(contents, static _ => false);
         life.Check(() => ClusterLife.Require(fault is null, Rule.NoFalseOk, $"a restore of a damaged backup {fault}"));
-        bool hasOther = file.Contains("/snapshot-") && Directory.GetDirectories(life.Backup.Folder, "snapshot-*").Length > 2
+        bool hasOther = file.Contains("/snapshot-")
+            && Files.ListFolders(life.Backup.Folder).Count(static path => path.Contains("/snapshot-")) > 2
             && life.Operator.Type($"backup-check {life.Backup.Folder} --cluster-json").Output.Split("\"era\"").Length == 2;
         life.Check(() => ClusterLife.Require(restore.IsOk || !hasOther, Rule.NoDeadEnd,
             $"one damaged snapshot of several prevents a restore: {restore.Error}"));

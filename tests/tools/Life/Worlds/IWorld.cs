@@ -6,7 +6,7 @@ namespace Hexad.Life;
 /// <summary>The simulator, or real processes. Time, threads and connections are those of <see cref="Ambient"/>.</summary>
 internal interface IWorld : IDisposable
 {
-    /// <summary>The operator's directory, which is a real one in both worlds.</summary>
+    /// <summary>The operator's directory, for use with <see cref="Files"/>.</summary>
     string Folder { get; }
 
     /// <summary>The options of <c>hexad cli</c> for TLS.</summary>

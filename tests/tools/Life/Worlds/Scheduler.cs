@@ -2,6 +2,9 @@
 //
 // A thread that waits runs the events of the world itself, until some thread can go on. Mostly that is the same one, as after a call to a
 // node, and then the operating system need not switch threads.
+//
+// Most events concern no thread. So conditions are evaluated only after a thread has run, at a deadline, and after a call of Notify.
+// Any thread may evaluate them, so they must not use Ambient or Files.
 using System;
 using System.Collections.Generic;
 using System.Threading;
@@ -15,9 +18,13 @@ internal sealed class Scheduler(World world)
     private const int StackBytes = 8 << 20;
 
     private readonly List<Waiter> _waiters = [];
+    private bool _isNotified;
 
     /// <summary>What a node or a tool has thrown. From then on no time passes, and each wait ends at once.</summary>
     public Exception? Crash { get; set; }
+
+    /// <summary>The present event may have made the condition of a wait true.</summary>
+    public void Notify() => _isNotified = true;
 
     /// <summary>Adds a thread, which begins when the present one waits.</summary>
     public void Start(Action work)
@@ -59,7 +66,9 @@ internal sealed class Scheduler(World world)
 
             try
             {
-                if (!world.StepUntil(untilUs)) world.RunFor(untilUs - world.NowUs);
+                _isNotified = false;
+                while (!_isNotified && Crash is null && world.NowUs < untilUs)
+                    if (!world.StepUntil(untilUs)) world.RunFor(untilUs - world.NowUs);
             }
             catch (Exception thrown)
             {

@@ -1,11 +1,9 @@
 using System;
 using System.Linq;
 using System.Text;
-using Hexad.Engine;
 using Hexad.Options;
-using Hexad.Serving.Seam;
+using Hexad.Simulator.Schedules;
 using Hexad.Simulator.Virtual;
-using Hexad.Wire;
 
 namespace Hexad.Life;
 
@@ -62,21 +60,19 @@ internal sealed class VirtualMachine(Simulator.Virtual.Machine machine) : Machin
     }
 }
 
-/// <summary>A node of which the test sees only what its users see.</summary>
-internal sealed class VirtualNode(Node node) : Occupant
+/// <summary>Starts the nodes of a <see cref="VirtualWorld"/>, which checks each of their steps.</summary>
+internal static class VirtualNode
 {
-    public override INode Node => node;
-
-    public override SegmentPool Segments => node.State.Segments;
-
     public static NodeOptions Load(ConfigSources sources)
     {
         var loader = ConfigLoader.Load(sources);
         return loader.Error is null ? loader.Options : throw new InvalidOperationException(loader.Error);
     }
 
-    public static Process Start(Simulator.Virtual.Machine machine, string folder, NodeOptions options) =>
-        new(machine.World, machine, machine.Address, folder, (process, seed) => new VirtualNode(new Node(options, process, seed)));
-
-    public override void Free() => node.Dispose();
+    public static Process Start(Simulator.Virtual.Machine machine, string folder, NodeOptions options)
+    {
+        int port = options.Port == 0 ? options.TlsPort : options.Port;
+        string name = port == Machine.Port ? machine.Address : $"{machine.Address}:{port}";
+        return new Process(machine.World, machine, name, folder, (process, seed) => new HexadOccupant(process, seed, options));
+    }
 }

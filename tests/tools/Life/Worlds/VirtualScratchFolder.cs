@@ -1,23 +1,24 @@
-using System;
-using System.IO;
-using System.Linq;
+using System.Text;
 using Hexad.Client;
 using Hexad.Options;
 using Hexad.Simulator.Virtual;
 
 namespace Hexad.Life;
 
-/// <summary>The temporary server of a restore. It gets a copy of the real directory, and a port in place of its Unix socket.</summary>
+/// <summary>The temporary server of a restore, on the machine of its tool. It gets a port in place of its Unix socket.</summary>
 internal sealed class VirtualScratchFolder : IScratchFolder
 {
     private readonly VirtualTool _tool;
-    private readonly VirtualWorld _world;
+    private readonly Simulator.Virtual.Machine _machine;
     private Process? _server;
+    private string _logFile = "";
 
     public VirtualScratchFolder(VirtualTool tool, VirtualWorld world)
     {
-        (_tool, _world, Endpoint) = (tool, world, new Endpoint("127.0.0.1", world.TakePort()));
-        Root = Directory.CreateDirectory($"{world.Folder}/scratch-{Endpoint.Port}").FullName;
+        tool.ThrowIfEnded();
+        (_tool, _machine, Endpoint) = (tool, tool.Machine, new Endpoint("127.0.0.1", world.TakePort()));
+        Root = $"{VirtualFiles.TemporaryFolder}/scratch-{Endpoint.Port}";
+        _machine.Disk.MakeFolder(Root);
         tool.Resources.Add(this);
     }
 
@@ -29,18 +30,19 @@ internal sealed class VirtualScratchFolder : IScratchFolder
 
     public void StartServer(string[] options)
     {
-        foreach (string path in Directory.GetFileSystemEntries(Root, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal))
-        {
-            if (Directory.Exists(path)) _world.Desk.Disk.MakeFolder(path);
-            else if ((File.ResolveLinkTarget(path, true) ?? new FileInfo(path)).Exists)
-                _world.Desk.Disk.Place(path, File.ReadAllBytes(path));
-        }
-
         string lines = $"{ServerArguments.Parse(options).Lines}\nport {Endpoint.Port}\nprotected-mode no";
         NodeOptions loaded = VirtualNode.Load(new ConfigSources { CommandLine = lines, Read = static _ => [] });
-        File.WriteAllText(SocketPath = loaded.UnixSocket!, "");
-        _server = VirtualNode.Start(_world.Desk, Root, loaded);
-        _server.Notes = new FileInfo(loaded.LogFile);
+        (SocketPath, _logFile) = (loaded.UnixSocket!, loaded.LogFile);
+        Files.WriteAllText(SocketPath, "");
+        _server = VirtualNode.Start(_machine, Root, loaded);
+        _server.Notes = this;
+    }
+
+    /// <summary>Appends a line to the log file of the server, as far as the disk has room.</summary>
+    public void Log(string line)
+    {
+        DiskFile file = _machine.Disk.Find(_logFile) ?? _machine.Disk.Make(_logFile);
+        _machine.Disk.Write(_logFile, file, file.Length, Encoding.UTF8.GetBytes(line + "\n"));
     }
 
     public bool WaitForExit(int timeoutMs) => _tool.Wait(() => _server!.State == ProcessState.Ended, timeoutMs);
@@ -49,6 +51,6 @@ internal sealed class VirtualScratchFolder : IScratchFolder
     {
         if (!_tool.Resources.Remove(this)) return;
         _server?.Discard();
-        Directory.Delete(Root, recursive: true);
+        _machine.Disk.DeleteFolder(Root);
     }
 }

@@ -12,7 +12,7 @@ namespace Hexad.Life;
 
 /// <summary>
 /// A process with blocking code in the simulator. When it is killed, its sockets close, and its threads end by an exception. So it sends
-/// nothing more, but unlike a real process it still closes its files in order.
+/// and writes nothing more.
 /// </summary>
 internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 {
@@ -52,13 +52,18 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
     /// <summary>Runs on the thread that is about to send these bytes.</summary>
     public Action<Endpoint, byte[]>? BeforeSend { get; set; }
 
+    /// <summary>Runs on the thread that is about to sync this path.</summary>
+    public Action<string>? BeforeSync { get; set; }
+
     public int? ExitCode => _threads == 0 ? _exitCode ?? KilledCode : null;
 
     public string Output => Encoding.UTF8.GetString(_output.GetBuffer(), 0, (int)_output.Length);
 
     public TimeProvider Time => this;
 
-    public IFileSystem Files => RealFileSystem.Instance;
+    public Scheduler Scheduler => _world.Scheduler;
+
+    public IFileSystem Files => field ??= new VirtualFiles(this);
 
     public string HostName => Machine.Address;
 
@@ -67,7 +72,7 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     public override long TimestampFrequency => 1_000_000;
 
-    private bool HasEnded => _exitCode is not null || _world.Scheduler.Crash is not null;
+    public bool HasEnded => _exitCode is not null || _world.Scheduler.Crash is not null;
 
     public override long GetTimestamp() => _world.World.NowUs + TimestampFrequency;
 
@@ -75,7 +80,11 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        var timer = new VirtualTimer(_world.World, () => callback(state));
+        var timer = new VirtualTimer(_world.World, () =>
+        {
+            callback(state);
+            _world.Scheduler.Notify();
+        });
         timer.Change(dueTime, period);
         return timer;
     }
@@ -90,6 +99,12 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
     {
         End(KilledCode);
         while (_threads > 0) _world.Scheduler.Wait(() => _threads == 0, Timeout.Infinite);
+    }
+
+    /// <summary>Ends the calling thread if the tool has ended.</summary>
+    public void ThrowIfEnded()
+    {
+        if (HasEnded) throw new KilledException();
     }
 
     public bool Wait(Func<bool>? condition, int timeoutMs)
@@ -130,7 +145,7 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     public IByteTransport Connect(Endpoint endpoint, ConnectOptions options)
     {
-        if (HasEnded) throw new KilledException();
+        ThrowIfEnded();
         if (endpoint.SocketPath is { } path)
             endpoint = Resources.OfType<VirtualScratchFolder>().First(folder => folder.SocketPath == path).Endpoint;
         return new VirtualTransport(this, Machine, endpoint, options);
@@ -140,8 +155,7 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     public void SetVariable(string name, string? value) => Variables[name] = value;
 
-    public IObjectStore OpenBucket(string address, Func<string, string?> variables) =>
-        throw new IOException($"There is no bucket at {address}.");
+    public IObjectStore OpenBucket(string address, Func<string, string?> variables) => _world.Buckets.Open(this, address, variables);
 
     public IScratchFolder CreateScratchFolder() => new VirtualScratchFolder(this, _world);
 

@@ -7,7 +7,7 @@ using Socket = Hexad.Simulator.Virtual.Socket;
 
 namespace Hexad.Life;
 
-/// <summary>A blocking socket of the simulator. Its waits look at the socket after each event, so it needs no notifications.</summary>
+/// <summary>A blocking socket of the simulator.</summary>
 internal sealed class VirtualTransport : IByteTransport, IStation
 {
     private readonly VirtualTool _tool;
@@ -75,19 +75,17 @@ internal sealed class VirtualTransport : IByteTransport, IStation
         _tool.Resources.Remove(this);
     }
 
-    void IStation.Opened(Socket socket)
-    {
-    }
+    void IStation.Opened(Socket socket) => _tool.Scheduler.Notify();
 
-    void IStation.Readable(Socket socket)
-    {
-    }
+    void IStation.Readable(Socket socket) => _tool.Scheduler.Notify();
 
-    void IStation.Writable(Socket socket)
-    {
-    }
+    void IStation.Writable(Socket socket) => _tool.Scheduler.Notify();
 
-    void IStation.Failed(Socket socket, LinkFault fault) => _fault = fault;
+    void IStation.Failed(Socket socket, LinkFault fault)
+    {
+        _fault = fault;
+        _tool.Scheduler.Notify();
+    }
 
     private bool IsReadable() => !_socket.IsOpen || _socket.IsAtEnd || _socket.TryPeek(out _, out _);
 

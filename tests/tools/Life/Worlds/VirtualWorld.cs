@@ -22,9 +22,15 @@ internal sealed class VirtualWorld : IWorld
         // Scripts take no time: a long one runs the world from within, where no thread can go on.
         World = new World(seed) { ScriptLimitUs = long.MinValue };
         (Scheduler, Desk) = (new Scheduler(World), World.AddMachine("10.0.0.1"));
+        Desk.Disk.MakeFolder(Folder);
+        World.Watcher = new Simulator.Checks.WorldInspector(World)
+        {
+            Violated = text => Scheduler.Crash ??= new ViolationException(Rule.NoCrash, $"a step breaks an invariant {text}"),
+            ProcessEnding = Scheduler.Notify,
+        };
         World.LogSink = (ms, process, _, text) =>
         {
-            if (process.Notes is FileInfo file) File.AppendAllText(file.FullName, text + "\n");
+            if (process.Notes is VirtualScratchFolder scratch) scratch.Log(text);
             else log?.WriteLine($"{ms / 1000.0,8:F3}     {process.Name}: {text}");
         };
     }
@@ -36,8 +42,9 @@ internal sealed class VirtualWorld : IWorld
     /// <summary>The machine of the operator, the clients and the backup.</summary>
     public Simulator.Virtual.Machine Desk { get; }
 
-    // In memory, since a backup syncs several times in each virtual second.
-    public string Folder { get; } = Directory.CreateDirectory($"/dev/shm/hexad-life-{Guid.NewGuid():N}").FullName;
+    public VirtualBuckets Buckets { get; } = new();
+
+    public string Folder => "/home/operator";
 
     public string[] TlsOptions => [];
 
@@ -100,6 +107,5 @@ internal sealed class VirtualWorld : IWorld
     public void Dispose()
     {
         foreach (Process process in World.Machines.SelectMany(static machine => machine.Processes).ToArray()) process.Discard();
-        Directory.Delete(Folder, recursive: true);
     }
 }

@@ -16,6 +16,12 @@ public abstract class ClusterOccupant : Occupant
     /// <summary>Its data as a member of a durable shard.</summary>
     public abstract IMemberData Member { get; }
 
+    /// <summary>The commit offset of its term; null unless it is a durable primary that has committed something.</summary>
+    public abstract Core.ReplicationOffset? Committed { get; }
+
+    /// <summary>The path of its nodes.conf.</summary>
+    public abstract string ConfigFile { get; }
+
     /// <summary>What its append-only file holds.</summary>
     public abstract LogWatch Log { get; }
 

@@ -88,7 +88,10 @@ public sealed class ViewCheck(Verdict verdict)
     public void Stepped(Process process)
     {
         if (process.Occupant is not ClusterOccupant { Cluster: { } cluster } occupant) return;
+        // CLUSTER RESET HARD makes another node of it.
+        if (Of(process).Id is { } id && id != cluster.Myself.Id) process.Notes = null;
         Observer observer = Of(process);
+        observer.Id = cluster.Myself.Id;
         CheckOwn(process, observer, cluster, occupant);
         CheckOthers(process, observer, cluster);
         observer.Messages = observer.StaleMessages = 0;
@@ -155,6 +158,7 @@ public sealed class ViewCheck(Verdict verdict)
         public readonly Dictionary<ClusterNode, (int, ulong)> Newest = [];
         private readonly Dictionary<ClusterNode, View> _seen = [];
         private readonly List<(ClusterNode Node, View View)> _byPlace = [];
+        public NodeId? Id;
         public ulong CurrentEpoch;
         public ulong LastVoteEpoch;
         public int OwnSlots;

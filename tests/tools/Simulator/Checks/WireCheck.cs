@@ -24,6 +24,9 @@ public sealed class WireCheck(World world, Verdict verdict)
     /// <summary>Whether the primaries of durable shards take their epochs without a vote, so that these may meet.</summary>
     public bool IsDurable { get; init; }
 
+    /// <summary>Whether it sees several clusters, of which some shards may be durable.</summary>
+    public bool HasManyClusters { get; init; }
+
     /// <summary>Told of each vote as it leaves.</summary>
     public Action<Process>? VoteLeaves { get; set; }
 
@@ -70,7 +73,7 @@ public sealed class WireCheck(World world, Verdict verdict)
 
     private void CheckStored(Process voter, ulong epoch)
     {
-        string config = Encoding.Latin1.GetString(voter.Machine.Disk.Peek(voter.Folder + "/nodes.conf") ?? []);
+        string config = Encoding.Latin1.GetString(voter.Machine.Disk.Peek(((ClusterOccupant)voter.Occupant).ConfigFile) ?? []);
         string[] words = config.Split(' ', '\n');
         int name = Array.LastIndexOf(words, "lastVoteEpoch");
         if (name < 0 || ulong.Parse(words[name + 1]) < epoch)
@@ -109,6 +112,7 @@ public sealed class WireCheck(World world, Verdict verdict)
                 continue;
             }
 
+            if (HasManyClusters && !ElectsWith(from, claim.Owner)) continue;
             int both = Common(claim.Slots, packet.Slots);
             if (both < 0 && packet.Slots.ContainsAnyExcept((byte)0)) world.Counters.Count(Counter.EpochCollisions);
             if (both < 0 || claim.WithoutConsent || _withoutConsent.Contains(packet.Sender)) continue;
@@ -119,6 +123,10 @@ public sealed class WireCheck(World world, Verdict verdict)
         own.WithoutConsent |= _withoutConsent.Contains(packet.Sender);
         for (int i = 0; i < SlotSet.Bytes; i++) own.Slots[i] |= packet.Slots[i];
     }
+
+    private static bool ElectsWith(Process process, NodeId other) =>
+        process.Occupant is ClusterOccupant { Cluster: { } cluster, Shards: null or { Shard.IsNone: true } }
+        && cluster.Nodes.Find(other) is not null;
 
     private static int Common(byte[] one, ReadOnlySpan<byte> other)
     {

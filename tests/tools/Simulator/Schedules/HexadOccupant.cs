@@ -25,6 +25,15 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
     private readonly Node _node;
     private readonly Process _process;
     private readonly Sabotage? _sabotage;
+    private readonly WorldInspector? _inspector;
+
+    /// <summary>A node with any options, in a world that a <see cref="WorldInspector"/> watches.</summary>
+    public HexadOccupant(Process process, ulong chance, NodeOptions options)
+    {
+        (_process, Log) = (process, new LogWatch(process.Machine.Disk));
+        _inspector = (WorldInspector)process.Machine.World.Watcher!;
+        _node = new Node(options, process, chance);
+    }
 
     private HexadOccupant(Process process, ulong chance, ClusterPlan plan, NodeSeat seat)
     {
@@ -97,6 +106,11 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public override Durability.IMemberData Member => _node.Replication.Member;
 
+    public override ReplicationOffset? Committed =>
+        _node.Serving.Commit.Gate is { IsOn: true, Committed: >= 0 and var offset } ? new ReplicationOffset(offset) : null;
+
+    public override string ConfigFile => _process.Absolute(_node.State.InFolder(_node.State.Options.ClusterConfigFile));
+
     public override LogWatch Log { get; }
 
     public override object? RunningScript => _node.Scripts.Running;
@@ -150,7 +164,8 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
         return keys.Lines;
     }
 
-    public override object? NewMark() => Cluster is not { Myself: var me } ? null
+    // Tools do not read the marks of their replies.
+    public override object? NewMark() => _inspector is not null || Cluster is not { Myself: var me } ? null
         : new Position(_process.Name, me.ShardId, me.ConfigEpoch, State, _process.Machine.World.NowUs, IsLogged && !Replication.DiskFails)
         {
             // The promise also covers what a member answers without a term.
@@ -170,6 +185,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
     {
         if (bytes.IndexOf("\r\nLINK\r\n"u8) is >= 0 and var at && bytes[at..].IndexOf("\r\nCOPY\r\n"u8) >= 0)
             _process.Machine.World.Counters.Count(Counter.CopyRequests);
+        _inspector?.Receiving(_process, link, bytes);
         if (_sabotage is null) _node.Received(now, link, bytes);
         else _sabotage.Receive(now, link, bytes);
     }

@@ -23,10 +23,7 @@ public sealed class Disk
     private const int BlockBytes = 4096;
     private readonly World _world;
     private readonly Machine _machine;
-    private readonly Dictionary<string, DiskFile> _names = [];
-    private readonly Dictionary<string, DiskFile> _durableNames = [];
-    private readonly List<NameChange> _journal = [];
-    private readonly HashSet<string> _folders = [];
+    private readonly DiskNames _names = new();
     private readonly Dictionary<string, Process> _locks = [];
     private readonly Dictionary<string, (byte[] Bytes, long Number)> _kept = [];
     private long _filesMade;
@@ -64,7 +61,7 @@ public sealed class Disk
         && (Ailments.Count == 0 || !Ailments.Keys.Any(sick => sick.StartsWith(folder + "/", StringComparison.Ordinal)));
 
     /// <summary>Whether a file is in a directory with this ailment.</summary>
-    internal bool Has(Ailment ailment, string path) =>
+    public bool Has(Ailment ailment, string path) =>
         Ailments.Count > 0 && Ailments.Any(sick => sick.Value == ailment && path.StartsWith(sick.Key, StringComparison.Ordinal));
 
     /// <summary>How many bytes of a file survive a power failure.</summary>
@@ -74,32 +71,48 @@ public sealed class Disk
     public long UsedBytes { get; private set; }
 
     /// <summary>What a reader sees of a file now, or null.</summary>
-    public byte[]? Peek(string path) => _names.TryGetValue(path, out DiskFile? file) ? file.Content[..file.Length] : null;
+    public byte[]? Peek(string path) => Find(path)?.Bytes.ToArray();
 
     /// <summary>Puts a file there, synced, from outside: for tests that start with one.</summary>
     public void Place(string path, ReadOnlySpan<byte> content)
     {
-        if (_names.TryGetValue(path, out DiskFile? old)) UsedBytes -= old.TakenBytes;
-        var file = new DiskFile { Number = 0 };
-        _names[path] = _durableNames[path] = file;
+        Free(path);
+        var file = new DiskFile { Number = 0, WrittenAtUs = _machine.Clock.WallUs };
+        _names.Place(path, file);
         file.Append(content);
         UsedBytes += file.TakenBytes;
         file.Sync();
     }
 
-    public void MakeFolder(string path) => _folders.Add(path);
+    /// <summary>Creates a directory and its parents, synced.</summary>
+    public void MakeFolder(string path) => _names.PlaceFolder(path);
 
-    internal bool HasFolder(string path) => _folders.Contains(path);
+    /// <summary>Creates a directory whose name is not synced yet.</summary>
+    public void AddFolder(string path) => _names.AddFolder(path);
 
-    internal DiskFile? Find(string path) => _names.GetValueOrDefault(path);
+    public bool HasFolder(string path) => _names.HasFolder(path);
 
-    internal DiskFile Make(string path)
+    /// <summary>The path that a link leads to; any other path itself.</summary>
+    public string Resolve(string path) => _names.Files.GetValueOrDefault(path)?.LinkTarget is { } target ? Resolve(target) : path;
+
+    /// <summary>Follows links.</summary>
+    public DiskFile? Find(string path) =>
+        _names.Files.TryGetValue(path, out DiskFile? file) && file.LinkTarget is { } target ? Find(target) : file;
+
+    public DiskFile Make(string path)
     {
-        if (_names.TryGetValue(path, out DiskFile? old)) UsedBytes -= old.TakenBytes;
-        var file = new DiskFile { Number = ++_filesMade };
-        _names[path] = file;
-        _journal.Add(new NameChange(path, file));
+        Free(path);
+        var file = new DiskFile { Number = ++_filesMade, WrittenAtUs = _machine.Clock.WallUs };
+        _names.Add(path, file);
         return file;
+    }
+
+    /// <summary>Writes as much as fits, from an offset that is not beyond the end; false when not all did.</summary>
+    public bool Write(string path, DiskFile file, int offset, ReadOnlySpan<byte> bytes)
+    {
+        int inPlace = Math.Min(bytes.Length, file.Length - offset);
+        file.Overwrite(offset, bytes[..inPlace]);
+        return Append(path, file, bytes[inPlace..]);
     }
 
     /// <summary>Appends as much as fits; false when not all did.</summary>
@@ -107,6 +120,7 @@ public sealed class Disk
     {
         long taken = file.TakenBytes;
         int fits = (int)Math.Clamp(FreeBytes(path) + taken - file.Length, 0, bytes.Length);
+        file.WrittenAtUs = _machine.Clock.WallUs;
         file.Append(bytes[..fits]);
         UsedBytes += file.TakenBytes - taken;
         return fits == bytes.Length;
@@ -137,65 +151,86 @@ public sealed class Disk
 
     private long FreeBytes(string path) => Has(Ailment.Full, path) ? 0 : CapacityBytes - UsedBytes;
 
-    internal void Cut(DiskFile file, int length)
+    public void Cut(DiskFile file, int length)
     {
         long taken = file.TakenBytes;
         file.ReservedTo = 0;
+        file.WrittenAtUs = _machine.Clock.WallUs;
         file.Cut(length);
         UsedBytes += Math.Min(0, file.TakenBytes - taken);
     }
 
-    internal void Rename(string path, string to)
+    public void Rename(string path, string to)
     {
-        DiskFile file = _names[path];
-        if (_names.TryGetValue(to, out DiskFile? replaced)) UsedBytes -= replaced.TakenBytes;
-        _names.Remove(path);
+        if (path != to) Free(to);
         _locks.Remove(path);
-        _names[to] = file;
-        _journal.Add(new NameChange(to, file) { Gone = path });
+        _names.Rename(path, to);
     }
 
+    public void RenameFolder(string path, string to) => _names.RenameFolder(path, to);
+
     /// <summary>Two files exchange their names: both do, or none, if the power fails.</summary>
-    internal void Exchange(string path, string other)
-    {
-        (_names[path], _names[other]) = (_names[other], _names[path]);
-        _journal.Add(new NameChange(path, _names[path]) { Gone = other, InPlaceOfGone = _names[other] });
-    }
+    internal void Exchange(string path, string other) => _names.Exchange(path, other);
 
     public void Delete(string path)
     {
         _locks.Remove(path);
-        if (!_names.Remove(path, out DiskFile? file)) return;
+        Free(path);
+        if (!HasFolder(path)) _names.Remove(path);
+    }
+
+    /// <summary>Deletes a directory with all that is in it, one name after the other.</summary>
+    public void DeleteFolder(string path)
+    {
+        foreach (string name in List(path)) Delete($"{path}/{name}");
+        foreach (string name in ListFolders(path)) DeleteFolder($"{path}/{name}");
+        _names.Remove(path);
+    }
+
+    // The file at a path is about to lose its name.
+    private void Free(string path)
+    {
+        if (!_names.Files.TryGetValue(path, out DiskFile? file)) return;
         UsedBytes -= file.TakenBytes;
-        _journal.Add(new NameChange(path, null));
+        file.IsDeleted = true;
     }
 
     /// <summary>Syncs the folder that contains a file.</summary>
-    internal void SyncFolder(string path)
+    public void SyncFolder(string path)
     {
-        string folder = FolderOf(path);
-        bool IsSynced(NameChange change) => !Reorders || FolderOf(change.Path) == folder;
-        foreach (NameChange change in _journal)
-            if (IsSynced(change)) Apply(change);
-        _journal.RemoveAll(IsSynced);
+        if (Reorders) _names.Sync(DiskNames.FolderOf(path));
+        else _names.SyncAll();
     }
 
     /// <summary>Whether a power failure could undo the creation of this file, and keep later changes of its directory.</summary>
-    internal bool MayLoseName(string path) => Reorders && _journal.Exists(change => change.Path == path);
+    internal bool MayLoseName(string path) => Reorders && _names.IsUnsynced(path);
 
     /// <summary>A file has been synced. A file system with one journal commits all names with it.</summary>
-    internal void FileSynced()
+    public void FileSynced()
     {
-        if (!Reorders) SyncFolder("/");
+        if (!Reorders) _names.SyncAll();
     }
 
-    private static string FolderOf(string path) => path[..path.LastIndexOf('/')];
+    /// <summary>Draws whether a sync fails.</summary>
+    public bool SyncFails(string path)
+    {
+        bool isUnlucky = SyncErrorPermille > 0 && _world.ChanceOfDisks.Below(1000) < SyncErrorPermille;
+        if (!isUnlucky && !Has(Ailment.Failing, path)) return false;
+        _world.Counters.Count(Counter.SyncErrors);
+        return true;
+    }
 
-    public string[] List(string folder)
+    /// <summary>The names of the files in a directory, in order.</summary>
+    public string[] List(string folder) => NamesIn(folder, _names.Files.Keys);
+
+    /// <summary>The names of the directories in a directory, in order.</summary>
+    public string[] ListFolders(string folder) => NamesIn(folder, _names.Folders);
+
+    private static string[] NamesIn(string folder, IEnumerable<string> paths)
     {
         var found = new List<string>();
         string prefix = folder.EndsWith('/') ? folder : folder + "/";
-        foreach (string path in _names.Keys)
+        foreach (string path in paths)
             if (path.StartsWith(prefix, StringComparison.Ordinal) && path.IndexOf('/', prefix.Length) < 0) found.Add(path[prefix.Length..]);
         found.Sort(StringComparer.Ordinal);
         return [.. found];
@@ -217,7 +252,7 @@ public sealed class Disk
     }
 
     /// <summary>How long an operation takes, in microseconds.</summary>
-    internal long Duration(bool sync, long bytes)
+    public long Duration(bool sync, long bytes)
     {
         SeededRandom dice = _world.ChanceOfDisks;
         long us = 15 + dice.Below(60) + bytes / 500;
@@ -252,74 +287,33 @@ public sealed class Disk
     /// process was told that the sync of its name had failed.
     /// </summary>
     public bool IsNewerThanKept(string path) =>
-        _names.TryGetValue(path, out DiskFile? file) && file.Number > _kept.GetValueOrDefault(path).Number;
+        _names.Files.TryGetValue(path, out DiskFile? file) && file.Number > _kept.GetValueOrDefault(path).Number;
 
     /// <summary>A process is told so now.</summary>
-    internal void Kept(string path) => _kept[path] = (_names[path].Bytes.ToArray(), _names[path].Number);
+    internal void Kept(string path) => _kept[path] = (_names.Files[path].Bytes.ToArray(), _names.Files[path].Number);
 
-    internal void PowerFailure()
+    public void PowerFailure()
     {
         _locks.Clear();
         SeededRandom dice = _world.ChanceOfDisks;
-        LoseNames(dice);
-        _names.Clear();
+        _names.PowerFailure(dice, Reorders, _world.Counters);
         UsedBytes = 0;
-        foreach ((string path, DiskFile file) in _durableNames)
+        foreach (DiskFile file in _names.Files.Values)
         {
             file.PowerFailure(dice, Reorders, _world.Counters);
-            _names[path] = file;
+            file.IsDeleted = false;
             UsedBytes += file.TakenBytes;
         }
 
         if (LiesAboutSync) Tear();
     }
 
-    private void LoseNames(SeededRandom random)
-    {
-        // A change builds on the earlier ones of the same name, so it is lost with them.
-        var lost = new HashSet<string>();
-        int prefix = random.Below(_journal.Count + 1);
-        for (int i = 0; i < _journal.Count; i++)
-        {
-            NameChange change = _journal[i];
-            bool isKept = Reorders ? random.Below(2) == 0 : i < prefix;
-            if (isKept && !lost.Contains(change.Path) && !lost.Contains(change.Gone ?? change.Path))
-            {
-                if (lost.Count > 0) _world.Counters.Count(Counter.ReorderedNames);
-                Apply(change);
-                continue;
-            }
-
-            lost.Add(change.Path);
-            lost.Add(change.Gone ?? change.Path);
-        }
-
-        if (lost.Count > 0) _world.Counters.Count(Counter.LostUnsyncedRenames);
-        _journal.Clear();
-    }
-
     private void Tear()
     {
         LiesAboutSync = false;
-        if (_lastReplaced is null || !_names.TryGetValue(_lastReplaced, out DiskFile? file) || file.Length < 2) return;
+        if (_lastReplaced is null || !_names.Files.TryGetValue(_lastReplaced, out DiskFile? file) || file.Length < 2) return;
         _torn = (_lastReplaced, file.Bytes.ToArray());
         Cut(file, 1 + _world.ChanceOfDisks.Below(Math.Max(1, file.Bytes.LastIndexOf((byte)' '))));
         file.Sync();
-    }
-
-    private void Apply(in NameChange change)
-    {
-        if (change.InPlaceOfGone is not null) _durableNames[change.Gone!] = change.InPlaceOfGone;
-        else if (change.Gone is not null) _durableNames.Remove(change.Gone);
-        if (change.File is null) _durableNames.Remove(change.Path);
-        else _durableNames[change.Path] = change.File;
-    }
-
-    private readonly record struct NameChange(string Path, DiskFile? File)
-    {
-        public string? Gone { get; init; }
-
-        /// <summary>The file that has the name <see cref="Gone"/> now, if another one has.</summary>
-        public DiskFile? InPlaceOfGone { get; init; }
     }
 }

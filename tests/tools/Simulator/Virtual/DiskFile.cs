@@ -11,6 +11,7 @@ public sealed class DiskFile
     private bool _rewritten;
     private int _durableLength;
     private (int From, int To) _dropped;
+    private (int Holders, bool IsExclusive) _lock;
 
     /// <summary>
     /// Whether a sync has failed since the file was emptied: nothing is appended to it any more. (On a real machine, a process that starts
@@ -31,10 +32,39 @@ public sealed class DiskFile
     /// <summary>The length up to which disk space is reserved.</summary>
     public int ReservedTo { get; set; }
 
-    /// <summary>The disk space of the file.</summary>
-    public long TakenBytes => Math.Max(Length, ReservedTo);
+    /// <summary>The disk space of the file. One that is deleted but still open is not counted.</summary>
+    public long TakenBytes => IsDeleted ? 0 : Math.Max(Length, ReservedTo);
 
     public ReadOnlySpan<byte> Bytes => Content.AsSpan(0, Length);
+
+    public bool IsDeleted { get; set; }
+
+    /// <summary>The absolute path that it leads to, if it is a symbolic link.</summary>
+    public string? LinkTarget { get; set; }
+
+    /// <summary>The time of its last change, by the wall clock of its machine.</summary>
+    public long WrittenAtUs { get; set; }
+
+    /// <summary>Takes the advisory lock that tools use; false if it conflicts with another holder.</summary>
+    public bool TryLock(bool isExclusive)
+    {
+        if (_lock.Holders > 0 && (isExclusive || _lock.IsExclusive)) return false;
+        _lock = (_lock.Holders + 1, isExclusive);
+        return true;
+    }
+
+    public void Unlock()
+    {
+        Invariant.That(_lock.Holders > 0);
+        _lock.Holders--;
+    }
+
+    /// <summary>Replaces bytes within the file. A power failure before the next sync keeps all such changes, or none.</summary>
+    public void Overwrite(int offset, ReadOnlySpan<byte> bytes)
+    {
+        KeepDurableImage(offset);
+        bytes.CopyTo(Content.AsSpan(offset..Length));
+    }
 
     public void Append(ReadOnlySpan<byte> bytes)
     {
@@ -51,12 +81,7 @@ public sealed class DiskFile
 
     public void Cut(int length)
     {
-        if (length < _durableLength && !_rewritten)
-        {
-            _rewritten = true;
-            _durableImage = Content[.._durableLength];
-        }
-
+        KeepDurableImage(length);
         _durableLength = Math.Min(_durableLength, length);
         if (length > Length) Append(new byte[length - Length]);
         Length = length;
@@ -109,6 +134,13 @@ public sealed class DiskFile
         }
 
         Sync();
+    }
+
+    private void KeepDurableImage(int changedFrom)
+    {
+        if (changedFrom >= _durableLength || _rewritten) return;
+        _rewritten = true;
+        _durableImage = Content[.._durableLength];
     }
 
     private void LoseSectors(SeededRandom random, Counters counters)

@@ -165,7 +165,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
                 // The spare may still be the target on the platter: see the real host.
                 if (hasSpare && !_settled.Remove(path))
                 {
-                    if (SyncFails(path)) return Fail(work, FileFault.Other);
+                    if (Disk.SyncFails(path)) return Fail(work, FileFault.Other);
                     Disk.SyncFolder(path);
                 }
 
@@ -173,7 +173,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
                 if (!hasSpare) Disk.Delete(beside);
                 return Fail(work, FileFault.NoSpace);
             case 1:
-                if (!SyncFails(path))
+                if (!Disk.SyncFails(path))
                 {
                     Disk.Find(beside)!.Sync();
                     return false;
@@ -187,7 +187,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
                 else Disk.Rename(beside, path);
                 return false;
             default:
-                if (SyncFails(path)) return Fail(work, FileFault.Other);
+                if (Disk.SyncFails(path)) return Fail(work, FileFault.Other);
                 Disk.SyncFolder(path);
                 if (path.EndsWith("/nodes.conf", StringComparison.Ordinal)) Disk.Replaced(path);
                 if (hasSpare) _settled.Add(path);
@@ -233,7 +233,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
     private bool Sync(FileWork work, string path)
     {
         if (Disk.Find(path) is not { } file) return Fail(work, FileFault.NotFound);
-        if (SyncFails(path))
+        if (Disk.SyncFails(path))
         {
             file.DropUnsynced();
             string mark = process.Absolute(work.OtherPath);
@@ -257,7 +257,7 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
             return false;
         }
 
-        if (SyncFails(path)) return Fail(work, FileFault.Other);
+        if (Disk.SyncFails(path)) return Fail(work, FileFault.Other);
         Disk.SyncFolder(process.Absolute(work.OtherPath));
         Disk.Kept(process.Absolute(work.OtherPath));
         if (work.OtherPath.Contains(".base.", StringComparison.Ordinal)) world.Counters.Count(Counter.LogRewrites);
@@ -289,14 +289,6 @@ internal sealed class DiskQueue(World world, Process process) : IScheduled
 
         work.Result = Disk.Find(path)?.Bytes.ToArray() ?? [];
         return Fail(work, FileFault.Locked);
-    }
-
-    private bool SyncFails(string path)
-    {
-        bool isUnlucky = Disk.SyncErrorPermille > 0 && world.ChanceOfDisks.Below(1000) < Disk.SyncErrorPermille;
-        if (!isUnlucky && !Disk.Has(Ailment.Failing, path)) return false;
-        world.Counters.Count(Counter.SyncErrors);
-        return true;
     }
 
     private static bool Fail(FileWork work, FileFault fault)
