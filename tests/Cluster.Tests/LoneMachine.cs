@@ -133,7 +133,7 @@ internal sealed class LoneMachine : IClusterEffects, IClusterNeighbours
     /// <summary>Whether the connections that do not come about wait only for TLS.</summary>
     public bool HasSlowTls { get; set; }
 
-    bool IClusterEffects.IsInTlsHandshake(long link) => HasSlowTls;
+    bool IClusterEffects.HasBegunTls(long link) => HasSlowTls;
 
     void IClusterEffects.Send(long link, byte[] packet) => Sent.Add((link, packet));
 

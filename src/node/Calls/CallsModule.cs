@@ -73,6 +73,9 @@ public sealed class CallsModule : IModule
     /// <summary>Whether another node has a connection for calls to this one.</summary>
     public bool HasCallers => Peers.InboundCount > 0;
 
+    /// <summary>Number of callers that have proved a secret other than cluster-bus-secret.</summary>
+    public int OtherSecretCount => Peers.OtherSecretCount;
+
     /// <summary>This node.</summary>
     public ClusterNode Myself => _cluster.Machine.Myself;
 

@@ -45,6 +45,9 @@ internal sealed class BusEffects(
     /// <summary>Number of connections.</summary>
     public int LinkCount => _links.Count;
 
+    /// <summary>Number of those that depend on cluster-bus-accepted-secret.</summary>
+    public int OtherSecretCount => _links.Values.Count(static link => link.HasOtherSecret);
+
     /// <summary>Bytes in their buffers, and of the messages that wait to be put there.</summary>
     public long LinkBytes => _links.Values.Sum(l => l.BufferedBytes) + pubSub.OutgoingBytes;
 
@@ -105,7 +108,7 @@ internal sealed class BusEffects(
         node.Host.Connect(outgoing);
     }
 
-    public bool IsInTlsHandshake(long link) => _links.TryGetValue(link, out BusLink? found) && found.Link.IsInHandshake;
+    public bool HasBegunTls(long link) => _links.TryGetValue(link, out BusLink? found) && found.HasBegunTls;
 
     /// <summary>Breaks a connection, as if the other side had closed it.</summary>
     public void Break(long link)

@@ -8,7 +8,6 @@
 // The secret itself never travels, and each proof is good for one connection only. The packets that follow are signed (BusSeal), but not
 // encrypted: for that there is tls-cluster.
 using System;
-using System.Collections.Generic;
 using System.Security.Cryptography;
 using System.Text;
 using Hexad.Core;
@@ -29,8 +28,6 @@ public sealed class BusGreeting(NodeState node, Action<byte[]> send)
     private static ReadOnlySpan<byte> Magic => "HexadBus"u8;
 
     private readonly byte[] _nonces = new byte[2 * NonceBytes];
-    private byte[]? _secret;
-    private bool _connects;
 
     /// <summary>What came of the bytes so far.</summary>
     public enum Result
@@ -45,33 +42,33 @@ public sealed class BusGreeting(NodeState node, Action<byte[]> send)
         Refused,
     }
 
-    /// <summary>The signatures of the connection after a greeting; null if none was needed.</summary>
-    public BusSeal? Seal
-    {
-        get
-        {
-            if (_secret is null) return null;
-            (byte[] forth, byte[] back) = (Proof("forth"), Proof("back"));
-            return _connects ? new BusSeal(forth, back) : new BusSeal(back, forth);
-        }
-    }
+    /// <summary>The secret that the connecting node has named; null before that, and if none is needed.</summary>
+    public string? Secret { get; private set; }
 
-    /// <summary>
-    /// Whether a connection with this greeting would be accepted now: the secrets may have changed since.
-    /// </summary>
-    public bool IsValid => _secret is null ? AcceptsStrangers : Secrets().Exists(secret => secret.AsSpan().SequenceEqual(_secret));
+    /// <summary>Whether this node has begun the greeting.</summary>
+    public bool IsOutbound { get; private set; }
+
+    /// <summary>Whether a connection with this secret, or with none, would be accepted now.</summary>
+    public bool Accepts(string? secret) =>
+        secret is null ? AcceptsStrangers : secret == node.Options.ClusterBusSecret || secret == node.Options.ClusterBusAcceptedSecret;
+
+    /// <summary>The key that a secret gives for the packets that this node sends on the connection.</summary>
+    public byte[] SendingKey(string secret) => Derive(secret, IsOutbound ? "forth" : "back");
+
+    /// <summary>The same for those that it receives.</summary>
+    public byte[] ReceivingKey(string secret) => Derive(secret, IsOutbound ? "back" : "forth");
 
     /// <summary>This node has connected. Returns whether packets may be sent at once.</summary>
     public bool Begin()
     {
         if (node.Options.ClusterBusSecret is not { Length: > 0 } mine) return true;
-        _connects = true;
-        _secret = LosslessUtf8.GetBytes(mine);
+        IsOutbound = true;
+        Secret = mine;
         var hello = new byte[Magic.Length + NonceBytes + IdBytes];
         Magic.CopyTo(hello);
         node.Host.FillSecret(_nonces.AsSpan(0, NonceBytes));
         _nonces.AsSpan(0, NonceBytes).CopyTo(hello.AsSpan(Magic.Length));
-        IdOf(_secret).CopyTo(hello.AsSpan(Magic.Length + NonceBytes));
+        IdOf(mine).CopyTo(hello.AsSpan(Magic.Length + NonceBytes));
         send(hello);
         return false;
     }
@@ -80,8 +77,8 @@ public sealed class BusGreeting(NodeState node, Action<byte[]> send)
     public Result Read(ReadOnlySpan<byte> bytes, out int used)
     {
         used = 0;
-        if (_connects) return ReadChallenge(bytes, ref used);
-        return _secret is null ? ReadHello(bytes, ref used) : ReadProof(bytes, ref used);
+        if (IsOutbound) return ReadChallenge(bytes, ref used);
+        return Secret is null ? ReadHello(bytes, ref used) : ReadProof(bytes, ref used);
     }
 
     private Result ReadHello(ReadOnlySpan<byte> bytes, ref int used)
@@ -89,11 +86,8 @@ public sealed class BusGreeting(NodeState node, Action<byte[]> send)
         if (bytes.Length == 0) return Result.Waits;
         if (bytes[0] != Magic[0]) return AcceptsStrangers ? Result.Done : Result.Refused;
         if (bytes.Length < Magic.Length + NonceBytes + IdBytes) return Result.Waits;
-        ReadOnlySpan<byte> id = bytes.Slice(Magic.Length + NonceBytes, IdBytes);
-        foreach (byte[] secret in Secrets())
-            if (id.SequenceEqual(IdOf(secret))) _secret = secret;
-
-        if (_secret is null || !bytes.StartsWith(Magic)) return Result.Refused;
+        Secret = FindSecret(bytes.Slice(Magic.Length + NonceBytes, IdBytes));
+        if (Secret is null || !bytes.StartsWith(Magic)) return Result.Refused;
         bytes.Slice(Magic.Length, NonceBytes).CopyTo(_nonces);
         node.Host.FillSecret(_nonces.AsSpan(NonceBytes));
         send([.. _nonces.AsSpan(NonceBytes), .. Proof("accepts")]);
@@ -118,12 +112,12 @@ public sealed class BusGreeting(NodeState node, Action<byte[]> send)
         return CryptographicOperations.FixedTimeEquals(bytes[..Sha256.Length], Proof("connects")) ? Result.Done : Result.Refused;
     }
 
-    private List<byte[]> Secrets()
+    /// <summary>The secret of this node that has an id; null if none has.</summary>
+    public string? FindSecret(ReadOnlySpan<byte> id)
     {
-        var secrets = new List<byte[]>();
-        foreach (string? text in (string?[])[node.Options.ClusterBusSecret, node.Options.ClusterBusAcceptedSecret])
-            if (text is not (null or "" or NoSecret)) secrets.Add(LosslessUtf8.GetBytes(text));
-        return secrets;
+        foreach (string? secret in (string?[])[node.Options.ClusterBusSecret, node.Options.ClusterBusAcceptedSecret])
+            if (secret is not (null or "" or NoSecret) && id.SequenceEqual(IdOf(secret))) return secret;
+        return null;
     }
 
     private bool AcceptsStrangers => NeedsNoSecret(node.Options);
@@ -134,9 +128,13 @@ public sealed class BusGreeting(NodeState node, Action<byte[]> send)
     /// <summary>The same for values of the two options.</summary>
     public static bool NeedsNoSecret(string? secret, string? accepted) => string.IsNullOrEmpty(secret) || accepted == NoSecret;
 
-    private byte[] Proof(string role) => Hmac.Of(_secret, [.. Encoding.ASCII.GetBytes(role), .. _nonces]);
+    private byte[] Proof(string role) => Derive(Secret!, role);
 
-    private static byte[] IdOf(byte[] secret) => Hmac.Of(secret, "id"u8)[..IdBytes];
+    private byte[] Derive(string secret, string role) =>
+        Hmac.Of(LosslessUtf8.GetBytes(secret), [.. Encoding.ASCII.GetBytes(role), .. _nonces]);
+
+    /// <summary>What names a secret on the wire.</summary>
+    public static byte[] IdOf(string secret) => Hmac.Of(LosslessUtf8.GetBytes(secret), "id"u8)[..IdBytes];
 
     /// <summary>What is wrong with the options that protect the cluster bus; null if nothing is.</summary>
     public static string? WhyUnprotected(NodeOptions options)

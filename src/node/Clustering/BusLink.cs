@@ -36,9 +36,23 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
         serving.Commit.Send(link);
     });
 
-    private bool _isGreeted;
-    private BusSeal? _seal;
+    private Stage _stage = link.Kind == LinkKind.BusOutbound ? Stage.Connecting : Stage.Greeting;
+    private BusKeys? _keys;
     private int _packetsSinceTick;
+
+    private enum Stage
+    {
+        Connecting,
+        Greeting,
+        Greeted,
+    }
+
+    /// <inheritdoc cref="IClusterEffects.HasBegunTls"/>
+    public bool HasBegunTls => Link.UsesTls && (Link.IsInHandshake || _stage != Stage.Connecting);
+
+    /// <summary>Whether it has a secret other than cluster-bus-secret.</summary>
+    public bool HasOtherSecret =>
+        _keys is not null ? !_keys.AreCurrent : _greeting.Secret is { } named && named != node.Options.ClusterBusSecret;
 
     /// <summary>The number by which the machine knows it.</summary>
     public long Id { get; } = id;
@@ -99,14 +113,15 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
 
     public void Opened(Link link)
     {
-        if (IsClosed || !_greeting.Begin()) return;
-        _isGreeted = true;
-        part.Machine.LinkUp(node.Now, Id);
+        if (IsClosed) return;
+        Invariant.That(_stage == Stage.Connecting);
+        _stage = Stage.Greeting;
+        if (_greeting.Begin()) EndGreeting();
     }
 
     public void Received(Link link, ReadOnlySpan<byte> bytes)
     {
-        if (!_isGreeted)
+        if (_stage != Stage.Greeted)
         {
             _input.Append(bytes);
             if (Greet()) ReadOn();
@@ -152,7 +167,7 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
         if (IsClosed) return;
         IsClosed = true;
         effects.Forget(Id);
-        if (!_isGreeted && Link.Kind == LinkKind.BusOutbound && fault == LinkFault.ClosedByPeer)
+        if (_stage != Stage.Greeted && Link.Kind == LinkKind.BusOutbound && fault == LinkFault.ClosedByPeer)
             effects.Strangers.Warn($"{Address} closed the connection at once: it may not know the cluster-bus-secret of this node");
         if (fault == LinkFault.Refused) part.Machine.LinkRefused(node.Now, Id, LinkRefusal.Refused);
         else if (fault is LinkFault.Unreachable or LinkFault.TimedOut or LinkFault.BadAddress)
@@ -200,16 +215,18 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
         return true;
     }
 
-    /// <summary>The secrets have changed: a connection that would not be accepted any more has to be opened again.</summary>
+    /// <summary>The secrets have changed: the connection follows them, or ends if it would not be accepted any more.</summary>
     public void SecretsChanged()
     {
-        if (_isGreeted && !_greeting.IsValid) Refuse();
+        if (_stage != Stage.Greeted && _greeting.Secret is null) return;
+        if (_keys?.AreAccepted ?? _greeting.Accepts(_greeting.Secret)) _keys?.RequestCurrent();
+        else Refuse();
     }
 
     private void Write(byte[] packet)
     {
         Link.Output.Write(packet);
-        if (_seal is not null) Link.Output.Write(_seal.Sign(packet));
+        if (_keys is not null) Link.Output.Write(_keys.Sign(packet));
     }
 
     private bool Greet()
@@ -225,9 +242,18 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
         }
 
         if (result != BusGreeting.Result.Done) return false;
-        (_isGreeted, _seal) = (true, _greeting.Seal);
-        if (Link.Kind == LinkKind.BusOutbound) part.Machine.LinkUp(node.Now, Id);
+        EndGreeting();
         return true;
+    }
+
+    private void EndGreeting()
+    {
+        Invariant.That(_stage == Stage.Greeting);
+        _stage = Stage.Greeted;
+        if (_greeting.Secret is { } secret) _keys = new BusKeys(node.Options, _greeting, secret, Send);
+        // The secret may have changed during the greeting.
+        _keys?.RequestCurrent();
+        if (Link.Kind == LinkKind.BusOutbound) part.Machine.LinkUp(node.Now, Id);
     }
 
     private void ReadOn()
@@ -245,18 +271,18 @@ internal sealed class BusLink(NodeState node, ServingModule serving, ClusterModu
         {
             ReadOnlySpan<byte> rest = bytes[used..];
             PacketFault fault = BusPacket.TryMeasure(rest, out int length);
-            int total = length + (_seal is null ? 0 : BusSeal.Bytes);
+            int total = length + (_keys is null ? 0 : BusSeal.Bytes);
             bool isWhole = fault == PacketFault.None && rest.Length >= total;
             if (!isWhole && (IsRefused(length) || fault is PacketFault.None or PacketFault.Incomplete)) break;
 
-            if (isWhole && _seal?.IsValid(rest[..length], rest[length..total]) == false)
+            if (isWhole && _keys?.TryReceive(rest[..length], rest[length..total]) == false)
             {
                 effects.Strangers.Warn($"A packet from {Address} has a wrong signature: the connection is closed");
                 Refuse();
                 break;
             }
 
-            // On a fault the machine sees it too, and closes the link.
+            // On a fault the machine sees it too, and closes the link. It skips a RekeyPacket.
             if (!HandOver(isWhole ? rest[..length] : rest)) break;
             used += total;
             if (++_packetsSinceTick < BusStrangers.PacketsPerTick || !effects.Strangers.IsStranger(this)) continue;

@@ -16,12 +16,16 @@ public sealed class BusSeal(byte[] sends, byte[] receives)
 
     private long _sent, _received;
 
+    public byte[] SendingKey { private get; set; } = sends;
+
+    public byte[] ReceivingKey { private get; set; } = receives;
+
     /// <summary>The code of the next packet that is sent.</summary>
-    public ReadOnlySpan<byte> Sign(ReadOnlySpan<byte> packet) => Code(sends, _sent++, packet);
+    public ReadOnlySpan<byte> Sign(ReadOnlySpan<byte> packet) => Code(SendingKey, _sent++, packet);
 
     /// <summary>Whether this is the code of the next packet that is received.</summary>
     public bool IsValid(ReadOnlySpan<byte> packet, ReadOnlySpan<byte> code) =>
-        CryptographicOperations.FixedTimeEquals(Code(receives, _received++, packet), code);
+        CryptographicOperations.FixedTimeEquals(Code(ReceivingKey, _received++, packet), code);
 
     private static ReadOnlySpan<byte> Code(byte[] key, long number, ReadOnlySpan<byte> packet)
     {

@@ -98,6 +98,9 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
     /// <summary>Number of connections to and from other nodes.</summary>
     public int LinkCount => _effects.LinkCount;
 
+    /// <inheritdoc cref="BusEffects.OtherSecretCount"/>
+    public int OtherSecretCount => _effects.OtherSecretCount;
+
     /// <summary>Bytes in the buffers of these connections.</summary>
     public long LinkBytes => _effects.LinkBytes;
 

@@ -344,6 +344,8 @@ public sealed class InfoReport(Node node) : IInfoSections
             text.Line("cluster_last_takeover_ms", silentMs);
         }
 
+        int otherSecretCount = (node.Cluster?.OtherSecretCount ?? 0) + (node.Calls?.OtherSecretCount ?? 0);
+        if (otherSecretCount > 0) text.Line("cluster_links_with_other_secret", otherSecretCount);
         node.Cluster?.KeyGroups.AddInfo(text);
         if (node.SingleShard is null) return;
         text.Line("cluster_single_shard", true);

@@ -330,6 +330,8 @@ internal sealed class SlotImport : ILinkOwner, IStreamTarget
     private string? WhyStalled()
     {
         MonotonicMs now = _node.Now.Monotonic;
+        // The host limits the time of a TLS handshake.
+        if (_link.IsInHandshake) _heardAt = now;
         if (_applied > _confirmed && now - _askedAt > ReplicaMs && _replicas.Lacking(_appliedAt) is { Count: > 0 } lacking
             && now - _askedAt > StalledMs)
             return Lacking("a replica of the target does not keep up", lacking);

@@ -61,6 +61,7 @@ public sealed class ReplicaSide : ILinkOwner
     private MonotonicMs _lastInteraction;
     private MonotonicMs _downSince;
     private int _attempts;
+    private long _refusalPauseMs;
     private long _lastLinkNumber;
     private readonly FullCopies _copies = new();
 
@@ -246,6 +247,7 @@ public sealed class ReplicaSide : ILinkOwner
         Log("Non blocking connect for SYNC fired the event.");
         IsRefused = false;
         Stage = FollowStage.Handshake;
+        _refusalPauseMs = RetryPace.PauseMs(link, dialedAt: _lastInteraction, _node.Now.Monotonic);
         _lastInteraction = _node.Now.Monotonic;
         link.KeepAliveSeconds = Options.TcpKeepaliveSeconds;
         _node.Host.SetAckTimeout(link, AckTimeoutMs);
@@ -417,6 +419,7 @@ public sealed class ReplicaSide : ILinkOwner
                 break;
             case HandshakeOutcome.TryLater or HandshakeOutcome.Failed:
                 Fail(handshake.Fault);
+                if (_retryAt - _node.Now.Monotonic < _refusalPauseMs) _retryAt = _node.Now.Monotonic + _refusalPauseMs;
                 _replication.Failover.Abort("Failover target rejected psync request");
                 break;
         }

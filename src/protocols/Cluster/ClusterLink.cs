@@ -29,8 +29,11 @@ public sealed class ClusterLink
     /// <summary>Bytes that wait to be sent, as the host last reported.</summary>
     public long QueuedBytes { get; set; }
 
-    /// <summary>When its TLS handshake was last found overdue. The time for the first answer counts from then.</summary>
-    internal MonotonicMs? SlowTlsSeenAt { get; set; }
+    /// <summary>Whether this node has opened it, and a PONG has come on it.</summary>
+    internal bool IsAnswered { get; set; }
+
+    /// <summary>Its least timeout, which follows the time of recent answers (<see cref="Dialer"/>).</summary>
+    internal long PatienceMs { get; set; }
 
     /// <summary>Whether the connection stands.</summary>
     public bool Up { get; internal set; }

@@ -183,6 +183,9 @@ public sealed class ClusterNode
     internal MonotonicMs VotedAt { get; set; }
     internal NodeId VotedFor { get; set; }
 
+    /// <summary>The number of TLS connections in a row that were accepted at its address, and ended without its answer.</summary>
+    internal int WastedHandshakeCount { get; set; }
+
     /// <summary>Fast suspicion: a PONG came on a link to this very address since our own start.</summary>
     internal bool HadHealthyLink { get; set; }
     internal MonotonicMs FirstRefusalAt { get; set; }

@@ -21,12 +21,12 @@ internal sealed class FailureDetector(ClusterState state)
     private const int LongestCalmMs = 1_000;
     private const int RandomPingMs = 1_000;
     private const int RandomPingTries = 5;
-    private const int ReconnectMs = 100;
     private const int MovedMs = 1_000;
     private const int DetourEveryMs = 3_000;
     private const int RefusalsApartMs = 100;
     private const int MinConnectMs = 500;
 
+    private readonly Dialer _dialer = new(state);
     private readonly List<ClusterNode> _collectors = [];
     private MonotonicMs _nextRandomPing;
     private MonotonicMs _nodesDue;
@@ -52,6 +52,7 @@ internal sealed class FailureDetector(ClusterState state)
     {
         state.Gossip.Tick();
         LookForNews();
+        _dialer.OpenQueued();
         (long Links, long News) seen = (state.Links.Version, state.Packets.NewsVersion);
         bool limitsBuffers = state.Options.ClusterLinkSendBufferLimitBytes != 0;
         if (state.Now >= _calmUntil || seen != _seen || state.Pace.IsHurried || limitsBuffers) LookAtAll(limitsBuffers);
@@ -75,7 +76,7 @@ internal sealed class FailureDetector(ClusterState state)
             if (node.IsMyself) continue;
             if (limitsBuffers) LimitBuffer(node.Link);
             if (limitsBuffers) LimitBuffer(node.InboundLink);
-            if (node.InHandshake && state.Now - node.CreatedAt > Math.Max(1_000, timeoutMs))
+            if (node.InHandshake && state.Now - node.CreatedAt > Math.Max(1_000, timeoutMs) && !_dialer.AwaitsFirstAnswer(node.Link))
             {
                 state.RemoveNode(node);
                 continue;
@@ -109,21 +110,13 @@ internal sealed class FailureDetector(ClusterState state)
         }
     }
 
-    /// <summary>Opens a link to a node that has none, if it is time.</summary>
-    public void Connect(ClusterNode node)
-    {
-        if (node.IsMyself || node.Link is not null || !node.HasAddress || state.Now < node.NextConnectAt) return;
-        if (node.Address.Length == 0 || node.BusPort == 0) return;
-        ClusterLink link = state.Links.Open(node, state.Time);
-        (string host, int port) = node.Detour ?? (node.Address, node.BusPort);
-        node.Detour = null;
-        state.Effects.Connect(link.Id, host, port);
-    }
+    /// <inheritdoc cref="Dialer.Connect"/>
+    public void Connect(ClusterNode node) => _dialer.Connect(node);
 
     /// <summary>A connection led nowhere, or to another node: the next one follows after a short pause.</summary>
     public void ConnectLater(ClusterNode node, ClusterLink failed)
     {
-        node.NextConnectAt = state.Now + ReconnectMs;
+        _dialer.GaveUp(node, failed);
         ChooseWay(node, failed);
     }
 
@@ -158,8 +151,8 @@ internal sealed class FailureDetector(ClusterState state)
             return;
         }
 
-        node.NextConnectAt = wasUp ? state.Now : state.Now + ReconnectMs;
         ChooseWay(node, link);
+        _dialer.Lost(node, link, refusal);
         if (refusal is not null && node.PingSent.Value == 0) node.PingSent = state.Now;
         if (refusal == LinkRefusal.Refused) Refused(node);
         else node.ForgetRefusals();
@@ -180,6 +173,7 @@ internal sealed class FailureDetector(ClusterState state)
     {
         bool givesLease = pong.Badge is not { } badge || (badge.HexadFlags & HexadFlags.NoLease) == 0;
         if (givesLease && link.PingSent > node.AnsweredPingSent) node.AnsweredPingSent = link.PingSent;
+        _dialer.Answered(node, link);
         link.PingSent = default;
         state.HasNewAnswer |= state.Voters.Has(node);
         node.PongReceived = state.Now;
@@ -276,18 +270,10 @@ internal sealed class FailureDetector(ClusterState state)
         if (state.Now - link.CreatedAt <= Math.Max(MinConnectMs, state.Records.LinkTimeoutMsOf(node) / 2)) return;
         if (node.PingSent.Value == 0) node.PingSent = state.Now;
         NoteRefusal(node, link, false);
-        if (AwaitsTls(link))
-        {
-            link.SlowTlsSeenAt = state.Now;
-            return;
-        }
-
+        if (_dialer.AwaitsFirstAnswer(link)) return;
         state.Close(link);
         ConnectLater(node, link);
     }
-
-    // Handshakes are slow when many nodes connect at once. Beginning them anew would add to that work, so that none might ever end.
-    private bool AwaitsTls(ClusterLink link) => link is { Up: false, IsDetour: false } && state.Effects.IsInTlsHandshake(link.Id);
 
     // A detour may lead to any other process, so it says nothing about the node until that answers.
     private void NoteRefusal(ClusterNode node, ClusterLink link, bool refuses)
@@ -311,11 +297,11 @@ internal sealed class FailureDetector(ClusterState state)
 
     private void Watch(ClusterNode node)
     {
-        long timeoutMs = state.Records.LinkTimeoutMsOf(node);
+        long timeoutMs = Math.Max(state.Records.LinkTimeoutMsOf(node), node.Link?.PatienceMs ?? 0);
         long silentMs = state.Now - node.DataReceived;
         long unansweredMs = node.PingSent.Value == 0 ? 0 : state.Now - node.PingSent;
-        if (node.Link is { } link && state.Now - (link.SlowTlsSeenAt ?? link.CreatedAt) > timeoutMs && unansweredMs > timeoutMs / 2 &&
-            (silentMs > timeoutMs / 2 || unansweredMs > timeoutMs) && !AwaitsTls(link))
+        if (node.Link is { } link && state.Now - link.CreatedAt > timeoutMs && unansweredMs > timeoutMs / 2 &&
+            (silentMs > timeoutMs / 2 || unansweredMs > timeoutMs) && !_dialer.AwaitsFirstAnswer(link))
         {
             // Half a timeout without an answer: perhaps only the connection is dead. Its successor pings at once. A node
             // that speaks on its own link but does not answer on ours is given the whole timeout: without a way to it,
@@ -348,7 +334,7 @@ internal sealed class FailureDetector(ClusterState state)
     /// <summary>When there is something to do about a node next; connections that hang are looked at now and then only.</summary>
     private MonotonicMs DueOf(ClusterNode node)
     {
-        if (node.Link is null && node.HasAddress) return node.NextConnectAt;
+        if (node.Link is null && node.HasAddress) return _dialer.IsQueued(node) ? new MonotonicMs(long.MaxValue) : node.NextConnectAt;
         if (node.InHandshake || !node.HasAddress) return new MonotonicMs(long.MaxValue);
         if (node.PingSent.Value == 0) return node.PongReceived + state.Pace.IntervalMs(node);
         long timeoutMs = state.NodeTimeoutMs;

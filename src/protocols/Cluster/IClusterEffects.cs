@@ -23,8 +23,8 @@ public interface IClusterEffects
     /// <summary>Connect from the node's own address; answer with LinkUp, LinkRefused or LinkDown.</summary>
     void Connect(long link, string address, int port);
 
-    /// <summary>Whether the peer has accepted the connection, and only its TLS handshake is left. The host limits its time.</summary>
-    bool IsInTlsHandshake(long link) => false;
+    /// <summary>Whether the peer has accepted the connection, and its TLS handshake is under way or done.</summary>
+    bool HasBegunTls(long link) => false;
 
     /// <summary>Close the link; no answer is expected.</summary>
     void Close(long link);

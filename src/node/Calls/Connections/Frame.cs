@@ -56,7 +56,10 @@ internal enum FrameKind : byte
     /// <summary>An error that another attempt would get too.</summary>
     Error,
 
-    /// <summary>What the caller has shown is no longer enough; it returns the last arguments that CLUSTER CALLS would have now.</summary>
+    /// <summary>
+    /// What the caller has shown is no longer enough; it returns the last arguments that CLUSTER CALLS would have now. When its
+    /// cluster-bus-secret changes, it sends the first of them unasked.
+    /// </summary>
     Login,
 
     /// <summary>A request has no outcome yet, because it waits for a key or for replicas.</summary>

@@ -114,6 +114,7 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
         if (Shown is null || calls.Access.Admits(Shown))
         {
             _loginRequests = 0;
+            _awaitsLogin = false;
         }
         else if (_loginRequests++ < MaxLoginRequests)
         {
@@ -172,14 +173,14 @@ internal sealed class Inbound(NodeState node, ServingModule serving, CallsModule
         if (_arriving.Remove(id, out ArrivingRpc? arriving)) calls.Memory.Charge(-arriving.Bytes);
     }
 
-    // One attempt for each request, so that passwords cannot be tried here.
+    // One password for each request, so that passwords cannot be tried here.
     private void TakeLogin(RespReader arguments)
     {
-        if (!_awaitsLogin) return;
-        _awaitsLogin = false;
         if (calls.Access.SecretOf(arguments.Text(), Peer, calls.Myself) is not { } secret) return;
         Shown = Shown! with { Secret = secret };
-        if (!arguments.IsAtEnd) Shown = calls.Access.WithLogin(Shown, arguments.Text(), arguments.Text());
+        if (!_awaitsLogin || arguments.IsAtEnd) return;
+        _awaitsLogin = false;
+        Shown = calls.Access.WithLogin(Shown, arguments.Text(), arguments.Text());
     }
 
     private bool TakeRpc(Frame frame, ReadOnlySpan<byte> payload)

@@ -28,6 +28,8 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
 
     private readonly Dictionary<int, IExchange> _open = [];
     private readonly uint _peerIncarnation = peer.Incarnation;
+    private readonly MonotonicMs _dialedAt = node.Now.Monotonic;
+    private string? _provenSecret;
     private string _greeting = "";
     private int _lastId;
     private bool _hasGoneAway;
@@ -54,6 +56,9 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
 
     public MonotonicMs EndedAt { get; private set; }
 
+    /// <summary>The least pause before the next connection, while the peer has not admitted this one.</summary>
+    public long RetryPauseMs { get; private set; }
+
     public override bool IsInUse => _open.Count > 0 || (!IsReady && !IsClosed);
 
     /// <summary>
@@ -75,9 +80,18 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
     public void WriteRequest(Frame frame, in RpcMessage message, params ReadOnlySpan<ReadOnlyMemory<byte>> body) =>
         WriteMessage(frame, message.WriteHeader(NewPayload(), LengthOf(body)).Written, body);
 
+    /// <summary>Proves a new cluster-bus-secret while the peer still accepts the old one, so that no deadline has to be met.</summary>
+    public void ProveCurrentSecret()
+    {
+        if (IsReady && _provenSecret != Node.Options.ClusterBusSecret) WriteLogin(withLogin: false);
+    }
+
     public override void Opened(Link link)
     {
-        if (!IsClosed) PeerCommand.Send(Serving, link, ["CLUSTER", "CALLS", $"{calls.Myself.Id}", $"{Peer.Id}", .. Proofs(LogsIn)]);
+        if (IsClosed) return;
+        RetryPauseMs = RetryPace.PauseMs(link, _dialedAt, Node.Now.Monotonic);
+        _provenSecret = Node.Options.ClusterBusSecret;
+        PeerCommand.Send(Serving, link, ["CLUSTER", "CALLS", $"{calls.Myself.Id}", $"{Peer.Id}", .. Proofs(LogsIn)]);
     }
 
     public override void Received(Link link, ReadOnlySpan<byte> bytes)
@@ -97,10 +111,7 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
 
         if (frame.Kind is not (FrameKind.Ping or FrameKind.Login))
             return !_open.TryGetValue(frame.Id, out IExchange? exchange) || exchange.Take(frame, payload);
-        if (frame.Kind == FrameKind.Ping) return true;
-        var arguments = new CommandEncoder();
-        foreach (string argument in Proofs(withLogin: true)) arguments.Add(LosslessUtf8.GetBytes(argument));
-        Write(frame, arguments.Bytes[..Math.Min(arguments.Bytes.Length, Frame.MaxPayloadBytes)]);
+        if (frame.Kind == FrameKind.Login) WriteLogin(withLogin: true);
         return true;
     }
 
@@ -117,7 +128,7 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
         _greeting += Encoding.Latin1.GetString(bytes[..Math.Min(bytes.Length, MaxGreetingBytes)]);
         if (_greeting == "+OK\r\n")
         {
-            (IsReady, SilentMs) = (true, 0);
+            (IsReady, SilentMs, RetryPauseMs) = (true, 0, 0);
             calls.Scheduler.RetryNow();
         }
         else if (_greeting.Contains('\n', StringComparison.Ordinal) || _greeting.Length >= MaxGreetingBytes)
@@ -135,6 +146,14 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
         string reason = IsDenied ? CallErrors.Denied(Peer, RefusalDecoder.SentenceOf(error)) : "it replies " + error;
         if (IsDenied) calls.Peers.Warn(RefusalDecoder.SentenceOf(reason));
         Close(reason);
+    }
+
+    private void WriteLogin(bool withLogin)
+    {
+        _provenSecret = Node.Options.ClusterBusSecret;
+        var arguments = new CommandEncoder();
+        foreach (string argument in Proofs(withLogin)) arguments.Add(LosslessUtf8.GetBytes(argument));
+        Write(new Frame(FrameKind.Login, 0), arguments.Bytes[..Math.Min(arguments.Bytes.Length, Frame.MaxPayloadBytes)]);
     }
 
     private string[] Proofs(bool withLogin) =>

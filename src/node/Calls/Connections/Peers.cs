@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Core;
@@ -41,6 +42,9 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
 
     public int InboundCount => _inbound.Count - (_loop is null ? 0 : 1);
 
+    public int OtherSecretCount =>
+        _inbound.Values.Count(it => it.Shown is { Secret: { Length: > 0 } secret } && secret != node.Options.ClusterBusSecret);
+
     public bool IsHandingBack { get; private set; }
 
     private long SilenceLimitMs => Math.Max(node.Options.ClusterNodeTimeoutMs, MinSilenceLimitMs);
@@ -71,7 +75,8 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
         else
         {
             string? earlier = connection?.Error;
-            bool mayReconnect = connection is { IsClosed: true } && node.Now.Monotonic - connection.EndedAt >= ReconnectMs;
+            bool mayReconnect = connection is { IsClosed: true }
+                && node.Now.Monotonic - connection.EndedAt >= Math.Max(ReconnectMs, connection.RetryPauseMs);
             if (connection is null || connection.NeedsLogin || mayReconnect)
                 connection = Connect(peer, logsIn: connection is { NeedsLogin: true });
             bool isDown = connection is { IsClosed: true, WasEarly: false };
@@ -140,6 +145,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
         {
             _nextLoginCheck = node.Now.Monotonic + CheckEveryMs;
             foreach (Inbound connection in _inbound.Values) connection.CheckLogin();
+            foreach (Outbound connection in _outbound.Values) connection.ProveCurrentSecret();
         }
 
         if (node.Now.Monotonic < NextCheck) return;

@@ -13,7 +13,7 @@ namespace Hexad.Machines;
 /// <summary>Calls the nodes of this machine from any thread, and keeps a connection to each.</summary>
 internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
 {
-    private const int ChangeMs = 30_000, RetryMs = 1000;
+    private const int ChangeMs = 30_000, RetryMs = 1000, LinksMs = 8000, LinksPauseMs = 250;
 
     private static readonly ConnectOptions Timeouts = new() { ConnectTimeoutMs = 3000, ReplyTimeoutMs = 10_000 };
 
@@ -39,6 +39,9 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
         var configs = new NodeConfigs(machine);
         configs.WriteSecrets();
         machine.Certificates.Renew(Ambient.Time.GetUtcNow());
+        bool endsOldBusSecret = Has(MachineSecrets.BusSecret) && machine.AcceptedSecrets(MachineSecrets.BusSecret).Length == 1;
+        // Links change their secret while both are accepted. Those that cannot, as with 0.6.0, are closed below and opened again.
+        if (endsOldBusSecret) _ = AwaitOneBusSecret();
         foreach (Endpoint node in machine.Nodes)
         {
             if (Has(MachineSecrets.Password)) SetPasswords(node, "default", MachineSecrets.Password);
@@ -47,6 +50,9 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
                 Call(node, ["CONFIG", "SET", .. configs.SecretOptions().SelectMany(static option => new[] { option.Name, option.Value })]);
             if (Has(MachineSecrets.Authority)) Call(node, "CONFIG", "SET", "tls-ca-cert-file", machine.TrustFile);
         }
+
+        if (endsOldBusSecret && !AwaitOneBusSecret())
+            throw new MachineException($"A node of {machine.Settings.Address} still has links with the old secret. Run the command again.");
     }
 
     /// <summary>Whether a node has the data of its shard and admits clients. One whose metrics port is off counts as ready.</summary>
@@ -74,6 +80,11 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
     {
         foreach (Endpoint node in _idle.Keys) TakeIdle(node)?.Dispose();
     }
+
+    private bool AwaitOneBusSecret() => Polling.Until(() => !machine.Nodes.Any(HasLinksWithOtherSecret), LinksMs, LinksPauseMs);
+
+    private bool HasLinksWithOtherSecret(Endpoint node) =>
+        InfoText.Number(Call(node, "INFO", "cluster").Text, "cluster_links_with_other_secret") > 0;
 
     // Passwords that the operator has added stay until the rotation ends.
     private void SetPasswords(Endpoint node, string user, string secret)

@@ -1,5 +1,6 @@
 using System;
 using System.Buffers.Binary;
+using Hexad.Clustering;
 using Hexad.Core;
 using Hexad.Serving.Seam;
 using Hexad.Wire.Bus;
@@ -54,13 +55,15 @@ internal sealed class BusTap(World world, Process process, Link link, bool outgo
         {
             int length = (int)BinaryPrimitives.ReadUInt32BigEndian(bytes[LengthAt..]);
             if (length < Prefix || length + _signatureBytes > bytes.Length) break;
-            bool isRead = TryRead(bytes[..length], out BusPacket packet);
+            ReadOnlySpan<byte> message = bytes[..length];
+            bytes = bytes[(length + _signatureBytes)..];
+            if (RekeyPacket.StepOf(message) != RekeyStep.None) continue;
+            bool isRead = TryRead(message, out BusPacket packet);
             if (outgoing && isRead) process.OldMessages.Remember(socket, packet.Bytes);
             if (!isRead)
                 watcher.BusMessageUnreadable(process, outgoing);
             else if (outgoing) watcher.BusMessageSent(process, socket, packet, packet.IsLight ? default : packet.Sender);
             else watcher.BusMessageCame(process, link, packet, packet.IsLight ? default : packet.Sender);
-            bytes = bytes[(length + _signatureBytes)..];
         }
 
         if (bytes.Length > 0) _rest = bytes.ToArray();
