@@ -74,6 +74,21 @@ public sealed class TlsStrangerTests : TlsScene
     }
 
     [Fact]
+    public void A_hello_whose_sender_has_given_up_gets_no_handshake()
+    {
+        using ScriptedNode node = Start("epoll");
+        byte[] hello = Hello();
+        using Socket gone = ScriptedNode.Client("127.0.0.1", Port);
+        // On the loop's thread, so that the node reads nothing before both have come.
+        node.Do(_ =>
+        {
+            gone.Send(hello);
+            gone.Shutdown(SocketShutdown.Send);
+        });
+        Assert.Equal(0, gone.Receive(new byte[100]));
+    }
+
+    [Fact]
     public void Silent_strangers_who_come_back_at_once_do_not_keep_others_out()
     {
         HostLimits.Raise();

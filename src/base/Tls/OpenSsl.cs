@@ -120,6 +120,9 @@ internal static unsafe partial class OpenSsl
     [LibraryImport(Tls, EntryPoint = "SSL_set_connect_state")]
     internal static partial void BeClient(nint ssl);
 
+    [LibraryImport(Tls, EntryPoint = "SSL_set_num_tickets")]
+    internal static partial void SetTicketCountOf(nint ssl, nuint count);
+
     [LibraryImport(Tls, EntryPoint = "SSL_set_verify")]
     internal static partial void SetVerificationOf(nint ssl, int mode, nint callback);
 

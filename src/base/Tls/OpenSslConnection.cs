@@ -58,6 +58,8 @@ internal sealed unsafe class OpenSslConnection : TlsConnection
     public override void RequireName(string host) =>
         _hasBadName = host is "" or ['.', ..] || host.Contains('\0') || OpenSsl.SetExpectedHost(_ssl, host) != 1;
 
+    public override void OmitTickets() => OpenSsl.SetTicketCountOf(_ssl, 0);
+
     public override void Feed(ReadOnlySpan<byte> received)
     {
         fixed (byte* start = received)

@@ -52,7 +52,7 @@ internal sealed class HandshakeWorkers(Action wake, Action<Exception> crashed, A
 
     private void Handshake(LinkState link)
     {
-        if (!_isStopping) link.Tls!.State = link.Tls.Connection.Handshake();
+        if (!_isStopping && !link.Tls!.IsReleased) link.Tls.State = link.Tls.Connection.Handshake();
         _done.Enqueue(link);
         wake();
     }

@@ -1,3 +1,4 @@
+using System.Threading;
 using Hexad.Tls;
 using Hexad.Wire;
 
@@ -48,6 +49,6 @@ internal sealed class TlsLink(TlsConnection connection, SegmentPool pool)
         if (!IsWithWorker) Connection.Dispose();
     }
 
-    /// <summary>Whether the socket has been closed.</summary>
-    internal bool IsReleased { get; private set; }
+    /// <summary>Whether the socket has been closed. The worker reads it, to skip a handshake that nobody waits for.</summary>
+    internal bool IsReleased { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 }

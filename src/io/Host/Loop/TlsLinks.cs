@@ -118,7 +118,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
         if (!ready.Input) return;
         int got = _sockets.Receive(state.Socket, buffer);
         if (got == SocketLayer.WouldBlock) return;
-        if (got <= 0)
+        if (got <= 0 || (state.Tls is null && HasGivenUp(state, ready, buffer, ref got)))
         {
             Fail(state, now, GoneText);
             return;
@@ -131,6 +131,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
             {
                 WaitsSinceMs = state.DeadlineMs - HandshakeMs,
             };
+            if (state.Link.Kind == LinkKind.BusInbound) state.Tls.Connection.OmitTickets();
         }
 
         state.Tls.Connection.Feed(buffer.AsSpan(0, got));
@@ -267,6 +268,15 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     {
         _workers.Dispose();
         Contexts = null;
+    }
+
+    // Reads what follows a hello. After a stall, the backlog is full of hellos with the end of their connection behind them.
+    private bool HasGivenUp(LinkState state, ReadySocket ready, byte[] buffer, ref int length)
+    {
+        if ((ready.What & Readiness.More) == 0 || length == buffer.Length) return false;
+        int got = _sockets.Receive(state.Socket, buffer.AsSpan(length));
+        length += Math.Max(0, got);
+        return got <= 0 && got != SocketLayer.WouldBlock;
     }
 
     private static LinkState? OldestSlow(LinkedList<LinkState> unfinished, long nowMs)
