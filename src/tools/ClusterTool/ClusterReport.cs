@@ -1,5 +1,7 @@
+using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -27,6 +29,10 @@ public sealed class ClusterReport
 
     /// <summary>The errors.</summary>
     public List<string> Errors { get; } = [];
+
+    /// <summary>The errors as one line for a status, each once.</summary>
+    public string ErrorLine => string.Join(' ', Errors.Distinct()
+        .SelectMany(static error => error.Replace("[ERR] ", "", StringComparison.Ordinal).Split('\n', StringSplitOptions.TrimEntries)));
 
     /// <summary>Writes the document: one line, in UTF-8.</summary>
     public string Write(string command, bool isDryRun, int exitCode)

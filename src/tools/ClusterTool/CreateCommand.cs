@@ -93,11 +93,13 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
     /// <summary>Whether an earlier run has done everything: the nodes know exactly each other, and have their planned roles.</summary>
     private bool IsCreated()
     {
-        if (CreationPlan.MasterCount(_nodes.Count, Replicas) < 1) return false;
         HashSet<string> ids = [.. _nodes.Select(static node => node.Id)];
         return _nodes.TrueForAll(node => node.Others.Count == ids.Count - 1 && node.Others.All(other => ids.Contains(other.Id)))
-            && _nodes.Zip(MakePlan().Nodes).All(static pair => HasRole(pair.First, pair.Second));
+            && HavePlannedRoles();
     }
+
+    private bool HavePlannedRoles() => CreationPlan.MasterCount(_nodes.Count, Replicas) >= 1
+        && _nodes.Zip(MakePlan().Nodes).All(static pair => HasRole(pair.First, pair.Second));
 
     private static bool HasRole(ClusterNode node, PlannedNode planned) => planned.Master is not null
         ? node.IsReplica
@@ -113,7 +115,7 @@ public sealed class CreateCommand(ClusterRequest request, ClusterLog log)
         if (keys < 0) return false;
         bool knowsStrangers = node.Others.Any(o => !_nodes.Exists(n => n.Id == o.Id || (n.Endpoint.Port == o.Port && o.InHandshake)));
         bool exists = node.Others.Count > 0 && node.Others.Append(node.View).Sum(v => v.Slots.Count) == Layout.SlotCount
-            && _nodes.TrueForAll(n => n.IsReplica || n.Slots.Count > 0);
+            && _nodes.TrueForAll(n => n.IsReplica || n.Slots.Count > 0) && !HavePlannedRoles();
         if (keys == 0 && !knowsStrangers && !exists) return true;
         log.Bad($"[ERR] Node {node.Address} is not empty. Either the node already knows other nodes (check with CLUSTER NODES) "
             + "or contains some key in database 0.");

@@ -76,7 +76,7 @@ public sealed class CreationPlan
         List<List<PlannedNode>> zones = [.. nodes.GroupBy(n => n.Zone).Select(zone => Interleave(zone.GroupBy(n => n.Machine)))];
         // Nodes learn their addresses when they meet, so a later run may see other machines.
         List<PlannedNode> interleaved = [.. Interleave(zones).OrderBy(static node => node.AssignedSlot ?? int.MaxValue)];
-        var plan = new CreationPlan(nodes) { Masters = interleaved.GetRange(0, masterCount) };
+        var plan = new CreationPlan(nodes) { Masters = InOrderOfSlots(interleaved.GetRange(0, masterCount)) };
         ShareSlots(plan.Masters);
         plan.AssignReplicas(interleaved.GetRange(masterCount, interleaved.Count - masterCount), replicas);
         plan.WasOptimized = plan.SharesMachine;
@@ -107,18 +107,32 @@ public sealed class CreationPlan
     private static List<PlannedNode> Interleave(IEnumerable<IEnumerable<PlannedNode>> groups) =>
         [.. groups.SelectMany(static group => group.Index()).OrderBy(static node => node.Index).Select(static node => node.Item)];
 
+    /// <summary>A primary keeps the range that an earlier run has given it, since other nodes may know of that already.</summary>
+    private static List<PlannedNode> InOrderOfSlots(List<PlannedNode> masters)
+    {
+        PlannedNode?[] owners = [.. SlotRanges(masters.Count).Select(range => masters.Find(node => node.AssignedSlot == range.First))];
+        var others = new Queue<PlannedNode>(masters.Where(node => !owners.Contains(node)));
+        return [.. owners.Select(owner => owner ?? others.Dequeue())];
+    }
+
     private static void ShareSlots(IReadOnlyList<PlannedNode> masters)
     {
+        foreach ((PlannedNode master, (int, int) range) in masters.Zip(SlotRanges(masters.Count)))
+            (master.FirstSlot, master.LastSlot) = range;
+    }
+
+    private static IEnumerable<(int First, int Last)> SlotRanges(int count)
+    {
         // As Redis: single precision and the rounding of C determine where the ranges end.
-        float perMaster = Layout.SlotCount / (float)masters.Count;
+        float perMaster = Layout.SlotCount / (float)count;
         float cursor = 0;
         int first = 0;
-        for (int i = 0; i < masters.Count; i++, cursor += perMaster)
+        for (int i = 0; i < count; i++, cursor += perMaster)
         {
             int last = (int)Math.Round(cursor + perMaster - 1, MidpointRounding.AwayFromZero);
-            if (last >= Layout.SlotCount || i == masters.Count - 1) last = Layout.SlotCount - 1;
+            if (last >= Layout.SlotCount || i == count - 1) last = Layout.SlotCount - 1;
             last = Math.Max(last, first);
-            (masters[i].FirstSlot, masters[i].LastSlot) = (first, last);
+            yield return (first, last);
             first = last + 1;
         }
     }

@@ -78,7 +78,8 @@ public sealed class Membership
     public IEnumerable<ObservedNode> Outsiders => Listed.Except(Members);
 
     /// <summary>Whether no cluster has been created of these nodes, or only in part.</summary>
-    public bool IsUnformed => Listed.TrueForAll(static node => !node.Self.IsSlave && Coverage(node) < Layout.SlotCount);
+    public bool IsUnformed => Listed.TrueForAll(static node => !node.Self.IsSlave)
+        && (Listed.TrueForAll(static node => Coverage(node) < Layout.SlotCount) || IsFirstMeetingOpen());
 
     public bool HasDurableShard => Members.Exists(static member => member.Serves && member.IsMember);
 
@@ -159,6 +160,15 @@ public sealed class Membership
     /// <summary>Which member waits for the vote of a node that is not in the cluster; null if none does.</summary>
     public string? FormerVoter() => FirstOf(node => Voters(node).All(id => Members.Exists(member => member.ViewOf(id) is not null)) ? null
         : "still counts a removed node as a voter");
+
+    // A primary that reaches the others, while they do not reach it, knows the owners of all slots already.
+    private bool IsFirstMeetingOpen()
+    {
+        if (Unlisted.Count > 0 || Listed.Exists(static node => node.Keys > 0 || node.IsMember)) return false;
+        List<ObservedNode> owners = Listed.FindAll(static node => node.Serves);
+        return owners.Sum(static node => node.Self.Slots.Count) == Layout.SlotCount
+            && owners.Exists(node => owners.Exists(other => other.Id != node.Id && !Knows(node, other)));
+    }
 
     private static bool IsYounger(ObservedNode node, int seconds) => (node.Info.Number("uptime_in_seconds") ?? 0) < seconds;
 

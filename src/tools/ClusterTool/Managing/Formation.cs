@@ -10,6 +10,9 @@ internal sealed class Formation(ClusterGoal goal, Credentials credentials, Clust
 {
     private const int FewestNodes = 3, JoinMs = 30_000, PauseMs = 200;
 
+    // The caller repeats a formation that has failed, and shows its error meanwhile.
+    private const int PatienceSeconds = 15;
+
     private readonly int _copyCount = goal.ShardsFor(goal.Machines) * (goal.Replicas + 1);
     private readonly ClusterRequest _request = new() { Command = "scale", Credentials = credentials, Yes = true };
 
@@ -33,6 +36,7 @@ internal sealed class Formation(ClusterGoal goal, Credentials credentials, Clust
             Arguments = [.. goal.Machines.SelectMany(static machine => machine.Addresses.Index()).OrderBy(static node => node.Index)
                 .Take(count).Select(static node => node.Item)],
             Replicas = replicas,
+            PatienceSeconds = PatienceSeconds,
             Durable = true,
             LogsChanges = logsChanges,
             KeyGroups = KeyGroups.KnownWord,

@@ -21,14 +21,16 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     public int PatienceMs { get; init; } = 15_000;
 
     /// <summary>Makes a cluster of empty nodes, with durable shards, the known key groups, shared settings and this goal.</summary>
-    public bool Form(ClusterGoal goal, bool logsChanges = true)
+    /// <returns>Null, or the error in one line. The next call continues with what the nodes have stored.</returns>
+    public string? Form(ClusterGoal goal, bool logsChanges = true)
     {
-        if (goal.Machines.Count < ClusterGoal.FewestMachines) return Refuse($"A cluster needs {ClusterGoal.FewestMachines} machines.");
-        if (goal.Fault is { } fault) return Refuse(fault);
+        if (goal.Machines.Count < ClusterGoal.FewestMachines) return $"A cluster needs {ClusterGoal.FewestMachines} machines.";
+        if (goal.Fault is { } fault) return fault;
         var formation = new Formation(goal, credentials, log);
         _members = [formation.First];
-        return (Peek(out _) is not null || (formation.CreateShards(logsChanges) && Change((present, _) => present ?? formation.Goal)))
-            && formation.JoinSpares();
+        bool hasGoal = Peek(out _) is not null
+            || (formation.CreateShards(logsChanges) && Change((present, _) => present ?? formation.Goal));
+        return hasGoal && formation.JoinSpares() ? null : log.Report.ErrorLine;
     }
 
     /// <summary>Adds a machine with empty nodes. For one that the goal has, it takes a drain back, or accepts its new nodes.</summary>

@@ -145,7 +145,8 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         MachineSettings settings = machine.Settings;
         ClusterGoal goal = GoalOf(settings, founders.Select(static service => service.Host).Order(StringComparer.Ordinal));
         List<Endpoint> source = Read(SourceFile);
-        Require(new ManagedCluster(machine.Nodes[0], machine.Login, log).Form(goal, !settings.IsCache && source.Count == 0), log);
+        if (new ManagedCluster(machine.Nodes[0], machine.Login, log).Form(goal, !settings.IsCache && source.Count == 0) is { } error)
+            throw new MachineException(error);
         if (source.Count > 0)
         {
             _state = new MembershipState(MembershipPhase.Forming, "The standby copies the data of its source.");
