@@ -50,6 +50,18 @@ public sealed class StatusReportTests
             """.ReplaceLineEndings(""), json);
     }
 
+    [Theory]
+    [InlineData("working", "replicate")]
+    [InlineData("waiting", "failed-step")]
+    public void A_step_that_keeps_failing_shows_its_error_and_advises_no_wait(string phase, string code)
+    {
+        List<Finding> problems = Report($"123456 facts_manager_phase:{phase}", $"123456 facts_manager_code:{code}",
+            "123456 facts_manager_failure:No space left", "1 durability_in_sync:@1").Problems();
+        Assert.Equal("No space left.", problems.Single(static found => found.Code == FindingCode.ManagerFails).Reason);
+        Assert.DoesNotContain(problems, static found => found.Code is FindingCode.ManagerWorks or FindingCode.ManagerWaits);
+        Assert.Empty(problems.Single(static found => found.Code == FindingCode.FewCopies).Remedy.Commands);
+    }
+
     [Fact]
     public void A_set_up_that_fails_shows_its_error_and_advises_no_wait()
     {

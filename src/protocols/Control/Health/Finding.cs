@@ -26,7 +26,7 @@ public enum FindingCode
     AwaitsFacts, ReaderSilent,
     ManagerAbsent, ManagerPaused, ManagerWaits, ManagerWorks,
     TwoSidesWrite, Importing,
-    NodeRemoved,
+    NodeRemoved, ManagerFails,
 
     // Only "hexad status" has these.
     AwaitsMachines, SetupUnfinished, SetupFailing, ServiceStopped, ClusterNotExamined, NotManaged, MachineJoining, MachineLeaving,

@@ -27,10 +27,16 @@ internal sealed class ManagerFindings(ObservedCluster cluster, CommandText comma
 
     private Finding[] Of(ManagerStatus status) => status.Phase switch
     {
+        ManagerPhase.Working or ManagerPhase.Waiting when status.Failure.Length > 0 =>
+        [
+            Finding.Risk(FindingCode.ManagerFails, "", "A step of the manager keeps failing.", status.Failure.TrimEnd('.') + ".",
+                "See the logs of these nodes. The manager repeats the step at least once a minute."),
+            .. status.Phase == ManagerPhase.Waiting ? Of(status with { Failure = "" }) : [],
+        ],
         ManagerPhase.Working => [Finding.Note(FindingCode.ManagerWorks, "", "The manager takes a step.", Sentence(status), "Wait.")],
         ManagerPhase.Waiting =>
         [
-            new Finding(status.Code is "no-spare" or "no-room" or "failed-step" ? Severity.Risk : Severity.Note, FindingCode.ManagerWaits,
+            new Finding(NeedsOperator(status.Reason) ? Severity.Risk : Severity.Note, FindingCode.ManagerWaits,
                 "", $"The manager waits: {Sentence(status)}", "It goes on by itself when it can.", "If it lasts, mend that cause."),
         ],
         ManagerPhase.Paused =>
@@ -43,6 +49,9 @@ internal sealed class ManagerFindings(ObservedCluster cluster, CommandText comma
         ],
         _ => [],
     };
+
+    private static bool NeedsOperator(WaitReason? reason) =>
+        reason is WaitReason.NoSpare or WaitReason.NoRoom or WaitReason.FailedStep;
 
     private static string Sentence(ManagerStatus status) => status.Text.TrimEnd('.') + ".";
 

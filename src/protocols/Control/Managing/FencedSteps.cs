@@ -19,7 +19,7 @@ internal sealed class FencedSteps(ObservedCluster cluster, Fence fence, int shar
         }
 
         Order[] release = [.. AwaitReaders(node), .. Release(node)];
-        if (cluster.Find(move.PrimaryId) is not { } primary) return NodeSteps.On(node, "release", $"Make {node.Address} a spare", release);
+        if (cluster.Find(move.PrimaryId) is not { } primary) return NodeSteps.On(node, new Intent.Release(node.Address), release);
         // A node that has left its shard has no record.
         ObservedNode spare = IsAttached(node) ? new ObservedNode(node.Address, node.Self, [], info: "") : node;
         return NodeSteps.Replicate(node, primary) with { Orders = [.. release, Send(spare, "REPLICATE", primary.Id)] };
@@ -38,14 +38,14 @@ internal sealed class FencedSteps(ObservedCluster cluster, Fence fence, int shar
         var slots = Layout.SetOf(move.Slots);
         string[] command = fence.Command(target,
             ["IMPORT", .. Layout.Ranges(slots).SelectMany(static range => (string[])[$"{range.First}", $"{range.Last}"])]);
-        return new Step("move-slots", $"Move slots {Layout.Text(slots, brackets: false)} from {source.Address} to {target.Address}",
+        return new Step(new Intent.MoveSlots(Layout.Text(slots, brackets: false), source.Address, target.Address),
             new Order(target.Address, [source.Id, .. command]) { Kind = OrderKind.FencedImport });
     }
 
-    public Step Remove(ObservedNode spare) => NodeSteps.On(spare, "forget", $"Remove {spare.Address} from the cluster",
+    public Step Remove(ObservedNode spare) => NodeSteps.On(spare, new Intent.Remove(spare.Address),
         [.. AwaitReaders(spare), Send(spare, "RESET"), .. Forget(spare.Id)]);
 
-    public Step Forget(NodeView gone) => new("forget", $"Remove the former node {gone.Name} from the cluster", [.. Forget(gone.Id)]);
+    public Step Forget(NodeView gone) => new(new Intent.Forget(gone.Id, gone.Name), [.. Forget(gone.Id)]);
 
     private IEnumerable<Order> Forget(string id) => cluster.Nodes.Where(node => node.Id != id && node.ViewOf(id) is not null)
         .Select(node => Send(node, "FORGET", id) with { IsHarmless = NodeSteps.IsUnknownNode });

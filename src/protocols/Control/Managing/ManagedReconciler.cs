@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Hexad.Core;
 
 namespace Hexad.Control;
 
@@ -11,16 +12,21 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
 {
     private const int FirstBackoffMs = 500, LongestBackoffMs = 60_000;
 
-    private readonly NodeHealth _health = new(lostIds);
+    // A step can fail because the cluster has changed since it was observed.
+    private const int ReportedFailureCount = 3;
 
-    // By the text of the step.
-    private readonly Dictionary<string, (long EndedMs, long BackoffMs, Wait Outcome)> _attempts = [];
+    private readonly NodeHealth _health = new(lostIds);
+    private readonly Dictionary<Intent, Attempt> _attempts = [];
 
     public IReadOnlyList<string> LostIds => [.. _health.LostIds];
+
+    /// <summary>A step that the last decision still wanted, and that keeps failing, with its error; empty if there is none.</summary>
+    public string Failure { get; private set; } = "";
 
     /// <summary>Never <see cref="Refused"/>. The caller commits the value of the fence before it takes a step.</summary>
     public Decision Next(ClusterGoal goal, Membership membership, Fence fence, long nowMs)
     {
+        Failure = "";
         Decision decision = Observe(goal, membership, fence, nowMs).Decide();
         if (decision is Done) _attempts.Clear();
         return decision;
@@ -37,19 +43,34 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
             : order.Arguments is [_, "READERS", ..]
                 ? new Wait(WaitReason.Readers, $"this step waits for a backup or a standby: {step.Text}. {error}")
                 : new Wait(WaitReason.FailedStep, $"this step has failed, and will be repeated: {step.Text}. {error}");
-        long backoffMs = Math.Clamp(2 * _attempts.GetValueOrDefault(step.Text).BackoffMs, FirstBackoffMs, LongestBackoffMs);
-        _attempts[step.Text] = (nowMs, backoffMs, outcome);
+        Attempt? last = _attempts.GetValueOrDefault(IntentOf(step));
+        long backoffMs = Math.Clamp(2 * (last?.BackoffMs ?? 0), FirstBackoffMs, LongestBackoffMs);
+        int failureCount = outcome.Reason == WaitReason.FailedStep ? (last?.FailureCount ?? 0) + 1 : 0;
+        _attempts[IntentOf(step)] = new Attempt(nowMs, backoffMs, outcome, failureCount, failure?.Error);
+    }
+
+    private static Intent IntentOf(Step step)
+    {
+        Invariant.That(step.Intent is not null);
+        return step.Intent!;
     }
 
     private ManagerRound Observe(ClusterGoal goal, Membership membership, Fence fence, long nowMs)
     {
         var survey = new ManagedSurvey(goal, membership);
         _health.Observe(survey, nowMs);
-        foreach ((string text, (long endedMs, _, _)) in _attempts)
-            if (nowMs - endedMs > 2 * LongestBackoffMs) _attempts.Remove(text);
-        return new ManagerRound(survey, _health, fence, UnlessBackingOff, commands);
-
-        Decision UnlessBackingOff(Step step) =>
-            _attempts.TryGetValue(step.Text, out var last) && nowMs < last.EndedMs + last.BackoffMs ? last.Outcome : step;
+        foreach ((Intent intent, Attempt attempt) in _attempts)
+            if (nowMs - attempt.EndedMs > 2 * LongestBackoffMs) _attempts.Remove(intent);
+        return new ManagerRound(survey, _health, fence, step => UnlessBackingOff(step, nowMs), commands);
     }
+
+    private Decision UnlessBackingOff(Step step, long nowMs)
+    {
+        if (!_attempts.TryGetValue(IntentOf(step), out Attempt? last)) return step;
+        if (last.FailureCount >= ReportedFailureCount && Failure.Length == 0) Failure = $"{step.Text}. {last.Error}";
+        return nowMs < last.EndedMs + last.BackoffMs ? last.Outcome : step;
+    }
+
+    /// <summary>The last attempt at a step. The count is that of the failures in a row.</summary>
+    private sealed record Attempt(long EndedMs, long BackoffMs, Wait Outcome, int FailureCount, string? Error);
 }

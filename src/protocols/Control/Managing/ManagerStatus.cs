@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
-using System.Text.Json;
+using System.Linq;
 
 namespace Hexad.Control;
 
@@ -33,27 +33,47 @@ public sealed record ManagerStatus(ManagerPhase Phase, string Code, string Text,
     /// <summary>The nodes that have been silent for the delay, and not healthy for as long since. A successor takes them over.</summary>
     public IReadOnlyList<string> LostIds { get; init; } = [];
 
+    /// <summary>See <see cref="ManagedReconciler.Failure"/>. It stays while the step is tried again. Release 0.6.0 skips it.</summary>
+    public string Failure { get; init; } = "";
+
+    /// <summary>Null unless the manager waits, for a reason that this release knows.</summary>
+    public WaitReason? Reason => Phase == ManagerPhase.Waiting ? Codes.Parse<WaitReason>(Code) : null;
+
     /// <summary>What each node shows.</summary>
     public (string Name, string Value)[] InfoLines =>
-        [("facts_manager_phase", $"{Phase}".ToLowerInvariant()), ("facts_manager_code", Code), ("facts_manager_text", Text)];
+    [
+        ("facts_manager_phase", Codes.Of(Phase)), ("facts_manager_code", Code), ("facts_manager_text", Text),
+        ("facts_manager_failure", Failure),
+    ];
 
     /// <summary>Reads those lines; null if the cluster is not managed.</summary>
-    public static ManagerStatus? In(InfoFields info) => Enum.TryParse(info["facts_manager_phase"], ignoreCase: true, out ManagerPhase phase)
-        ? new ManagerStatus(phase, info["facts_manager_code"] ?? "", info["facts_manager_text"] ?? "", UnixMs: 0) : null;
+    public static ManagerStatus? In(InfoFields info) => info["facts_manager_phase"] is not [_, ..] phase ? null
+        : new ManagerStatus(PhaseOf(phase), info["facts_manager_code"] ?? "", info["facts_manager_text"] ?? "", UnixMs: 0)
+        {
+            Failure = info["facts_manager_failure"] ?? "",
+        };
 
-    /// <summary>Null if the text is no status.</summary>
-    public static ManagerStatus? Parse(string? text) => text?.Split('\r', '\n') is [var word, var code, var time, var lost, var line, ..]
-        && Enum.TryParse(word, out ManagerPhase phase) && InfoFields.NumberIn(time) is >= 0 and long unixMs
-            ? new ManagerStatus(phase, code, line, unixMs) { LostIds = lost.Split(',', StringSplitOptions.RemoveEmptyEntries) } : null;
+    /// <summary>Null if the text is no status. Later releases may add lines.</summary>
+    public static ManagerStatus? Parse(string? text)
+    {
+        if (text?.Split('\r', '\n') is not [var phase, var code, var time, var lost, var line, .. var later]) return null;
+        if (InfoFields.NumberIn(time) is not (>= 0 and long unixMs)) return null;
+        return new ManagerStatus(PhaseOf(phase), code, line, unixMs)
+        {
+            LostIds = lost.Split(',', StringSplitOptions.RemoveEmptyEntries),
+            Failure = later.FirstOrDefault(""),
+        };
+    }
 
     public string Encode() => string.Create(CultureInfo.InvariantCulture,
-        $"{Phase}\n{Code}\n{UnixMs}\n{string.Join(',', LostIds)}\n{Text.ReplaceLineEndings(" ")}");
+            $"{Phase}\n{Code}\n{UnixMs}\n{string.Join(',', LostIds)}\n{Text.ReplaceLineEndings(" ")}")
+        + (Failure.Length == 0 ? "" : $"\n{Failure.ReplaceLineEndings(" ")}");
 
     public static ManagerStatus Of(Decision decision, long unixMs) => decision switch
     {
         Step step => new(ManagerPhase.Working, step.Action, step.Text, unixMs),
         GoalChange => new(ManagerPhase.Working, "change-goal", decision.Text, unixMs),
-        Wait wait => new(ManagerPhase.Waiting, JsonNamingPolicy.KebabCaseLower.ConvertName($"{wait.Reason}"), wait.Text, unixMs),
+        Wait wait => new(ManagerPhase.Waiting, Codes.Of(wait.Reason), wait.Text, unixMs),
         _ => new(ManagerPhase.Idle, "", decision.Text, unixMs),
     };
 
@@ -66,4 +86,7 @@ public sealed record ManagerStatus(ManagerPhase Phase, string Code, string Text,
         return unixMs - Math.Max(last.UnixMs, goal.ResumesAtUnixMs) <= 5 * RenewalMs ? last
             : last with { Phase = ManagerPhase.Absent, Code = "", Text = $"No manager has reported since {commands.Time(last.UnixMs)}" };
     }
+
+    // A phase of a later release still means that a manager runs, and not that the goal holds.
+    private static ManagerPhase PhaseOf(string name) => Codes.Parse<ManagerPhase>(name.ToLowerInvariant()) ?? ManagerPhase.Waiting;
 }

@@ -8,6 +8,11 @@ public abstract record Decision(string Text);
 /// <summary>A change of a cluster, whose orders run one after the other. Programs match its action, such as <c>move-slots</c>.</summary>
 public record Step(string Action, string Text, params IReadOnlyList<Order> Orders) : Decision(Text)
 {
+    public Step(Intent intent, params IReadOnlyList<Order> orders) : this(intent.Action, intent.Text, orders) => Intent = intent;
+
+    /// <summary>Identifies it from one round to the next. Each step of the manager has one.</summary>
+    public Intent? Intent { get; }
+
     /// <summary>The nodes, slots and files that it affects, for programs.</summary>
     public IReadOnlyList<(string Name, object? Value)> Facts { get; init; } = [];
 

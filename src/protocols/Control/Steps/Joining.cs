@@ -19,7 +19,7 @@ public static class Joining
     ]);
 
     /// <summary>A node that keeps its id.</summary>
-    public static Step Of(ObservedNode node, ObservedNode member) => NodeSteps.On(node, "join", $"Join {node.Address} to the cluster",
+    public static Step Of(ObservedNode node, ObservedNode member) => NodeSteps.On(node, new Intent.Join(node.Address),
     [
         new Order(node.Address, []) { Kind = OrderKind.Readmit },
         Order.Say($">>> Send CLUSTER MEET to node {node.Address} to make it join the cluster."), .. MeetAndAwait([node], member),
@@ -38,8 +38,8 @@ public static class Joining
             && (node.IsAlone || cluster.Nodes.Any(member => Membership.Knows(node, member))) ? NodeFit.OfNewMember(node, cluster.Nodes)
         : $"Node {node.Address} has keys or slots, is in another cluster, or cannot be durable. Start Hexad there with an empty directory.";
 
-    private static Step OfSeveral(ObservedNode[] nodes, ObservedNode member, Func<ObservedNode, Order[]> orders) => new("join",
-        $"Join {Diagnosis.Addresses(nodes)} to the cluster",
+    private static Step OfSeveral(ObservedNode[] nodes, ObservedNode member, Func<ObservedNode, Order[]> orders) => new(
+        new Intent.Join(Diagnosis.Addresses(nodes)),
     [
         .. nodes.SelectMany(orders),
         Order.Await(null, now => now.Nodes.Where(node => nodes.Any(joining => joining.Address == node.Address))

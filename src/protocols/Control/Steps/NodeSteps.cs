@@ -13,15 +13,18 @@ public static class NodeSteps
     public static Step On(ObservedNode node, string action, string text, params IReadOnlyList<Order> orders) =>
         new(action, text, orders) { Facts = [("node", node.Address), ("id", node.Id)] };
 
+    public static Step On(ObservedNode node, Intent intent, params IReadOnlyList<Order> orders) =>
+        new(intent, orders) { Facts = [("node", node.Address), ("id", node.Id)] };
+
     public static Step Replicate(ObservedNode node, ObservedNode primary, string? announcement = null) =>
-        On(node, "replicate", $"Make {node.Address} a replica of {primary.Address}",
+        On(node, new Intent.Replicate(node.Address, primary.Address),
             new Order(node.Address, ["CLUSTER", "REPLICATE", primary.Id]) { Announcement = announcement, IsTransient = IsUnknownNode })
             .With("primary", primary.Id);
 
     public static Step Detach(ObservedNode node) =>
         On(node, "detach", $"Begin a shard with {node.Address}", new Order(node.Address, ["CLUSTER", "REPLICATE", "NO", "ONE"]));
 
-    public static Step Promote(ObservedNode node) => On(node, "failover", $"Make {node.Address} the primary of its shard",
+    public static Step Promote(ObservedNode node) => On(node, new Intent.Promote(node.Address),
         new Order(node.Address, ["CLUSTER", "FAILOVER"])
         {
             Awaits = now => now.Find(node.Id) is { Self.IsSlave: false } ? null
@@ -30,7 +33,7 @@ public static class NodeSteps
 
     /// <summary>A new primary refuses until its replicas and enough voters have connected, so it is asked until the timeout.</summary>
     public static Step Durability(ObservedNode primary, string mode, int timeoutMs, string? announcement = null) =>
-        On(primary, "durability", $"Switch durability {mode} for the shard of {primary.Address}",
+        On(primary, new Intent.SwitchDurability(primary.Address, mode),
             new Order(primary.Address, ["CLUSTER", "DURABILITY", mode.ToUpperInvariant()])
             {
                 Announcement = announcement ?? $">>> Switching durability {mode} for the shard of {primary.Address}",

@@ -71,6 +71,14 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         return state;
     }
 
+    /// <summary>Why the manager keeps failing, or lets no new node join; null if it reports neither. Prints nothing.</summary>
+    public string? WhyManagerFails() => Peek(out _)?.Status switch
+    {
+        { Failure: [_, ..] failure } => $"A step of the manager keeps failing. {failure}",
+        { Reason: WaitReason.Joining } status => $"The manager waits: {status.Text}",
+        _ => null,
+    };
+
     /// <summary>Prints what the manager does until a condition holds. It fails after this time without progress.</summary>
     public bool Await(Func<ManagedState, bool> isDone, int patienceMs)
     {
@@ -207,5 +215,9 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         }
     }
 
-    private bool Refuse(string text) => log.Fail(text) == 0;
+    private bool Refuse(string text)
+    {
+        log.Fail(text);
+        return false;
+    }
 }

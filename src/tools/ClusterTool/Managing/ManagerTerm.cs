@@ -30,7 +30,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         string stepId = Convert.ToHexStringLower(Ambient.RandomBytes(12));
         var fence = new Fence(ManagerStatus.StepEntry, stepId);
         Decision decision = Decide(goal, leaderId, fence);
-        ManagerStatus status = ManagerStatus.Of(decision, clock.UnixMs) with { LostIds = _manager.LostIds };
+        ManagerStatus status = ManagerStatus.Of(decision, clock.UnixMs) with { LostIds = _manager.LostIds, Failure = _manager.Failure };
         if (decision is Done or Wait && stored is not null && (status with { UnixMs = stored.UnixMs }).Encode() == stored.Encode()
             && Math.Abs(status.UnixMs - stored.UnixMs) < ManagerStatus.RenewalMs) return decision;
 

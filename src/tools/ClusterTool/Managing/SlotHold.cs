@@ -29,7 +29,7 @@ internal static class SlotHold
         {
             if (isHeld) AwaitMoves(member, request, log);
             // The manager looks at a new goal when its step is over.
-            if (!isHeld || !Polling.Until(() => cluster.Peek(out _) is { Status.Code: not "new-goal" }, StepMs, LookEveryMs))
+            if (!isHeld || !Polling.Until(() => cluster.Peek(out _) is { Status.Reason: not WaitReason.NewGoal }, StepMs, LookEveryMs))
                 log.Warn("*** No manager has confirmed that.");
             return command();
         }

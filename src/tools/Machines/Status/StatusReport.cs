@@ -21,6 +21,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
     private bool IsStandby => StandbyStatus.Of(Cluster) is { IsStandby: true };
 
+    private bool ManagerFails => Findings.Any(static found => found.Code == FindingCode.ManagerFails);
+
     private IEnumerable<NodeView> Primaries => Cluster.Nodes[0].Views.Where(static view => view.Slots.Count > 0)
         .OrderBy(static view => Enumerable.Range(0, Layout.SlotCount).First(view.Slots.Has));
 
@@ -58,7 +60,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     private Severity SeverityOf(Finding found) => found.Code switch
     {
         // That follows each restart, and lasts as long as the delay. Missing copies and open joins are problems of their own.
-        FindingCode.ManagerWaits when State.Status.Code == "returned" => Severity.Note,
+        FindingCode.ManagerWaits when State.Status.Reason == WaitReason.Returned => Severity.Note,
         // OK also means that the manager has nothing left to do.
         FindingCode.ManagerWorks or FindingCode.ManagerWaits or FindingCode.ManagerPaused => Severity.Risk,
         // That is usual with key groups. A shard that fills up has a finding of its own.
@@ -105,6 +107,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     private bool IsSaidOtherwise(Finding found) => found.Code switch
     {
         FindingCode.NoBackup => true,
+        FindingCode.ManagerWaits => State.Status.Reason == WaitReason.FailedStep && ManagerFails,
         FindingCode.BackupBehind or FindingCode.BackupIdle or FindingCode.BackupNotUploaded => BackupProblems().Any(),
         FindingCode.MachineAbsent => State.Goal.Find(found.Subject) is { } machine && IsDown(machine) && found.Severity < Severity.Fault,
         _ => false,
@@ -188,6 +191,6 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         }
     }
 
-    private Finding Pending(FindingCode code, string subject, string problem) =>
-        Finding.Risk(code, subject, problem, "", "To wait for the manager: " + Commands.ForMachine("status", "--wait"));
+    private Finding Pending(FindingCode code, string subject, string problem) => Finding.Risk(code, subject, problem, "",
+        ManagerFails ? "First mend the step that keeps failing." : "To wait for the manager: " + Commands.ForMachine("status", "--wait"));
 }
