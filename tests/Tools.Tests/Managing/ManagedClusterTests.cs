@@ -1,7 +1,10 @@
 using System;
 using System.Globalization;
 using System.Linq;
+using System.Text;
 using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Life;
 using Xunit;
 using static Hexad.Tools.Tests.ImportScene;
@@ -52,6 +55,66 @@ public sealed class ManagedClusterTests
         Assert.Matches(@"slots-held \d{9,}\n", goal);
         Ask(scene.Nodes[0].Endpoint, "CONFIG SET rdb-key-save-delay 0");
         AwaitStatus(scene, node, "Shards: 4");
+    });
+
+    [Theory]
+    [InlineData("--cluster-only-missing", "RESTORE")]
+    [InlineData("--cluster-replace", "RESTORE")]
+    [InlineData("--cluster-replace", "SCAN")]
+    public void A_machine_that_joins_during_a_restore_gets_its_share_afterwards(string option, string command) => Play(scene =>
+    {
+        Machine node = scene.Nodes[2];
+        string keys = string.Join(' ', Enumerable.Range(0, 50));
+        Manage(scene, scene.Nodes);
+        Ask(scene.Cluster, [.. keys.Split(' ').Select(static key => $"SET {key} {key}")]);
+        Finish(scene.Start($"backup {node} {scene.Folder}"));
+        Ask(scene.Cluster, "FLUSHALL");
+        var restore = (VirtualTool)scene.Start($"restore {node} {scene.Folder} {option}");
+        restore.BeforeSend = (_, bytes) =>
+        {
+            if (!Encoding.Latin1.GetString(bytes).Contains(command, StringComparison.Ordinal)) return;
+            restore.BeforeSend = null;
+            Ambient.Sleep(20_000);
+        };
+        scene.Until(() => restore.BeforeSend is null);
+        Join(scene, node);
+        Finish(restore);
+        AwaitStatus(scene, node, "Shards: 4");
+        Assert.Equal(keys, Ask(scene.Cluster, $"MGET {keys}"));
+    });
+
+    [Theory]
+    [InlineData("later 1")]
+    [InlineData("machine far Resting 10.0.9.9:6379")]
+    public void The_goal_of_a_later_release_is_kept_and_not_acted_on(string line) => Play(scene =>
+    {
+        Machine node = scene.Nodes[0];
+        Manage(scene, scene.Nodes);
+        using var connection = Connection.Open(node.Endpoint);
+        var facts = new ClusterFacts(connection);
+        Machine joining = AddNode(scene);
+        string? goal = facts.Update(ClusterGoal.Entry, text => $"{text}\nmachine new Joining {joining}\n{line}");
+        Finish(scene.Start($"manage {node} pause 1h"));
+        Finish(scene.Start($"manage {node} resume"));
+        Assert.Equal(goal, facts.Get(ClusterGoal.Entry));
+        AwaitStatus(scene, node, "does not know");
+        Assert.Contains("does not know", Finish(scene.Start($"manage {node} drain new"), exitCode: 1));
+        Assert.Contains("does not know", Finish(scene.Start($"doctor {node}"), exitCode: 1));
+        Assert.Contains("cluster_known_nodes:3\r", Ask(node.Endpoint, "CLUSTER INFO"));
+    });
+
+    [Fact]
+    public void A_command_whose_change_needs_all_machines_upgraded_says_so() => Play(static scene =>
+    {
+        Machine node = scene.Nodes[0];
+        Finish(scene.Start($"manage {node} on"));
+        var log = ClusterLog.Quiet();
+        var cluster = new ManagedCluster(node.Endpoint, Credentials.None, log);
+        Assert.True(cluster.Add(new ManagedMachine("silent", ["10.0.9.9:6379"])));
+        Assert.False(cluster.Amend(static goal => goal with { UnknownLines = ["later 1"] }));
+        Assert.Contains("on all machines, and 10.0.9.9:6379 does not respond", log.Report.ErrorLine);
+        Assert.DoesNotContain("later", Ask(node.Endpoint, "CLUSTER FACTS GET manager:goal"));
+        Assert.True(cluster.Amend(static goal => goal.Without(["10.0.9.9:6379"]) with { UnknownLines = ["later 1"] }));
     });
 
     [Fact]

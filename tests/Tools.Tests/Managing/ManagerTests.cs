@@ -63,6 +63,40 @@ public sealed class ManagerTests
         Assert.Equal(["FAILOVER"], _cluster.Actions);
     }
 
+    [Theory]
+    [InlineData("loading:1", true)]
+    [InlineData("loading:1", false)]
+    [InlineData("durability_state:syncing", true)]
+    [InlineData("durability_state:syncing", false)]
+    public void A_replica_in_a_crash_loop_is_replaced_once_after_the_delay(string info, bool isSeenDown)
+    {
+        ModelNode replica = _cluster.Nodes.First(static node => node.Primary is not null);
+        for (int start = 0; _cluster.NowMs < 3 * Delay; start++)
+        {
+            if (_cluster.NowMs < Delay) Assert.Empty(_cluster.Actions);
+            if (_cluster.NowMs > Delay + 120_000) Assert.Equal(["REPLICATE"], _cluster.Actions);
+            replica.IsUp = !isSeenDown;
+            _cluster.Pass(10_000);
+            (replica.IsUp, replica.Info) = (true, $"run_id:{start}\n{info}");
+            _cluster.Pass(10_000);
+        }
+
+        Assert.IsType<Done>(_cluster.Settle());
+        replica.Info = "";
+        AssertEven(_cluster.Pass(Delay), shards: 3);
+    }
+
+    [Fact]
+    public void A_replica_that_loads_for_longer_than_the_delay_is_not_replaced()
+    {
+        ModelNode replica = _cluster.Nodes.First(static node => node.Primary is not null);
+        replica.Info = "run_id:1";
+        _cluster.Settle();
+        replica.Info = "run_id:2\nloading:1\ndurability_state:syncing";
+        AssertWaits(WaitReason.NotInSync, _cluster.Pass(2 * Delay));
+        Assert.Empty(_cluster.Actions);
+    }
+
     [Fact]
     public void Surplus_copies_become_spares_when_a_lost_machine_has_been_back_for_the_delay()
     {
@@ -124,7 +158,7 @@ public sealed class ManagerTests
     public void A_restore_holds_up_a_new_shard_and_no_repair()
     {
         _cluster = new ModelCluster("abc", "ab c");
-        _cluster.Goal = _cluster.Goal with { FormerShards = 3, SlotHolds = [1] };
+        _cluster.Goal = _cluster.Goal with { FormerShards = 3, SlotHolds = [SlotLease.Until(1)] };
         AssertWaits(WaitReason.Transfer, _cluster.Settle());
         Assert.Equal([2, 2], _cluster.Shards.Select(static shard => shard.Length));
         _cluster.Goal = _cluster.Goal with { SlotHolds = [] };
@@ -248,6 +282,27 @@ public sealed class ManagerTests
     }
 
     [Fact]
+    public void A_step_that_keeps_failing_is_reported_during_attempts_and_other_waits_until_it_succeeds()
+    {
+        _cluster.Add("d");
+        _cluster.Power("c", isUp: false);
+        _cluster.Fails = static order => order.Kind == OrderKind.Meet;
+        _cluster.Round();
+        _cluster.Round();
+        Assert.Empty(_cluster.Failure);
+        AssertWaits(WaitReason.SilentNode, _cluster.Settle());
+        for (int round = 0; round < 20; round++)
+        {
+            _cluster.Round();
+            Assert.Equal("Join d:1, d:2, d:3 to the cluster. refused", _cluster.Failure);
+        }
+
+        _cluster.Fails = static _ => false;
+        _cluster.Pass(60_000);
+        Assert.Empty(_cluster.Failure);
+    }
+
+    [Fact]
     public void Slots_and_members_stay_as_an_operator_has_arranged_them_in_a_pause()
     {
         _cluster = new ModelCluster("abcd", "ab cd");
@@ -281,10 +336,10 @@ public sealed class ManagerTests
     public void A_goal_is_read_as_it_was_stored_and_a_damaged_one_is_none()
     {
         ClusterGoal goal = _cluster.Goal.With(new ManagedMachine("rack 1\n", ["::1:7000"]) { State = MachineState.Draining });
-        goal = goal with { ToolPauseUntilUnixMs = 8, SlotHolds = [9, 10], FormerShards = 4 };
+        goal = goal with { ToolPauseUntilUnixMs = 8, SlotHolds = [SlotLease.Until(9), new SlotLease(10, 7)], FormerShards = 4 };
         string text = (goal with { Replicas = 2, KeepsSpares = false, DelayMs = 5000, PausedUntilUnixMs = 7 }).Encode();
-        Assert.Equal(text, ClusterGoal.Parse(text + "\nlater 1")!.Encode());
-        Assert.All((string[])["replicas -1", "delay x", "machine z 9 z:1", "machine z Active a:1", "machine z Active"],
+        Assert.Equal(text, ClusterGoal.Parse(text)!.Encode());
+        Assert.All((string[])["replicas -1", "delay 0", "machine z Active a:1", "machine z Active"],
             line => Assert.Null(ClusterGoal.Parse($"{text}\n{line}")));
     }
 

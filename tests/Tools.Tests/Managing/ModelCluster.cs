@@ -69,6 +69,8 @@ internal sealed class ModelCluster
 
     public Func<Order, bool> Fails { get; set; } = static _ => false;
 
+    public string Failure => _manager.Failure;
+
     public long NowMs { get; private set; }
 
     public IEnumerable<ModelNode> Living => Nodes.Where(static node => node is { IsUp: true, IsMember: true });

@@ -30,7 +30,7 @@ public enum FindingCode
 
     // Only "hexad status" has these.
     AwaitsMachines, SetupUnfinished, SetupFailing, ServiceStopped, ClusterNotExamined, NotManaged, MachineJoining, MachineLeaving,
-    MachinePartlyUp, DutyFailing, FewCopies, FewSpares, BackupStopped, OldSecretAccepted,
+    MachinePartlyUp, DutyFailing, FewCopies, FewSpares, BackupStopped, OldSecretAccepted, UnknownGoal,
 }
 
 /// <summary>Something that is wrong.</summary>

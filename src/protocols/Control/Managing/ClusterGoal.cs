@@ -10,10 +10,12 @@
 //   machine NAME Active HOST:PORT HOST:PORT ...
 //
 // The number of shards is that which the cluster has, except while a machine joins or is drained, and after the loss of a shard.
+// Lines and states of later releases are kept as they are. GoalGate says when a release may add its own.
 using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using Hexad.Core;
 
 namespace Hexad.Control;
 
@@ -29,6 +31,9 @@ public enum MachineState
 
     /// <summary>It is gone for good. Its nodes are forgotten, and then it leaves the goal.</summary>
     Lost,
+
+    /// <summary>A state of a later release.</summary>
+    Unknown,
 }
 
 /// <summary>A machine, with <c>host:port</c> of each of its nodes. IPv6 addresses have no brackets.</summary>
@@ -36,7 +41,12 @@ public sealed record ManagedMachine(string Name, IReadOnlyList<string> Addresses
 {
     public MachineState State { get; init; } = MachineState.Active;
 
-    public bool Stays => State is MachineState.Joining or MachineState.Active;
+    /// <summary>The stored name of the state, if that is <see cref="MachineState.Unknown"/>.</summary>
+    public string? UnknownState { get; init; }
+
+    public string StateName => State == MachineState.Unknown && UnknownState is { } name ? name : $"{State}";
+
+    public bool Stays => State is not (MachineState.Draining or MachineState.Lost);
 }
 
 /// <summary>What the manager keeps true.</summary>
@@ -62,11 +72,22 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
 
     public long ResumesAtUnixMs => Math.Max(PausedUntilUnixMs, ToolPauseUntilUnixMs);
 
-    /// <summary>The deadline of each command during which slots keep their primaries, such as a restore, in Unix milliseconds.</summary>
-    public IReadOnlyList<long> SlotHolds { get; init; } = [];
+    /// <summary>One for each command during which slots keep their primaries.</summary>
+    public IReadOnlyList<SlotLease> SlotHolds { get; init; } = [];
 
     /// <summary>The number of shards before <c>recover</c> gave a lost one up, until the cluster has it again; otherwise 0.</summary>
     public long FormerShards { get; init; }
+
+    /// <summary>The lines of later releases.</summary>
+    public IReadOnlyList<string> UnknownLines { get; init; } = [];
+
+    /// <summary>Why this release must not change the layout by this goal; null if it understands all of it.</summary>
+    public string? WhyNotUnderstood => UnknownParts.FirstOrDefault() is not { } part ? null
+        : $"Hexad {Versions.Hexad} does not know {part} in the cluster's goal. Upgrade all machines to the release that has written it.";
+
+    private IEnumerable<string> UnknownParts => Machines.Where(static machine => machine.State == MachineState.Unknown)
+        .Select(static machine => $"the state {machine.StateName} of {machine.Name}")
+        .Concat(UnknownLines.Select(static line => $"the line '{line.Split(' ')[0]}'"));
 
     public IEnumerable<string> Addresses => Machines.SelectMany(static machine => machine.Addresses);
 
@@ -83,36 +104,28 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     /// <summary>The memory for distinct data, if it is spread evenly.</summary>
     public static long BytesThatFit(int shardCount, long maxMemory) => maxMemory / 100 * ShardRoom.FullestPercent * shardCount;
 
-    /// <summary>Null if the text is no goal. Lines that later releases add are skipped.</summary>
+    /// <summary>Null if the text is no goal.</summary>
     public static ClusterGoal? Parse(string? text)
     {
-        ClusterGoal? goal = new([]);
-        foreach (string line in (text ?? "").Split('\n'))
+        ClusterGoal goal = new([]);
+        List<string> unknown = [];
+        foreach (string line in (text ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            goal = line.Split(' ') switch
-            {
-                ["replicas", var count] => goal with { Replicas = int.TryParse(count, out int replicas) ? replicas : -1 },
-                ["spares", var keeps] => goal with { KeepsSpares = keeps == "yes" },
-                ["delay", var ms] => goal with { DelayMs = InfoFields.NumberIn(ms) ?? 0 },
-                ["paused", var until] => goal with { PausedUntilUnixMs = InfoFields.NumberIn(until) ?? 0 },
-                ["tool-pause", var until] => goal with { ToolPauseUntilUnixMs = InfoFields.NumberIn(until) ?? 0 },
-                ["slots-held", .. var ends] => goal with { SlotHolds = [.. ends.Select(InfoFields.NumberIn).OfType<long>()] },
-                ["former-shards", var count] => goal with { FormerShards = InfoFields.NumberIn(count) ?? 0 },
-                ["machine", var name, var word, .. var addresses] => Enum.TryParse(word, out MachineState state) && Enum.IsDefined(state)
-                    ? goal.With(new ManagedMachine(Uri.UnescapeDataString(name), addresses) { State = state }) : null,
-                _ => goal,
-            };
-            if (goal is null || goal.Machines.Count > MaxNodes) return null;
+            if (goal.WithLine(line) is { } next) goal = next;
+            else unknown.Add(line);
+            if (goal.Machines.Count > MaxNodes) return null;
         }
 
-        return goal is { Machines.Count: > 0, Fault: null } ? goal : null;
+        return goal is { Machines.Count: > 0, Fault: null } ? goal with { UnknownLines = unknown } : null;
     }
 
     public string Encode() => string.Create(CultureInfo.InvariantCulture,
             $"replicas {Replicas}\nspares {(KeepsSpares ? "yes" : "no")}\ndelay {DelayMs}\npaused {PausedUntilUnixMs}"
-            + $"\ntool-pause {ToolPauseUntilUnixMs}\nslots-held {string.Join(' ', SlotHolds)}\nformer-shards {FormerShards}")
+            + $"\ntool-pause {ToolPauseUntilUnixMs}\nslots-held {string.Join(' ', SlotHolds.Select(static hold => hold.UntilUnixMs))}"
+            + $"\nformer-shards {FormerShards}")
         + string.Concat(Machines.Select(static machine =>
-            $"\nmachine {Uri.EscapeDataString(machine.Name)} {machine.State} {string.Join(' ', machine.Addresses)}"));
+            $"\nmachine {Uri.EscapeDataString(machine.Name)} {machine.StateName} {string.Join(' ', machine.Addresses)}"))
+        + string.Concat(UnknownLines.Select(static line => $"\n{line}"));
 
     /// <summary>The number of shards for which these machines have nodes.</summary>
     public int ShardsFor(IEnumerable<ManagedMachine> machines)
@@ -127,7 +140,7 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     public ClusterGoal WithoutToolPause(long untilUnixMs) =>
         ToolPauseUntilUnixMs == untilUnixMs ? this with { ToolPauseUntilUnixMs = 0 } : this;
 
-    public ClusterGoal WithoutExpiredHolds(long unixMs) => this with { SlotHolds = [.. SlotHolds.Where(until => until > unixMs)] };
+    public ClusterGoal WithoutExpiredHolds(long unixMs) => this with { SlotHolds = [.. SlotHolds.Where(hold => hold.UntilUnixMs > unixMs)] };
 
     public bool Has(MachineState state) => Machines.Any(machine => machine.State == state);
 
@@ -153,4 +166,25 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
         Machines = [.. Machines.Select(machine => machine with { Addresses = [.. machine.Addresses.Except(addresses)] })
             .Where(static machine => machine.Addresses.Count > 0)],
     };
+
+    /// <summary>Null for a line that this release does not know.</summary>
+    private ClusterGoal? WithLine(string line) => line.Split(' ') switch
+    {
+        ["replicas", var text] when int.TryParse(text, out int count) => this with { Replicas = count },
+        ["spares", ("yes" or "no") and var keeps] => this with { KeepsSpares = keeps == "yes" },
+        ["delay", var text] when InfoFields.NumberIn(text) is { } ms => this with { DelayMs = ms },
+        ["paused", var text] when InfoFields.NumberIn(text) is { } until => this with { PausedUntilUnixMs = until },
+        ["tool-pause", var text] when InfoFields.NumberIn(text) is { } until => this with { ToolPauseUntilUnixMs = until },
+        ["slots-held", .. var ends] when ends is [""] || ends.All(static end => InfoFields.NumberIn(end) is not null) =>
+            this with { SlotHolds = [.. ends.Select(InfoFields.NumberIn).OfType<long>().Select(SlotLease.Until)] },
+        ["former-shards", var text] when InfoFields.NumberIn(text) is { } count => this with { FormerShards = count },
+        ["machine", var name, var state, .. var addresses] => With(ParseMachine(Uri.UnescapeDataString(name), state, addresses)),
+        _ => null,
+    };
+
+    private static ManagedMachine ParseMachine(string name, string stateName, string[] addresses)
+    {
+        MachineState state = Enum.GetValues<MachineState>().FirstOrDefault(known => $"{known}" == stateName, MachineState.Unknown);
+        return new ManagedMachine(name, addresses) { State = state, UnknownState = state == MachineState.Unknown ? stateName : null };
+    }
 }

@@ -27,6 +27,7 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
     public Decision Next(ClusterGoal goal, Membership membership, Fence fence, long nowMs)
     {
         Failure = "";
+        if (goal.WhyNotUnderstood is { } reason) return new Wait(WaitReason.UnknownGoal, reason);
         Decision decision = Observe(goal, membership, fence, nowMs).Decide();
         if (decision is Done) _attempts.Clear();
         return decision;
@@ -34,7 +35,7 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
 
     /// <summary>Observes the nodes during a long step; true if a repair could begin.</summary>
     public bool IsRepairDue(ClusterGoal goal, Membership membership, Fence fence, long nowMs) =>
-        Observe(goal, membership, fence, nowMs).IsRepairDue();
+        goal.WhyNotUnderstood is null && Observe(goal, membership, fence, nowMs).IsRepairDue();
 
     /// <summary>Notes an attempt. One that has succeeded backs off too, in case it has had no effect.</summary>
     public void Attempted(Step step, (Order Order, string Error)? failure, long nowMs)

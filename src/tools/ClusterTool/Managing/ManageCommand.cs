@@ -57,7 +57,7 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
             ObservedNode[] nodes = [.. state.NodesOf(machine)];
             (int primaries, int replicas) = (nodes.Count(static node => node.Serves), nodes.Count(static node => node.Self.IsSlave));
             (int spares, int silent) = (nodes.Length - primaries - replicas, machine.Addresses.Count - nodes.Length);
-            string word = $"{machine.State}".ToLowerInvariant();
+            string word = machine.StateName.ToLowerInvariant();
             log.Line($"{machine.Name} ({word}) -> {primaries} primaries | {replicas} replicas | {spares} spares | {silent} missing");
             log.Report.Results.Add([("machine", machine.Name), ("state", word), ("primaries", primaries), ("replicas", replicas),
                 ("spares", spares), ("missing", silent)]);

@@ -34,14 +34,14 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     }
 
     /// <summary>Adds a machine with empty nodes. For one that the goal has, it takes a drain back, or accepts its new nodes.</summary>
-    public bool Add(ManagedMachine machine) => Amend(goal => goal.With(machine with
+    public bool Add(ManagedMachine machine) => AmendMachines(goal => goal.With(machine with
     {
         Addresses = [.. (goal.Find(machine.Name)?.Addresses ?? []).Union(machine.Addresses)],
         State = MachineState.Joining,
     }));
 
     /// <summary>Begins to take a machine out. That is finished when the goal has it no more.</summary>
-    public bool Drain(string name, bool isLost) => Amend(goal =>
+    public bool Drain(string name, bool isLost) => AmendMachines(goal =>
     {
         MachineState wanted = isLost ? MachineState.Lost : MachineState.Draining;
         ManagedMachine? machine = goal.Find(name);
@@ -75,7 +75,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     public string? WhyManagerFails() => Peek(out _)?.Status switch
     {
         { Failure: [_, ..] failure } => $"A step of the manager keeps failing. {failure}",
-        { Reason: WaitReason.Joining } status => $"The manager waits: {status.Text}",
+        { Reason: WaitReason.Joining or WaitReason.UnknownGoal } status => $"The manager waits: {status.Text}",
         _ => null,
     };
 
@@ -137,16 +137,19 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     {
         Dictionary<string, string> entries = facts.Read(ClusterGoal.Prefix);
         string? present = entries.GetValueOrDefault(ClusterGoal.Entry);
-        if (change(ClusterGoal.Parse(present), unixMs) is not { } goal) return false;
-        if (goal.Fault is { } fault) return Refuse(fault);
+        ClusterGoal? old = ClusterGoal.Parse(present);
+        if (present is not null && old is null)
+        {
+            return Refuse("The cluster's goal is damaged, or that of a later release. Use that release, or give the goal up: "
+                + log.Commands.Tool($"manage {member} off"));
+        }
+
+        if (change(old, unixMs) is not { } goal) return false;
         ManagerStatus status = ManagerStatus.Of(new Wait(WaitReason.NewGoal, "no manager has seen the new goal yet"), unixMs) with
         {
             LostIds = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry))?.LostIds ?? [],
         };
-        Dictionary<string, string?> values =
-            new() { [ClusterGoal.Entry] = goal.Encode(), [ManagerStatus.Entry] = status.Encode(), [ManagerStatus.StepEntry] = null };
-        return goal.Encode() == present || facts.TryAmend(values, new Dictionary<string, string?> { [ClusterGoal.Entry] = present })
-            ? true : null;
+        return Write(facts, present, goal, new() { [ManagerStatus.Entry] = status.Encode(), [ManagerStatus.StepEntry] = null });
     });
 
     /// <summary>The same for a goal that exists.</summary>
@@ -156,16 +159,15 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         return goal is null ? null : change(goal, unixMs);
     });
 
-    internal bool Amend(Func<ClusterGoal, ClusterGoal?> change) => Amend((goal, _) => change(goal));
+    /// <summary>The same without the time. What older releases cannot read has to pass the <see cref="GoalGate"/>.</summary>
+    public bool Amend(Func<ClusterGoal, ClusterGoal?> change) => Amend((goal, _) => change(goal));
 
-    /// <summary>Changes the deadline of each hold, given the cluster's time. That voids no step, and leaves the status as it is.</summary>
-    internal bool RenewHolds(Func<long, long, long> renew) => Commit((facts, unixMs) =>
+    /// <summary>The same for a change of the holds. That voids no step, and leaves the status as it is.</summary>
+    internal bool AmendHolds(Func<ClusterGoal, long, IEnumerable<SlotLease>> change) => Commit((facts, unixMs) =>
     {
         string? present = facts.Read(ClusterGoal.Prefix).GetValueOrDefault(ClusterGoal.Entry);
         if (ClusterGoal.Parse(present) is not { } goal) return Refuse(NotManaged);
-        string renewed = (goal with { SlotHolds = [.. goal.SlotHolds.Select(until => renew(until, unixMs))] }).Encode();
-        return renewed == present || facts.TryAmend(new Dictionary<string, string?> { [ClusterGoal.Entry] = renewed },
-            new Dictionary<string, string?> { [ClusterGoal.Entry] = present }) ? true : null;
+        return Write(facts, present, goal with { SlotHolds = [.. change(goal, unixMs)] }, []);
     });
 
     private string NotManaged => $"The cluster is not managed. To switch that on: {log.Commands.Tool($"manage {member} on")}";
@@ -192,6 +194,21 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         if (cluster.Nodes.Count > 0) return new ManagedState(goal, status, cluster);
         fault = $"No member responds at these addresses: {string.Join(", ", goal.Addresses)}.";
         return null;
+    }
+
+    private bool AmendMachines(Func<ClusterGoal, ClusterGoal?> change) => Amend(goal =>
+    {
+        if (goal.WhyNotUnderstood is not { } reason) return change(goal);
+        log.Fail(reason);
+        return null;
+    });
+
+    /// <summary>Replaces the present goal, together with other values; null if another change has come first.</summary>
+    private bool? Write(ClusterFacts facts, string? present, ClusterGoal goal, Dictionary<string, string?> values)
+    {
+        if (GoalAmendment.Add(values, present, goal, credentials) is { } refusal) return Refuse(refusal);
+        if (values[ClusterGoal.Entry] == present) return true;
+        return facts.TryAmend(values, new Dictionary<string, string?> { [ClusterGoal.Entry] = present }) ? true : null;
     }
 
     // An attempt returns null if another change has come first.

@@ -30,12 +30,15 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         string stepId = Convert.ToHexStringLower(Ambient.RandomBytes(12));
         var fence = new Fence(ManagerStatus.StepEntry, stepId);
         Decision decision = Decide(goal, leaderId, fence);
+        Dictionary<string, string?> values = new() { [ManagerStatus.StepEntry] = stepId };
+        if (decision is GoalChange change
+            && GoalAmendment.Add(values, entries[ClusterGoal.Entry], change.Goal, credentials()) is { } refusal)
+            decision = new Wait(WaitReason.Update, refusal);
         ManagerStatus status = ManagerStatus.Of(decision, clock.UnixMs) with { LostIds = _manager.LostIds, Failure = _manager.Failure };
         if (decision is Done or Wait && stored is not null && (status with { UnixMs = stored.UnixMs }).Encode() == stored.Encode()
             && Math.Abs(status.UnixMs - stored.UnixMs) < ManagerStatus.RenewalMs) return decision;
 
-        Dictionary<string, string?> values = new() { [ManagerStatus.Entry] = status.Encode(), [ManagerStatus.StepEntry] = stepId };
-        if (decision is GoalChange change) values[ClusterGoal.Entry] = change.Goal.Encode();
+        values[ManagerStatus.Entry] = status.Encode();
         if (token.IsCancellationRequested || !facts.TryAmend(values, ManagedCluster.Unchanged(entries))) return null;
         print($"{status.Phase}: {status.Text}");
         if (decision is Step step) _manager.Attempted(step, Take(step, () => Watch(facts, clock, fence), token), Ambient.NowMs);

@@ -10,8 +10,7 @@ namespace Hexad.ClusterTool;
 /// <summary>Backups, restores and imports fail if slots move meanwhile. So they hold up the moves that are due. Repairs go on.</summary>
 internal static class SlotHold
 {
-    // A hold is a lease, so slots move again within three minutes after a run is killed.
-    private const int RenewEveryMs = 30_000, LeasePeriods = 5, StepMs = 60_000, LookEveryMs = 200;
+    private const int StepMs = 60_000, LookEveryMs = 200;
 
     /// <summary>The command runs in any case, as for a user who may not change the goal.</summary>
     public static int Run(Endpoint member, ClusterRequest request, ClusterLog log, Func<int> command)
@@ -19,10 +18,10 @@ internal static class SlotHold
         var cluster = new ManagedCluster(member, request.Credentials, ClusterLog.Quiet());
         if (cluster.Peek(out _) is not var (found, _)
             || (found.FormerShards == 0 && found.Machines.All(static machine => machine.State == MachineState.Active))) return command();
-        long id = BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))) % RenewEveryMs;
+        long id = BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))) % SlotLease.PeriodMs;
         log.Step(">>> Asking the manager to move no slots until this command has ended...");
         bool isHeld = cluster.Amend((goal, unixMs) =>
-            (goal with { SlotHolds = [.. goal.SlotHolds, NextDeadline(id, unixMs)] }).WithoutExpiredHolds(unixMs));
+            (goal with { SlotHolds = [.. goal.SlotHolds, SlotLease.Beginning(id, unixMs)] }).WithoutExpiredHolds(unixMs));
         using var ended = new CancellationTokenSource();
         Task<bool> renewal = Ambient.Start(() => Renew(member, request.Credentials, id, ended.Token));
         try
@@ -37,15 +36,10 @@ internal static class SlotHold
         {
             ended.Cancel();
             if (!Ambient.ResultOf(renewal)) log.Warn("*** The last request to keep the slots in place has failed.");
-            if (!cluster.Amend(goal => goal with { SlotHolds = [.. goal.SlotHolds.Where(until => IdOf(until) != id)] }))
+            if (!cluster.Amend(goal => goal with { SlotHolds = [.. goal.SlotHolds.Where(hold => hold.Id != id)] }))
                 log.Warn($"*** To let slots move again: {log.Commands.Tool($"manage {member} resume")}");
         }
     }
-
-    // A deadline grows by whole periods. Its remainder identifies the hold, also after a renewal with an unknown outcome.
-    private static long NextDeadline(long id, long unixMs) => (unixMs / RenewEveryMs + LeasePeriods) * RenewEveryMs + id;
-
-    private static long IdOf(long deadline) => deadline % RenewEveryMs;
 
     /// <summary>Returns whether the last renewal has succeeded. A hold that <c>resume</c> has ended does not return.</summary>
     private static bool Renew(Endpoint member, Credentials credentials, long id, CancellationToken ended)
@@ -55,9 +49,9 @@ internal static class SlotHold
         while (!ended.IsCancellationRequested)
         {
             // Peek chooses a node that responds.
-            isRenewed = cluster.Peek(out _) is not null
-                && cluster.RenewHolds((until, unixMs) => IdOf(until) == id ? NextDeadline(id, unixMs) : until);
-            Ambient.SleepUnlessCanceled(RenewEveryMs, ended);
+            isRenewed = cluster.Peek(out _) is not null && cluster.AmendHolds((goal, unixMs) =>
+                goal.SlotHolds.Select(hold => hold.Id == id ? SlotLease.Beginning(id, unixMs) : hold));
+            Ambient.SleepUnlessCanceled(SlotLease.PeriodMs, ended);
         }
 
         return isRenewed;

@@ -29,7 +29,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     /// <summary>The worst first. All is well if there are only notes.</summary>
     public List<Finding> Problems() =>
     [
-        .. State.Goal.Machines.SelectMany(ProblemsOf).Concat(ShardProblems()).Concat(BackupProblems())
+        .. GoalProblems().Concat(State.Goal.Machines.SelectMany(ProblemsOf)).Concat(ShardProblems()).Concat(BackupProblems())
             .Concat(Findings.Where(found => !IsSaidOtherwise(found)).Select(ProblemOf))
             .OrderByDescending(static problem => problem.Severity),
     ];
@@ -73,7 +73,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     private string[] RowOf(ManagedMachine machine)
     {
         ObservedNode[] nodes = [.. State.NodesOf(machine)];
-        string state = machine.State != MachineState.Active ? $"{machine.State}".ToLowerInvariant()
+        string state = machine.State != MachineState.Active ? machine.StateName.ToLowerInvariant()
             : nodes.Length == machine.Addresses.Count ? "up" : nodes.Length == 0 ? "down" : "partly-up";
         int primaries = nodes.Count(static node => node.Serves), replicas = nodes.Count(static node => node.Self.IsSlave);
         return [machine.Name, state, $"{primaries}", $"{replicas}", $"{nodes.Length - primaries - replicas}",
@@ -113,6 +113,13 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         _ => false,
     };
 
+    private IEnumerable<Finding> GoalProblems()
+    {
+        if (State.Goal.WhyNotUnderstood is not { } reason) yield break;
+        yield return Finding.Risk(FindingCode.UnknownGoal, "", "This machine cannot judge or repair the cluster.", reason,
+            "Begin with this machine.");
+    }
+
     private IEnumerable<Finding> ProblemsOf(ManagedMachine machine)
     {
         ServiceHealth service = Services[machine.Name];
@@ -124,7 +131,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
                 "Run '" + start + $"' there. If it is gone for good{(needsOther ? ", let another machine join, and then" : "")}: "
                 + Commands.ForMachine("drain", machine.Name, "--lost").If(Precondition.GoneForGood, machine.Name));
         }
-        else if (machine.State != MachineState.Active)
+        else if (machine.State is not (MachineState.Active or MachineState.Unknown))
         {
             yield return machine.Stays ? Pending(FindingCode.MachineJoining, machine.Name, $"The machine {machine.Name} is joining.")
                 : Pending(FindingCode.MachineLeaving, machine.Name, $"The machine {machine.Name} is being taken out.");
