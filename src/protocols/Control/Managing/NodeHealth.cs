@@ -5,6 +5,9 @@
 //   Lost    ─ well again ─▶ Returned ─ for the delay ─▶ Healthy
 //
 // A restart counts as a short failure. A machine that is joining does not wait that minute.
+//
+// The delay runs from the first failure since the node was last in sync. So a node in a crash loop becomes Lost, although it answers while
+// it loads. Only its first return counts before it is in sync again.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -68,18 +71,28 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
             history.Shard = ShardOf(node.IsMember ? node : cluster.Find(node.Self.MasterId) ?? node);
             bool isCutOff = 2 * cluster.Nodes.Count(other => other.ViewOf(node.Id) is { } view && (view.IsGone || view.Has("fail?")))
                 > cluster.Nodes.Count;
-            history.Follow(node, IsCatchingUp(node, cluster), nowMs);
+            history.Follow(node, IsCatchingUp(node, cluster), nowMs, delayMs);
+            long probationMs = survey.Goal.MachineOf(node) is { State: MachineState.Joining } ? 0 : ShortProbationMs;
             if (node.Storage.CannotStore || isCutOff || nowMs - history.ProgressMs > StallMs) history.Fail(nowMs, delayMs);
-            else history.Recover(nowMs, delayMs, survey.Goal.MachineOf(node) is { State: MachineState.Joining } ? 0 : ShortProbationMs);
+            else history.Recover(nowMs, delayMs, probationMs, IsBehind(node, cluster));
         }
     }
+
+    // A replaced primary starts without knowing its successor.
+    private static bool IsBehind(ObservedNode node, ObservedCluster cluster) => node.IsLoading || IsCatchingUp(node, cluster)
+        || (node is { IsMember: true, Durability.State: not ("primary" or "in-sync") }
+            && cluster.Nodes.Any(other => other.Durability?.State == "primary" && ShardOf(other) == ShardOf(node)));
 
     private static string ShardOf(ObservedNode node) => node.IsMember ? node.Durability!.Shard : node.Id;
 
     private sealed class History
     {
-        private long _sinceMs, _probationMs, _mostBytes = -1;
+        private long _returnedMs, _probationMs, _mostBytes = -1;
         private string? _runId;
+
+        // Both since it was last in sync.
+        private long? _firstFailureMs;
+        private int _returnCount;
 
         public Condition Condition { get; set; }
 
@@ -90,11 +103,11 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
         /// <summary>When it was last in sync, or had more data than ever on the way there.</summary>
         public long ProgressMs { get; private set; }
 
-        public void Follow(ObservedNode node, bool isCatchingUp, long nowMs)
+        public void Follow(ObservedNode node, bool isCatchingUp, long nowMs, long delayMs)
         {
             if (_runId is not null && _runId != node.Info["run_id"])
             {
-                Fail(nowMs, long.MaxValue);
+                Fail(nowMs, _returnCount > 0 ? delayMs : long.MaxValue);
                 _mostBytes = -1;
             }
 
@@ -106,19 +119,23 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
 
         public void Fail(long nowMs, long delayMs)
         {
-            if (Condition is Condition.Healthy or Condition.Returned) (Condition, _sinceMs) = (Condition.Failing, nowMs);
-            if (nowMs - _sinceMs >= delayMs) Condition = Condition.Lost;
+            if (Condition is Condition.Healthy or Condition.Returned) Condition = Condition.Failing;
+            _firstFailureMs ??= nowMs;
+            if (nowMs - _firstFailureMs >= delayMs) Condition = Condition.Lost;
         }
 
-        public void Recover(long nowMs, long delayMs, long shortProbationMs)
+        public void Recover(long nowMs, long delayMs, long shortProbationMs, bool isBehind)
         {
+            if (Condition == Condition.Lost && isBehind && _returnCount > 0) return;
             if (Condition is Condition.Failing or Condition.Lost)
             {
                 _probationMs = Condition == Condition.Lost ? long.MaxValue : Math.Max(_probationMs, shortProbationMs);
-                (Condition, _sinceMs) = (Condition.Returned, nowMs);
+                (Condition, _returnedMs) = (Condition.Returned, nowMs);
+                _returnCount++;
             }
 
-            if (nowMs - _sinceMs >= Math.Min(_probationMs, delayMs)) (Condition, _probationMs) = (Condition.Healthy, 0);
+            if (!isBehind) (_firstFailureMs, _returnCount) = (null, 0);
+            if (nowMs - _returnedMs >= Math.Min(_probationMs, delayMs)) (Condition, _probationMs) = (Condition.Healthy, 0);
         }
     }
 }
