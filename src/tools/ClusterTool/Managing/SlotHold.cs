@@ -7,7 +7,7 @@ using Hexad.Control;
 
 namespace Hexad.ClusterTool;
 
-/// <summary>Backups, restores and imports fail if slots move meanwhile. So they hold up the moves that are due. Repairs go on.</summary>
+/// <summary>Backups, restores and imports fail if slots move meanwhile. So they hold up all moves. Repairs go on.</summary>
 internal static class SlotHold
 {
     private const int StepMs = 60_000, LookEveryMs = 200;
@@ -16,30 +16,45 @@ internal static class SlotHold
     public static int Run(Endpoint member, ClusterRequest request, ClusterLog log, Func<int> command)
     {
         var cluster = new ManagedCluster(member, request.Credentials, ClusterLog.Quiet());
-        if (cluster.Peek(out _) is not var (found, _)
-            || (found.FormerShards == 0 && found.Machines.All(static machine => machine.State == MachineState.Active))) return command();
+        if (cluster.Peek(out _) is null) return command();
         long id = BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))) % SlotLease.PeriodMs;
-        log.Step(">>> Asking the manager to move no slots until this command has ended...");
-        bool isHeld = cluster.Amend((goal, unixMs) =>
-            (goal with { SlotHolds = [.. goal.SlotHolds, SlotLease.Beginning(id, unixMs)] }).WithoutExpiredHolds(unixMs));
+        bool isMoveDue = false;
+        // While no move is due, none can be under way, and the manager sees the hold before it begins one.
+        bool isHeld = cluster.AmendHolds((goal, unixMs) =>
+        {
+            isMoveDue = goal.FormerShards > 0 || goal.Machines.Any(static machine => machine.State != MachineState.Active);
+            return isMoveDue ? goal.SlotHolds : WithHold(goal, id, unixMs).SlotHolds;
+        });
+        if (isMoveDue)
+        {
+            log.Step(">>> Asking the manager to move no slots until this command has ended...");
+            isHeld = cluster.Amend((goal, unixMs) => WithHold(goal, id, unixMs));
+        }
+
         using var ended = new CancellationTokenSource();
         Task<bool> renewal = Ambient.Start(() => Renew(member, request.Credentials, id, ended.Token));
         try
         {
-            if (isHeld) AwaitMoves(member, request, log);
-            // The manager looks at a new goal when its step is over.
-            if (!isHeld || !Polling.Until(() => cluster.Peek(out _) is { Status.Reason: not WaitReason.NewGoal }, StepMs, LookEveryMs))
-                log.Warn("*** No manager has confirmed that.");
+            if (isHeld && isMoveDue) AwaitMoves(member, request, log);
+            if (isMoveDue && !(isHeld && AwaitManager(cluster))) log.Warn("*** No manager has confirmed that.");
+            else if (!isHeld) log.Warn("*** The slots could not be held in place. Let no machine join or leave meanwhile.");
             return command();
         }
         finally
         {
             ended.Cancel();
             if (!Ambient.ResultOf(renewal)) log.Warn("*** The last request to keep the slots in place has failed.");
-            if (!cluster.Amend(goal => goal with { SlotHolds = [.. goal.SlotHolds.Where(hold => hold.Id != id)] }))
+            if (!cluster.AmendHolds((goal, _) => goal.SlotHolds.Where(hold => hold.Id != id)))
                 log.Warn($"*** To let slots move again: {log.Commands.Tool($"manage {member} resume")}");
         }
     }
+
+    private static ClusterGoal WithHold(ClusterGoal goal, long id, long unixMs) =>
+        (goal with { SlotHolds = [.. goal.SlotHolds, SlotLease.Beginning(id, unixMs)] }).WithoutExpiredHolds(unixMs);
+
+    // The manager looks at a new goal when its step is over.
+    private static bool AwaitManager(ManagedCluster cluster) =>
+        Polling.Until(() => cluster.Peek(out _) is { Status.Reason: not WaitReason.NewGoal }, StepMs, LookEveryMs);
 
     /// <summary>Returns whether the last renewal has succeeded. A hold that <c>resume</c> has ended does not return.</summary>
     private static bool Renew(Endpoint member, Credentials credentials, long id, CancellationToken ended)
