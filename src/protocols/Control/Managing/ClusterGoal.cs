@@ -140,7 +140,8 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     public ClusterGoal WithoutToolPause(long untilUnixMs) =>
         ToolPauseUntilUnixMs == untilUnixMs ? this with { ToolPauseUntilUnixMs = 0 } : this;
 
-    public ClusterGoal WithoutExpiredHolds(long unixMs) => this with { SlotHolds = [.. SlotHolds.Where(hold => hold.UntilUnixMs > unixMs)] };
+    public ClusterGoal WithoutExpiredHolds(long unixMs) =>
+        this with { SlotHolds = [.. SlotHolds.Where(hold => hold.UntilUnixMs > unixMs)] };
 
     public bool Has(MachineState state) => Machines.Any(machine => machine.State == state);
 
