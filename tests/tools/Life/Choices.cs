@@ -146,8 +146,11 @@ internal sealed class Choices
     }
 
     /// <summary>The arguments that play a life of this run again.</summary>
-    public string ArgumentsOf(LifePlan plan) =>
-        $"--seed {plan.Seed}{_drawing} --only {string.Join(',', plan.Parts.DefaultIfEmpty("none"))}";
+    public string ArgumentsOf(LifePlan plan)
+    {
+        bool isWhole = _parts is null && plan.Parts.Length == PlanOf(plan.Seed).Parts.Length;
+        return $"--seed {plan.Seed}{_drawing}{(isWhole ? "" : $" --only {string.Join(',', plan.Parts.DefaultIfEmpty("none"))}")}";
+    }
 
     // A third of the lives have each feature, and a tenth have both.
     private static Features DrawFeatures(Dice dice) => dice.Below(30) switch

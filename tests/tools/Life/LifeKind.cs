@@ -24,6 +24,9 @@ internal enum LifeEvent
     /// <summary>A write whose client got no result has taken effect.</summary>
     WriteInDoubtFound,
     Pipeline,
+
+    /// <summary>Transactions across shards have met, and have run as one.</summary>
+    TransactionsCombined,
     LossForgiven,
     ChangesLost,
     StandbyCompared,

@@ -50,7 +50,7 @@ internal sealed class Operator(HandRunLife life)
             }
 
             if (attempt > 2) Follow(side, result.Error);
-            if (attempt > 3) Follow(side, Type($"doctor {side.Any}").Output);
+            if (attempt > 3) Follow(side, Doctor(side).Output);
             result = attempt > 2 || life.Dice.OneIn(4) ? TypeAndAmend(command()) : Type(command());
         }
 
@@ -77,7 +77,7 @@ internal sealed class Operator(HandRunLife life)
             StartServices();
             Ambient.Sleep(round == 0 && !life.Episode.HasFaults ? 500 : 2000 * (round + 1));
             (Side Side, Result Doctor)[] sick = [.. life.Sides
-                .Select(side => (Side: side, Doctor: Type($"doctor {side.Any}"))).Where(static each => !each.Doctor.IsOk)];
+                .Select(side => (Side: side, Doctor: Doctor(side))).Where(static each => !each.Doctor.IsOk)];
             if (sick.Length == 0) return;
             ClusterLife.Require(Ambient.NowMs < endMs, Rule.NoDeadEnd, $"doctor keeps finding: {Advice.Findings(sick[0].Doctor.Output)}"
                 + string.Concat(life.Machines.Where(static machine => !machine.IsRunning).Select(static machine => $"\n{machine.Log}")));
@@ -96,6 +96,8 @@ internal sealed class Operator(HandRunLife life)
             if (!result.IsOk || arguments is [.., "recover", _]) Follow(_advice.SideOf(arguments) ?? side, result.Output, depth - 1);
         }
     }
+
+    private Result Doctor(Side side) => Type($"doctor {side.Any} --cluster-json");
 
     private void StartServices()
     {

@@ -18,6 +18,8 @@ internal static class DataChecks
         string? loss = life.Ledger.Judge(source);
         ClusterLife.Require(loss is null, Rule.NoLoss, $"the source {loss}");
         if (life.Ledger.Confirm(source)) life.Count(LifeEvent.WriteInDoubtFound);
+        if (InfoText.Field(life.Call(life.Source.Balancer, "INFO", "transactions").Text, "txn_combined") is not (null or "0"))
+            life.Count(LifeEvent.TransactionsCombined);
         Eventually(life, () => FaultOfIndex(life, life.Source));
         ClusterLife.Eventually(Rule.NoLoss, GraceMs, life.Reader.Lack);
         if (standby is not null) CheckStandby(life, standby, source);

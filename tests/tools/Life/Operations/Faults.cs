@@ -122,12 +122,16 @@ internal static class Faults
         at.Until(at.Life.Backup.Start);
     }
 
-    // The simulator gives the tools a real directory, which it cannot fill.
     private static void FullBackupDisk(NodeStrike at)
     {
-        if (at.Life.World is not RealWorld) return;
-        RealWorld.SetFull(at.Life.World.Folder, true);
-        at.Until(() => RealWorld.SetFull(at.Life.World.Folder, false));
+        SetFull(true);
+        at.Until(() => SetFull(false));
+
+        void SetFull(bool isFull)
+        {
+            if (at.Life.World is VirtualWorld { Desk.Disk: var disk }) disk.CapacityBytes = isFull ? disk.UsedBytes : long.MaxValue;
+            else RealWorld.SetFull(at.Life.World.Folder, isFull);
+        }
     }
 
     private static void ReaderDown(NodeStrike at)
