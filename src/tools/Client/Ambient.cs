@@ -67,6 +67,26 @@ public static class Ambient
     public static Task<T> Start<T>(Func<T> work) =>
         Host?.Start(work) ?? Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
+    /// <summary>Runs an action on a background thread, whose exception ends the process. The task ends with the action.</summary>
+    public static Task Spawn(Action work)
+    {
+        var end = new TaskCompletionSource();
+        if (Host is { } host) host.Spawn(Run);
+        else new Thread(Run) { IsBackground = true }.Start();
+        return end.Task;
+
+        void Run()
+        {
+            work();
+            end.SetResult();
+        }
+    }
+
+    /// <summary>Listens at an IP address and a port, with TLS unless there are no files for that.</summary>
+    /// <exception cref="System.Net.Sockets.SocketException">It cannot listen there.</exception>
+    /// <exception cref="Tls.TlsException">The certificate cannot be used.</exception>
+    public static IListener Listen(Endpoint place, TlsFiles? tls = null) => Host?.Listen(place, tls) ?? new SocketListener(place, tls);
+
     /// <summary>Waits until a task has ended, in whatever way; false after the timeout.</summary>
     public static bool Wait(Task task, int timeoutMs = Timeout.Infinite) =>
         Host?.Wait(() => task.IsCompleted, timeoutMs) ?? Task.WaitAny([task], timeoutMs) == 0;

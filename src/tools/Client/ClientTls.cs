@@ -1,6 +1,3 @@
-using System;
-using System.IO;
-using System.Threading;
 using Hexad.Tls;
 
 namespace Hexad.Client;
@@ -13,9 +10,10 @@ public sealed class ClientTls(TlsContextOptions options, string? serverName)
     /// <summary>The options that the user has typed for this: <c> --tls --cacert ca.crt</c>.</summary>
     public string Typed { get; init; } = " --tls";
 
-    private readonly Lock _lock = new();
-    private TlsContext? _context;
-    private (DateTime, DateTime, DateTime) _writeTimes;
+    /// <summary>Certificates and ciphers.</summary>
+    public TlsContextOptions Options { get; } = options;
+
+    private readonly ReloadingTlsContext _context = new(options);
 
     /// <summary>The client's side of a new connection.</summary>
     /// <exception cref="ConnectionException">An option is invalid, or a file cannot be read.</exception>
@@ -23,44 +21,11 @@ public sealed class ClientTls(TlsContextOptions options, string? serverName)
     {
         try
         {
-            return TlsConnection.Connect(CurrentContext(), serverName);
+            return TlsConnection.Connect(_context.Current(), serverName);
         }
         catch (TlsException e)
         {
             throw new ConnectionException(ConnectionFault.Refused, e.Message);
-        }
-    }
-
-    // Kubernetes renews a secret behind a link.
-    private static DateTime WriteTimeOf(string? file)
-    {
-        try
-        {
-            return Files.Exists(file) ? Files.WriteTimeOf(file) : default;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // Reading the file reports the reason.
-            return default;
-        }
-    }
-
-    // An earlier context is not disposed, since open connections use it.
-    private TlsContext CurrentContext()
-    {
-        lock (_lock)
-        {
-            var times = (WriteTimeOf(options.CertificateFile), WriteTimeOf(options.KeyFile), WriteTimeOf(options.AuthorityFile));
-            try
-            {
-                if (_context is null || times != _writeTimes) (_context, _writeTimes) = (TlsContext.Create(options), times);
-            }
-            catch (TlsException) when (_context is not null)
-            {
-                // A renewal may have written only one of its files so far. The next connection tries again.
-            }
-
-            return _context;
         }
     }
 }

@@ -89,7 +89,7 @@ public sealed class Connection : IDisposable
     internal int Descriptor => (int)((SocketTransport)_transport).Socket.SafeHandle.DangerousGetHandle();
 
     /// <summary>The local address of a TCP connection; else null.</summary>
-    public IPEndPoint? Local => (_transport as SocketTransport)?.Socket.LocalEndPoint as IPEndPoint;
+    public IPEndPoint? Local => _transport.Local;
 
     /// <summary>The timeout for each reply, in milliseconds. 0 means none.</summary>
     public int ReplyTimeoutMs

@@ -1,4 +1,5 @@
 using System;
+using System.Net;
 
 namespace Hexad.Client;
 
@@ -7,6 +8,9 @@ public interface IByteTransport : IDisposable
 {
     /// <summary>The timeout for sending and receiving, in milliseconds. 0 means none.</summary>
     int TimeoutMs { get; set; }
+
+    /// <summary>The local address of a TCP connection; else null.</summary>
+    IPEndPoint? Local { get; }
 
     /// <summary>Sends all bytes.</summary>
     void Send(ReadOnlySpan<byte> bytes);

@@ -13,6 +13,15 @@ public interface IToolHost
     /// <summary>The files of the tool's machine.</summary>
     IFileSystem Files { get; }
 
+    /// <summary>Its processes and hardware.</summary>
+    IMachineSystem MachineSystem { get; }
+
+    /// <summary>The keys and signatures of new certificates.</summary>
+    IKeySource Keys { get; }
+
+    /// <summary>The name under which the tool was started.</summary>
+    string ProgramName { get; }
+
     /// <summary>The name of the tool's machine.</summary>
     string HostName { get; }
 
@@ -31,6 +40,9 @@ public interface IToolHost
     /// <summary>Runs a function on a new thread.</summary>
     Task<T> Start<T>(Func<T> work);
 
+    /// <summary>Runs an action on a new thread, whose exception ends the process.</summary>
+    void Spawn(Action work);
+
     /// <summary>Lets a signal call a handler, until the result is disposed.</summary>
     IDisposable OnSignal(PosixSignal signal, Action handler);
 
@@ -40,6 +52,9 @@ public interface IToolHost
     /// <summary>Connects to a server.</summary>
     /// <exception cref="ConnectionException">That failed.</exception>
     IByteTransport Connect(Endpoint endpoint, ConnectOptions options);
+
+    /// <summary>See <see cref="Ambient.Listen"/>.</summary>
+    IListener Listen(Endpoint place, TlsFiles? tls);
 
     /// <summary>Creates a temporary directory that goes with the tool.</summary>
     IScratchFolder CreateScratchFolder();

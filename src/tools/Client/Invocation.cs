@@ -12,7 +12,9 @@ public static class Invocation
     private static readonly SearchValues<char> PlainCharacters =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_./:,+=@%");
 
-    private static readonly string[] Words = Read();
+    private static readonly string[] OfProcess = Read();
+
+    private static string[] Words => Ambient.Host is { } host ? [host.ProgramName] : OfProcess;
 
     /// <summary>The program as the user typed it: <c>out/hexad</c>, <c>redis-cli</c>, or <c>dotnet hexad.dll</c>.</summary>
     public static string Typed => string.Join(' ', Words);

@@ -31,6 +31,9 @@ public sealed class MachineDirectory(string path)
     private MachineSettings? _settings;
     private ClientTls? _tls;
 
+    /// <summary>Keeps two threads from writing the certificates at once.</summary>
+    internal ToolLock Renewal { get; } = new();
+
     public string Root { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
     public string SettingsFile => PathOf("machine.conf");

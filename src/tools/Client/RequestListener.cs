@@ -1,124 +1,181 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
-using System.Net;
 using System.Net.Sockets;
 using System.Threading;
-
 using Hexad.Core;
 using Hexad.Tls;
 
 namespace Hexad.Client;
 
-/// <summary>A RESP server for a few short requests, with a thread for each connection. It closes those that exceed a limit.</summary>
+/// <summary>
+/// A RESP server for a few short requests, with a thread for each connection. A bad or idle connection costs only itself: when all places
+/// are taken, a new one replaces the oldest of the address that has most. An answer may take any time, and its connection stays meanwhile.
+/// </summary>
 public sealed class RequestListener : IDisposable
 {
-    public const int MaxConnections = 64, MaxConnectionBytes = 1 << 20, MaxConnectionMs = 20_000;
+    public const int MaxConnections = 64, MaxConnectionBytes = 1 << 20, MaxIdleMs = 20_000;
 
-    private readonly Socket _socket;
-    private readonly Func<TlsContext?> _tls;
+    private const int AcceptPauseMs = 100, ReadBytes = 4096;
+
+    private readonly IListener _listener;
     private readonly Func<string[], Reply> _answer;
-    private readonly CancellationTokenSource _closing = new();
-    private int _connectionCount;
+    private readonly Lock _lock = new();
+
+    // The oldest first.
+    private readonly List<Peer> _peers = [];
+    private volatile bool _isClosed;
 
     /// <param name="place">An IP address and a port.</param>
-    /// <param name="tls">The context for the next connection; null for one without TLS.</param>
+    /// <param name="tls">The certificate and its key; null for connections without TLS.</param>
     /// <param name="answer">Returns an error, or an array of strings.</param>
     /// <exception cref="SocketException">It cannot listen there.</exception>
-    public RequestListener(Endpoint place, Func<TlsContext?> tls, Func<string[], Reply> answer)
+    /// <exception cref="TlsException">The certificate cannot be used.</exception>
+    public RequestListener(Endpoint place, TlsFiles? tls, Func<string[], Reply> answer)
     {
-        (_socket, _tls, _answer) = (Listen(place), tls, answer);
-        CancellationToken closing = _closing.Token;
-        new Thread(() => Accept(closing)) { IsBackground = true }.Start();
+        (_listener, _answer) = (Ambient.Listen(place, tls), answer);
+        Ambient.Spawn(Accept);
     }
 
-    /// <summary>Opens a listening socket.</summary>
-    /// <exception cref="SocketException">That failed.</exception>
-    public static Socket Listen(Endpoint place)
+    private enum PeerState
     {
-        var address = IPAddress.Parse(place.Host);
-        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            socket.Bind(new IPEndPoint(address, place.Port));
-            socket.Listen();
-            return socket;
-        }
-        catch (SocketException)
-        {
-            socket.Dispose();
-            throw;
-        }
+        /// <summary>Its thread waits for the peer to send or to read.</summary>
+        Waiting,
+
+        Answering,
+        Dropped,
     }
+
+    /// <summary>Gets the exception of a bug that has ended a connection. Without it, that ends the process.</summary>
+    public Action<Exception>? ReportBug { get; init; }
 
     /// <summary>Stops listening, and closes all connections.</summary>
     public void Dispose()
     {
-        _closing.Cancel();
-        _socket.Dispose();
+        lock (_lock)
+        {
+            _isClosed = true;
+            while (_peers is [var peer, ..]) Drop(peer);
+        }
+
+        _listener.Dispose();
     }
 
-    private void Accept(CancellationToken closing)
+    private static bool IsOfConnection(Exception e) =>
+        e is SocketException or ObjectDisposedException or ConnectionException or ProtocolException or TlsException;
+
+    private static byte[] Encode(Reply reply) => LosslessUtf8.GetBytes(reply.IsError ? $"-{reply.Text.ReplaceLineEndings(" ")}\r\n"
+        : $"*{reply.Elements.Count}\r\n" + string.Concat(reply.Elements.Select(static e => $"${e.Bytes.Length}\r\n{e.Text}\r\n")));
+
+    private void Accept()
     {
-        while (!closing.IsCancellationRequested)
+        while (!_isClosed)
         {
             try
             {
-                Socket client = _socket.Accept();
-                if (Volatile.Read(ref _connectionCount) == MaxConnections)
-                {
-                    client.Dispose();
-                    continue;
-                }
-
-                Interlocked.Increment(ref _connectionCount);
-                new Thread(() => Serve(client, closing)) { IsBackground = true }.Start();
+                (IByteTransport transport, string address) = _listener.Accept();
+                var peer = new Peer(transport, address);
+                if (TryAdmit(peer)) Ambient.Spawn(() => Serve(peer));
+                else transport.Dispose();
             }
-            catch (Exception e) when (e is SocketException or ObjectDisposedException)
+            catch (Exception e) when (IsOfConnection(e))
             {
                 // The listener is closed, or the process lacks descriptors for now.
-                closing.WaitHandle.WaitOne(100);
+                Ambient.Sleep(AcceptPauseMs);
             }
         }
     }
 
-    private void Serve(Socket client, CancellationToken closing)
+    private bool TryAdmit(Peer peer)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(closing);
-        using CancellationTokenRegistration abort = deadline.Token.Register(client.Dispose);
-        deadline.CancelAfter(MaxConnectionMs);
+        lock (_lock)
+        {
+            if (_isClosed) return false;
+            if (_peers.Count == MaxConnections)
+            {
+                IEnumerable<Peer>? largest = _peers.Where(static other => other.State == PeerState.Waiting)
+                    .GroupBy(static other => other.Address).MaxBy(static group => group.Count());
+                if (largest is null) return false;
+                Drop(largest.First());
+            }
+
+            _peers.Add(peer);
+            return true;
+        }
+    }
+
+    private void Drop(Peer peer)
+    {
+        Invariant.That(peer.State != PeerState.Dropped);
+        _peers.Remove(peer);
+        peer.State = PeerState.Dropped;
         try
         {
-            client.NoDelay = true;
-            TlsTransport? tls = _tls() is { } context ? new TlsTransport(client, TlsConnection.Accept(context, PeerCheck.None)) : null;
-            using var transport = new SocketTransport(client, tls);
-            tls?.Open();
-            Converse(transport);
+            peer.Transport.Shutdown();
         }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException or ConnectionException or ProtocolException
-            or TlsException)
+        catch (SocketException)
         {
-            // The client has left, or speaks another protocol, so it cannot get a reply.
-            client.Dispose();
+            // The peer has reset the connection, which ends its thread too.
+        }
+    }
+
+    private void Serve(Peer peer)
+    {
+        try
+        {
+            peer.Transport.TimeoutMs = MaxIdleMs;
+            Converse(peer);
+        }
+        catch (Exception e) when (IsOfConnection(e))
+        {
+            // The client has left, is idle or speaks another protocol, so it cannot get a reply.
+        }
+        catch (Exception e) when (ReportBug is not null)
+        {
+            ReportBug(e);
         }
         finally
         {
-            Interlocked.Decrement(ref _connectionCount);
+            lock (_lock) _peers.Remove(peer);
+            peer.Transport.Dispose();
         }
     }
 
-    private void Converse(SocketTransport transport)
+    private void Converse(Peer peer)
     {
         var reader = new ReplyReader();
-        for (int left = MaxConnectionBytes; transport.Receive(reader.Free(4096).Span) is > 0 and int count && count <= left; left -= count)
+        for (int leftBytes = MaxConnectionBytes; peer.Transport.Receive(reader.Free(ReadBytes).Span) is > 0 and int count;)
         {
+            leftBytes -= count;
+            if (leftBytes < 0) return;
             reader.Filled(count);
             while (reader.TryRead(out Reply request))
             {
+                if (!TryEnter(peer, PeerState.Answering)) return;
                 Reply reply = _answer([.. request.Elements.Select(static argument => argument.Text)]);
-                transport.Send(LosslessUtf8.GetBytes(reply.IsError ? $"-{reply.Text.ReplaceLineEndings(" ")}\r\n"
-                    : $"*{reply.Elements.Count}\r\n"
-                        + string.Concat(reply.Elements.Select(static e => $"${e.Bytes.Length}\r\n{e.Text}\r\n"))));
+                if (!TryEnter(peer, PeerState.Waiting)) return;
+                peer.Transport.Send(Encode(reply));
             }
         }
+    }
+
+    private bool TryEnter(Peer peer, PeerState next)
+    {
+        lock (_lock)
+        {
+            if (peer.State == PeerState.Dropped) return false;
+            Invariant.That(peer.State != next);
+            peer.State = next;
+            return true;
+        }
+    }
+
+    private sealed class Peer(IByteTransport transport, string address)
+    {
+        public IByteTransport Transport => transport;
+
+        public string Address => address;
+
+        public PeerState State { get; set; }
     }
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Net;
 using System.Net.Sockets;
 
 namespace Hexad.Client;
@@ -9,6 +10,8 @@ internal sealed class SocketTransport(Socket socket, TlsTransport? tls) : IByteT
     private volatile bool _isShutDown;
 
     public Socket Socket => socket;
+
+    public IPEndPoint? Local => socket.LocalEndPoint as IPEndPoint;
 
     public int TimeoutMs
     {

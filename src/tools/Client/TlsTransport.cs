@@ -18,6 +18,7 @@ internal sealed class TlsTransport(Socket socket, TlsConnection connection) : ID
     private int _plainEnd;
     private int _unsentStart;
     private int _unsentEnd;
+    private bool _isOpen;
     private bool _isAtEnd;
     private bool _isDisposed;
 
@@ -29,7 +30,8 @@ internal sealed class TlsTransport(Socket socket, TlsConnection connection) : ID
         {
             Collect();
             SendRest();
-            if (state == HandshakeState.Done) return;
+            _isOpen = state == HandshakeState.Done;
+            if (_isOpen) return;
             if (state == HandshakeState.Failed) throw Failed("SSL_connect failed", connection.Fault);
             if (!Fill()) throw new ConnectionException(ConnectionFault.Refused, "SSL_connect failed: Server closed the connection");
             state = connection.Handshake();
@@ -57,9 +59,10 @@ internal sealed class TlsTransport(Socket socket, TlsConnection connection) : ID
         return taken;
     }
 
-    /// <summary>Waits for data and copies it; returns 0 at the end.</summary>
+    /// <summary>Waits for data and copies it; returns 0 at the end. A server runs its handshake here.</summary>
     internal int Receive(Span<byte> target)
     {
+        if (!_isOpen) Open();
         while (!HasData())
             if (_isAtEnd || !Fill()) return 0;
         int length = Math.Min(target.Length, _plainEnd - _plainStart);

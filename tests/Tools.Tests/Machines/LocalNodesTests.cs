@@ -1,6 +1,5 @@
 using Hexad.Client;
 using Hexad.Machines;
-using Hexad.Tls;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -12,8 +11,7 @@ public sealed class LocalNodesTests : SetupScene
     {
         Init(1);
         (Endpoint node, TlsFiles files) = (Machine(1).Nodes[0], Machine(1).Certificates.Files);
-        var tls = TlsContext.Create(new() { IsServer = true, CertificateFile = files.CertificateFile, KeyFile = files.KeyFile });
-        Listeners[node.Port] = new RequestListener(node, () => tls, request =>
+        Listeners[node.Port] = new RequestListener(node, files, request =>
         {
             Requests.Add(request[0]);
             return Requests.Count == 1 ? Reply.Scalar(ReplyKind.Error, "LOADING") : Reply.Aggregate(ReplyKind.Array, []);

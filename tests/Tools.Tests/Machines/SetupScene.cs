@@ -6,7 +6,6 @@ using System.Threading;
 
 using Hexad.Client;
 using Hexad.Machines;
-using Hexad.Tls;
 
 using Xunit;
 
@@ -55,12 +54,11 @@ public abstract class SetupScene : IDisposable
         Init(1, flags);
         MachineDirectory first = Machine(1);
         foreach (int port in first.Nodes.SelectMany(static node => new[] { node.Port, node.Port + MachineSettings.BusOffset }))
-            Listeners[port] = RequestListener.Listen(new Endpoint(Address(1), port));
+            Listeners[port] = Ambient.Listen(new Endpoint(Address(1), port));
         TlsFiles files = first.Certificates.Files;
-        var tls = TlsContext.Create(new() { IsServer = true, CertificateFile = files.CertificateFile, KeyFile = files.KeyFile });
         var requests = new ServiceRequests(first, new Membership(first), new Dictionary<string, string>());
         Endpoint service = first.Settings.ServiceAt(Address(1));
-        Listeners[service.Port] = new RequestListener(service, () => tls, request =>
+        Listeners[service.Port] = new RequestListener(service, files, request =>
         {
             Requests.Add(request[0]);
             Reply reply = requests.Answer(request);

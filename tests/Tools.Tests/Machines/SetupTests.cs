@@ -81,7 +81,7 @@ public sealed class SetupTests : SetupScene
     public void A_port_that_is_taken_or_closed_in_either_direction_is_named()
     {
         string token = $"{Found()}";
-        using (RequestListener.Listen(new Endpoint(Address(2), Port))) AssertRefused($"listen on port {Port}", () => Join(2, token));
+        using (Ambient.Listen(new Endpoint(Address(2), Port))) AssertRefused($"listen on port {Port}", () => Join(2, token));
         Alter = static (name, reply) => name == "PROBE" ? ["42381"] : reply;
         AssertRefused("cannot connect to port 42381 of this machine", () => Join(2, token));
         Listeners[42380].Dispose();
@@ -144,7 +144,7 @@ public sealed class SetupTests : SetupScene
     {
         string token = $"{Found()}";
         AssertRefused($"cannot connect to port {Port}", () => Init(2, "--standby-of", token));
-        using (RequestListener.Listen(Machine(1).ClientPort)) Init(2, "--standby-of", token);
+        using (Ambient.Listen(Machine(1).ClientPort)) Init(2, "--standby-of", token);
         Assert.Equal(["cluster-bus-secret"],
             new NodeConfigs(Machine(1)).SecretOptions().Except(new NodeConfigs(Machine(2)).SecretOptions()).Select(static it => it.Name));
     }

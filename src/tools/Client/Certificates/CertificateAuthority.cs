@@ -43,11 +43,12 @@ public sealed class CertificateAuthority
     public static CertificateAuthority Create(DateTimeOffset now)
     {
         using ECDsa key = NewKey();
-        var request = new CertificateRequest($"CN=Hexad CA {RandomNumberGenerator.GetHexString(12)}", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest($"CN=Hexad CA {Convert.ToHexString(Ambient.RandomBytes(6))}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(pathLengthConstraint: 0));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        using X509Certificate2 certificate = request.CreateSelfSigned(now - Backdating, now.AddYears(AuthorityYears));
+        using X509Certificate2 signed = Sign(request, request.SubjectName, key, now - Backdating, now.AddYears(AuthorityYears));
+        using X509Certificate2 certificate = signed.CopyWithPrivateKey(key);
         return new CertificateAuthority(certificate);
     }
 
@@ -88,13 +89,21 @@ public sealed class CertificateAuthority
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(issuer, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         request.CertificateExtensions.Add(AlternativeNames(names));
-        byte[] serial = [1, .. RandomNumberGenerator.GetBytes(15)];
+        using ECDsa issuerKey = issuer.GetECDsaPrivateKey()!;
         using X509Certificate2 issued =
-            request.Create(issuer, from > start ? from : start, until < Expiration ? until : Expiration, serial);
+            Sign(request, issuer.SubjectName, issuerKey, from > start ? from : start, until < Expiration ? until : Expiration);
         return $"{issued.ExportCertificatePem()}\n{CertificatePem}{key.ExportPkcs8PrivateKeyPem()}\n";
     }
 
-    private static ECDsa NewKey() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
+    private static ECDsa NewKey() => Ambient.Host?.Keys.CreateKey() ?? ECDsa.Create(ECCurve.NamedCurves.nistP256);
+
+    private static X509Certificate2 Sign(
+        CertificateRequest request, X500DistinguishedName issuer, ECDsa key, DateTimeOffset from, DateTimeOffset until)
+    {
+        X509SignatureGenerator signer = Ambient.Host?.Keys.SignerOf(key) ?? X509SignatureGenerator.CreateForECDsa(key);
+        byte[] serial = [1, .. Ambient.RandomBytes(15)];
+        return request.Create(issuer, signer, from, until, serial);
+    }
 
     private static X509Extension AlternativeNames(IEnumerable<string> names)
     {

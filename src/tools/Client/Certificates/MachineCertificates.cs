@@ -4,7 +4,6 @@ using System.Linq;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Threading;
 
 namespace Hexad.Client;
 
@@ -21,7 +20,6 @@ public sealed class MachineCertificates(MachineDirectory machine)
 {
     // After a third of the lifetime, so that a renewal can fail for months without harm.
     private static readonly TimeSpan RenewalAge = TimeSpan.FromDays(CertificateAuthority.CertificateDays / 3);
-    private static readonly Lock Renewal = new();
 
     /// <summary>The files from the cluster's authority, which the services use with each other.</summary>
     public TlsFiles Files => new(machine.PathOf("machine.pem"), machine.PathOf("machine.pem"), machine.PathOf("cluster-ca.crt"));
@@ -41,7 +39,7 @@ public sealed class MachineCertificates(MachineDirectory machine)
     /// </summary>
     public bool Renew(DateTimeOffset now)
     {
-        lock (Renewal)
+        using (machine.Renewal.Enter())
         {
             string trusted = string.Concat(
                 machine.AcceptedSecrets(MachineSecrets.Authority).Select(CertificateIn).Distinct().Order(StringComparer.Ordinal));

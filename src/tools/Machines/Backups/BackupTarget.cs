@@ -88,7 +88,7 @@ internal static class BackupTarget
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new MachineException($"The user {Environment.UserName} cannot write to {path}: {e.Message}"
+            throw new MachineException($"The user {MachineSystem.Current.UserName} cannot write to {path}: {e.Message}"
                 + (isPackaged ? $"\nThat user must own the directory. Outside {PackageFolder}, also add it to ReadWritePaths "
                     + "with 'systemctl edit hexad', and restart the service. Home directories cannot be used." : ""));
         }

@@ -4,10 +4,10 @@ using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
 using System.Threading;
-
+using System.Threading.Tasks;
 using Hexad.Client;
 using Hexad.ClusterTool;
-using Hexad.Tls;
+
 
 namespace Hexad.Machines;
 
@@ -17,14 +17,16 @@ namespace Hexad.Machines;
 /// </summary>
 internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) : IDisposable
 {
-    private const int FailurePauseMs = 1000, EndMs = 5000;
+    /// <summary>Begins the line of the log about a bug that has ended a connection.</summary>
+    public const string BugNotice = "Internal error in a request";
+
+    private const int FailurePauseMs = 1000, EndMs = 5000, LookEveryMs = 50;
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly Membership _membership = new(machine);
     private readonly Regions _regions = new(machine);
     private readonly ConcurrentDictionary<string, string> _failures = [];
-    private readonly Lock _lock = new();
-    private (DateTime WriteTime, TlsContext Context)? _tls;
+    private readonly TaskCompletionSource _machineStop = new();
 
     public int Run()
     {
@@ -32,12 +34,13 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
         // A terminal sends these to both processes, and the duties go on while the nodes hand over.
         using IDisposable interrupt = Ambient.OnSignal(PosixSignal.SIGINT, static () => { }),
             hangUp = Ambient.OnSignal(PosixSignal.SIGHUP, static () => { });
-        Thread[] threads = [.. Duties().Select(duty => new Thread(() => Repeat(duty)) { IsBackground = true })];
-        foreach (Thread thread in threads) thread.Start();
-        output.Input.CopyTo(Stream.Null);
+        Task[] duties = [.. Duties().Select(duty => Ambient.Spawn(() => Repeat(duty)))];
+        Task inputEnd = Ambient.Spawn(() => output.Input.CopyTo(Stream.Null));
+        Ambient.Wait(Task.WhenAny(inputEnd, _machineStop.Task));
+        if (_machineStop.Task.IsCompleted) return MachineService.StopCode;
+
         _stopping.Cancel();
-        long deadline = Ambient.NowMs + EndMs;
-        foreach (Thread thread in threads) thread.Join((int)Math.Max(0, deadline - Ambient.NowMs));
+        Ambient.Wait(Task.WhenAll(duties), EndMs);
         return 0;
     }
 
@@ -50,9 +53,6 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     }
 
     private static ClusterLog LogTo(ToolConsole console) => new(console, ClusterLog.CommandsFor());
-
-    private static TlsContext ContextOf(TlsFiles files) =>
-        TlsContext.Create(new TlsContextOptions { IsServer = true, CertificateFile = files.CertificateFile, KeyFile = files.KeyFile });
 
     private Duty[] Duties()
     {
@@ -88,8 +88,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private void Repeat(Duty duty)
     {
-        var context =
-            new DutyContext(machine, ConsoleOf(duty.Name), static () => Environment.Exit(MachineService.StopCode), _stopping.Token);
+        var context = new DutyContext(machine, ConsoleOf(duty.Name), () => _machineStop.TrySetResult(), _stopping.Token);
         using IDisposable? resources = duty.Resources;
         for (string? failure = null; !context.Stopping.IsCancellationRequested;)
         {
@@ -114,21 +113,12 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     private void AnswerMachines(DutyContext context)
     {
         var requests = new ServiceRequests(machine, _membership, _failures);
-        _ = CurrentTls();
-        using var listener = new RequestListener(machine.Settings.ServiceAt(machine.Settings.Address), CurrentTls, requests.Answer);
-        context.Stopping.WaitHandle.WaitOne();
+        Endpoint place = machine.Settings.ServiceAt(machine.Settings.Address);
+        using var listener = new RequestListener(place, machine.Certificates.Files, requests.Answer) { ReportBug = LogBug };
+        Ambient.SleepUnlessCanceled(Timeout.Infinite, context.Stopping);
     }
 
-    // An earlier context is not disposed, since a connection may be about to use it.
-    private TlsContext CurrentTls()
-    {
-        lock (_lock)
-        {
-            DateTime writeTime = Files.WriteTimeOf(machine.Certificates.Files.CertificateFile);
-            if (_tls?.WriteTime != writeTime) _tls = (writeTime, ContextOf(machine.Certificates.Files));
-            return _tls.Value.Context;
-        }
-    }
+    private void LogBug(Exception bug) => ConsoleOf("service").WriteError($"{BugNotice}: {bug}\n");
 
     private void EnterCluster(DutyContext context)
     {
@@ -144,13 +134,21 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     // The nodes listen on the port for clients only in a cluster.
     private void AnswerEarlyClients(DutyContext context)
     {
-        bool Lasts(Func<MembershipPhase, bool> holds) => holds(_membership.State.Phase) && !context.Stopping.WaitHandle.WaitOne(50);
+        bool Lasts(Func<MembershipPhase, bool> holds)
+        {
+            if (!holds(_membership.State.Phase)) return false;
+            Ambient.SleepUnlessCanceled(LookEveryMs, context.Stopping);
+            return !context.Stopping.IsCancellationRequested;
+        }
+
+        Reply Refuse(string[] request) => Reply.Scalar(ReplyKind.Error, $"CLUSTERDOWN {_membership.State.Text}");
+
         while (Lasts(static phase => phase != MembershipPhase.Member))
         {
             if (_membership.State.Phase != MembershipPhase.Waiting) continue;
-            TlsContext? tls = machine.Settings.RequiresClientTls ? ContextOf(machine.Certificates.NodeFiles) : null;
-            using var listener = new RequestListener(new Endpoint(machine.Settings.Address, machine.Settings.Port), () => tls,
-                _ => Reply.Scalar(ReplyKind.Error, $"CLUSTERDOWN {_membership.State.Text}"));
+            TlsFiles? tls = machine.Settings.RequiresClientTls ? machine.Certificates.NodeFiles : null;
+            var place = new Endpoint(machine.Settings.Address, machine.Settings.Port);
+            using var listener = new RequestListener(place, tls, Refuse) { ReportBug = LogBug };
             while (Lasts(static phase => phase == MembershipPhase.Waiting)) continue;
         }
     }

@@ -1,11 +1,9 @@
 using System;
-using System.ComponentModel;
-using System.Diagnostics;
 using System.IO;
 using System.Threading;
-
+using System.Threading.Tasks;
 using Hexad.Client;
-using Hexad.Up;
+
 
 namespace Hexad.Machines;
 
@@ -32,26 +30,24 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
 
     public static bool HasRun(MachineDirectory machine) => Files.Exists(LockFileOf(machine));
 
-    /// <summary>The command line of <c>hexad service</c>. It names the program by the path that an upgrade replaces.</summary>
-    public static (string Program, string[] Arguments) CommandFor(MachineDirectory machine, string verb) =>
-        (Invocation.Server.Program, [.. Invocation.Server.Leading[..^1], "service", verb, "--dir", machine.Root]);
+    /// <summary>The arguments of <c>hexad</c> for a verb of the service.</summary>
+    public static string[] ArgumentsFor(MachineDirectory machine, string verb) => ["service", verb, "--dir", machine.Root];
 
     /// <summary>Runs until a signal; returns the exit code. <paramref name="whenStarted"/> runs on another thread.</summary>
     public int Run(Action? whenStarted = null)
     {
         using Stream held = Lock();
         RetirementDuty.RequireNotRetired(machine);
-        Files.WriteAllText(machine.PidFile, $"{Environment.ProcessId}\n");
+        Files.WriteAllText(machine.PidFile, $"{MachineSystem.Current.ProcessId}\n");
         RenewCertificate();
         var configs = new NodeConfigs(machine);
         configs.Write();
         using var stopping = new CancellationTokenSource();
-        var duties = new Thread(() => KeepDuties(stopping.Token));
-        duties.Start();
-        if (whenStarted is not null) new Thread(() => whenStarted()) { IsBackground = true }.Start();
+        Task duties = Ambient.Spawn(() => KeepDuties(stopping.Token));
+        if (whenStarted is not null) Ambient.Spawn(whenStarted);
         int code = runServer(configs.ServerArguments);
         stopping.Cancel();
-        duties.Join();
+        Ambient.Wait(duties);
         Files.Delete(machine.PidFile);
         return code;
     }
@@ -80,7 +76,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
 
     private static void Log(string line)
     {
-        ToolConsole console = ToolConsole.OfProcess();
+        ToolConsole console = MachineSystem.Current.OpenConsole();
         console.OutlivesOutput = true;
         console.WriteLine(line);
         console.Flush();
@@ -101,20 +97,17 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
 
     private void KeepDuties(CancellationToken stopping)
     {
-        (string program, string[] arguments) = CommandFor(machine, "duties");
+        IMachineSystem system = MachineSystem.Current;
         for (; !stopping.IsCancellationRequested; Ambient.SleepUnlessCanceled(RestartPauseMs, stopping))
         {
             string failure;
             try
             {
-                using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardInput = true })!;
-                using StreamWriter input = process.StandardInput;
-                using (stopping.Register(input.Close)) process.WaitForExit();
-                if (stopping.IsCancellationRequested || (process.ExitCode == StopCode && ServiceControl.Terminate(Environment.ProcessId)))
-                    return;
-                failure = $"exit code {process.ExitCode}";
+                int exitCode = system.RunChild(ArgumentsFor(machine, "duties"), stopping);
+                if (stopping.IsCancellationRequested || (exitCode == StopCode && system.Terminate(system.ProcessId))) return;
+                failure = $"exit code {exitCode}";
             }
-            catch (Win32Exception e)
+            catch (MachineException e)
             {
                 failure = e.Message;
             }

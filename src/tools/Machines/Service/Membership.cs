@@ -64,7 +64,8 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     private Endpoint Self => machine.Settings.ServiceAt(machine.Settings.Address);
 
     private IEnumerable<Endpoint> JoiningMachines =>
-        _announcedAtMs.Where(static last => Ambient.NowMs - last.Value < AnnouncementMs).Select(static last => last.Key);
+        _announcedAtMs.Where(static last => Ambient.NowMs - last.Value < AnnouncementMs).Select(static last => last.Key)
+            .OrderBy(static service => service.Host, StringComparer.Ordinal);
 
     public static bool IsPending(MachineDirectory machine) =>
         Files.Exists(machine.PathOf(FoundingFile)) || Files.Exists(machine.PathOf(JoiningFile));

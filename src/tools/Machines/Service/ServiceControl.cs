@@ -1,12 +1,8 @@
 using System;
-using System.ComponentModel;
-using System.Diagnostics;
 using System.IO;
 using System.Linq;
-
 using Hexad.Client;
-using Hexad.Core;
-using Hexad.Up;
+
 
 namespace Hexad.Machines;
 
@@ -57,22 +53,17 @@ internal sealed class ServiceControl(MachineDirectory machine)
             return;
         }
 
-        (string program, string[] arguments) = MachineService.CommandFor(machine, "run");
         if (Files.Exists(machine.LogFile)) Files.Move(machine.LogFile, machine.LogFile + ".1", overwrite: true);
-        int pid = ServerProcess.Start(program, arguments, machine.LogFile, out string fault)
-            ?? throw new MachineException($"Cannot start the service: {fault}");
-        while (ServerProcess.IsAlive(pid) && !MachineService.IsRunning(machine)) Ambient.Sleep(LookEveryMs / 5);
+        int pid = MachineSystem.Current.StartDetached(MachineService.ArgumentsFor(machine, "run"), machine.LogFile);
+        while (MachineSystem.Current.IsAlive(pid) && !MachineService.IsRunning(machine)) Ambient.Sleep(LookEveryMs / 5);
     }
-
-    /// <summary>Sends SIGTERM; false if that is not possible.</summary>
-    public static bool Terminate(int pid) => Platform.IsNative && LinuxSignals.Terminate(pid);
 
     /// <summary>Stops the service, whose primaries hand over first.</summary>
     public void Stop()
     {
         if (UsesSystemd) Require("systemctl", "stop", Unit);
         if (!MachineService.IsRunning(machine)) return;
-        if (!int.TryParse(Files.ReadAllText(machine.PidFile), out int pid) || pid <= 0 || !Terminate(pid))
+        if (!int.TryParse(Files.ReadAllText(machine.PidFile), out int pid) || pid <= 0 || !MachineSystem.Current.Terminate(pid))
             throw new MachineException($"Cannot stop the process of {machine.PidFile}.");
         for (long start = Ambient.NowMs; MachineService.IsRunning(machine); Ambient.Sleep(LookEveryMs))
             if (Ambient.NowMs - start > StopMs) throw new MachineException($"The service has not stopped. See {machine.NodeFolder(0)}.");
@@ -113,20 +104,7 @@ internal sealed class ServiceControl(MachineDirectory machine)
         }
     }
 
-    private static int Execute(string program, params string[] arguments)
-    {
-        try
-        {
-            using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
-            _ = process.StandardOutput.ReadToEnd();
-            process.WaitForExit();
-            return process.ExitCode;
-        }
-        catch (Win32Exception e)
-        {
-            throw new MachineException(e.Message);
-        }
-    }
+    private static int Execute(string program, params string[] arguments) => MachineSystem.Current.Execute(program, arguments);
 
     private static void Require(string program, params string[] arguments)
     {

@@ -2,10 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Threading;
-
 using Hexad.Client;
 using Hexad.Core;
+
 
 namespace Hexad.Machines;
 
@@ -15,7 +14,7 @@ namespace Hexad.Machines;
 /// </summary>
 internal sealed class ServiceRequests(MachineDirectory machine, Membership membership, IReadOnlyDictionary<string, string> failures)
 {
-    private readonly Lock _secrets = new();
+    private readonly ToolLock _secrets = new();
 
     /// <summary>Reads alternating names and values.</summary>
     public static List<KeyValuePair<string, string>> SecretsIn(string[] arguments) =>
@@ -45,7 +44,8 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
 
     private bool IsServiceKey(string key)
     {
-        lock (_secrets) return machine.AcceptedSecrets(MachineSecrets.ServiceKey).Any(own => JoinToken.AreSameSecret(own, key));
+        using (_secrets.Enter())
+            return machine.AcceptedSecrets(MachineSecrets.ServiceKey).Any(own => JoinToken.AreSameSecret(own, key));
     }
 
     private string[] AnswerMachine(string name, string[] arguments) => (name, arguments) switch
@@ -58,7 +58,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("PROBE", [var address]) when JoinToken.IsAddress(address) => MachinePorts.ClosedAt(machine.Settings, address),
         ("REGION", [var cluster, var services]) => membership.State is { Phase: not MembershipPhase.Member } state
             ? throw new MachineException($"The other region is not set up: {state.Text}") : AnswerRegion(cluster, services),
-        ("FAILURES", []) => [.. failures.Select(static duty => $"{duty.Key}: {duty.Value}")],
+        ("FAILURES", []) => [.. failures.Select(static duty => $"{duty.Key}: {duty.Value}").Order(StringComparer.Ordinal)],
         ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
         ("STORE", _) => Store(SecretsIn(arguments)),
         _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, which does not know this request."),
@@ -80,7 +80,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     {
         token.Verify(machine, Ambient.UnixMs);
         string services = string.Join(' ', membership.Services());
-        lock (_secrets)
+        using (_secrets.Enter())
         {
             return [machine.Settings.Format(), services, .. machine.ReadSecrets().SelectMany(static it => new[] { it.Key, it.Value })];
         }
@@ -88,7 +88,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
 
     private string[] Store(List<KeyValuePair<string, string>> secrets)
     {
-        lock (_secrets)
+        using (_secrets.Enter())
         {
             Rotation.RequireNoOther(machine, secrets);
             foreach ((string name, string text) in secrets) machine.WriteSecret(name, text);

@@ -2,11 +2,10 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Threading.Tasks;
-
 using Hexad.Client;
+
 
 namespace Hexad.Machines;
 
@@ -14,7 +13,7 @@ namespace Hexad.Machines;
 internal sealed class MachinePorts : IDisposable
 {
     private const int ConnectTimeoutMs = 3000;
-    private readonly List<Socket> _sockets = [];
+    private readonly List<IListener> _listeners = [];
     private readonly MachineSettings _settings;
 
     /// <param name="settings">Those of the machine.</param>
@@ -28,7 +27,7 @@ internal sealed class MachinePorts : IDisposable
         {
             try
             {
-                _sockets.Add(RequestListener.Listen(new Endpoint(settings.Address, port)));
+                _listeners.Add(Ambient.Listen(new Endpoint(settings.Address, port)));
             }
             catch (SocketException e)
             {
@@ -86,9 +85,7 @@ internal sealed class MachinePorts : IDisposable
     /// <summary>The only address of this machine, with IPv4 before IPv6. Among several, a guess could choose the public one.</summary>
     public static string OnlyAddress()
     {
-        IPAddress[] all = [.. NetworkInterface.GetAllNetworkInterfaces()
-            .Where(static card => card.OperationalStatus != OperationalStatus.Down)
-            .SelectMany(static card => card.GetIPProperties().UnicastAddresses, static (_, unicast) => unicast.Address)
+        IPAddress[] all = [.. MachineSystem.Current.Addresses()
             .Where(static address => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal)];
         IPAddress[] old = Array.FindAll(all, static address => address.AddressFamily == AddressFamily.InterNetwork);
         return (old.Length > 0 ? old : all) is [var only] ? only.ToString() : throw new MachineException(
@@ -122,7 +119,7 @@ internal sealed class MachinePorts : IDisposable
 
     public void Dispose()
     {
-        foreach (Socket socket in _sockets) socket.Dispose();
+        foreach (IListener listener in _listeners) listener.Dispose();
     }
 
     private static int[] BetweenMachines(MachineSettings settings) =>

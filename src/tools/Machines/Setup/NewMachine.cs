@@ -28,7 +28,7 @@ internal sealed class NewMachine(CommandLine line)
         new("--foreground", "", "Runs the service in this process, until Ctrl-C"),
     ];
 
-    public static long MemoryBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    public static long MemoryBytes => MachineSystem.Current.MemoryBytes;
 
     private MachineDirectory Machine => line.Directory;
 

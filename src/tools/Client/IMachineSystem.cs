@@ -1,0 +1,35 @@
+using System.Net;
+using System.Threading;
+
+namespace Hexad.Client;
+
+/// <summary>The processes and the hardware of a machine, as its service and the commands for that need them.</summary>
+public interface IMachineSystem
+{
+    int ProcessId { get; }
+
+    string UserName { get; }
+
+    /// <summary>The memory that the processes may use.</summary>
+    long MemoryBytes { get; }
+
+    /// <summary>The addresses of the network interfaces that are up.</summary>
+    IPAddress[] Addresses();
+
+    /// <summary>A further console on the standard streams of this process, for another thread.</summary>
+    ToolConsole OpenConsole();
+
+    /// <summary>Runs another program, drops its output, and returns its exit code.</summary>
+    int Execute(string program, params string[] arguments);
+
+    /// <summary>Runs <c>hexad</c>, and returns its exit code. Its input ends with this process, or when the token is canceled.</summary>
+    int RunChild(string[] arguments, CancellationToken inputEnd);
+
+    /// <summary>Starts <c>hexad</c> so that it outlives this process, and returns its process id.</summary>
+    int StartDetached(string[] arguments, string outputFile);
+
+    bool IsAlive(int pid);
+
+    /// <summary>Sends SIGTERM; false if that is not possible.</summary>
+    bool Terminate(int pid);
+}

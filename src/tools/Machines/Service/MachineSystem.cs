@@ -1,0 +1,82 @@
+using System;
+using System.ComponentModel;
+using System.Diagnostics;
+using System.IO;
+using System.Linq;
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Threading;
+using Hexad.Client;
+using Hexad.Core;
+using Hexad.Up;
+
+namespace Hexad.Machines;
+
+#pragma warning disable RS0030 // This is what the simulator replaces.
+
+/// <summary>The operating system. A program that cannot be started is a <see cref="MachineException"/>.</summary>
+internal sealed class MachineSystem : IMachineSystem
+{
+    private static readonly MachineSystem Real = new();
+
+    /// <summary>This one, unless the simulator has set <see cref="Ambient.Host"/>.</summary>
+    public static IMachineSystem Current => Ambient.Host?.MachineSystem ?? Real;
+
+    public int ProcessId => Environment.ProcessId;
+
+    public string UserName => Environment.UserName;
+
+    public long MemoryBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    public IPAddress[] Addresses() =>
+    [
+        .. NetworkInterface.GetAllNetworkInterfaces().Where(static card => card.OperationalStatus != OperationalStatus.Down)
+            .SelectMany(static card => card.GetIPProperties().UnicastAddresses, static (_, unicast) => unicast.Address),
+    ];
+
+    public ToolConsole OpenConsole() => ToolConsole.OfProcess();
+
+    public int Execute(string program, params string[] arguments)
+    {
+        using Process process = Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true });
+        _ = process.StandardOutput.ReadToEnd();
+        process.WaitForExit();
+        return process.ExitCode;
+    }
+
+    public int RunChild(string[] arguments, CancellationToken inputEnd)
+    {
+        (string program, string[] all) = CommandFor(arguments);
+        using Process process = Start(new ProcessStartInfo(program, all) { RedirectStandardInput = true });
+        using StreamWriter input = process.StandardInput;
+        using (inputEnd.Register(input.Close)) process.WaitForExit();
+        return process.ExitCode;
+    }
+
+    public int StartDetached(string[] arguments, string outputFile)
+    {
+        (string program, string[] all) = CommandFor(arguments);
+        return ServerProcess.Start(program, all, outputFile, out string fault)
+            ?? throw new MachineException($"Cannot start the service: {fault}");
+    }
+
+    public bool IsAlive(int pid) => ServerProcess.IsAlive(pid);
+
+    public bool Terminate(int pid) => Platform.IsNative && LinuxSignals.Terminate(pid);
+
+    // It names the program by the path that an upgrade replaces.
+    private static (string Program, string[] Arguments) CommandFor(string[] arguments) =>
+        (Invocation.Server.Program, [.. Invocation.Server.Leading[..^1], .. arguments]);
+
+    private static Process Start(ProcessStartInfo start)
+    {
+        try
+        {
+            return Process.Start(start)!;
+        }
+        catch (Win32Exception e)
+        {
+            throw new MachineException(e.Message);
+        }
+    }
+}
