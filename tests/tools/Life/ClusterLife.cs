@@ -17,6 +17,7 @@ internal abstract class ClusterLife
     private const int PatienceMs = 120_000;
 
     private readonly Story _story;
+    private readonly TimeProvider _clock = Ambient.Time;
     private readonly long _bornMs = Ambient.NowMs;
 
     protected ClusterLife(IWorld world, LifePlan plan, Story story)
@@ -92,7 +93,8 @@ internal abstract class ClusterLife
 
     public bool Has(Features features) => Plan.Features.HasFlag(features);
 
-    public void Tell(string text) => _story.Tell(Ambient.NowMs - _bornMs, text);
+    /// <summary>A process of any machine may call it, so it does not use the clock of its thread.</summary>
+    public void Tell(string text) => _story.Tell((long)_clock.GetElapsedTime(0).TotalMilliseconds - _bornMs, text);
 
     /// <summary>Counts a <see cref="LifeEvent"/>, or one of <see cref="LifeKind.Events"/>.</summary>
     public void Count(Enum reached) => _story.Count(reached);

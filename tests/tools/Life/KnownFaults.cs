@@ -7,4 +7,13 @@ namespace Hexad.Life;
 internal enum KnownFault
 {
     None,
+
+    /// <summary>A new target for the backup deletes the history that the former bucket has not got.</summary>
+    UnsentHistoryDeleted,
+
+    /// <summary>A backup that cannot upload stays on its machine while the service there answers.</summary>
+    StuckBackupNotTakenOver,
+
+    /// <summary>With one machine down, no secret can change.</summary>
+    RotationNeedsAllMachines,
 }

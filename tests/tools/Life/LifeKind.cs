@@ -11,7 +11,8 @@ internal sealed record LifeKind(
         static (world, plan, story) => new HandRunLife(world, plan, story));
 
     /// <summary>The life of three seeds in four, of <c>--managed</c>, and of <c>--plant</c>.</summary>
-    public static readonly LifeKind Managed = ByHand;
+    public static readonly LifeKind Managed = new("managed", ManagedOperations.All, ServerFaults.All, [.. Enum.GetValues<ManagedEvent>()],
+        static (world, plan, story) => new ManagedLife(world, plan, story));
 }
 
 /// <summary>What lives of each kind count.</summary>

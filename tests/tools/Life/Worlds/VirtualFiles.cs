@@ -39,6 +39,7 @@ internal sealed class VirtualFiles(VirtualTool tool) : IFileSystem
     {
         file.Flush();
         var stream = (VirtualFileStream)(file is BufferedStream buffered ? buffered.UnderlyingStream : file);
+        if (tool.SkipsSync?.Invoke(stream.Path) == true) return;
         int length = stream.File.Length;
         if (!AwaitSync(stream.Path))
         {

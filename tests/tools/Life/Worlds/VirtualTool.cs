@@ -7,6 +7,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
+using Hexad.Simulator.Virtual;
 
 namespace Hexad.Life;
 
@@ -21,32 +22,31 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
     private readonly VirtualWorld _world;
     private readonly MemoryStream _output = new();
     private readonly Dictionary<PosixSignal, Action> _handlers = [];
+    private readonly Dictionary<ClientTls, TlsIdentity> _identities = [];
     private int _threads;
     private int? _exitCode;
-    private bool _isPaused;
 
     public VirtualTool(VirtualWorld world, Func<Stream, int> main)
     {
-        (_world, Machine) = (world, world.Desk);
-        Start(() =>
-        {
-            try
-            {
-                End(main(_output));
-            }
-            catch (Exception thrown) when (!HasEnded)
-            {
-                world.Scheduler.Crash = thrown;
-            }
-
-            return true;
-        });
+        (_world, Machine, Id) = (world, world.Desk, world.Register(this));
+        Spawn(() => End(main(_output)));
     }
 
     /// <summary>What the kernel frees at the end.</summary>
     public List<IDisposable> Resources { get; } = [];
 
-    /// <summary>Where its connections begin.</summary>
+    /// <summary>Its process id.</summary>
+    public int Id { get; }
+
+    /// <summary>Those after <c>hexad</c>.</summary>
+    public string[] Arguments { get; init; } = [];
+
+    /// <summary>The nodes that run in it, and so are paused and killed with it.</summary>
+    public List<Process> Nodes { get; } = [];
+
+    public bool IsPaused { get; private set; }
+
+    /// <summary>Whose address, disk and clocks it has.</summary>
     public Simulator.Virtual.Machine Machine { get; set; }
 
     /// <summary>Runs on the thread that is about to send these bytes.</summary>
@@ -54,6 +54,12 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     /// <summary>Runs on the thread that is about to sync this path.</summary>
     public Action<string>? BeforeSync { get; set; }
+
+    /// <summary>For a planted fault: changes what it sends.</summary>
+    public Func<byte[], byte[]>? AlterSent { get; set; }
+
+    /// <summary>For a planted fault: the files whose content it does not sync.</summary>
+    public Func<string, bool>? SkipsSync { get; set; }
 
     public int? ExitCode => _threads == 0 ? _exitCode ?? KilledCode : null;
 
@@ -65,6 +71,12 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     public IFileSystem Files => field ??= new VirtualFiles(this);
 
+    public IMachineSystem MachineSystem => new VirtualSystem(_world, this);
+
+    public IKeySource Keys => new VirtualKeys(this);
+
+    public string ProgramName => "hexad";
+
     public string HostName => Machine.Address;
 
     /// <summary>Its environment, which begins as a copy of that of the tool that has started it.</summary>
@@ -74,9 +86,9 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     public bool HasEnded => _exitCode is not null || _world.Scheduler.Crash is not null;
 
-    public override long GetTimestamp() => _world.World.NowUs + TimestampFrequency;
+    public override long GetTimestamp() => Machine.Clock.MonotonicUs;
 
-    public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddTicks(_world.Desk.Clock.WallUs * 10);
+    public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddTicks(Machine.Clock.WallUs * 10);
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
@@ -91,13 +103,20 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     public bool WaitForExit(int timeoutMs) => Ambient.Host!.Wait(() => _threads == 0, timeoutMs);
 
-    public void Terminate() => _handlers.GetValueOrDefault(PosixSignal.SIGTERM, Kill)();
+    public void Terminate() => _handlers.GetValueOrDefault(PosixSignal.SIGTERM, Abort)();
 
-    public void SetPaused(bool isPaused) => _isPaused = isPaused;
+    public void SetPaused(bool isPaused)
+    {
+        IsPaused = isPaused;
+        Nodes.ForEach(isPaused ? static node => node.Pause() : static node => node.Resume());
+    }
+
+    /// <summary>Sends SIGKILL. Its threads end when they run next.</summary>
+    public void Abort() => End(KilledCode);
 
     public void Kill()
     {
-        End(KilledCode);
+        Abort();
         while (_threads > 0) _world.Scheduler.Wait(() => _threads == 0, Timeout.Infinite);
     }
 
@@ -110,7 +129,7 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
     public bool Wait(Func<bool>? condition, int timeoutMs)
     {
         if (!HasEnded && condition?.Invoke() != true) _world.Scheduler.Wait(() => HasEnded || condition?.Invoke() == true, timeoutMs);
-        if (_isPaused) _world.Scheduler.Wait(() => HasEnded || !_isPaused, Timeout.Infinite);
+        if (IsPaused) _world.Scheduler.Wait(() => HasEnded || !IsPaused, Timeout.Infinite);
         return HasEnded ? throw new KilledException() : condition?.Invoke() == true;
     }
 
@@ -135,10 +154,24 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
         return result.Task;
     }
 
+    public void Spawn(Action work) => Start(() =>
+    {
+        try
+        {
+            work();
+        }
+        catch (Exception thrown) when (!HasEnded)
+        {
+            _world.Scheduler.Crash = thrown;
+        }
+
+        return true;
+    });
+
     public IDisposable OnSignal(PosixSignal signal, Action handler)
     {
         _handlers[signal] = handler;
-        return new Registration(() => _handlers.Remove(signal));
+        return new Undo(() => _handlers.Remove(signal));
     }
 
     public byte[] RandomBytes(int count) => [.. Enumerable.Range(0, count).Select(_ => (byte)_world.World.ChanceOfClients.Next())];
@@ -148,7 +181,14 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
         ThrowIfEnded();
         if (endpoint.SocketPath is { } path)
             endpoint = Resources.OfType<VirtualScratchFolder>().First(folder => folder.SocketPath == path).Endpoint;
-        return new VirtualTransport(this, Machine, endpoint, options);
+        TlsRequest? tls = options.Tls is null ? null : new TlsRequest(IdentityOf(options.Tls), options.ReplyTimeoutMs);
+        return new VirtualTransport(this, endpoint, options, tls);
+    }
+
+    public IListener Listen(Endpoint place, TlsFiles? tls)
+    {
+        ThrowIfEnded();
+        return new VirtualListener(this, place, tls);
     }
 
     public string? Variable(string name) => Variables.GetValueOrDefault(name);
@@ -159,18 +199,22 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
 
     public IScratchFolder CreateScratchFolder() => new VirtualScratchFolder(this, _world);
 
+    // As the real one, it keeps the last certificates that it could read.
+    private TlsIdentity IdentityOf(ClientTls tls)
+    {
+        TlsIdentity? current = _world.World.Certificates.Load(Machine.Disk, tls.Options.CertificateFile, tls.Options.AuthorityFile);
+        if (current is not null) _identities[tls] = current with { Authorities = tls.Options.VerifiesServer ? current.Authorities ?? [] : null };
+        return _identities.GetValueOrDefault(tls) ?? throw new ConnectionException(ConnectionFault.Refused, "Invalid CA Certificate File");
+    }
+
     private void End(int exitCode)
     {
         _exitCode ??= exitCode;
+        Nodes.ForEach(static node => node.Kill());
         foreach (IDisposable resource in Resources.ToArray()) resource.Dispose();
     }
 
     private sealed class KilledException : Exception;
-
-    private sealed class Registration(Action end) : IDisposable
-    {
-        public void Dispose() => end();
-    }
 
     private sealed class VirtualTimer(Simulator.Virtual.World world, Action callback) : ITimer, Simulator.Virtual.IScheduled
     {

@@ -1,4 +1,5 @@
 using System;
+using System.Net;
 using System.Net.Sockets;
 using Hexad.Client;
 using Hexad.Simulator.Virtual;
@@ -15,10 +16,17 @@ internal sealed class VirtualTransport : IByteTransport, IStation
     private readonly Endpoint _endpoint;
     private LinkFault? _fault;
 
-    public VirtualTransport(VirtualTool tool, Simulator.Virtual.Machine machine, Endpoint endpoint, ConnectOptions options)
+    /// <summary>Takes a connection that a listener has accepted.</summary>
+    public VirtualTransport(VirtualTool tool, Socket accepted)
     {
-        (_tool, _endpoint, Machine, TimeoutMs) = (tool, endpoint, machine, options.ReplyTimeoutMs);
-        _socket = new Socket(machine.World, this);
+        (_tool, _socket, _endpoint) = (tool, accepted, new Endpoint(accepted.Remote.Address, accepted.Remote.Port));
+        tool.Resources.Add(this);
+    }
+
+    public VirtualTransport(VirtualTool tool, Endpoint endpoint, ConnectOptions options, TlsRequest? tls)
+    {
+        (_tool, _endpoint, TimeoutMs) = (tool, endpoint, options.ReplyTimeoutMs);
+        _socket = new Socket(Machine.World, this) { Tls = tls };
         tool.Resources.Add(this);
         _socket.Dial(new(endpoint.Host, endpoint.Port), options.ConnectTimeoutMs);
         tool.Wait(() => !_socket.IsDialling, -1);
@@ -28,17 +36,21 @@ internal sealed class VirtualTransport : IByteTransport, IStation
         {
             LinkFault.Refused => new ConnectionException(ConnectionFault.Refused, "Connection refused") { IsAbsent = true },
             LinkFault.TimedOut => new ConnectionException(ConnectionFault.TimedOut, "Connection timed out"),
+            LinkFault.Tls => new ConnectionException(ConnectionFault.Refused, "SSL_connect failed"),
             _ => new ConnectionException(ConnectionFault.Refused, "No route to host"),
         };
     }
 
-    public Simulator.Virtual.Machine Machine { get; }
+    public Simulator.Virtual.Machine Machine => _tool.Machine;
+
+    public IPEndPoint Local => new(IPAddress.Parse(Machine.Address), _socket.Local.Port);
 
     public int TimeoutMs { get; set; }
 
     public void Send(ReadOnlySpan<byte> bytes)
     {
         _tool.BeforeSend?.Invoke(_endpoint, bytes.ToArray());
+        if (_tool.AlterSent is { } alter) bytes = alter(bytes.ToArray());
         while (!bytes.IsEmpty)
         {
             Await(() => _socket.Room > 0 || !_socket.IsOpen);
@@ -71,7 +83,8 @@ internal sealed class VirtualTransport : IByteTransport, IStation
 
     public void Dispose()
     {
-        _socket.Close();
+        if (Machine.IsOn) _socket.Close();
+        else _socket.Vanish();
         _tool.Resources.Remove(this);
     }
 

@@ -5,6 +5,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Cli;
 using Hexad.Client;
+using Hexad.Machines;
 using Hexad.Simulator.Virtual;
 
 namespace Hexad.Life;
@@ -15,13 +16,14 @@ internal sealed class VirtualWorld : IWorld
     private const int LongestLifeMs = 4 * 3600 * 1000;
 
     private readonly List<VirtualTool> _tools = [];
-    private int _lastPort = 20_000;
+    private int _lastPort = 20_000, _lastProcessId;
 
     public VirtualWorld(ulong seed, TextWriter? log)
     {
         // Scripts take no time: a long one runs the world from within, where no thread can go on.
         World = new World(seed) { ScriptLimitUs = long.MinValue };
         (Scheduler, Desk) = (new Scheduler(World), World.AddMachine("10.0.0.1"));
+        Desk.SetDrift(0);
         Desk.Disk.MakeFolder(Folder);
         World.Watcher = new Simulator.Checks.WorldInspector(World)
         {
@@ -50,7 +52,23 @@ internal sealed class VirtualWorld : IWorld
 
     public ClientTls? Tls => null;
 
+    /// <summary>Gets the output of processes in the background.</summary>
+    public Action<Simulator.Virtual.Machine, string>? Journal { get; set; }
+
+    /// <summary>Raised before a process of <see cref="StartHexad"/> runs.</summary>
+    public event Action<VirtualTool>? HexadStarted;
+
     public int TakePort() => ++_lastPort;
+
+    /// <summary>Returns the process id for a new tool.</summary>
+    public int Register(VirtualTool tool)
+    {
+        _tools.RemoveAll(static other => other.ExitCode is not null);
+        _tools.Add(tool);
+        return ++_lastProcessId;
+    }
+
+    public VirtualTool[] ToolsOn(Simulator.Virtual.Machine machine) => [.. _tools.Where(tool => tool.Machine == machine && !tool.HasEnded)];
 
     public void Run(Action life)
     {
@@ -61,19 +79,22 @@ internal sealed class VirtualWorld : IWorld
         });
         Scheduler.Wait(() => main.ExitCode is not null, LongestLifeMs);
         bool hasEnded = main.ExitCode is not null;
-        main.Kill();
-        _tools.ForEach(static tool => tool.Kill());
+        _tools.ForEach(static tool => tool.Abort());
+        while (_tools.Find(static tool => tool.ExitCode is null) is { } left) left.Kill();
         if (Scheduler.Crash is { } crash) throw crash as ViolationException ?? new(Rule.NoCrash, $"{crash}");
         if (!hasEnded) throw new ViolationException(Rule.NoDeadEnd, "the life does not end");
     }
 
-    public Machine AddMachine(string host, string balancer)
+    public Machine AddMachine(string host, string balancer) => new VirtualMachine(AddHardware(host));
+
+    public Simulator.Virtual.Machine AddHardware(string host)
     {
         // Clocks are synchronized unless a fault steps them.
         Simulator.Virtual.Machine machine = World.AddMachine(host);
         machine.SetDrift(Desk.DriftPpm);
         machine.StepWallClock(Desk.WallErrorUs);
-        return new VirtualMachine(machine);
+        machine.PowerFailed += () => Array.ForEach(ToolsOn(machine), static tool => tool.Abort());
+        return machine;
     }
 
     public void AddBalancer(string host, Func<Machine?> target) =>
@@ -91,21 +112,32 @@ internal sealed class VirtualWorld : IWorld
         }
     }
 
-    public ITool StartTool(string[] arguments, string input)
+    public ITool StartTool(string[] arguments, string input) =>
+        StartHexad(Desk, ["cli", .. arguments], new MemoryStream(Encoding.UTF8.GetBytes(input)));
+
+    /// <summary>Starts <c>hexad cli</c>, or a command for machines. Without a stream for its output, the tool keeps that.</summary>
+    public VirtualTool StartHexad(Simulator.Virtual.Machine machine, string[] arguments, Stream input, Stream? output = null)
     {
-        _tools.Add(new VirtualTool(this, output =>
+        var tool = new VirtualTool(this, kept => RunHexad(arguments[0], arguments[1..], new ToolConsole(input, output ?? kept, output ?? kept)))
         {
-            var console = new ToolConsole(new MemoryStream(Encoding.UTF8.GetBytes(input)), output, output);
-            byte[][] raw = Array.ConvertAll(arguments, Encoding.UTF8.GetBytes);
-            int exitCode = CliProgram.Run("hexad cli", arguments, raw, console, name => name == "XDG_STATE_HOME" ? Folder : null);
-            console.Flush();
-            return exitCode;
-        }));
-        return _tools[^1];
+            Machine = machine,
+            Arguments = arguments,
+            Variables = { ["XDG_STATE_HOME"] = Folder },
+        };
+        HexadStarted?.Invoke(tool);
+        return tool;
     }
 
     public void Dispose()
     {
         foreach (Process process in World.Machines.SelectMany(static machine => machine.Processes).ToArray()) process.Discard();
+    }
+
+    private static int RunHexad(string program, string[] arguments, ToolConsole console)
+    {
+        if (program != "cli") return new MachinePrograms(VirtualServerProgram.Run).Run(program, arguments, console);
+        int exitCode = CliProgram.Run("hexad cli", arguments, Array.ConvertAll(arguments, Encoding.UTF8.GetBytes), console, Ambient.Variable);
+        console.Flush();
+        return exitCode;
     }
 }

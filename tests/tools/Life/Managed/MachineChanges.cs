@@ -1,0 +1,123 @@
+using System;
+using System.Linq;
+using Hexad.Control;
+
+namespace Hexad.Life;
+
+/// <summary>Operations that add machines to a managed cluster, and take them out.</summary>
+internal static class MachineChanges
+{
+    public static void JoinOrDrain(ManagedLife life) => JoinOrDrainIn(life, life.AnyRegion);
+
+    public static void JoinOrDrainIn(ManagedLife life, Region region)
+    {
+        if (region.Members.Length > ClusterGoal.FewestMachines) Drain(life, life.Dice.Of(region.Leader, life.Dice.Of(region.Members)));
+        else Enter(life, region.Add());
+    }
+
+    public static void Enter(ManagedLife life, Server server)
+    {
+        life.Operator.Achieve(() => server, () => $"join {life.Operator.Token(server.Region)}");
+        server.Standing = Standing.Member;
+        life.Count(ManagedEvent.Joined);
+    }
+
+    /// <summary>The operator interrupts a drain, and takes it back unless it is too late.</summary>
+    public static void CancelDrain(ManagedLife life)
+    {
+        Region region = WithSpareServer(life);
+        Server server = life.Dice.Of(region.Members);
+        BeginLeaving(life, server);
+        life.Operator.Type(region.Any, $"drain {server}", killAfterMs: life.Dice.Between(200, 5000));
+        if (life.Operator.Type(region.Any, $"drain {server} --cancel").IsOk) server.Standing = Standing.Member;
+        else Drain(life, server);
+    }
+
+    /// <summary>A dead server is replaced. Sometimes it returns afterwards, and must retire.</summary>
+    public static void ReplaceServer(ManagedLife life)
+    {
+        life.ComeToRest();
+        Server lost = life.Dice.Of(life.AnyRegion.Members);
+        IDisposable outage = Lose(life, lost);
+        if (lost.Region.Members.Length < ClusterGoal.FewestMachines) Enter(life, lost.Region.Add());
+        DeclareLost(life, lost);
+        if (life.Dice.OneIn(2)) return;
+        life.Tell($"{lost} returns");
+        outage.Dispose();
+        AwaitRetirement(life, lost);
+    }
+
+    /// <summary>Of four servers, two are lost one after the other. Nobody declares that until another has joined.</summary>
+    public static void LoseTwoServers(ManagedLife life)
+    {
+        Region region = WithSpareServer(life);
+        life.ComeToRest();
+        Server first = region.Leader;
+        Lose(life, first);
+        ManagedLife.AwaitRepair(() => region.LackOfCopies() ?? region.LackOfVoters());
+        Server second = life.Dice.Of(region.Members);
+        Lose(life, second);
+        life.Insist(region.Balancer, "DBSIZE");
+        Enter(life, region.Add());
+        ManagedLife.AwaitRepair(region.LackOfVoters);
+        DeclareLost(life, first);
+        if (region.Members.Length < ClusterGoal.FewestMachines) Enter(life, region.Add());
+        DeclareLost(life, second);
+    }
+
+    public static void Drain(ManagedLife life, Server server)
+    {
+        BeginLeaving(life, server);
+        TakeOut(life, server, $"drain {server}");
+        server.Standing = Standing.Gone;
+        AwaitRetirement(life, server);
+        life.Count(ManagedEvent.Drained);
+    }
+
+    private static Region WithSpareServer(ManagedLife life)
+    {
+        Region region = life.AnyRegion;
+        if (region.Members.Length > ClusterGoal.FewestMachines) return region;
+        Enter(life, region.Add());
+        life.Mend();
+        return region;
+    }
+
+    private static void BeginLeaving(ManagedLife life, Server server)
+    {
+        server.Standing = Standing.Leaving;
+        life.Backups.MoveOff(server);
+    }
+
+    private static IDisposable Lose(ManagedLife life, Server server)
+    {
+        life.Tell($"{server} is lost");
+        life.Outages.Allow(Impact.Failover, server.Region).Dispose();
+        server.Standing = Standing.Gone;
+        return server.CutPower();
+    }
+
+    private static void DeclareLost(ManagedLife life, Server server)
+    {
+        TakeOut(life, server, $"drain {server} --lost");
+        life.Backups.MoveOff(server);
+    }
+
+    // The manager finishes a drain whose command was killed.
+    private static void TakeOut(ManagedLife life, Server server, string command)
+    {
+        Region region = server.Region;
+        life.Operator.Achieve(() => region.Any, () => region.IsInGoal(server) ? command : "drain --help");
+        ClusterLife.Require(!region.IsInGoal(server), Rule.NoFalseOk, $"{server} is drained, and still in the goal");
+    }
+
+    private static void AwaitRetirement(ManagedLife life, Server server)
+    {
+        life.Episode.AwaitFaults();
+        ManagedLife.AwaitRepair(() => server.Service is not null ? $"{server} is out of the cluster, and still runs" : null);
+        server.CutPower();
+        string? secret = server.Hardware.Disk.List($"{Server.Root}/secrets").FirstOrDefault();
+        ClusterLife.Require(secret is null, Rule.NoFalseOk, $"{server} has retired, and still has the secret {secret}");
+        life.Count(ManagedEvent.Retired);
+    }
+}

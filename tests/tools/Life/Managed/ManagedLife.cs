@@ -1,0 +1,166 @@
+using System;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Machines;
+using Hexad.Tls;
+
+namespace Hexad.Life;
+
+internal enum ManagedEvent
+{
+    FormedUnderFault,
+    CommandKilled,
+    CommandRepeated,
+    RemedyTyped,
+    Joined,
+    Drained,
+    Retired,
+    Repaired,
+    LateStepRefused,
+    PowerCutAfterRotation,
+    BackupTakenOver,
+    RestoredFromBucket,
+    RestoredFromDirectory,
+}
+
+/// <summary>
+/// The life of a cluster of <c>hexad init</c>. The real commands set its machines up, and their real services run them, with TLS, the
+/// manager and the backup. It needs the simulator.
+/// </summary>
+internal sealed class ManagedLife : ClusterLife
+{
+    /// <summary>The value of <c>--lost-after</c>.</summary>
+    public const int DelayMs = 15_000;
+
+    public const int Copies = 2;
+
+    private const int RepairMs = 120_000;
+
+    private readonly ClientTls _tls;
+    private Region _source;
+
+    public ManagedLife(IWorld world, LifePlan plan, Story story) : base(world, plan, story)
+    {
+        Simulator = (VirtualWorld)world;
+        _source = new Region(this, 1);
+        Standby = Has(Features.Standby) ? new Region(this, 2) : null;
+        (Operator, Steps, Backups) = (new ManagedOperator(this), new ManagerSteps(this), new BackupPlaces(this));
+        _tls = new ClientTls(new TlsContextOptions { AuthorityFile = TrustFile }, null);
+        Simulator.Journal = NoteOutput;
+        Simulator.HexadStarted += tool => PlantedFaults.Put(plan.Plant, tool);
+    }
+
+    public VirtualWorld Simulator { get; }
+
+    public override Region Source => _source;
+
+    public Region? Standby { get; private set; }
+
+    public Region[] Regions => Standby is null ? [Source] : [Source, Standby];
+
+    public Region AnyRegion => DrawRegion(Dice);
+
+    public Server[] Members => [.. Regions.SelectMany(static region => region.Members)];
+
+    public ManagedOperator Operator { get; }
+
+    public ManagerSteps Steps { get; }
+
+    public BackupPlaces Backups { get; }
+
+    /// <summary>The one that the applications have.</summary>
+    public string Password { get; private set; } = "";
+
+    /// <summary>Their copy of <c>ca.crt</c>.</summary>
+    private string TrustFile => $"{World.Folder}/ca.crt";
+
+    /// <summary>Waits for what the cluster must do without a command.</summary>
+    public static void AwaitRepair(Func<string?> check) => Eventually(Rule.NoDeadEnd, RepairMs, check);
+
+    /// <summary>Gives the applications the password and the authorities that a server has now.</summary>
+    public void UpdateClients(Server server)
+    {
+        Password = server.Read($"secrets/{MachineSecrets.Password}")!.TrimEnd();
+        Files.WriteAllText(TrustFile, server.Read("ca.crt")!);
+    }
+
+    /// <summary>Waits until the faults of the episode are over, and the cluster is whole again.</summary>
+    public void ComeToRest()
+    {
+        if (Episode.HasFaults) Mend();
+    }
+
+    public void ExchangeRoles()
+    {
+        (_source, Standby) = (Standby!, Source);
+        Writers.Targets = null;
+    }
+
+    public override Login LoginFor(Role role, Endpoint endpoint) => new("default", Password, _tls);
+
+    public override void Mend() => Operator.Mend();
+
+    public override void CheckHealth()
+    {
+        foreach (Region region in Regions) CheckMembers(region);
+        Rotations.CheckSecrets(this);
+        DataChecks.Run(this, Standby);
+        if (IsRestoreDue) ManagedRestores.RestoreAfterFlush(this);
+    }
+
+    protected override void Create()
+    {
+        string backup = Has(Features.Backup) && Dice.OneIn(2) ? $" --backup {Backups.Draw()}" : "";
+        Form(Source, () => $"init --lost-after {DelayMs / 1000}s{backup}");
+        UpdateClients(Source.Any);
+        StartClients();
+        if (Standby is not null) Form(Standby, () => $"init --standby-of {Operator.Token(Source)}");
+        foreach (Region region in Has(Features.Backup) ? Regions : [])
+            if (region != Source || backup.Length == 0) Backups.Assign(region, Backups.Draw());
+    }
+
+    protected override Strike Aim(Fault fault, Dice dice)
+    {
+        Region region = DrawRegion(dice);
+        return new ServerStrike(this, dice, dice.OneIn(3) ? region.Leader : dice.Of(region.Members));
+    }
+
+    private static void CheckMembers(Region region)
+    {
+        string? lack = region.LackOfCopies();
+        Require(lack is null, Rule.NoFalseOk, $"status says OK, but {lack}");
+        string[] found = [.. region.Views().Select(static view => view.Address).Order(StringComparer.Ordinal)];
+        Require(found.SequenceEqual(region.Members.SelectMany(static server => server.Nodes, static (_, node) => $"{node}")
+            .Order(StringComparer.Ordinal)), Rule.NoFalseOk, $"status says OK, but the nodes are {string.Join(' ', found)}");
+    }
+
+    private Region DrawRegion(Dice dice) => dice.Of(Source, Source, Regions[^1]);
+
+    private void Form(Region region, Func<string> init)
+    {
+        Server[] founders = [.. Enumerable.Range(0, ClusterGoal.FewestMachines).Select(_ => region.Add())];
+        Operator.Achieve(() => founders[0], init);
+        founders[0].Standing = Standing.Member;
+        if (Dice.OneIn(2))
+        {
+            (Fault fault, var strike) = (Dice.Of(ServerFaults.OfFormation), new ServerStrike(this, Dice.Split(), Dice.Of(founders)));
+            Count(ManagedEvent.FormedUnderFault);
+            Episode.StartFault(() =>
+            {
+                Ambient.Sleep(strike.Dice.Between(100, 8000));
+                Tell($"! {fault.Name} strikes {strike} while the cluster forms");
+                fault.Play(strike);
+            });
+        }
+
+        foreach (Server server in founders[1..]) MachineChanges.Enter(this, server);
+        Operator.Mend(region);
+    }
+
+    private void NoteOutput(Simulator.Virtual.Machine machine, string text)
+    {
+        Tell($"    {machine.Address}: {text}");
+        Check(() => Require(!text.Contains(DutyProcess.BugNotice), Rule.NoCrash, text));
+    }
+}

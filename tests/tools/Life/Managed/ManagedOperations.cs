@@ -1,0 +1,98 @@
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.Life;
+
+/// <summary>The table of what happens to a managed cluster, and the everyday operations among that.</summary>
+internal static class ManagedOperations
+{
+    public static readonly Operation<ManagedLife>[] All =
+    [
+        new(12, MachineChanges.JoinOrDrain),
+        new(2, MachineChanges.CancelDrain),
+        new(3, MachineChanges.ReplaceServer),
+        new(1, MachineChanges.LoseTwoServers),
+        new(3, Repairs.LongOutage),
+        new(2, Repairs.CrashLoop),
+        new(2, Repairs.LoseFiles),
+        new(1, Repairs.ShortOutages),
+        new(1, Repairs.Minority),
+        new(1, Repairs.TwoManagers),
+        new(10, Rotations.RotateSecrets),
+        new(8, Rotations.RotatePassword),
+        new(8, Rotations.RotateAuthority),
+        new(2, Rotations.RotateWithoutOne),
+        new(4, RestartServers),
+        new(4, ForgetStoppedServer),
+        new(4, DeleteUser),
+        new(2, SetLogLimits),
+        new(2, MoveKeyGroup),
+        new(8, SwitchRegions, Features.Standby),
+        new(6, BackupChanges.MoveBackup, Features.Backup),
+        new(2, BackupChanges.LoseBackupServer, Features.Backup),
+        new(2, BackupChanges.LeaveFailingBucket, Features.Backup),
+        new(1, BackupChanges.CutOffFromBucket, Features.Backup),
+        new(6, ManagedRestores.RestoreDeletedKey, Features.Backup),
+        new(2, ManagedRestores.RestoreAfterFlush, Features.Backup),
+        new(2, ManagedRestores.JoinDuringRestore, Features.Backup),
+    ];
+
+    /// <summary>One after the other, as for an upgrade.</summary>
+    private static void RestartServers(ManagedLife life)
+    {
+        Region region = life.AnyRegion;
+        using var allowance = life.Outages.Allow(Impact.Failover, region);
+        foreach (Server server in region.Members) life.Operator.Achieve(() => server, static () => "service restart");
+    }
+
+    /// <summary>The remedy of <c>status</c> starts it again.</summary>
+    private static void ForgetStoppedServer(ManagedLife life)
+    {
+        Server server = life.Dice.Of(life.AnyRegion.Members);
+        life.Outages.Allow(Impact.Failover, server.Region);
+        life.Operator.Achieve(() => server, static () => "service stop");
+        life.Episode.AwaitFaults();
+        life.Operator.Examine(server.Region, followsAdvice: true);
+    }
+
+    private static void DeleteUser(ManagedLife life)
+    {
+        Region region = life.AnyRegion;
+        life.Insist(region.Balancer, "ACL", "SETUSER", "guest", "on", ">guest", "+ping");
+        life.Insist(region.Balancer, "ACL", "DELUSER", "guest");
+        life.ComeToRest();
+        foreach (Endpoint node in region.Members.SelectMany(static server => server.Nodes))
+            ClusterLife.Require(life.Call(node, "AUTH", "guest", "guest").IsError, Rule.NoFalseOk, $"a deleted user logs in at {node}");
+    }
+
+    private static void SetLogLimits(ManagedLife life)
+    {
+        (Region region, int days) = (life.Source, 2 + life.Dice.Below(30));
+        life.Operator.Achieve(() => region.Any, () => $"cli --cluster changes {region.Any.Nodes[0]} on --cluster-max-age {days}d");
+        life.ComeToRest();
+        DataChecks.Eventually(life, () => InfoText.Number(life.Insist(region.Balancer, "INFO", "changes").Text, "changes_max_age_ms")
+            == days * 86_400_000L ? null : "the log has its old limits");
+    }
+
+    /// <summary>Keys that the application is writing join a group, and leave it again. They are closed meanwhile.</summary>
+    private static void MoveKeyGroup(ManagedLife life)
+    {
+        Region region = life.Source;
+        using var allowance = life.Outages.Allow(Impact.Outage, region);
+        foreach (string prefixes in (string[])["text:,doc:,events:,scripted:", "unused:"])
+        {
+            life.Operator.Achieve(() => region.Any,
+                () => $"cli --cluster key-groups {region.Any.Nodes[0]} add used={prefixes} --cluster-move-keys");
+        }
+    }
+
+    private static void SwitchRegions(ManagedLife life)
+    {
+        (Region from, Region to) = (life.Source, life.Standby!);
+        using var allowance = life.Outages.Allow(Impact.Outage);
+        life.Writers.Targets = [from, to];
+        life.Operator.Achieve(() => from.Any, () => $"cli --cluster switch {from.Any.ClientPort} {to.Any.ClientPort} --cluster-yes");
+        life.ExchangeRoles();
+        DataChecks.RefusesWrites(life, from);
+    }
+}
