@@ -171,11 +171,12 @@ internal abstract class ClusterLife
 
     private void Play(PlannedEpisode planned)
     {
-        (Dice, Episode) = (new Dice(planned.Seed), new Episode(planned.Number, $"{planned}"));
+        Dice = new Dice(planned.Seed);
+        Episode = new Episode(planned.Number, $"{planned}", [.. planned.Faults.Select(static each => each.Fault)]);
         _story.Begin(planned);
         using (Measure(Phase.Operation))
         {
-            Expect([.. planned.Faults.Select(static each => each.Fault.Harm)]);
+            Expect([.. Episode.Faults.Select(static fault => fault.Harm)]);
             Writers.Resume();
             (Fault, Strike)[] strikes = Array.ConvertAll(planned.Faults, each => (each.Fault, Aim(each.Fault, new Dice(each.Seed))));
             foreach ((Fault fault, Strike strike) in strikes) Episode.StartFault(() => Inflict(fault, strike));

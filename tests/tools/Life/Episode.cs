@@ -20,10 +20,13 @@ internal enum Events
 
     /// <summary>Keys were deleted and restored, so an earlier time need not have all writes before it.</summary>
     KeysDeleted = 4,
+
+    /// <summary>A node or a side has left with its history. That waits only for backups and standbys, not for other readers.</summary>
+    ReadersLeftBehind = 8,
 }
 
 /// <summary>One operation, and the faults that strike while it runs.</summary>
-internal sealed class Episode(int number, string name)
+internal sealed class Episode(int number, string name, params Fault[] faults)
 {
     private readonly List<Task<bool>> _faults = [];
     private int _events;
@@ -34,6 +37,9 @@ internal sealed class Episode(int number, string name)
 
     /// <summary>When data was lost or deleted.</summary>
     public long AccidentMs { get; set; }
+
+    /// <summary>The faults that were drawn for it.</summary>
+    public Fault[] Faults => faults;
 
     public bool HasFaults => _faults.Count > 0;
 

@@ -133,6 +133,8 @@ internal sealed class Operator(HandRunLife life)
     private void NoteConsent(string[] arguments, Result result)
     {
         if (arguments.Contains("--cluster-accept-gap")) life.Episode.Note(Events.HistoryEnded);
+        if (result.Output.Contains("Readers that are behind") || result.Output.Contains("These readers have not read"))
+            life.Episode.Note(Events.ReadersLeftBehind);
         if (arguments.Contains("recover") && result.HasAsked && _advice.SideOf(arguments) is { } side) life.Hazards.ConfirmLoss(side);
     }
 }

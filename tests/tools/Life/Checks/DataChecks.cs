@@ -23,7 +23,7 @@ internal static class DataChecks
         Eventually(life, () => FaultOfIndex(life, life.Source));
         ClusterLife.Eventually(Rule.NoLoss, GraceMs, life.Reader.Lack);
         if (standby is not null) CheckStandby(life, standby, source);
-        if (life.Reader.TakeLoss() is { } lost && !life.Episode.Has(Events.HistoryEnded))
+        if (life.Reader.TakeLoss() is { } lost && !life.Episode.Has(Events.HistoryEnded | Events.ReadersLeftBehind))
             life.Check(() => throw new ViolationException(Rule.NoLoss, $"nothing explains that the reader of changes got {lost}"));
     }
 

@@ -75,5 +75,6 @@ internal sealed class Hazards(HandRunLife life)
         return SlotSet.Parse(ranges, ' ') ?? throw new FormatException($"These are no slots: {ranges}");
     }
 
-    private IEnumerable<NodeStrike> StrikesAt(Shard shard) => _strikes.Where(strike => shard.Machines.Contains(strike.Machine));
+    private IEnumerable<NodeStrike> StrikesAt(Shard shard) =>
+        _strikes.Where(strike => shard.Machines.Intersect(strike.Shard.Machines).Any());
 }

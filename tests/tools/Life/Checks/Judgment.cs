@@ -58,9 +58,16 @@ internal sealed class Judgment(Write[] writes, Contents contents, Func<Write, bo
         string what = IsDue(missing.Write) ? "lacks the acknowledged" : "has a part of the transaction";
         return $"{what} {missing.Write}: {missing.Cell} in {missing.Key} is {value ?? "absent"}, not {missing.Value ?? "absent"}";
 
-        bool Explains(Effect effect) => effect.Value == value && effect.Write.Outcome != WriteOutcome.Refused && !isTooLate(effect.Write)
+        bool Explains(Effect effect) => effect.Value == value && IsPossible(effect)
             && !certain.Any(later => later.Value != value && effect.Write.Precedes(later.Write));
     }
+
+    // A deletion leaves no trace, so the rest of its transaction has to tell whether it has run.
+    private bool IsPossible(Effect effect) => effect.Write.Outcome != WriteOutcome.Refused && !isTooLate(effect.Write)
+        && (effect.IsForgiven || IsCertain(effect) || !effect.Write.Effects.Exists(IsDisproved));
+
+    private bool IsDisproved(Effect effect) => !effect.IsForgiven
+        && _effects[(effect.Key, effect.Cell)].All(each => each.Value != contents.ValueOf(effect.Key, effect.Cell));
 
     private bool IsCertain(Effect effect) =>
         !effect.IsForgiven && (IsDue(effect.Write) || effect.Write.Effects.Exists(each => !each.IsForgiven && contents.Shows(each)));

@@ -108,7 +108,12 @@ internal static class Faults
 
     private static void ClockSkew(NodeStrike at) => StepClock(at, at.Dice.Of(-1, 1));
 
-    private static void ClockJump(NodeStrike at) => StepClock(at, at.Dice.Of(-86_400, 86_400));
+    private static void ClockJump(NodeStrike at)
+    {
+        // A documented limit: a node that starts with its clock ahead, and hears fewer than two others, drags all stamps along.
+        bool mayBeAlone = at.Life.Episode.Faults.Any(static fault => fault.Harm == Harm.Absence || fault.Impact == Impact.Outage);
+        StepClock(at, at.Dice.OneIn(2) || mayBeAlone ? -86_400 : 86_400);
+    }
 
     private static void StepClock(NodeStrike at, int seconds)
     {
