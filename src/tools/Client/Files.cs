@@ -50,6 +50,24 @@ public static class Files
 
     public static void SyncFolder(string path) => Current.SyncFolder(path);
 
+    /// <summary>Also syncs the names that lead to a directory. Whoever has created them, as <c>mkdir</c>, may not have done so.</summary>
+    public static void SyncFolderAndParents(string path)
+    {
+        for (string? parent = Path.GetDirectoryName(Path.GetFullPath(path)); parent is not null; parent = Path.GetDirectoryName(parent))
+        {
+            try
+            {
+                SyncFolder(parent);
+            }
+            catch (IOException)
+            {
+                // A parent may be closed to this user, or on another disk. The last sync reports a fault of the directory's own disk.
+            }
+        }
+
+        SyncFolder(path);
+    }
+
     public static byte[] ReadAllBytes(string path)
     {
         using Stream file = OpenRead(path);

@@ -36,6 +36,11 @@ public static class PrivateFiles
         Files.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
     }
 
-    /// <summary>Creates a directory unless it exists, and returns its full path.</summary>
-    public static string CreateFolder(string path) => Files.CreateFolder(path, isPrivate: true);
+    /// <summary>Creates a directory unless it exists, so that it survives a power failure. Returns its full path.</summary>
+    public static string CreateFolder(string path)
+    {
+        string folder = Files.CreateFolder(path, isPrivate: true);
+        Files.SyncFolderAndParents(folder);
+        return folder;
+    }
 }

@@ -52,9 +52,11 @@ public sealed class StateFile
         if (_path is null) return;
         try
         {
-            Files.CreateFolder(Path.GetDirectoryName(_path)!);
-            Files.WriteAllLines(_path + ".new", lines);
-            Files.Move(_path + ".new", _path, overwrite: true);
+            string folder = Files.CreateFolder(Path.GetDirectoryName(_path)!), draft = _path + ".new";
+            Files.WriteAllLines(draft, lines);
+            using (Stream written = Files.Open(draft, FileMode.Open, FileAccess.Write)) Files.Sync(written);
+            Files.Move(draft, _path, overwrite: true);
+            Files.SyncFolderAndParents(folder);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -65,6 +67,8 @@ public sealed class StateFile
     /// <summary>Deletes the file after the last change.</summary>
     public void Delete()
     {
-        if (_path is not null) Files.Delete(_path);
+        if (!Files.Exists(_path)) return;
+        Files.Delete(_path);
+        Files.SyncFolder(Path.GetDirectoryName(_path)!);
     }
 }

@@ -32,6 +32,8 @@ public sealed class HistoryUpload(HistoryFolder folder, Upload upload, ChainLink
     public bool Round(Func<bool> mayGoOn)
     {
         HistoryIndex index = folder.ReadIndex();
+        // The writer may not have synced this index yet. A bucket that is ahead after a power failure cannot be continued.
+        Files.SyncFolder(folder.Root);
         upload.Prepare(index.Spans.Select(static span => span.Last + 1).DefaultIfEmpty().Max());
         LocalFile[] segments = [.. index.Spans.SelectMany(SegmentsOf)];
         foreach (LocalFile segment in segments) upload.Send(segment);
