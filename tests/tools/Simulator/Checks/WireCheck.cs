@@ -24,7 +24,7 @@ public sealed class WireCheck(World world, Verdict verdict)
     /// <summary>Whether the primaries of durable shards take their epochs without a vote, so that these may meet.</summary>
     public bool IsDurable { get; init; }
 
-    /// <summary>Whether it sees several clusters, of which some shards may be durable.</summary>
+    /// <summary>Whether it sees several clusters, whose shards may be durable, and whose nodes may be reset.</summary>
     public bool HasManyClusters { get; init; }
 
     /// <summary>Told of each vote as it leaves.</summary>
@@ -91,7 +91,8 @@ public sealed class WireCheck(World world, Verdict verdict)
         sender.Process = from;
         sender.CurrentEpoch = packet.CurrentEpoch;
         if (!packet.ClaimsPrimary) return;
-        if (packet.ConfigEpoch < sender.ConfigEpoch)
+        // A replica does not store its own epoch, and CLUSTER RESET makes it a primary without slots.
+        if (packet.ConfigEpoch < sender.ConfigEpoch && (!HasManyClusters || packet.Slots.ContainsAnyExcept((byte)0)))
             verdict.Violated($"{from.Name} said config epoch {packet.ConfigEpoch} after {sender.ConfigEpoch}");
         sender.ConfigEpoch = packet.ConfigEpoch;
     }
