@@ -65,6 +65,16 @@ public sealed class ScheduleTests
             .Distinct().Count());
     }
 
+    [Fact, Trait("length", "long")]
+    public void Batches_wait_in_a_drawn_schedule()
+    {
+        Scenario wide = Enumerable.Range(1, 300).Select(static seed => Scenario.Draw((ulong)seed))
+            .First(static each => each.Cluster is { IsDurable: true, Primaries: >= 5 });
+        ScheduleResult result = new Schedule(wide.Only(static fault => fault.Episode == 0)).Run();
+        Assert.Empty(result.Violations);
+        Assert.NotEqual(0, result.Coverage[Simulator.Virtual.Counter.WaitsOfBatches]);
+    }
+
     /// <summary>A takeover leaves two voters, and the durable timeout is shorter than the time between looks for a third.</summary>
     [Fact]
     public void A_node_that_was_not_asked_is_not_taken_for_silent() =>

@@ -19,6 +19,9 @@ internal sealed class BatchWindow
 
     public bool IsOverloaded => _lockMs > PromptMs;
 
+    /// <summary>How often writes have begun to wait.</summary>
+    public long Openings { get; private set; }
+
     public void NoteLocks(long tookMs) => _lockMs = Math.Min(tookMs, 2 * _lockMs + PromptMs);
 
     /// <summary>Whether writes may go on waiting, or begin to.</summary>
@@ -30,6 +33,7 @@ internal sealed class BatchWindow
         if (_endsAt is not null) return null;
         int windowMs = (int)Math.Min(RoundTripsPerBatch * (_lockMs - PromptMs), MaxWindowMs);
         _endsAt = now + windowMs;
+        Openings++;
         return windowMs;
     }
 

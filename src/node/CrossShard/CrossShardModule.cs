@@ -54,6 +54,9 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         serving.MemoryUsers.Add(this);
     }
 
+    /// <summary>For the simulator, which must reach such waits.</summary>
+    internal long WaitsOfBatches => _combiner.Window.Openings;
+
     /// <summary>Whether this node has no open part, and no call that waits for a lock.</summary>
     public bool IsIdle => Shard.IsIdle;
 

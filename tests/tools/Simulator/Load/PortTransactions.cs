@@ -13,6 +13,8 @@ public sealed class PortTransactions : ISideLoad
 {
     public const string Name = "transactions";
 
+    private const long OverloadUs = 15_000;
+
     // Some clients leave in the middle of a transaction, and one stays to see how the port ends it.
     private static readonly long[] TimeoutsUs = [500_000, 1_500_000, 4_000_000, 20_000_000];
     private readonly VirtualCluster _cluster;
@@ -66,6 +68,7 @@ public sealed class PortTransactions : ISideLoad
     private string[] PortsForBurst()
     {
         if (_cluster.Plan.HasBatches) _cluster.Seats.ForEach(seat => seat.Process?.StayBusy(Math.Min(4 * _cluster.Plan.LatencyUs, 2_000)));
+        if (_cluster.Plan.IsOverloaded) _cluster.Seats[World.ChanceOfClients.Below(_cluster.Seats.Count)].Process?.StayBusy(OverloadUs);
         return _cluster.PrimaryPorts();
     }
 

@@ -105,6 +105,9 @@ public sealed record ClusterPlan
     /// <summary>Whether that load has bursts of many runs with different keys, which a node combines in batches.</summary>
     public bool HasBatches { get; init; }
 
+    /// <summary>Whether some node is late with its answers to each burst of transactions.</summary>
+    public bool IsOverloaded { get; init; }
+
     /// <summary>Whether primary-port is open also without the load of transactions.</summary>
     public bool HasPrimaryPort { get; init; }
 
@@ -150,7 +153,7 @@ public sealed record ClusterPlan
         string.Concat(new (bool Holds, string Text)[]
         {
             (IsDurable, $"durable timeout {DurableTimeoutMs} ms"),
-            (IsSingleShard, "a single shard"),
+            (IsSingleShard, "a single shard"), (IsOverloaded, "overloaded"),
             (!FastSuspicion, "no fast suspicion"), (!FullCoverage, "no full coverage"), (ScriptSteps > 0, "long scripts"),
             (InterruptsAtEachChance, "calls are interrupted at each chance"),
             (SideLoads.Length > 0, $"with {string.Join(" and ", SideLoads)}"),

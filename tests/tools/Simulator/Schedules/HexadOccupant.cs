@@ -194,7 +194,11 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
 
     public override byte[] Reading(string path, byte[] bytes) => _sabotage?.Reading(path, bytes) ?? bytes;
 
-    public override void Free() => Dispose();
+    public override void Free()
+    {
+        _process.Machine.World.Counters.Count(Counter.WaitsOfBatches, _node.CrossShard?.WaitsOfBatches ?? 0);
+        Dispose();
+    }
 
     /// <summary>Gives the memory of its data back.</summary>
     public void Dispose() => _node.Dispose();

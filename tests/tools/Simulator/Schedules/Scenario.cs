@@ -103,8 +103,24 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     }
 
     /// <summary>The same with the side loads of its seed. They give no cluster an append-only file.</summary>
-    public Scenario WithDrawnLoads() =>
-        WithLoads([.. Load.SideLoads.Draw(Seed).Where(name => name != Load.ChangeLoad.Name || Cluster.Log is not null)]);
+    /// <remarks>One in four of the durable clusters with three shards gets <see cref="WithManyShards"/>.</remarks>
+    public Scenario WithDrawnLoads()
+    {
+        string[] names = [.. Load.SideLoads.Draw(Seed).Where(name => name != Load.ChangeLoad.Name || Cluster.Log is not null)];
+        bool hasManyShards = Cluster is { IsDurable: true, Primaries: 3 } && new SeededRandom(Seed ^ 0xBA7C).Below(4) == 0;
+        return hasManyShards ? WithManyShards(names) : WithLoads(names);
+    }
+
+    /// <summary>The same with five or six shards that are overloaded with transactions, so that batches wait for further members.</summary>
+    public Scenario WithManyShards(params string[] otherLoads)
+    {
+        int shards = 5 + (int)(Seed % 2);
+        Scenario loaded = WithLoads([.. otherLoads.Union([Load.PortTransactions.Name])]);
+        return loaded with
+        {
+            Cluster = loaded.Cluster with { Primaries = shards, Machines = shards, HasBatches = true, IsOverloaded = true },
+        };
+    }
 
     /// <summary>
     /// The same with renamed commands, if they are among the conditions. One cluster of several shards also gets a last episode, in which

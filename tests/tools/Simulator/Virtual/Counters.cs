@@ -97,6 +97,7 @@ public enum Counter
     LostUnseenWrites,
     AuditsOfChanges,
     NewEras,
+    WaitsOfBatches,
 
     /// <summary>From here on, a run need not reach them: gaps are rare, and the others need a standby.</summary>
     Gaps,
