@@ -15,6 +15,8 @@ using Hexad.Client;
 
 namespace Hexad.Bucket;
 
+#pragma warning disable RS0030 // The simulator replaces this whole class: see Open.
+
 /// <summary>A prefix in a bucket of S3, or of a server with its API.</summary>
 public sealed class S3Store : IObjectStore
 {

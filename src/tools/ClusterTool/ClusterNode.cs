@@ -508,7 +508,9 @@ public sealed class ClusterNode : IDisposable
         if (IPAddress.TryParse(Endpoint.Host, out _)) return Endpoint.Host;
         try
         {
+#pragma warning disable RS0030 // Simulated tools name their nodes by IP address.
             IPAddress[] all = Dns.GetHostAddresses(Endpoint.Host);
+#pragma warning restore RS0030
             IPAddress? best = Array.Find(all, a => a.AddressFamily == AddressFamily.InterNetwork) ?? (all.Length > 0 ? all[0] : null);
             if (best is not null) return best.ToString();
         }

@@ -1,10 +1,8 @@
 using System;
-using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using System.Text;
 using System.Text.Json;
-using System.Threading;
 using Hexad.Client;
 
 namespace Hexad.ClusterTool;
@@ -52,11 +50,11 @@ public sealed class KubernetesZone(Func<string, string?> environment, string acc
     /// <summary>Looks for the zone until it is found or the time is over, and stores it. Returns a line for the log.</summary>
     public string Store(string service, string file, TimeSpan patience)
     {
-        long start = Stopwatch.GetTimestamp();
+        long start = Ambient.Timestamp;
         string? zone;
         string fault;
         // The pod appears there when the kubelet has reported its address.
-        while ((zone = Find(service, out fault)) is null && Stopwatch.GetElapsedTime(start) < patience) Thread.Sleep(PauseMs);
+        while ((zone = Find(service, out fault)) is null && Ambient.Elapsed(start) < patience) Ambient.Sleep(PauseMs);
         if (zone is null) return $"Warning: the zone was not found: {fault}. The node keeps the zone that it had, if any.";
         try
         {

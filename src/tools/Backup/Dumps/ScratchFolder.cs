@@ -6,6 +6,8 @@ using Hexad.Client;
 
 namespace Hexad.Backup;
 
+#pragma warning disable RS0030 // The simulator replaces this whole class: see Create.
+
 /// <summary>
 /// A temporary directory, and a server that works in it, which go with this process even if that is killed. A second process of this
 /// program owns them, and waits for the end of its standard input. The container image has no shell for that.
