@@ -1,7 +1,7 @@
 // The promise of durable shards, judged without a history of clients:
 //
 //   - A primary commits only what each in-sync member has received.
-//   - A term begins with all that earlier terms commit, also if they do so later.
+//   - A term begins with all writes that earlier terms commit, also if they do so later. The stream's pings need not survive a crash.
 //   - Only an operator's takeover breaks that chain of terms.
 //   - A shard gains no slot that another shard of its cluster serves, unless an operator has just ordered a takeover there.
 using System.Collections.Generic;
@@ -44,9 +44,10 @@ public sealed class CommitCheck(World world, Verdict verdict)
             CheckSlots(process, cluster, record);
         }
 
-        if (occupant.Committed is not { } offset || offset == notes.Committed) return;
-        notes.Committed = offset;
-        CheckCommit(process, record, notes.Chain!, notes.State with { Offset = offset });
+        if (occupant.Committed is not { } offset || (offset, occupant.Member.CommittedWrite) == notes.Committed) return;
+        notes.Committed = (offset, occupant.Member.CommittedWrite);
+        CheckChain(process, record, notes.Chain!, notes.State with { Offset = notes.Committed.LastWrite });
+        CheckCopies(process, record, notes.State with { Offset = offset });
     }
 
     private void NoteData(Notes notes, ClusterOccupant occupant, Member member)
@@ -76,11 +77,15 @@ public sealed class CommitCheck(World world, Verdict verdict)
         return chain;
     }
 
-    private void CheckCommit(Process primary, ShardRecord record, Chain chain, DataState committed)
+    private void CheckChain(Process primary, ShardRecord record, Chain chain, DataState committed)
     {
         if (record.Term == chain.Term) chain.Committed = committed;
         else if (!_lineage.Holds(chain.Start, committed))
             verdict.Violated($"{primary.Name} commits {committed}, but a later term has begun with {chain.Start}");
+    }
+
+    private void CheckCopies(Process primary, ShardRecord record, DataState committed)
+    {
         foreach (Member member in record.InSync)
         {
             ReplicationOffset received = _received.GetValueOrDefault(member);
@@ -135,6 +140,6 @@ public sealed class CommitCheck(World world, Verdict verdict)
         public DataState State;
         public ShardRecord? Record;
         public Chain? Chain;
-        public ReplicationOffset Committed;
+        public (ReplicationOffset Stream, ReplicationOffset LastWrite) Committed;
     }
 }
