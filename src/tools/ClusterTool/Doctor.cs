@@ -62,8 +62,10 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         if (!node.Ask(out Reply time, "TIME")) return null;
         long middleMs = (beforeMs + Ambient.UnixMs) / 2;
         long clockMs = CNumber.Integer(time.Elements[0].Text) * 1000 + CNumber.Integer(time.Elements[1].Text) / 1000 - middleMs;
-        // While a write cannot be stored, calls that count keys get UNCOMMITTED.
-        SlotSet? old = observed.Keys == 0 || node.IsReplica || observed.Storage.CannotStore ? new SlotSet() : node.SlotsWithOldKeys();
+        // While a write cannot be stored, calls that count keys get UNCOMMITTED. A single shard has no other slots, and its
+        // primary closes the connection at such a call while it does not serve.
+        bool mayCount = observed.Keys > 0 && !node.IsReplica && !observed.Storage.CannotStore && !node.IsSingleShard;
+        SlotSet? old = mayCount ? node.SlotsWithOldKeys() : new SlotSet();
         return old is null ? null : observed with { ClockMs = clockMs, OldKeys = old, Users = UsersOf(node) };
     }
 

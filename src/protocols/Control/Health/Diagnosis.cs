@@ -103,9 +103,12 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
             + "have the same cluster-bus-secret.");
     }
 
+    // A former primary whose successor is lost has the keys of its shard, but not the slots.
+    private static bool MayHaveLastCopy(ObservedNode node) => node.HasLostSlots || node is { HasStopped: true, ShardSlots.Count: > 0 };
+
     private IEnumerable<Finding> OldKeys() =>
         from node in Nodes
-        where node.OldKeys?.Count > 0 && !node.HasLostSlots
+        where node.OldKeys?.Count > 0 && !MayHaveLastCopy(node)
         select Finding.Risk(FindingCode.StrayKeys, node.Address,
             $"Master {node.Address} has keys of slots that others serve: {Layout.Text(node.OldKeys!, brackets: false)}.",
             "They are from an older dump or an interrupted move. No client can read them, and these slots cannot be moved to this node.",
@@ -163,7 +166,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
     private IEnumerable<Finding> Load()
     {
         List<ObservedNode> masters = [.. cluster.Reported.Except(cluster.Spares).Where(static node => !node.Self.IsSlave)];
-        foreach (ObservedNode empty in masters.Where(static node => node.Self.Slots.Count == 0 && !node.HasLostSlots))
+        foreach (ObservedNode empty in masters.Where(static node => node.Self.Slots.Count == 0 && !MayHaveLastCopy(node)))
         {
             yield return Finding.Risk(FindingCode.EmptyPrimary, empty.Address, $"Master {empty.Address} has no slots.", "It does no work.",
                 commands.ForCluster("rebalance", cluster.Any, Option("use-empty-masters"))
