@@ -11,7 +11,7 @@ internal sealed class ChangeReader(ClusterLife life)
 {
     private const int PauseMs = 400;
 
-    private readonly HashSet<(string? Key, string Write)> _seen = [];
+    private readonly HashSet<(string Key, string Write)> _seen = [];
     private volatile bool _isStopped;
     private Task<bool>? _thread;
     private (ICluster Side, string Stream, string Id)? _bookmark;
@@ -82,9 +82,14 @@ internal sealed class ChangeReader(ClusterLife life)
 
             if (!reply.IsAggregate) return;
             if (_bookmark is null) _beganMs = Ambient.UnixMs;
-            foreach (Reply fields in reply.Elements[0].Elements[1].Elements.Select(static entry => entry.Elements[1]))
-                _seen.UnionWith(Caller.Words(fields).SelectMany(Key.WritesIn).Select(name => (fields.Find("key")?.Text, name)));
+            foreach (Reply entry in reply.Elements[0].Elements[1].Elements) Note([.. Caller.Words(entry.Elements[1])]);
             _bookmark = (side, stream, reply.Elements[0].Elements[1].Elements[^1].Elements[0].Text);
         }
+    }
+
+    private void Note(string[] fields)
+    {
+        foreach (string[] field in fields.Chunk(2).Where(static field => field[0].StartsWith("key")))
+            _seen.UnionWith(fields.SelectMany(Key.WritesIn).Select(name => (field[1], name)));
     }
 }

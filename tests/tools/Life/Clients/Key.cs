@@ -8,7 +8,8 @@ namespace Hexad.Life;
 /// A key of the writers, whose prefix gives its type. It is judged as a set of cells: one for each element, which has the name of the write
 /// that has added it, such as <c>w17</c>; one that writes overwrite; and one for the expiration.
 /// </summary>
-internal sealed partial record Key(int Database, string Prefix, int Generation)
+/// <param name="Sibling">Tells apart the plain keys that one command writes.</param>
+internal sealed partial record Key(int Database, string Prefix, int Generation, int? Sibling = null)
 {
     /// <summary>The prefixes. Hashes are indexed, and one kind of list is in a key group.</summary>
     public const string Indexed = "doc", Grouped = "jobs", Set = "set", Ranks = "ranks", Stream = "events", Text = "text",
@@ -22,7 +23,7 @@ internal sealed partial record Key(int Database, string Prefix, int Generation)
 
     public static readonly string[] Prefixes = [Indexed, Grouped, Set, Ranks, Stream, Text, Scripted, Plain];
 
-    public string Name => $"{Prefix}:{Generation}:{Database}";
+    public string Name => $"{Prefix}{Sibling}:{Generation}:{Database}";
 
     /// <summary>Whether its elements are in the order of their writes.</summary>
     public bool IsSequence => Prefix is Grouped or Stream or Text or Scripted;

@@ -108,6 +108,16 @@ internal sealed class Write(int number, int pipeline, long beganMs)
         Note(key, Key.Expiration, expires ? Deadline : null);
     }
 
+    public void OverwriteAll(Key[] keys)
+    {
+        _commands.Add(["MSET", .. keys.SelectMany(key => (string[])[key.Name, Name])]);
+        foreach (Key key in keys)
+        {
+            Note(key, Key.Latest, Name);
+            Note(key, Key.Expiration, null);
+        }
+    }
+
     public void Delete(Key key)
     {
         _commands.Add(["DEL", key.Name]);

@@ -11,7 +11,7 @@ namespace Hexad.Life;
 /// </summary>
 internal sealed class Writer : IDisposable
 {
-    private const int ReplyMs = 12_000;
+    private const int ReplyMs = 12_000, Siblings = 8;
 
     private readonly ClusterLife _life;
     private readonly Dice _dice;
@@ -46,19 +46,10 @@ internal sealed class Writer : IDisposable
     }
 
     /// <summary>Sends writes in one pipeline. Returns the first error, or null.</summary>
-    public string? Send(int count)
-    {
-        _cluster = _dice.Of(_life.Writers.Targets ?? [_life.Source]);
-        if (!Equals(_cluster.Route, _route)) _caller.Dispose();
-        (_route, _sentMs) = (_cluster.Route, Ambient.NowMs);
-        _caller.Database = _failedKeys?[0].Database ?? _dice.Of(0, 0, 1);
-        Write[] writes = _life.Ledger.Begin(_failedKeys is null ? count : 1, Compose);
-        if (writes.Length > 1) _life.Count(LifeEvent.Pipeline);
-        string? error = Record(writes, _caller.Exchange(_cluster.Balancer, [.. writes.SelectMany(static write => write.Commands)]));
-        _wait = new Wait(_cluster, _wait?.FromMs ?? _sentMs, Ambient.NowMs, _wait?.Error ?? error);
-        if (error is null) EndWait();
-        return error;
-    }
+    public string? Send(int count) => Send(count, _dice.Of(0, 0, 1), Compose);
+
+    /// <summary>The same without transactions, and in the same database for all writers: a node combines only such writes.</summary>
+    public string? SendPlain(int count) => Send(count, database: 0, ComposePlain);
 
     public void Dispose()
     {
@@ -66,14 +57,35 @@ internal sealed class Writer : IDisposable
         _caller.Dispose();
     }
 
+    private string? Send(int count, int database, Action<Write> compose)
+    {
+        _cluster = _dice.Of(_life.Writers.Targets ?? [_life.Source]);
+        if (!Equals(_cluster.Route, _route)) _caller.Dispose();
+        (_route, _sentMs) = (_cluster.Route, Ambient.NowMs);
+        _caller.Database = _failedKeys?[0].Database ?? database;
+        Write[] writes = _failedKeys is null ? _life.Ledger.Begin(count, compose) : _life.Ledger.Begin(1, Compose);
+        if (writes.Length > 1) _life.Count(LifeEvent.Pipeline);
+        string? error = Record(writes, _caller.Exchange(_cluster.Balancer, [.. writes.SelectMany(static write => write.Commands)]));
+        _wait = new Wait(_cluster, _wait?.FromMs ?? _sentMs, Ambient.NowMs, _wait?.Error ?? error);
+        if (error is null) EndWait();
+        return error;
+    }
+
+    private Key KeyOf(string prefix, int? sibling = null) => new(_caller.Database, prefix, _life.Writers.Generation, sibling);
+
+    private void ComposePlain(Write write)
+    {
+        if (_dice.OneIn(3)) write.Add(KeyOf(_dice.Of(Key.Grouped, Key.Set, Key.Text)));
+        else write.OverwriteAll([.. Enumerable.Range(0, 3).Select(_ => KeyOf(Key.Plain, _dice.Below(Siblings))).Distinct()]);
+    }
+
     private void Compose(Write write)
     {
-        IEnumerable<string> prefixes = _failedKeys?.Select(static key => key.Prefix)
-            ?? Enumerable.Range(0, _dice.Of(1, 1, 2, 3)).Select(_ => _dice.Of(Key.Prefixes));
-        foreach (string prefix in prefixes.Distinct())
+        IEnumerable<Key> keys = _failedKeys?.Select(key => KeyOf(key.Prefix, key.Sibling))
+            ?? Enumerable.Range(0, _dice.Of(1, 1, 2, 3)).Select(_ => KeyOf(_dice.Of(Key.Prefixes)));
+        foreach (Key key in keys.Distinct())
         {
-            var key = new Key(_caller.Database, prefix, _life.Writers.Generation);
-            if (prefix != Key.Plain) ChangeCollection(write, key);
+            if (key.Prefix != Key.Plain) ChangeCollection(write, key);
             else if (_dice.OneIn(3)) write.Delete(key);
             else write.Overwrite(key, expires: _dice.OneIn(2));
         }

@@ -9,19 +9,19 @@ namespace Hexad.Life;
 /// <summary>The application: several writers of the same keys. They wake at the same instant, so that their writes meet.</summary>
 internal sealed class Writers(ClusterLife life)
 {
-    private const int Count = 3, RoundsPerBurst = 12;
+    private const int Count = 3, RoundsPerCycle = 16, CallsPerBurst = 4;
 
     private CancellationTokenSource? _stop;
     private Task<bool>[] _threads = [];
     private int _generation;
 
-    /// <summary>Where they write; null for the source. In a switch they try both sides, so a write is lost if the wrong one takes it.</summary>
+    /// <summary>Null for the source. In a switch they try both sides, so a write is lost if the wrong one takes it.</summary>
     public ICluster[]? Targets { get; set; }
 
     /// <summary>The time between two rounds. A long wait costs less with a longer one.</summary>
     public int PauseMs { get; set; } = 700;
 
-    /// <summary>A part of the name of each key. Keys of earlier generations get no more writes, so a restore brings them back whole.</summary>
+    /// <summary>A part of the name of each key. Earlier generations get no more writes, so a restore has them whole.</summary>
     public int Generation => _generation;
 
     public void TakeNewKeys() => Interlocked.Increment(ref _generation);
@@ -57,11 +57,23 @@ internal sealed class Writers(ClusterLife life)
         using var writer = new Writer(life, dice);
         while (!stop.IsCancellationRequested)
         {
-            bool isBurst = Ambient.NowMs / PauseMs % RoundsPerBurst == 0;
-            int pauseMs = writer.Send(isBurst ? dice.Between(3, 20) : 1) is null ? PauseMs : Math.Min(PauseMs, 1000);
+            string? error = (Ambient.NowMs / PauseMs % RoundsPerCycle) switch
+            {
+                0 => writer.Send(dice.Between(3, 16)),
+                RoundsPerCycle / 2 => Burst(writer, dice),
+                _ => writer.Send(1),
+            };
+            int pauseMs = error is null ? PauseMs : Math.Min(PauseMs, 1000);
             Ambient.SleepUnlessCanceled(pauseMs - (int)(Ambient.NowMs % pauseMs), stop);
         }
 
         return true;
+    }
+
+    private static string? Burst(Writer writer, Dice dice)
+    {
+        for (int call = 0; call < CallsPerBurst; call++)
+            if (writer.SendPlain(dice.Of(1, 1, 4)) is { } error) return error;
+        return null;
     }
 }

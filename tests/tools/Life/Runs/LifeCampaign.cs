@@ -74,7 +74,7 @@ internal sealed class LifeCampaign(Choices choices, TextWriter output, Regressio
         string? gap = regression switch
         {
             { Breaks: { } rule } => HasFound ? null : $"no life has broken the rule {rule}",
-            { Expects: not KnownFault.None } => HasFound ? null : $"{regression.Expects} no longer occurs: if it is mended, remove its code",
+            { Expects: not KnownFault.None } => HasFound ? null : $"{regression.Expects} no longer occurs: if mended, remove its code",
             _ => choices.DrawsEverything ? _totals.WhyIncomplete() : null,
         };
         if (gap is not null) output.WriteLine(gap);
