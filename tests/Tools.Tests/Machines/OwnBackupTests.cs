@@ -27,6 +27,14 @@ public sealed class OwnBackupTests
     }
 
     [Fact]
+    public void A_takeover_keeps_the_lines_of_later_releases()
+    {
+        const string Later = "\nid 4f 2a\nlocked";
+        var next = BackupAssignment.After(BackupAssignment.Parse(_present.Encode() + Later), "b", _present.Target);
+        Assert.Equal((_present with { Number = 5, Machine = "b" }).Encode() + Later, next.Encode());
+    }
+
+    [Fact]
     public void A_silent_machine_is_replaced_after_the_wait_under_the_next_number()
     {
         Assert.Null(Look(0));

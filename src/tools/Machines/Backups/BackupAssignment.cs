@@ -21,6 +21,9 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
 
     private const string NameStart = "own:";
 
+    /// <summary>What later releases have added, each line after a line break. A takeover keeps it.</summary>
+    public string LaterLines { get; private init; } = "";
+
     public bool IsOn => Target != Off;
 
     public bool IsBucket => S3Store.IsAddress(Target);
@@ -32,17 +35,21 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
     public static BackupAssignment? Parse(string? text) => text?.Split('\n').Select(static line => line.Split(' ', 2)).ToArray() switch
     {
         null => null,
-        [["number", var digits], ["machine", var machine], ["target", var target], ["max-age", var age], ..]
-            when InfoFields.NumberIn(digits) is { } number => new BackupAssignment(number, machine, target, age),
+        [["number", var digits], ["machine", var machine], ["target", var target], ["max-age", var age], .. var later]
+            when InfoFields.NumberIn(digits) is { } number => new BackupAssignment(number, machine, target, age)
+            {
+                LaterLines = string.Concat(later.Select(static words => "\n" + string.Join(' ', words))),
+            },
         _ => throw new MachineException($"The entry {Entry} of CLUSTER FACTS is damaged. Delete it, and set the backup up again."),
     };
 
     /// <summary>What follows an assignment, or none. It is the same one if nothing changes.</summary>
     public static BackupAssignment After(BackupAssignment? present, string machine, string target) =>
         present is null ? new(1, machine, target)
-        : present.Machine == machine && present.Target == target ? present : new(present.Number + 1, machine, target, present.MaxAge);
+        : present.Machine == machine && present.Target == target ? present
+        : present with { Number = present.Number + 1, Machine = machine, Target = target };
 
-    public string Encode() => $"number {Number}\nmachine {Machine}\ntarget {Target}\nmax-age {MaxAge}";
+    public string Encode() => $"number {Number}\nmachine {Machine}\ntarget {Target}\nmax-age {MaxAge}{LaterLines}";
 
     /// <summary>Its registration. A machine that has lost its files has an older one too.</summary>
     public RegisteredReader? ReaderIn(IEnumerable<RegisteredReader> readers) =>
