@@ -52,12 +52,20 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
 {
     // The services of: the first three machines, once they are known; those that a joining machine asks; the source of a standby.
     private const string FoundingFile = "founding", JoiningFile = "joining", SourceFile = "source";
-    private const int AnnouncementMs = 3000;
+    private const int AnnouncementMs = 3000, ManagerLookMs = 5000, LastingFailureCount = 2;
 
     private readonly LocalNodes _nodes = new(machine);
     private readonly ConcurrentDictionary<Endpoint, long> _announcedAtMs = new();
     private volatile MembershipState _state =
         IsPending(machine) ? new(MembershipPhase.Starting, "The machine is starting.") : MembershipState.Member;
+
+    // What the last attempt was doing, and how many attempts in a row have failed there.
+    private MembershipState? _step;
+    private (MembershipState? Step, int Count, MembershipState? Shown) _failures;
+
+    // The cluster that has accepted this machine, and what keeps its manager from adding the nodes.
+    private ManagedCluster? _cluster;
+    private (string? Error, long UntilMs) _managerFailure;
 
     public MembershipState State => _state;
 
@@ -115,10 +123,12 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         {
             if (Files.Exists(machine.PathOf(FoundingFile))) Found(log);
             else Join(log);
+            _failures = default;
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
             _state = new MembershipState(MembershipPhase.Failing, e.Message);
+            _failures = (_step, _failures.Step == _step ? _failures.Count + 1 : 1, _state);
             throw;
         }
     }
@@ -140,8 +150,13 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         // Until the nodes have met, a machine that has died can be replaced.
         List<Endpoint> founders = Read(FoundingFile) is [_, ..] chosen && _nodes.HaveMet
             ? chosen : [.. JoiningMachines.Prepend(Self).Take(ClusterGoal.FewestMachines)];
-        _state = StateWith(founders.Count);
-        if (_state.Phase == MembershipPhase.Waiting) return;
+        if (founders.Count < ClusterGoal.FewestMachines)
+        {
+            _state = StateWith(founders.Count);
+            return;
+        }
+
+        Begin(StateWith(founders.Count));
         Write(machine, FoundingFile, founders);
         MachineSettings settings = machine.Settings;
         ClusterGoal goal = GoalOf(settings, founders.Select(static service => service.Host).Order(StringComparer.Ordinal));
@@ -150,7 +165,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             throw new MachineException(error);
         if (source.Count > 0)
         {
-            _state = new MembershipState(MembershipPhase.Forming, "The standby copies the data of its source.");
+            Begin(new MembershipState(MembershipPhase.Forming, "The standby copies the data of its source."));
             using var regions = new Regions(machine);
             Require(regions.BecomeStandby(source, log), log);
         }
@@ -160,6 +175,13 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         MachineDirectory.Delete(machine.PathOf(FoundingFile));
         _state = MembershipState.Member;
         MachineDirectory.Delete(machine.PathOf(SourceFile));
+    }
+
+    // A step that keeps failing shows its error until an attempt gets past it.
+    private void Begin(MembershipState step)
+    {
+        _step = step;
+        _state = _failures is { Count: >= LastingFailureCount, Shown: { } failing } && _failures.Step == step ? failing : step;
     }
 
     private void Join(ClusterLog log)
@@ -173,12 +195,18 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
                 return;
             }
 
-            var cluster = new ManagedCluster(machine.Settings.NodesAt(contact.Host)[0], machine.Login, log);
-            if (!_nodes.HaveMet) Require(cluster.Add(MachineAt(machine.Settings, Self.Host)), log);
-            _state = new MembershipState(MembershipPhase.Joining, "The cluster's manager has yet to add the nodes of this machine.");
+            _cluster = new ManagedCluster(machine.Settings.NodesAt(contact.Host)[0], machine.Login, log);
+            if (!_nodes.HaveMet) Require(_cluster.Add(MachineAt(machine.Settings, Self.Host)), log);
         }
 
-        if (!_nodes.KnowSlots || _nodes.Facts.ReadCopy(ClusterGoal.Entry).Count == 0) return;
+        if (!_nodes.KnowSlots || _nodes.Facts.ReadCopy(ClusterGoal.Entry).Count == 0)
+        {
+            if (Ambient.NowMs >= _managerFailure.UntilMs) _managerFailure = (_cluster!.WhyManagerFails(), Ambient.NowMs + ManagerLookMs);
+            if (_managerFailure.Error is { } error) throw new MachineException(error);
+            _state = new MembershipState(MembershipPhase.Joining, "The cluster's manager has yet to add the nodes of this machine.");
+            return;
+        }
+
         OpenClientPort(machine.Nodes);
         MachineDirectory.Delete(machine.PathOf(JoiningFile));
         _state = MembershipState.Member;
