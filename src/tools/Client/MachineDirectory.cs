@@ -91,14 +91,26 @@ public sealed class MachineDirectory(string path)
     public string Secret(string name) => Files.ReadAllText(SecretFile(name)).TrimEnd('\n');
 
     /// <summary>Like <see cref="Secret"/>; null if there is none.</summary>
-    public string? FindSecret(string name) => Files.Exists(SecretFile(name)) ? Secret(name) : null;
+    public string? FindSecret(string name)
+    {
+        try
+        {
+            return Files.Exists(SecretFile(name)) ? Secret(name) : null;
+        }
+        catch (FileNotFoundException)
+        {
+            // A rotation has just deleted it.
+            return null;
+        }
+    }
 
     /// <summary>The value of a secret, followed by the others that count while it is rotated.</summary>
-    public string[] AcceptedSecrets(string name) =>
-    [
-        .. new[] { Secret(name), FindSecret(MachineSecrets.Next(name)), FindSecret(MachineSecrets.Former(name)) }
-            .OfType<string>().Distinct(),
-    ];
+    public string[] AcceptedSecrets(string name)
+    {
+        // A rotation moves a value through the files in this order, so a reader needs no lock to see each value that counts.
+        string? next = FindSecret(MachineSecrets.Next(name)), used = Secret(name), former = FindSecret(MachineSecrets.Former(name));
+        return [.. new[] { used, next, former }.OfType<string>().Distinct()];
+    }
 
     /// <summary>All secrets by their names.</summary>
     public Dictionary<string, string> ReadSecrets() =>

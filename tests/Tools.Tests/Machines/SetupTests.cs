@@ -214,7 +214,7 @@ public sealed class SetupTests : SetupScene
         MachineDirectory first = Machine(1);
         AssertRefused("other secrets", () => Peers.Send(service, first.ServiceTls, "STORE", "wrong", "password", "new"));
         AssertRefused("invalid name", () => Peers.CallOwn(first, "STORE", "password", "new", "../pid", "1"));
-        AssertRefused("does not answer", () => Peers.CallOwn(first, "STORE", "big", new string('x', RequestListener.MaxConnectionBytes)));
+        AssertRefused("not finished", () => Peers.CallOwn(first, "STORE", "big", new string('x', RequestListener.MaxConnectionBytes)));
         Assert.Empty(Peers.CallOwn(first, "PING"));
     }
 }

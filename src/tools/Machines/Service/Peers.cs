@@ -8,6 +8,8 @@ namespace Hexad.Machines;
 /// <summary>Calls the services of machines. <c>ServiceRequests</c> answers them.</summary>
 internal static class Peers
 {
+    private const int ConnectTimeoutMs = 3000, PromptReplyMs = 8000, LongestWorkMs = 300_000;
+
     /// <summary>
     /// Stores secrets on all machines of the cluster, and applies them to their nodes. An empty text deletes a secret. It changes nothing
     /// unless all machines answer at first, and can be repeated.
@@ -65,14 +67,17 @@ internal static class Peers
         throw first ?? new MachineException("This machine knows no other.");
     }
 
-    /// <summary>Sends a request; a refusal is a <see cref="MachineException"/>.</summary>
+    /// <summary>
+    /// Sends a request. A <see cref="ConnectionException"/> means that the service does not answer. A refusal is a
+    /// <see cref="MachineException"/>, and so is a request that a running service has not finished.
+    /// </summary>
     public static string[] Send(Endpoint service, ClientTls tls, params string[] request)
     {
-        // "hexad status" waits for FAILURES, which needs no node. New secrets may have to wait for nodes that connect anew.
-        int replyTimeoutMs = request[0] switch { "FAILURES" => 8000, "STORE" => 60_000, _ => 20_000 };
+        // "hexad status" waits for FAILURES, and must not wait long for a machine that hangs.
+        int timeoutMs = request[0] == "FAILURES" ? PromptReplyMs : RequestListener.MaxIdleMs;
         using Connection connection =
-            Connection.Open(service, new ConnectOptions { ConnectTimeoutMs = 3000, ReplyTimeoutMs = replyTimeoutMs, Tls = tls });
-        Reply reply = connection.Call(request);
+            Connection.Open(service, new ConnectOptions { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = timeoutMs, Tls = tls });
+        Reply reply = request[0] is "HELLO" or "FAILURES" ? connection.Call(request) : CallPatiently(connection, tls, request);
         return reply.IsError ? throw new MachineException(reply.Text) : [.. reply.Elements.Select(static element => element.Text)];
     }
 
@@ -81,4 +86,32 @@ internal static class Peers
         .. texts.Select(static text =>
             Endpoint.TryParse(text, out Endpoint endpoint) ? endpoint : throw new MachineException($"'{text}' is no address with a port.")),
     ];
+
+    // A request may have to wait for nodes, a disk or another request. That is no silence while the service answers on other connections.
+    private static Reply CallPatiently(Connection connection, ClientTls tls, string[] request)
+    {
+        Endpoint service = connection.Endpoint;
+        long endMs = Ambient.NowMs + LongestWorkMs;
+        // The further requests make a machine that has restarted reset the connection.
+        for (string[] next = request; ; next = ["HELLO"])
+        {
+            string? failure;
+            try
+            {
+                connection.Write(next);
+                connection.Flush();
+                if (connection.WaitReadable(PromptReplyMs)) return connection.Read();
+                failure = Ambient.NowMs < endMs ? null : $"no reply for {LongestWorkMs / 1000} s";
+            }
+            catch (ConnectionException e)
+            {
+                failure = e.Message;
+            }
+
+            Send(service, tls, "HELLO");
+            if (failure is null) continue;
+            throw new MachineException(
+                $"The service of {service.Host} runs, but has not finished the request: {failure}. See its log, and try again.");
+        }
+    }
 }

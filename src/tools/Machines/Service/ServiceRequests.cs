@@ -42,11 +42,9 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         }
     }
 
-    private bool IsServiceKey(string key)
-    {
-        using (_secrets.Enter())
-            return machine.AcceptedSecrets(MachineSecrets.ServiceKey).Any(own => JoinToken.AreSameSecret(own, key));
-    }
+    // It takes no lock, so the machine answers while it applies new secrets.
+    private bool IsServiceKey(string key) =>
+        machine.AcceptedSecrets(MachineSecrets.ServiceKey).Any(own => JoinToken.AreSameSecret(own, key));
 
     private string[] AnswerMachine(string name, string[] arguments) => (name, arguments) switch
     {
