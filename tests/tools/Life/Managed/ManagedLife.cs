@@ -48,6 +48,8 @@ internal sealed class ManagedLife : ClusterLife
         (Operator, Steps, Backups) = (new ManagedOperator(this), new ManagerSteps(this), new BackupPlaces(this));
         _tls = new ClientTls(new TlsContextOptions { AuthorityFile = TrustFile }, null);
         Simulator.Journal = NoteOutput;
+        // Long waits are frequent here, and each write wakes nine nodes or more.
+        Writers.PauseMs = 1000;
         Simulator.HexadStarted += tool => PlantedFaults.Put(plan.Plant, tool);
     }
 

@@ -61,8 +61,9 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
     {
         if (!IsUp) return;
         if (!Hardware.IsOn) Hardware.SwitchOn();
-        if (Service is null && Read("machine.conf") is not null)
-            world.StartHexad(Hardware, ["service", "run"], Stream.Null, new JournalStream(world, Hardware));
+        if (Service is not null || Read("machine.conf") is null) return;
+        // The unit has none of the operator's variables.
+        world.StartHexad(Hardware, ["service", "run"], Stream.Null, new JournalStream(world, Hardware)).Variables.Clear();
     }
 
     public IDisposable CutPower()
