@@ -41,7 +41,7 @@ internal sealed record MembershipState(MembershipPhase Phase, string Text)
     public static MembershipState Of(MachineDirectory machine) => Parse(Peers.CallOwn(machine, "STATE"));
 
     public static MembershipState Parse(string[] reply) =>
-        reply is [var word, var text, ..] && Enum.TryParse(word, out MembershipPhase phase)
+        reply is [var word, var text, ..] && Enum.TryParse(word, out MembershipPhase phase) && Enum.IsDefined(phase)
             ? new MembershipState(phase, text) : throw new MachineException("A machine of another version has an unknown state.");
 
     public string[] Encode() => [$"{Phase}", Text];
