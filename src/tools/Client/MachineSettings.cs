@@ -80,13 +80,16 @@ public sealed record MachineSettings
 
         """);
 
-    /// <summary>Reads the text of <see cref="Format"/>. Lines of later versions are ignored.</summary>
+    /// <summary>Reads the text of <see cref="Format"/>, also after an edit. Comments and lines of later versions are ignored.</summary>
     /// <exception cref="IOException">A line is missing or invalid. The message names <paramref name="source"/>.</exception>
     public static MachineSettings Parse(string text, string source)
     {
         var values = new Dictionary<string, string>();
-        foreach (string[] line in text.Split('\n').Select(static line => line.Split(' ', 2, StringSplitOptions.TrimEntries)))
-            values[line[0]] = line.Length == 2 ? line[1] : "";
+        foreach (string line in text.Split('\r', '\n'))
+        {
+            string[] words = line.Split('#')[0].Split(default(char[]), StringSplitOptions.RemoveEmptyEntries);
+            if (words is [var name, .. var value]) values[name] = string.Join(' ', value);
+        }
 
         IOException Invalid(string name) => new($"{source}: the line '{name}' is missing or invalid.");
         string Text(string name) => values.GetValueOrDefault(name) ?? throw Invalid(name);
@@ -95,14 +98,15 @@ public sealed record MachineSettings
             long.TryParse(Text(name), CultureInfo.InvariantCulture, out long number) && number >= 1 && number <= max
                 ? number : throw Invalid(name);
 
+        int nodeCount = (int)Number("nodes", byte.MaxValue);
         return new MachineSettings
         {
             Cluster = Text("cluster"),
             Address = System.Net.IPAddress.TryParse(Text("address"), out _) ? Text("address") : throw Invalid("address"),
-            HostNames = Text("host-names").Split(' ', StringSplitOptions.RemoveEmptyEntries),
+            HostNames = Text("host-names").Split([' ', ',', '"'], StringSplitOptions.RemoveEmptyEntries),
             Zone = Text("zone"),
-            Port = (int)Number("port", ushort.MaxValue - BusOffset),
-            NodeCount = (int)Number("nodes", byte.MaxValue),
+            Port = (int)Number("port", ushort.MaxValue - BusOffset - nodeCount),
+            NodeCount = nodeCount,
             NodeMemoryBytes = Number("node-memory", long.MaxValue),
             ReplicaCount = (int)Number("replicas", byte.MaxValue),
             HasSpares = Flag("spares"),

@@ -29,7 +29,7 @@ internal sealed record JoinToken(string Cluster, long ExpirationUnixSeconds, str
     }
 
     public static JoinToken Parse(string text) =>
-        text.Trim().Split(':', 7) is ["hexad", var cluster, var expiration, var hash, var signature, var portText, var addresses]
+        Unwrapped(text).Split(':', 7) is ["hexad", var cluster, var expiration, var hash, var signature, var portText, var addresses]
         && long.TryParse(expiration, CultureInfo.InvariantCulture, out long seconds)
         && ushort.TryParse(portText, CultureInfo.InvariantCulture, out ushort port)
         && addresses.Split(',') is { Length: <= MaxAddresses } hosts && hosts.All(IsAddress)
@@ -56,6 +56,9 @@ internal sealed record JoinToken(string Cluster, long ExpirationUnixSeconds, str
 
     public override string ToString() => $"hexad:{Cluster}:{ExpirationUnixSeconds}:{AuthorityHash}:{Signature}:{Services[0].Port}:"
         + string.Join(',', Services.Select(static service => service.Host));
+
+    // A token that was copied from a terminal or a message may have quotes around it, and line breaks within.
+    private static string Unwrapped(string text) => string.Concat(text.Split()).Trim('"', '\'');
 
     private static string Sign(MachineDirectory machine, long expiration) => Base64Url.EncodeToString(HMACSHA256.HashData(
         Encoding.UTF8.GetBytes(machine.Secret(MachineSecrets.ServiceKey)),
