@@ -71,7 +71,7 @@ public sealed class AdmissionTests
             + (!ofMember || met ? Line(added, second!, !ofMember, "") : "");
         string Answer(bool isMember, string[] words)
         {
-            met |= words is ["CLUSTER", "MEET", ..];
+            met |= words is ["CLUSTER", "MEET", _, var port, ..] && port == $"{first!.Port}";
             return words switch
             {
                 ["INFO", ..] => "$17\r\ncluster_enabled:1\r\n",
@@ -86,7 +86,9 @@ public sealed class AdmissionTests
         using (first = new ScriptedServer(words => Answer(true, words)))
         using (second = new ScriptedServer(words => Answer(false, words)))
         {
-            (int code, string output) = ScriptedCluster.Run("add-node", $"127.0.0.1:{second.Port}", $"127.0.0.1:{first.Port}");
+            // The new node must meet the member at its own port.
+            using var tunnel = new Processes.LoadBalancer([first.Port]);
+            (int code, string output) = ScriptedCluster.Run("add-node", $"127.0.0.1:{second.Port}", tunnel.Address);
             Assert.Contains("was removed from this cluster less than 60 seconds ago", output, StringComparison.Ordinal);
             Assert.Contains("[OK] New node added correctly.", output, StringComparison.Ordinal);
             Assert.Equal((0, -1), (code, bans));

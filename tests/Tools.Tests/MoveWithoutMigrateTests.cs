@@ -48,6 +48,15 @@ public sealed class MoveWithoutMigrateTests : IDisposable
     }
 
     [Fact]
+    public void Keys_go_to_the_own_port_of_a_target_that_the_tool_reaches_through_a_tunnel()
+    {
+        _a.Keys[2] = ["hello"];
+        using var tunnel = new Processes.LoadBalancer([_b.Server.Port]);
+        Assert.Equal(0, ScriptedCluster.Run("reshard", tunnel.Address, "--from", _a.Id, "--to", _b.Id, "--slots", "3", "--yes").Code);
+        Assert.Contains($"MIGRATE 127.0.0.1 {_b.Server.Port}  0 60000 KEYS hello", _a.Changes);
+    }
+
+    [Fact]
     public void Reshard_moves_the_keys_of_all_databases()
     {
         _a.Databases.AddRange([[], []]);
