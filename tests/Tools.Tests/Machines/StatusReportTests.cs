@@ -24,6 +24,14 @@ public sealed class StatusReportTests
     public void An_upgrade_need_not_wait_until_a_restarted_machine_gets_its_primaries_back() =>
         Assert.Empty(Risks(Report("123456 facts_manager_phase:waiting", "123456 facts_manager_code:returned")));
 
+    [Fact]
+    public void An_upgrade_goes_on_while_the_manager_waits_for_it_unless_a_copy_is_missing()
+    {
+        string[] waiting = ["123456 facts_manager_phase:waiting", "123456 facts_manager_code:update"];
+        Assert.Empty(Risks(Report(waiting)));
+        Assert.Contains("fewer than 2 copies", Risks(Report([.. waiting, "1 durability_in_sync:@1"])));
+    }
+
     [Theory]
     [InlineData("1 durability_in_sync:@1", "fewer than 2 copies")]
     [InlineData("4 gone", "m2 is only partly")]

@@ -59,8 +59,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
     private Severity SeverityOf(Finding found) => found.Code switch
     {
-        // That follows each restart, and lasts as long as the delay. Missing copies and open joins are problems of their own.
-        FindingCode.ManagerWaits when State.Status.Reason == WaitReason.Returned => Severity.Note,
+        // These follow each restart, and each step of an upgrade. Missing copies and open joins are problems of their own.
+        FindingCode.ManagerWaits when State.Status.Reason is WaitReason.Returned or WaitReason.Update => Severity.Note,
         // OK also means that the manager has nothing left to do.
         FindingCode.ManagerWorks or FindingCode.ManagerWaits or FindingCode.ManagerPaused => Severity.Risk,
         // That is usual with key groups. A shard that fills up has a finding of its own.
