@@ -16,6 +16,7 @@ internal static class Flags
     private const string NoServer = "-s /dev/null/no-server";
 
     private static readonly string[] Programs = ["server", "cli", "trib", "benchmark", "check-rdb", "check-aof", "up", "down"];
+    private static readonly string[] MachineVerbs = ["init", "join", "token", "status", "drain", "rotate", "backup", "restore", "service"];
     private static readonly string[] Values = ["1", "redis://localhost", "id=1", "slots"];
 
     /// <summary>The flags and subcommands that the help of each program names, and the other names of the executable.</summary>
@@ -24,7 +25,8 @@ internal static class Flags
         var offers = new Offers();
         offers.Add("names", Run(program, "names").Output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
         offers.Add("programs", Named(Run(program, "--help"), @"^  ([a-z][\w-]*) "));
-        foreach (string command in Programs.Select(static name => name + " --help").Append("cli --cluster help"))
+        string[] names = HasMachines(program) ? [.. Programs, .. MachineVerbs] : Programs;
+        foreach (string command in names.Select(static name => name + " --help").Append("cli --cluster help"))
         {
             Outcome help = Run(program, command);
             offers.Add(command, Named(help, @"(?<=[\s\[|,])(?<!date )(--?[a-zA-Z\d][\w-]*)"));
@@ -62,6 +64,8 @@ internal static class Flags
         IEnumerable<string> InTool(string tool) => ((string[])[tool, "Client"])
             .SelectMany(folder => ServerOffers.InSources(Path.Combine(sources, "src/tools", folder), @"""(--?[a-zA-Z\d][\w-]*)"""));
     }
+
+    public static bool HasMachines(string program) => Named(Run(program, "--help"), @"^  (init)\b").Any();
 
     public static Outcome Run(string program, string commandLine) => Shell.Run(program, commandLine.Split(' '));
 

@@ -20,6 +20,8 @@ public sealed class MixedClusterTests
 
     public static TheoryData<string> Releases => [.. EarlierReleases.Versions];
 
+    public static TheoryData<string> WithLogAndGroups => [.. EarlierReleases.Versions.TakeWhile(static it => it != WithoutLogAndGroups)];
+
     [Theory]
     [MemberData(nameof(Releases))]
     public void It_stays_healthy_and_both_versions_replace_primaries_of_both(string version)
@@ -151,11 +153,12 @@ public sealed class MixedClusterTests
         Assert.Matches("the key groups 'rq=rq:'.* runs Hexad 0\\.", refused.Output);
     }
 
-    [Fact]
-    public void The_tool_of_a_release_reads_a_key_group_with_several_prefixes()
+    [Theory]
+    [MemberData(nameof(WithLogAndGroups))]
+    public void The_tool_of_a_release_reads_a_key_group_with_several_prefixes(string version)
     {
         const string Group = "shop=cart:,order:";
-        string tool = ProgramOf("0.5.0");
+        string tool = ProgramOf(version);
         using var cluster = new ProcessCluster();
         int port = FreePorts.Take(3);
         for (int i = 0; i < 3; i++) cluster.Add([SourceTree.Hexad, "server"], "127.0.0.1", port + i, NodeTimeoutMs);

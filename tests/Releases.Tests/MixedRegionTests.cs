@@ -5,14 +5,17 @@ using Xunit;
 
 namespace Hexad.Releases.Tests;
 
-/// <summary>A source and a standby of which one runs the first release with a standby. The tool is the present one.</summary>
+/// <summary>A source and a standby of which one runs an earlier release. The tool is the present one.</summary>
 [Trait("length", "long")]
 public sealed class MixedRegionTests
 {
-    [Fact]
-    public void Each_release_follows_the_other_through_a_switch_a_promotion_and_a_failback()
+    private const string WithoutFence = "0.5.0";
+
+    [Theory]
+    [MemberData(nameof(MixedClusterTests.WithLogAndGroups), MemberType = typeof(MixedClusterTests))]
+    public void Each_release_follows_the_other_through_a_switch_a_promotion_and_a_failback(string version)
     {
-        string? release = EarlierReleases.Program("0.5.0");
+        string? release = EarlierReleases.Program(version);
         Assert.SkipWhen(release is null, EarlierReleases.HowToBuild);
         using Region older = new(release, shards: 3, replicas: 0), newer = new(SourceTree.Hexad, shards: 3, replicas: 0);
         (string oldLink, string newLink) = (older.Balancer.Address, newer.Balancer.Address);
@@ -24,10 +27,11 @@ public sealed class MixedRegionTests
         newer.Succeed("switch", newLink, oldLink);
         AssertFollows(newer, older, "switched");
 
-        newer.Succeed("promote", newLink, "--cluster-fence");
+        // The old source stays open: a release that can be fenced is not asked to.
+        newer.Succeed(version == WithoutFence ? ["promote", newLink, "--cluster-fence"] : ["promote", newLink]);
         PortOf(older).Require("SET", "late", "1");
         Assert.Contains("set \"late\"", newer.Succeed("lost", newLink, oldLink));
-        Assert.Contains("is not sealed yet", newer.Tool("doctor", newer.Address).Output);
+        Assert.Contains(version == WithoutFence ? "is not sealed yet" : "is open too", newer.Tool("doctor", newer.Address).Output);
 
         // The promotion is given up, so that the older release serves a copy too.
         newer.Succeed("standby", newer.Address, oldLink, "--cluster-replace");
@@ -38,6 +42,12 @@ public sealed class MixedRegionTests
         newer.Succeed("standby", older.Address, newLink, "--cluster-replace");
         AssertFollows(older, newer, "failed back");
         Assert.Equal(2, PortOf(older).Require("EXISTS", "copied", "late").Integer);
+        if (version == WithoutFence) return;
+
+        newer.Succeed("switch", newLink, oldLink);
+        AssertFollows(newer, older, "switched again");
+        newer.Succeed("promote", newLink, "--cluster-fence");
+        Patience.Until(() => PortOf(older).Call("SET", "a", "1").StartsWith("READONLY"u8), "the older release is fenced");
     }
 
     private static Endpoint PortOf(Region region) => new("127.0.0.1", region.PrimaryPorts[0]);

@@ -11,6 +11,7 @@ namespace Hexad.Releases.Tests;
 internal static class OpenTransaction
 {
     public const string Folder = "transaction";
+    private const string OtherKeyOfSecond = "g";
 
     // In the order of their slots, one on each shard. The first is the home of the transaction.
     private static readonly string[] Keys = ["b", "c", "a"];
@@ -34,11 +35,12 @@ internal static class OpenTransaction
         client.Call("MULTI");
         foreach (string key in Keys) client.Call("INCR", key);
 
-        // The last shard delays the decision until the second has its intent, and has said so: DBSIZE waits for the same commit.
+        // The last shard delays the decision until the second has its intent, and has said so: a later write is committed after it.
         nodes[2].Freeze();
         Task<Reply> execution = Task.Run(() => client.Call("EXEC"));
         Patience.Until(() => IsOpenOn(nodes[1]), "the intent is stored");
-        nodes[1].Endpoint.Require("DBSIZE");
+        nodes[1].Endpoint.Require("SET", OtherKeyOfSecond, "0");
+        nodes[1].Endpoint.Require("PING");
         nodes[1].Freeze();
         nodes[2].Thaw();
         Patience.Until(() => nodes[2].Ask("GET", Keys[2]) == "1", "the transaction is decided");

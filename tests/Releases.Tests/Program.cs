@@ -7,7 +7,7 @@ namespace Hexad.Releases.Tests;
 /// <summary>
 /// Runs the tests. With <c>record NAME PROGRAM SOURCES</c>, it records a release instead (scripts/record-release), and with
 /// <c>record-downgrade NAME PROGRAM</c> only what that makes of today's nodes.conf. <c>record-next PROGRAM</c> records
-/// <see cref="Release.Next"/>.
+/// <see cref="Release.Next"/>, and <c>record-calls NAME PROGRAM SCRIPT</c> one <see cref="CallScript"/>.
 /// </summary>
 internal static class Program
 {
@@ -26,6 +26,12 @@ internal static class Program
             return 0;
         }
 
+        if (arguments is ["record-calls", string called, string calledProgram, string only])
+        {
+            CallScript.Record(new Release(called), Path.GetFullPath(calledProgram), only);
+            return 0;
+        }
+
         if (arguments is not ["record", string name, string program, string sources]) return await ConsoleRunner.Run(arguments);
         var release = new Release(name);
         if (Directory.Exists(release.Folder)) Directory.Delete(release.Folder, recursive: true);
@@ -35,6 +41,8 @@ internal static class Program
         File.WriteAllLines(release.PathTo(Flags.CommandLineList), Flags.AcceptedCommandLines(program, sources));
         File.WriteAllLines(release.PathTo(PublicApi.List), PublicApi.Of(sources));
         new StoredFiles(release, program).Record();
+        if (!Flags.HasMachines(program)) return 0;
+        foreach (string script in CallScript.NamesIn(CallScript.Folder)) CallScript.Record(release, program, script);
         return 0;
     }
 }

@@ -22,7 +22,10 @@ namespace Hexad.Releases.Tests;
 /// key-groups    the dump and nodes.conf of a node with a key group
 /// source        the folders of three durable shards with a key group and a log of changes
 /// standby       the folders of their standby
+/// machines      the directories of three machines of "hexad init", with shared settings and the cluster's own backup
+/// bucket        the objects of that cluster's backup in a bucket, and their key
 /// </code>
+/// The last two have no transcript: a <see cref="CallScript"/> opens and reads each.
 /// </summary>
 internal sealed class StoredFiles(Release release, string program)
 {
@@ -61,6 +64,7 @@ internal sealed class StoredFiles(Release release, string program)
         ContinuousBackup();
         KeyGroups();
         Regions.Record(release, program);
+        if (Flags.HasMachines(program)) Machines();
     }
 
     /// <summary>Its files have checksums, so their ports stay as they are.</summary>
@@ -87,6 +91,12 @@ internal sealed class StoredFiles(Release release, string program)
         using var workspace = new Workspace(program);
         Endpoint server = workspace.Start("server", workspace.Port);
         return (server.Has("ACL"), server.Has("BGREWRITEAOF"), server.Has("CLUSTER|DURABILITY"), server.Has("CLUSTER|TRANSACTIONS"));
+    }
+
+    private void Machines()
+    {
+        using Terminal terminal = CallScript.TerminalFor(release, program);
+        terminal.Require($"(set -ex; . '{CallScript.Folder}/store-machines.sh')");
     }
 
     private void Snapshot(bool hasUsers)

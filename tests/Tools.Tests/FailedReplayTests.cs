@@ -82,8 +82,7 @@ public sealed class FailedReplayTests : IDisposable
 
     private void CopyRecorded()
     {
-        string recorded = Directory.GetDirectories(SourceTree.PathTo("tests/Releases.Tests"), "history", SearchOption.AllDirectories)
-            .Order(StringComparer.Ordinal).First();
+        string recorded = SourceTree.PathTo("tests/Releases.Tests/data/dd553539/history");
         foreach (string file in Directory.GetFiles(recorded, "*", SearchOption.AllDirectories))
         {
             string copy = Path.Combine(History, Path.GetRelativePath(recorded, file));

@@ -1,0 +1,98 @@
+# shellcheck shell=sh disable=SC2154 # Terminal.cs sets weed and bucket_port, and CallScript.cs sets recorded.
+# What the scripts in this directory share. The recordings of all releases call these functions, so their output must keep its form.
+
+# server DIRECTORY OPTION...: starts a server in the background.
+server() {
+    mkdir -p "$1"
+    hexad server --dir "$@" >/dev/null &
+}
+
+# three_machines OPTION...: sets up the machines a, b and c, and lets the tools use the first.
+three_machines() {
+    hexad init --dir a --address 127.0.0.1 "$@" &&
+        hexad join "$(hexad token --dir a)" --dir b --address 127.0.0.2 &&
+        hexad join "$(hexad token --dir a)" --dir c --address 127.0.0.3 &&
+        export HEXAD_DIR="$PWD/a"
+}
+
+# eventually COMMAND...: repeats a command until it succeeds, for up to two minutes.
+eventually() {
+    deadline=$(($(date +%s) + 120))
+    until "$@"; do
+        [ "$(date +%s)" -lt $deadline ] || return 1
+        sleep 0.2
+    done
+}
+
+# options CLI-FLAG...: the options of a node, except those that depend on the computer, or are no choice of an operator.
+options() {
+    hexad cli "$@" config get '*' | paste -d ' ' - - | grep -vE '^(maxmemory [1-9]|maxclients |io-threads |cluster-scale-order |redis-version )' | sort
+}
+
+# settings DIRECTORY: a machine.conf, without the random name of the cluster and the share of this computer's memory.
+settings() { sed -E 's/^(cluster|node-memory|standby-of) .+/\1 .../' "$1/machine.conf"; }
+
+# probes HOST:PORT: the status and the text of each health route.
+probes() {
+    for route in live ready member primary; do
+        echo "/health/$route $(curl -s -w '%{http_code}\n' "http://$1/health/$route" | tac | xargs)"
+    done
+}
+
+# role CLI-FLAG...: the role as each command reports it that load balancers and clients use.
+role() {
+    hexad cli "$@" info | tr -d '\r' | grep -E '^(role|redis_mode|cluster_enabled):'
+    echo "ROLE $(hexad cli "$@" role | head -n 1)"
+    echo "HELLO $(hexad cli "$@" hello 2 | grep -A 1 -x role | tail -n 1)"
+}
+
+# nodes HOST:PORT: each combination of role and probes that a node of this cluster has. Which node has which may change.
+nodes() {
+    hexad cli -h "${1%:*}" -p "${1#*:}" cluster nodes | awk '{ sub(/@.*/, "", $2); sub(/:/, " ", $2)
+        print $2, ($3 ~ /slave/ ? "replica" : NF > 8 ? "primary" : "spare") }' | while read -r host port kind; do
+        metrics=$(hexad cli -h "$host" -p "$port" config get metrics-port | tail -n 1)
+        { role -h "$host" -p "$port"; probes "$host:$metrics"; } | sed "s/^/$kind: /"
+    done | sort -u
+}
+
+# modes PATH...: the modes of files. Names that differ only in numbers or ids share a line, so each change of a mode changes a line.
+# Files that come and go are left out.
+modes() {
+    find "$@" -ignore_readdir_race -printf '%p %m\n' | grep -vE '/temp-|\.(new|tmp|spare|lock|index|life) ' |
+        awk '{ gsub(/[0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f]+|[0-9]+/, "N", $1); print }' | sort -u |
+        awk '{ all[$1] = all[$1] " " $2 } END { for (name in all) print name all[name] }' | sort
+}
+
+# start_bucket: starts an object store with the bucket "backups", and exports its login. $bucket is a URL for its objects.
+start_bucket() {
+    export AWS_ACCESS_KEY_ID=made-up AWS_SECRET_ACCESS_KEY=made-up-secret AWS_ENDPOINT_URL="http://127.0.0.1:$bucket_port"
+    bucket=http://127.0.0.1:$((bucket_port + 1))/buckets/backups
+    mkdir weed
+    "$weed" server -dir weed -ip 127.0.0.1 -s3 -master.peers none -master.volumeSizeLimitMB 64 -volume.max 50 -s3.port "$bucket_port" \
+        -filer.port $((bucket_port + 1)) -master.port $((bucket_port + 2)) -volume.port $((bucket_port + 3)) >weed.log 2>&1 &
+    eventually curl -sf -X POST "$bucket/" && eventually curl -so /dev/null "$AWS_ENDPOINT_URL"
+}
+
+# fill_bucket: uploads the recorded objects.
+fill_bucket() {
+    find "$recorded/bucket/objects" -type f -printf '%P\n' | while read -r name; do
+        eventually curl -sf -T "$recorded/bucket/objects/$name" "$bucket/$name" || exit 1
+    done
+}
+
+# unpack_machines: copies the recorded machines here, with the modes and the empty directories that git does not keep.
+unpack_machines() {
+    cp -R "$recorded/machines/." . && while read -r mode name; do
+        [ -e "$name" ] || mkdir "$name"
+        chmod "$mode" "$name" || return 1
+    done <modes.txt
+}
+
+# contents: the keys that store-machines.sh writes.
+contents() {
+    echo "keys $(hexad cli dbsize)"
+    for read in 'mget alice bob carol' 'lrange bull:mail:wait 0 -1' 'hgetall session' 'expiretime session' '-n 9 get elsewhere'; do
+        # shellcheck disable=SC2086
+        echo "$read: $(hexad cli $read | xargs)"
+    done
+}
