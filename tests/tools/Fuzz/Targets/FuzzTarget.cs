@@ -46,6 +46,8 @@ internal abstract class FuzzTarget
         new StartTarget(), new SketchTarget(), new ExpressionTarget(),
         new JsonTextTarget(), new JsonCborTarget(), new JsonPathTarget(), new JsonPatternTarget(),
         new VectorSetTarget(), new FilterTarget(), new QueryTarget(), new SeriesTarget(), new LinkTarget(),
+        new ReplyTarget(), new ServiceRequestTarget(), new ServiceReplyTarget(), new TokenTarget(), new FactTarget(),
+        new MachineFileTarget(),
     ];
 
     /// <summary>Seeds that are made, not read.</summary>

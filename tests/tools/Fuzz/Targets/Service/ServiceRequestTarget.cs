@@ -1,0 +1,39 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+
+namespace Hexad.Fuzz.Targets;
+
+/// <summary>A request to the service: it gets nothing without a secret, and a reply or an error with the service key.</summary>
+internal sealed class ServiceRequestTarget : ServiceTarget
+{
+    public override string Name => "service-request";
+
+    protected override void Read(SampleMachine sample, string[] texts)
+    {
+        bool hasToken = texts is ["JOIN", var token]
+            && string.Concat(token.Split()).Contains(sample.Token.Signature, StringComparison.Ordinal);
+        Must(sample.Answer(texts).IsError || texts[0] == "HELLO" || hasToken, "a request without a secret is refused");
+        Reply reply = sample.Answer([texts[0], sample.Key, .. texts.Skip(1)]);
+        Must(reply.IsError || reply.Kind == ReplyKind.Array, "a reply is an error or an array");
+    }
+
+    protected override IEnumerable<string[]> Examples(SampleMachine sample)
+    {
+        string[][] ofMachines =
+        [
+            ["PING"], ["CLUSTER"], ["STATE"], ["MACHINES"], ["FAILURES"], ["ANNOUNCE", "127.0.0.4"], ["PROBE", "::1"],
+            ["REGION", "west", "127.0.1.1:16379 [::1]:16379"], ["CHECK-FOLDER", "/backups/shop"],
+            ["STORE", "next-password", "new", "former-password", ""], ["STORE", "next-node-password", "new"],
+            ["STORE", "next-authority", sample.Machine.Secret(MachineSecrets.Authority)],
+        ];
+        foreach (string[] request in ofMachines)
+        {
+            Reply reply = sample.Answer([request[0], sample.Key, .. request.Skip(1)]);
+            Must(!reply.IsError, $"the example of {request[0]} is valid: {reply.Text}");
+        }
+
+        return [["HELLO"], ["JOIN", $"{sample.Token}"], .. ofMachines];
+    }
+}
