@@ -31,6 +31,17 @@ public sealed class ScheduleTests
     }
 
     [Theory, Trait("length", "long")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Links_with_TLS_meet_the_bounds_of_failover_and_recovery(bool isDurable)
+    {
+        var plan = new ClusterPlan { UsesTls = true, BusSecret = "first secret", DurableTimeoutMs = isDurable ? 2000 : null };
+        Scenario scenario = Scenario.Of(plan, [FaultKind.KillPrimary], [FaultKind.Split], [FaultKind.ChangedSecret, FaultKind.KillProcess]);
+        ScheduleResult result = new Schedule(scenario).Run();
+        Assert.True(result.IsClean, $"{result}");
+    }
+
+    [Theory, Trait("length", "long")]
     [MemberData(nameof(Regressions))]
     public void A_named_scenario_finds_no_violation(string name) => AssertClean(Scenarios.Regressions[name], $"scenario {name}");
 

@@ -96,6 +96,9 @@ public sealed record ClusterPlan
     /// <summary>cluster-bus-secret at the start.</summary>
     public string? BusSecret { get; init; }
 
+    /// <summary>Whether the links between nodes have TLS. Clients and the operator have none.</summary>
+    public bool UsesTls { get; init; }
+
     /// <summary>Names from <see cref="Load.SideLoads"/>.</summary>
     public string[] SideLoads { get; init; } = [];
 
@@ -153,7 +156,7 @@ public sealed record ClusterPlan
         string.Concat(new (bool Holds, string Text)[]
         {
             (IsDurable, $"durable timeout {DurableTimeoutMs} ms"),
-            (IsSingleShard, "a single shard"), (IsOverloaded, "overloaded"),
+            (IsSingleShard, "a single shard"), (IsOverloaded, "overloaded"), (UsesTls, "TLS"),
             (!FastSuspicion, "no fast suspicion"), (!FullCoverage, "no full coverage"), (ScriptSteps > 0, "long scripts"),
             (InterruptsAtEachChance, "calls are interrupted at each chance"),
             (SideLoads.Length > 0, $"with {string.Join(" and ", SideLoads)}"),

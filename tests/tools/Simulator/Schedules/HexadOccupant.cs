@@ -70,6 +70,13 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
             options.NotifyKeyspaceEvents = events;
         }
 
+        if (plan.UsesTls)
+        {
+            (options.TlsCluster, options.TlsReplication) = (true, true);
+            (options.TlsPort, options.ClusterPort) = (seat.Port + 30_000, seat.Port + 10_000);
+            if (options.PrimaryPort != 0) (options.PrimaryPortPlain, options.PrimaryPort) = (seat.PrimaryPort, seat.Port + 15_000);
+        }
+
         if (plan.SaveSeconds is { } seconds)
         {
             Invariant.That(SaveRules.TryParse(seconds == 0 ? [""] : [$"{seconds}", "1"], null, default, out SaveRules rules) is null);

@@ -46,6 +46,9 @@ internal sealed class Pipe(World world, Socket from, Socket to) : IScheduled
 
     public bool IsEmpty => _arrived.Count == 0 && _inFlight.Count == 0;
 
+    /// <summary>What is sent from now on is read no earlier than this. Unlike in a stall, nothing has to be sent again.</summary>
+    public void HoldUntil(long atUs) => _lastArrivalUs = Math.Max(_lastArrivalUs, atUs);
+
     public void Send(ReadOnlySpan<byte> bytes, object? mark)
     {
         Invariant.That(!_endSent);

@@ -13,13 +13,14 @@ public sealed record TlsRequest(TlsIdentity Identity, int TimeoutMs, string? Req
 //
 //   Hello ─ network ─▶ the server's CPU ─▶ Answer ─ network ─▶ the client's CPU ─▶ Verify ─▶ both owners get the connection
 //
-// A server does its part also for a client that has given up meanwhile.
+// The server reads the first bytes only after a second turn on its CPU, in which it checks the client. Work that is queued is done
+// also for a client that has given up meanwhile.
 internal sealed class TlsHandshake(World world, Socket client, IAcceptor server, Listener listener) : IScheduled
 {
     /// <summary>The time that the real host gives a handshake.</summary>
     public const int HostTimeoutMs = 30_000;
 
-    private const int CostUs = 1500, RetryUs = 200_000;
+    private const int ServerStepUs = 1500, ClientUs = 3000, RetryUs = 200_000;
 
     private TlsIdentity? _presented;
 
@@ -60,17 +61,23 @@ internal sealed class TlsHandshake(World world, Socket client, IAcceptor server,
             case Stage.Hello:
                 _presented = listener.UsesTls ? server.Tls : null;
                 world.HandshakeCount++;
-                Schedule(Stage.Answer, There.Compute(CostUs) + world.Network.Path(There, Here).LatencyUs);
+                Schedule(Stage.Answer, There.Compute(ServerStepUs) + world.Network.Path(There, Here).LatencyUs);
                 break;
             case Stage.Answer:
-                Schedule(Stage.Verify, Here.Compute(CostUs));
+                Schedule(Stage.Verify, Here.Compute(ClientUs));
                 break;
             default:
                 Invariant.That(stage == Stage.Verify);
-                if (IsTrusted()) client.ConnectTo(server, listener, delayUs: 0);
+                if (IsTrusted()) Open();
                 else client.FailDial(LinkFault.Tls);
                 break;
         }
+    }
+
+    private void Open()
+    {
+        client.ConnectTo(server, listener, delayUs: 0);
+        client.Outgoing!.HoldUntil(There.Compute(ServerStepUs));
     }
 
     private bool IsTrusted()
