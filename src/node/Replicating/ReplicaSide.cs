@@ -28,7 +28,7 @@ namespace Hexad.Replicating;
 public sealed class ReplicaSide : ILinkOwner
 {
     // A process that is being killed still accepts connections for a moment, and resets them.
-    private const int FirstRetryMs = 20;
+    private const int FirstRetryMs = 20, FirstRetries = 2;
     private const int FastRetryMs = 250;
     private const int RetryMs = 1000;
     private const int FastRetries = 8;
@@ -247,7 +247,8 @@ public sealed class ReplicaSide : ILinkOwner
         Log("Non blocking connect for SYNC fired the event.");
         IsRefused = false;
         Stage = FollowStage.Handshake;
-        _refusalPauseMs = RetryPace.PauseMs(link, dialedAt: _lastInteraction, _node.Now.Monotonic);
+        // A new primary may refuse the first attempts, and writes wait for this replica.
+        _refusalPauseMs = _attempts <= FirstRetries ? 0 : RetryPace.PauseMs(link, dialedAt: _lastInteraction, _node.Now.Monotonic);
         _lastInteraction = _node.Now.Monotonic;
         link.KeepAliveSeconds = Options.TcpKeepaliveSeconds;
         _node.Host.SetAckTimeout(link, AckTimeoutMs);
@@ -548,7 +549,7 @@ public sealed class ReplicaSide : ILinkOwner
         _retryAt = _node.Now.Monotonic + _attempts switch
         {
             0 => 0,
-            <= 2 => FirstRetryMs,
+            <= FirstRetries => FirstRetryMs,
             <= MemberRetries when _replication.Member.IsJoined => MemberRetryMs,
             <= FastRetries => FastRetryMs,
             _ => RetryMs,

@@ -38,9 +38,10 @@ public sealed class SlowHandshakeTests
         NodeNet net = NetScene.Three(UseTls);
         NetHost replica = NetScene.AddReplica(net, net.Hosts[0], 7004, UseTls);
         replica.TlsHandshakeMs = 500;
-        replica.Closed.Clear();
         Assert.Equal("+OK\r\n", replica.Connect().Run("CONFIG SET masteruser nobody masterauth wrong"));
         Assert.Equal(":1\r\n", net.Hosts[0].Connect().Run("CLIENT KILL TYPE replica"));
+        net.Run(2000);
+        replica.Closed.Clear();
         net.Run(6000);
         Assert.Equal(3, replica.Closed.Count(static link => link.Kind == LinkKind.Primary));
     }
