@@ -58,21 +58,22 @@ public sealed class ManagedClusterTests
     });
 
     [Theory]
-    [InlineData("--cluster-only-missing", "RESTORE")]
-    [InlineData("--cluster-replace", "RESTORE")]
-    [InlineData("--cluster-replace", "SCAN")]
-    public void A_machine_that_joins_during_a_restore_gets_its_share_afterwards(string option, string command) => Play(scene =>
+    [InlineData("--cluster-only-missing", 0)]
+    [InlineData("--cluster-replace", 1)]
+    public void A_machine_that_joins_during_a_restore_gets_its_share_afterwards(string option, int replicas) => Play(scene =>
     {
         Machine node = scene.Nodes[2];
         string keys = string.Join(' ', Enumerable.Range(0, 50));
-        Manage(scene, scene.Nodes);
+        // The restore loads its functions on spares too, of which the new shard would make one a replica.
+        Manage(scene, scene.Nodes, [.. Enumerable.Range(0, 2 * replicas).Select(_ => AddNode(scene))]);
+        Ask(scene.Cluster, "FUNCTION LOAD #!lua\tname=f\nredis.register_function('f',function()return(7)end)");
         Ask(scene.Cluster, [.. keys.Split(' ').Select(static key => $"SET {key} {key}")]);
         Finish(scene.Start($"backup {node} {scene.Folder}"));
-        Ask(scene.Cluster, "FLUSHALL");
+        Ask(scene.Cluster, "FLUSHALL", "FUNCTION FLUSH");
         var restore = (VirtualTool)scene.Start($"restore {node} {scene.Folder} {option}");
         restore.BeforeSend = (_, bytes) =>
         {
-            if (!Encoding.Latin1.GetString(bytes).Contains(command, StringComparison.Ordinal)) return;
+            if (!Encoding.Latin1.GetString(bytes).Contains("RESTORE", StringComparison.Ordinal)) return;
             restore.BeforeSend = null;
             Ambient.Sleep(20_000);
         };
@@ -81,7 +82,8 @@ public sealed class ManagedClusterTests
         Finish(restore);
         AwaitStatus(scene, node, "Shards: 4");
         Assert.Equal(keys, Ask(scene.Cluster, $"MGET {keys}"));
-    });
+        Assert.All(keys.Split(' '), key => Assert.Equal("7", Ask(scene.Cluster, $"FCALL f 1 {key}")));
+    }, replicas);
 
     [Theory]
     [InlineData("later 1")]

@@ -135,12 +135,14 @@ internal sealed class ManagerRound(
         if (plan.MissingNodes > 0)
             return new Wait(WaitReason.NoSpare, $"{shards} shards need {plan.MissingNodes} more nodes. Let another machine join");
         Move? move = plan.Next();
+        // The holder is connected to the spares too, so these neither begin a shard nor leave.
+        if ((move is not null || drains) && Hold() is { } hold) return hold;
         string[] kept = [.. plan.Primaries.Select(static primary => primary.Id)];
         // Slots move only between shards of the same mode.
         if (Array.Find(_placed, node => (node.Serves || (move?.Kind == MoveKind.Balance && kept.Contains(node.Id)))
             && node.Durability is not { IsOn: true }) is { } plain)
             return unlessBackingOff(NodeSteps.Durability(plain, "on", timeoutMs: 0));
-        if (move?.Kind is MoveKind.Balance or MoveKind.Promote && (Hold() ?? Snapshot()) is { } busy) return busy;
+        if (move?.Kind is MoveKind.Balance or MoveKind.Promote && Snapshot() is { } busy) return busy;
         if (move?.Kind == MoveKind.Balance) return Transfer() ?? Balance(kept);
         if (copies.All(static copy => copy.Stays) && Departure() is { } departure) return departure;
         if (move is not null) return Begin(move);
