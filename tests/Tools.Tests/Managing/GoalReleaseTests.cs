@@ -70,6 +70,10 @@ public sealed class GoalReleaseTests
         Assert.Equal(ManagerPhase.Waiting, ManagerStatus.In(new InfoFields("facts_manager_phase:resting"))?.Phase);
     }
 
+    [Fact]
+    public void Names_that_would_be_stored_alike_are_refused() =>
+        Assert.Equal("Two machines have the same name.", _cluster.Goal.WithNode("m\udc80", "d:1").WithNode("m\udc81", "e:1").Fault);
+
     private ClusterGoal GoalWith(string line) => ClusterGoal.Parse($"{_cluster.Goal.Encode()}\n{line}")!;
 
     private string? WhyRefused(ClusterGoal goal) => GoalGate.WhyRefused(_cluster.Goal.Encode(), goal, _ => _cluster.Survey().Listed);

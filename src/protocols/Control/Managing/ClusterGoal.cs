@@ -94,7 +94,8 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     /// <summary>Why this goal cannot be stored; null if it can.</summary>
     public string? Fault =>
         Machines.Any(static machine => machine.Name.Length == 0 || machine.Addresses.Count == 0) ? "A machine needs a name and a node."
-        : Machines.DistinctBy(static machine => machine.Name).Count() < Machines.Count ? "Two machines have the same name."
+        : Machines.DistinctBy(static machine => Uri.EscapeDataString(machine.Name)).Count() < Machines.Count
+            ? "Two machines have the same name."
         : Addresses.CountBy(static address => address).FirstOrDefault(static same => same.Value > 1).Key is { } twice
             ? $"Node {twice} is listed twice."
         : Addresses.Count() > MaxNodes ? $"A managed cluster has at most {MaxNodes} nodes."
