@@ -48,6 +48,7 @@ public sealed partial class AdviceTests
         ["protocols/Control/Health/ResourceFindings.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["tools/ClusterTool/DurabilityCommand.cs"] = (1, "Removing_the_nodes_that_the_tools_name"),
         ["protocols/Control/Steps/Removal.cs"] = (1, "Removing_the_nodes_that_the_tools_name"),
+        ["protocols/Control/Steps/Intent.cs"] = (1, NoAdvice),
         ["tools/ClusterTool/KeyGroupsCommand.cs"] = (1, "A_refusal_prints_the_move"),
         ["tools/ClusterTool/NodeCommands.cs"] = (1, NoAdvice),
         ["protocols/Control/Recovery/DurableIncident.cs"] = (2, "The_keys_of_a_lost_shard_come_back"),
