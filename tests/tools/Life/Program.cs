@@ -17,7 +17,7 @@ internal static class Program
 
     private static int Main(string[] arguments)
     {
-        if (arguments is ["sim", .. var ofSchedules]) return Simulator.Program.Main(ofSchedules);
+        if (arguments is ["sim", .. var ofSchedules]) return Simulator.Program.Run(ofSchedules);
         Choices choices;
         try
         {

@@ -29,7 +29,7 @@ public static class Program
 {
     private const int Usage = 2;
 
-    public static int Main(string[] arguments)
+    public static int Run(string[] arguments)
     {
         Choices choices;
         try

@@ -90,7 +90,8 @@ public sealed class ScheduleCampaign(Choices choices, TextWriter output)
         if (choices.Verbose || !shrunk.IsClean)
         {
             output.WriteLine($"seed {shrunk.Scenario.Seed}: {shrunk.Kind ?? "clean"}, {shrunk.Scenario.Faults.Count} of " +
-                $"{result.Scenario.Faults.Count} faults, {shrunk.VirtualUs / 1_000_000} s, {shrunk.Events} events, trace {shrunk.Trace:x16}");
+                $"{result.Scenario.Faults.Count} faults, {shrunk.VirtualUs / 1_000_000} s, {shrunk.Events} events, " +
+                $"trace {shrunk.Trace:x16}");
             output.WriteLine(shrunk);
         }
 
