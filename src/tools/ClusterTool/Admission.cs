@@ -18,6 +18,9 @@ public sealed record Admission(Endpoint Endpoint, NodeView Self, IReadOnlyList<N
     /// <summary>Writes the commands that help.</summary>
     public CommandText Commands { get; init; } = CommandText.Plain;
 
+    /// <summary>The ids of the nodes of the cluster.</summary>
+    public IReadOnlyCollection<string> MemberIds { get; init; } = [];
+
     /// <summary>Why the node cannot be added, and what to do about it; null if it can.</summary>
     public string? Refusal()
     {
@@ -30,6 +33,8 @@ public sealed record Admission(Endpoint Endpoint, NodeView Self, IReadOnlyList<N
                 + Command("CLUSTER REPLICATE <master id>");
         }
 
+        // The member that an earlier run let it meet has crashed before it stored that.
+        if (isEmpty && !Self.IsSlave && Others.All(o => o.InHandshake || MemberIds.Contains(o.Id))) return null;
         if (KeyCount > 0 || Others.Any(o => !o.InHandshake))
         {
             return $"[ERR] Node {Endpoint} is not empty. Either the node already knows other nodes (check with CLUSTER NODES) "

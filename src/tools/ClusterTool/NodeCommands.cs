@@ -56,7 +56,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
             return 0;
         }
 
-        if (!MayJoin(node, isMember) || !TryChooseMaster(map, cluster, joining, out ObservedNode? master)) return 1;
+        if (!MayJoin(map, node, isMember) || !TryChooseMaster(map, cluster, joining, out ObservedNode? master)) return 1;
         bool isDurable = master?.IsMember ?? cluster.Nodes.Any(static member => !member.Self.IsSlave && member.IsMember);
         if (isDurable && joining is { Durability: null, MissingAnswer: null })
         {
@@ -256,11 +256,15 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         return true;
     }
 
-    private bool MayJoin(ClusterNode node, bool isMember)
+    private bool MayJoin(ClusterMap map, ClusterNode node, bool isMember)
     {
         long keys = node.CountKeys();
         if (keys < 0) return false;
-        var admission = new Admission(node.Endpoint, node.View, node.Others, keys, isMember) { Commands = log.Commands };
+        var admission = new Admission(node.Endpoint, node.View, node.Others, keys, isMember)
+        {
+            Commands = log.Commands,
+            MemberIds = [.. map.Nodes[0].Others.Select(static other => other.Id), map.Nodes[0].Id],
+        };
         if (admission.Refusal() is not { } refusal) return true;
         log.Bad(refusal);
         return false;
