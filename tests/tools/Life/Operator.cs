@@ -89,10 +89,20 @@ internal sealed class Operator(HandRunLife life)
     public void Follow(Side side, string text, int depth = 3)
     {
         _advice.FollowProse(text);
+        Result? restoreOfSlots = null;
         foreach (string[] arguments in depth == 0 ? [] : _advice.CommandsIn(side, text))
         {
+            // The restores of a lost shard are alternatives. A second one, of an earlier time, would bring back deleted keys.
+            bool restoresSlots = arguments.Contains("--cluster-only-slots");
+            if (restoresSlots && restoreOfSlots is { IsOk: true } first && arguments is [.., "--cluster-until", var position])
+            {
+                life.Check(() => BackupChecks.RequireNoEarlier(life, position, first));
+                continue;
+            }
+
             life.Count(HandRunEvent.AdviceFollowed);
             Result result = RunAndAmend(arguments);
+            if (restoresSlots) restoreOfSlots = result;
             if (!result.IsOk || arguments is [.., "recover", _]) Follow(_advice.SideOf(arguments) ?? side, result.Output, depth - 1);
         }
     }

@@ -54,6 +54,17 @@ internal static class BackupChecks
         return machine;
     }
 
+    /// <summary>An advised position must leave out none of the writes that a restore of the same backup has reached.</summary>
+    public static void RequireNoEarlier(HandRunLife life, string position, Result restore)
+    {
+        long advisedMs = StampOf(position), reachedMs = StampOf(restore.Output.Split("which is position ")[1]);
+        int count = life.Ledger.Writes.Count(write => write.BeganMs > advisedMs && write.AcknowledgedMs < reachedMs);
+        ClusterLife.Require(count == 0, Rule.NoLoss, $"the advised restore ends {count} writes and {reachedMs - advisedMs} ms too early",
+            KnownFault.AdvisedRestoreEndsEarly);
+
+        static long StampOf(string text) => long.Parse(text.Split('-')[0]);
+    }
+
     private static void RestoreTo(HandRunLife life, long untilMs)
     {
         (Result restore, Contents? contents) = Rehearse(life, $"{life.Backup.Folder} --cluster-until {untilMs}");

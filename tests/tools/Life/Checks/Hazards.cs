@@ -22,7 +22,7 @@ internal sealed class Hazards(HandRunLife life)
     {
         if (fault.Impact != Impact.None) _strikes.Add(strike);
 
-        // Without a sync of each write, a member that has crashed is no longer in sync. So the shard needs one that nothing strikes.
+        // Without a sync of each write, a member that has crashed is no longer in sync. Operations ask for that before it strikes.
         if (fault.Harm == Harm.Crash && !life.Settings.SyncsAlways) life.Episode.Note(Events.CopiesLost);
     }
 

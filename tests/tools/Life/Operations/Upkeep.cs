@@ -60,8 +60,12 @@ internal static class Upkeep
     public static void ChangeLimits(HandRunLife life)
     {
         int days = 2 + life.Dice.Below(30);
-        life.Operator.Achieve(life.Source, () => $"changes {life.Source.Any} on --cluster-max-age {days}d --cluster-max-size {days}gb");
+        string Command() => $"changes {life.Source.Any} on --cluster-max-age {days}d --cluster-max-size {days}gb";
+        life.Operator.Achieve(life.Source, Command);
         life.Operator.Mend();
+
+        // The limits are a write, which a confirmed loss can take.
+        if (life.Episode.Has(Events.CopiesLost) && life.Episode.Has(Events.HistoryEnded)) life.Operator.Achieve(life.Source, Command);
         DataChecks.Eventually(life,
             () => life.Source.Info("changes", "changes_max_age_ms") == $"{days * 86_400_000L}" ? null : "the log has its old limits");
     }

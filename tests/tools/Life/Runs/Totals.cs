@@ -9,6 +9,7 @@ namespace Hexad.Life;
 internal sealed class Totals(LifeKind[] kinds)
 {
     /// <summary>From this many episodes of a kind on, its lives have to reach all that they count.</summary>
+    /// <remarks>The rarest operation is drawn in one episode of about 120.</remarks>
     public const int EpisodesForCoverage = 1000;
 
     private readonly Dictionary<object, long> _counts = [];
