@@ -44,9 +44,10 @@ public sealed class CommitCheck(World world, Verdict verdict)
             CheckSlots(process, cluster, record);
         }
 
-        if (occupant.Committed is not { } offset || (offset, occupant.Member.CommittedWrite) == notes.Committed) return;
-        notes.Committed = (offset, occupant.Member.CommittedWrite);
-        CheckChain(process, record, notes.Chain!, notes.State with { Offset = notes.Committed.LastWrite });
+        if (occupant.Committed is not { } offset || offset == notes.Committed) return;
+        notes.Committed = offset;
+        ReplicationOffset write = occupant.LastWrite <= offset ? occupant.LastWrite : occupant.Member.CommittedWrite;
+        CheckChain(process, record, notes.Chain!, notes.State with { Offset = write });
         CheckCopies(process, record, notes.State with { Offset = offset });
     }
 
@@ -79,8 +80,8 @@ public sealed class CommitCheck(World world, Verdict verdict)
 
     private void CheckChain(Process primary, ShardRecord record, Chain chain, DataState committed)
     {
-        if (record.Term == chain.Term) chain.Committed = committed;
-        else if (!_lineage.Holds(chain.Start, committed))
+        if (record.Term == chain.Term && committed.Offset > chain.Committed.GetValueOrDefault().Offset) chain.Committed = committed;
+        if (record.Term < chain.Term && !_lineage.Holds(chain.Start, committed))
             verdict.Violated($"{primary.Name} commits {committed}, but a later term has begun with {chain.Start}");
     }
 
@@ -125,7 +126,7 @@ public sealed class CommitCheck(World world, Verdict verdict)
         public long OverruledUntilUs;
     }
 
-    /// <summary>The terms between two takeovers: the newest, the data with which it began, and the last commit of any.</summary>
+    /// <summary>The terms between two takeovers: the newest, the data with which it began, and the last committed write of any.</summary>
     private sealed class Chain
     {
         public Term Term;
@@ -140,6 +141,6 @@ public sealed class CommitCheck(World world, Verdict verdict)
         public DataState State;
         public ShardRecord? Record;
         public Chain? Chain;
-        public (ReplicationOffset Stream, ReplicationOffset LastWrite) Committed;
+        public ReplicationOffset Committed;
     }
 }

@@ -116,6 +116,8 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
     public override ReplicationOffset? Committed =>
         _node.Serving.Commit.Gate is { IsOn: true, Committed: >= 0 and var offset } ? new ReplicationOffset(offset) : null;
 
+    public override ReplicationOffset LastWrite => _node.Replication.Member.Committed.LastWrite;
+
     public override string ConfigFile => _process.Absolute(_node.State.InFolder(_node.State.Options.ClusterConfigFile));
 
     public override LogWatch Log { get; }
