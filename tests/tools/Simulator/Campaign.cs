@@ -32,10 +32,8 @@ public abstract class Campaign<TResult>(Budget budget)
     /// <summary>Plays them; 0 when all is as it should be.</summary>
     public int Play()
     {
-        Thread[] others = [.. Enumerable.Range(0, Math.Max(0, budget.Jobs - 1)).Select(_ => new Thread(Work))];
-        foreach (Thread thread in others) thread.Start();
-        Work();
-        foreach (Thread thread in others) thread.Join();
+        if (budget.Jobs > 1) WorkOnThreads();
+        else Work();
         return Conclude() ? 0 : 1;
     }
 
@@ -49,6 +47,17 @@ public abstract class Campaign<TResult>(Budget budget)
 
     /// <summary>Prints the totals, and returns whether the campaign has passed.</summary>
     protected abstract bool Conclude();
+
+    private void WorkOnThreads()
+    {
+        Thread[] threads = [.. Enumerable.Range(0, budget.Jobs).Select(job => new Thread(() =>
+        {
+            Affinity.Pin(job, budget.Jobs);
+            Work();
+        }))];
+        foreach (Thread thread in threads) thread.Start();
+        foreach (Thread thread in threads) thread.Join();
+    }
 
     private void Work()
     {
