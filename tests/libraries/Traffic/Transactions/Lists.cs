@@ -9,13 +9,16 @@ namespace Hexad.Traffic.Transactions;
 /// <summary>Lists that only grow. Half of them are strings with values of one width, so that MGET reads several at once.</summary>
 /// <param name="newKey">Names a new key with this ending.</param>
 /// <param name="random">Makes the choices.</param>
-internal sealed class Lists(Func<string, string> newKey, SeededRandom random)
+/// <param name="activeCount">How many lists are in use at a time.</param>
+internal sealed class Lists(Func<string, string> newKey, SeededRandom random, int activeCount)
 {
-    private const int ActiveCount = 6, AppendsPerKey = 30, Width = 9, RunLength = 8;
+    private const int AppendsPerKey = 30, Width = 9, RunLength = 8;
     private const string Text = "text";
-    private readonly (string Key, int AppendsLeft)[] _active = new (string, int)[ActiveCount];
+    private readonly (string Key, int AppendsLeft)[] _active = new (string, int)[activeCount];
     private readonly List<string> _all = [];
     private long _lastValue;
+
+    public int ActiveCount => _active.Length;
 
     /// <summary>A read of each list that has ever been used.</summary>
     public IEnumerable<Func<Attempt>> Audit => _all.Select(static key => (Func<Attempt>)(() => Of(new ListStep(key))));
@@ -26,8 +29,8 @@ internal sealed class Lists(Func<string, string> newKey, SeededRandom random)
     /// <summary>A pipeline of single commands on all lists, which the port may make one transaction.</summary>
     public List<Attempt> Run(bool writes) => Run(writes, first: 0, ActiveCount);
 
-    /// <summary>The same on three or four of them.</summary>
-    public List<Attempt> RunOnSome(bool writes) => Run(writes, random.Below(ActiveCount), 3 + random.Below(2));
+    /// <summary>The same on about half of them.</summary>
+    public List<Attempt> RunOnSome(bool writes) => Run(writes, random.Below(ActiveCount), (ActiveCount / 2) + random.Below(2));
 
     public Attempt Multi()
     {

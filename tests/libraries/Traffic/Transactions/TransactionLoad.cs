@@ -28,10 +28,11 @@ public sealed class TransactionLoad
 
     /// <param name="beside">The load of the ordinary port. This one keeps its pace, pauses with it, and uses its slots.</param>
     /// <param name="seed">Determines the choices.</param>
-    public TransactionLoad(Workload beside, ulong seed)
+    /// <param name="listCount">How many lists are in use at a time.</param>
+    public TransactionLoad(Workload beside, ulong seed, int listCount = 6)
     {
         (_beside, Random) = (beside, new SeededRandom(seed));
-        (_lists, _bank) = (new Lists(NewKey, Random), new Bank(NewKey, Random));
+        (_lists, _bank) = (new Lists(NewKey, Random, listCount), new Bank(NewKey, Random));
     }
 
     /// <summary>Whether a third of its transactions are scripts with keys in several slots, or run on copies for another reason.</summary>
@@ -65,7 +66,7 @@ public sealed class TransactionLoad
         _isHeld = false;
         if (found is null && lapseUs == long.MaxValue) return null;
         _history.Clear();
-        (_lists, _bank) = (new Lists(NewKey, Random), new Bank(NewKey, Random));
+        (_lists, _bank) = (new Lists(NewKey, Random, _lists.ActiveCount), new Bank(NewKey, Random));
         return found;
     }
 

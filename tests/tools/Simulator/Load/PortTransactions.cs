@@ -25,7 +25,8 @@ public sealed class PortTransactions : ISideLoad
     public PortTransactions(VirtualCluster cluster)
     {
         (_cluster, _judgedAtUs) = (cluster, cluster.World.NowUs);
-        _load = new TransactionLoad(cluster.Load.Workload, World.ChanceOfClients.Next())
+        // A batch waits only if its keys are on many shards.
+        _load = new TransactionLoad(cluster.Load.Workload, World.ChanceOfClients.Next(), listCount: cluster.Plan.IsOverloaded ? 12 : 6)
         {
             UsesCopies = cluster.Plan.UsesCopies,
             VariesBursts = cluster.Plan.HasBatches,
