@@ -124,8 +124,8 @@ public sealed class ReplicaSide : ILinkOwner
     /// <summary>Milliseconds since the last data from the primary, or, with the link down, since it was lost.</summary>
     public long AgeMs => _node.Now.Monotonic - (IsLinkUp ? _lastInteraction : _downSince);
 
-    internal MonotonicMs NextWake =>
-        IsCatchingUp ? _node.Now.Monotonic + 1 : Stage == FollowStage.Waits ? _retryAt : new MonotonicMs(long.MaxValue);
+    internal MonotonicMs NextWake => IsCatchingUp ? _node.Now.Monotonic + 1
+        : Stage == FollowStage.Waits && _storage.Persistence.IsReady && _tls.IsReady ? _retryAt : new MonotonicMs(long.MaxValue);
 
     private NodeOptions Options => _node.Options;
 

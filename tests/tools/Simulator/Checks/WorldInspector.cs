@@ -18,6 +18,7 @@ public sealed class WorldInspector : IWatcher
     private readonly WireCheck _wire;
     private readonly ViewCheck _views;
     private readonly CommitCheck _commits;
+    private readonly SpinCheck _spins;
     private readonly Dictionary<Link, byte[]> _unfinishedLines = [];
 
     public WorldInspector(World world)
@@ -25,6 +26,7 @@ public sealed class WorldInspector : IWatcher
         _verdict = new Verdict(world);
         _wire = new WireCheck(world, _verdict) { HasManyClusters = true };
         _views = new ViewCheck(_verdict);
+        _spins = new SpinCheck(_verdict);
         _commits = new CommitCheck(world, _verdict);
     }
 
@@ -51,6 +53,7 @@ public sealed class WorldInspector : IWatcher
         _wire.Settled();
         _views.Stepped(process);
         _commits.Stepped(process);
+        _spins.Stepped(process);
         if (!_verdict.IsClean) Violated(_verdict.Violations[0]);
     }
 
