@@ -114,6 +114,8 @@ internal sealed class NewMachine(CommandLine line)
         RequireUnusedDirectory();
         try
         {
+            // After a power failure, other files without the mark would keep the next attempt out.
+            Files.SyncFolder(Machine.Root);
             Clear();
             Machine.Settings = settings;
             PrivateFiles.CreateFolder(Machine.SecretsFolder);
