@@ -62,7 +62,7 @@ internal sealed class ManagedOperator(ManagedLife life)
         foreach (Region region in life.Regions) Mend(region);
     }
 
-    /// <summary>Waits until <c>status</c> says OK. Most findings pass by themselves; after a while, the operator types their remedies.</summary>
+    /// <summary>Waits until <c>status</c> says OK. The operator types the remedies of findings that do not pass soon.</summary>
     public void Mend(Region region)
     {
         life.Episode.AwaitFaults();
@@ -85,7 +85,8 @@ internal sealed class ManagedOperator(ManagedLife life)
         PrintedFinding[] problems = Array.FindAll(PrintedFinding.AllIn(status.Output), static found => found.Severity > Severity.Note);
         ClusterLife.Require(status.IsOk == (problems.Length == 0), Rule.NoDeadEnd, $"status fails without a finding: {LastLine(status)}");
         if (!followsAdvice) return problems;
-        foreach (PrintedCommand command in problems.SelectMany(static found => found.Commands).DistinctBy(static it => (it.Machine, it.Text)))
+        PrintedCommand[] commands = [.. problems.SelectMany(static found => found.Commands)];
+        foreach (PrintedCommand command in commands.DistinctBy(static it => (it.Machine, it.Text)))
             Follow(region.Find(command.Machine) ?? server, command);
         return problems;
     }

@@ -65,7 +65,8 @@ internal static class ManagedRestores
         life.Count(life.Source.Backup!.IsBucket ? ManagedEvent.RestoredFromBucket : ManagedEvent.RestoredFromDirectory);
     }
 
-    private static void Restore(ManagedLife life, string options) => life.Operator.Achieve(() => ServerFor(life), () => $"restore {options}");
+    private static void Restore(ManagedLife life, string options) =>
+        life.Operator.Achieve(() => ServerFor(life), () => $"restore {options}");
 
     private static Server ServerFor(ManagedLife life) =>
         life.Source.Backup is { IsBucket: false } backup ? life.Source.Find(backup.Machine)! : life.Source.Any;

@@ -123,6 +123,6 @@ internal static class Repairs
         int before = life.Steps.CopiesBegun(region);
         trouble(region);
         life.Mend();
-        ClusterLife.Require(life.Steps.CopiesBegun(region) == before, Rule.NoDestruction, "the manager has made a copy that no shard needs");
+        ClusterLife.Require(life.Steps.CopiesBegun(region) == before, Rule.NoDestruction, "the manager has made a needless copy");
     }
 }

@@ -102,7 +102,8 @@ internal static class ServerFaults
     private static void BadConnections(ServerStrike at)
     {
         Endpoint port = at.Server.ServicePort;
-        var options = new ConnectOptions { ConnectTimeoutMs = 1000, ReplyTimeoutMs = 1000, Tls = at.Life.LoginFor(Role.Operator, port).Tls };
+        ClientTls? tls = at.Life.LoginFor(Role.Operator, port).Tls;
+        var options = new ConnectOptions { ConnectTimeoutMs = 1000, ReplyTimeoutMs = 1000, Tls = tls };
         List<Connection> connections = [];
         try
         {

@@ -69,7 +69,8 @@ internal sealed class JournalStream(VirtualWorld world, Simulator.Virtual.Machin
     public override void Flush()
     {
         // The threads of a killed tool unwind, but must print nothing more.
-        if (Length > 0 && Ambient.Host is VirtualTool { HasEnded: false }) world.Journal?.Invoke(machine, Encoding.UTF8.GetString(ToArray()));
+        if (Length > 0 && Ambient.Host is VirtualTool { HasEnded: false })
+            world.Journal?.Invoke(machine, Encoding.UTF8.GetString(ToArray()));
         SetLength(0);
     }
 }

@@ -203,7 +203,8 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
     private TlsIdentity IdentityOf(ClientTls tls)
     {
         TlsIdentity? current = _world.World.Certificates.Load(Machine.Disk, tls.Options.CertificateFile, tls.Options.AuthorityFile);
-        if (current is not null) _identities[tls] = current with { Authorities = tls.Options.VerifiesServer ? current.Authorities ?? [] : null };
+        if (current is not null)
+            _identities[tls] = current with { Authorities = tls.Options.VerifiesServer ? current.Authorities ?? [] : null };
         return _identities.GetValueOrDefault(tls) ?? throw new ConnectionException(ConnectionFault.Refused, "Invalid CA Certificate File");
     }
 

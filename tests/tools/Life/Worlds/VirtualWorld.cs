@@ -118,7 +118,7 @@ internal sealed class VirtualWorld : IWorld
     /// <summary>Starts <c>hexad cli</c>, or a command for machines. Without a stream for its output, the tool keeps that.</summary>
     public VirtualTool StartHexad(Simulator.Virtual.Machine machine, string[] arguments, Stream input, Stream? output = null)
     {
-        var tool = new VirtualTool(this, kept => RunHexad(arguments[0], arguments[1..], new ToolConsole(input, output ?? kept, output ?? kept)))
+        var tool = new VirtualTool(this, kept => RunHexad(arguments[0], arguments[1..], input, output ?? kept))
         {
             Machine = machine,
             Arguments = arguments,
@@ -133,10 +133,12 @@ internal sealed class VirtualWorld : IWorld
         foreach (Process process in World.Machines.SelectMany(static machine => machine.Processes).ToArray()) process.Discard();
     }
 
-    private static int RunHexad(string program, string[] arguments, ToolConsole console)
+    private static int RunHexad(string program, string[] arguments, Stream input, Stream output)
     {
+        var console = new ToolConsole(input, output, output);
         if (program != "cli") return new MachinePrograms(VirtualServerProgram.Run).Run(program, arguments, console);
-        int exitCode = CliProgram.Run("hexad cli", arguments, Array.ConvertAll(arguments, Encoding.UTF8.GetBytes), console, Ambient.Variable);
+        byte[][] raw = Array.ConvertAll(arguments, Encoding.UTF8.GetBytes);
+        int exitCode = CliProgram.Run("hexad cli", arguments, raw, console, Ambient.Variable);
         console.Flush();
         return exitCode;
     }

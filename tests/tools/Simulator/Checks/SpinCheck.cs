@@ -3,7 +3,7 @@ using Hexad.Simulator.Virtual;
 
 namespace Hexad.Simulator.Checks;
 
-/// <summary>Finds a node that never sleeps, since a module keeps a deadline which has long passed. It looks at a sample of the steps.</summary>
+/// <summary>Finds a node that never sleeps, since a module keeps a deadline which has long passed. It samples the steps.</summary>
 internal sealed class SpinCheck(Verdict verdict)
 {
     private const int StepsPerSample = 101, MostOverdueSamples = 50, OverdueMs = 100;
