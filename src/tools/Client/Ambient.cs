@@ -106,6 +106,10 @@ public static class Ambient
             handler();
         });
 
+    /// <summary>Calls a handler before a signal ends the process, until the result is disposed. A simulated tool ends at once.</summary>
+    public static IDisposable? BeforeSignal(PosixSignal signal, Action handler) =>
+        Host is null ? PosixSignalRegistration.Create(signal, _ => handler()) : null;
+
     /// <summary>Random bytes, as for an id.</summary>
     public static byte[] RandomBytes(int count) => Host?.RandomBytes(count) ?? RandomNumberGenerator.GetBytes(count);
 }

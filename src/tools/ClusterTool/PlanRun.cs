@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Runtime.InteropServices;
+using Hexad.Client;
 using Hexad.Control;
 
 namespace Hexad.ClusterTool;
@@ -42,7 +43,7 @@ public sealed class PlanRun(ClusterRequest request, ClusterLog log)
         }
 
         if (plan.Unit is { } unit) _progress = new Progress(log, unit, plan.Steps.Sum(static step => step.Size));
-        using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => log.Interrupted());
+        using IDisposable? interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, log.Interrupted);
         bool isDone = plan.Steps.All(Run);
         _progress?.End();
         return isDone ? 0 : 1;
