@@ -2,13 +2,14 @@ using System;
 using System.IO;
 using System.Linq;
 using System.Text;
+using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.Control;
 
 namespace Hexad.Life;
 
 /// <summary>Types commands of <c>hexad</c> on the servers, and then what <c>hexad status</c> prints.</summary>
-internal sealed class ManagedOperator(ManagedLife life)
+internal sealed partial class ManagedOperator(ManagedLife life)
 {
     private const int Attempts = 6, CommandMs = 700_000, MendMs = 240_000, AdviceAfterMs = 30_000, LongestPauseMs = 8000, ToldLines = 40;
 
@@ -49,7 +50,8 @@ internal sealed class ManagedOperator(ManagedLife life)
             if (attempt > 1) life.Episode.AwaitFaults();
             if (attempt > 1) Ambient.Sleep(500 << attempt);
             if (attempt > 3) Examine(where().Region, followsAdvice: true);
-            result = Type(where(), command());
+            string advised = AdvisedMachine().Match(result.Output).Groups[1].Value;
+            result = Type(Array.Find(life.Members, server => server.Address == advised) ?? where(), command());
         }
 
         return result;
@@ -116,4 +118,8 @@ internal sealed class ManagedOperator(ManagedLife life)
         Placeholder.StandbyNode => life.Standby?.Any.Nodes[0].ToString(),
         _ => null,
     };
+
+    // A refusal has only its text.
+    [GeneratedRegex(@"run this command on ([\d.]+)\.")]
+    private static partial Regex AdvisedMachine();
 }

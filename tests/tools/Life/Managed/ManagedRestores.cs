@@ -53,9 +53,11 @@ internal static class ManagedRestores
     {
         life.ComeToRest();
         using IDisposable phase = life.Measure(Phase.Restores);
+        // An idle backup reports its progress only once a minute.
+        life.Writers.Resume();
+        long restMs = Ambient.UnixMs;
+        ManagedLife.AwaitRepair(() => life.Backups.LackUntil(restMs));
         life.Writers.Stop();
-        long stoppedMs = Ambient.UnixMs;
-        ManagedLife.AwaitRepair(() => life.Backups.LackUntil(stoppedMs));
         Contents before = Contents.Of(life, life.Source.Balancer);
         Ambient.Sleep(2 * (int)life.Ledger.ClockErrorMs);
         accident(before, Ambient.UnixMs - life.Ledger.ClockErrorMs);
