@@ -13,7 +13,7 @@ internal sealed class SimulatedMachines(VirtualWorld world)
 {
     public const string Root = MachineDirectory.PackagePath;
 
-    private readonly Hardware[] _machines = [.. Enumerable.Range(1, 5).Select(number => world.AddHardware($"10.1.0.{number}"))];
+    private readonly Hardware[] _machines = [.. Enumerable.Range(1, 6).Select(number => world.AddHardware($"10.1.0.{number}"))];
 
     public VirtualWorld World => world;
 

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
@@ -71,27 +72,63 @@ public sealed class SimulatedServiceTests
     });
 
     [Fact]
+    public void A_machine_that_cannot_join_can_be_taken_out() => Play(static machines =>
+    {
+        machines.Form();
+        VirtualTool join = machines.Begin(4, $"join {machines.Type(1, "token")}");
+        Disk disk = machines[4].Disk;
+        Ambient.Host!.Wait(() => disk.Find($"{Root}/machine.conf") is not null, -1);
+        disk.Place($"{Root}/common.conf", [.. disk.Peek($"{Root}/common.conf")!, .. "cluster-databases 2\n"u8]);
+        AssertExit(1, join);
+        machines.Type(1, "drain 10.1.0.4 --lost");
+        Ambient.Sleep(10_000);
+        machines.Type(1, "status");
+    });
+
+    [Fact]
+    public void A_standby_whose_set_up_has_failed_shows_no_error_while_its_copy_grows() => Play(static machines =>
+    {
+        machines.Form();
+        for (int key = 0; key < 60; key++) machines.Type(1, $"cli set {key} {Convert.ToHexString(Ambient.RandomBytes(100_000))}");
+        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        Network network = machines.World.World.Network;
+        network.Rejects.AddRange(Enumerable.Range(1, 3).Select(number => new RejectRule(machines[number + 3], machines[1], 6379)));
+        foreach (int number in (int[])[5, 6]) machines.Begin(number, $"join {machines.Type(4, "token")}");
+        Ambient.Sleep(40_000);
+        Assert.Contains("setup-failing", machines.Type(4, "status --json", exitCode: 1));
+
+        foreach (RejectRule rule in network.Rejects) network.Path(rule.To, rule.From).LatencyUs = 200_000;
+        network.Rejects.Clear();
+        int copyingCount = 0;
+        for (VirtualTool status; (status = machines.Begin(4, "status")).WaitForExit(-1) && status.ExitCode != 0; Ambient.Sleep(200))
+            copyingCount += status.Output.Contains("copies the data") ? 1 : 0;
+        Assert.True(copyingCount > 0);
+    });
+
+    [Fact]
     public void Init_can_be_repeated_after_a_power_failure_at_any_sync_and_outlasts_one_after_its_end()
     {
         bool hasEnded = false;
         for (int syncCount = 0; !hasEnded; syncCount++)
         {
-            for (int variant = 0; variant < 4; variant++)
+            // The first syncs are those of directories, whose names a disk can lose in several ways.
+            for (int variant = 0; variant < (syncCount < 10 ? 4 : 1); variant++)
                 Play(machines => hasEnded = InitWithPowerFailure(machines, syncCount), seed: (ulong)((4 * syncCount) + variant));
         }
     }
 
     private static bool InitWithPowerFailure(SimulatedMachines machines, int syncCount)
     {
+        const string Init = "init --nodes 1 --no-spares";
         machines[1].Disk.Reorders = true;
-        VirtualTool init = machines.Begin(1, "init");
+        VirtualTool init = machines.Begin(1, Init);
         init.BeforeSync = _ =>
         {
             if (syncCount-- == 0) machines.Reboot(1);
         };
         init.WaitForExit(-1);
         if (init.ExitCode == 0) machines.Reboot(1);
-        machines.Type(1, init.ExitCode == 0 ? "service start" : "init");
+        machines.Type(1, init.ExitCode == 0 ? "service start" : Init);
         return init.ExitCode == 0;
     }
 }

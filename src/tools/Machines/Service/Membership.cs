@@ -165,9 +165,10 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             throw new MachineException(error);
         if (source.Count > 0)
         {
-            Begin(new MembershipState(MembershipPhase.Forming, "The standby copies the data of its source."));
+            var copying = new MembershipState(MembershipPhase.Forming, "The standby copies the data of its source.");
+            Begin(copying);
             using var regions = new Regions(machine);
-            Require(regions.BecomeStandby(source, log), log);
+            Require(regions.BecomeStandby(source, log, copyAdvanced: () => _state = copying), log);
         }
 
         // The others would open theirs soon, but all must serve when the last "hexad join" returns.
@@ -177,7 +178,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         MachineDirectory.Delete(machine.PathOf(SourceFile));
     }
 
-    // A step that keeps failing shows its error until an attempt gets past it.
+    // A step that keeps failing shows its error until an attempt makes progress.
     private void Begin(MembershipState step)
     {
         _step = step;
@@ -186,7 +187,8 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
 
     private void Join(ClusterLog log)
     {
-        if (State.Phase != MembershipPhase.Joining)
+        // It asks only once, since a second request would take back a drain of this machine.
+        if (_cluster is null)
         {
             (Endpoint contact, string[] reply) = Peers.CallAny(machine, Read(JoiningFile).Except([Self]), "ANNOUNCE", Self.Host);
             if (MembershipState.Parse(reply) is { Phase: not MembershipPhase.Member } unformed)
@@ -195,13 +197,14 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
                 return;
             }
 
-            _cluster = new ManagedCluster(machine.Settings.NodesAt(contact.Host)[0], machine.Login, log);
-            if (!_nodes.HaveMet) Require(_cluster.Add(MachineAt(machine.Settings, Self.Host)), log);
+            var cluster = new ManagedCluster(machine.Settings.NodesAt(contact.Host)[0], machine.Login, log);
+            if (!_nodes.HaveMet) Require(cluster.Add(MachineAt(machine.Settings, Self.Host)), log);
+            _cluster = cluster;
         }
 
         if (!_nodes.KnowSlots || _nodes.Facts.ReadCopy(ClusterGoal.Entry).Count == 0)
         {
-            if (Ambient.NowMs >= _managerFailure.UntilMs) _managerFailure = (_cluster!.WhyManagerFails(), Ambient.NowMs + ManagerLookMs);
+            if (Ambient.NowMs >= _managerFailure.UntilMs) _managerFailure = (_cluster.WhyManagerFails(), Ambient.NowMs + ManagerLookMs);
             if (_managerFailure.Error is { } error) throw new MachineException(error);
             _state = new MembershipState(MembershipPhase.Joining, "The cluster's manager has yet to add the nodes of this machine.");
             return;

@@ -24,13 +24,15 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
     public void Dispose() => _nodes.Dispose();
 
     /// <summary>Makes the new cluster a standby, with the users and options of its source. False after an error, which is logged.</summary>
-    public bool BecomeStandby(List<Endpoint> source, ClusterLog log)
+    public bool BecomeStandby(List<Endpoint> source, ClusterLog log, Action copyAdvanced)
     {
         (List<Endpoint> services, Endpoint clientPort) = Exchange(source, []);
         Endpoint firstNode = services[0] with { Port = services[0].Port - MachineSettings.BusOffset + 1 };
         _nodes.Call(machine.Nodes[0], "CLUSTER", "SETTINGS", "IMPORT", _nodes.Call(firstNode, "CLUSTER", "SETTINGS", "EXPORT").Text);
         _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "maxmemory", $"{machine.Settings.NodeMemoryBytes}");
-        return Standby(log).Ensure(machine.Nodes[0], clientPort) == 0;
+        StandbyCommand command = Standby(log);
+        command.CopyAdvanced += copyAdvanced;
+        return command.Ensure(machine.Nodes[0], clientPort) == 0;
     }
 
     /// <summary>Keeps the lists of machines current, and lets a standby follow a machine that answers.</summary>
