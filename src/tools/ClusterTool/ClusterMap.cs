@@ -79,7 +79,7 @@ public sealed class ClusterMap : IDisposable
     {
         if (Find(name) is { } found) return found;
         if (_nodes.SelectMany(static node => node.Others).FirstOrDefault(view => view.Address == name) is { } known) return Find(known.Id);
-        return ClusterNode.IdAt(name, _credentials) is { } id ? Find(id) : null;
+        return ClusterNode.IdAt(name, _credentials, out _) is { } id ? Find(id) : null;
     }
 
     /// <summary>The first node whose id starts with this text; null if there is none.</summary>

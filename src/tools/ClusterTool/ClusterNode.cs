@@ -124,11 +124,12 @@ public sealed class ClusterNode : IDisposable
         return null;
     }
 
-    /// <summary>The id of the node that answers at <c>host:port</c>; null if none does. Prints nothing.</summary>
-    internal static string? IdAt(string address, Credentials credentials)
+    /// <summary>The id of the node that answers at <c>host:port</c>; null if none does, or with a refusal. Prints nothing.</summary>
+    internal static string? IdAt(string address, Credentials credentials, out string? refusal)
     {
         using ClusterNode? node = Endpoint.TryParse(address, out Endpoint at) ? Load(at, ClusterLog.Quiet(), credentials) : null;
-        return node?.Id;
+        refusal = node?.WhyNotNamedBy(at, credentials)?.Text;
+        return refusal is null ? node?.Id : null;
     }
 
     private static ClusterNode? Load(Endpoint endpoint, ClusterLog log, Credentials credentials, out bool isAbsent, out NodeView? behind)

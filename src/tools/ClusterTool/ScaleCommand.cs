@@ -37,7 +37,8 @@ public sealed class ScaleCommand(ClusterRequest request, ClusterLog log)
             using var round = new ScaleRound(_endpoints, request, log, measuresSlots: decision is NeedsSlotBytes);
             Membership survey = round.Membership;
             // A run whose arguments do not fit must not displace an earlier one.
-            decision = _reconciler.Next(survey, Ambient.NowMs, _reconciler.CheckRequirements(survey) ?? scaleLock.Precedence(round));
+            Decision? obstacle = round.Ambiguity ?? _reconciler.CheckRequirements(survey) ?? scaleLock.Precedence(round);
+            decision = _reconciler.Next(survey, Ambient.NowMs, obstacle);
             if (_reconciler.Target is { } target) NoteOnce($"*** Goal: {target}");
             if (decision is Step && scaleLock.IsUnavailable)
                 NoteOnce("*** Without CLIENT SETNAME and CLIENT LIST, this run has no lock. Start no other run until it has ended.");

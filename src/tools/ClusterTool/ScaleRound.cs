@@ -34,6 +34,7 @@ internal sealed class ScaleRound : IDisposable
         {
             if (ClusterNode.Load(endpoint, quiet, request.Credentials, out isAbsent) is not { } node) return false;
             Nodes.Add(node);
+            Ambiguity ??= node.WhyNotNamedBy(endpoint, request.Credentials);
             ObservedNode observed = node.Observe(options);
             node.ReportTo(log);
             nodes.Add(measuresSlots && observed.Serves ? Measure(node, observed) : observed);
@@ -42,6 +43,9 @@ internal sealed class ScaleRound : IDisposable
     }
 
     public Membership Membership { get; }
+
+    /// <summary>Why a listed address may stand for another node than the one that has answered; null if none does.</summary>
+    public Decision? Ambiguity { get; private set; }
 
     public List<ClusterNode> Nodes { get; } = [];
 

@@ -35,6 +35,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         if (_spare is not null && !Endpoint.TryParse(_spare, out _))
             return log.Fail($"{log.Option("to")} needs host:port of an empty node.");
         if (!Look()) return Unreachable();
+        if ((WhyAmbiguous(_chosen) ?? WhyAmbiguous(_spare)) is { } refusal) return log.Fail(refusal);
         if (_chosen is { } chosen && !_poll.Nodes.Exists(node => node.Address == chosen))
             return log.Fail($"{chosen} is none of the nodes that respond: {string.Join(", ", _poll.Nodes.Select(static n => n.Address))}.");
         if (_poll.Nodes.Exists(node => node.Address == _spare && node.Self.Slots.Count > 0))
@@ -70,8 +71,14 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private string? AsPolled(string? address)
     {
         if (address is null || _poll.Nodes.Exists(node => node.Address == address)) return address;
-        string? id = ClusterNode.IdAt(address, request.Credentials);
+        string? id = ClusterNode.IdAt(address, request.Credentials, out _);
         return _poll.Nodes.Find(node => node.Id == id)?.Address ?? address;
+    }
+
+    private string? WhyAmbiguous(string? address)
+    {
+        if (address is null || _poll.Nodes.Exists(node => node.Address == address)) return null;
+        return ClusterNode.IdAt(address, request.Credentials, out string? refusal) is null ? refusal : null;
     }
 
     private void Show()
