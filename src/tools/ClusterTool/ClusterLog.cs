@@ -28,6 +28,9 @@ public sealed class ClusterLog(ToolConsole console, CommandText commands)
     /// <summary>The words for the command that finishes the work of this one.</summary>
     public string Repetition { get; set; } = "the same command again";
 
+    /// <summary>The command's hold on the slots, which has to know when a question is open.</summary>
+    internal SlotHold? Hold { get; set; }
+
     /// <summary>A log that only keeps its report.</summary>
     public static ClusterLog Quiet() => new(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), CommandsFor());
 

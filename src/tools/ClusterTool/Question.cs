@@ -11,7 +11,10 @@ public static class Question
     }
 
     /// <summary>Asks the user to type "yes". Without a terminal, nobody may be there to do so: then the error names the option.</summary>
-    public static bool IsAccepted(ClusterLog log, string question)
+    public static bool IsAccepted(ClusterLog log, string question) =>
+        log.Hold is { } hold ? hold.AwaitConsent(() => AskForYes(log, question)) : AskForYes(log, question);
+
+    private static bool AskForYes(ClusterLog log, string question)
     {
         string? answer = Ask(log, question);
         if (answer is null) log.Refuse($"\n[ERR] Nobody has answered. To accept without a question, add {log.Option("yes")}.");

@@ -1,5 +1,6 @@
 using System;
 using System.Globalization;
+using System.IO;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
@@ -15,6 +16,8 @@ namespace Hexad.Tools.Tests;
 [Trait("length", "long")]
 public sealed class ManagedClusterTests
 {
+    private static ClusterRequest Backup => new() { Command = "backup" };
+
     [Fact]
     public void After_recover_the_spares_replace_a_lost_shard_and_a_restore_holds_that_up() => Play(static scene =>
     {
@@ -139,6 +142,66 @@ public sealed class ManagedClusterTests
 
         long Deadline() => long.Parse(Ask(node.Endpoint, "CLUSTER FACTS GET manager:goal").Split("slots-held ")[1].Split('\n')[0],
             CultureInfo.InvariantCulture);
+    });
+
+    [Fact]
+    public void A_hold_that_cannot_be_committed_delays_its_command_only_briefly() => Play(static scene =>
+    {
+        Manage(scene, scene.Nodes);
+        scene.Nodes[0].Send(NodeSignal.Kill);
+        var log = ClusterLog.Quiet();
+        long startMs = Ambient.NowMs;
+        Assert.Equal(0, ManagerGuard.HoldSlots(scene.Nodes[2].Endpoint, Backup, log, static () => 0));
+        Assert.InRange(Ambient.NowMs - startMs, 0, 6000);
+        Assert.Contains("could not be held", Assert.Single(log.Report.Warnings));
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_hold_expires_at_a_question_and_a_late_answer_counts_if_nothing_has_moved(bool joins) => Play(scene =>
+    {
+        Machine node = scene.Nodes[2];
+        Manage(scene, scene.Nodes);
+        using var input = new LateConsent(() =>
+        {
+            Ambient.Sleep(200_000);
+            if (!joins) return;
+            Join(scene, node);
+            AwaitStatus(scene, node, "Shards: 4");
+        });
+        var log = new ClusterLog(new ToolConsole(input, Stream.Null, Stream.Null), CommandText.Plain);
+        ManagerGuard.HoldSlots(node.Endpoint, Backup, log, () =>
+        {
+            Assert.Equal(!joins, Question.IsAccepted(log, "Go on?"));
+            Assert.True(Assert.Single(Holds()).UntilUnixMs > Ambient.UnixMs + 60_000);
+            return 0;
+        });
+        Assert.Empty(Holds());
+
+        SlotLease[] Holds() => [.. new ManagedCluster(node.Endpoint, Credentials.None, log).Read()!.Goal.SlotHolds];
+    });
+
+    [Fact]
+    public void A_hold_without_the_right_to_it_is_a_warning_only_in_a_managed_cluster() => Play(static scene =>
+    {
+        Machine node = scene.Nodes[2];
+        Ask(node.Endpoint, "ACL SETUSER default -cluster|facts");
+        Assert.DoesNotContain("could not be held", Finish(scene.Start($"backup {node} {scene.Folder}")));
+        Finish(scene.Start($"manage {scene.Nodes[0]} on"));
+        scene.Until(() => Ask(node.Endpoint, "INFO facts").Contains("phase:waiting", StringComparison.Ordinal));
+        Assert.Matches(@"could not be held.*cluster\|facts", Finish(scene.Start($"backup {node} {scene.Folder}")));
+    });
+
+    [Fact]
+    public void A_manager_that_cannot_store_its_goal_needs_the_operator() => Play(static scene =>
+    {
+        Machine node = scene.Nodes[0];
+        Finish(scene.Start($"manage {node} on"));
+        using var connection = Connection.Open(node.Endpoint);
+        new ClusterFacts(connection).Update(ManagerStatus.Entry, static _ => $"Waiting\nrefused-goal\n{Ambient.UnixMs}\n\nA reason\n");
+        Assert.Equal("The manager waits: A reason",
+            new ManagedCluster(node.Endpoint, Credentials.None, ClusterLog.Quiet()).WhyManagerFails());
     });
 
     [Theory]
@@ -285,6 +348,15 @@ public sealed class ManagedClusterTests
             ITool status = scene.Start($"manage {node} status");
             Assert.True(status.WaitForExit(60_000) && Ambient.NowMs < endMs, status.Output);
             if (status.Output.Contains(text, StringComparison.Ordinal)) return status.Output;
+        }
+    }
+
+    private sealed class LateConsent(Action meanwhile) : MemoryStream("yes\n"u8.ToArray())
+    {
+        public override int Read(byte[] buffer, int offset, int count)
+        {
+            if (Position == 0) meanwhile();
+            return base.Read(buffer, offset, count);
         }
     }
 }

@@ -155,6 +155,15 @@ public sealed class ManagerTests
     }
 
     [Fact]
+    public void A_hold_delays_an_exchange()
+    {
+        _cluster = new ModelCluster("abc", "aa bb cc", nodeCount: 2);
+        _cluster.Goal = _cluster.Goal with { SlotHolds = [SlotLease.Until(1)] };
+        AssertWaits(WaitReason.Transfer, _cluster.Settle());
+        Assert.Empty(_cluster.Actions);
+    }
+
+    [Fact]
     public void A_restore_holds_up_a_new_shard_and_no_repair()
     {
         _cluster = new ModelCluster("abc", "ab c");

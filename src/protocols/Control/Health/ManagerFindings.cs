@@ -51,7 +51,7 @@ internal sealed class ManagerFindings(ObservedCluster cluster, CommandText comma
     };
 
     private static bool NeedsOperator(WaitReason? reason) =>
-        reason is WaitReason.NoSpare or WaitReason.NoRoom or WaitReason.FailedStep or WaitReason.UnknownGoal;
+        reason is WaitReason.NoSpare or WaitReason.NoRoom or WaitReason.FailedStep or WaitReason.UnknownGoal or WaitReason.RefusedGoal;
 
     private static string Sentence(ManagerStatus status) => status.Text.TrimEnd('.') + ".";
 

@@ -166,6 +166,7 @@ internal sealed class ManagerRound(
             if (halves is not [{ Node: { } crowded } first, var second]
                 || layout.MembersOf(crowded.Shard).Count(copy => copy.Location.Machine == crowded.Location.Machine) == 1
                 || _cluster.Find(crowded.Shard)!.Info["min_slaves_good_slaves"] is not null) continue;
+            if (Hold() is { } hold) return hold;
             if (halves.Select(Begin).OfType<Wait>().FirstOrDefault() is not { } wait) return _steps.Exchange(first, second);
             reason ??= wait;
         }

@@ -75,7 +75,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     public string? WhyManagerFails() => Peek(out _)?.Status switch
     {
         { Failure: [_, ..] failure } => $"A step of the manager keeps failing. {failure}",
-        { Reason: WaitReason.Joining or WaitReason.UnknownGoal } status => $"The manager waits: {status.Text}",
+        { Reason: WaitReason.Joining or WaitReason.UnknownGoal or WaitReason.RefusedGoal } status => $"The manager waits: {status.Text}",
         _ => null,
     };
 
@@ -108,7 +108,8 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
             .ToDictionary(static name => name, name => entries.GetValueOrDefault(name));
 
     /// <summary>Goal and status, from the first node that has them. Prints nothing. Null without a fault: not managed.</summary>
-    internal (ClusterGoal Goal, ManagerStatus Status)? Peek(out string? fault)
+    /// <remarks>With <paramref name="readsCopy"/>, it does not wait for the shard of slot 0, and may be outdated.</remarks>
+    internal (ClusterGoal Goal, ManagerStatus Status)? Peek(out string? fault, bool readsCopy = false)
     {
         var quiet = ClusterLog.Quiet();
         bool hasAnswer = false;
@@ -117,7 +118,8 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
             using ClusterNode? node = ClusterNode.LoadAny(endpoint, quiet, credentials);
             if (node is null) continue;
             ClusterFacts facts = FactsOf(node);
-            if ((TryRead(facts.Read, quiet) ?? TryRead(facts.ReadCopy, quiet)) is not { } entries) continue;
+            Dictionary<string, string>? committed = readsCopy ? null : TryRead(facts.Read, quiet);
+            if ((committed ?? TryRead(facts.ReadCopy, quiet)) is not { } entries) continue;
             hasAnswer = true;
             if (ClusterGoal.Parse(entries.GetValueOrDefault(ClusterGoal.Entry)) is not { } goal) continue;
             (_members, fault) = ([.. goal.Addresses.Select(Formation.EndpointOf).Prepend(endpoint).Distinct()], null);

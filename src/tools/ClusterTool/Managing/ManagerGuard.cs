@@ -38,7 +38,7 @@ public static class ManagerGuard
     public static int HoldSlots(Endpoint endpoint, ClusterRequest request, ClusterLog log, Func<int> command) =>
         request.DryRun || ManagedMember([$"{endpoint}"], request.Credentials) is not { } member
             ? command()
-            : SlotHold.Run(member, request, log, command);
+            : new SlotHold(member, request, log).Run(command);
 
     private static IEnumerable<string> Members(ManagedState state) => state.Goal.Addresses.Where(address =>
         state.Cluster.Nodes.Any(node => node.Address == address) || state.Cluster.Missing.Any(view => view.IsAt(address)));

@@ -33,7 +33,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         Dictionary<string, string?> values = new() { [ManagerStatus.StepEntry] = stepId };
         if (decision is GoalChange change
             && GoalAmendment.Add(values, entries[ClusterGoal.Entry], change.Goal, credentials()) is { } refusal)
-            decision = new Wait(WaitReason.Update, refusal);
+            decision = new Wait(WaitReason.RefusedGoal, refusal);
         ManagerStatus status = ManagerStatus.Of(decision, clock.UnixMs) with { LostIds = _manager.LostIds, Failure = _manager.Failure };
         if (decision is Done or Wait && stored is not null && (status with { UnixMs = stored.UnixMs }).Encode() == stored.Encode()
             && Math.Abs(status.UnixMs - stored.UnixMs) < ManagerStatus.RenewalMs) return decision;

@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
@@ -8,73 +10,146 @@ using Hexad.Control;
 namespace Hexad.ClusterTool;
 
 /// <summary>Backups, restores and imports fail if slots move meanwhile. So they hold up all moves. Repairs go on.</summary>
-internal static class SlotHold
+internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterLog log)
 {
-    private const int StepMs = 60_000, LookEveryMs = 200;
+    private const int StepMs = 60_000, LookEveryMs = 200, ShortPatienceMs = 2000, LongPatienceMs = 15_000;
+    private const string NotHeld = "*** The slots could not be held in place. Let no machine join or leave meanwhile.";
+
+    private readonly long _id = BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))) % SlotLease.PeriodMs;
+    private volatile Stage _stage;
+    private long _renewUntilMs = long.MaxValue;
+
+    // A hold that is only requested may still be committed.
+    private enum Stage { None, Requested, Taken }
+
+    private bool IsAnswerOverdue => Ambient.NowMs > Volatile.Read(ref _renewUntilMs);
 
     /// <summary>The command runs in any case, as for a user who may not change the goal.</summary>
-    public static int Run(Endpoint member, ClusterRequest request, ClusterLog log, Func<int> command)
+    public int Run(Func<int> command)
     {
-        var cluster = new ManagedCluster(member, request.Credentials, ClusterLog.Quiet());
-        if (cluster.Peek(out _) is null) return command();
-        long id = BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))) % SlotLease.PeriodMs;
-        bool isMoveDue = false;
-        // While no move is due, none can be under way, and the manager sees the hold before it begins one.
-        bool isHeld = cluster.AmendHolds((goal, unixMs) =>
-        {
-            isMoveDue = goal.FormerShards > 0 || goal.Machines.Any(static machine => machine.State != MachineState.Active);
-            return isMoveDue ? goal.SlotHolds : WithHold(goal, id, unixMs).SlotHolds;
-        });
-        if (isMoveDue)
-        {
-            log.Step(">>> Asking the manager to move no slots until this command has ended...");
-            isHeld = cluster.Amend((goal, unixMs) => WithHold(goal, id, unixMs));
-        }
-
+        using IDisposable? interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, Release);
+        using IDisposable? terminate = Ambient.BeforeSignal(PosixSignal.SIGTERM, Release);
         using var ended = new CancellationTokenSource();
-        Task<bool> renewal = Ambient.Start(() => Renew(member, request.Credentials, id, ended.Token));
+        Task<bool> renewal = Ambient.Start(() => Renew(ended.Token));
+        log.Hold = this;
         try
         {
-            if (isHeld && isMoveDue) AwaitMoves(member, request, log);
-            if (isMoveDue && !(isHeld && AwaitManager(cluster))) log.Warn("*** No manager has confirmed that.");
-            else if (!isHeld) log.Warn("*** The slots could not be held in place. Let no machine join or leave meanwhile.");
+            Take();
             return command();
         }
         finally
         {
+            log.Hold = null;
             ended.Cancel();
             if (!Ambient.ResultOf(renewal)) log.Warn("*** The last request to keep the slots in place has failed.");
-            if (!cluster.AmendHolds((goal, _) => goal.SlotHolds.Where(hold => hold.Id != id)))
-                log.Warn($"*** To let slots move again: {log.Commands.Tool($"manage {member} resume")}");
+            Release();
         }
     }
 
-    private static ClusterGoal WithHold(ClusterGoal goal, long id, long unixMs) =>
-        (goal with { SlotHolds = [.. goal.SlotHolds, SlotLease.Beginning(id, unixMs)] }).WithoutExpiredHolds(unixMs);
+    /// <summary>Lets the hold expire while nobody answers. A late consent counts only if the command's plan still fits.</summary>
+    public bool AwaitConsent(Func<bool> ask)
+    {
+        HashSet<string>? before = Roles();
+        Volatile.Write(ref _renewUntilMs, Ambient.NowMs + SlotLease.PeriodMs);
+        bool isAccepted = ask();
+        bool isLate = IsAnswerOverdue;
+        Volatile.Write(ref _renewUntilMs, long.MaxValue);
+        if (!isAccepted || !isLate) return isAccepted;
+        Take();
+        if (before is not null && Roles()?.IsSupersetOf(before) == true) return true;
+        log.Fail("The cluster has changed while the question was open. Run the command again.");
+        return false;
+    }
+
+    private static bool IsMoveDue(ClusterGoal goal) =>
+        goal.FormerShards > 0 || goal.Machines.Any(static machine => machine.State != MachineState.Active);
 
     // The manager looks at a new goal when its step is over.
     private static bool AwaitManager(ManagedCluster cluster) =>
         Polling.Until(() => cluster.Peek(out _) is { Status.Reason: not WaitReason.NewGoal }, StepMs, LookEveryMs);
 
-    /// <summary>Returns whether the last renewal has succeeded. A hold that <c>resume</c> has ended does not return.</summary>
-    private static bool Renew(Endpoint member, Credentials credentials, long id, CancellationToken ended)
+    private ManagedCluster Cluster(int patienceMs) => new(member, request.Credentials, ClusterLog.Quiet()) { PatienceMs = patienceMs };
+
+    private void Take()
     {
-        var cluster = new ManagedCluster(member, credentials, ClusterLog.Quiet());
+        ManagedCluster cluster = Cluster(ShortPatienceMs);
+        if (cluster.Peek(out string? fault, readsCopy: true) is not var (copy, _))
+        {
+            if (fault is not null) log.Warn($"{NotHeld} {fault}");
+            return;
+        }
+
+        bool isMoveDue = IsMoveDue(copy);
+        // While no move is due, none can be under way, and the manager sees the hold before it begins one.
+        bool isHeld = !isMoveDue && cluster.AmendHolds((goal, unixMs) =>
+        {
+            isMoveDue = IsMoveDue(goal);
+            return isMoveDue ? goal.SlotHolds : Request(goal, unixMs).SlotHolds;
+        });
+        if (isMoveDue) TakeBetweenMoves();
+        else if (isHeld) _stage = Stage.Taken;
+        else log.Warn(NotHeld);
+    }
+
+    private void TakeBetweenMoves()
+    {
+        log.Step(">>> Asking the manager to move no slots until this command has ended...");
+        ManagedCluster cluster = Cluster(LongPatienceMs);
+        if (cluster.Amend(Request))
+        {
+            _stage = Stage.Taken;
+            AwaitMoves();
+            if (AwaitManager(cluster)) return;
+        }
+
+        log.Warn("*** No manager has confirmed that.");
+    }
+
+    private ClusterGoal Request(ClusterGoal goal, long unixMs)
+    {
+        _stage = Stage.Requested;
+        return (goal with { SlotHolds = [.. OtherHolds(goal), SlotLease.Beginning(_id, unixMs)] }).WithoutExpiredHolds(unixMs);
+    }
+
+    private IEnumerable<SlotLease> OtherHolds(ClusterGoal goal) => goal.SlotHolds.Where(hold => hold.Id != _id);
+
+    /// <summary>Returns whether the last renewal has succeeded. A hold that <c>resume</c> has ended does not return.</summary>
+    private bool Renew(CancellationToken ended)
+    {
+        ManagedCluster cluster = Cluster(ShortPatienceMs);
         bool isRenewed = true;
         while (!ended.IsCancellationRequested)
         {
-            // Peek chooses a node that responds.
-            isRenewed = cluster.Peek(out _) is not null && cluster.AmendHolds((goal, unixMs) =>
-                goal.SlotHolds.Select(hold => hold.Id == id ? SlotLease.Beginning(id, unixMs) : hold));
+            // Peek learns the other nodes, and chooses one that responds.
+            bool hasGoal = cluster.Peek(out _, readsCopy: true) is not null;
+            if (_stage == Stage.Taken && !IsAnswerOverdue)
+            {
+                isRenewed = hasGoal && cluster.AmendHolds((goal, unixMs) =>
+                    goal.SlotHolds.Select(hold => hold.Id == _id ? SlotLease.Beginning(_id, unixMs) : hold));
+            }
+
             Ambient.SleepUnlessCanceled(SlotLease.PeriodMs, ended);
         }
 
         return isRenewed;
     }
 
-    private static void AwaitMoves(Endpoint member, ClusterRequest request, ClusterLog log)
+    private void Release()
+    {
+        if (_stage != Stage.None && !Cluster(patienceMs: 0).AmendHolds((goal, _) => OtherHolds(goal)))
+            log.Warn("*** The hold on the slots could not be released. It expires within three minutes.");
+    }
+
+    private void AwaitMoves()
     {
         using ClusterMap? map = ClusterMap.Load(member, ClusterLog.Quiet(), request.Credentials);
         if (map is not null) _ = new SlotImport(map, log, request).AwaitOthers();
+    }
+
+    /// <summary>Each node with its primary and its slots; null if the cluster does not respond.</summary>
+    private HashSet<string>? Roles()
+    {
+        using ClusterMap? map = ClusterMap.Load(member, ClusterLog.Quiet(), request.Credentials);
+        return map?.Nodes.Select(static node => $"{node.Id} {node.View.MasterId} {Layout.Text(node.Slots, brackets: false)}").ToHashSet();
     }
 }
