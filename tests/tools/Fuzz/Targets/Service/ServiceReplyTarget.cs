@@ -62,7 +62,7 @@ internal sealed class ServiceReplyTarget : ServiceTarget
                 break;
             case "REGION":
                 regions.AllServices();
-                regions.BecomeStandby([SampleMachine.Peer], ClusterLog.Quiet());
+                regions.BecomeStandby([SampleMachine.Peer], ClusterLog.Quiet(), static () => { });
                 break;
         }
     }
