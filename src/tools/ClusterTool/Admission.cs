@@ -33,8 +33,8 @@ public sealed record Admission(Endpoint Endpoint, NodeView Self, IReadOnlyList<N
                 + Command("CLUSTER REPLICATE <master id>");
         }
 
-        // The member that an earlier run let it meet has crashed before it stored that.
-        if (isEmpty && !Self.IsSlave && Others.All(o => o.InHandshake || MemberIds.Contains(o.Id))) return null;
+        // The member that an earlier run let it meet has crashed before it stored that. A former primary has an epoch.
+        if (isEmpty && Self is { IsSlave: false, Epoch: 0 } && Others.All(o => o.InHandshake || MemberIds.Contains(o.Id))) return null;
         if (KeyCount > 0 || Others.Any(o => !o.InHandshake))
         {
             return $"[ERR] Node {Endpoint} is not empty. Either the node already knows other nodes (check with CLUSTER NODES) "
