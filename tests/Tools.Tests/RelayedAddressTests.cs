@@ -24,4 +24,11 @@ public sealed class RelayedAddressTests
         Assert.Contains(error, Finish(tool, exitCode: 1));
         Assert.Contains("3 additional replica", Finish(scene.Start($"check {relay}")));
     }, isSingleShard: true);
+
+    [Fact]
+    public void The_primary_may_be_listed_by_its_own_primary_port() => Play(static scene =>
+    {
+        string listed = $"{scene.Nodes[0].Host}:{Machine.PrimaryPort} {scene.Nodes[1]} {scene.Nodes[2]}";
+        Assert.Contains("[OK]", Finish(scene.Start($"scale {listed}")));
+    }, isSingleShard: true);
 }

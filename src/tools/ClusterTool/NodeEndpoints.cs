@@ -28,6 +28,7 @@ internal static class NodeEndpoints
         using ClusterNode? probe = ClusterNode.Connect(asked, ClusterLog.Quiet(), credentials);
         (string? primaryPort, string? reachedPort) = (probe?.Option("primary-port"), probe?.AcceptingPort());
         if (probe is not { MissingAnswer: null }) return new Wait(WaitReason.MissingAnswer, $"{address} does not respond");
+        if (address == $"{node.View.Host}:{primaryPort}") return null;
         if (primaryPort is not null && reachedPort is not null)
             return primaryPort == reachedPort ? Refusal("is a primary-port, which leads to the primary") : null;
         return primaryPort == "0" || node.IsReplica || (reachedPort ?? $"{asked.Port}") == $"{node.View.Port}" ? null

@@ -29,6 +29,8 @@ internal sealed class ScaleRound : IDisposable
         foreach (NodeView view in request.Command == "shrink" ? new Membership(addresses, nodes).Unlisted : [])
             if (view.Port == 0 || !TryObserve(new Endpoint(view.Host, view.Port), out _)) break;
         Membership = new Membership(addresses, nodes) { Silence = silence, StoppedCount = stoppedCount };
+        // An address that stands for another node leaves that node unlisted.
+        if (Membership.Unlisted is []) Ambiguity = null;
 
         bool TryObserve(Endpoint endpoint, out bool isAbsent)
         {
