@@ -183,6 +183,29 @@ public sealed class ManagedClusterTests
     });
 
     [Fact]
+    public void A_hold_that_an_outage_has_prevented_is_taken_afterwards() => Play(static scene =>
+    {
+        Endpoint node = scene.Nodes[2].Endpoint;
+        Manage(scene, scene.Nodes);
+        scene.Nodes[0].Send(NodeSignal.Kill);
+        ManagerGuard.HoldSlots(node, Backup, ClusterLog.Quiet(), () =>
+        {
+            scene.Nodes[0].Start();
+            Ambient.Sleep(40_000);
+            Assert.Single(new ManagedCluster(node, Credentials.None, ClusterLog.Quiet()).Read()!.Goal.SlotHolds);
+            return 0;
+        });
+    });
+
+    [Fact]
+    public void A_damaged_goal_is_replaced_with_a_warning() => Play(static scene =>
+    {
+        using var connection = Connection.Open(scene.Nodes[0].Endpoint);
+        new ClusterFacts(connection).Update(ClusterGoal.Entry, static _ => "replicas many");
+        Assert.Contains("could not be read", Finish(scene.Start($"manage {scene.Nodes[0]} on")));
+    });
+
+    [Fact]
     public void A_hold_without_the_right_to_it_is_a_warning_only_in_a_managed_cluster() => Play(static scene =>
     {
         Machine node = scene.Nodes[2];

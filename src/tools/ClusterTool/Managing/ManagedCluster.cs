@@ -140,13 +140,8 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         Dictionary<string, string> entries = facts.Read(ClusterGoal.Prefix);
         string? present = entries.GetValueOrDefault(ClusterGoal.Entry);
         ClusterGoal? old = ClusterGoal.Parse(present);
-        if (present is not null && old is null)
-        {
-            return Refuse("The cluster's goal is damaged, or that of a later release. Use that release, or give the goal up: "
-                + log.Commands.Tool($"manage {member} off"));
-        }
-
         if (change(old, unixMs) is not { } goal) return false;
+        if (present is not null && old is null) log.Warn("*** The cluster's former goal could not be read, and is replaced.");
         ManagerStatus status = ManagerStatus.Of(new Wait(WaitReason.NewGoal, "no manager has seen the new goal yet"), unixMs) with
         {
             LostIds = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry))?.LostIds ?? [],

@@ -12,11 +12,14 @@ namespace Hexad.ClusterTool;
 /// <summary>Backups, restores and imports fail if slots move meanwhile. So they hold up all moves. Repairs go on.</summary>
 internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterLog log)
 {
-    private const int StepMs = 60_000, LookEveryMs = 200, ShortPatienceMs = 2000, LongPatienceMs = 15_000;
+    private const int StepMs = 60_000, LookEveryMs = 200, ShortPatienceMs = 2000, LongPatienceMs = 15_000, SignalMs = 500;
     private const string NotHeld = "*** The slots could not be held in place. Let no machine join or leave meanwhile.";
 
     private readonly long _id = BitConverter.ToUInt32(Ambient.RandomBytes(sizeof(uint))) % SlotLease.PeriodMs;
     private volatile Stage _stage;
+
+    // Whether the command runs without its hold, so that each renewal asks for it again.
+    private volatile bool _isMissing;
     private long _renewUntilMs = long.MaxValue;
 
     // A hold that is only requested may still be committed.
@@ -27,8 +30,8 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
     /// <summary>The command runs in any case, as for a user who may not change the goal.</summary>
     public int Run(Func<int> command)
     {
-        using IDisposable? interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, Release);
-        using IDisposable? terminate = Ambient.BeforeSignal(PosixSignal.SIGTERM, Release);
+        using IDisposable? interrupt = Ambient.BeforeSignal(PosixSignal.SIGINT, ReleaseAtSignal);
+        using IDisposable? terminate = Ambient.BeforeSignal(PosixSignal.SIGTERM, ReleaseAtSignal);
         using var ended = new CancellationTokenSource();
         Task<bool> renewal = Ambient.Start(() => Renew(ended.Token));
         log.Hold = this;
@@ -42,7 +45,7 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
             log.Hold = null;
             ended.Cancel();
             if (!Ambient.ResultOf(renewal)) log.Warn("*** The last request to keep the slots in place has failed.");
-            Release();
+            if (!TryRelease()) log.Warn("*** The hold on the slots could not be released. It expires within three minutes.");
         }
     }
 
@@ -57,7 +60,7 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         if (!isAccepted || !isLate) return isAccepted;
         Take();
         if (before is not null && Roles()?.IsSupersetOf(before) == true) return true;
-        log.Fail("The cluster has changed while the question was open. Run the command again.");
+        log.Fail("The cluster has changed, or has not responded, while the question was open. Run the command again.");
         return false;
     }
 
@@ -89,6 +92,7 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         if (isMoveDue) TakeBetweenMoves();
         else if (isHeld) _stage = Stage.Taken;
         else log.Warn(NotHeld);
+        _isMissing = _stage != Stage.Taken;
     }
 
     private void TakeBetweenMoves()
@@ -127,6 +131,10 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
                 isRenewed = hasGoal && cluster.AmendHolds((goal, unixMs) =>
                     goal.SlotHolds.Select(hold => hold.Id == _id ? SlotLease.Beginning(_id, unixMs) : hold));
             }
+            else if (_isMissing && hasGoal && !IsAnswerOverdue && cluster.AmendHolds((goal, unixMs) => Request(goal, unixMs).SlotHolds))
+            {
+                (_stage, _isMissing) = (Stage.Taken, false);
+            }
 
             Ambient.SleepUnlessCanceled(SlotLease.PeriodMs, ended);
         }
@@ -134,11 +142,10 @@ internal sealed class SlotHold(Endpoint member, ClusterRequest request, ClusterL
         return isRenewed;
     }
 
-    private void Release()
-    {
-        if (_stage != Stage.None && !Cluster(patienceMs: 0).AmendHolds((goal, _) => OtherHolds(goal)))
-            log.Warn("*** The hold on the slots could not be released. It expires within three minutes.");
-    }
+    private bool TryRelease() => _stage == Stage.None || Cluster(patienceMs: 0).AmendHolds((goal, _) => OtherHolds(goal));
+
+    // The command works on until this returns. A hold that is not released by then expires.
+    private void ReleaseAtSignal() => Ambient.Wait(Ambient.Start(TryRelease), SignalMs);
 
     private void AwaitMoves()
     {
