@@ -38,12 +38,14 @@ internal static class BackupChanges
             Ambient.Sleep(7000);
         }
 
+        long laterMs = Ambient.UnixMs;
         Ambient.Sleep(10_000);
-        life.Check(() => ClusterLife.Require(Restores(old) || Restores(next), Rule.NoDestruction,
+        ClusterLife.Require(Restores(next, laterMs), Rule.NoFalseOk, "the new bucket cannot be restored");
+        life.Check(() => ClusterLife.Require(Restores(old, betweenMs) || Restores(next, betweenMs), Rule.NoDestruction,
             "no bucket has the history that was not uploaded", KnownFault.UnsentHistoryDeleted));
 
-        bool Restores(string target) =>
-            life.Operator.Type(life.Source.Any, $"restore {target} --until {betweenMs} --only-missing --dry-run").IsOk;
+        bool Restores(string target, long untilMs) =>
+            life.Operator.Type(life.Source.Any, $"restore {target} --until {untilMs} --only-missing --dry-run").IsOk;
     }
 
     /// <summary>Only the server of the backup cannot reach the bucket, so another must take over.</summary>

@@ -29,8 +29,14 @@ internal static class MachineChanges
         Server server = life.Dice.Of(region.Members);
         BeginLeaving(life, server);
         life.Operator.Type(region.Any, $"drain {server}", killAfterMs: life.Dice.Between(200, 5000));
-        if (life.Operator.Type(region.Any, $"drain {server} --cancel").IsOk) server.Standing = Standing.Member;
-        else Drain(life, server);
+        if (!life.Operator.Type(region.Any, $"drain {server} --cancel").IsOk)
+        {
+            Drain(life, server);
+            return;
+        }
+
+        server.Standing = Standing.Member;
+        life.Count(ManagedEvent.DrainCanceled);
     }
 
     /// <summary>A dead server is replaced. Sometimes it returns afterwards, and must retire.</summary>
@@ -107,7 +113,7 @@ internal static class MachineChanges
     private static void TakeOut(ManagedLife life, Server server, string command)
     {
         Region region = server.Region;
-        life.Operator.Achieve(() => region.Any, () => region.IsInGoal(server) ? command : "drain --help");
+        if (region.IsInGoal(server)) life.Operator.Achieve(() => region.Any, () => command, isDone: () => !region.IsInGoal(server));
         ClusterLife.Require(!region.IsInGoal(server), Rule.NoFalseOk, $"{server} is drained, and still in the goal");
     }
 

@@ -12,14 +12,16 @@ internal enum ManagedEvent
     FormedUnderFault,
     CommandKilled,
     CommandRepeated,
-    RemedyTyped,
+    RemedySucceeded,
     Joined,
     Drained,
+    DrainCanceled,
     Retired,
     Repaired,
     LateStepRefused,
     PowerCutAfterRotation,
     BackupTakenOver,
+    RestoredUnderFault,
     RestoredFromBucket,
     RestoredFromDirectory,
 }
@@ -90,7 +92,35 @@ internal sealed class ManagedLife : ClusterLife
     /// <summary>Waits until the faults of the episode are over, and the cluster is whole again.</summary>
     public void ComeToRest()
     {
-        if (Episode.HasFaults) Mend();
+        if (!Episode.HasFaults && !Regions.Any(static region => region.IsDisturbed)) return;
+        Episode.AwaitFaults();
+        // What follows would otherwise count as a second fault at the same time, which excuses any outage.
+        Ambient.Sleep(Outages.RecoveryMs);
+        Mend();
+    }
+
+    /// <summary>Lets a further fault strike a server within a time, for what the faults of the episode come too early.</summary>
+    public void StrikeSoon(Server server, int withinMs)
+    {
+        (Fault fault, var strike) = (Dice.Of(ServerFaults.OfMachines), new ServerStrike(this, Dice.Split(), server));
+        Episode.StartFault(() =>
+        {
+            Ambient.Sleep(strike.Dice.Between(100, withinMs));
+            Tell($"! {fault.Name} begins at {strike}");
+            using (Outages.Allow(fault.Impact, strike.Cluster)) fault.Play(strike);
+            Tell($"! {fault.Name} ends");
+        });
+    }
+
+    /// <summary>No node of these servers may take a login.</summary>
+    public void RequireRefused(Server[] servers, string user, string password)
+    {
+        ComeToRest();
+        foreach (Endpoint node in servers.SelectMany(static server => server.Nodes))
+        {
+            Reply reply = Call(node, "AUTH", user, password);
+            Require(reply.StartsWith("WRONGPASS"u8), Rule.NoFalseOk, $"a revoked login of {user} at {node} gets: {reply.Text}");
+        }
     }
 
     public void ExchangeRoles()
@@ -146,14 +176,8 @@ internal sealed class ManagedLife : ClusterLife
         founders[0].Standing = Standing.Member;
         if (Dice.OneIn(2))
         {
-            (Fault fault, var strike) = (Dice.Of(ServerFaults.OfFormation), new ServerStrike(this, Dice.Split(), Dice.Of(founders)));
             Count(ManagedEvent.FormedUnderFault);
-            Episode.StartFault(() =>
-            {
-                Ambient.Sleep(strike.Dice.Between(100, 8000));
-                Tell($"! {fault.Name} strikes {strike} while the cluster forms");
-                fault.Play(strike);
-            });
+            StrikeSoon(Dice.Of(founders), withinMs: 8000);
         }
 
         foreach (Server server in founders[1..]) MachineChanges.Enter(this, server);

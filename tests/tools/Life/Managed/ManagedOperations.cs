@@ -1,4 +1,3 @@
-using System.Linq;
 using Hexad.Client;
 
 namespace Hexad.Life;
@@ -60,9 +59,7 @@ internal static class ManagedOperations
         Region region = life.AnyRegion;
         life.Insist(region.Balancer, "ACL", "SETUSER", "guest", "on", ">guest", "+ping");
         life.Insist(region.Balancer, "ACL", "DELUSER", "guest");
-        life.ComeToRest();
-        foreach (Endpoint node in region.Members.SelectMany(static server => server.Nodes))
-            ClusterLife.Require(life.Call(node, "AUTH", "guest", "guest").IsError, Rule.NoFalseOk, $"a deleted user logs in at {node}");
+        life.RequireRefused(region.Members, "guest", "guest");
     }
 
     private static void SetLogLimits(ManagedLife life)

@@ -29,7 +29,9 @@ internal sealed partial class ManagedOperator(ManagedLife life)
         string end = string.Join('\n', PrintedFinding.ProseOf(result.Output).Split('\n').TakeLast(ToldLines));
         life.Tell($"{(hasEnded ? $"exit code {result.ExitCode}" : "killed")}\n{end}");
         ClusterLife.Require(hasEnded || killAfterMs is not null, Rule.NoDeadEnd, $"{tool.Arguments[0]} does not end\n{end}");
-        if (!hasEnded) life.Count(ManagedEvent.CommandKilled);
+        if (hasEnded) return result;
+        life.Count(ManagedEvent.CommandKilled);
+        life.Source.IsDisturbed = true;
         return result;
     }
 
@@ -38,12 +40,15 @@ internal sealed partial class ManagedOperator(ManagedLife life)
     public Result Achieve(Region region, string command) => Achieve(() => region.Any, () => command);
 
     /// <summary>
-    /// Runs a command until it succeeds. The first run may be killed. After the second, the operator waits for the end of the faults.
+    /// Runs a command until it succeeds, or until <paramref name="isDone"/> says that the cluster has finished its work. The first run may
+    /// be killed, and fail only with a cause. After the second, the operator waits for the end of the faults.
     /// </summary>
-    public Result Achieve(Func<Server> where, Func<string> command)
+    public Result Achieve(Func<Server> where, Func<string> command, Func<bool>? isDone = null)
     {
         Result result = Type(where(), command(), life.Dice.OneIn(4) ? life.Dice.Between(5, 2000) : null);
-        for (int attempt = 1; !result.IsOk; attempt++)
+        bool hasCause = life.Episode.HasFaults || life.Regions.Any(static region => region.IsDisturbed);
+        ClusterLife.Require(result.IsOk || hasCause, Rule.NoDeadEnd, $"{result.Arguments[0]} fails without a fault: {LastLine(result)}");
+        for (int attempt = 1; !result.IsOk && isDone?.Invoke() != true; attempt++)
         {
             ClusterLife.Require(attempt <= Attempts, Rule.NoDeadEnd, $"{result.Arguments[0]} keeps failing: {LastLine(result)}");
             life.Count(ManagedEvent.CommandRepeated);
@@ -72,10 +77,12 @@ internal sealed partial class ManagedOperator(ManagedLife life)
         if (life.Episode.HasFaults) Ambient.Sleep(1000);
         for (int pauseMs = 1000; ; pauseMs = Math.Min(pauseMs * 3 / 2, LongestPauseMs))
         {
-            if (Examine(region, followsAdvice: Ambient.NowMs - startMs > AdviceAfterMs) is not [var first, ..]) return;
+            if (Examine(region, followsAdvice: Ambient.NowMs - startMs > AdviceAfterMs) is not [var first, ..]) break;
             ClusterLife.Require(Ambient.NowMs - startMs < MendMs, Rule.NoDeadEnd, $"status keeps finding {first.Code}: {first.Problem}");
             Ambient.Sleep(pauseMs);
         }
+
+        region.IsDisturbed = false;
     }
 
     /// <summary>Runs <c>status</c> once, and returns what keeps it from saying OK.</summary>
@@ -107,8 +114,7 @@ internal sealed partial class ManagedOperator(ManagedLife life)
     private void Follow(Server server, PrintedCommand command)
     {
         if (!Applies(server, command) || command.Fill(ValueOf) is not { } arguments) return;
-        life.Count(ManagedEvent.RemedyTyped);
-        Await(Begin(server, arguments));
+        if (Await(Begin(server, arguments)).IsOk) life.Count(ManagedEvent.RemedySucceeded);
     }
 
     private string? ValueOf(Placeholder placeholder) => placeholder switch

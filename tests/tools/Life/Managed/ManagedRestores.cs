@@ -42,6 +42,7 @@ internal static class ManagedRestores
                 Ambient.Sleep(SlowRestoreMs);
             };
             Ambient.Host!.Wait(() => restore.BeforeSend is null || restore.HasEnded, Timeout.Infinite);
+            ClusterLife.Require(!restore.HasEnded, Rule.NoDeadEnd, $"the restore ends before it copies keys: {restore.Output}");
             MachineChanges.Enter(life, region.Add());
             Result result = life.Operator.Await(restore);
             ClusterLife.Require(result.IsOk, Rule.NoDeadEnd, $"a restore fails beside a join: {result.Error}");
@@ -61,14 +62,22 @@ internal static class ManagedRestores
         Contents before = Contents.Of(life, life.Source.Balancer);
         Ambient.Sleep(2 * (int)life.Ledger.ClockErrorMs);
         accident(before, Ambient.UnixMs - life.Ledger.ClockErrorMs);
-        life.Episode.AwaitFaults();
+        life.ComeToRest();
         string? difference = Contents.Of(life, life.Source.Balancer).DifferenceFrom(before);
         ClusterLife.Require(difference is null, Rule.NoFalseOk, $"after the restore, the cluster {difference}");
         life.Count(life.Source.Backup!.IsBucket ? ManagedEvent.RestoredFromBucket : ManagedEvent.RestoredFromDirectory);
     }
 
-    private static void Restore(ManagedLife life, string options) =>
+    private static void Restore(ManagedLife life, string options)
+    {
+        if (life.Episode.HasFaults)
+        {
+            life.Count(ManagedEvent.RestoredUnderFault);
+            life.StrikeSoon(life.Dice.Of(life.Source.Members), withinMs: 8000);
+        }
+
         life.Operator.Achieve(() => ServerFor(life), () => $"restore {options}");
+    }
 
     private static Server ServerFor(ManagedLife life) =>
         life.Source.Backup is { IsBucket: false } backup ? life.Source.Find(backup.Machine)! : life.Source.Any;

@@ -62,6 +62,7 @@ internal sealed class ManagerSteps
         if (_heldRegion?.Find(node.Host) is null || _held.Exists(step.IsLike)) return;
         _life.Tell($"! The manager of {manager.Machine.Address} is stopped before {step}");
         _held.Add(step);
+        _heldRegion.IsDisturbed = true;
         manager.Abort();
         manager.ThrowIfEnded();
     }

@@ -23,6 +23,9 @@ internal sealed class Region : ICluster
 
     public object? Route => Target?.Service;
 
+    /// <summary>Whether a server has been struck, or a command killed, since <c>status</c> last said OK.</summary>
+    public bool IsDisturbed { get; set; }
+
     /// <summary>All that it has ever had.</summary>
     public Server[] All { get; private set; } = [];
 
@@ -42,6 +45,9 @@ internal sealed class Region : ICluster
     public long RestorableUntilMs =>
         Backup?.RestorableUntilMs(RegisteredReader.AllOf(new InfoFields(Ask("INFO", "facts").Text))) ?? 0;
 
+    private ClusterGoal Goal =>
+        ClusterGoal.Parse(Fact(ClusterGoal.Entry)) ?? throw new ViolationException(Rule.NoDestruction, $"{this} has no goal");
+
     private Server? Target => _target = _target is { TakesClients: true } ? _target : Array.Find(All, static server => server.TakesClients);
 
     public Server Add()
@@ -54,7 +60,7 @@ internal sealed class Region : ICluster
 
     public Server? Find(string? address) => Array.Find(All, server => server.Address == address);
 
-    public bool IsInGoal(Server server) => ClusterGoal.Parse(Fact(ClusterGoal.Entry))?.Find(server.Address) is not null;
+    public bool IsInGoal(Server server) => Goal.Find(server.Address) is not null;
 
     public NodeView[] Views() =>
         NodeView.TryParse(Ask("CLUSTER", "NODES").Text, out var views) ? [.. views] : throw new FormatException("CLUSTER NODES");

@@ -14,16 +14,22 @@ internal static class Rotations
         string[] old = [.. Internal.Select(name => SecretOf(life.Members[0], name)!)];
         life.Operator.Achieve(life.AnyRegion, "rotate secrets");
         RequireGone(life, old);
-        RequireRefused(life, MachineDirectory.User, old[1]);
+        life.RequireRefused(life.Members, MachineDirectory.User, old[1]);
     }
 
     public static void RotatePassword(ManagedLife life)
     {
         string old = InTwoSteps(life, MachineSecrets.Password);
-        RequireRefused(life, "default", old);
+        life.RequireRefused(life.Members, "default", old);
     }
 
-    public static void RotateAuthority(ManagedLife life) => InTwoSteps(life, MachineSecrets.Authority);
+    public static void RotateAuthority(ManagedLife life)
+    {
+        string old = life.Members[0].Read("ca.crt")!;
+        InTwoSteps(life, MachineSecrets.Authority);
+        Server? trusting = Array.Find(life.Members, server => (server.Read("ca.crt") + server.Read("cluster-ca.crt")).Contains(old));
+        ClusterLife.Require(trusting is null, Rule.NoFalseOk, $"{trusting} still trusts the old authority");
+    }
 
     /// <summary>A server is down, which is when new secrets are needed most.</summary>
     public static void RotateWithoutOne(ManagedLife life)
@@ -31,11 +37,12 @@ internal static class Rotations
         life.ComeToRest();
         Region region = life.Source;
         life.Outages.Allow(Impact.Failover, region);
-        using IDisposable outage = life.Dice.Of(region.Members).Kill();
+        Server absent = life.Dice.Of(region.Members);
+        using IDisposable outage = absent.Kill();
         life.Insist(region.Balancer, "DBSIZE");
         Result result = life.Operator.Type(region.Any, "rotate secrets");
-        life.Check(() => ClusterLife.Require(
-            result.IsOk, Rule.NoDeadEnd, $"with one machine down, {result.Output}", KnownFault.RotationNeedsAllMachines));
+        KnownFault known = result.Output.Contains($"{absent} does not answer") ? KnownFault.RotationNeedsAllMachines : KnownFault.None;
+        life.Check(() => ClusterLife.Require(result.IsOk, Rule.NoDeadEnd, $"with one machine down, {result.Output}", known));
     }
 
     /// <summary>All servers of both regions use the same secrets.</summary>
@@ -69,7 +76,7 @@ internal static class Rotations
         {
             Server struck = life.Dice.Of(life.Members);
             life.Tell($"The power of {struck} fails");
-            life.Outages.Allow(Impact.Failover, struck.Region);
+            life.Outages.Allow(Impact.Failover, struck.Region).Dispose();
             struck.CutPower().Dispose();
             life.Count(ManagedEvent.PowerCutAfterRotation);
         }
@@ -80,12 +87,5 @@ internal static class Rotations
                 name => oldSecrets.Any(SecretOf(server, name)!.Contains));
             ClusterLife.Require(file is null, Rule.NoFalseOk, $"after the rotation, {server} has an old secret in {file}");
         }
-    }
-
-    private static void RequireRefused(ManagedLife life, string user, string password)
-    {
-        life.ComeToRest();
-        foreach (Endpoint node in life.Members.SelectMany(static server => server.Nodes))
-            ClusterLife.Require(life.Call(node, "AUTH", user, password).IsError, Rule.NoFalseOk, $"{node} takes an old password of {user}");
     }
 }

@@ -134,6 +134,7 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
 
     private Undo Lasting(Action<int> count)
     {
+        region.IsDisturbed = true;
         count(1);
         return new Undo(() =>
         {

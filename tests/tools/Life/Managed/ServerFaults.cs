@@ -25,8 +25,8 @@ internal sealed class ServerStrike(ManagedLife life, Dice dice, Server server) :
 /// <summary>The faults of a managed life.</summary>
 internal static class ServerFaults
 {
-    /// <summary>Those that can also strike while a cluster forms.</summary>
-    public static readonly Fault<ServerStrike>[] OfFormation =
+    /// <summary>Those that can also strike while a cluster forms, or is restored.</summary>
+    public static readonly Fault<ServerStrike>[] OfMachines =
     [
         new(4, PowerFailure, Impact.Failover, Harm.Crash),
         new(2, ServerCrash, Impact.Failover, Harm.Crash),
@@ -41,7 +41,7 @@ internal static class ServerFaults
 
     public static readonly Fault[] All =
     [
-        .. OfFormation,
+        .. OfMachines,
         new Fault<ServerStrike>(2, ManagerPause),
         new Fault<ServerStrike>(1, ServerClockSkew, Harm: Harm.Clock),
         new Fault<ServerStrike>(1, BadConnections),
