@@ -64,7 +64,7 @@ public sealed class MachinePagesTests : MachinesScene
         hexad cli -p 6380 --wait 120 --wait-for name=hexad-backup:own:2 info facts
         hexad cli --wait 60 set price 20
         until hexad status | grep 'written by 127.0.0.[23], restores until'; do sleep 0.5; done
-        hexad cli --cluster readers | grep -c '^backup'     # prints 1
+        until hexad cli --cluster readers | grep -c '^backup' | grep -x 1; do sleep 0.5; done
         until hexad restore --pattern price --dry-run | grep '1 are equal'; do sleep 1; done
 
         cp a2/secrets/backup.key .
