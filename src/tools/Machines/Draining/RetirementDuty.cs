@@ -45,10 +45,12 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
         MachineDirectory.Delete(machine.SettingsFile);
     }
 
+    public static bool HasRetired(MachineDirectory machine) => Files.Exists(machine.PathOf(RetiredMark));
+
     /// <summary>Finishes a deletion of the secrets that was interrupted, and then throws.</summary>
     public static void RequireNotRetired(MachineDirectory machine)
     {
-        if (!Files.Exists(machine.PathOf(RetiredMark))) return;
+        if (!HasRetired(machine)) return;
         DeleteSecrets(machine);
         throw new MachineException("This machine has been taken out of its cluster, and has deleted its secrets. It can join again.");
     }

@@ -49,7 +49,8 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
         stopping.Cancel();
         Ambient.Wait(duties);
         Files.Delete(machine.PidFile);
-        return code;
+        // Nodes that were still starting have failed for lack of their keys.
+        return RetirementDuty.HasRetired(machine) ? 0 : code;
     }
 
     private static string LockFileOf(MachineDirectory machine) => machine.PathOf("lock");
