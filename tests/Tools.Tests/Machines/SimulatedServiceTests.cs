@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
@@ -86,10 +85,9 @@ public sealed class SimulatedServiceTests
     });
 
     [Fact]
-    public void A_standby_whose_set_up_has_failed_shows_no_error_while_its_copy_grows() => Play(static machines =>
+    public void A_standby_whose_set_up_has_failed_shows_no_error_while_it_copies() => Play(static machines =>
     {
         machines.Form();
-        for (int key = 0; key < 60; key++) machines.Type(1, $"cli set {key} {Convert.ToHexString(Ambient.RandomBytes(100_000))}");
         machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
         Network network = machines.World.World.Network;
         network.Rejects.AddRange(Enumerable.Range(1, 3).Select(number => new RejectRule(machines[number + 3], machines[1], 6379)));
@@ -99,10 +97,27 @@ public sealed class SimulatedServiceTests
 
         foreach (RejectRule rule in network.Rejects) network.Path(rule.To, rule.From).LatencyUs = 200_000;
         network.Rejects.Clear();
-        int copyingCount = 0;
+        List<string> shown = [];
         for (VirtualTool status; (status = machines.Begin(4, "status")).WaitForExit(-1) && status.ExitCode != 0; Ambient.Sleep(200))
-            copyingCount += status.Output.Contains("copies the data") ? 1 : 0;
-        Assert.True(copyingCount > 0);
+            shown.Add(status.Output);
+        Assert.True(shown.Exists(static text => text.Contains("copies the data")), string.Concat(shown.CountBy(static text => text)));
+    });
+
+    [Fact]
+    public void A_lost_machine_that_retires_before_its_nodes_have_started_ends_without_an_error() => Play(static machines =>
+    {
+        machines.Form();
+        Ambient.Sleep(2000);
+        machines.Reboot(3);
+        machines.Join(4);
+        Ambient.Sleep(10_000);
+        machines.Type(1, "drain 10.1.0.3 --lost");
+        VirtualTool service = machines.Begin(3, "service run");
+        Ambient.Host!.Wait(() => service.Nodes.Count > 0, -1);
+        service.Nodes.ForEach(static node => node.Pause());
+        Assert.True(Ambient.Host.Wait(() => machines[3].Disk.Find($"{Root}/machine.conf") is null, 60_000));
+        service.Nodes.ForEach(static node => node.Resume());
+        AssertExit(0, service);
     });
 
     [Fact]

@@ -18,8 +18,8 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
     // Whether a side of version 0.5.0 has been made writable, so that it can be emptied.
     private bool _hasOpened;
 
-    /// <summary>Raised whenever the first copy has grown while this command waits for it.</summary>
-    public event Action? CopyAdvanced;
+    /// <summary>Raised whenever this command sees the first copy run without an obstacle.</summary>
+    public event Action? Copying;
 
     /// <summary>
     /// The same for a program that runs at each upgrade. It leaves a cluster alone that has changed its role since, or follows that
@@ -201,7 +201,7 @@ public sealed class StandbyCommand(ClusterRequest request, ClusterLog log)
         {
             // A copy that begins anew, after a failover, counts slots and bytes again.
             if (status.CopiedSlots != slots || status.CopiedBytes != bytes || status.LagMs < leastLagMs) since = Ambient.Timestamp;
-            if (bytes > 0 && status.CopiedBytes > bytes) CopyAdvanced?.Invoke();
+            if (status.Cause is "copying" or "catching-up") Copying?.Invoke();
             progress.Advance(status.CopiedSlots - slots);
             (slots, bytes, leastLagMs) = (status.CopiedSlots, status.CopiedBytes, Math.Min(leastLagMs, status.LagMs ?? leastLagMs));
             if (status is { State: StandbyState.Following, Stamp: > 0, LagMs: not null, NeedsOperator: false }) return true;

@@ -168,7 +168,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             var copying = new MembershipState(MembershipPhase.Forming, "The standby copies the data of its source.");
             Begin(copying);
             using var regions = new Regions(machine);
-            Require(regions.BecomeStandby(source, log, copyAdvanced: () => _state = copying), log);
+            Require(regions.BecomeStandby(source, log, whileCopying: () => _state = copying), log);
         }
 
         // The others would open theirs soon, but all must serve when the last "hexad join" returns.

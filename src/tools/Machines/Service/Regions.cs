@@ -24,14 +24,14 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
     public void Dispose() => _nodes.Dispose();
 
     /// <summary>Makes the new cluster a standby, with the users and options of its source. False after an error, which is logged.</summary>
-    public bool BecomeStandby(List<Endpoint> source, ClusterLog log, Action copyAdvanced)
+    public bool BecomeStandby(List<Endpoint> source, ClusterLog log, Action whileCopying)
     {
         (List<Endpoint> services, Endpoint clientPort) = Exchange(source, []);
         Endpoint firstNode = services[0] with { Port = services[0].Port - MachineSettings.BusOffset + 1 };
         _nodes.Call(machine.Nodes[0], "CLUSTER", "SETTINGS", "IMPORT", _nodes.Call(firstNode, "CLUSTER", "SETTINGS", "EXPORT").Text);
         _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "maxmemory", $"{machine.Settings.NodeMemoryBytes}");
         StandbyCommand command = Standby(log);
-        command.CopyAdvanced += copyAdvanced;
+        command.Copying += whileCopying;
         return command.Ensure(machine.Nodes[0], clientPort) == 0;
     }
 
