@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
@@ -118,6 +119,24 @@ public sealed class SimulatedServiceTests
         Assert.True(Ambient.Host.Wait(() => machines[3].Disk.Find($"{Root}/machine.conf") is null, 60_000));
         service.Nodes.ForEach(static node => node.Resume());
         AssertExit(0, service);
+    });
+
+    [Fact]
+    public void A_cancel_that_the_end_of_its_drain_overtakes_brings_no_machine_back() => Play(static machines =>
+    {
+        machines.Form();
+        machines.Join(4);
+        machines.Type(1, "status --wait");
+        VirtualTool drain = machines.Begin(1, "drain 10.1.0.4");
+        Ambient.Sleep(1500);
+        VirtualTool cancel = machines.Begin(2, "drain 10.1.0.4 --cancel");
+        cancel.BeforeSend = (_, request) =>
+        {
+            if (request.AsSpan().IndexOf("AMEND"u8) >= 0) drain.WaitForExit(-1);
+        };
+        Assert.Contains("is not being drained", AssertExit(1, cancel));
+        Assert.Equal(0, drain.ExitCode);
+        machines.Type(1, "status --wait 60");
     });
 
     [Fact]

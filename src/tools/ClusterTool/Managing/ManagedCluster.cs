@@ -54,6 +54,22 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         return null;
     });
 
+    /// <summary>Takes a drain back, if the committed goal still has it. A machine that has left may have deleted its secrets.</summary>
+    public bool CancelDrain(string name, out bool wasLeaving)
+    {
+        bool hasSeenDrain = false, isInGoal = false;
+        bool isDone = Amend(goal =>
+        {
+            isInGoal = goal.Find(name) is not null;
+            if (goal.Find(name) is not { Stays: false } leaving) return goal;
+            hasSeenDrain = true;
+            return goal.With(leaving with { State = MachineState.Joining });
+        });
+        // An attempt whose reply was lost may have taken it back already.
+        wasLeaving = hasSeenDrain && isInGoal;
+        return isDone;
+    }
+
     /// <summary>No step begins for this time. Copies and moves of slots that are under way go on.</summary>
     public bool Pause(long ms) => Amend((goal, unixMs) => goal with { PausedUntilUnixMs = unixMs + ms });
 

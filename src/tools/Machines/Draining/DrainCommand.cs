@@ -28,8 +28,8 @@ internal static class DrainCommand
         var cluster = new ManagedCluster(node.Node, machine.Login, log);
         if (line.Has("--cancel"))
         {
-            if (node.KnownGoal()?.Find(name) is not { Stays: false } leaving) throw new MachineException($"{name} is not being drained.");
-            if (!cluster.Add(leaving)) return 1;
+            if (!cluster.CancelDrain(name, out bool isLeaving)) return 1;
+            if (!isLeaving) throw new MachineException($"{name} is not being drained.");
             line.Print($"{name} stays, and gets its share again.");
             return 0;
         }
