@@ -3,6 +3,9 @@ using System.Threading;
 
 namespace Hexad.Client;
 
+/// <summary>The size of a file system, and how much of it this user can still fill.</summary>
+public readonly record struct DiskSpace(long FreeBytes, long TotalBytes);
+
 /// <summary>The processes and the hardware of a machine, as its service and the commands for that need them.</summary>
 public interface IMachineSystem
 {
@@ -10,8 +13,14 @@ public interface IMachineSystem
 
     string UserName { get; }
 
-    /// <summary>The memory that the processes may use.</summary>
+    /// <summary>The memory from which the default size of nodes follows. In a container, it is less than the limit.</summary>
     long MemoryBytes { get; }
+
+    /// <summary>The physical memory, or the limit of this process's control group or of one above it, if that is lower.</summary>
+    long MemoryLimitBytes { get; }
+
+    /// <summary>Measures the file system that has this directory.</summary>
+    DiskSpace SpaceOf(string folder);
 
     /// <summary>The addresses of the network interfaces that are up.</summary>
     IPAddress[] Addresses();

@@ -8,6 +8,7 @@ using System.Net.NetworkInformation;
 using System.Threading;
 using Hexad.Client;
 using Hexad.Core;
+using Hexad.Host.Process;
 using Hexad.Up;
 
 namespace Hexad.Machines;
@@ -27,6 +28,20 @@ internal sealed class MachineSystem : IMachineSystem
     public string UserName => Environment.UserName;
 
     public long MemoryBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    public long MemoryLimitBytes => MemoryLimit(static file => File.Exists(file) ? File.ReadAllText(file) : "") ?? MemoryBytes;
+
+    /// <summary>Null on a system without the files of Linux.</summary>
+    /// <param name="read">Returns the text of a file; an empty one if there is no such file.</param>
+    public static long? MemoryLimit(Func<string, string> read) =>
+        read("/proc/meminfo").Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["MemTotal:", var total, ..]
+        && long.TryParse(total, out long kilobytes) ? Math.Min(kilobytes << 10, MemoryCap.Read(read)) : null;
+
+    public DiskSpace SpaceOf(string folder)
+    {
+        var drive = new DriveInfo(folder);
+        return new DiskSpace(drive.AvailableFreeSpace, drive.TotalSize);
+    }
 
     public IPAddress[] Addresses() =>
     [

@@ -73,11 +73,11 @@ internal static class Peers
     /// </summary>
     public static string[] Send(Endpoint service, ClientTls tls, params string[] request)
     {
-        // "hexad status" waits for FAILURES, and must not wait long for a machine that hangs.
-        int timeoutMs = request[0] == "FAILURES" ? PromptReplyMs : RequestListener.MaxIdleMs;
+        // "hexad status" waits for these, and must not wait long for a machine that hangs.
+        int timeoutMs = request[0] is "FAILURES" or "REPORT" ? PromptReplyMs : RequestListener.MaxIdleMs;
         using Connection connection =
             Connection.Open(service, new ConnectOptions { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = timeoutMs, Tls = tls });
-        Reply reply = request[0] is "HELLO" or "FAILURES" ? connection.Call(request) : CallPatiently(connection, tls, request);
+        Reply reply = request[0] is "HELLO" or "FAILURES" or "REPORT" ? connection.Call(request) : CallPatiently(connection, tls, request);
         return reply.IsError ? throw new MachineException(reply.Text) : [.. reply.Elements.Select(static element => element.Text)];
     }
 

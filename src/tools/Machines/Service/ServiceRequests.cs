@@ -14,6 +14,9 @@ namespace Hexad.Machines;
 /// </summary>
 internal sealed class ServiceRequests(MachineDirectory machine, Membership membership, IReadOnlyDictionary<string, string> failures)
 {
+    /// <summary>Ends the refusal of a request that a later release has added. It is the same in all releases.</summary>
+    public const string UnknownRequest = "which does not know this request.";
+
     private readonly ToolLock _secrets = new();
 
     /// <summary>Reads alternating names and values.</summary>
@@ -56,11 +59,14 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("PROBE", [var address]) when JoinToken.IsAddress(address) => MachinePorts.ClosedAt(machine.Settings, address),
         ("REGION", [var cluster, var services]) => membership.State is { Phase: not MembershipPhase.Member } state
             ? throw new MachineException($"The other region is not set up: {state.Text}") : AnswerRegion(cluster, services),
-        ("FAILURES", []) => [.. failures.Select(static duty => $"{duty.Key}: {duty.Value}").Order(StringComparer.Ordinal)],
+        ("FAILURES", []) => Failures(),
+        ("REPORT", []) => MachineReport.Measure(machine, Failures()).Encode(),
         ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
         ("STORE", _) => Store(SecretsIn(arguments)),
-        _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, which does not know this request."),
+        _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, {UnknownRequest}"),
     };
+
+    private string[] Failures() => [.. failures.Select(static duty => $"{duty.Key}: {duty.Value}").Order(StringComparer.Ordinal)];
 
     private string[] AnswerRegion(string cluster, string services)
     {

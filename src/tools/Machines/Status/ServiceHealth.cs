@@ -1,6 +1,8 @@
+using System;
 using System.Collections.Generic;
 
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.Machines;
 
@@ -11,15 +13,36 @@ internal sealed record ServiceHealth(string? Silence, IReadOnlyList<string> Fail
 {
     public bool Answers => Silence is null;
 
-    public static ServiceHealth Of(MachineDirectory machine, string address)
+    /// <summary>Null if the service is silent, or its release has no reports.</summary>
+    public MachineReport? Report { get; init; }
+
+    /// <summary>Asks the service at an address. <paramref name="commands"/> writes the remedies that are run on this machine.</summary>
+    public static ServiceHealth Of(MachineDirectory machine, string address, CommandText? commands = null)
     {
+        Endpoint service = machine.Settings.ServiceAt(address);
         try
         {
-            return new ServiceHealth(null, Peers.Call(machine, machine.Settings.ServiceAt(address), "FAILURES"));
+            if (AskForReport(machine, service) is not { } reply) return new ServiceHealth(null, Peers.Call(machine, service, "FAILURES"));
+            MachineReport report = address == machine.Settings.Address
+                ? MachineReport.Decode(reply, commands ?? CommandText.Plain, otherMachine: null)
+                : MachineReport.Decode(reply, CommandText.Plain, address);
+            return new ServiceHealth(null, report.Failures) { Report = report };
         }
         catch (MachineException e)
         {
             return new ServiceHealth(e.Message, []);
+        }
+    }
+
+    private static string[]? AskForReport(MachineDirectory machine, Endpoint service)
+    {
+        try
+        {
+            return Peers.Call(machine, service, "REPORT");
+        }
+        catch (MachineException e) when (e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal))
+        {
+            return null;
         }
     }
 }

@@ -28,6 +28,8 @@ internal static class StatusCommand
         for (int pauseMs = FirstPauseMs; ; Ambient.Sleep(pauseMs), pauseMs = Math.Min(LongestPauseMs, pauseMs * 5 / 4))
         {
             (IEnumerable<string> overview, List<Finding> problems) = Look(line, machine);
+            problems.InsertRange(0, OwnFindings.Of(machine, line.Commands)
+                .Where(own => !problems.Exists(found => (found.Code, found.Subject) == (own.Code, own.Subject))).ToList());
             int count = problems.Count(static problem => problem.Severity > Severity.Note);
             if (count > 0 && Ambient.NowMs < deadline) continue;
             ToolConsole console = line.Has("--json") ? line.Console.OnStandardError() : line.Console;
@@ -90,7 +92,8 @@ internal static class StatusCommand
 
     private static StatusReport Observe(CommandLine line, MachineDirectory machine, NodeSession node, ClusterGoal goal)
     {
-        var services = goal.Machines.ToDictionary(static it => it.Name, it => Ambient.Start(() => ServiceHealth.Of(machine, it.Name)));
+        var services = goal.Machines.ToDictionary(static it => it.Name,
+            it => Ambient.Start(() => ServiceHealth.Of(machine, it.Name, line.Commands)));
         var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), line.Commands);
         var request = new ClusterRequest { Command = "doctor", Credentials = machine.Login };
         using ClusterMap? map = ClusterMap.Load(node.Node, log, request.Credentials);

@@ -143,6 +143,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
                 service.Silence ?? "Unless it has just started, see the files node-*/node.log in its directory.");
         }
 
+        foreach (Finding own in service.Report?.Findings ?? []) yield return own;
         foreach (string failure in service.Failures.Where(_ => machine.Stays))
         {
             yield return Finding.Risk(FindingCode.DutyFailing, machine.Name, $"On {machine.Name}, {failure}", "",

@@ -17,6 +17,11 @@ internal sealed class VirtualSystem(VirtualWorld world, VirtualTool tool) : IMac
 
     public long MemoryBytes => 4L << 30;
 
+    public long MemoryLimitBytes => MemoryBytes;
+
+    public DiskSpace SpaceOf(string folder) =>
+        new(Math.Max(0, tool.Machine.Disk.CapacityBytes - tool.Machine.Disk.UsedBytes), tool.Machine.Disk.CapacityBytes);
+
     public IPAddress[] Addresses() => [IPAddress.Loopback, IPAddress.Parse(tool.Machine.Address)];
 
     public ToolConsole OpenConsole() => new(Stream.Null, Journal(), Journal());

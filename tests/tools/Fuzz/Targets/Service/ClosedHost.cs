@@ -24,7 +24,7 @@ internal sealed class ClosedHost(IFileSystem files, DateTimeOffset start, Func<E
 
     public IFileSystem Files => files;
 
-    public IMachineSystem MachineSystem => throw new NotSupportedException();
+    public IMachineSystem MachineSystem => new ClosedSystem();
 
     public IKeySource Keys => this;
 

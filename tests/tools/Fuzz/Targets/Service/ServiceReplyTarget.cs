@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 using Hexad.Machines;
 
 namespace Hexad.Fuzz.Targets;
@@ -23,13 +24,16 @@ internal sealed class ServiceReplyTarget : ServiceTarget
         string key = sample.Key;
         string[][] requests =
         [
-            ["HELLO"], ["JOIN", $"{sample.Token}"], ["STATE", key], ["MACHINES", key], ["FAILURES", key], ["CLUSTER", key],
+            ["HELLO"], ["JOIN", $"{sample.Token}"], ["STATE", key], ["MACHINES", key], ["REPORT", key], ["CLUSTER", key],
             ["ANNOUNCE", key, "127.0.0.4"], ["REGION", key, "west", $"{SampleMachine.Peer}"],
         ];
         string[][] replies = [.. requests.Select(request => (string[])[request[0], .. TrueReply(sample, request)])];
         Must(replies.All(static reply => reply.Length > 1), "each example has a reply");
         string[] invitation = replies[1];
-        return [.. replies, invitation[..3], [.. invitation, .. invitation[^2..]], ["STATE", "9", "A number."]];
+        Finding found = Finding.Note(FindingCode.NoBackup, "", "There is no backup.", "",
+            "To begin one: " + CommandText.Plain.ForMachine("backup", Placeholder.Bucket).If(Precondition.Chosen));
+        string[] report = ["REPORT", .. new MachineReport(1 << 30, new DiskSpace(1, 2), [], [found]).Encode()];
+        return [.. replies, report, invitation[..3], [.. invitation, .. invitation[^2..]], ["STATE", "9", "A number."]];
     }
 
     private static string[] TrueReply(SampleMachine sample, string[] request) =>
@@ -50,7 +54,7 @@ internal sealed class ServiceReplyTarget : ServiceTarget
             case "MACHINES":
                 Peers.Share(machine, new Dictionary<string, string>());
                 break;
-            case "FAILURES":
+            case "REPORT":
                 ServiceHealth.Of(machine, SampleMachine.Peer.Host);
                 break;
             case "CLUSTER":
