@@ -1,0 +1,41 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>The files of one move of <see cref="SetAside"/>.</summary>
+/// <param name="Path">The full path of their directory.</param>
+/// <param name="Reason">A sentence.</param>
+internal sealed record AsideFolder(string Path, string Reason)
+{
+    private const int ReadingPort = 6300;
+
+    public long CountBytes() => FoldersFrom(Path).SelectMany(Files.ListFiles).Sum(static file => Files.StatusOf(file)?.Length ?? 0);
+
+    /// <summary>How to get keys from the files, and how to delete them. It names the machine if the reader may be on another.</summary>
+    public Remedy Advice(CommandText commands, string? machine = null)
+    {
+        AdvisedCommand discard = commands.ForMachine("discard", commands.Quoted(Path)).If(Precondition.DataUnneeded);
+        Remedy deletion = "To delete them: " + (discard with { Machine = machine });
+        string[] folders = [.. FoldersFrom(Path).Where(static folder => Files.FolderExists($"{folder}/appendonlydir"))];
+        if (folders.Length == 0) return deletion;
+
+        string others = folders.Length == 1 ? "" : $" Do the same for {string.Join(", ", folders[1..])}.";
+        return $"To get keys from them, run '{Invocation.Of("server")} --dir {commands.Word(folders[0])} --appendonly yes "
+            + $"--bind 127.0.0.1 --port {ReadingPort}', and read at that port.{others} " + deletion;
+    }
+
+    public void Delete()
+    {
+        Files.DeleteFolder(Path, recursive: true);
+        Files.SyncFolder(System.IO.Path.GetDirectoryName(Path)!);
+    }
+
+    private static IEnumerable<string> FoldersFrom(string folder) =>
+        Files.ListFolders(folder).Where(static inner => !Files.IsLink(inner)).Order(StringComparer.Ordinal).SelectMany(FoldersFrom)
+            .Prepend(folder);
+}
