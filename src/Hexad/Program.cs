@@ -36,6 +36,7 @@ internal static class Program
           token                              Prints a new token for join
           service start|stop|restart         Controls the service of this machine
           rotate password|authority|secrets  Replaces a secret on all machines
+          discard DIRECTORY                  Deletes files that this machine has set aside
 
           server [CONF]… [--option value]…   Runs one node per configuration file (redis-server)
           cli [option]… [command]…           Sends commands to a server, interactively or one at a time (redis-cli)

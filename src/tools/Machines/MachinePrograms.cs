@@ -29,6 +29,7 @@ public sealed class MachinePrograms(Func<string[], int> runServer)
               wait      Waits until its nodes have caught up.
             """, [], ControlService),
         RotateCommand.Command, StatusCommand.Command, DrainCommand.Command, BackupCommands.Backup, BackupCommands.Restore,
+        DiscardCommand.Command,
     ];
 
     /// <summary>Runs the command with one of the <see cref="Names"/>; returns the exit code.</summary>

@@ -14,13 +14,21 @@ internal sealed record AsideFolder(string Path, string Reason)
 {
     private const int ReadingPort = 6300;
 
+    /// <summary>The notes of <c>hexad status</c>.</summary>
+    public static IEnumerable<Finding> Findings(MachineDirectory machine, CommandText commands) =>
+        from folder in new SetAside(machine).List()
+        let address = machine.Settings.Address
+        select Finding.Note(FindingCode.FilesSetAside, address,
+            $"The machine {address} keeps {NewMachine.Size(folder.CountBytes())} in {folder.Path}.", folder.Reason,
+            folder.Advice(commands));
+
     public long CountBytes() => FoldersFrom(Path).SelectMany(Files.ListFiles).Sum(static file => Files.StatusOf(file)?.Length ?? 0);
 
-    /// <summary>How to get keys from the files, and how to delete them. It names the machine if the reader may be on another.</summary>
-    public Remedy Advice(CommandText commands, string? machine = null)
+    /// <summary>How to get keys from the files, and how to delete them.</summary>
+    public Remedy Advice(CommandText commands)
     {
         AdvisedCommand discard = commands.ForMachine("discard", commands.Quoted(Path)).If(Precondition.DataUnneeded);
-        Remedy deletion = "To delete them: " + (discard with { Machine = machine });
+        Remedy deletion = "To delete them: " + discard;
         string[] folders = [.. FoldersFrom(Path).Where(static folder => Files.FolderExists($"{folder}/appendonlydir"))];
         if (folders.Length == 0) return deletion;
 

@@ -39,6 +39,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
         using Stream held = Lock();
         RetirementDuty.RequireNotRetired(machine);
         Files.WriteAllText(machine.PidFile, $"{MachineSystem.Current.ProcessId}\n");
+        new SetAside(machine).Finish();
         RenewCertificate();
         var configs = new NodeConfigs(machine);
         configs.Write();

@@ -11,6 +11,7 @@ internal static class OwnFindings
 {
     private static readonly Func<MachineDirectory, CommandText, IEnumerable<Finding>>[] Sources =
     [
+        AsideFolder.Findings,
     ];
 
     public static List<Finding> Of(MachineDirectory machine, CommandText commands)
