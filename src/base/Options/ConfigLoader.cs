@@ -58,6 +58,7 @@ public sealed class ConfigLoader
 
     private readonly ConfigSources _sources;
     private readonly List<string> _warnings = [];
+    private readonly List<ConfigLine> _directives = [];
     private readonly HashSet<string> _warned = [];
     private readonly HashSet<string> _mainUsers = [];
 
@@ -87,6 +88,12 @@ public sealed class ConfigLoader
 
     /// <summary>The line that is not valid, and why: the part of <see cref="Error"/> that does not speak of files.</summary>
     public string? Fault { get; private set; }
+
+    /// <summary>The directives, in the order in which they were read.</summary>
+    public IReadOnlyList<ConfigLine> Directives => _directives;
+
+    /// <summary>The line of <see cref="Fault"/>; null if no single line is at fault.</summary>
+    public ConfigLine? FaultyLine { get; private set; }
 
     public static ConfigLoader Load(ConfigSources sources)
     {
@@ -143,7 +150,10 @@ public sealed class ConfigLoader
             string line = lines[i].Trim(' ', '\t', '\r', '\n');
             if (line.Length == 0 || line[0] == '#') continue;
             bool isOnCommandLine = depth == 0 && i >= _fileLines;
+            ConfigLine directive = new(isOnCommandLine ? null : path, i + 1, line);
+            _directives.Add(directive);
             string? fault = Line(line, depth, isOnCommandLine);
+            if (fault is not null || Error is not null) FaultyLine ??= directive;
             if (Error is not null) return false;
             if (fault is null) continue;
             Fault = "'" + WithoutSecrets(line) + "'\n" + fault + (LineHints.For(line) is { } hint ? "\n" + hint : "");

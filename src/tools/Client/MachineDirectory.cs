@@ -1,9 +1,10 @@
 // The directory that "hexad init" or "hexad join" has made. Only its owner can read it.
 //
 //   machine.conf                  the settings; written last, so a directory without it is no machine
+//   machine.accepted              the settings that are in effect, with a checksum
 //   secrets/                      the same on all machines: passwords, keys and the certificate authority
 //   machine.pem, ca.crt, ...      see MachineCertificates
-//   common.conf                   the options of all nodes, which the operator may edit
+//   release.conf, common.conf     the options of all nodes: those of the release, and those of the operator
 //   node-1/, node-2/, ...         the configuration, data and log of each node
 //   pid, service.log
 using System;
@@ -12,6 +13,7 @@ using System.IO;
 using System.Linq;
 using System.Text;
 
+using Hexad.Core;
 using Hexad.Tls;
 
 namespace Hexad.Client;
@@ -38,6 +40,8 @@ public sealed class MachineDirectory(string path)
 
     public string SettingsFile => PathOf("machine.conf");
 
+    public string AcceptedSettingsFile => PathOf("machine.accepted");
+
     public string SecretsFolder => PathOf("secrets");
 
     public string TrustFile => PathOf("ca.crt");
@@ -53,12 +57,21 @@ public sealed class MachineDirectory(string path)
     /// <summary>Whether it is the directory of a machine, and this user may read it.</summary>
     public bool Exists => Files.Exists(SettingsFile);
 
-    /// <summary>The settings, which are read once. Setting them writes nothing.</summary>
+    /// <summary>
+    /// The settings, which are read once. Setting them writes nothing. While the file has a bad line, they are those of the last start, so
+    /// that the tools reach the machine, and <c>status</c> can name the line.
+    /// </summary>
     public MachineSettings Settings
     {
-        get => _settings ??= MachineSettings.Parse(Files.ReadAllText(SettingsFile), SettingsFile);
+        get => _settings ??= ReadUsableSettings();
         set => _settings = value;
     }
+
+    /// <summary>
+    /// The settings of the service's last start; null if they are unknown. Lines that only count at the set-up have the values of then.
+    /// </summary>
+    public MachineSettings? AcceptedSettings =>
+        CheckedFile.Read(AcceptedSettingsFile) is { } text ? MachineSettings.Parse(text, AcceptedSettingsFile) : null;
 
     /// <summary>The ordinary ports of this machine's nodes.</summary>
     public IReadOnlyList<Endpoint> Nodes => Settings.NodesAt(Settings.Address);
@@ -79,6 +92,10 @@ public sealed class MachineDirectory(string path)
     /// <summary>The directory of <c>--dir</c>, or else of <see cref="Variable"/>, or else of the package. It need not exist.</summary>
     public static MachineDirectory Choose(string? flag) =>
         new(flag ?? (Ambient.Variable(Variable) is { Length: > 0 } named ? named : PackagePath));
+
+    /// <summary>The settings that the file has now.</summary>
+    public MachineSettings ReadSettings() =>
+        MachineSettings.Parse(TextFile.Read(Files.ReadAllBytes(SettingsFile)), SettingsFile, AcceptedSettings);
 
     public string PathOf(string name) => Path.Join(Root, name);
 
@@ -135,6 +152,19 @@ public sealed class MachineDirectory(string path)
     public static void Write(string file, string text)
     {
         if (!Files.Exists(file) || Files.ReadAllText(file) != text) PrivateFiles.Replace(file, Encoding.UTF8.GetBytes(text));
+    }
+
+    private MachineSettings ReadUsableSettings()
+    {
+        try
+        {
+            return ReadSettings();
+        }
+        catch (IOException)
+        {
+            if (Exists && AcceptedSettings is { } accepted) return accepted;
+            throw;
+        }
     }
 }
 

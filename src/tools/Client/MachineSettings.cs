@@ -16,6 +16,9 @@ public sealed record MachineSettings
 
     private const int DefaultMetricsPort = 9121;
 
+    // The other machines and the stored data rely on these.
+    private static readonly string[] FixedLines = ["cluster", "port", "nodes"];
+
     /// <summary>A random name that distinguishes the cluster from others.</summary>
     public required string Cluster { get; init; }
 
@@ -80,40 +83,37 @@ public sealed record MachineSettings
 
         """);
 
+    /// <summary>The value of a line of <see cref="Format"/>; null if this release has no such line.</summary>
+    public string? ValueOf(string name) => new SettingLines(Format(), "").Find(name)?.Value;
+
     /// <summary>Reads the text of <see cref="Format"/>, also after an edit. Comments and lines of later versions are ignored.</summary>
-    /// <exception cref="IOException">A line is missing or invalid. The message names <paramref name="source"/>.</exception>
-    public static MachineSettings Parse(string text, string source)
+    /// <exception cref="IOException">
+    /// A line is missing or invalid, or must not differ from <paramref name="accepted"/>. The message names <paramref name="source"/>.
+    /// </exception>
+    public static MachineSettings Parse(string text, string source, MachineSettings? accepted = null)
     {
-        var values = new Dictionary<string, string>();
-        foreach (string line in text.Split('\r', '\n'))
+        var lines = new SettingLines(text, source, accepted);
+        int nodeCount = (int)lines.Number("nodes", byte.MaxValue, "a number from 1 to 255");
+        int maxPort = ushort.MaxValue - BusOffset - nodeCount;
+        var settings = new MachineSettings
         {
-            string[] words = line.Split('#')[0].Split(default(char[]), StringSplitOptions.RemoveEmptyEntries);
-            if (words is [var name, .. var value]) values[name] = string.Join(' ', value);
-        }
-
-        IOException Invalid(string name) => new($"{source}: the line '{name}' is missing or invalid.");
-        string Text(string name) => values.GetValueOrDefault(name) ?? throw Invalid(name);
-        bool Flag(string name) => Text(name) switch { "yes" => true, "no" => false, _ => throw Invalid(name) };
-        long Number(string name, long max) =>
-            long.TryParse(Text(name), CultureInfo.InvariantCulture, out long number) && number >= 1 && number <= max
-                ? number : throw Invalid(name);
-
-        int nodeCount = (int)Number("nodes", byte.MaxValue);
-        return new MachineSettings
-        {
-            Cluster = Text("cluster"),
-            Address = System.Net.IPAddress.TryParse(Text("address"), out _) ? Text("address") : throw Invalid("address"),
-            HostNames = Text("host-names").Split([' ', ',', '"'], StringSplitOptions.RemoveEmptyEntries),
-            Zone = Text("zone"),
-            Port = (int)Number("port", ushort.MaxValue - BusOffset - nodeCount),
+            Cluster = lines.Text("cluster"),
+            Address = System.Net.IPAddress.TryParse(lines.Text("address"), out _) ? lines.Text("address")
+                : throw lines.Invalid("address", "needs an IP address"),
+            HostNames = lines.Text("host-names").Split([' ', ','], StringSplitOptions.RemoveEmptyEntries),
+            Zone = lines.Text("zone"),
+            Port = (int)lines.Number("port", maxPort, $"a number from 1 to {maxPort}"),
             NodeCount = nodeCount,
-            NodeMemoryBytes = Number("node-memory", long.MaxValue),
-            ReplicaCount = (int)Number("replicas", byte.MaxValue),
-            HasSpares = Flag("spares"),
-            LostAfterMs = Number("lost-after", long.MaxValue),
-            IsCache = Flag("cache"),
-            RequiresClientTls = Flag("client-tls"),
-            StandbyOf = Text("standby-of"),
+            NodeMemoryBytes = lines.Number("node-memory", long.MaxValue, "a number of bytes, without a unit"),
+            ReplicaCount = (int)lines.Number("replicas", byte.MaxValue, "a number from 1 to 255"),
+            HasSpares = lines.Flag("spares"),
+            LostAfterMs = lines.Number("lost-after", long.MaxValue, "a number of milliseconds, without a unit"),
+            IsCache = lines.Flag("cache"),
+            RequiresClientTls = lines.Flag("client-tls"),
+            StandbyOf = lines.Text("standby-of"),
         };
+        if (accepted is not null && Array.Find(FixedLines, name => settings.ValueOf(name) != accepted.ValueOf(name)) is { } changed)
+            throw lines.Invalid(changed, "cannot change after the set-up");
+        return settings;
     }
 }

@@ -155,8 +155,8 @@ public sealed class SetupTests : SetupScene
         var deep = new MachineDirectory(PathOf(new string('x', 100)));
         Init(1);
         Init(2, "--dir", deep.Root);
-        Assert.Contains("unixsocket node.sock", File.ReadLines(new NodeConfigs(Machine(1)).FileOf(0)));
-        Assert.DoesNotContain("unixsocket node.sock", File.ReadLines(new NodeConfigs(deep).FileOf(0)));
+        Assert.Contains("unixsocket node.sock", File.ReadLines(Machine(1).PathOf("node-1/release.conf")));
+        Assert.DoesNotContain("unixsocket node.sock", File.ReadLines(deep.PathOf("node-1/release.conf")));
     }
 
     [Fact]

@@ -1,0 +1,18 @@
+using Hexad.Core;
+
+namespace Hexad.Client;
+
+/// <summary>A text that a machine writes for itself, and can do without. Its first line has a checksum of the others.</summary>
+public static class CheckedFile
+{
+    public static void Write(string file, string text) => MachineDirectory.Write(file, WithChecksum(text));
+
+    public static string WithChecksum(string text) => $"{HeadOf(text)}\n{text}";
+
+    /// <summary>Null if the file is missing, damaged or edited.</summary>
+    public static string? Read(string file) =>
+        Files.Exists(file) && Files.ReadAllText(file).Split('\n', 2) is [var head, var text] && head == HeadOf(text) ? text : null;
+
+    private static string HeadOf(string text) =>
+        $"# Written by the service. Do not edit. {Crc64.Of(System.Text.Encoding.UTF8.GetBytes(text)):x16}";
+}

@@ -1,0 +1,71 @@
+using System.IO;
+using System.Text;
+
+using Hexad.Client;
+using Hexad.Options;
+using Hexad.Up;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// The options that this release gives the nodes of a machine. After a downgrade, 0.6.0 reads these lines too, so options that it lacks
+/// belong in <see cref="NodeConfigs.ServerArguments"/>.
+/// </summary>
+internal static class ReleaseOptions
+{
+    public const string FileName = "release.conf";
+
+    private const string Socket = "node.sock";
+    private const int MaxSocketPathBytes = 107;
+
+    public static string Common(MachineDirectory machine)
+    {
+        MachineSettings settings = machine.Settings;
+        return $"""
+            # Each start of the service writes this file anew, from machine.conf. Your own options belong in common.conf.
+            bind {settings.Address}
+            logfile node.log
+            supervised auto
+            hide-secrets-from-config-get yes
+
+            port 0
+            tls-cluster yes
+            tls-replication yes
+            tls-auth-clients no
+            standby-tls yes
+            {machine.Certificates.NodeFiles.Config}
+            cluster-enabled yes
+            cluster-databases 16
+            cluster-node-timeout 5000
+            cluster-require-full-coverage no
+            cluster-allow-replica-migration no
+            cluster-machine {settings.Address}
+            cluster-announce-ip {settings.Address}
+            availability-zone {ConfigTokens.Quote(settings.Zone)}
+
+            appendonly yes
+            appendfsync always
+            save ""
+            maxmemory {settings.NodeMemoryBytes}
+
+            primary-port {settings.TlsPort}
+            primary-port-shared yes
+
+            """
+            + (settings.RequiresClientTls ? "" : $"primary-port-plain {settings.Port}\n")
+            + (settings.IsCache ? "maxmemory-policy allkeys-lru\nprimary-port-order relaxed\n"
+                : "maxmemory-policy noeviction\nprimary-port-unknown-outcome close\nredelivery-window 10000\n");
+    }
+
+    public static string OfNode(MachineDirectory machine, int index) => $"""
+        # Each start of the service writes this file anew, from machine.conf. Your own options belong in node.conf.
+        dir {InstanceConfig.Quote(machine.NodeFolder(index))}
+        tls-port {machine.Nodes[index].Port}
+        metrics-port {machine.Settings.MetricsPort + index}
+
+        """ + SocketOf(machine, index);
+
+    /// <summary>The socket admits an operator while the node refuses all others. Linux limits the length of its whole path.</summary>
+    public static string SocketOf(MachineDirectory machine, int index) =>
+        Encoding.UTF8.GetByteCount(Path.Join(machine.NodeFolder(index), Socket)) <= MaxSocketPathBytes ? $"unixsocket {Socket}\n" : "";
+}
