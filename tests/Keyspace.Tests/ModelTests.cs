@@ -26,6 +26,7 @@ public class ModelTests
     {
         Check(new KeyspaceSettings(3, false), sequences: 250, length: 400);
         Check(new KeyspaceSettings(2, true), sequences: 60, length: 300);
+        Check(new KeyspaceSettings(8, true), sequences: 20, length: 300);
     }
 
     private static void Check(KeyspaceSettings settings, long sequences, int length) =>

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Core;
+using Hexad.Structures;
 using Xunit;
 using static Hexad.Keyspace.Tests.TestKeyspace;
 
@@ -27,6 +28,28 @@ public class SlotTests
         keys.Db.FlushSlot(a, FreeMode.Now);
         Assert.Equal(0, keys.Db.CountInSlot(a));
         Assert.Equal(50, keys.Db.KeyCount);
+    }
+
+    [Fact]
+    public void An_unused_database_takes_no_memory()
+    {
+        using TestKeyspace few = new(new KeyspaceSettings(2, true)), many = new(new KeyspaceSettings(16, true));
+        Assert.InRange(many.All.UsedBytes - few.All.UsedBytes, 0, 64 * 1024);
+    }
+
+    [Fact]
+    public void Databases_that_get_their_first_keys_during_a_walk_stay_apart()
+    {
+        using var keys = new TestKeyspace(new KeyspaceSettings(4, true));
+        keys.All.Incoming(1).SetString("a"u8, "moved"u8, default);
+        SnapshotWalk walk = keys.All.StartWalk();
+        keys.All.Incoming(1).MoveSlot(SlotIndex.Of("a"u8), keys.All[1]);
+        keys.Set("a", "new", database: 2);
+
+        (var page, SliceBudget budget, int count) = (new SnapshotPage(), SliceBudget.Unlimited, 0);
+        while (walk.NextPage(page, ref budget)) count += page.Count;
+        Assert.Equal((1, "moved", "new", null), (count, keys.Get("a", 1), keys.Get("a", 2), keys.Get("a", 3)));
+        keys.All.Validate();
     }
 
     [Fact]

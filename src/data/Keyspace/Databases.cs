@@ -21,6 +21,7 @@ public sealed class Databases : IDisposable
     private readonly List<SnapshotWalk> _walks = [];
     private readonly ActiveExpiration _expiration;
     private readonly LargeMoves _moves;
+    private readonly NativeTable? _emptyTables;
     private Database[] _databases;
     private long _detachedSetBytes;
     private bool _isEditing;
@@ -48,6 +49,7 @@ public sealed class Databases : IDisposable
         _expiration = new ActiveExpiration(this, FrozenKeys.KeeperOf(this));
         _moves = new LargeMoves(this);
         ValueWalks = new ValueWalks(this);
+        if (settings is { ClusterMode: true, DatabaseCount: > 1 }) _emptyTables = Tables.CreateArray(SlotIndex.Count, jitter: false);
         _databases = MakeEmpty();
     }
 
@@ -166,8 +168,12 @@ public sealed class Databases : IDisposable
     public long PendingFreeCount => _freeQueue.PendingCount;
 
     /// <summary>Exchanges the contents of two databases (SWAPDB). Running snapshots keep the old numbers.</summary>
-    public void Swap(int first, int second) =>
+    public void Swap(int first, int second)
+    {
         (_databases[first].Set, _databases[second].Set, SwapCount) = (_databases[second].Set, _databases[first].Set, SwapCount + 1);
+        // The memory of an empty node includes them.
+        if (!_databases[0].Set.OwnsTables) _databases[0].Set.AllocateTables();
+    }
 
     /// <summary>Empties all databases.</summary>
     public void Flush(FreeMode mode)
@@ -339,6 +345,7 @@ public sealed class Databases : IDisposable
         while (_walks.Count > 0) _walks[^1].Cancel();
         Flush(FreeMode.Now);
         foreach (Database database in _databases) Discard(database.Set, FreeMode.Now);
+        if (_emptyTables is { } shared) Tables.FreeArray(shared, SlotIndex.Count);
         Memory.Dispose();
     }
 
@@ -364,8 +371,10 @@ public sealed class Databases : IDisposable
     internal BucketTables<Entry> Tables { get; }
     internal AccessClock Clock { get; }
 
+    // The tables of all slots take half a megabyte, and most databases after the first are never used.
     internal TableSet CreateSet(int database) =>
-        new(Tables, Memory, Collections, KeySlots, Settings.ClusterMode ? SlotIndex.Count : 1, isIndexed: database < VisibleCount);
+        new(Tables, Memory, Collections, KeySlots, Settings.ClusterMode ? SlotIndex.Count : 1, isIndexed: database < VisibleCount,
+            database is 0 or FirstHidden ? null : _emptyTables);
 
     internal void BeginEdit()
     {

@@ -78,7 +78,7 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
     /// <summary>Takes over a set that was flushed away.</summary>
     public void Add(TableSet set)
     {
-        Admit(set.EntryBytes + set.KeyCount * BytesPerKey + set.TableCount * BytesPerTable);
+        Admit(set.EntryBytes + set.KeyCount * BytesPerKey + (set.OwnsTables ? set.TableCount : 0) * BytesPerTable);
         PendingCount += set.KeyCount;
         set.Expiries.Clear();
         _queue.Enqueue(new Waiting(set, default, false));
@@ -168,6 +168,7 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
     private bool FreeSet(TableSet set, ref SliceBudget budget)
     {
         if (!set.Observers.FreeSlice(ref budget)) return false;
+        if (!set.OwnsTables) return true;
         for (; _slot < set.TableCount; _slot++)
         {
             if (!FreeTable(set.Table(_slot), null, ref budget)) return false;

@@ -150,7 +150,7 @@ public sealed class SnapshotWalk
             TableSet set = database.Set;
             set.WholeWalk = this;
             set.WalkDatabase = database.Index;
-            Begin(new Part(set, database.Index, 0, set.TableCount));
+            Begin(new Part(set, database.Index, 0, set.OwnsTables ? set.TableCount : 0));
             _sizes[database.Index] = (set.KeyCount, set.VolatileCount);
             KeyCount += set.KeyCount;
         }
@@ -163,6 +163,7 @@ public sealed class SnapshotWalk
         foreach (Database database in _all.Visible)
         {
             TableSet set = database.Set;
+            if (!set.OwnsTables) continue;
             if (set.Table(slot).IsWalked) set.WalkAt(slot)!.HandOver(set, slot);
             set.BeginSlotWalk(slot, this);
             _followed[(set, slot)] = database.Index;

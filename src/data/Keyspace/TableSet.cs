@@ -28,7 +28,7 @@ internal sealed class TableSet
 
     private readonly long[] _groupKeys;
     private readonly bool _isIndexed;
-    private readonly long[] _slotBytes;
+    private long[] _slotBytes = [];
     private readonly SortedSet<int> _slotsToIndex = [];
     private Dictionary<int, SnapshotWalk>? _slotWalks;
     private int _indexSlot;
@@ -43,16 +43,18 @@ internal sealed class TableSet
     /// <param name="isIndexed">
     /// Whether keys and fields that expire are found without being asked for. If not, <see cref="TakeSlot"/> can take slots from here.
     /// </param>
+    /// <param name="emptyTables">Tables that never change, which stand in until the first key comes; null to allocate at once.</param>
     public TableSet(
-        BucketTables<Entry> tables, SlabAllocator memory, Collections collections, KeySlots keySlots, int tableCount, bool isIndexed)
+        BucketTables<Entry> tables, SlabAllocator memory, Collections collections, KeySlots keySlots, int tableCount, bool isIndexed,
+        NativeTable? emptyTables)
     {
         _isIndexed = isIndexed;
-        _slotBytes = new long[tableCount];
         Tables = tables;
         Memory = memory;
         KeySlots = keySlots;
         TableCount = tableCount;
-        First = tables.CreateArray(tableCount, jitter: tableCount > 1);
+        if (emptyTables is { } shared) First = shared;
+        else AllocateTables();
         Expiries = new ExpiryIndex(memory);
         _groupKeys = new long[(tableCount + GroupSlots - 1) / GroupSlots];
         _observers = new KeyObservers(this);
@@ -63,7 +65,10 @@ internal sealed class TableSet
     public BucketTables<Entry> Tables { get; }
     public SlabAllocator Memory { get; }
     public KeySlots KeySlots { get; }
-    public NativeTable First { get; }
+    public NativeTable First { get; private set; }
+
+    /// <summary>False while it has never had a key, and shares its tables with other such sets. Walks leave those alone.</summary>
+    public bool OwnsTables => _slotBytes.Length > 0;
     public int TableCount { get; }
     public ExpiryIndex Expiries { get; }
     public ExpiringParts Parts { get; }
@@ -103,6 +108,7 @@ internal sealed class TableSet
     /// <summary>Adds an entry whose key is not there; it gets the table's epoch and, if it has an expiry, is indexed.</summary>
     public nint Insert(int slot, ulong hash, Entry entry)
     {
+        if (!OwnsTables) AllocateTables();
         NativeTable table = First.At(slot);
         entry.Epoch = table.Epoch;
         nint address = Tables.Insert(table, hash, entry.Block);
@@ -143,7 +149,7 @@ internal sealed class TableSet
     }
 
     /// <summary>Bytes of a slot's entries and their values.</summary>
-    public long BytesOf(int slot) => _slotBytes[slot];
+    public long BytesOf(int slot) => OwnsTables ? _slotBytes[slot] : 0;
 
     /// <summary>Notes that an entry has become larger or smaller.</summary>
     public void Resized(int slot, long changeBytes)
@@ -213,6 +219,7 @@ internal sealed class TableSet
     public void TakeSlot(TableSet source, int slot)
     {
         Invariant.That(!source._isIndexed);
+        if (!OwnsTables) AllocateTables();
         NativeTable table = source.First.At(slot);
         if (Table(slot).IsWalked) WalkAt(slot)!.HandOver(this, slot);
         bool isFollowed = table.IsWalked && source.WholeWalk == WholeWalk;
@@ -244,6 +251,13 @@ internal sealed class TableSet
         }
 
         Parts.CatchUp(ref budget);
+    }
+
+    public void AllocateTables()
+    {
+        Invariant.That(!OwnsTables);
+        _slotBytes = new long[TableCount];
+        First = Tables.CreateArray(TableCount, jitter: TableCount > 1);
     }
 
     private void Count(int slot, long keys, long volatiles, long bytes)
