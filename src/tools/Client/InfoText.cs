@@ -9,10 +9,12 @@ public static class InfoText
     /// <summary>The value of a field; null if it is missing.</summary>
     public static string? Field(string report, string name)
     {
-        foreach (ReadOnlySpan<char> line in report.AsSpan().EnumerateLines())
+        string label = name + ":";
+        for (int at = 0; (at = report.IndexOf(label, at, StringComparison.Ordinal)) >= 0; at++)
         {
-            if (line.Length > name.Length && line[name.Length] == ':' && line.StartsWith(name, StringComparison.Ordinal))
-                return line[(name.Length + 1)..].ToString();
+            if (at > 0 && report[at - 1] is not ('\r' or '\n')) continue;
+            ReadOnlySpan<char> rest = report.AsSpan(at + label.Length);
+            return (rest.IndexOfAny('\r', '\n') is >= 0 and var end ? rest[..end] : rest).ToString();
         }
 
         return null;

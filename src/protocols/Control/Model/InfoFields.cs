@@ -12,9 +12,13 @@ public sealed class InfoFields
     /// <summary>Reads lines of the form <c>name:value</c>. Of two with one name, the first counts.</summary>
     public InfoFields(string text)
     {
-        foreach (string line in text.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries))
+        foreach (Range range in text.AsSpan().SplitAny("\r\n"))
         {
-            if (line.Split(':', 2) is not [var name, var value] || !_values.TryAdd(name, value)) continue;
+            ReadOnlySpan<char> line = text.AsSpan(range);
+            int colon = line.IndexOf(':');
+            if (colon < 0) continue;
+            (string name, string value) = (line[..colon].ToString(), line[(colon + 1)..].ToString());
+            if (!_values.TryAdd(name, value)) continue;
             if (name is not ['d', 'b', >= '0' and <= '9', ..]) continue;
             foreach (string[] pair in value.Split(',').Select(static pair => pair.Split('=')))
             {
