@@ -18,7 +18,7 @@ internal static class HandRunOperations
         new(1, KeyMoves.MoveUsedKeys),
         new(1, KeyMoves.MoveManyKeys, Features.Standby),
         new(1, KeyMoves.KillKeyMove),
-        new(1, KeyMoves.PromoteInKeyMove, Features.Standby),
+        new(2, KeyMoves.PromoteInKeyMove, Features.Standby),
         new(1, Upkeep.LoadLibrary),
         new(2, Upkeep.RevokeUser),
         new(2, Upkeep.Mistype),
