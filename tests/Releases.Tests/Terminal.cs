@@ -8,7 +8,7 @@ using Xunit;
 namespace Hexad.Releases.Tests;
 
 /// <summary>
-/// A shell in namespaces of its own, with a program as <c>hexad</c> and with <c>calls/functions.sh</c>. All ports are free, all processes
+/// A shell in new namespaces, with a program as <c>hexad</c> and with <c>calls/functions.sh</c>. All ports are free, all processes
 /// end with it, and its directory and host name are always the same. So files that have these under a checksum can be recorded.
 /// </summary>
 internal sealed class Terminal : IDisposable

@@ -3,7 +3,7 @@ using Hexad.Client;
 
 namespace Hexad.Life;
 
-/// <summary>Something that happens during an operation, on a thread of its own. It is over when its method returns.</summary>
+/// <summary>Something that happens during an operation, on another thread. It is over when its method returns.</summary>
 internal abstract record Fault(string Name, int Weight, Impact Impact, Harm Harm, Features Needs) : Drawable(Name, Weight, Needs)
 {
     public abstract void Play(Strike strike);
