@@ -53,6 +53,8 @@ public sealed class CallAccess(NodeState node, UserTable users)
     /// <summary>The name and the password with which this node logs in; empty without <c>masterauth</c>.</summary>
     internal string[] Login => node.Options.MasterAuth is { Length: > 0 } password ? [NameOr(node.Options.MasterUser), password] : [];
 
+    internal bool RequiresLogin => users.RequiresLogin;
+
     private bool AdmitsItselfNow => AdmitsItself(new Dictionary<OptionId, string>(), name => users.Find(name)?.Rights);
 
     /// <summary>Whether CONFIG SET with these values would end the calls between nodes that are configured like this one.</summary>

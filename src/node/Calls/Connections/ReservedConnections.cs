@@ -8,20 +8,22 @@ using Hexad.Serving.Seam;
 namespace Hexad.Calls;
 
 /// <summary>
-/// Lets other nodes in when clients have used up <c>maxclients</c>; otherwise one full node would stop the clients of all. A connection
-/// beyond the limit gets its error when its first bytes show that it is no node, or when it has not become one for calls in time.
+/// Lets the cluster itself in when clients have used up <c>maxclients</c>: other nodes with their calls, and the replicas and tools that
+/// log in as <see cref="SessionTable.ManagementUser"/>. Otherwise one full node would stop the clients of all, and nobody could end that.
+/// Any other connection beyond the limit gets its error with its first request, or after a moment.
 /// </summary>
 internal sealed class ReservedConnections(NodeState node, ServingModule serving, CallsModule calls) : ILinkOwner
 {
-    private const int MaxWaiting = 16, GreetingTimeoutMs = 500;
+    private const int MaxWaiting = 32, MaxAdmitted = 64, GreetingTimeoutMs = 500;
 
     private readonly List<(Link Link, MonotonicMs Until)> _waiting = [];
+    private readonly List<Session> _admitted = [];
 
     /// <summary>Takes a connection for which there is no room; false if it is to be refused at once.</summary>
     public bool TryTake(Link link)
     {
-        if (_waiting.Count == MaxWaiting || link.Listener is not { LeadsToPrimary: false, IsUnix: false }) return false;
-        if (!calls.IsStarted || !calls.Nodes.Any(static peer => peer is { IsMyself: false, CallToken: not null })) return false;
+        if (serving.Sessions.ManagementUser is null && !MayBeNode(link)) return false;
+        if (_waiting.Count == MaxWaiting) Refuse(_waiting[0].Link);
         link.Owner = this;
         _waiting.Add((link, node.Now.Monotonic + GreetingTimeoutMs));
         return true;
@@ -29,33 +31,65 @@ internal sealed class ReservedConnections(NodeState node, ServingModule serving,
 
     public void Tick()
     {
-        while (_waiting is [var first, ..] && first.Until <= node.Now.Monotonic) End(first.Link);
+        while (_waiting is [var first, ..] && first.Until <= node.Now.Monotonic) Refuse(first.Link);
+        _admitted.RemoveAll(static session => session.IsClosing);
     }
 
     public void Opened(Link link) => Invariant.Unreachable("the link was accepted");
 
-    // A node sends its greeting in one piece.
+    // Nodes and tools send their first requests in one piece.
     public void Received(Link link, ReadOnlySpan<byte> bytes)
     {
-        if (bytes is [(byte)'*', _, ..] && bytes[2..].StartsWith("\r\n$7\r\nCLUSTER\r\n$5\r\nCALLS\r\n"u8))
+        if (IsGreeting(link, bytes) || (IsManagementLogin(bytes) && _admitted.Count < MaxAdmitted))
         {
-            serving.Sessions.Admit(link);
-            link.Owner!.Received(link, bytes);
+            Try(link, bytes);
         }
-
-        End(link);
+        else if (IsPingOfReplica(link, bytes))
+        {
+            link.Output.Write("-NOAUTH Authentication required.\r\n"u8);
+            serving.Commit.SendReply(link);
+        }
+        else
+        {
+            Refuse(link);
+        }
     }
 
     public void Drained(Link link)
     {
     }
 
-    public void Closed(Link link, LinkFault fault) => _waiting.RemoveAll(entry => entry.Link == link);
+    public void Closed(Link link, LinkFault fault) => EndWait(link);
 
-    private void End(Link link)
+    private bool MayBeNode(Link link) => link.Listener is { LeadsToPrimary: false, IsUnix: false }
+        && calls.IsStarted && calls.Nodes.Any(static peer => peer is { IsMyself: false, CallToken: not null });
+
+    private bool IsGreeting(Link link, ReadOnlySpan<byte> bytes) =>
+        bytes is [(byte)'*', _, ..] && bytes[2..].StartsWith("\r\n$7\r\nCLUSTER\r\n$5\r\nCALLS\r\n"u8) && MayBeNode(link);
+
+    private bool IsManagementLogin(ReadOnlySpan<byte> bytes) => serving.Sessions.ManagementUser is { } user
+        && bytes.StartsWith(LosslessUtf8.GetBytes($"*3\r\n$4\r\nAUTH\r\n${LosslessUtf8.GetBytes(user).Length}\r\n{user}\r\n"));
+
+    // A replica logs in only after the reply.
+    private bool IsPingOfReplica(Link link, ReadOnlySpan<byte> bytes) => bytes.SequenceEqual("*1\r\n$4\r\nPING\r\n"u8)
+        && serving.Sessions.ManagementUser is not null && calls.Access.RequiresLogin && MayBeNode(link);
+
+    // A greeting that is accepted takes the link from its session.
+    private void Try(Link link, ReadOnlySpan<byte> request)
     {
-        _waiting.RemoveAll(entry => entry.Link == link);
-        if (link.Owner == this) serving.Sessions.Reject(link);
-        else if (link.Owner is Session session) serving.Sessions.Close(session, CloseMode.AfterFlush);
+        EndWait(link);
+        serving.Sessions.Admit(link);
+        link.Owner!.Received(link, request);
+        if (link.Owner is not Session session) return;
+        if (serving.Sessions.IsManagement(session)) _admitted.Add(session);
+        else serving.Sessions.Close(session, CloseMode.AfterFlush);
     }
+
+    private void Refuse(Link link)
+    {
+        EndWait(link);
+        serving.Sessions.Reject(link);
+    }
+
+    private void EndWait(Link link) => _waiting.RemoveAll(entry => entry.Link == link);
 }

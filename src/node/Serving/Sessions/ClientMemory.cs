@@ -10,6 +10,9 @@ namespace Hexad.Serving;
 /// </summary>
 public sealed class ClientMemory(NodeState node, ServingModule serving)
 {
+    // Among many idle clients, a tool that reads INFO is the largest.
+    private const long ManagementReserveBytes = 1024 * 1024;
+
     private long _limitedBytes;
     private bool _mayExceedLimit;
 
@@ -135,6 +138,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
         counted.Sort(static (a, b) => b.LimitedBytes.CompareTo(a.LimitedBytes));
         for (int i = 0; i < counted.Count && _limitedBytes > limit; i++)
         {
+            if (counted[i].LimitedBytes <= ManagementReserveBytes && serving.Sessions.IsManagement(counted[i])) continue;
             node.Statistics.EvictedClients++;
             node.Host.Log(LogLevel.Notice, $"Evicting client: {SessionText.Of(counted[i])}");
             serving.Sessions.Close(counted[i], CloseMode.Now);

@@ -106,6 +106,14 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     public bool HasRoomFor(Link link, int count) =>
         _byId.Count - ForwardedCount + OtherLinks + count <= node.Options.MaxClients - (link.IsLocal ? 0 : node.Options.MaxClientsReserved);
 
+    /// <summary>The user of a cluster's nodes and tools, for which the limits of clients have a reserve; null if it has none.</summary>
+    public string? ManagementUser =>
+        node.Options is { ClusterEnabled: true, MasterUser: { Length: > 0 } and not "default" and var name } ? name : null;
+
+    /// <summary>Whether a session has logged in as <see cref="ManagementUser"/>.</summary>
+    public bool IsManagement(Session session) =>
+        ManagementUser is { } name && session.User?.Name == Encoding.Latin1.GetString(LosslessUtf8.GetBytes(name));
+
     /// <summary>A client has connected.</summary>
     public void Accept(Link link)
     {
