@@ -20,6 +20,9 @@ internal sealed class OneServerPort(IReadOnlyList<LocalNode> nodes, ClusterFolde
     private const string OwnHost = "127.1.0.1", LocalHost = "127.0.0.1";
     private const string PortOption = "primary-port", BindOption = "primary-port-bind", SharedOption = "primary-port-shared";
 
+    /// <summary>The default in place of the cluster's first port, if it is free.</summary>
+    public int? PreferredPort { get; init; }
+
     /// <summary>The address in the configuration of each instance that has one, by the address of the instance.</summary>
     public Dictionary<string, Endpoint> Configured => nodes.Where(node => At(node) is not null)
         .ToDictionary(static node => node.ToString(), node => At(node)!);
@@ -66,8 +69,11 @@ internal sealed class OneServerPort(IReadOnlyList<LocalNode> nodes, ClusterFolde
 
     private int OffsetOf(LocalNode node) => Platform.IsNative ? 0 : node.Port - nodes[0].Port;
 
+    private Endpoint DefaultEndpoint() =>
+        new(OwnHost, PreferredPort is { } port && ServerProcess.IsPortFree(OwnHost, port) ? port : nodes[0].Port);
+
     private Endpoint? Planned(LocalNode node, int? port) => port == 0 ? null
-        : port is null && Platform.IsNative ? new Endpoint(OwnHost, nodes[0].Port)
+        : port is null && Platform.IsNative ? DefaultEndpoint()
         : new Endpoint(LocalHost, (port ?? nodes[0].Port + nodes.Count) + OffsetOf(node));
 
     private Endpoint? FirstTaken(int? port) => nodes.Select(node => Planned(node, port)).FirstOrDefault(at => at is not null

@@ -8,6 +8,7 @@ using System.Linq;
 using System.Runtime.InteropServices;
 using System.Threading;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.Up;
@@ -16,7 +17,7 @@ namespace Hexad.Up;
 public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Folder, int? NodeTimeoutMs, bool Detach, string? Server)
 {
     private const int DefaultNodes = 6;
-    private const int DefaultPort = 6379;
+    private const int DefaultPort = 6379, PortBesideServer = 7379;
     private const int DefaultNodeTimeoutMs = 15_000;
     private const int MaxDatabases = 32_768;
 
@@ -41,6 +42,17 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     /// <summary>The number of databases.</summary>
     public int? Databases { get; init; }
 
+    /// <summary>The port of a standalone server beside which the new cluster runs; null if there is none.</summary>
+    public int? NeighborPort { get; private init; }
+
+    /// <summary>The same for a new cluster: without <c>--port</c>, it leaves the default port to a server such as the package's.</summary>
+    public UpRequest BesideServer()
+    {
+        static bool IsFree(int port) => ServerProcess.IsPortFree("127.0.0.1", port);
+        bool hasNeighbor = Port is null && !IsFree(DefaultPort) && IsFree(DefaultPort + Layout.BusPortOffset);
+        return hasNeighbor ? this with { Port = PortBesideServer, NeighborPort = DefaultPort } : this;
+    }
+
     /// <summary>Plans a new cluster; null if the numbers do not fit, with the reason in <paramref name="fault"/>.</summary>
     public IReadOnlyList<LocalNode>? Plan(out string fault)
     {
@@ -56,7 +68,7 @@ public sealed record UpRequest(int? Nodes, int? Replicas, int? Port, string Fold
     {
         folder.Write(nodes, NodeTimeoutMs ?? DefaultNodeTimeoutMs, pinSource: Server is not null, syncsWrites: Durable);
         foreach (LocalNode node in Databases is null ? [] : nodes) folder.SetOptions(node, (DatabasesOption(nodes), $"{Databases}"));
-        if (Server is null && !SingleShard) new OneServerPort(nodes, folder).Write(PrimaryPort);
+        if (Server is null && !SingleShard) new OneServerPort(nodes, folder) { PreferredPort = NeighborPort }.Write(PrimaryPort);
     }
 
     /// <summary>Why the port or the databases do not fit these instances, which may not exist yet; null if they do.</summary>
@@ -151,7 +163,7 @@ public static class UpProgram
     {
         Option<int?> nodes = NumberOption("--nodes", "Number of nodes [default: 6]");
         Option<int?> replicas = NumberOption("--replicas", "Number of replicas per primary [default: 1]");
-        Option<int?> port = NumberOption("--port", "Lowest client port [default: 6379]");
+        Option<int?> port = NumberOption("--port", "Lowest client port [default: 6379; 7379 if a standalone server has that]");
         Option<int?> primaryPort = NumberOption("--primary-port",
             "Port of 127.0.0.1 on which several shards look like one server; 0 for none "
             + (Platform.IsNative ? "[default: the lowest client port, on 127.1.0.1]" : "[default: after the client ports]"));
@@ -287,6 +299,7 @@ public static class UpProgram
 
         bool isNew = nodes is null;
         string? fault = null;
+        if (isNew) request = request.BesideServer();
         nodes ??= request.Plan(out fault);
         if (nodes is null || (fault = request.Misfit(folder, nodes)) is not null)
         {
@@ -298,6 +311,8 @@ public static class UpProgram
         {
             // Checked before anything is written, so that the directory does not get a cluster whose ports are in use.
             if (!new LocalCluster(nodes, folder, console).HasRoom()) return null;
+            if (request.NeighborPort is { } taken)
+                console.WriteLine($"Another server has 127.0.0.1:{taken}, so the nodes use the ports from {request.Port} on.");
             request.Write(folder, nodes);
         }
 
