@@ -35,6 +35,7 @@ internal static class Program
           restore [DIRECTORY|URL]            Copies the data of a backup into the cluster
           token                              Prints a new token for join
           service start|stop|restart         Controls the service of this machine
+          address IP                         Gives this machine a new address
           rotate password|authority|secrets  Replaces a secret on all machines
           discard DIRECTORY                  Deletes files that this machine has set aside
 

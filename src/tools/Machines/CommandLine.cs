@@ -109,6 +109,7 @@ internal sealed class CommandLine
             }
             catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
             {
+                if (RetirementDuty.HasRetired(Directory)) throw new MachineException(RetirementDuty.Explanation(Directory));
                 throw new MachineException($"{Directory.Root} is not the directory of a machine. Run 'hexad init' or 'hexad join', or "
                     + $"name the directory with --dir or {MachineDirectory.Variable}.");
             }

@@ -29,6 +29,7 @@ public sealed class MachinePrograms(Func<string[], int> runServer)
               wait      Waits until its nodes have caught up.
             """, [], ControlService),
         RotateCommand.Command, StatusCommand.Command, DrainCommand.Command, BackupCommands.Backup, BackupCommands.Restore,
+        AddressCommand.Command,
         DiscardCommand.Command,
     ];
 
@@ -88,6 +89,7 @@ public sealed class MachinePrograms(Func<string[], int> runServer)
                 return 0;
             case "start":
                 control.Start();
+                OwnAddress.Require(line.Machine, line.Commands);
                 control.AwaitMembership(line.Print);
                 return 0;
             case "restart":
@@ -96,6 +98,7 @@ public sealed class MachinePrograms(Func<string[], int> runServer)
                 break;
         }
 
+        OwnAddress.Require(line.Machine, line.Commands);
         return control.AwaitNodes() ? 0 : throw new MachineException(
             $"The service runs, but its nodes have not caught up. Stop no other machine, and see '{line.Typed("status")}'.");
     }

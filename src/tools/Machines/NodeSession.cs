@@ -38,6 +38,9 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
         if (KnownGoal() is null) throw new MachineException("The cluster is not set up, or not managed. See 'hexad status'.");
     }
 
+    public List<NodeView> Views() => NodeView.TryParse(Call("CLUSTER", "NODES").Text, out List<NodeView> views)
+        ? views : throw new MachineException($"{Node} has sent an invalid list of nodes.");
+
     public bool IsStandby() => StandbyGuard.IsStandby(Call("INFO", "standby", "facts").Text);
 
     public RegisteredReader[] Readers() => [.. RegisteredReader.AllOf(new InfoFields(Call("INFO", "facts").Text))];

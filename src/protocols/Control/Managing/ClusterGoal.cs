@@ -159,6 +159,13 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
         Machines = Find(machine.Name) is { } old ? [.. Machines.Select(each => each == old ? machine : each)] : [.. Machines, machine],
     };
 
+    /// <summary>Lets a machine join. For one that the goal has, it takes a drain back, or accepts its new nodes.</summary>
+    public ClusterGoal WithJoining(ManagedMachine machine) => With(machine with
+    {
+        Addresses = [.. (Find(machine.Name)?.Addresses ?? []).Union(machine.Addresses)],
+        State = MachineState.Joining,
+    });
+
     public ClusterGoal WithNode(string machine, string address) =>
         With(Find(machine) is { } old ? old with { Addresses = [.. old.Addresses, address] } : new ManagedMachine(machine, [address]));
 

@@ -36,6 +36,9 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
     /// <summary>Something that fails at present, or has ended it; null for nothing. Any thread may ask.</summary>
     public string? Trouble => _trouble;
 
+    /// <summary>Whether its run has ended with all of the backup in the bucket.</summary>
+    public bool HasUploadedAll { get; private set; }
+
     /// <summary>Its place in a chain, if the cluster runs it itself.</summary>
     public ChainLink? Link { get; init; }
 
@@ -131,8 +134,8 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
             return Fail(error);
         if (!Finish(running[0], StopMs, reading.CatchUp)) _log.Note("The backup has not caught up. Its next run reads the rest.");
         history.Use(static writer => writer.Commit());
-        if (upload is not null && (!Finish(running[^2], StopMs, upload.CatchUp) || upload.Troubles.Any()))
-            _log.Note("The bucket does not have all of the backup. Its next run uploads the rest.");
+        HasUploadedAll = upload is not null && Finish(running[^2], StopMs, upload.CatchUp) && !upload.Troubles.Any();
+        if (upload is not null && !HasUploadedAll) _log.Note("The bucket does not have all of the backup. Its next run uploads the rest.");
         Finish(running[^1], LastReportMs, () => health.Report());
         _log.Print();
         string times = string.Join(",\n  and ", folder.ReadIndex().Covering.Select(static span => span.Times));

@@ -34,11 +34,7 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     }
 
     /// <summary>Adds a machine with empty nodes. For one that the goal has, it takes a drain back, or accepts its new nodes.</summary>
-    public bool Add(ManagedMachine machine) => AmendMachines(goal => goal.With(machine with
-    {
-        Addresses = [.. (goal.Find(machine.Name)?.Addresses ?? []).Union(machine.Addresses)],
-        State = MachineState.Joining,
-    }));
+    public bool Add(ManagedMachine machine) => AmendMachines(goal => goal.WithJoining(machine));
 
     /// <summary>Begins to take a machine out. That is finished when the goal has it no more.</summary>
     public bool Drain(string name, bool isLost) => AmendMachines(goal =>
@@ -158,11 +154,9 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
         ClusterGoal? old = ClusterGoal.Parse(present);
         if (change(old, unixMs) is not { } goal) return false;
         if (present is not null && old is null) log.Warn("*** The cluster's former goal could not be read, and is replaced.");
-        ManagerStatus status = ManagerStatus.Of(new Wait(WaitReason.NewGoal, "no manager has seen the new goal yet"), unixMs) with
-        {
-            LostIds = ManagerStatus.Parse(entries.GetValueOrDefault(ManagerStatus.Entry))?.LostIds ?? [],
-        };
-        return Write(facts, present, goal, new() { [ManagerStatus.Entry] = status.Encode(), [ManagerStatus.StepEntry] = null });
+        Dictionary<string, string?> values = [];
+        GoalAmendment.VoidStep(values, entries, unixMs);
+        return Write(facts, present, goal, values);
     });
 
     /// <summary>The same for a goal that exists.</summary>

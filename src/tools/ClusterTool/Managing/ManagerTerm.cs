@@ -29,7 +29,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         _manager ??= new ManagedReconciler(stored?.LostIds ?? [], commands);
         string stepId = Convert.ToHexStringLower(Ambient.RandomBytes(12));
         var fence = new Fence(ManagerStatus.StepEntry, stepId);
-        Decision decision = Decide(goal, leaderId, fence);
+        Decision decision = Decide(goal, Roster.Parse(entries.GetValueOrDefault(Roster.Entry)), leaderId, fence);
         Dictionary<string, string?> values = new() { [ManagerStatus.StepEntry] = stepId };
         if (decision is GoalChange change
             && GoalAmendment.Add(values, entries[ClusterGoal.Entry], change.Goal, credentials()) is { } refusal)
@@ -47,11 +47,12 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
 
     public void Dispose() => _watch.Dispose();
 
-    private Decision Decide(ClusterGoal goal, string leaderId, Fence fence)
+    private Decision Decide(ClusterGoal goal, Roster roster, string leaderId, Fence fence)
     {
         Membership survey = _watch.Survey(goal.Addresses);
         if (!survey.Cluster.Responds(leaderId))
             return new Wait(WaitReason.MissingAnswer, "the manager does not reach its own node at the address that the goal has");
+        if (roster.OpenMove(goal, survey) is { } move) return move;
         Decision decision = _manager!.Next(goal, survey, fence, Ambient.NowMs);
         if (decision is not NeedsSlotBytes) return decision;
         if (Ambient.NowMs - _measuredMs > MeasurementMs) _slotBytes.Clear();

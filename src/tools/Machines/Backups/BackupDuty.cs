@@ -2,7 +2,7 @@
 //
 //   it names this machine              run the continuous backup, also while the shared document cannot be read
 //   it names a machine that is gone    take a backup to a bucket over, by compare-and-set
-//   the new backup can be restored     stop the one before it, remove its reader, and delete its local files
+//   the new backup can be restored     stop the one before it, remove its reader, and delete its local files if the bucket has them
 //
 // A machine that is cut off may write on beside its successor. Each has its own copy in the bucket, and a restore reads both.
 using System;
@@ -26,6 +26,9 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
 {
     private const int RestartAfterMs = 10_000;
 
+    // In a directory whose last run has ended with everything in the bucket.
+    private const string UploadedMark = "uploaded";
+
     private readonly NodeSession _node = new(machine, machine.Nodes);
     private readonly BackupWatch _watch = new(machine.Settings.Address);
     private Writer? _writer;
@@ -44,6 +47,9 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
     private void Run(DutyContext context)
     {
         ClusterGoal? goal = _node.KnownGoal();
+        // Until the cluster has this machine's new address, the assignment may mean another machine by it.
+        if (Roster.Parse(_node.Known(Roster.Entry)).FindMember(new MachineIdentity(machine).Id) is { } own
+            && own.Address != machine.Settings.Address) return;
         string? text = _node.Known(BackupAssignment.Entry);
         BackupAssignment? assignment = BackupAssignment.Parse(text);
         RegisteredReader[] readers = assignment is null ? [] : _node.Readers();
@@ -64,7 +70,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
 
         if (assignment.Machine == machine.Settings.Address)
             foreach (RegisteredReader former in assignment.ReplacedIn(readers)) _node.Call("CLUSTER", "READERS", "REMOVE", former.Id);
-        if (assignment.RestorableUntilMs(readers) is not null) DeleteSpoolsBefore(assignment.Number);
+        if (assignment.RestorableUntilMs(readers) is not null) ClearSpoolsBefore(assignment.Number);
         // A standby has no log of changes, so its backup waits for a promotion.
         if (_writer?.Backup.Trouble is { } trouble && !_node.IsStandby()) throw new MachineException(trouble);
     }
@@ -78,6 +84,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
         StopWriter();
         if (own is null) return;
         ContinuousBackup backup = BackupFor(own);
+        if (Files.Exists(MarkOf(own))) MachineDirectory.Delete(MarkOf(own));
         var stop = new CancellationTokenSource();
         _writer = new Writer(own, secrets, backup, stop, Ambient.Start(() =>
         {
@@ -95,7 +102,17 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
         using CancellationTokenSource stop = writer.Stop;
         stop.Cancel();
         Ambient.ResultOf(writer.Thread);
+        try
+        {
+            if (writer.Backup.HasUploadedAll) MachineDirectory.Write(MarkOf(writer.Assignment), "");
+        }
+        catch (IOException e)
+        {
+            console.WriteError($"Cannot note that the bucket has all of the backup, so its local files will be kept: {e.Message}\n");
+        }
     }
+
+    private string MarkOf(BackupAssignment assignment) => Path.Join(SpoolOf(machine), $"{assignment.Number}", UploadedMark);
 
     private ContinuousBackup BackupFor(BackupAssignment own)
     {
@@ -115,11 +132,21 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
         };
     }
 
-    private void DeleteSpoolsBefore(long number)
+    private void ClearSpoolsBefore(long number)
     {
         if (!Files.FolderExists(SpoolOf(machine))) return;
         foreach (string old in Files.ListFolders(SpoolOf(machine)).Where(it => InfoFields.NumberIn(Path.GetFileName(it)) < number))
-            Files.DeleteFolder(old, recursive: true);
+        {
+            if (Files.Exists(Path.Join(old, UploadedMark)) || !new HistoryFolder(old).Exists)
+            {
+                Files.DeleteFolder(old, recursive: true);
+                continue;
+            }
+
+            string name = Path.GetFileName(old);
+            new SetAside(machine).Move(SpoolOf(machine), [name],
+                $"Its directory {name} is a former backup, whose end the bucket may lack. 'hexad restore DIRECTORY' reads it.");
+        }
     }
 
     private sealed record Writer(

@@ -66,6 +66,9 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new("manager", FailurePauseMs, context => manager.Run(context.Stopping)),
             new BackupDuty(machine, ConsoleOf("backup")).Duty,
             new RetirementDuty(machine).Duty,
+            Registration.DutyOf(machine),
+            new PeerSearch(machine).Duty,
+            new NoticeDuty(machine).Duty,
             new("regions", 5000, context =>
             {
                 if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member) _regions.Maintain(node, LogTo(context.Console));

@@ -40,6 +40,13 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
         RetirementDuty.RequireNotRetired(machine);
         Files.WriteAllText(machine.PidFile, $"{MachineSystem.Current.ProcessId}\n");
         new SetAside(machine).Finish();
+        new MachineIdentity(machine).Keep();
+        if (!OwnAddress.Await(machine, Log))
+        {
+            Files.Delete(machine.PidFile);
+            return 0;
+        }
+
         RenewCertificate();
         var configs = new NodeConfigs(machine);
         configs.Write();

@@ -52,20 +52,16 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
 {
     // The services of: the first three machines, once they are known; those that a joining machine asks; the source of a standby.
     private const string FoundingFile = "founding", JoiningFile = "joining", SourceFile = "source";
-    private const int AnnouncementMs = 3000, ManagerLookMs = 5000, LastingFailureCount = 2;
+    private const int AnnouncementMs = 3000;
 
     private readonly LocalNodes _nodes = new(machine);
     private readonly ConcurrentDictionary<Endpoint, long> _announcedAtMs = new();
+    private readonly SetupFailures _failures = new();
     private volatile MembershipState _state =
         IsPending(machine) ? new(MembershipPhase.Starting, "The machine is starting.") : MembershipState.Member;
 
-    // What the last attempt was doing, and how many attempts in a row have failed there.
-    private MembershipState? _step;
-    private (MembershipState? Step, int Count, MembershipState? Shown) _failures;
-
-    // The cluster that has accepted this machine, and what keeps its manager from adding the nodes.
+    // The cluster that has accepted this machine.
     private ManagedCluster? _cluster;
-    private (string? Error, long UntilMs) _managerFailure;
 
     public MembershipState State => _state;
 
@@ -75,8 +71,9 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         _announcedAtMs.Where(static last => Ambient.NowMs - last.Value < AnnouncementMs).Select(static last => last.Key)
             .OrderBy(static service => service.Host, StringComparer.Ordinal);
 
-    public static bool IsPending(MachineDirectory machine) =>
-        Files.Exists(machine.PathOf(FoundingFile)) || Files.Exists(machine.PathOf(JoiningFile));
+    public static bool IsPending(MachineDirectory machine) => IsFounding(machine) || Files.Exists(machine.PathOf(JoiningFile));
+
+    public static bool IsFounding(MachineDirectory machine) => Files.Exists(machine.PathOf(FoundingFile));
 
     public static void MarkFounder(MachineDirectory machine, IEnumerable<Endpoint> source)
     {
@@ -121,14 +118,13 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         if (State.Phase == MembershipPhase.Member) return;
         try
         {
-            if (Files.Exists(machine.PathOf(FoundingFile))) Found(log);
+            if (IsFounding(machine)) Found(log);
             else Join(log);
-            _failures = default;
+            _failures.Succeed();
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
-            _state = new MembershipState(MembershipPhase.Failing, e.Message);
-            _failures = (_step, _failures.Step == _step ? _failures.Count + 1 : 1, _state);
+            _state = _failures.Fail(e.Message);
             throw;
         }
     }
@@ -156,17 +152,18 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             return;
         }
 
-        Begin(StateWith(founders.Count));
+        _state = _failures.Begin(StateWith(founders.Count));
         Write(machine, FoundingFile, founders);
         MachineSettings settings = machine.Settings;
         ClusterGoal goal = GoalOf(settings, founders.Select(static service => service.Host).Order(StringComparer.Ordinal));
         List<Endpoint> source = Read(SourceFile);
         if (new ManagedCluster(machine.Nodes[0], machine.Login, log).Form(goal, !settings.IsCache && source.Count == 0) is { } error)
             throw new MachineException(error);
+        Enter(Self.Host, nodes: null);
         if (source.Count > 0)
         {
             var copying = new MembershipState(MembershipPhase.Forming, "The standby copies the data of its source.");
-            Begin(copying);
+            _state = _failures.Begin(copying);
             using var regions = new Regions(machine);
             Require(regions.BecomeStandby(source, log, whileCopying: () => _state = copying), log);
         }
@@ -178,34 +175,25 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         MachineDirectory.Delete(machine.PathOf(SourceFile));
     }
 
-    // A step that keeps failing shows its error until an attempt makes progress.
-    private void Begin(MembershipState step)
-    {
-        _step = step;
-        _state = _failures is { Count: >= LastingFailureCount, Shown: { } failing } && _failures.Step == step ? failing : step;
-    }
-
     private void Join(ClusterLog log)
     {
-        // It asks only once, since a second request would take back a drain of this machine.
         if (_cluster is null)
         {
-            (Endpoint contact, string[] reply) = Peers.CallAny(machine, Read(JoiningFile).Except([Self]), "ANNOUNCE", Self.Host);
+            IEnumerable<Endpoint> contacts = PeerSearch.Named(machine).Select(machine.Settings.ServiceAt).Union(Read(JoiningFile));
+            (Endpoint contact, string[] reply) = Peers.CallAny(machine, contacts.Except([Self]), "ANNOUNCE", Self.Host);
             if (MembershipState.Parse(reply) is { Phase: not MembershipPhase.Member } unformed)
             {
                 _state = unformed;
                 return;
             }
 
-            var cluster = new ManagedCluster(machine.Settings.NodesAt(contact.Host)[0], machine.Login, log);
-            if (!_nodes.HaveMet) Require(cluster.Add(MachineAt(machine.Settings, Self.Host)), log);
-            _cluster = cluster;
+            Endpoint member = Enter(contact.Host, _nodes.HaveMet ? null : MachineAt(machine.Settings, Self.Host));
+            _cluster = new ManagedCluster(member, machine.Login, log);
         }
 
         if (!_nodes.KnowSlots || _nodes.Facts.ReadCopy(ClusterGoal.Entry).Count == 0)
         {
-            if (Ambient.NowMs >= _managerFailure.UntilMs) _managerFailure = (_cluster.WhyManagerFails(), Ambient.NowMs + ManagerLookMs);
-            if (_managerFailure.Error is { } error) throw new MachineException(error);
+            if (_failures.OfManager(_cluster.WhyManagerFails) is { } error) throw new MachineException(error);
             _state = new MembershipState(MembershipPhase.Joining, "The cluster's manager has yet to add the nodes of this machine.");
             return;
         }
@@ -213,6 +201,15 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         OpenClientPort(machine.Nodes);
         MachineDirectory.Delete(machine.PathOf(JoiningFile));
         _state = MembershipState.Member;
+    }
+
+    // Returns the node that has answered.
+    private Endpoint Enter(string memberAddress, ManagedMachine? nodes)
+    {
+        using var member = new NodeSession(machine, machine.Settings.NodesAt(memberAddress));
+        if (new Registration(machine, member).Enter(nodes)) return member.Node;
+        RetirementDuty.Begin(machine);
+        throw new MachineException(RetirementDuty.Explanation(machine));
     }
 
     private void OpenClientPort(IEnumerable<Endpoint> nodes)

@@ -20,6 +20,7 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
     private readonly LocalNodes _nodes = new(machine);
     private long _nextExchangeMs;
     private int _exchangeCount;
+    private string _exchangedServices = "";
 
     public void Dispose() => _nodes.Dispose();
 
@@ -41,14 +42,33 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         Dictionary<string, List<Endpoint>> others = Others(node.Facts.ReadCopy(Prefix));
         if (others.Count == 0) return;
         Reply reply = node.Call("CLUSTER", "STANDBY", "STATUS");
+        List<Endpoint> own = Membership.ServicesIn(machine, node.Facts.ReadCopy(ClusterGoal.Entry));
+        // A machine of this region may have got the former address of the source.
         bool lacksSource = StandbyStatus.Of(name => reply.Find(name)?.Text) is { IsStandby: true, LagMs: null or > LateMs } status
-            && Endpoint.TryParse(status.Source, out Endpoint source) && !_nodes.Answers(source);
-        if (!lacksSource && Ambient.NowMs < _nextExchangeMs) return;
-        _nextExchangeMs = Ambient.NowMs + ExchangeMs;
+            && Endpoint.TryParse(status.Source, out Endpoint source)
+            && (own.Exists(service => source == service with { Port = machine.Settings.TlsPort }) || !_nodes.Answers(source));
+        string services = string.Join(' ', own);
+        if (!lacksSource && Ambient.NowMs < _nextExchangeMs && services == _exchangedServices) return;
+        (_nextExchangeMs, _exchangedServices) = (Ambient.NowMs + ExchangeMs, services);
         // One region at a time, so that a dead one does not hold the others up.
         Endpoint clientPort = ExchangeOrAdvise(others.Values.ElementAt(_exchangeCount++ % others.Count), [],
             "run 'hexad rotate secrets --forget-other-regions'").ClientPort;
         if (lacksSource) _ = Standby(log).Run(node.Node, clientPort);
+    }
+
+    /// <summary>Exchanges the lists of machines with a region that has moved; false if none answers at this address yet.</summary>
+    public bool TryMeet(string address)
+    {
+        try
+        {
+            IEnumerable<Endpoint> known = Others(_nodes.Facts.ReadCopy(Prefix)).Values.SelectMany(static services => services);
+            Exchange([.. known.Select(service => service with { Host = address }).Distinct()], []);
+            return true;
+        }
+        catch (Exception e) when (e is MachineException or FactsException)
+        {
+            return false;
+        }
     }
 
     /// <summary>The services of the machines of all regions. It fails unless each region answers.</summary>
@@ -78,6 +98,7 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
     /// <summary>Stores another region. Returns this one's name, machines and client port, and the regions that it knows.</summary>
     public string[] Answer(string cluster, string services)
     {
+        if (cluster == machine.Settings.Cluster) throw new MachineException($"{machine.Settings.Address} is in the caller's own region.");
         Store(cluster, services);
         string host = machine.Certificates.AreOwn ? ClientAccess.HostOf(machine) : machine.Settings.Address;
         return [machine.Settings.Cluster, string.Join(' ', OwnServices()), $"{machine.ClientPort with { Host = host }}",

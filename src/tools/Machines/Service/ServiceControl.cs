@@ -126,7 +126,13 @@ internal sealed class ServiceControl(MachineDirectory machine)
     private void Pause()
     {
         Ambient.Sleep(LookEveryMs);
+        RequireRunning();
+    }
+
+    public void RequireRunning()
+    {
         if (MachineService.IsRunning(machine)) return;
+        if (RetirementDuty.HasRetired(machine)) throw new MachineException(RetirementDuty.Explanation(machine));
         throw new MachineException($"The service has ended. See {Log}."
             + (Files.Exists(machine.LogFile) ? "\n" + string.Join('\n', Files.ReadLines(machine.LogFile).TakeLast(5)) : ""));
     }

@@ -9,8 +9,9 @@ using Hexad.Core;
 namespace Hexad.Machines;
 
 /// <summary>
-/// Answers other machines and the tools, over TLS. HELLO is for anybody, JOIN needs a token, and all other requests have the service key
-/// as their first argument. So the secrets never pass through a node, and no user of the database can get them.
+/// Answers other machines and the tools, over TLS. HELLO is for anybody, JOIN needs a token, and a <see cref="RemovalNotice"/> is signed.
+/// All other requests have the service key as their first argument. So the secrets never pass through a node, and no user of the database
+/// can get them.
 /// </summary>
 internal sealed class ServiceRequests(MachineDirectory machine, Membership membership, IReadOnlyDictionary<string, string> failures)
 {
@@ -34,6 +35,8 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
             {
                 ["HELLO", ..] => [Files.ReadAllText(machine.Certificates.Files.AuthorityFile), Versions.Hexad, $"{Ambient.UnixMs}"],
                 ["JOIN", var token] => Invite(JoinToken.Parse(token)),
+                [RemovalNotice.Request, var id, var members, var removed, var signature] =>
+                    RemovalNotice.Answer(machine, id, members, removed, signature),
                 [var name, var key, .. var arguments] when IsServiceKey(key) => AnswerMachine(name, arguments),
                 _ => throw new MachineException($"The service of {machine.Settings.Address} has other secrets than its caller."),
             };

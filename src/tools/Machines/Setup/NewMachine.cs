@@ -12,7 +12,7 @@ namespace Hexad.Machines;
 /// <summary>What <c>init</c> and <c>join</c> have in common: the machine's own options, the checks, and writing the directory.</summary>
 internal sealed class NewMachine(CommandLine line)
 {
-    /// <summary>A directory with this file and without settings has nothing of value.</summary>
+    /// <summary>A directory with this file and without settings may be set up anew. If its service has run, it may have data.</summary>
     public const string IncompleteMark = "machine.incomplete";
 
     // The default takes 75 %. The difference admits machines whose kernels keep more for themselves.
@@ -112,12 +112,14 @@ internal sealed class NewMachine(CommandLine line)
         // Its lock keeps a second command out.
         using Stream held = Files.Open(mark, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         RequireUnusedDirectory();
+        SetOldDataAside();
         try
         {
             // After a power failure, other files without the mark would keep the next attempt out.
             Files.SyncFolder(Machine.Root);
             Clear();
             Machine.Settings = settings;
+            new MachineIdentity(Machine).Create();
             PrivateFiles.CreateFolder(Machine.SecretsFolder);
             foreach ((string name, string text) in secrets) Machine.WriteSecret(name, text);
             Machine.Certificates.Renew(Ambient.Time.GetUtcNow());
@@ -136,6 +138,18 @@ internal sealed class NewMachine(CommandLine line)
         }
     }
 
+    // A machine that was taken out may have the last copy of a shard, or of a backup. What Clear finds afterwards is from this command.
+    private void SetOldDataAside()
+    {
+        var aside = new SetAside(Machine);
+        aside.Finish();
+        if (!MachineService.HasRun(Machine) && !RetirementDuty.HasRetired(Machine)) return;
+        if (MachineService.IsRunning(Machine)) throw new MachineException($"The former service of {Machine.Root} has not stopped yet.");
+        AsideFolder moved = aside.Move(Machine.Root, Entries().Select(static entry => Path.GetFileName(entry)),
+            "They are from before it was taken out of a cluster, which may lack some of their keys.");
+        line.Print($"The old files of this machine are now in {moved.Path}. {moved.Reason}\n{moved.Advice(line.Commands)}");
+    }
+
     private void CopyOwnCertificate()
     {
         bool areOwn = Machine.Certificates.AreOwn;
@@ -152,8 +166,8 @@ internal sealed class NewMachine(CommandLine line)
         MachineDirectory.Write(Machine.Certificates.NodeFiles.KeyFile, Files.ReadAllText(given.KeyFile));
     }
 
-    private string[] Entries() =>
-        Array.FindAll(Files.List(Machine.Root), static entry => Path.GetFileName(entry) is not ("lost+found" or IncompleteMark));
+    private string[] Entries() => Array.FindAll(Files.List(Machine.Root), static entry =>
+        Path.GetFileName(entry) is not ("lost+found" or IncompleteMark) && Path.GetFileNameWithoutExtension(entry) != SetAside.FolderName);
 
     private void Clear()
     {

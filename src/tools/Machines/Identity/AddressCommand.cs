@@ -1,0 +1,102 @@
+using System;
+using System.Linq;
+using System.Net;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// <c>hexad address</c> changes one line of the settings. All else follows from that in the service, also after an interruption: the
+/// certificate and the nodes' options at its start, and the cluster's entries by <see cref="Registration"/>.
+/// </summary>
+internal static class AddressCommand
+{
+    private const int PatienceMs = 15_000, LookEveryMs = 200;
+
+    public static readonly MachineCommand Command = new("address", "IP", """
+        Gives this machine a new address, and restarts its service. It keeps its data and its place in the cluster.
+        Run it on each machine whose address has changed, in any order. If it is interrupted, run it again.
+        """,
+        [
+            new("--peer", "IP", "The new address of another machine, if all have changed; can be repeated"),
+            new("--no-start", "", "Leaves the service stopped"),
+        ],
+        Run);
+
+    private static int Run(CommandLine line)
+    {
+        MachineDirectory machine = line.Machine;
+        string address = Parse(line.Argument ?? throw new MachineException("Name the new IP address of this machine."));
+        string[] peers = [.. line.Values("--peer").Select(Parse).Except([address])];
+        Check(line, address);
+
+        var control = new ServiceControl(machine);
+        if (MachineService.IsRunning(machine)) control.Stop();
+        if (control.UsesSystemd && MachineSystem.Current.UserName == "root") WriteAsService(address, peers);
+        else Write(machine, address, peers);
+        machine.Settings = machine.Settings with { Address = address };
+        line.Print($"This machine has the address {address}. Give it to the clients or their load balancer.");
+        if (line.Has("--no-start")) return 0;
+
+        control.Start();
+        var identity = new MachineIdentity(machine);
+        bool isRegistered = Polling.Until(() => identity.IsRegistered, PatienceMs, LookEveryMs);
+        control.RequireRunning();
+        line.Print(isRegistered ? $"The cluster has taken it over. See '{line.Typed("status --wait")}'."
+            : "It has not reached a majority of its cluster yet, and keeps trying. If all machines have new addresses, run "
+                + $"'hexad address IP --peer {address}' on each other one.");
+        return 0;
+    }
+
+    private static string Parse(string text) =>
+        IPAddress.TryParse(text, out IPAddress? address) && address.GetAddressBytes().Any(static part => part != 0)
+        && (text.Contains(':') || JoinToken.IsAddress(text))
+            ? $"{address}" : throw new MachineException($"'{text}' is not the IP address of a machine.");
+
+    private static void Check(CommandLine line, string address)
+    {
+        MachineDirectory machine = line.Machine;
+        if (!OwnAddress.IsPresent(address))
+        {
+            throw new MachineException($"{address} is not an address of this machine, which has "
+                + $"{string.Join(", ", MachineSystem.Current.Addresses().AsEnumerable())}. Nothing was changed.");
+        }
+
+        if (address == machine.Settings.Address) return;
+        if (Membership.IsFounding(machine))
+        {
+            throw new MachineException($"The cluster is not formed yet, and has no data of its own. Run '{line.Typed("service stop")}' on "
+                + "its machines, move their directories away, and begin again with 'hexad init'.");
+        }
+
+        var moved = new MachineDirectory(machine.Root) { Settings = machine.Settings with { Address = address } };
+        new MachinePorts(moved.Settings, inheritedPort: 0).Dispose();
+        TlsFiles files = moved.Certificates.NodeFiles;
+        if (moved.Certificates.AreOwn && files.WhyUnfit([ClientAccess.HostOf(moved)], Ambient.Time.GetUtcNow()) is { } fault)
+            throw new MachineException($"{fault} Overwrite {files.CertificateFile} and {files.KeyFile} first. Nothing was changed.");
+    }
+
+    private static void Write(MachineDirectory machine, string address, string[] peers)
+    {
+        new MachineIdentity(machine).Keep();
+        PeerSearch.Name(machine, peers);
+        // The other lines may have the operator's comments.
+        string[] lines = Array.ConvertAll(Files.ReadAllLines(machine.SettingsFile),
+            text => text.TrimStart().Split()[0] == "address" ? $"address {address}\n" : $"{text}\n");
+        MachineDirectory.Write(machine.SettingsFile, string.Concat(lines));
+    }
+
+    // The package's service could not read files of root, and a link in its directory could lead root to any file.
+    private static void WriteAsService(string address, string[] peers)
+    {
+        string[] command =
+        [
+            "-u", "hexad", "--", "/usr/bin/hexad", "address", address, "--no-start", "--dir", MachineDirectory.PackagePath,
+            .. peers.Select(static peer => $"--peer={peer}"),
+        ];
+        if (MachineSystem.Current.Execute("/sbin/runuser", command) != 0)
+            throw new MachineException($"'runuser {string.Join(' ', command)}' has failed. The service is stopped.");
+    }
+}

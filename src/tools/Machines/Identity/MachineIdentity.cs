@@ -1,0 +1,66 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>What a machine knows of itself and of the others from its own files, also while no node answers.</summary>
+internal sealed class MachineIdentity(MachineDirectory machine)
+{
+    private const int IdBytes = 8;
+
+    /// <summary>A machine that release 0.6.0 has set up has its <see cref="PresumedId"/>.</summary>
+    public string Id
+    {
+        get
+        {
+            string stored = Files.Exists(IdFile) ? Files.ReadAllText(IdFile).Trim() : "";
+            if (stored.Length == 2 * IdBytes && stored.All(char.IsAsciiHexDigitLower)) return stored;
+            // The address in the settings may have been edited since the nodes have run.
+            return PresumedId(OwnNodes().Select(static node => node.Host).FirstOrDefault(JoinToken.IsAddress) ?? machine.Settings.Address);
+        }
+    }
+
+    public string[] NodeIds => [.. OwnNodes().Select(static node => node.Id)];
+
+    /// <summary>The last roster that its nodes have had.</summary>
+    public Roster Roster => Roster.Parse(Files.Exists(RosterFile) ? Files.ReadAllText(RosterFile) : null);
+
+    public string RosterFile => machine.PathOf("roster");
+
+    /// <summary>Whether its cluster knows it under its present address.</summary>
+    public bool IsRegistered => Roster.FindMember(Id)?.Address == machine.Settings.Address;
+
+    private string IdFile => machine.PathOf("identity");
+
+    /// <summary>The id that a machine of release 0.6.0 gets at its upgrade. So the others know it beforehand.</summary>
+    public string PresumedId(string address) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{machine.Settings.Cluster} {address}")).AsSpan(0, IdBytes));
+
+    /// <summary>Gives it an id that no machine has had.</summary>
+    public void Create() => MachineDirectory.Write(IdFile, $"{Convert.ToHexStringLower(Ambient.RandomBytes(IdBytes))}\n");
+
+    /// <summary>Stores a presumed id, which must happen before the nodes run at another address.</summary>
+    public void Keep() => MachineDirectory.Write(IdFile, $"{Id}\n");
+
+    public void Remember(Roster roster) => MachineDirectory.Write(RosterFile, roster.Encode());
+
+    // ID ADDRESS:PORT@BUS-PORT,... myself,...
+    private IEnumerable<(string Id, string Host)> OwnNodes()
+    {
+        IEnumerable<string> files =
+            Enumerable.Range(0, machine.Settings.NodeCount).Select(index => Path.Join(machine.NodeFolder(index), "nodes.conf"));
+        foreach (string line in files.Where(Files.Exists).SelectMany(Files.ReadAllLines))
+        {
+            if (line.Split(' ', '@') is [{ Length: 40 } id, var place, _, var flags, ..]
+                && flags.StartsWith("myself", StringComparison.Ordinal) && id.All(char.IsAsciiHexDigit))
+                yield return (id, place[..Math.Max(0, place.LastIndexOf(':'))]);
+        }
+    }
+}

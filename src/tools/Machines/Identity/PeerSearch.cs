@@ -1,0 +1,83 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// Finds the other machines after a change of addresses: at those that the operator has named, and at all former ones, which they may
+/// have exchanged. Once two nodes have met, gossip corrects the <c>nodes.conf</c> of all others.
+/// </summary>
+internal sealed class PeerSearch(MachineDirectory machine) : IDisposable
+{
+    private const string PeersFile = "peers";
+
+    private readonly LocalNodes _nodes = new(machine);
+    private readonly MachineIdentity _identity = new(machine);
+
+    public Duty Duty => new("search for machines", 2000, Run) { Resources = this };
+
+    /// <summary>The addresses that the operator has named, and at which no machine has been found yet.</summary>
+    public static string[] Named(MachineDirectory machine) => AddressList.Read(machine.PathOf(PeersFile));
+
+    public static void Name(MachineDirectory machine, IEnumerable<string> addresses) =>
+        AddressList.Write(machine.PathOf(PeersFile), addresses);
+
+    public void Dispose() => _nodes.Dispose();
+
+    private void Run(DutyContext context)
+    {
+        string[] named = Named(machine);
+        bool isRegistered = _identity.IsRegistered;
+        if (named.Length == 0 && (isRegistered || Membership.IsPending(machine))) return;
+        IEnumerable<string> former = isRegistered ? [] : RetirementDuty.LastMembers(machine);
+        string[] addresses = [.. named.Union(former).Union([machine.Settings.Address])];
+        var searches = addresses.ToDictionary(static address => address, address => Ambient.Start(() => Introduce(address)));
+        string[] found = Array.FindAll(addresses, address => Ambient.ResultOf(searches[address]));
+        if (isRegistered && !Membership.IsPending(machine)) Name(machine, named.Except(found).Where(address => !MeetsRegion(address)));
+    }
+
+    // True if a node of this machine knows a node there under that address already.
+    private bool Introduce(string address)
+    {
+        bool isKnown = false;
+        foreach (Endpoint other in machine.Settings.NodesAt(address))
+        {
+            List<NodeView> theirs = ViewsOf(other);
+            if (theirs.Find(static view => view.IsMyself) is not { } peer) continue;
+            foreach (Endpoint own in machine.Nodes.Except([other]))
+            {
+                List<NodeView> ours = ViewsOf(own);
+                // Each must still be a member for the other. Otherwise MEET would bring a removed node back.
+                if (ours.Find(view => view.Id == peer.Id) is not { } known
+                    || !ours.Exists(self => self.IsMyself && theirs.Exists(view => view.Id == self.Id))) continue;
+                if (known.Host == address) isKnown = true;
+                else _nodes.Call(own, "CLUSTER", "MEET", address, $"{other.Port}");
+            }
+        }
+
+        return isKnown;
+    }
+
+    // Empty if no node of this cluster's regions answers there yet.
+    private List<NodeView> ViewsOf(Endpoint node)
+    {
+        try
+        {
+            return NodeView.TryParse(_nodes.Call(node, "CLUSTER", "NODES").Text, out List<NodeView> views) ? views : [];
+        }
+        catch (MachineException)
+        {
+            return [];
+        }
+    }
+
+    private bool MeetsRegion(string address)
+    {
+        using var regions = new Regions(machine);
+        return regions.TryMeet(address);
+    }
+}

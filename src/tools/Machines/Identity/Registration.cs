@@ -1,0 +1,122 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>A machine's changes of the <see cref="Roster"/>. Each machine makes them, since the manager may be of release 0.6.0.</summary>
+/// <param name="machine">This machine.</param>
+/// <param name="node">A member of the cluster.</param>
+internal sealed class Registration(MachineDirectory machine, NodeSession node)
+{
+    private const int MaxAttempts = 20;
+
+    private readonly MachineIdentity _identity = new(machine);
+
+    private string Address => machine.Settings.Address;
+
+    /// <summary>The duty that keeps the roster, and this machine's copy of it, current.</summary>
+    public static Duty DutyOf(MachineDirectory machine)
+    {
+        var own = new NodeSession(machine, machine.Nodes);
+        return new Duty("registration", 2000, new Registration(machine, own).Maintain) { Resources = own };
+    }
+
+    /// <summary>
+    /// Adds this machine to the goal and the roster at once. That happens only once for an id, so no repetition takes a drain back.
+    /// </summary>
+    /// <param name="nodes">What the goal gets; null if the nodes are members already.</param>
+    /// <returns>False if the cluster has removed this machine.</returns>
+    public bool Enter(ManagedMachine? nodes)
+    {
+        MachineFacts entered = Commit(facts => facts.Roster.Find(_identity.Id) switch
+        {
+            { State: RosterState.Removed } => facts,
+            null when nodes is not null => WithSelf(facts with { Goal = facts.Goal.WithJoining(nodes) }),
+            _ => WithSelf(facts),
+        });
+        if (entered.Roster.Find(_identity.Id) is { State: RosterState.Removed }) return false;
+        if (entered.Goal.Find(Address) is not null) return true;
+        throw new MachineException($"The cluster does not have {Address} among its machines. See 'hexad status' on another.");
+    }
+
+    private void Maintain(DutyContext context)
+    {
+        if (Membership.IsPending(machine) || MachineFacts.TryRead(node.Facts.ReadCopy) is not { } copy) return;
+        // The node's copy may be from before this machine has entered or moved.
+        if (copy.Roster.Find(_identity.Id) is { } own && (own.Address == Address || !_identity.IsRegistered))
+            _identity.Remember(copy.Roster);
+        if (Updated(copy).IsSameAs(copy) || MachineFacts.TryRead(node.Facts.Read) is not { } committed) return;
+        if (HasIdOfOther(committed)) _identity.Create();
+        Commit(Updated);
+        if (committed.Roster.FindMember(_identity.Id) is { } former && former.Address != Address)
+            context.Log($"The cluster now has this machine at {Address}.");
+    }
+
+    private MachineFacts Commit(Func<MachineFacts, MachineFacts> change)
+    {
+        for (int attempt = 0; attempt < MaxAttempts; attempt++)
+        {
+            Dictionary<string, string> entries = node.Facts.Read(MachineFacts.Prefix);
+            MachineFacts present = MachineFacts.Of(entries) ?? throw new MachineException("The cluster is not managed. See 'hexad status'.");
+            MachineFacts next = change(present);
+            if (!next.IsSameAs(present) && !next.TryCommit(node.Facts, entries, machine.Login)) continue;
+            _identity.Remember(next.Roster);
+            return next;
+        }
+
+        throw new MachineException("Other machines keep changing the list of machines.");
+    }
+
+    private MachineFacts Updated(MachineFacts facts)
+    {
+        facts = WithSelf(facts with { Roster = WithPresumed(facts) });
+        Roster roster = facts.Roster;
+        foreach (KnownMachine member in facts.Roster.Members)
+        {
+            ManagedMachine? listed = facts.Goal.Find(member.Address);
+            if (listed is null && !node.Views().Any(view => view.Host == member.Address || member.NodeIds.Contains(view.Id)))
+                roster = roster.Remove(member);
+            // A rotation leaves lost machines out, so they keep the key that they can check.
+            else if (listed is { State: not MachineState.Lost })
+                roster = roster.With(member with { NoticeKey = RemovalNotice.KeyFor(machine, member.Id, member.NoticeKey) });
+        }
+
+        return facts with { Roster = roster };
+    }
+
+    private Roster WithPresumed(MachineFacts facts)
+    {
+        Roster roster = facts.Roster;
+        foreach (string address in facts.Goal.Machines.Select(static listed => listed.Name).Where(JoinToken.IsAddress))
+        {
+            if (roster.MemberAt(address) is not null) continue;
+            string id = _identity.PresumedId(address);
+            if (roster.FindMember(id) is null)
+                roster = roster.With(new KnownMachine(id, RosterState.Presumed, address, RemovalNotice.KeyFor(machine, id), []));
+        }
+
+        return roster;
+    }
+
+    private MachineFacts WithSelf(MachineFacts facts)
+    {
+        (string id, string[] nodeIds) = (_identity.Id, _identity.NodeIds);
+        KnownMachine? known = facts.Roster.FindMember(id);
+        // A machine that has lost its id is recognized by its nodes.
+        string former = (known ?? facts.Roster.Members.FirstOrDefault(it => nodeIds.Length > 0 && it.NodeIds.SequenceEqual(nodeIds)))
+            ?.Address ?? Address;
+        if (former != Address) facts = facts.Move(former, Address);
+        if (facts.Goal.Find(Address) is null) return facts;
+        var own = new KnownMachine(id, RosterState.Registered, Address, known?.NoticeKey ?? RemovalNotice.KeyFor(machine, id), nodeIds);
+        return facts with { Roster = facts.Roster.Register(own) };
+    }
+
+    // Two machines have the same presumed id if one has moved, and the other was set up at its former address.
+    private bool HasIdOfOther(MachineFacts facts) =>
+        facts.Roster.FindMember(_identity.Id) is { State: RosterState.Registered } other
+        && other.Address != Address && !other.NodeIds.Intersect(_identity.NodeIds).Any();
+}
