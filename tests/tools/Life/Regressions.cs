@@ -31,7 +31,7 @@ internal static class Regressions
         new("crash-loop", Alone("CrashLoop")),
         new("join-during-restore", Alone("JoinDuringRestore")),
         new("late-steps", Alone("TwoManagers")),
-        new("unsent-history", Alone("LeaveFailingBucket")) { Expects = KnownFault.UnsentHistoryDeleted },
+        new("unsent-history", Alone("LeaveFailingBucket")),
         new("stuck-backup", Alone("CutOffFromBucket")) { Expects = KnownFault.StuckBackupNotTakenOver },
         new("rotation-without-one", Alone("RotateWithoutOne")) { Expects = KnownFault.RotationNeedsAllMachines },
         new("unfenced-manager", $"{Alone("TwoManagers")} --plant UnfencedManager --lives 5") { Breaks = Rule.NoDestruction },

@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Machines;
@@ -26,10 +27,12 @@ internal static class BackupChanges
         life.Count(ManagedEvent.BackupTakenOver);
     }
 
-    /// <summary>The bucket fails, and the operator names another. One of them must get the history of the time between.</summary>
+    /// <summary>The bucket fails, and the operator names another. The history of the time between must not be deleted.</summary>
     public static void LeaveFailingBucket(ManagedLife life)
     {
-        string old = InBucket(life).Target, next;
+        BackupAssignment old = InBucket(life);
+        string next;
+        Server writer = life.Source.Find(old.Machine)!;
         long betweenMs = Ambient.UnixMs + 2000;
         using (life.Backups.Fail(BucketFault.Unavailable))
         {
@@ -41,11 +44,12 @@ internal static class BackupChanges
         long laterMs = Ambient.UnixMs;
         Ambient.Sleep(10_000);
         ClusterLife.Require(Restores(next, laterMs), Rule.NoFalseOk, "the new bucket cannot be restored");
-        life.Check(() => ClusterLife.Require(Restores(old, betweenMs) || Restores(next, betweenMs), Rule.NoDestruction,
-            "no bucket has the history that was not uploaded", KnownFault.UnsentHistoryDeleted));
+        const string Aside = $"{Server.Root}/backup/{SetAside.FolderName}";
+        string[] places = [old.Target, next, .. writer.Hardware.Disk.ListFolders(Aside).Select(time => $"{Aside}/{time}/{old.Number}")];
+        ClusterLife.Require(places.Any(place => Restores(place, betweenMs)), Rule.NoDestruction, "history that was not uploaded is gone");
 
         bool Restores(string target, long untilMs) =>
-            life.Operator.Type(life.Source.Any, $"restore {target} --until {untilMs} --only-missing --dry-run").IsOk;
+            life.Operator.Type(writer, $"restore {target} --until {untilMs} --only-missing --dry-run").IsOk;
     }
 
     /// <summary>Only the server of the backup cannot reach the bucket, so another must take over.</summary>

@@ -95,7 +95,7 @@ internal static class MachineChanges
         life.Backups.MoveOff(server);
     }
 
-    private static IDisposable Lose(ManagedLife life, Server server)
+    public static IDisposable Lose(ManagedLife life, Server server)
     {
         life.Tell($"{server} is lost");
         life.Outages.Allow(Impact.Failover, server.Region).Dispose();
@@ -103,7 +103,7 @@ internal static class MachineChanges
         return server.CutPower();
     }
 
-    private static void DeclareLost(ManagedLife life, Server server)
+    public static void DeclareLost(ManagedLife life, Server server)
     {
         TakeOut(life, server, $"drain {server} --lost");
         life.Backups.MoveOff(server);
@@ -117,13 +117,15 @@ internal static class MachineChanges
         ClusterLife.Require(!region.IsInGoal(server), Rule.NoFalseOk, $"{server} is drained, and still in the goal");
     }
 
-    private static void AwaitRetirement(ManagedLife life, Server server)
+    /// <summary>Switches the server off when it has retired, until the result is disposed.</summary>
+    public static IDisposable AwaitRetirement(ManagedLife life, Server server)
     {
         life.Episode.AwaitFaults();
         ManagedLife.AwaitRepair(() => server.Service is not null ? $"{server} is out of the cluster, and still runs" : null);
-        server.CutPower();
+        IDisposable outage = server.CutPower();
         string? secret = server.Hardware.Disk.List($"{Server.Root}/secrets").FirstOrDefault();
         ClusterLife.Require(secret is null, Rule.NoFalseOk, $"{server} has retired, and still has the secret {secret}");
         life.Count(ManagedEvent.Retired);
+        return outage;
     }
 }

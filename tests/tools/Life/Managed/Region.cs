@@ -12,6 +12,7 @@ internal sealed class Region : ICluster
     private readonly ManagedLife _life;
     private readonly int _network;
     private Server? _target;
+    private int _addressCount;
 
     public Region(ManagedLife life, int network)
     {
@@ -52,11 +53,13 @@ internal sealed class Region : ICluster
 
     public Server Add()
     {
-        All = [.. All, new Server(_life.Simulator, this, $"10.{_network}.0.{All.Length + 1}")];
+        All = [.. All, new Server(_life.Simulator, this, NewAddress())];
         All[^1].Hardware.Disk.Reorders = _life.Dice.OneIn(2);
         All[^1].Hardware.Disk.MakeFolder("/var/lib/hexad");
         return All[^1];
     }
+
+    public string NewAddress() => $"10.{_network}.0.{++_addressCount}";
 
     public Server? Find(string? address) => Array.Find(All, server => server.Address == address);
 

@@ -87,7 +87,7 @@ internal static class Repairs
     }
 
     // A cluster that has lost a server for good keeps its shards, and may have used up its spares.
-    private static bool HasSpares(Region region) =>
+    public static bool HasSpares(Region region) =>
         region.Views().Count(static view => view.Slots.Count > 0) * ManagedLife.Copies <= (region.Members.Length - 1) * Server.NodeCount;
 
     // Without spares, the operator lets a server join instead, as status advises.

@@ -24,9 +24,9 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
     public const string Root = MachineDirectory.PackagePath;
     public const int NodeCount = 3;
 
-    private int _stoppages, _hangs, _fullDisks, _slowdowns, _failedHealthChecks;
+    private int _stoppages, _hangs, _fullDisks, _slowdowns, _failedHealthChecks, _lateAddresses;
 
-    public string Address => address;
+    public string Address { get; set; } = address;
 
     public Region Region => region;
 
@@ -34,11 +34,11 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
 
     public Standing Standing { get; set; }
 
-    public Endpoint ClientPort => new(address, MachineSettings.DefaultPort);
+    public Endpoint ClientPort => new(Address, MachineSettings.DefaultPort);
 
-    public Endpoint ServicePort => new(address, MachineSettings.DefaultPort + MachineSettings.BusOffset);
+    public Endpoint ServicePort => new(Address, MachineSettings.DefaultPort + MachineSettings.BusOffset);
 
-    public Endpoint[] Nodes => [.. Enumerable.Range(ClientPort.Port + 1, NodeCount).Select(port => new Endpoint(address, port))];
+    public Endpoint[] Nodes => [.. Enumerable.Range(ClientPort.Port + 1, NodeCount).Select(port => new Endpoint(Address, port))];
 
     /// <summary>The process of the nodes; null if it does not run.</summary>
     public VirtualTool? Service => Process("run");
@@ -47,7 +47,7 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
     public VirtualTool? Duties => Process("duties");
 
     /// <summary>Whether the operator can log in.</summary>
-    public bool IsUp => _stoppages == 0 && _hangs == 0;
+    public bool IsUp => _stoppages == 0 && _hangs == 0 && _lateAddresses == 0;
 
     /// <summary>Whether a load balancer sends clients here.</summary>
     public bool TakesClients => Standing == Standing.Member && IsUp && _failedHealthChecks == 0
@@ -59,7 +59,7 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
     /// <summary>Starts the service unless it runs, as the package's unit does after a boot or a failure.</summary>
     public void Supervise()
     {
-        if (!IsUp) return;
+        if (_stoppages > 0 || _hangs > 0) return;
         if (!Hardware.IsOn) Hardware.SwitchOn();
         if (Service is not null || Read("machine.conf") is null) return;
         // The unit has none of the operator's variables.
@@ -77,6 +77,17 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
     {
         foreach (VirtualTool tool in world.ToolsOn(Hardware)) tool.Abort();
         return Lasting(change => _stoppages += change);
+    }
+
+    /// <summary>It reboots, and has only a link-local address for a while.</summary>
+    public IDisposable DelayAddress()
+    {
+        using IDisposable reboot = CutPower();
+        return Lasting(change =>
+        {
+            _lateAddresses += change;
+            world.World.Move([(Hardware, _lateAddresses > 0 ? $"169.254.0.{Hardware.Index}" : Address)]);
+        });
     }
 
     public IDisposable Hang() => Lasting(change =>
@@ -121,7 +132,7 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
         }
     });
 
-    public override string ToString() => address;
+    public override string ToString() => Address;
 
     private VirtualTool? Process(string verb) =>
         Array.FindLast(world.ToolsOn(Hardware), tool => tool.Arguments is ["service", var found, ..] && found == verb);

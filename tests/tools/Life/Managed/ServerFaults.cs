@@ -42,6 +42,7 @@ internal static class ServerFaults
     public static readonly Fault[] All =
     [
         .. OfMachines,
+        new Fault<ServerStrike>(2, LateAddress, Impact.Failover, Harm.Crash),
         new Fault<ServerStrike>(2, ManagerPause),
         new Fault<ServerStrike>(1, ServerClockSkew, Harm: Harm.Clock),
         new Fault<ServerStrike>(1, BadConnections),
@@ -58,6 +59,19 @@ internal static class ServerFaults
     private static void ServerCrash(ServerStrike at) => at.Hold(at.Server.Kill());
 
     private static void Blackout(ServerStrike at) => at.Hold(Undo.All(at.Cluster.All.Select(static server => server.CutPower())));
+
+    // The unit would give up on a service that fails again and again.
+    private static void LateAddress(ServerStrike at)
+    {
+        IDisposable delay = at.Server.DelayAddress();
+        VirtualTool? service = at.Server.Service;
+        at.Until(() =>
+        {
+            bool hasFailed = service?.ExitCode == 1 && at.Server.Standing == Standing.Member && at.Life.Episode.Faults.Length == 1;
+            delay.Dispose();
+            ClusterLife.Require(!hasFailed, Rule.NoDeadEnd, $"the service of {at.Server} does not wait for its address");
+        });
+    }
 
     private static void ServerHang(ServerStrike at) => at.Hold(at.Server.Hang());
 

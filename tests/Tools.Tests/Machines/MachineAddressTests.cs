@@ -1,0 +1,130 @@
+using System.Linq;
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+[Trait("length", "long")]
+public sealed class MachineAddressTests
+{
+    [Fact]
+    public void The_service_waits_for_a_late_address_and_can_be_stopped_meanwhile() => Play(static machines =>
+    {
+        machines.Type(1, "init");
+        machines.RebootAt((1, "10.9.0.1"));
+        Assert.Contains(" address IP'", machines.Type(1, "service start", exitCode: 1));
+        Assert.Contains("address-absent", machines.Type(1, "status --json", exitCode: 1));
+        machines.Type(1, "service stop");
+
+        VirtualTool service = machines.Begin(1, "service run");
+        Assert.False(service.WaitForExit(60_000));
+        machines.World.World.Move([(machines[1], "10.1.0.1")]);
+        machines.Type(1, "service start");
+        Assert.Null(service.ExitCode);
+    });
+
+    [Fact]
+    public void A_machine_keeps_its_nodes_and_its_backup_at_a_new_address() => Play(static machines =>
+    {
+        machines.FormWithThreeKeys();
+        machines.Type(2, "backup /var/backups/hexad");
+        string[] before = IdsOn(machines, 2);
+        machines.RebootAt((2, "10.9.0.2"));
+        Assert.Contains("Nothing was changed", machines.Type(2, "address 10.9.0.3", exitCode: 1));
+        Assert.Contains("has taken it over", machines.Type(2, "address 10.9.0.2"));
+        machines.AssertOkWithThreeKeys(2);
+        Assert.Contains("written by 10.9.0.2", machines.Type(1, "status"));
+        Assert.DoesNotContain("10.1.0.2", machines.FileOn(1, "node-1/nodes.conf"));
+        Assert.Equal(before, IdsOn(machines, 1));
+    });
+
+    [Theory]
+    [InlineData("10.9.0.1 10.9.0.2 10.9.0.3", " --peer 10.9.0.3")]
+    [InlineData("10.1.0.2 10.1.0.3 10.1.0.1", "")]
+    [InlineData("10.1.0.1 10.1.0.3 10.1.0.2", "")]
+    public void All_machines_return_at_new_addresses_or_at_those_of_each_other(string list, string flags) => Play(machines =>
+    {
+        machines.FormWithThreeKeys();
+        (int, string)[] moves = [.. list.Split(' ').Select(static (address, index) => (index + 1, address))];
+        string[] before = IdsOn(machines, 1);
+        machines.RebootAt(moves);
+        foreach ((int number, string address) in moves)
+        {
+            // The first two have a manager by then, which must not forget the nodes of the third.
+            if (number == 3) Ambient.Sleep(20_000);
+            machines.Type(number, $"address {address}{flags}");
+        }
+
+        machines.AssertOkWithThreeKeys(3);
+        Assert.Equal(before, IdsOn(machines, 1));
+    });
+
+    [Fact]
+    public void A_change_can_be_repeated_after_a_power_failure_at_any_sync() => Play(static machines =>
+    {
+        machines.FormWithThreeKeys();
+        machines[2].Disk.Reorders = true;
+        machines.RebootAt((2, "10.9.0.2"));
+        VirtualTool command;
+        int attemptCount = 0;
+        do
+        {
+            int syncCount = attemptCount++;
+            command = machines.Begin(2, "address 10.9.0.2 --peer 10.1.0.1");
+            command.BeforeSync = _ =>
+            {
+                if (syncCount-- == 0) machines.Reboot(2);
+            };
+            command.WaitForExit(-1);
+        }
+        while (command.ExitCode != 0 && attemptCount < 20);
+
+        Assert.InRange(attemptCount, 3, 19);
+        machines.AssertOkWithThreeKeys(2);
+    });
+
+    [Fact]
+    public void Machines_without_ids_get_them_also_if_they_move_before_their_first_start() => Play(static machines =>
+    {
+        machines.FormWithThreeKeys();
+        foreach (int number in (int[])[1, 2, 3])
+            machines.World.ToolsOn(machines[number]).Single(static tool => tool.Arguments is [_, "duties", ..]).SetPaused(true);
+        Assert.Equal("1", machines.Type(1, $"cli -p 6380 cluster facts amend del {Roster.Entry}"));
+        Ambient.Sleep(3000);
+        machines.RebootAt((1, "10.1.0.2"), (2, "10.1.0.1"), (3, "10.1.0.3"));
+        foreach (int number in (int[])[1, 2, 3])
+        {
+            foreach (string name in (string[])["identity", "roster"]) machines[number].Disk.Place($"{Root}/{name}", []);
+            machines.Type(number, $"address {machines[number].Address}");
+        }
+
+        machines.AssertOkWithThreeKeys(1);
+        Assert.Equal(machines.FileOn(2, "identity")!.Trim(), machines.RosterOn(1).MemberAt("10.1.0.1")!.Id);
+        Assert.All(machines.RosterOn(1).Machines, static machine => Assert.Equal(RosterState.Registered, machine.State));
+    });
+
+    [Fact]
+    public void Two_regions_find_each_other_when_all_their_addresses_have_changed() => Play(static machines =>
+    {
+        machines.FormWithThreeKeys();
+        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
+        machines.Type(4, "status --wait");
+        machines.RebootAt([.. Enumerable.Range(1, 6).Select(static number => (number, $"10.9.0.{number}"))]);
+        for (int number = 1; number <= 6; number++)
+            machines.Type(number, $"address 10.9.0.{number} --peer 10.9.0.{(number > 4 ? 4 : 1)}");
+        machines.AssertOkWithThreeKeys(4);
+        machines.AssertOkWithThreeKeys(1);
+        machines.Type(1, "rotate password");
+    });
+
+    // Those of the machines and of their nodes.
+    private static string[] IdsOn(SimulatedMachines machines, int number)
+    {
+        Ambient.Sleep(4000);
+        return [.. machines.RosterOn(number).Machines.SelectMany(static machine => machine.NodeIds.Prepend(machine.Id))];
+    }
+}
