@@ -8,6 +8,7 @@
 //   slots-held 0
 //   former-shards 0
 //   machine NAME Active HOST:PORT HOST:PORT ...
+//   evict-for NAME                                    only while that machine is drained with eviction
 //
 // The number of shards is that which the cluster has, except while a machine joins or is drained, and after the loss of a shard.
 // Lines and states of later releases are kept as they are. GoalGate says when a release may add its own.
@@ -43,6 +44,9 @@ public sealed record ManagedMachine(string Name, IReadOnlyList<string> Addresses
 
     /// <summary>The stored name of the state, if that is <see cref="MachineState.Unknown"/>.</summary>
     public string? UnknownState { get; init; }
+
+    /// <summary>Whether its drain may move slots to nodes that have to evict keys for them. It ends with the drain.</summary>
+    public bool AllowsEviction { get => field && State == MachineState.Draining; init; }
 
     public string StateName => State == MachineState.Unknown && UnknownState is { } name ? name : $"{State}";
 
@@ -126,6 +130,8 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
             + $"\nformer-shards {FormerShards}")
         + string.Concat(Machines.Select(static machine =>
             $"\nmachine {Uri.EscapeDataString(machine.Name)} {machine.StateName} {string.Join(' ', machine.Addresses)}"))
+        + string.Concat(Machines.Where(static machine => machine.AllowsEviction)
+            .Select(static machine => $"\nevict-for {Uri.EscapeDataString(machine.Name)}"))
         + string.Concat(UnknownLines.Select(static line => $"\n{line}"));
 
     /// <summary>The number of shards for which these machines have nodes.</summary>
@@ -188,6 +194,7 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
             this with { SlotHolds = [.. ends.Select(InfoFields.NumberIn).OfType<long>().Select(SlotLease.Until)] },
         ["former-shards", var text] when InfoFields.NumberIn(text) is { } count => this with { FormerShards = count },
         ["machine", var name, var state, .. var addresses] => With(ParseMachine(Uri.UnescapeDataString(name), state, addresses)),
+        ["evict-for", var name] => Find(Uri.UnescapeDataString(name)) is { } drained ? With(drained with { AllowsEviction = true }) : this,
         _ => null,
     };
 

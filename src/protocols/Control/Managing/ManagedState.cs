@@ -22,7 +22,7 @@ public sealed record ManagedState(ClusterGoal Goal, ManagerStatus Status, Observ
         Cluster.Nodes.Where(node => machine.Addresses.Contains(node.Address));
 
     /// <summary>Why a machine cannot be drained, or declared lost; null if it can.</summary>
-    public string? WhyStays(ManagedMachine machine, bool isLost, CommandText commands)
+    public string? WhyStays(ManagedMachine machine, bool isLost, CommandText commands, bool allowsEviction = false)
     {
         ManagedMachine[] others = [.. Goal.Machines.Where(other => other.Stays && other.Name != machine.Name)];
         if (others.Length < ClusterGoal.FewestMachines)
@@ -40,9 +40,28 @@ public sealed record ManagedState(ClusterGoal Goal, ManagerStatus Status, Observ
             return $"Not all nodes of {silent.Name} respond. Bring them back, or drain {silent.Name} as lost.";
         if (others.Sum(static other => other.Addresses.Count) <= Goal.Replicas)
             return $"Without {machine.Name}, too few nodes would be left for {Goal.Replicas} replicas. Let another machine join first.";
+        return LackOfMemory(machine, others, commands, allowsEviction) ?? LackOfDisk(machine, others);
+    }
+
+    private string? LackOfMemory(ManagedMachine machine, ManagedMachine[] others, CommandText commands, bool allowsEviction)
+    {
         long room = CapacityOf(Goal.ShardsFor(others));
-        return room >= CapacityBytes || UsedBytes <= room ? null
-            : $"The cluster uses {UsedBytes >> 20} MB, and without {machine.Name} only {room >> 20} MB fit. Let another one join first.";
+        bool canEvict = Cluster.Nodes.All(ShardRoom.CanEvict);
+        if (room >= CapacityBytes || UsedBytes <= room || (allowsEviction && canEvict)) return null;
+        string flag = commands.IsOnMachine ? "--allow-eviction" : commands.Option("allow-eviction");
+        return $"The cluster uses {UsedBytes >> 20} MB, and without {machine.Name} only {room >> 20} MB fit. Let another one join first."
+            + (canEvict ? $" Or add {flag}, and lose the keys that do not fit."
+                : allowsEviction ? " Its maxmemory-policy evicts no keys." : "");
+    }
+
+    // The manager judges each move by itself. This finds a drain that cannot end, however the data is spread.
+    private string? LackOfDisk(ManagedMachine machine, ManagedMachine[] others)
+    {
+        long dataBytes = NodesOf(machine).Sum(static node => node.Info.Number("used_memory_dataset") ?? 0);
+        double freeBytes = others.SelectMany(NodesOf)
+            .Sum(static node => (double)(node.Info.Number("facts_disk_free_bytes") ?? long.MaxValue));
+        return freeBytes >= dataBytes ? null
+            : $"The disks of the other machines have no room for the {dataBytes >> 20} MB of {machine.Name}. Make room there first.";
     }
 
     private bool IsWhole(ManagedMachine machine) => NodesOf(machine).Count() == machine.Addresses.Count;

@@ -183,6 +183,14 @@ internal sealed class ManagerRound(
     {
         if (_cluster.Nodes.FirstOrDefault(node => !survey.Stays(node) && survey.IsPlaced(node) && !_cluster.Replicas[node.Id].Any())
             is not { } leaving) return null;
+        // A drain can take hours, and other machines may have died since it was accepted. It can be taken back until this step.
+        if (_goal.MachineOf(leaving) is { State: MachineState.Draining } machine
+            && new DepartureCheck(_cluster, machine).WhyNeededForGood(_goal) is { } need)
+        {
+            return new Wait(WaitReason.NoSpare,
+                $"the drain cannot end. {need} Bring the others back, let another machine join, or cancel the drain");
+        }
+
         if (leaving.Self.IsSlave) return unlessBackingOff(_steps.Of(new Move(MoveKind.Detach, Copy.Of(leaving))));
         return new Removal(_cluster, commands).Of(leaving) is Refused refusal ? new Wait(WaitReason.Voters, refusal.Text)
             : unlessBackingOff(_steps.Remove(leaving));
@@ -194,11 +202,14 @@ internal sealed class ManagerRound(
             .Select(node => new SlotHolder(node.Id, node.Self.Slots, kept.Contains(node.Id) ? 1 : 0))], Reconciler.ThresholdPercent);
         BalancingMove part = plan.Moves[0] with { Slots = [.. plan.Moves[0].Slots.Take(SlotsAtOnce)] };
         if (Doubt(MembersOf(part.TargetId)) is { } doubt) return doubt;
-        var room = new ShardRoom(new ObservedCluster(_placed), allowsEviction: false);
+        var room = new ShardRoom(new ObservedCluster(_placed), _goal.Machines.Any(static machine => machine.AllowsEviction));
         if ((room.Lack(plan) ?? room.LackOfDisk(part)) is not { } lack) return unlessBackingOff(_steps.Import(part));
         return plan.Moves.Any(move => _cluster.Find(move.SourceId)!.SlotBytes is null) ? new NeedsSlotBytes()
-            : new Wait(WaitReason.NoRoom, $"slots cannot move: {lack}");
+            : new Wait(WaitReason.NoRoom, $"slots cannot move: {lack}{(room.Lack(plan) is null ? "" : EvictionAdvice())}");
     }
+
+    private string EvictionAdvice() => _goal.Has(MachineState.Draining) && _placed.All(ShardRoom.CanEvict)
+        ? ". To go on, and lose the keys that do not fit, repeat the drain with --allow-eviction" : "";
 
     /// <summary>The step for a move of a node, or why it may not begin.</summary>
     private Decision Begin(Move move)

@@ -10,6 +10,8 @@ public sealed class ShardRoom(ObservedCluster cluster, bool allowsEviction)
     internal const int FullestPercent = 95;
     private const double Megabyte = 1 << 20;
 
+    public static bool CanEvict(ObservedNode node) => node.Info["maxmemory_policy"] is not (null or "noeviction");
+
     public string? Lack(string primaryId, double addedBytes)
     {
         // Each member of the shard may become its primary.

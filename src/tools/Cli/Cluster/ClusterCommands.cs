@@ -81,6 +81,7 @@ public static class ClusterCommands
             "Runs or directs the manager of a durable cluster, which replaces lost copies and gives each machine its share.",
             ("replicas <arg>", "With on: the number of replicas for each master (default: as it is)"),
             ("delay <arg>", "With on: how long a node may be silent before its copy is replaced (default: 10m)"),
+            ("allow-eviction", "With drain: moves slots although their target has to evict keys"),
             ("no-spares", "With on: uses all nodes for shards when a machine joins or leaves"),
             ("spares", "With on: leaves the nodes of one machine spare then (default)")),
         new("call", -2, "host:port command arg arg .. arg", "Sends a command to all nodes, and fails if one replies with an error.",

@@ -30,7 +30,7 @@ public sealed class ManageCommand(ClusterRequest request, ClusterLog log, Endpoi
         ["resume"] => End(_cluster.Resume(), "The manager goes on."),
         ["add", var name, _, ..] => AddressesOf(arguments[2..]) is { } addresses ? Add(new ManagedMachine(name, addresses)) : 1,
         ["drain", var name, .. [] or ["lost"]] =>
-            End(_cluster.Drain(name, isLost: arguments.Length == 3), $"The manager takes {name} out. {Watching}"),
+            End(_cluster.Drain(name, isLost: arguments.Length == 3, request.AllowEviction), $"The manager takes {name} out. {Watching}"),
         ["run", .. var others] => Loop(others),
         _ when arguments.All(static text => Endpoint.TryParse(text, out _)) => Loop(arguments),
         _ => log.Fail($"After the address comes one of these: {Actions}"),

@@ -37,17 +37,22 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     public bool Add(ManagedMachine machine) => AmendMachines(goal => goal.WithJoining(machine));
 
     /// <summary>Begins to take a machine out. That is finished when the goal has it no more.</summary>
-    public bool Drain(string name, bool isLost) => AmendMachines(goal =>
+    public bool Drain(string name, bool isLost, bool allowsEviction = false) => AmendMachines(goal =>
     {
         MachineState wanted = isLost ? MachineState.Lost : MachineState.Draining;
         ManagedMachine? machine = goal.Find(name);
-        if (machine?.State == wanted) return goal;
+        if (machine?.State == wanted) return allowsEviction ? goal.With(machine with { AllowsEviction = true }) : goal;
         if (Read() is not { } state) return null;
-        string? refusal = machine is not null ? (state with { Goal = goal }).WhyStays(machine, isLost, log.Commands)
+        string? refusal = machine is not null ? (state with { Goal = goal }).WhyStays(machine, isLost, log.Commands, allowsEviction)
             : $"The cluster has no machine {name}. It has {string.Join(", ", goal.Machines.Select(static each => each.Name))}.";
-        if (refusal is null) return goal.With(machine! with { State = wanted }) with { FormerShards = isLost ? goal.FormerShards : 0 };
-        log.Fail(refusal);
-        return null;
+        if (refusal is not null)
+        {
+            log.Fail(refusal);
+            return null;
+        }
+
+        ManagedMachine leaving = machine! with { State = wanted, AllowsEviction = allowsEviction };
+        return goal.With(leaving) with { FormerShards = isLost ? goal.FormerShards : 0 };
     });
 
     /// <summary>Takes a drain back, if the committed goal still has it. A machine that has left may have deleted its secrets.</summary>

@@ -81,6 +81,8 @@ internal static class BackupCommands
         }
 
         if (line.Has("--key-file") || line.Has(InstanceRole.Name)) throw new MachineException("Only a bucket has a key and a login.");
+        if (node.KnownGoal()?.Find(machine.Settings.Address) is { Stays: false })
+            throw new MachineException("This machine is leaving the cluster, and its backup would end with it. Choose another machine.");
         // The service may have other rights than this command.
         Peers.CallOwn(machine, "CHECK-FOLDER", target);
     }

@@ -18,7 +18,11 @@ internal static class DrainCommand
         Moves all data off the machine with this address, and takes it out. It then deletes its secrets, and stops.
         If this command is interrupted, the cluster goes on by itself.
         """,
-        [new("--lost", "", "The machine is gone for good"), new("--cancel", "", "Keeps a machine whose drain has not finished")], Run);
+        [
+            new("--lost", "", "The machine is gone for good"), new("--cancel", "", "Keeps a machine whose drain has not finished"),
+            new("--allow-eviction", "", "Lets a cache evict the keys that do not fit on the other machines"),
+        ],
+        Run);
 
     private static int Run(CommandLine line)
     {
@@ -28,7 +32,7 @@ internal static class DrainCommand
         bool isLost = line.Has("--lost");
         using NodeSession node = NodeSession.ToCluster(machine);
         node.RequireCluster();
-        var log = new ClusterLog(line.Console, line.Commands);
+        var log = new ClusterLog(line.Console, line.Commands with { IsOnMachine = true });
         var cluster = new ManagedCluster(node.Node, machine.Login, log);
         if (line.Has("--cancel"))
         {
@@ -45,7 +49,7 @@ internal static class DrainCommand
             log.Warn($"*** {advice}.");
         }
 
-        if (!cluster.Drain(name, isLost) || !AwaitRemoval(cluster, name)) return 1;
+        if (!cluster.Drain(name, isLost, line.Has("--allow-eviction")) || !AwaitRemoval(cluster, name)) return 1;
         if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, LookEveryMs))
             throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");
         line.Print(isLost
