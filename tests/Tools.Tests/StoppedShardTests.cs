@@ -36,7 +36,7 @@ public sealed class StoppedShardTests
         Ambient.Sleep(30_000);
         string output = Finish(scene.Start($"doctor {former}"), exitCode: 1);
         Assert.Matches("(?s)has stopped.*--cluster recover", output);
-        Assert.DoesNotContain("FLUSHSLOT", output);
+        Assert.DoesNotContain("TRIMSLOTS", output);
         Assert.DoesNotContain("use-empty-masters", output);
     }, replicas: 1);
 }

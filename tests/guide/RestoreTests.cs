@@ -250,11 +250,11 @@ public sealed class RestoreTests : IDisposable
             Patience.Until(() => !target.Call("ASKING").IsError && !target.Call("SET", "{b}2", "only here").IsError, "the key is set");
         Ask(2, "CLUSTER", "SETSLOT", "3300", "STABLE");
         string[] import = ["CLUSTER", "MIGRATION", "IMPORT", "3300", "3300"];
-        Assert.Contains("CLUSTER FLUSHSLOT removes them", Ask(2, import), StringComparison.Ordinal);
+        Assert.Contains("TRIMSLOTS RANGES 1 3300 3300 removes them", Ask(2, import), StringComparison.Ordinal);
 
         string file = Path.Combine(_folder, "saved.rdb");
         Assert.Equal(0, Shell.Run(SourceTree.Hexad, ["cli", "-p", $"{_port + 2}", "--rdb", file]).Code);
-        Ask(2, "CLUSTER", "FLUSHSLOT", "3300");
+        Ask(2, "TRIMSLOTS", "RANGES", "1", "3300", "3300");
         Ask(2, import);
         Patience.Until(() => Ask(2, "GET", "{b}1") == "at the owner", "the slot has moved");
         Assert.Equal(0, Tool("restore", Address, file, "--cluster-only-missing").Code);

@@ -186,6 +186,10 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
         return null;
     }
 
+    /// <summary>The error that writes to slots of this primary get now; null if they pass.</summary>
+    public string? RefusalOfOwnWrites() => view.Slots.WithholdsAny ? Undecided
+        : Unhealthy(new FoundKeys(Flags.Write) { Slot = part.Machine.Myself.Slots.Next(0, present: true), HasKeys = true });
+
     private string? Unhealthy(in FoundKeys found)
     {
         if (view.IsHealthy) return null;

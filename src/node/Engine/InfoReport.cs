@@ -38,7 +38,7 @@ public sealed class InfoReport(Node node) : IInfoSections
     ];
 
     private static readonly string[] ModuleLines = [.. ModuleList.InfoLines];
-    private static readonly uint DebugSection = 1u << All.Length;
+    private static readonly uint DebugSection = 1u << All.Length, HealthSectionBit = DebugSection << 1;
     private static readonly uint DefaultSections = (uint)Default.Sum(static name => 1 << Array.IndexOf(All, name));
 
     private InfoBytes? _reply;
@@ -111,12 +111,13 @@ public sealed class InfoReport(Node node) : IInfoSections
         }
     }
 
-    // One bit for each section of All, and one for the section "debug".
+    // One bit for each section of All, and one each for "debug" and "health".
     private static uint SectionsNamed(ReadOnlySpan<byte> name)
     {
         for (int i = 0; i < All.Length; i++)
             if (Ascii.EqualsIgnoreCase(name, All[i])) return 1u << i;
         if (Ascii.EqualsIgnoreCase(name, "all"u8) || Ascii.EqualsIgnoreCase(name, "everything"u8)) return DebugSection - 1;
+        if (Ascii.EqualsIgnoreCase(name, "health"u8)) return HealthSectionBit;
         return Ascii.EqualsIgnoreCase(name, "default"u8) ? DefaultSections : Ascii.EqualsIgnoreCase(name, "debug"u8) ? DebugSection : 0;
     }
 
@@ -125,6 +126,7 @@ public sealed class InfoReport(Node node) : IInfoSections
         for (int i = 0; i < All.Length; i++)
             if ((sections >> i & 1) != 0) Write(text, All[i]);
         if ((sections & DebugSection) != 0) Debug(text);
+        if ((sections & HealthSectionBit) != 0) HealthSection.Write(text, node);
     }
 
     private void Server(InfoText text, ProcessFacts facts)

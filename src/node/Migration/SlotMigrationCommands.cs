@@ -203,8 +203,11 @@ public static class SlotMigrationCommands
 
         for (int slot = slots.Next(0, present: true); slot < SlotIndex.Count; slot = slots.Next(slot + 1, present: true))
         {
-            if (part.Machine.Slots.Owner(slot) != part.Machine.Myself.Root) continue;
-            call.Reply.Error($"ERR the slot {slot} is served by this node");
+            bool deletesKeys = session.IsClient && call.Services.Databases.CountInSlot(new SlotIndex((ushort)slot)) > 0;
+            string? refusal = part.Machine.Slots.Owner(slot) == part.Machine.Myself.Root ? "is served by this node"
+                : deletesKeys ? StrayKeys.WhyNeeded(part, slot) : null;
+            if (refusal is null) continue;
+            call.Reply.Error($"ERR the slot {slot} {refusal}");
             return;
         }
 

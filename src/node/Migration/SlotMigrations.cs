@@ -134,7 +134,8 @@ public sealed class SlotMigrations : IModule, ISlotMoves
                 return $"A part of slot {slot} has been moved here with MIGRATE: finish that first, for example with --cluster fix";
             if (_node.Databases.CountInSlot(new SlotIndex((ushort)slot)) > 0 && !Machine.WillDropSlot(slot))
                 return $"Keys of slot {slot} are here from an older dump or an interrupted move, and would be replaced. CLUSTER " +
-                    "GETKEYSINSLOT lists them, CLUSTER FLUSHSLOT removes them here. They may be the only copies: save them first with " +
+                    $"GETKEYSINSLOT lists them, TRIMSLOTS RANGES 1 {slot} {slot} removes them here. " +
+                    "They may be the only copies: save them first with " +
                     "hexad cli --rdb FILE, and copy them back after the move with --cluster restore and --cluster-only-missing";
         }
 

@@ -52,7 +52,7 @@ internal sealed class FiguresText : InfoText
         var figures = new FiguresText();
         foreach (string section in Sections) info.Write(figures, section);
         figures.Line("io_threads", node.Options.IoThreads);
-        foreach ((string name, string value) in cluster is { IsStarted: true } ? MemberFigures.Of(node, cluster.Machine) : [])
+        foreach ((string name, string value) in cluster is { IsStarted: true } ? MemberFigures.Of(node, cluster) : [])
             figures._lines[name] = value;
         return figures;
     }

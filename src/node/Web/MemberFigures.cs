@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Cluster;
+using Hexad.Clustering;
 using Hexad.Control;
 using Hexad.Core;
 using Hexad.Serving;
@@ -13,13 +14,13 @@ internal static class MemberFigures
 {
     private static readonly string[] Options = ["requirepass", "masterauth", "availability-zone"];
 
-    public static IEnumerable<(string Name, string Value)> Of(NodeState node, ClusterMachine machine)
+    public static IEnumerable<(string Name, string Value)> Of(NodeState node, ClusterModule cluster)
     {
-        SlotSet open = new(), stray = new();
+        ClusterMachine machine = cluster.Machine;
+        SlotSet open = new(), stray = StrayKeys.SlotsOf(node, cluster);
         for (int slot = 0; machine.Myself.IsPrimary && slot < SlotIndex.Count; slot++)
         {
             if ((machine.Slots.MigratingTo(slot) ?? machine.Slots.ImportingFrom(slot)) is not null) open.Add(slot);
-            else if (!machine.Myself.Slots.Has(slot) && node.Databases.CountInSlot(new SlotIndex((ushort)slot)) > 0) stray.Add(slot);
         }
 
         // A peer that has ended has no link in either direction.

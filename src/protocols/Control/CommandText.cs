@@ -65,6 +65,17 @@ public sealed record CommandText(CommandLineForm Form)
     public AdvisedCommand ForNode(string host, int port, string verb, params Argument[] arguments) =>
         new(CommandProgram.Node, verb, arguments) { Frame = NodeFrame(host, port), NeedsPassword = HasPassword };
 
+    /// <summary>The restore that overwrites no key: of some slots, or of all.</summary>
+    public AdvisedCommand ForMissingKeys(string address, Argument source, string? slots = null)
+    {
+        Argument[] arguments =
+            [source, .. slots is null ? [] : (Argument[])[RestoreOption("only-slots"), slots], RestoreOption("only-missing")];
+        return IsOnMachine ? ForMachine("restore", arguments) : ForCluster("restore", [address, .. arguments]);
+    }
+
+    /// <summary>An option of that command.</summary>
+    public string RestoreOption(string name) => IsOnMachine ? $"--{name}" : Option(name);
+
     /// <summary>An argument that may need quotes.</summary>
     public Argument Quoted(string value) => new(value, Word(value));
 

@@ -38,7 +38,8 @@ public sealed record Admission(Endpoint Endpoint, NodeView Self, IReadOnlyList<N
         if (KeyCount > 0 || Others.Any(o => !o.InHandshake))
         {
             return $"[ERR] Node {Endpoint} is not empty. Either the node already knows other nodes (check with CLUSTER NODES) "
-                + "or contains some key in database 0.\nIf it has been removed from a cluster, start it with an empty directory.";
+                + "or contains some key in database 0.\nIf it has been removed from a cluster, start it with an empty directory. "
+                + "Keep the old one, which may have the only copy of its keys.";
         }
 
         if (isEmpty) return null;

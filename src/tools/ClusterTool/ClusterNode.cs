@@ -440,10 +440,6 @@ public sealed class ClusterNode : IDisposable
     /// <summary>The number of keys in a slot; -1 after an error.</summary>
     public long CountKeys(int slot) => Count("CLUSTER", "COUNTKEYSINSLOT", slot.ToString());
 
-    /// <summary>The slots of which this node has keys, although another one serves them; null after an error.</summary>
-    public SlotSet? SlotsWithOldKeys() => SlotsWithKeys(
-        [.. Enumerable.Range(0, Layout.SlotCount).Where(slot => !Slots.Has(slot) && !View.Importing.Any(open => open.Slot == slot))]);
-
     /// <summary>Those of these slots of which this node has keys; null after an error.</summary>
     public SlotSet? SlotsWithKeys(int[] slots)
     {

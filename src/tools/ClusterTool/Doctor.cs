@@ -62,11 +62,15 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         if (!node.Ask(out Reply time, "TIME")) return null;
         long middleMs = (beforeMs + Ambient.UnixMs) / 2;
         long clockMs = CNumber.Integer(time.Elements[0].Text) * 1000 + CNumber.Integer(time.Elements[1].Text) / 1000 - middleMs;
+        if (!node.Ask(out Reply info, "INFO", "health")) return null;
+        var health = new InfoFields(info.Text);
         // While a write cannot be stored, calls that count keys get UNCOMMITTED. A single shard has no other slots, and its
         // primary closes the connection at such a call while it does not serve.
         bool mayCount = observed.Keys > 0 && !node.IsReplica && !observed.Storage.CannotStore && !node.IsSingleShard;
-        SlotSet? old = mayCount ? node.SlotsWithOldKeys() : new SlotSet();
-        return old is null ? null : observed with { ClockMs = clockMs, OldKeys = old, Users = UsersOf(node) };
+        SlotSet? old = health["health_stray_slots"] is { } reported ? SlotSet.Parse(reported, ',') ?? new SlotSet()
+            : mayCount ? StraySlots.Of(node) : new SlotSet();
+        if (old is null) return null;
+        return observed with { ClockMs = clockMs, OldKeys = old, WriteError = health["health_write_error"] ?? "", Users = UsersOf(node) };
     }
 
     /// <summary>Reads the lines of ACL LIST: <c>user name rule…</c>. Null if the node refuses the command.</summary>

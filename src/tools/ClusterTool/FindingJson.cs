@@ -16,6 +16,7 @@ public static class FindingJson
         {
             json.WriteStartObject();
             foreach ((string name, string value) in found.Labels) json.WriteString(name, value);
+            if (found.Follows is { } cause) json.WriteString("follows", Codes.Of(cause));
             json.WriteString("problem", found.Problem);
             json.WriteString("reason", found.Reason);
             json.WriteString("remedy", found.Remedy.Text);

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 
 namespace Hexad.ClusterTool;
@@ -69,9 +70,10 @@ public sealed class SlotMover(ClusterMap map, ClusterLog log, ClusterRequest req
         if (keys == 0) return false;
         if (!target.SetStable(slot) || keys < 0) return true;
         log.Bad($"\n[ERR] Slot {slot} was not moved, because {target.Address} has {keys} old keys of it, for example from an older dump. "
-            + $"CLUSTER GETKEYSINSLOT {slot} lists them, CLUSTER FLUSHSLOT {slot} on that node removes them. They may be the only "
-            + "copies: save them first with --rdb FILE. Then run this command again, and copy those back that you need with restore and "
-            + $"{log.Option("only-missing")}.");
+            + $"CLUSTER GETKEYSINSLOT {slot} lists them. They may be the only "
+            + "copies: save them first with --rdb FILE. "
+            + StrayFindings.Removal(target.Observe(), Layout.SetOf([slot]), log.Commands).Text
+            + $"\nThen run this command again, and copy those back that you need with restore and {log.Option("only-missing")}.");
         return true;
     }
 

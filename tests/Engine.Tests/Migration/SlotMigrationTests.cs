@@ -378,9 +378,10 @@ public sealed class SlotMigrationTests
 
         // Now nobody can see any more that it is being moved, --cluster fix included.
         _to.Run($"CLUSTER SETSLOT {slot} STABLE");
-        Assert.Contains("CLUSTER FLUSHSLOT removes them", _to.Run($"CLUSTER MIGRATION IMPORT {slot} {slot}"), StringComparison.Ordinal);
+        string trim = $"TRIMSLOTS RANGES 1 {slot} {slot}";
+        Assert.Contains($"{trim} removes them", _to.Run($"CLUSTER MIGRATION IMPORT {slot} {slot}"), StringComparison.Ordinal);
         Assert.Equal(1, _target.Node.State.Databases[0].KeyCount);
-        Assert.Equal("+OK\r\n", _to.Run($"CLUSTER FLUSHSLOT {slot}"));
+        Assert.Equal("+OK\r\n", _to.Run(trim));
         Assert.StartsWith("$40", _to.Run($"CLUSTER MIGRATION IMPORT {slot} {slot}"), StringComparison.Ordinal);
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Machines;
@@ -139,7 +140,7 @@ public sealed class StatusReportTests
     private static string Risks(StatusReport report) =>
         string.Join('\n', report.Problems().Where(static it => it.Severity > Severity.Note));
 
-    private static StatusReport Report(params string[] changes)
+    internal static StatusReport Report(params string[] changes)
     {
         ObservedCluster cluster = new ClusterState(["123456 durable", "123456 facts_manager_phase:idle", "1 server_time_usec:1000000000",
             Reader + ",uploaded_at_ms=999000", .. changes]).Observe(1, 2, 3, 4, 5, 6);
@@ -147,8 +148,9 @@ public sealed class StatusReportTests
             .Select(static nodes => new ManagedMachine(nodes.Key, [.. nodes]))]);
         goal = goal with { KeepsSpares = false };
         var state = new ManagedState(goal, cluster.Manager!, cluster);
-        return new StatusReport(state, new Diagnosis(cluster, CommandText.Plain).Findings(),
-            goal.Machines.ToDictionary(static it => it.Name, it => new ServiceHealth(state.NodesOf(it).Any() ? null : "refused", [])),
+        var healthy = new ServiceHealth(null, []) { Report = new MachineReport(4L << 30, new DiskSpace(50L << 30, 100L << 30), [], []) };
+        return new StatusReport(state, new Diagnosis(cluster, CommandText.Plain with { IsOnMachine = true }).Findings(),
+            goal.Machines.ToDictionary(static it => it.Name, it => state.NodesOf(it).Any() ? healthy : new ServiceHealth("refused", [])),
             new BackupAssignment(2, "m2", "s3://backups/shop"), CommandText.Plain);
     }
 }

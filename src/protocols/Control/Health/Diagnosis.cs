@@ -107,13 +107,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
     private static bool MayHaveLastCopy(ObservedNode node) => node.HasLostSlots || node is { HasStopped: true, ShardSlots.Count: > 0 };
 
     private IEnumerable<Finding> OldKeys() =>
-        from node in Nodes
-        where node.OldKeys?.Count > 0 && !MayHaveLastCopy(node)
-        select Finding.Risk(FindingCode.StrayKeys, node.Address,
-            $"Master {node.Address} has keys of slots that others serve: {Layout.Text(node.OldKeys!, brackets: false)}.",
-            "They are from an older dump or an interrupted move. No client can read them, and these slots cannot be moved to this node.",
-            "CLUSTER GETKEYSINSLOT lists them. If nobody needs them, for each slot: "
-            + commands.ForNode(node.Host, node.Port, "CLUSTER", "FLUSHSLOT", Placeholder.Slot).If(Precondition.DataUnneeded, node.Address));
+        Nodes.Where(static node => !MayHaveLastCopy(node)).SelectMany(node => StrayFindings.Of(node, cluster, commands));
 
     /// <summary>Whether the nodes that vote keep a majority when one is lost.</summary>
     private IEnumerable<Finding> FewVoters()

@@ -33,7 +33,7 @@ public enum FindingCode
     MachinePartlyUp, DutyFailing, FewCopies, FewSpares, BackupStopped, OldSecretAccepted, UnknownGoal,
     AddressAbsent, AddressChanging, RemovalDisputed,
     FilesSetAside, NodeShutDown, NodeFailing, DamagedCopy, DamagedSecret, UnfitCertificate,
-    OfLaterRelease, NoReport, MemoryOvercommitted, NoMemoryLimit, DiskFull, WritesRefused, WeakSetting,
+    OfLaterRelease, NoReport, MemoryOvercommitted, DiskFull, WritesRefused, WritesWait, ClientsRefused, WeakSetting,
 }
 
 /// <summary>Something that is wrong.</summary>
@@ -45,6 +45,9 @@ public enum FindingCode
 /// <param name="Remedy">The command or option that mends it.</param>
 public sealed record Finding(Severity Severity, FindingCode Code, string Subject, string Problem, string Reason, Remedy Remedy)
 {
+    /// <summary>The kind of finding under which <c>hexad status</c> has folded this one; null if it stands alone.</summary>
+    public FindingCode? Follows { get; init; }
+
     /// <summary>What programs get, in JSON and as labels of a metric: <c>code=node-absent</c>.</summary>
     public (string Name, string Value)[] Labels => [("code", Codes.Of(Code)), ("severity", Codes.Of(Severity)), ("subject", Subject)];
 

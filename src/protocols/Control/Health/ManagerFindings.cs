@@ -8,20 +8,25 @@ internal sealed class ManagerFindings(ObservedCluster cluster, CommandText comma
 {
     /// <summary>Adds the state of the manager to the findings, and replaces the remedies that it would refuse or undo.</summary>
     public IEnumerable<Finding> Amend(IEnumerable<Finding> findings) => cluster.Manager is not { } status ? findings
-        : findings.Select(found => found with { Remedy = RemedyOf(found) }).Concat(Of(status));
+        : findings.Concat(Of(status)).Select(found => found with { Remedy = OnMachine(found) ?? RemedyOf(found) });
+
+    private Remedy? OnMachine(Finding found) => commands.IsOnMachine ? new MachineRemedies(cluster, commands).Of(found) : null;
 
     private Remedy RemedyOf(Finding found) => found.Code switch
     {
-        FindingCode.OneCopy or FindingCode.NoReplica or FindingCode.UnevenPrimaries =>
+        FindingCode.OneCopy or FindingCode.NoReplica or FindingCode.UnevenPrimaries or FindingCode.EmptyPrimary =>
             "Wait for the manager. It shows its goal, and what it lacks: " + Manage("status"),
         FindingCode.OutageRisk when cluster.Manager!.Phase != ManagerPhase.Idle => "Wait for the manager: " + Manage("status"),
-        FindingCode.MachineAbsent or FindingCode.NodeAbsent when found.Severity == Severity.Risk =>
+        FindingCode.MachineAbsent or FindingCode.NodeAbsent when found.Severity == Severity.Risk || found.Remedy.Advises("del-node") =>
             "Start it again. The manager replaces its copies after the delay. If its machine is gone for good, let another one join, "
             + "and then run " + CommandText.Plain.ForMachine("drain", Placeholder.Ip, "--lost").If(Precondition.GoneForGood, found.Subject)
             + " on a machine. If 'hexad init' has not made this cluster: "
             + Manage("drain", Placeholder.Machine, "lost").If(Precondition.GoneForGood, found.Subject),
         FindingCode.OutageRisk or FindingCode.UnevenKeys or FindingCode.UnevenMemory =>
             Manage("pause", "1h") + ". Then: " + found.Remedy.WithoutFullStop() + ". Then: " + Manage("resume"),
+        // The nodes are asked one after the other, so slots that move meanwhile seem to have no owner.
+        FindingCode.UncoveredSlots =>
+            "Look again. If it stays so: " + commands.ForCluster("recover", cluster.Any).If(Precondition.Persists),
         _ => found.Remedy,
     };
 

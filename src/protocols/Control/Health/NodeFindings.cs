@@ -42,15 +42,16 @@ public static class NodeFindings
         return owners.Any(owner => Membership.Knows(owner, cluster.Nodes[0])) ? null : Finding.Fault(FindingCode.NodeRemoved, cluster.Any,
             $"Node {cluster.Any} is not a member of the cluster of {owners[0].Address}.",
             "It was removed while it was down, or has not finished joining. Its clients may read old data.",
-            "Stop it. To use it again, start it with an empty directory, and run: "
-            + commands.ForCluster("add-node", cluster.Any, owners[0].Address, commands.Option("slave")));
+            commands.IsOnMachine ? "Wait if its machine is joining. Otherwise, let that join again with 'hexad join'."
+            : "Stop it, and keep its files. To use it again, start it with an empty directory, and run: "
+                + commands.ForCluster("add-node", cluster.Any, owners[0].Address, commands.Option("slave")));
     }
 
     /// <summary>A member has saved the data that it has given up.</summary>
     public static Finding Kept(ObservedNode node, string path, CommandText commands)
     {
         string address = node.Address;
-        AdvisedCommand restore = commands.ForCluster("restore", address, commands.Quoted(path), commands.Option("only-missing"));
+        AdvisedCommand restore = commands.ForMissingKeys(address, commands.Quoted(path));
         bool hasScript = path.Contains("kept-script-", StringComparison.Ordinal);
         string reason = path.Contains("kept-committed-", StringComparison.Ordinal)
             ? "That has acknowledged writes which the cluster has lost: a member was elected with old files, such as a copy of its own."

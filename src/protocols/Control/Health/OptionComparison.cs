@@ -60,9 +60,21 @@ public static class OptionComparison
 
         Argument wanted = value is null ? Placeholder.Value
             : new Argument(value, $"'{value.Replace("'", @"'\''", StringComparison.Ordinal)}'");
-        return commands.ForNode(others[0].Host, others[0].Port, "CONFIG", "SET", name, wanted) + ", then CONFIG REWRITE"
+        AdvisedCommand set = commands.ForNode(others[0].Host, others[0].Port, "CONFIG", "SET", name, wanted);
+        Remedy change = LossBy(name, value, others) is { } loss ? $"If you accept that {loss}: " + set.If(Precondition.DataUnneeded) : set;
+        return change + ", then CONFIG REWRITE"
             + (others.Count > 1 ? $"; the same on {Diagnosis.Addresses(others.Skip(1))}" : "");
     }
+
+    // The value of most nodes need not be the safer one.
+    private static string? LossBy(string name, string? value, List<ObservedNode> nodes) => (name, value) switch
+    {
+        ("maxmemory-policy", not "noeviction") => "a full node deletes keys",
+        ("maxmemory", not "0") when nodes.Exists(static node => node.Info["maxmemory_policy"] is not (null or "noeviction")) =>
+            "the keys above this limit are deleted",
+        ("appendonly", "no") or ("appendfsync", not "always") or ("save", "") => "a crash can lose writes",
+        _ => null,
+    };
 
     /// <summary>The default of an option for which servers or their versions have different ones; null for any other option.</summary>
     private static string? DefaultOf(string name, ObservedNode node)

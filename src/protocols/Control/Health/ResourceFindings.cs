@@ -65,7 +65,7 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
                 yield return new Finding(Fill(master) >= 1 ? Severity.Fault : Severity.Risk, FindingCode.MemoryFull, master.Address,
                     $"{use}, and can evict no keys ({policy}).", "At the limit, it refuses writes with the error OOM.",
                     "Delete keys, add a shard, or raise the limit: " + raise.If(Precondition.Chosen)
-                    + ". For a cache, set maxmemory-policy to allkeys-lru."
+                    + ". For a cache, set maxmemory-policy to allkeys-lru, which deletes keys to make room."
                     + (average < Roomy ? " Or move slots to the shards that have room: " + rebalance : ""));
             }
             else if (average < Roomy)

@@ -46,7 +46,7 @@ public static class StandbyText
         {
             return Finding.Risk(FindingCode.Importing, "", commands.Role(address, status),
                 $"It stays current only while import runs with {commands.Option("follow")}.",
-                $"cut over by the same command with {commands.Option("cut-over")} instead. To give the import up: "
+                $"cut over by the same command with {commands.Option("cut-over")} instead. To give the import up, and delete its keys: "
                 + commands.ForCluster("import", address, commands.Option("cancel")).If(Precondition.Chosen));
         }
 

@@ -74,6 +74,9 @@ public sealed record ObservedNode
     /// <summary>The slots of which it has keys, although another primary serves them.</summary>
     public SlotSet? OldKeys { get; init; }
 
+    /// <summary>The error that it would give a write to its slots; empty if none, or if its server does not report that.</summary>
+    public string WriteError { get; init; } = "";
+
     /// <summary>The memory of each slot, estimated from samples.</summary>
     public IReadOnlyList<long>? SlotBytes { get; init; }
 

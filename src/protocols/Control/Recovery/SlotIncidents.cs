@@ -13,7 +13,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
 
     /// <summary>The command that brings back the keys of some slots, and overwrites none.</summary>
     public static string Restore(CommandText commands, string address, string source, string slots) =>
-        commands.Tool($"restore {address} {source} {commands.Option("only-slots")} {slots} {commands.Option("only-missing")}");
+        commands.ForMissingKeys(address, source, slots).Text;
 
     /// <summary>Asynchronous shards whose primary is absent, and of which a replica responds.</summary>
     public IEnumerable<Incident> Orphans(string? chosen)
@@ -90,7 +90,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
         if (BackupPosition() is { } position)
         {
             restore += "\nFrom the continuous backup:\n"
-                + $"{Restore(commands, cluster.Any, "FOLDER", slots)} {commands.Option("until")} {position}";
+                + $"{Restore(commands, cluster.Any, "FOLDER", slots)} {commands.RestoreOption("until")} {position}";
         }
 
         List<WayOut> ways = absent.Length == 0 ? [] : [new WayOut($"Start {cluster.Names(absent)}.", "This keeps what their files have.")];

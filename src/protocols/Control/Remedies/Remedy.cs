@@ -36,6 +36,8 @@ public sealed class Remedy
         return new Remedy([.. all.Select((_, index) => index == 0 ? "" : separator), ""], all);
     }
 
+    public bool Advises(string verb) => Commands.Any(command => command.Verb == verb);
+
     public Remedy WithoutFullStop() => new([.. _prose[..^1], _prose[^1].TrimEnd('.')], [.. Commands]);
 
     public override string ToString() => Text;

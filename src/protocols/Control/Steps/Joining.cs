@@ -36,7 +36,8 @@ public static class Joining
     public static string? WhyNoSpare(ObservedNode node, ObservedCluster cluster) =>
         node is { Keys: 0, Self: { IsSlave: false, Slots.Count: 0 }, IsSingleShard: false, Durability: not null }
             && (node.IsAlone || cluster.Nodes.Any(member => Membership.Knows(node, member))) ? NodeFit.OfNewMember(node, cluster.Nodes)
-        : $"Node {node.Address} has keys or slots, is in another cluster, or cannot be durable. Start Hexad there with an empty directory.";
+        : $"Node {node.Address} has keys or slots, is in another cluster, or cannot be durable. "
+            + "Start Hexad there with an empty directory. Keep the old one.";
 
     private static Step OfSeveral(ObservedNode[] nodes, ObservedNode member, Func<ObservedNode, Order[]> orders) => new(
         new Intent.Join(Diagnosis.Addresses(nodes)),

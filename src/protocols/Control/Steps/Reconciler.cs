@@ -122,7 +122,10 @@ public sealed class Reconciler(ScaleGoal goal, CommandText commands)
             bool isForeign = node.IsAlone ? node.Serves : !survey.Members.Exists(member => Membership.Knows(node, member));
             // A primary with keys refuses a reset, also one that the cluster has removed while it was down.
             if (isForeign || node is { Self.IsSlave: false, Keys: > 0 })
-                return new Refused($"Node {node.Address} has keys or slots, or is in another cluster. Start it with an empty directory.");
+            {
+                return new Refused($"Node {node.Address} has keys or slots, or is in another cluster. Start it with an empty directory. "
+                    + "Keep the old one.");
+            }
         }
 
         if (survey.Outsiders.Any()) return Joining.WithNewIds([.. survey.Outsiders], survey.Reference!);

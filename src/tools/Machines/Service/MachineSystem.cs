@@ -27,9 +27,10 @@ internal sealed class MachineSystem : IMachineSystem
 
     public string UserName => Environment.UserName;
 
-    public long MemoryBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    public long MemoryBytes => Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, MemoryLimitBytes);
 
-    public long MemoryLimitBytes => MemoryLimit(static file => File.Exists(file) ? File.ReadAllText(file) : "") ?? MemoryBytes;
+    public long MemoryLimitBytes => MemoryLimit(static file => File.Exists(file) ? File.ReadAllText(file) : "")
+        ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     /// <summary>Null on a system without the files of Linux.</summary>
     /// <param name="read">Returns the text of a file; an empty one if there is no such file.</param>

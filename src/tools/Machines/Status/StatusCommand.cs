@@ -18,6 +18,8 @@ internal static class StatusCommand
         "Shows the machines, the shards, the backup and what is wrong. It ends with OK and exit code 0 only if all is well.",
         [
             new("--wait", "[SECONDS]", "Waits up to this long until all is well (default: 600)") { Implied = "600" },
+            new("--strict", "", "Also fails for a weaker setting, such as appendfsync everysec, and without a backup"),
+            new("--all", "", "Prints in full the findings that follow from another"),
             new("--json", "", "Writes the findings as one JSON document; all other text goes to standard error"),
         ], Run);
 
@@ -27,23 +29,24 @@ internal static class StatusCommand
         long deadline = Ambient.NowMs + ((line.Number("--wait", 0, int.MaxValue) ?? 0) * 1000L);
         for (int pauseMs = FirstPauseMs; ; Ambient.Sleep(pauseMs), pauseMs = Math.Min(LongestPauseMs, pauseMs * 5 / 4))
         {
-            (IEnumerable<string> overview, List<Finding> problems) = Look(line, machine);
-            problems.InsertRange(0, OwnFindings.Of(machine, line.Commands)
-                .Where(own => !problems.Exists(found => (found.Code, found.Subject) == (own.Code, own.Subject))).ToList());
+            (IEnumerable<string> overview, List<Finding> seen) = Look(line, machine);
+            // Without the service or the cluster, no report has these.
+            IEnumerable<Finding> unreported = OwnFindings.Of(machine, line.Commands)
+                .Where(own => !seen.Exists(found => (found.Code, found.Subject) == (own.Code, own.Subject)));
+            List<Problem> problems = Causes.Fold([.. unreported, .. seen]);
             int count = problems.Count(static problem => problem.Severity > Severity.Note);
             if (count > 0 && Ambient.NowMs < deadline) continue;
             ToolConsole console = line.Has("--json") ? line.Console.OnStandardError() : line.Console;
-            foreach (string text in overview.Concat(problems.Select(TextOf))) console.WriteLine(text);
+            List<Finding> findings = [.. problems.SelectMany(static problem => problem.Findings)];
+            IEnumerable<string> texts = line.Has("--all") ? findings.Select(Problem.TextOf) : problems.SelectMany(static it => it.Lines());
+            foreach (string text in overview.Concat(texts)) console.WriteLine(text);
             console.WriteLine(count == 0 ? "OK" : count == 1 ? "1 problem" : $"{count} problems");
             console.Flush();
             int exitCode = count == 0 ? 0 : 1;
-            if (line.Has("--json")) line.Print(new ClusterReport { Findings = problems }.Write(Command.Name, isDryRun: false, exitCode));
+            if (line.Has("--json")) line.Print(new ClusterReport { Findings = findings }.Write(Command.Name, isDryRun: false, exitCode));
             return exitCode;
         }
     }
-
-    private static string TextOf(Finding found) =>
-        $"{found.Severity}: {found.Problem}{(found.Reason.Length > 0 ? " " : "")}{found.Reason}\n    {found.Remedy}";
 
     private static (IEnumerable<string>, List<Finding>) Look(CommandLine line, MachineDirectory machine)
     {
@@ -94,7 +97,7 @@ internal static class StatusCommand
     {
         var services = goal.Machines.ToDictionary(static it => it.Name,
             it => Ambient.Start(() => ServiceHealth.Of(machine, it.Name, line.Commands)));
-        var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), line.Commands);
+        var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), line.Commands with { IsOnMachine = true });
         var request = new ClusterRequest { Command = "doctor", Credentials = machine.Login };
         using ClusterMap? map = ClusterMap.Load(node.Node, log, request.Credentials);
         if (map is null || new Doctor(request, log).Diagnose(map) is not var (cluster, findings))
@@ -102,7 +105,11 @@ internal static class StatusCommand
         var status = ManagerStatus.Shown(goal, node.Known(ManagerStatus.Entry), Ambient.UnixMs, line.Commands);
         return new StatusReport(new ManagedState(goal, status, cluster), findings,
             services.ToDictionary(static it => it.Key, static it => Ambient.ResultOf(it.Value)),
-            BackupAssignment.Parse(node.Known(BackupAssignment.Entry)), line.Commands);
+            BackupAssignment.Parse(node.Known(BackupAssignment.Entry)), line.Commands)
+        {
+            IsCache = machine.Settings.IsCache,
+            IsStrict = line.Has("--strict"),
+        };
     }
 
     private static IEnumerable<Finding> OpenRotations(CommandText commands, MachineDirectory machine) =>

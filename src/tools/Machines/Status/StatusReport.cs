@@ -15,6 +15,12 @@ namespace Hexad.Machines;
 internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> Findings,
     IReadOnlyDictionary<string, ServiceHealth> Services, BackupAssignment? Backup, CommandText Commands)
 {
+    /// <summary>Whether the cluster was set up with <c>--cache</c>.</summary>
+    public bool IsCache { get; init; }
+
+    /// <summary>Whether weaker settings and the lack of a backup are risks.</summary>
+    public bool IsStrict { get; init; }
+
     private ObservedCluster Cluster => State.Cluster;
 
     private RegisteredReader[] Readers => [.. RegisteredReader.AllOf(Cluster.Nodes[0].Info)];
@@ -31,6 +37,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     [
         .. GoalProblems().Concat(State.Goal.Machines.SelectMany(ProblemsOf)).Concat(ShardProblems()).Concat(BackupProblems())
             .Concat(Findings.Where(found => !IsSaidOtherwise(found)).Select(ProblemOf))
+            .Concat(new CapacityFindings(State, Services, Commands).All()).Concat(new WriteFindings(State, Findings, Commands).All())
+            .Concat(WeakSettings.Of(State, IsCache, Commands)).Select(WithStrictness)
             .OrderByDescending(static problem => problem.Severity),
     ];
 
@@ -54,6 +62,9 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         int[] widths = [.. rows[0].Select((_, column) => rows.Max(row => row[column].Length))];
         return rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
     }
+
+    private Finding WithStrictness(Finding found) =>
+        IsStrict && found.Code is FindingCode.WeakSetting or FindingCode.NoBackup ? found with { Severity = Severity.Risk } : found;
 
     private Finding ProblemOf(Finding found) => found with { Severity = SeverityOf(found), Remedy = "To mend it: " + found.Remedy };
 
@@ -169,10 +180,10 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
     private IEnumerable<Finding> BackupProblems()
     {
-        if (IsStandby) yield break;
         if (Backup is not { IsOn: true } backup)
         {
-            if (Cluster.Nodes.Any(static node => node.LogsChanges) && !Readers.Any(static reader => reader.IsBackup))
+            bool isExpected = IsStrict || (!IsStandby && Cluster.Nodes.Any(static node => node.LogsChanges));
+            if (isExpected && !Readers.Any(static reader => reader.IsBackup))
             {
                 yield return Finding.Note(FindingCode.NoBackup, "", "There is no backup.", "",
                     "To begin one: " + Commands.ForMachine("backup", Placeholder.Bucket).If(Precondition.Chosen));
@@ -181,6 +192,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             yield break;
         }
 
+        if (IsStandby) yield break;
         Remedy move = "To move it to this machine: "
             + Commands.ForMachine("backup", Commands.Quoted(backup.Target)).If(Precondition.Chosen);
         long? ageMs = (Cluster.Nodes[0].Info.Number("server_time_usec") / 1000) - backup.RestorableUntilMs(Readers);

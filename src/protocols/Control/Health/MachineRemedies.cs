@@ -1,0 +1,36 @@
+using System.Linq;
+
+namespace Hexad.Control;
+
+/// <summary>The remedies for a cluster of <c>hexad init</c>, whose operator handles machines instead of nodes.</summary>
+internal sealed class MachineRemedies(ObservedCluster cluster, CommandText commands)
+{
+    private Remedy Join => "Let another machine join. To print a token for that: " + commands.ForMachine("token").If(Precondition.Chosen);
+
+    /// <summary>Null if such a cluster has no verb of its own for the finding.</summary>
+    public Remedy? Of(Finding found) => found.Code switch
+    {
+        FindingCode.MachineAbsent or FindingCode.NodeAbsent => OfAbsence(found),
+        FindingCode.OneCopy or FindingCode.NoReplica or FindingCode.UnevenPrimaries or FindingCode.EmptyPrimary => Wait,
+        FindingCode.OutageRisk when cluster.Manager!.Phase != ManagerPhase.Idle => Wait,
+        FindingCode.OutageRisk or FindingCode.FewVoters when found.Remedy.Advises("add-node") => Join,
+        FindingCode.MemoryFull => Join + ". Or delete keys. Or, if the machines have this much for each of their nodes: "
+            + commands.ForNode(cluster.Nodes[0].Host, cluster.Nodes[0].Port, "CONFIG", "SET", "maxmemory", Placeholder.Bytes)
+                .If(Precondition.Chosen),
+        FindingCode.NoBackup => commands.ForMachine("backup", Placeholder.Bucket).If(Precondition.Chosen),
+        FindingCode.ManagerAbsent => "Run this on each machine: " + commands.ForMachine("service", "start").If(Precondition.Persists),
+        _ => null,
+    };
+
+    private Remedy Wait => "Wait for the manager: " + commands.ForMachine("status", "--wait");
+
+    private Remedy OfAbsence(Finding found)
+    {
+        Remedy recover = commands.ForCluster("recover", cluster.Any).If(Precondition.GoneForGood, found.Subject);
+        string? host = cluster.Missing.FirstOrDefault(view => view.Host == found.Subject || view.Address == found.Subject)?.Host;
+        if (host is null) return found.Remedy.Advises("recover") ? "If its files are lost: " + recover : Wait;
+        AdvisedCommand start = CommandText.Plain.ForMachine("service", "start").If(Precondition.Persists) with { Machine = host };
+        return "Run '" + start + $"' on {host}. If that machine is gone for good" + (found.Remedy.Advises("recover") ? ": " + recover
+            : ", let another one join, and then: " + commands.ForMachine("drain", host, "--lost").If(Precondition.GoneForGood, host));
+    }
+}
