@@ -155,6 +155,9 @@ internal abstract class ClusterLife
     /// <summary>Chooses what a fault will strike. It runs on the main thread, while the cluster is healthy.</summary>
     protected abstract Strike Aim(Fault fault, Dice dice);
 
+    /// <summary>Begins what accompanies an operation, until the result is disposed.</summary>
+    protected virtual IDisposable? Watch(Dice dice) => null;
+
     /// <summary>Runs at the end, also after a violation.</summary>
     protected virtual void End()
     {
@@ -181,7 +184,7 @@ internal abstract class ClusterLife
             (Fault, Strike)[] strikes = Array.ConvertAll(planned.Faults, each => (each.Fault, Aim(each.Fault, new Dice(each.Seed))));
             foreach ((Fault fault, Strike strike) in strikes) Episode.StartFault(() => Inflict(fault, strike));
             Ambient.Sleep(Strike.LeadMs);
-            planned.Operation.Play(this);
+            using (Watch(new Dice(~planned.Seed))) planned.Operation.Play(this);
             _story.Count(planned.Operation);
             Episode.AwaitFaults();
         }

@@ -13,6 +13,9 @@ internal enum ManagedEvent
     CommandKilled,
     CommandRepeated,
     RemedySucceeded,
+    OperationWatched,
+    WrittenAfterOk,
+    ServerLostAfterOk,
     Joined,
     Drained,
     DrainCanceled,
@@ -37,7 +40,7 @@ internal sealed class ManagedLife : ClusterLife
 
     public const int Copies = 2;
 
-    private const int RepairMs = 120_000;
+    private const int RepairMs = 120_000, EpisodesPerLoss = 8;
 
     private readonly ClientTls _tls;
     private Region _source;
@@ -136,6 +139,7 @@ internal sealed class ManagedLife : ClusterLife
     public override void CheckHealth()
     {
         foreach (Region region in Regions) CheckMembers(region);
+        if (Dice.OneIn(EpisodesPerLoss)) OkChecks.LoseAnyServer(this);
         Rotations.CheckSecrets(this);
         DataChecks.Run(this, Standby);
         if (IsRestoreDue) ManagedRestores.RestoreAfterFlush(this);
@@ -145,12 +149,13 @@ internal sealed class ManagedLife : ClusterLife
     {
         string backup = Has(Features.Backup) && Dice.OneIn(2) ? $" --backup {Backups.Draw()}" : "";
         Form(Source, () => $"init --lost-after {DelayMs / 1000}s{backup}");
-        UpdateClients(Source.Any);
         StartClients();
         if (Standby is not null) Form(Standby, () => $"init --standby-of {Operator.Token(Source)}");
         foreach (Region region in Has(Features.Backup) ? Regions : [])
             if (region != Source || backup.Length == 0) Backups.Assign(region, Backups.Draw());
     }
+
+    protected override IDisposable Watch(Dice dice) => new Undo(new StatusWatcher(this, dice).Stop);
 
     protected override Strike Aim(Fault fault, Dice dice)
     {
@@ -181,6 +186,7 @@ internal sealed class ManagedLife : ClusterLife
         }
 
         foreach (Server server in founders[1..]) MachineChanges.Enter(this, server);
+        if (region == Source) UpdateClients(Source.Any);
         Operator.Mend(region);
     }
 

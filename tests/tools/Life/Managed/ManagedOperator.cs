@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
@@ -13,11 +14,17 @@ internal sealed partial class ManagedOperator(ManagedLife life)
 {
     private const int Attempts = 6, CommandMs = 700_000, MendMs = 240_000, AdviceAfterMs = 30_000, LongestPauseMs = 8000, ToldLines = 40;
 
+    private readonly Dictionary<Server, Episode> _lastServiceCommands = [];
+
+    /// <summary>Whether the operator has stopped or started the service of a server in this episode.</summary>
+    public bool HandlesServiceOf(Server server) => _lastServiceCommands.GetValueOrDefault(server) == life.Episode;
+
     /// <summary>Begins a command, as soon as the operator can log in. Each of its questions gets a yes.</summary>
     public VirtualTool Begin(Server server, string[] arguments)
     {
         ClusterLife.Eventually(Rule.NoDeadEnd, CommandMs, () => server.IsUp ? null : $"{server} stays down");
         life.Tell($"{server}$ hexad {string.Join(' ', arguments)}");
+        if (arguments is ["service", ..]) _lastServiceCommands[server] = life.Episode;
         return life.Simulator.StartHexad(server.Hardware, arguments, new MemoryStream(Encoding.UTF8.GetBytes("yes\nyes\nyes\n")));
     }
 
@@ -93,6 +100,7 @@ internal sealed partial class ManagedOperator(ManagedLife life)
         Result status = Type(server, "status --json");
         PrintedFinding[] problems = Array.FindAll(PrintedFinding.AllIn(status.Output), static found => found.Severity > Severity.Note);
         ClusterLife.Require(status.IsOk == (problems.Length == 0), Rule.NoDeadEnd, $"status fails without a finding: {LastLine(status)}");
+        if (status.IsOk) OkChecks.WriteAtRest(life, region, status.Output);
         if (!followsAdvice) return problems;
         PrintedCommand[] commands = [.. problems.SelectMany(static found => found.Commands)];
         foreach (PrintedCommand command in commands.DistinctBy(static it => (it.Machine, it.Text)))
