@@ -37,6 +37,7 @@ internal static class Program
           service start|stop|restart         Controls the service of this machine
           address IP                         Gives this machine a new address
           rotate password|authority|secrets  Replaces a secret on all machines
+          mend NODE|secrets [option]…        Goes on after damage to a last copy, or to a secret
           discard DIRECTORY                  Deletes files that this machine has set aside
 
           server [CONF]… [--option value]…   Runs one node per configuration file (redis-server)
@@ -96,7 +97,7 @@ internal static class Program
         }
     }
 
-    private static readonly MachinePrograms OfMachine = new(static arguments => ServerProgram.Run("hexad service", arguments));
+    private static readonly MachinePrograms OfMachine = new(static nodeCount => new NodeLauncher(nodeCount));
 
     private static readonly IReadOnlyList<SubProgram> Programs =
     [

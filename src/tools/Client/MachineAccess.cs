@@ -27,15 +27,15 @@ public sealed class MachineAccess
         _hosts = [_settings.Address, .. _settings.HostNames, .. MembersOf(machine)];
     }
 
-    /// <summary>The ordinary port of a node on this machine.</summary>
-    public Endpoint Node => _machine.Nodes[0];
+    /// <summary>The ordinary port of a node on this machine, if possible of one that is in no trouble.</summary>
+    public Endpoint Node => _machine.SoundNode;
 
-    /// <summary>The addresses of the machines that the first node knows, or knew when it stopped.</summary>
+    /// <summary>The addresses of the machines that the nodes know, or knew when they stopped.</summary>
     public static IEnumerable<string> MembersOf(MachineDirectory machine)
     {
         // ID ADDRESS:PORT@BUS-PORT,... FLAGS ...
-        string file = Path.Join(machine.NodeFolder(0), "nodes.conf");
-        return (Files.Exists(file) ? Files.ReadAllLines(file) : []).Select(static line => line.Split(' ', '@'))
+        return machine.Nodes.Select((_, index) => Path.Join(machine.NodeFolder(index), "nodes.conf")).Where(Files.Exists)
+            .SelectMany(Files.ReadAllLines).Select(static line => line.Split(' ', '@'))
             .Select(static words => words is [{ Length: 40 }, var at, ..] && at.LastIndexOf(':') is > 0 and var colon ? at[..colon] : null)
             .OfType<string>().Distinct();
     }

@@ -76,6 +76,9 @@ public sealed class MachineDirectory(string path)
     /// <summary>The ordinary ports of this machine's nodes.</summary>
     public IReadOnlyList<Endpoint> Nodes => Settings.NodesAt(Settings.Address);
 
+    /// <summary>The first node that is in no trouble, or else the first.</summary>
+    public Endpoint SoundNode => Nodes.MinBy(IsInTrouble)!;
+
     /// <summary>The port for applications, with TLS.</summary>
     public Endpoint ClientPort => new(Settings.Address, Settings.TlsPort);
 
@@ -101,6 +104,12 @@ public sealed class MachineDirectory(string path)
 
     /// <summary>The directory of a node, counted from 0.</summary>
     public string NodeFolder(int index) => PathOf($"node-{index + 1}");
+
+    /// <summary>It exists while a node has failed, is shut down or is damaged.</summary>
+    public string TroubleFile(int index) => NodeFolder(index) + ".trouble";
+
+    /// <summary>Whether this is a node of this machine that has a <see cref="TroubleFile"/>.</summary>
+    public bool IsInTrouble(Endpoint node) => Nodes.Where((own, index) => own == node && Files.Exists(TroubleFile(index))).Any();
 
     public string SecretFile(string name) => Path.Join(SecretsFolder, name);
 
@@ -137,8 +146,9 @@ public sealed class MachineDirectory(string path)
     /// <summary>Stores a secret on this machine alone. An empty text deletes it.</summary>
     public void WriteSecret(string name, string text)
     {
-        if (text.Length > 0) Write(SecretFile(name), text.TrimEnd('\n') + "\n");
-        else Delete(SecretFile(name));
+        if (text.Length == 0) FileChecksum.Delete(SecretFile(name));
+        else if (MachineSecrets.HasChecksum(name)) FileChecksum.Write(SecretFile(name), text.TrimEnd('\n') + "\n");
+        else Write(SecretFile(name), text.TrimEnd('\n') + "\n");
     }
 
     /// <summary>Deletes a file durably, if it exists.</summary>
@@ -193,6 +203,9 @@ public static class MachineSecrets
 
     /// <summary>During a rotation: the value that is no longer used, and still accepted.</summary>
     public static string Former(string name) => "former-" + name;
+
+    /// <summary>All have a <see cref="FileChecksum"/>, except the one that the operator edits.</summary>
+    public static bool HasChecksum(string name) => name != OwnAuthority;
 
     /// <summary>Whether a secret may have this name.</summary>
     public static bool IsName(string name) =>

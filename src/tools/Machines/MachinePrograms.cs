@@ -3,12 +3,13 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
+using Hexad.Options;
 
 namespace Hexad.Machines;
 
 /// <summary>The commands that set a machine up and run it.</summary>
-/// <param name="runServer">The program <c>hexad server</c>.</param>
-public sealed class MachinePrograms(Func<string[], int> runServer)
+/// <param name="openLauncher">Prepares this process for a number of nodes.</param>
+public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 {
     public IEnumerable<string> Names => Commands.Select(static command => command.Name);
 
@@ -22,7 +23,7 @@ public sealed class MachinePrograms(Func<string[], int> runServer)
             [new("--valid", "DURATION", "How long it can be used (default: 1d)")], PrintToken),
         new("service", "start|stop|restart|run|wait", """
             Controls the service of this machine: its nodes, and the duties that keep the cluster whole.
-              start     Starts it, with systemd or in the background.
+              start     Starts it, with systemd or in the background. If it runs, starts its nodes that are down.
               stop      Hands the primaries over to other machines, and stops it.
               restart   Both, and waits until its nodes have caught up. Then the next machine can restart.
               run       Runs it in this process.
@@ -30,7 +31,7 @@ public sealed class MachinePrograms(Func<string[], int> runServer)
             """, [], ControlService),
         RotateCommand.Command, StatusCommand.Command, DrainCommand.Command, BackupCommands.Backup, BackupCommands.Restore,
         AddressCommand.Command,
-        DiscardCommand.Command,
+        MendCommand.Command, DiscardCommand.Command,
     ];
 
     /// <summary>Runs the command with one of the <see cref="Names"/>; returns the exit code.</summary>
@@ -53,7 +54,7 @@ public sealed class MachinePrograms(Func<string[], int> runServer)
                 throw new MachineException($"systemd runs the service of {line.Directory.Root}. With --foreground, add --dir.");
             write();
         });
-        if (line.Has("--foreground")) return new MachineService(line.Machine, runServer).Run(whenStarted: ReportAside);
+        if (line.Has("--foreground")) return new MachineService(line.Machine, openLauncher).Run(whenStarted: ReportAside);
         control.Start();
         report(control.AwaitMembership(line.Print));
         if (!control.UsesSystemd)
@@ -81,7 +82,7 @@ public sealed class MachinePrograms(Func<string[], int> runServer)
         switch (line.Argument)
         {
             case "run":
-                return new MachineService(line.Machine, runServer).Run();
+                return new MachineService(line.Machine, openLauncher).Run();
             case "duties":
                 using (var duties = new DutyProcess(line.Machine, line.Console)) return duties.Run();
             case "stop":

@@ -21,11 +21,11 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
     public ClusterFacts Facts => new(Call);
 
     /// <summary>Prefers this machine, and goes on to the others.</summary>
-    public static NodeSession ToCluster(MachineDirectory machine) => new(machine,
-    [
-        .. MachineAccess.MembersOf(machine).Prepend(machine.Settings.Address).Distinct()
-            .Select(address => machine.Settings.NodesAt(address)[0]),
-    ]);
+    public static NodeSession ToCluster(MachineDirectory machine) => new(machine, AllNodesOf(machine));
+
+    /// <summary>The nodes of all machines that this one knows, with its own first.</summary>
+    public static List<Endpoint> AllNodesOf(MachineDirectory machine) =>
+        [.. MachineAccess.MembersOf(machine).Prepend(machine.Settings.Address).Distinct().SelectMany(machine.Settings.NodesAt)];
 
     /// <summary>The node's copy of the goal; null if it is in no managed cluster.</summary>
     public ClusterGoal? KnownGoal() => ClusterGoal.Parse(Known(ClusterGoal.Entry));
@@ -76,7 +76,9 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
         Credentials login = machine.Login;
         var options = new ConnectOptions { ConnectTimeoutMs = ConnectTimeoutMs, ReplyTimeoutMs = ReplyTimeoutMs, Tls = login.Tls };
         List<string> faults = [];
-        foreach (Endpoint node in nodes)
+        HashSet<string> silentHosts = [];
+        // A node with damaged data answers, but refuses most commands.
+        foreach (Endpoint node in nodes.OrderBy(machine.IsInTrouble).Where(node => !silentHosts.Contains(node.Host)))
         {
             try
             {
@@ -88,6 +90,8 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
             catch (ConnectionException e)
             {
                 faults.Add($" {node}: {e.Message}.");
+                // Each node of a machine that is off would cost another timeout.
+                if (e.Fault == ConnectionFault.TimedOut && node.Host != machine.Settings.Address) silentHosts.Add(node.Host);
             }
 
             Dispose();

@@ -26,6 +26,7 @@ internal static class RotateCommand
         if (line.Argument is not ((MachineSecrets.Password or MachineSecrets.Authority or "secrets") and string name))
             throw new MachineException("Name what to replace: password, authority or secrets.");
         MachineDirectory machine = line.Machine;
+        DamagedSecrets.RequireNone(machine);
         if (MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
         using var regions = new Regions(machine);
         if (line.Has("--forget-other-regions"))

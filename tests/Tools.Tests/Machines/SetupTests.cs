@@ -190,7 +190,7 @@ public sealed class SetupTests : SetupScene
         string settings = File.ReadAllText(Machine(2).SettingsFile);
         RetirementDuty.DeleteSecrets(Machine(2));
         File.WriteAllText(Machine(2).SettingsFile, settings);
-        var service = new MachineService(Machine(2), static _ => 0);
+        var service = new MachineService(Machine(2), static _ => throw new InvalidOperationException("No node may start."));
         Assert.Contains("taken out", Assert.Throws<MachineException>(() => service.Run()).Message, StringComparison.Ordinal);
         Join(2, $"{token}");
         Assert.Equal(Machine(1).ReadSecrets(), Machine(2).ReadSecrets());

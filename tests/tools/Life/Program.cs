@@ -21,6 +21,7 @@ internal static class Program
         Choices choices;
         try
         {
+            if (arguments is ["bit-flips", .. var ofTrial]) return FlipTrial.Run(ofTrial);
             if (arguments is ["regressions", .. var rest]) return PlayRegressions(rest.FirstOrDefault(), [.. rest.Skip(1)]);
             choices = new Choices([.. arguments.Where(static word => word != Inside)]);
             if (!choices.IsSimulated && !File.Exists(Binary)) throw new FormatException("HEXAD_BINARY must name the program hexad.");

@@ -1,6 +1,7 @@
 using System;
 using System.Globalization;
 using System.IO;
+using System.Runtime.ExceptionServices;
 
 using Hexad.Core;
 using Hexad.Engine;
@@ -35,8 +36,10 @@ internal sealed class NodeProcess : ILogSink, IDisposable
     private readonly NodeLoop _loop;
     private Node? _node;
     private string _lastWarning = "";
+    private Exception? _crash;
+    private volatile bool _hasBeenReady;
 
-    internal NodeProcess(NodeOptions options, bool portable, bool isDaemon, long fileLimit, Supervisor? supervisor = null)
+    internal NodeProcess(NodeOptions options, bool portable, bool isDaemon, long fileLimit, bool isSupervised = false)
     {
         _options = options;
         _fileLimit = fileLimit;
@@ -50,17 +53,28 @@ internal sealed class NodeProcess : ILogSink, IDisposable
         };
         if (options.SyslogEnabled) _log.UseSystemLog(options.SyslogIdent, options.SyslogFacility);
         SocketLayer sockets = portable ? new PortableSockets() : SocketLayer.Create();
-        var facts = new HostFacts(portable ? "select" : "epoll", options.ConfigFile ?? "", RoomForClients, supervisor is null ? "no"
-            : "systemd", Build.OfProgram);
-        _loop = new NodeLoop(sockets, this, () => _options.Directory, facts, Crashed, () => Bind(options.BackgroundCpuList))
+        var facts = new HostFacts(portable ? "select" : "epoll", options.ConfigFile ?? "", RoomForClients, isSupervised ? "systemd"
+            : "no", Build.OfProgram);
+        _loop = new NodeLoop(sockets, this, () => _options.Directory, facts, WorkerCrashed, () => Bind(options.BackgroundCpuList))
         {
-            WhenPhaseChanges = supervisor is null ? null : supervisor.Report,
+            WhenPhaseChanges = EnterPhase,
             ThreadCount = ThreadChoice.Of(options),
         };
     }
 
     /// <summary>What the process list shows; null where the process has more nodes than this one, or is not to show anything.</summary>
     internal ProcessTitle? Title { get; init; }
+
+    /// <summary>Called on the node's thread.</summary>
+    internal Action<NodePhase>? WhenPhaseChanges { get; init; }
+
+    /// <summary>Whether an exception ends only this node, and not the process.</summary>
+    internal bool CrashesAlone { get; init; }
+
+    internal bool HasBeenReady => _hasBeenReady;
+
+    /// <summary>Why it has ended with a code other than 0.</summary>
+    internal string Failure => _crash is null ? _lastWarning : $"It has crashed: {_crash.Message}";
 
     /// <summary>Descriptors that a node needs besides its clients': listeners, files, threads, and the bus of a small cluster.</summary>
     internal static int OtherDescriptors(NodeOptions options) =>
@@ -122,11 +136,13 @@ internal sealed class NodeProcess : ILogSink, IDisposable
         for (int generation = 0; generation < GC.MaxGeneration; generation++) GC.Collect(generation);
     }
 
-    /// <summary>Gives the memory of a node that has ended back, for the others of this process.</summary>
+    /// <summary>Gives the memory and the log of a node that has ended back, for the others of this process.</summary>
     internal void Release()
     {
-        _node?.Dispose();
+        if (_crash is null) _node?.Dispose();
+        else _node?.Abandon();
         _node = null;
+        _log.Dispose();
     }
 
     /// <summary>
@@ -234,10 +250,23 @@ internal sealed class NodeProcess : ILogSink, IDisposable
         if (_options.CrashLogEnabled) CrashReport.Write(_log, "SIGABRT", _node);
     }
 
+    private void EnterPhase(NodePhase phase)
+    {
+        if (phase == NodePhase.Ready) _hasBeenReady = true;
+        WhenPhaseChanges?.Invoke(phase);
+    }
+
+    private void WorkerCrashed(Exception failure)
+    {
+        if (CrashesAlone) _loop.Post((_, _) => ExceptionDispatchInfo.Throw(failure));
+        else Crashed(failure);
+    }
+
     private void Crashed(Exception failure)
     {
         if (_options.CrashLogEnabled) CrashReport.Write(_log, failure, _node);
         if (_options.PidFile is not null) FileSystem.Shared.Delete(PidPath);
-        Signals.ExitNow(1);
+        _crash = failure;
+        if (!CrashesAlone) Signals.ExitNow(1);
     }
 }

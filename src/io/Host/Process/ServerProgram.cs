@@ -47,18 +47,8 @@ public static class ServerProgram
         if (files.Length == 0) files = [null];
         foreach (string? file in files)
         {
-            ConfigLoader one = ConfigLoader.Load(new ConfigSources
-            {
-                Path = file,
-                StandardInput = input.StandardInput,
-                CommandLine = parsed.Lines,
-                Read = input.Read,
-                CommandExists = Engine.CommandTable.IsCommand,
-                CommandIsMissing = Hexad.Serving.ForeignCommands.Has,
-                UserFault = Engine.CommandTable.FaultOfUser,
-            });
-            if (one.Error is not null) return Refuse(one.Error);
-            if (!Platform.IsNative && PortableProcess.Refusal(one.Options) is { } lacking) return Refuse(lacking + "\n");
+            ConfigLoader one = Load(file, parsed, input);
+            if (RefusalOf(one) is { } refusal) return Refuse(refusal);
             loaded.Add(one);
         }
 
@@ -82,15 +72,66 @@ public static class ServerProgram
         return RunNodes(programName, loaded, portable, background, Supervisor.Find(isSupervised, loaded.Count));
     }
 
-    private static int RunNodes(string programName, List<ConfigLoader> loaded, bool portable, bool isDaemon, Supervisor? supervisor)
+    internal static ConfigLoader Load(string? file, ServerArguments parsed, ConfigInput input) => ConfigLoader.Load(new ConfigSources
+    {
+        Path = file,
+        StandardInput = input.StandardInput,
+        CommandLine = parsed.Lines,
+        Read = input.Read,
+        CommandExists = Engine.CommandTable.IsCommand,
+        CommandIsMissing = Hexad.Serving.ForeignCommands.Has,
+        UserFault = Engine.CommandTable.FaultOfUser,
+    });
+
+    /// <summary>Why this host cannot run a configuration, with a line break; null if it can.</summary>
+    internal static string? RefusalOf(ConfigLoader loaded) =>
+        loaded.Error ?? (!Platform.IsNative && PortableProcess.Refusal(loaded.Options) is { } lacking ? lacking + "\n" : null);
+
+    /// <summary>What a process does once, before its first node starts.</summary>
+    internal static void PrepareProcess()
     {
         AddressSpace.MapLargeMallocs(Databases.MaxOwnBlockBytes);
+        if (Platform.IsNative) LinuxSpareDescriptors.Reserve();
+        ManagedHeap.Watch();
+    }
+
+    /// <summary>Passes each signal to the nodes that run at its time, until the result is disposed.</summary>
+    internal static Signals PassSignals(Func<NodeProcess[]> nodes, Action<StopReason> stop)
+    {
+        void Insist()
+        {
+            foreach (NodeProcess node in nodes()) node.Insist();
+            Signals.ExitNow(1);
+        }
+
+        void Reload()
+        {
+            foreach (NodeProcess node in nodes()) node.RequestReload();
+        }
+
+        void Abort()
+        {
+            foreach (NodeProcess node in nodes()) node.Aborted();
+            Signals.ExitNow(ExitAborted);
+        }
+
+        return new Signals(stop, Insist, Reload, Abort);
+    }
+
+    private static int RunNodes(string programName, List<ConfigLoader> loaded, bool portable, bool isDaemon, Supervisor? supervisor)
+    {
         long wanted = loaded.Sum(one => NodeProcess.WantedDescriptors(one.Options));
         long share = HostFacts.RaiseFileLimit(wanted) / loaded.Count;
-        if (Platform.IsNative) LinuxSpareDescriptors.Reserve();
+        PrepareProcess();
         ProcessTitle? title = loaded.Count == 1 && loaded[0].Options.SetProcessTitle ? new ProcessTitle(programName) : null;
         NodeProcess[] nodes =
-            [.. loaded.Select(one => new NodeProcess(one.Options, portable, isDaemon, share, supervisor) { Title = title })];
+        [
+            .. loaded.Select(one => new NodeProcess(one.Options, portable, isDaemon, share, supervisor is not null)
+            {
+                Title = title,
+                WhenPhaseChanges = supervisor is null ? null : supervisor.Report,
+            }),
+        ];
         foreach (NodeProcess node in nodes)
             if (node.Check() is { } refused) return Refuse(refused + "\n");
         for (int i = 0; i < nodes.Length; i++)
@@ -107,25 +148,7 @@ public static class ServerProgram
             foreach (NodeProcess node in nodes) node.RequestStop(reason);
         }
 
-        void Insist()
-        {
-            foreach (NodeProcess node in nodes) node.Insist();
-            Signals.ExitNow(1);
-        }
-
-        void Reload()
-        {
-            foreach (NodeProcess node in nodes) node.RequestReload();
-        }
-
-        void Abort()
-        {
-            foreach (NodeProcess node in nodes) node.Aborted();
-            Signals.ExitNow(ExitAborted);
-        }
-
-        ManagedHeap.Watch();
-        using var signals = new Signals(Stop, Insist, Reload, Abort);
+        using Signals signals = PassSignals(() => nodes, Stop);
         int worst = 0;
         Thread[] threads = [.. nodes.Select(node => new Thread(() =>
         {

@@ -36,13 +36,19 @@ internal sealed class Supervisor(string socket, int nodeCount)
         if (phase == NodePhase.Ready)
         {
             int ready = Interlocked.Increment(ref _ready);
-            if (ready == nodeCount) Send("STATUS=Ready to accept connections\nREADY=1");
+            if (ready == nodeCount) ReportReady();
             else Send($"STATUS={ready} of {nodeCount} nodes are ready");
         }
         else if (phase == NodePhase.Stopping && Interlocked.Exchange(ref _stopping, 1) == 0)
         {
             Send("STATUS=Saving the data and stopping\nSTOPPING=1");
         }
+    }
+
+    /// <summary>The start of the process is over.</summary>
+    internal void ReportReady()
+    {
+        if (Volatile.Read(ref _stopping) == 0) Send("STATUS=Ready to accept connections\nREADY=1");
     }
 
     /// <summary>Sends lines. When nobody listens, the service manager is gone, and there is nothing to be done about it.</summary>

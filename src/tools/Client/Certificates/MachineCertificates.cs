@@ -41,6 +41,8 @@ public sealed class MachineCertificates(MachineDirectory machine)
     {
         using (machine.Renewal.Enter())
         {
+            if (FileChecksum.IsDamaged(machine.SecretFile(MachineSecrets.Authority)))
+                throw new IOException($"{machine.SecretFile(MachineSecrets.Authority)} is damaged.");
             string trusted = string.Concat(
                 machine.AcceptedSecrets(MachineSecrets.Authority).Select(CertificateIn).Distinct().Order(StringComparer.Ordinal));
             MachineDirectory.Write(Files.AuthorityFile, trusted);
@@ -50,8 +52,8 @@ public sealed class MachineCertificates(MachineDirectory machine)
             string[] names = [.. machine.Settings.HostNames.Prepend(machine.Settings.Address)
                 .Select(static name => IPAddress.TryParse(name, out IPAddress? address) ? address.ToString() : name)
                 .Union(["localhost", "127.0.0.1", "::1"])];
-            if (IsCurrent(authority, names, now)) return false;
-            MachineDirectory.Write(Files.CertificateFile, authority.Issue(names, now));
+            if (!FileChecksum.IsDamaged(Files.CertificateFile) && IsCurrent(authority, names, now)) return false;
+            FileChecksum.Write(Files.CertificateFile, authority.Issue(names, now));
             return true;
         }
     }

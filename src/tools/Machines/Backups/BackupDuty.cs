@@ -125,7 +125,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
         }
 
         var folder = new HistoryFolder(own.IsBucket ? Path.Join(SpoolOf(machine), $"{own.Number}") : own.Target);
-        return new ContinuousBackup(request, new ClusterLog(console, CommandText.Plain), machine.Nodes[0], folder)
+        return new ContinuousBackup(request, new ClusterLog(console, CommandText.Plain), machine.SoundNode, folder)
         {
             Name = own.ReaderName,
             Link = new ChainLink(machine.Settings.Cluster, own.Number),

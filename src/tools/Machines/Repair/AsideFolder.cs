@@ -34,7 +34,7 @@ internal sealed record AsideFolder(string Path, string Reason)
 
         string others = folders.Length == 1 ? "" : $" Do the same for {string.Join(", ", folders[1..])}.";
         return $"To get keys from them, run '{Invocation.Of("server")} --dir {commands.Word(folders[0])} --appendonly yes "
-            + $"--bind 127.0.0.1 --port {ReadingPort}', and read at that port.{others} " + deletion;
+            + $"--damaged-files load --bind 127.0.0.1 --port {ReadingPort}', and read at that port.{others} " + deletion;
     }
 
     public void Delete()

@@ -13,14 +13,14 @@ namespace Hexad.Machines;
 /// <summary>Calls the nodes of this machine from any thread, and keeps a connection to each.</summary>
 internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
 {
-    private const int ChangeMs = 30_000, RetryMs = 1000, LinksMs = 8000, LinksPauseMs = 250;
+    private const int ChangeMs = 30_000, RetryMs = 1000, LinksMs = 8000, LinksPauseMs = 250, StartMs = 5000;
 
     private static readonly ConnectOptions Timeouts = new() { ConnectTimeoutMs = 3000, ReplyTimeoutMs = 10_000 };
 
     private readonly ConcurrentDictionary<Endpoint, Connection> _idle = new();
 
     /// <summary>The facts of the cluster, through any node that runs.</summary>
-    public ClusterFacts Facts => new(command => Send(machine.Nodes.FirstOrDefault(Answers) ?? machine.Nodes[0], command));
+    public ClusterFacts Facts => new(command => Send(AnyNode, command));
 
     /// <summary>Whether a node has met another.</summary>
     public bool HaveMet => ClusterInfos().Any(static info => InfoText.Number(info, "cluster_known_nodes") > 1);
@@ -28,11 +28,29 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
     /// <summary>Whether all nodes know a cluster with slots.</summary>
     public bool KnowSlots => ClusterInfos().All(static info => InfoText.Number(info, "cluster_slots_assigned") > 0);
 
+    /// <summary>Whether each node answers, or is known to be damaged.</summary>
+    public bool HaveAllStarted => machine.Nodes.Where((_, index) => NodeTrouble.Of(machine, index) is not { IsDamage: true }).All(Answers);
+
+    private Endpoint AnyNode => machine.Nodes.OrderBy(machine.IsInTrouble).FirstOrDefault(Answers) ?? machine.SoundNode;
+
     /// <summary>The reply of a node. An error is a <see cref="MachineException"/>.</summary>
     public Reply Call(Endpoint node, params string[] command) => Send(node, command) is var reply && reply.IsError
         ? throw new MachineException($"The node {node} refuses {command[0]}: {reply.Text}") : reply;
 
-    /// <summary>Makes the running nodes use the secrets with these names, as they are in the files.</summary>
+    /// <summary>Like <see cref="Call"/>; null if the node does not answer, or refuses.</summary>
+    public Reply? TryCall(Endpoint node, params string[] command)
+    {
+        try
+        {
+            return Call(node, command);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Makes the running nodes use the secrets with these names, as they are in the files. The others read those.</summary>
     public void Apply(ICollection<string> changed)
     {
         bool Has(string name) => changed.Intersect([name, MachineSecrets.Next(name), MachineSecrets.Former(name)]).Any();
@@ -42,7 +60,7 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
         bool endsOldBusSecret = Has(MachineSecrets.BusSecret) && machine.AcceptedSecrets(MachineSecrets.BusSecret).Length == 1;
         // Links change their secret while both are accepted. Those that cannot, as with 0.6.0, are closed below and opened again.
         if (endsOldBusSecret) _ = AwaitOneBusSecret();
-        foreach (Endpoint node in machine.Nodes)
+        foreach (Endpoint node in Running())
         {
             if (Has(MachineSecrets.Password)) SetPasswords(node, "default", MachineSecrets.Password);
             if (Has(MachineSecrets.NodePassword)) SetPasswords(node, MachineDirectory.User, MachineSecrets.NodePassword);
@@ -73,15 +91,35 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
     }
 
     /// <summary>Whether a node loads its files or a copy of its primary, which takes as long as it takes.</summary>
-    public bool IsLoading(Endpoint node) => InfoOf(node) is { } info
+    public bool IsLoading(Endpoint node) => InfoOf(node) is { } info && InfoText.Field(info, "damaged_file") is null
         && InfoText.Number(info, "loading") + InfoText.Number(info, "master_sync_in_progress") > 0;
+
+    public bool HasLoaded(Endpoint node) => InfoOf(node) is { } info && InfoText.Number(info, "loading") == 0;
+
+    /// <summary>What is damaged, and whether the shard serves without the node; null unless the node reports damage.</summary>
+    public (string Reason, bool IsReplaceable)? DamageOf(Endpoint node)
+    {
+        if (InfoOf(node) is not { } info || InfoText.Field(info, "damaged_file") is not { } file) return null;
+        return ($"{file}: {InfoText.Field(info, "damaged_reason")}", InfoText.Number(info, "damaged_replaceable") == 1);
+    }
 
     public void Dispose()
     {
-        foreach (Endpoint node in _idle.Keys) TakeIdle(node)?.Dispose();
+        foreach (Endpoint node in _idle.Keys.OrderBy(static node => $"{node}", StringComparer.Ordinal)) TakeIdle(node)?.Dispose();
     }
 
-    private bool AwaitOneBusSecret() => Polling.Until(() => !machine.Nodes.Any(HasLinksWithOtherSecret), LinksMs, LinksPauseMs);
+    // A node that is starting may have read the old secrets. It soon answers, or is down again.
+    private IEnumerable<Endpoint> Running() => machine.Nodes.Where((node, index) =>
+    {
+        for (long endMs = Ambient.NowMs + StartMs; NodeTrouble.Of(machine, index) is not { IsDown: true }; Ambient.Sleep(LinksPauseMs))
+        {
+            if (Answers(node) || Ambient.NowMs >= endMs) return true;
+        }
+
+        return false;
+    });
+
+    private bool AwaitOneBusSecret() => Polling.Until(() => !Running().Any(HasLinksWithOtherSecret), LinksMs, LinksPauseMs);
 
     private bool HasLinksWithOtherSecret(Endpoint node) =>
         InfoText.Number(Call(node, "INFO", "cluster").Text, "cluster_links_with_other_secret") > 0;
@@ -104,17 +142,7 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
 
     public bool Answers(Endpoint node) => InfoOf(node) is not null;
 
-    private string? InfoOf(Endpoint node)
-    {
-        try
-        {
-            return Call(node, "INFO", "persistence", "replication").Text;
-        }
-        catch (MachineException)
-        {
-            return null;
-        }
-    }
+    private string? InfoOf(Endpoint node) => TryCall(node, "INFO", "persistence", "replication")?.Text;
 
     private Reply Send(Endpoint node, string[] command)
     {

@@ -3,17 +3,18 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
+using Hexad.Options;
 
 
 namespace Hexad.Machines;
 
 /// <summary>
-/// The first process of a machine's service. It is the server of all nodes, with its signals and its notifications of systemd, and it
-/// keeps a <see cref="DutyProcess"/> running.
+/// The first process of a machine's service. It has the nodes under a <see cref="NodeSupervisor"/>, the signals and the
+/// notifications of systemd, and it keeps a <see cref="DutyProcess"/> running.
 /// </summary>
 /// <param name="machine">The machine.</param>
-/// <param name="runServer">The program <c>hexad server</c>.</param>
-internal sealed class MachineService(MachineDirectory machine, Func<string[], int> runServer)
+/// <param name="openLauncher">Prepares this process for a number of nodes.</param>
+internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLauncher> openLauncher)
 {
     /// <summary>The exit code with which the duties stop the whole service.</summary>
     public const int StopCode = 3;
@@ -47,18 +48,18 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
             return 0;
         }
 
+        CheckSecrets();
         RenewCertificate();
-        var configs = new NodeConfigs(machine);
-        configs.Write();
+        new NodeConfigs(machine).Write();
+        using INodeLauncher launcher = openLauncher(machine.Settings.NodeCount);
         using var stopping = new CancellationTokenSource();
         Task duties = Ambient.Spawn(() => KeepDuties(stopping.Token));
         if (whenStarted is not null) Ambient.Spawn(whenStarted);
-        int code = runServer(configs.ServerArguments);
+        int code = new NodeSupervisor(machine, launcher, Log).Run();
         stopping.Cancel();
         Ambient.Wait(duties);
         Files.Delete(machine.PidFile);
-        // Nodes that were still starting have failed for lack of their keys.
-        return RetirementDuty.HasRetired(machine) ? 0 : code;
+        return code;
     }
 
     private static string LockFileOf(MachineDirectory machine) => machine.PathOf("lock");
@@ -89,6 +90,20 @@ internal sealed class MachineService(MachineDirectory machine, Func<string[], in
         console.OutlivesOutput = true;
         console.WriteLine(line);
         console.Flush();
+    }
+
+    // The nodes start regardless: many can serve with a damaged secret, or with a full disk.
+    private void CheckSecrets()
+    {
+        try
+        {
+            DamagedSecrets.AddChecksums(machine);
+            DamagedSecrets.RequireNone(machine);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            Log(e.Message);
+        }
     }
 
     // After a boot, the clock may not have been set yet. The duties try again.

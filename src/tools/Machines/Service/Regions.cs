@@ -28,7 +28,8 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
     public bool BecomeStandby(List<Endpoint> source, ClusterLog log, Action whileCopying)
     {
         (List<Endpoint> services, Endpoint clientPort) = Exchange(source, []);
-        Endpoint firstNode = services[0] with { Port = services[0].Port - MachineSettings.BusOffset + 1 };
+        Endpoint[] firstNodes = [.. services.Select(static at => at with { Port = at.Port - MachineSettings.BusOffset + 1 })];
+        Endpoint firstNode = firstNodes.FirstOrDefault(_nodes.HasLoaded, firstNodes[0]);
         _nodes.Call(machine.Nodes[0], "CLUSTER", "SETTINGS", "IMPORT", _nodes.Call(firstNode, "CLUSTER", "SETTINGS", "EXPORT").Text);
         _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "maxmemory", $"{machine.Settings.NodeMemoryBytes}");
         StandbyCommand command = Standby(log);

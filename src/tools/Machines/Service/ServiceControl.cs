@@ -10,7 +10,7 @@ namespace Hexad.Machines;
 internal sealed class ServiceControl(MachineDirectory machine)
 {
     private const string Unit = "hexad.service";
-    private const int LookEveryMs = 100, ReadyMs = 30_000, JoinMs = 60_000, StopMs = 600_000;
+    private const int LookEveryMs = 100, ReadyMs = 30_000, NodesMs = 10_000, JoinMs = 60_000, StopMs = 600_000;
 
     public bool UsesSystemd => machine.Root == MachineDirectory.PackagePath && Files.FolderExists("/run/systemd/system")
         && Execute("systemctl", "cat", Unit) == 0;
@@ -39,9 +39,10 @@ internal sealed class ServiceControl(MachineDirectory machine)
             + "Its files stay, but the cluster does not get its keys.");
     }
 
-    /// <summary>Starts the service unless it runs.</summary>
+    /// <summary>Starts the service, or else its nodes that are down.</summary>
     public void Start()
     {
+        NodeTrouble.RequestStarts(machine);
         if (MachineService.IsRunning(machine)) return;
         if (UsesSystemd)
         {
@@ -93,8 +94,10 @@ internal sealed class ServiceControl(MachineDirectory machine)
             long start = Ambient.NowMs;
             MembershipState state = State();
             if (state.Phase is MembershipPhase.Waiting or MembershipPhase.Member
-                && MachinePorts.IsOpen(new Endpoint(machine.Settings.Address, machine.Settings.Port)))
+                && MachinePorts.IsOpen(new Endpoint(machine.Settings.Address, machine.Settings.Port))
+                && (waitedMs > NodesMs || nodes.HaveAllStarted))
                 return state;
+            if (waitedMs > NodesMs) DamagedSecrets.RequireNone(machine);
             if (state.Phase == MembershipPhase.Forming && state != before) progress((before = state).Text);
             if (waitedMs > JoinMs && !machine.Nodes.Any(nodes.IsLoading))
                 throw new MachineException($"This machine does not serve yet. {state.Text}\nIts service keeps trying: see {Log}.");
@@ -127,6 +130,11 @@ internal sealed class ServiceControl(MachineDirectory machine)
     {
         Ambient.Sleep(LookEveryMs);
         RequireRunning();
+        for (int index = 0; index < machine.Nodes.Count; index++)
+        {
+            if (NodeTrouble.Of(machine, index) is not { Kind: TroubleKind.Failed, KeepsFailing: true } trouble) continue;
+            throw new MachineException($"The node {machine.Nodes[index]} fails: {trouble.Error}\nThe service runs, and keeps trying.");
+        }
     }
 
     public void RequireRunning()

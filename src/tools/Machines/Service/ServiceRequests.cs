@@ -86,6 +86,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     private string[] Invite(JoinToken token)
     {
         token.Verify(machine, Ambient.UnixMs);
+        DamagedSecrets.RequireNone(machine);
         string services = string.Join(' ', membership.Services());
         using (_secrets.Enter())
         {

@@ -16,10 +16,9 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     /// <summary>The dot keeps it from being copied to other machines.</summary>
     public string SecretsFile => machine.SecretFile(".nodes.conf");
 
-    /// <summary>The arguments of the server. The secrets come last, so that they win over old ones that CONFIG REWRITE has saved.</summary>
+    /// <summary>The arguments of each node. The secrets come last, so that they win over old ones that CONFIG REWRITE has saved.</summary>
     public string[] ServerArguments =>
     [
-        .. Enumerable.Range(0, Settings.NodeCount).Select(FileOf),
         "--primary-port-closed", Membership.IsPending(machine) ? "yes" : "no", "--include", SecretsFile,
     ];
 

@@ -13,6 +13,8 @@ internal static class OwnFindings
     [
         IdentityFindings.Of,
         AsideFolder.Findings,
+        DamagedSecrets.Findings,
+        NodeTroubleFindings.Of,
     ];
 
     public static List<Finding> Of(MachineDirectory machine, CommandText commands)

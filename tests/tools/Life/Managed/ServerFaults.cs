@@ -44,6 +44,8 @@ internal static class ServerFaults
         .. OfMachines,
         new Fault<ServerStrike>(2, LateAddress, Impact.Failover, Harm.Crash),
         new Fault<ServerStrike>(2, ManagerPause),
+        new Fault<ServerStrike>(3, NodeFailures.FailingNode, Impact.Failover, Harm.Crash),
+        new Fault<ServerStrike>(2, NodeFailures.NodeShutdown, Impact.Failover, Harm.Absence),
         new Fault<ServerStrike>(1, ServerClockSkew, Harm: Harm.Clock),
         new Fault<ServerStrike>(1, BadConnections),
         new Fault<ServerStrike>(1, ServerRewrite),

@@ -44,6 +44,9 @@ internal sealed class VirtualTool : TimeProvider, ITool, IToolHost
     /// <summary>The nodes that run in it, and so are paused and killed with it.</summary>
     public List<Process> Nodes { get; } = [];
 
+    /// <summary>Whether systemd would know that it has started.</summary>
+    public bool HasReportedReady { get; set; }
+
     public bool IsPaused { get; private set; }
 
     /// <summary>Whose address, disk and clocks it has.</summary>

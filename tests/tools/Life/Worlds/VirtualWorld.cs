@@ -136,7 +136,7 @@ internal sealed class VirtualWorld : IWorld
     private static int RunHexad(string program, string[] arguments, Stream input, Stream output)
     {
         var console = new ToolConsole(input, output, output);
-        if (program != "cli") return new MachinePrograms(VirtualServerProgram.Run).Run(program, arguments, console);
+        if (program != "cli") return new MachinePrograms(static _ => new VirtualNodeLauncher()).Run(program, arguments, console);
         byte[][] raw = Array.ConvertAll(arguments, Encoding.UTF8.GetBytes);
         int exitCode = CliProgram.Run("hexad cli", arguments, raw, console, Ambient.Variable);
         console.Flush();

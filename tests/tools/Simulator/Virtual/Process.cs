@@ -129,6 +129,11 @@ public sealed class Process : IHost, IAcceptor, IScheduled
     /// <summary>The last lines of its log.</summary>
     public Queue<string> LastLog { get; } = new();
 
+    public string LastWarning { get; private set; } = "";
+
+    /// <summary>Whether its node has ever loaded its data and opened its ports.</summary>
+    public bool HasBeenReady { get; private set; }
+
     /// <inheritdoc/>
     public TlsIdentity? Tls { get; private set; }
 
@@ -316,6 +321,7 @@ public sealed class Process : IHost, IAcceptor, IScheduled
             return;
         }
 
+        HasBeenReady = HasBeenReady || _occupant.Node.Phase == NodePhase.Ready;
         CarryOut();
         _world.Watcher?.Stepped(this);
         _inBatch = false;
@@ -428,6 +434,7 @@ public sealed class Process : IHost, IAcceptor, IScheduled
 
     public void Log(LogLevel level, string text)
     {
+        if (level == LogLevel.Warning) LastWarning = text;
         if (LastLog.Count == 200) LastLog.Dequeue();
         LastLog.Enqueue($"{_world.NowUs / 1000,9} {text}");
         _world.LogSink?.Invoke(_world.NowUs / 1000, this, level, text);

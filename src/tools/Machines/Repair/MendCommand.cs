@@ -1,0 +1,101 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad mend</c> is for the damage that a machine cannot mend by itself.</summary>
+internal static class MendCommand
+{
+    private const int LookEveryMs = 250, TakeMs = 60_000;
+
+    public static readonly MachineCommand Command = new("mend", "NODE|secrets", """
+        Goes on after damage that 'hexad status' names, and that the service cannot mend by itself.
+          NODE      A node of this machine, such as node-1, whose damaged files are the last copy of their shard.
+          secrets   Replaces the damaged secrets of this machine with those of another, and restarts the service.
+        """,
+        [
+            new(FlagOf(Mending.StartEmpty), "", "Sets the node's files aside, so that a backup can be restored"),
+            new(FlagOf(Mending.LoadAnyway), "", "Loads what can be read of them. Values may be wrong, and writes missing"),
+            new("--token", "TOKEN", "For secrets: what 'hexad token' prints on another machine"),
+            new("--no-restart", "", "For secrets: leaves the restart to you"),
+        ],
+        static line => line.Argument == "secrets" ? MendSecrets(line) : MendNode(line));
+
+    public static string FlagOf(Mending mending) => $"--{Codes.Of(mending)}";
+
+    private static int MendSecrets(CommandLine line)
+    {
+        MachineDirectory machine = line.Machine;
+        string[] damaged = DamagedSecrets.NamesOn(machine);
+        if (damaged.Length == 0) throw new MachineException("No secret of this machine is damaged.");
+        JoinToken token = JoinToken.Parse(line.Value("--token") ?? throw new MachineException($"Add --token. {JoinToken.Advice}"));
+        if (token.Cluster != machine.Settings.Cluster) throw new MachineException("The token is that of another cluster.");
+
+        Invitation invitation = Invitation.Fetch(token);
+        var control = new ServiceControl(machine);
+        if (control.UsesSystemd && MachineSystem.Current.UserName == "root") WriteAsService(machine, token);
+        else Array.ForEach(damaged, name => machine.WriteSecret(name, invitation.Secrets.GetValueOrDefault(name, "")));
+        if (!line.Has("--no-restart"))
+        {
+            control.Stop();
+            control.Start();
+            control.AwaitMembership(line.Print);
+        }
+
+        line.Print($"Replaced {string.Join(", ", damaged)}.");
+        return 0;
+    }
+
+    // The service must own the files, and could lead root to others with a link.
+    private static void WriteAsService(MachineDirectory machine, JoinToken token)
+    {
+        string[] command = ["/usr/bin/hexad", "mend", "secrets", "--no-restart", "--dir", machine.Root, "--token", $"{token}"];
+        if (MachineSystem.Current.Execute("/sbin/runuser", ["-u", "hexad", "--", .. command]) != 0)
+            throw new MachineException($"The user hexad cannot replace the files in {machine.SecretsFolder}.");
+    }
+
+    private static int MendNode(CommandLine line)
+    {
+        MachineDirectory machine = line.Machine;
+        string[] names = [.. machine.Nodes.Select((_, each) => Path.GetFileName(machine.NodeFolder(each)))];
+        int index = Array.IndexOf(names, line.Argument);
+        if (index < 0) throw new MachineException($"Name what to mend: {string.Join(", ", names)} or secrets.");
+        if (Array.FindAll(Enum.GetValues<Mending>(), each => line.Has(FlagOf(each))) is not [var mending])
+            throw new MachineException($"Add either {FlagOf(Mending.StartEmpty)} or {FlagOf(Mending.LoadAnyway)}.");
+        RequireService(line);
+        if (NodeTrouble.Of(machine, index) is not { IsDamage: true })
+            throw new MachineException($"{names[index]} has no damaged files now. See '{line.Typed("status")}'.");
+
+        var copy = new DamagedCopy(machine, index);
+        if (copy.Ordered is null) copy.Order(mending);
+        if (!Polling.Until(() => copy.Ordered is null, TakeMs, LookEveryMs))
+            throw new MachineException($"The service has yet to restart {names[index]}. See its log.");
+        AwaitLoad(line, index);
+        line.Print($"{names[index]} runs. If its shard stays stopped: {line.Commands.Tool("recover")}");
+        return 0;
+    }
+
+    private static void AwaitLoad(CommandLine line, int index)
+    {
+        using var nodes = new LocalNodes(line.Machine);
+        do
+        {
+            Ambient.Sleep(LookEveryMs);
+            RequireService(line);
+            if (NodeTrouble.Of(line.Machine, index) is { } trouble)
+                throw new MachineException($"The node still {NodeTroubleFindings.Describe(trouble)} {trouble.Error}");
+        }
+        while (!nodes.HasLoaded(line.Machine.Nodes[index]));
+    }
+
+    private static void RequireService(CommandLine line)
+    {
+        if (!MachineService.IsRunning(line.Machine)) throw new MachineException($"First run '{line.Typed("service start")}'.");
+    }
+}

@@ -1,0 +1,206 @@
+// Keeps one node of a machine running, on a thread of the nodes' process. Each run ends in one of these ways:
+//
+//   the process stops                                                                 ─▶ the end
+//   Failed            ─ a pause that doubles, or "service start"                      ─▶ the next run
+//   ShutDown          ─ "service start"                                               ─▶ the next run
+//   DamagedData       ─ its shard serves without it: the data is set aside            ─▶ the next run, as an empty member
+//   DamagedIdentity   ─ all shards serve without it: data and records are set aside   ─▶ the next run, as a new node
+//
+// A damaged last copy waits for "hexad mend". While its node serves, the thread sleeps, and allocates nothing.
+using System;
+using System.IO;
+using System.Threading;
+
+using Hexad.Client;
+using Hexad.Core;
+using Hexad.Options;
+
+namespace Hexad.Machines;
+
+internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLauncher launcher, Action<string> log, Action changed)
+{
+    private const int LookEveryMs = 250, AskEveryMs = 1000, FirstPauseMs = 500, LongestPauseMs = 30_000, ProbationMs = 60_000;
+
+    private readonly DamagedCopy _copy = new(machine, index);
+    private volatile NodeTrouble? _trouble;
+    private volatile bool _isFirstStartOver;
+    private bool _isTroubleStored, _hasFailedWhileServing;
+    private int _failureCount;
+
+    /// <summary>Whether the node has been ready, or in trouble.</summary>
+    public bool IsFirstStartOver => _isFirstStartOver;
+
+    public bool IsShutDown => _trouble?.Kind == TroubleKind.ShutDown;
+
+    /// <summary>Not 0 if the node was serving, and has failed while the process stopped.</summary>
+    public int ExitCode { get; private set; }
+
+    private Endpoint Address => machine.Nodes[index];
+
+    /// <summary>Returns when the process stops, and the node has ended.</summary>
+    public void Run()
+    {
+        while (!launcher.WaitForStop(0))
+        {
+            try
+            {
+                RunOnce();
+            }
+            catch (Exception e) when (MachineException.IsExpected(e))
+            {
+                PauseAfterFailure(e.Message);
+            }
+        }
+    }
+
+    private void RunOnce()
+    {
+        _copy.PrepareStart();
+        // A rotation leaves out a node that is down. So that state ends before the node reads the secrets.
+        Publish(_trouble is { Kind: TroubleKind.Failed } failed && _failureCount > 0 ? failed with { Kind = TroubleKind.Restarted } : null);
+        bool isClientPortClosed = Membership.IsPending(machine);
+        var configs = new NodeConfigs(machine);
+        ILaunchedNode node =
+            launcher.Start([configs.FileOf(index), .. configs.ServerArguments]);
+
+        Mending? mending = AwaitLoad(node);
+        if (mending is not null) node.RequestStop();
+        else if (node.HasBeenReady) Accompany(node, isClientPortClosed);
+        NodeExit exit = node.WaitForExit(Timeout.Infinite)!;
+        _hasFailedWhileServing = node.HasBeenReady && exit.Code != 0;
+
+        if (launcher.WaitForStop(0)) End(exit);
+        else if (mending is { } chosen) Mend(chosen, exit);
+        else if (exit.Code == 0) RestAfterShutdown();
+        else PauseAfterFailure(exit.Error);
+    }
+
+    // Null when the node is ready or has ended.
+    private Mending? AwaitLoad(ILaunchedNode node)
+    {
+        using var nodes = new LocalNodes(machine);
+        while (node.WaitForExit(LookEveryMs) is null && !node.HasBeenReady)
+        {
+            if (nodes.DamageOf(Address) is not var (reason, isReplaceable)) continue;
+            Enter(TroubleKind.DamagedData, reason);
+            if ((isReplaceable ? Mending.StartEmpty : _copy.Ordered) is { } mending) return mending;
+        }
+
+        return null;
+    }
+
+    private void Accompany(ILaunchedNode node, bool isClientPortClosed)
+    {
+        EndFirstStart();
+        // A failure to start is over now. One that came later may come again.
+        if (!_hasFailedWhileServing) ForgetFailures();
+        // The machine may become a member between two runs of the node.
+        while (isClientPortClosed && node.WaitForExit(AskEveryMs) is null) isClientPortClosed = !TryOpenClientPort();
+        if (_failureCount > 0 && node.WaitForExit(ProbationMs) is null) ForgetFailures();
+    }
+
+    private bool TryOpenClientPort()
+    {
+        using var nodes = new LocalNodes(machine);
+        return !Membership.IsPending(machine) && nodes.TryCall(Address, "CONFIG", "SET", "primary-port-closed", "no") is not null;
+    }
+
+    private void ForgetFailures()
+    {
+        _failureCount = 0;
+        Publish(null);
+    }
+
+    private void End(NodeExit exit)
+    {
+        if (!_hasFailedWhileServing) return;
+        ExitCode = exit.Code;
+        Log($"has failed while it stopped: {exit.Error}");
+    }
+
+    private void RestAfterShutdown()
+    {
+        Enter(TroubleKind.ShutDown, "");
+        // Without the file, nobody could ask for a start.
+        Rest(_isTroubleStored ? long.MaxValue : LongestPauseMs);
+    }
+
+    private void PauseAfterFailure(string error)
+    {
+        _failureCount++;
+        Enter(TroubleKind.Failed, error);
+        Rest((long)Math.Min(FirstPauseMs * Math.Pow(2, _failureCount - 1), LongestPauseMs));
+    }
+
+    private void AwaitNewIdentity(NodeExit exit)
+    {
+        do
+        {
+            Enter(TroubleKind.DamagedIdentity, exit.Error);
+            if ((_copy.DoAllShardsServeWithout() ? Mending.StartEmpty : _copy.Ordered) is not { } mending) continue;
+            Mend(mending, exit);
+            return;
+        }
+        while (Rest(AskEveryMs));
+    }
+
+    private void Mend(Mending mending, NodeExit exit)
+    {
+        Invariant.That(_trouble is { IsDamage: true });
+        if (mending == Mending.LoadAnyway)
+        {
+            Log("loads its damaged files, as the operator has chosen.");
+            return;
+        }
+
+        Log($"starts empty. Its files are in {_copy.MoveAside(_trouble!, exit.Options).Path}.");
+        // A disk on which new files are damaged too must not be filled with them.
+        if (_failureCount++ > 1) Rest(LongestPauseMs);
+    }
+
+    // False if a stop of the process, or "service start", has cut it short.
+    private bool Rest(long durationMs)
+    {
+        for (long startMs = Ambient.NowMs; Ambient.NowMs - startMs < durationMs;)
+        {
+            if (launcher.WaitForStop(LookEveryMs)) return false;
+            if (!_isTroubleStored || NodeTrouble.IsStored(machine, index)) continue;
+            _failureCount = 0;
+            return false;
+        }
+
+        return true;
+    }
+
+    private void Enter(TroubleKind kind, string error)
+    {
+        string line = string.Join(' ', error.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries));
+        var trouble = new NodeTrouble(kind, _failureCount, line);
+        if (trouble != _trouble) Log($"{NodeTroubleFindings.Describe(trouble)} {line}".TrimEnd());
+        if (trouble != _trouble || !_isTroubleStored) Publish(trouble);
+        EndFirstStart();
+    }
+
+    private void EndFirstStart()
+    {
+        _isFirstStartOver = true;
+        changed();
+    }
+
+    private void Publish(NodeTrouble? trouble)
+    {
+        bool isNew = trouble != _trouble;
+        (_trouble, _isTroubleStored) = (trouble, false);
+        try
+        {
+            NodeTrouble.Store(machine, index, trouble);
+            _isTroubleStored = true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            if (isNew) Log($"has a state that cannot be stored: {e.Message}");
+        }
+    }
+
+    private void Log(string predicate) => log($"{TimeText.Of(Ambient.UnixMs)} nodes: The node {Address} {predicate}");
+}

@@ -1,0 +1,56 @@
+using System.Collections.Generic;
+using System.IO;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>What <c>hexad status</c> says about the nodes of a machine that have a <see cref="NodeTrouble"/>.</summary>
+internal static class NodeTroubleFindings
+{
+    public static IEnumerable<Finding> Of(MachineDirectory machine, CommandText commands)
+    {
+        for (int index = 0; index < machine.Nodes.Count; index++)
+        {
+            if (NodeTrouble.Of(machine, index) is { } trouble && MachineService.IsRunning(machine))
+                yield return FindingOf(trouble, $"{machine.Nodes[index]}", machine.NodeFolder(index), commands);
+        }
+    }
+
+    /// <summary>The rest of a sentence that begins with the node.</summary>
+    public static string Describe(NodeTrouble trouble) => trouble switch
+    {
+        { Kind: TroubleKind.ShutDown } => "has been stopped with SHUTDOWN.",
+        { Kind: TroubleKind.DamagedData } => "has damaged data, and serves none of it.",
+        { Kind: TroubleKind.DamagedIdentity } => "has damaged records, and cannot run.",
+        { KeepsFailing: true } => $"has failed {trouble.FailureCount} times in a row.",
+        _ => "has failed.",
+    };
+
+    private static Finding FindingOf(NodeTrouble trouble, string node, string folder, CommandText commands)
+    {
+        string problem = $"The node {node} {Describe(trouble)}";
+        AdvisedCommand start = commands.ForMachine("service", "start");
+        if (trouble.Kind == TroubleKind.ShutDown) return Finding.Risk(FindingCode.NodeShutDown, node, problem, "", "To start it: " + start);
+        if (trouble.IsDamage)
+            return Finding.Risk(FindingCode.DamagedCopy, node, problem, trouble.Error, WaysOn(Path.GetFileName(folder), commands));
+
+        string log = Path.Join(folder, "node.log");
+        if (trouble is { Kind: TroubleKind.Restarted, KeepsFailing: false })
+            return Finding.Note(FindingCode.NodeFailing, node, problem, trouble.Error, $"The service has started it again. See {log}.");
+        return Finding.Risk(FindingCode.NodeFailing, node, problem, trouble.Error,
+            $"Mend that cause; see {log}. The service keeps starting it. To try at once: " + start.If(Precondition.Persists));
+    }
+
+    private static Remedy WaysOn(string name, CommandText commands)
+    {
+        AdvisedCommand Mend(Mending mending) => commands.ForMachine("mend", name, MendCommand.FlagOf(mending)).If(Precondition.Chosen);
+        AdvisedCommand recover = commands.ForCluster("recover").If(Precondition.Chosen);
+        AdvisedCommand restore = commands.ForMachine("restore", "--only-missing").If(Precondition.Chosen);
+        return "The service replaces it once its shard serves without it, so start all machines. If no good copy is left, choose one way. "
+            + "To restore the backup, which loses the writes that it lacks: " + Mend(Mending.StartEmpty) + ", then " + recover + ", then "
+            + restore + ". To load the files regardless, with values that may be wrong and writes that may be lost: "
+            + Mend(Mending.LoadAnyway) + ", then " + recover;
+    }
+}
