@@ -81,6 +81,17 @@ public sealed class DiagnosisTests
         Assert.Equal("Master m1:1 has keys of slots that others serve: 6000-6002.", Assert.Single(Find(nodes, [])).Problem);
     }
 
+    [Theory]
+    [InlineData("maxmemory-policy", "allkeys-lru", "noeviction", Precondition.DataUnneeded)]
+    [InlineData("appendfsync", "no", "always", Precondition.DataUnneeded)]
+    [InlineData("appendfsync", "always", "no", Precondition.None)]
+    public void The_value_of_most_nodes_is_advised_with_what_it_can_lose(string name, string usual, string odd, Precondition condition)
+    {
+        List<ObservedNode> nodes = [.. Nodes(Sound).Select((node, index) =>
+            node with { Options = new Dictionary<string, string> { [name] = index == 0 ? odd : usual } })];
+        Assert.Equal(condition, Assert.Single(Find(nodes, [])).Remedy.Commands[0].Condition);
+    }
+
     [Fact]
     public void Clocks_load_and_options_are_compared()
     {

@@ -73,6 +73,19 @@ public sealed class DoctorTests : IDisposable
         Assert.Single(_a.Server.Asked, "CLUSTER COUNTKEYSINSLOT 9000");
     }
 
+    [Theory]
+    [InlineData("hexad_version:0.6.0", "0-99", "TRIMSLOTS RANGES 1 16000 16000")]
+    [InlineData("redis_version:8.4.0", "0-99", "TRIMSLOTS RANGES 1 16000 16000")]
+    [InlineData("redis_version:7.2.0", "0-99", "only while no slot moves.")]
+    [InlineData("hexad_version:0.6.0", "0-99 16000", null)]
+    public void Stray_keys_of_other_servers_are_confirmed_in_a_transaction(string server, string slotsByThen, string? advice)
+    {
+        (_a.Keys[16000], _a.Replies["INFO"]) = (["key"], Bulk($"{server}\r\ndb0:keys=1\r\n"));
+        _a.Replies["EXEC"] = $"*2\r\n{Bulk($"{_a.Id} {_a.Address}@1 myself,master - 0 0 1 connected {slotsByThen}\n")}:1\r\n";
+        if (advice is null) Assert.Empty(Lines(Examine(), "GETKEYSINSLOT"));
+        else Assert.EndsWith(advice, Assert.Single(Lines(Examine(), "GETKEYSINSLOT")), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_node_that_does_not_list_its_users_is_named()
     {

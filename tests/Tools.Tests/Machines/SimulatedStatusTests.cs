@@ -49,6 +49,7 @@ public sealed class SimulatedStatusTests
             ("CLIENT PAUSE 600000 WRITE", FindingCode.WritesWait),
             ("CONFIG SET appendfsync everysec maxmemory 0 maxmemory-policy allkeys-lru min-replicas-to-write 1", FindingCode.WeakSetting),
             ("CONFIG SET primary-port-order relaxed redelivery-window 0", FindingCode.WeakSetting),
+            ("CONFIG SET import-mode yes", FindingCode.WeakSetting),
         ];
         foreach ((string change, FindingCode code) in changes)
         {

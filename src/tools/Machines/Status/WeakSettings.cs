@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Control;
-using Hexad.Core;
+using Hexad.Options;
 
 namespace Hexad.Machines;
 
@@ -79,7 +79,8 @@ internal static class WeakSettings
                 + commands.ForMachine("service", "restart").If(Precondition.Chosen);
         }
 
-        return "Unless you want that: " + Remedy.Join("\n    ", (SharedOptions.Has(setting.Name) ? nodes[..1] : nodes).Select(node =>
+        ObservedNode[] told = NodeOptions.Find(setting.Name)!.CanBeShared ? nodes[..1] : nodes;
+        return "Unless you want that: " + Remedy.Join("\n    ", told.Select(node =>
             commands.ForNode(node.Host, node.Port, "CONFIG", "SET", setting.Name, setting.Advised).If(Precondition.Chosen)));
     }
 
