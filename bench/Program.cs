@@ -35,7 +35,7 @@ internal static class Program
         LimitsBenchmark.Command, RowRun.Command,
         LuaBenchmark.Command,
         PausesBenchmark.Command,
-        PersistenceBenchmark.Duration, PersistenceBenchmark.Log, PersistenceBenchmark.Durable,
+        PersistenceBenchmark.Duration, PersistenceBenchmark.Log, PersistenceBenchmark.Durable, LoadCost.Command,
         ReshardingBenchmark.Command,
         SeriesBenchmark.Command,
         StandbyCost.Command,

@@ -4,6 +4,7 @@ using System.IO;
 using System.Text;
 using Hexad.Core;
 using Hexad.Engine;
+using Hexad.Persistence.Checksums;
 
 namespace Hexad;
 
@@ -18,6 +19,12 @@ internal sealed class AofScan(Stream file, long start, AofTimes? times)
     private readonly BufferedStream _file = new(file, 1 << 20);
     private long _position = start;
     private bool _inTransaction;
+
+    /// <summary>Gets the annotations.</summary>
+    public required SumCheck Sums { get; init; }
+
+    /// <summary>A range that is known to be damaged: the file is valid only up to the last command before it.</summary>
+    public WrongSum? Wrong { get; init; }
 
     /// <summary>The offset up to which the file is valid.</summary>
     public long ValidTo { get; private set; }
@@ -37,12 +44,40 @@ internal sealed class AofScan(Stream file, long start, AofTimes? times)
     /// <summary>The number of commands after that timestamp.</summary>
     public long LaterCommands { get; private set; }
 
-    /// <summary>Reads up to the end, or to the first fault.</summary>
-    public void Run()
+    /// <summary>Reads a file up to its end, its first fault, or the first range with a wrong checksum.</summary>
+    public static AofScan Of(Stream file, long start, AofTimes? times)
+    {
+        var sums = new SumCheck();
+        byte[] piece = new byte[BlockSums.BlockBytes];
+        file.Position = 0;
+        // Commands behind a snapshot in the same file are of servers without checksums.
+        while (start == 0 && file.Read(piece) is > 0 and var length) sums.Add(piece.AsSpan(0, length));
+        var scan = new AofScan(file, start, times) { Sums = sums, Wrong = sums.Wrong };
+        scan.Run();
+        foreach (Block block in sums.UnconfirmedBlocks)
+        {
+            file.Position = block.Offset;
+            Span<byte> bytes = piece.AsSpan(0, block.Length);
+            if (file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) == bytes.Length && Crc64.Of(bytes) == block.Crc) continue;
+            scan = new AofScan(file, start, times) { Sums = new SumCheck(), Wrong = new WrongSum(block.Offset, block.End) };
+            scan.Run();
+            break;
+        }
+
+        return scan;
+    }
+
+    private void Run()
     {
         file.Position = _position;
         while (Fault.Length == 0)
         {
+            if (_position > Wrong?.From)
+            {
+                Fault = $"{Wrong}";
+                return;
+            }
+
             if (!_inTransaction) ValidTo = _position;
             int first = Byte();
             if (first < 0)
@@ -54,6 +89,7 @@ internal sealed class AofScan(Stream file, long start, AofTimes? times)
             if (first == '#')
             {
                 string note = ReadLine(MaxNoteLength);
+                Sums.TakeAnnotation(Encoding.Latin1.GetBytes($"#{note}\r\n"));
                 if (times is null || !note.StartsWith("TS:", StringComparison.Ordinal)) continue;
                 if (!long.TryParse(note.AsSpan(3), CultureInfo.InvariantCulture, out long at)) continue;
                 times.NoteTimestamp(at);

@@ -7,6 +7,7 @@ using System.Threading;
 using Hexad.Client;
 using Hexad.Core;
 using Hexad.Persistence.Aof;
+using Hexad.Persistence.Checksums;
 
 namespace Hexad;
 
@@ -133,6 +134,7 @@ internal static class CheckAof
             return false;
         }
 
+        if (!CheckManifestSum(path)) return false;
         WarnOfUnlistedFiles(path, manifest);
         AofFile[] files = manifest.ToLoad;
         string[] paths = Array.ConvertAll(files, file => Path.Combine(Path.GetDirectoryName(path) ?? "", file.Name));
@@ -150,6 +152,15 @@ internal static class CheckAof
         if (!CanTellTime(times)) return false;
         Console.WriteLine("All AOF files and manifest are valid");
         return true;
+    }
+
+    private static bool CheckManifestSum(string path)
+    {
+        TextState state = TextSum.OfManifest.Check(File.ReadAllBytes(path));
+        if (state == TextState.Flipped) Console.WriteLine("The manifest has a wrong checksum: one of its bits has flipped.");
+        if (state == TextState.Changed)
+            Console.WriteLine("Warning: the manifest has a wrong checksum. After an edit, remove its line with hexad-sum.");
+        return state != TextState.Flipped;
     }
 
     private static bool CheckLast(string[] paths, bool fixes, AofTimes? times)
@@ -203,8 +214,7 @@ internal static class CheckAof
             Console.WriteLine("RDB preamble is OK, proceeding with AOF tail...");
         }
 
-        var scan = new AofScan(file, start, times);
-        scan.Run();
+        var scan = AofScan.Of(file, start, times);
         if (isLast && times is { HasTimestamps: true })
             Console.WriteLine($"The AOF has the times from {AofTimes.Text(times.First)} to {AofTimes.Text(times.Last)}");
         if (times is not null && scan.LaterFrom is not null) return CutAfter(file, name, isLast, scan, times);

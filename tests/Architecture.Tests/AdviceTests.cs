@@ -18,7 +18,7 @@ public sealed partial class AdviceTests
 
     private static readonly Dictionary<string, (int Lines, string Test)> Played = new()
     {
-        ["Hexad/CheckAof.cs"] = (2, "Cutting_is_advised_only_for_damage"),
+        ["Hexad/CheckAof.cs"] = (3, "Cutting_is_advised_only_for_damage"),
         ["protocols/Control/Health/FactFindings.cs"] = (1, "Shrink_refuses_to_end_history_that_a_backup_needs"),
         ["protocols/Cluster/Ballot.cs"] = (1, NoAdvice),
         ["protocols/Cluster/Comeback.cs"] = (1, "A_primary_without_data_stops_waiting"),
@@ -41,7 +41,8 @@ public sealed partial class AdviceTests
         ["node/Serving/Dispatch/LongScripts.cs"] = (1, "A_script_that_has_written_can_only_be_ended"),
         ["node/Serving/Dispatch/OlderMembers.cs"] = (1, "A_write_that_an_older_Hexad_cannot_read_is_refused"),
         ["node/Standby/Orders.cs"] = (1, "A_gap_stops_it_with_its_data_and_a_reset_allows"),
-        ["node/Storage/AppendOnly/AofLoad.cs"] = (2, "A_primary_with_a_damaged_file_gets_all_keys_back"),
+        ["node/Storage/AppendOnly/AofFiles.cs"] = (1, "An_edited_manifest_loads_without_its_checksum"),
+        ["node/Storage/AppendOnly/AofLoad.cs"] = (3, "A_primary_with_a_damaged_file_gets_all_keys_back"),
         ["node/Storage/AppendOnly/AofModule.cs"] = (1, "A_log_that_a_start_has_ignored_is_loaded"),
         ["node/Storage/Snapshots/OwnedFiles.cs"] = (1, NoAdvice),
         ["tools/ClusterTool/Admission.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),

@@ -16,6 +16,7 @@ internal sealed class ScriptedShards : IShardDecisions
 
     public string WhyNotServing => "The test has not named a primary";
     public bool HasStopped => false;
+    public bool IsServedWithoutThisNode => false;
 
     public bool IsInSync(NodeId node) => false;
     public bool HasOpenMoves => false;

@@ -1,5 +1,7 @@
 using System;
 using System.IO;
+using System.Text;
+using Hexad.Core;
 using Hexad.Processes;
 using Xunit;
 
@@ -91,6 +93,23 @@ public sealed class CheckAofTests : IDisposable
         File.WriteAllText(At("manifest"), "file 1.aof seq 1 type i\n");
         Assert.Equal(0, Shell.Run(SourceTree.Hexad, fix, "y\n").Code);
         Assert.Equal(Set, File.ReadAllText(At("1.aof")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_wrong_checksum_is_found_and_the_file_is_cut_before_its_range(bool isOfBlock)
+    {
+        static string Crc(string text) => $"{Crc64.Of(Encoding.ASCII.GetBytes(text)):x16}";
+        string AppendSet(string file) => file + Set + (isOfBlock ? $"#CHANGES-SUM:{file.Length:x}:{Set.Length:x}:{Crc(Set)}\r\n"
+            : $"#SUM:{file.Length + Set.Length:x}:{Crc(file + Set)}\r\n");
+        string first = AppendSet(""), both = AppendSet(first);
+        File.WriteAllText(At("a.aof"), both);
+        Assert.Equal(0, Shell.Run(SourceTree.Hexad, ["check-aof", At("a.aof")]).Code);
+        File.WriteAllText(At("a.aof"), first + both[first.Length..].Replace('v', 'w'));
+        Outcome outcome = Shell.Run(SourceTree.Hexad, ["check-aof", "--fix", At("a.aof")], input: "y\n");
+        Assert.Contains("has a wrong checksum", outcome.Output, StringComparison.Ordinal);
+        Assert.Equal(isOfBlock ? first : Set, File.ReadAllText(At("a.aof")));
     }
 
     private string At(string name) => Path.Combine(_folder, name);

@@ -269,14 +269,44 @@ public sealed class RecoveryTests
         Recover(scene);
     }
 
+    [Fact]
+    public void A_shard_whose_copies_are_all_damaged_goes_on_with_the_one_that_is_loaded_regardless()
+    {
+        using var scene = new DurableScene(OneShard with { Log = AppendFsync.Always });
+        Write(scene, 0, 0, 10);
+        scene.Kill(0, 1, 2);
+        foreach (NodeSeat seat in scene.Cluster.Seats)
+        {
+            string folder = $"{seat.Folder}/appendonlydir";
+            string name = seat.Machine.Disk.List(folder).Single(static each => each.EndsWith(".incr.aof", StringComparison.Ordinal));
+            DiskFile log = seat.Machine.Disk.Find($"{folder}/{name}")!;
+            log.Content[log.Bytes.LastIndexOf("}9"u8)] ^= 1;
+            seat.DamagedFiles = DamagedFiles.Wait;
+        }
+
+        bool Advises(string text) => Look(scene).Incidents.Any(each => each.Refusal?.Contains(text, StringComparison.Ordinal) == true);
+        scene.Start(0, 1, 2);
+        scene.Await(() => Advises("--damaged-files load"), 20 * Second, "recover names the way");
+        Assert.Empty(Look(scene).Orders);
+        scene.Kill(1);
+        scene[1].DamagedFiles = DamagedFiles.Load;
+        scene.Start(1);
+        scene.Await(() => Advises($"from {Address(scene, 1)}"), 20 * Second, "recover names the member");
+        Assert.Equal("OK", Send(scene, Assert.Single(RecoveryPlan.Of(Observe(scene), chosen: Address(scene, 1)).Orders)));
+        scene.Await(() => scene[0].Shards!.IsServedWithoutThisNode, 10 * Second, "the shard serves");
+        Assert.Equal(9, Count(scene, 1, 10));
+    }
+
     private static string Address(DurableScene scene, int seat) => $"{scene[seat].Machine.Address}:{scene[seat].Port}";
 
-    private static RecoveryPlan Look(DurableScene scene, params int[] unreachable) => RecoveryPlan.Of(
+    private static RecoveryPlan Look(DurableScene scene, params int[] unreachable) => RecoveryPlan.Of(Observe(scene, unreachable));
+
+    private static ObservedNode[] Observe(DurableScene scene, params int[] unreachable) =>
     [
         .. Enumerable.Range(0, scene.Cluster.Seats.Count).Except(unreachable).Select(seat =>
             ObservedNode.Of(Address(scene, seat), scene.Ask(seat, "INFO", "everything"), scene.Ask(seat, "CLUSTER", "NODES")))
             .OfType<ObservedNode>(),
-    ]);
+    ];
 
     private static RecoveryPlan AwaitOrders(DurableScene scene)
     {

@@ -91,6 +91,11 @@ public sealed partial class NodeOptions
         Help = "Whether to load an append-only file whose last command is incomplete. If not, the node does not start with such a file.")]
     public partial bool AppendLoadTruncated { get; set; }
 
+    [Option("damaged-files", DamagedFiles.Exit,
+        Help = "Hexad only. What a node does if its data files are damaged at its start: exit; wait without data, and still vote; or load "
+            + "what can be read, although values may be wrong and writes missing. With wait, nodes.conf has a checksum too.")]
+    public partial DamagedFiles DamagedFiles { get; set; }
+
     [Option("aof-json-source", "auto", Check = OptionCheck.JsonSource,
         Help = "Hexad only. The server whose rules the JSON writes of a loaded append-only file get: valkey, redis-VERSION (also for "
             + "Redis Stack), hexad, or auto for the one that the file names. Writes of Hexad 0.4.0 or later keep its rules.")]

@@ -43,6 +43,11 @@ public enum AppendFsync : byte
     [OptionKeyword("everysec")] EverySecond, Always, No,
 }
 
+public enum DamagedFiles : byte
+{
+    Exit, Wait, Load,
+}
+
 public enum DisklessLoad : byte
 {
     Disabled,

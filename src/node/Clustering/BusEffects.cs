@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Text;
 using Hexad.Cluster;
 using Hexad.Commands;
 using Hexad.Core;
@@ -274,7 +273,7 @@ internal sealed class BusEffects(
             Verb = FileVerb.Replace,
             Path = part.ConfigPath,
             OtherPath = part.ConfigPath + ".spare",
-            Bytes = Encoding.Latin1.GetBytes(part.Machine.DescribeConfig()),
+            Bytes = ConfigSeal.Encode(part.Machine.DescribeConfig(), storage),
             WhenDone = work => Saved((FileWork)work, version),
         });
     }

@@ -416,7 +416,13 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
             return;
         }
 
-        ConfigFault fault = Machine.Start(_node.Now, Encoding.Latin1.GetString(work.Result), out string badLine);
+        if (ConfigSeal.FaultOf(work.Result, _storage) is { } damage)
+        {
+            RefuseConfig(damage);
+            return;
+        }
+
+        ConfigFault fault = Machine.Start(_node.Now, ConfigSeal.Decode(work.Result, _storage), out string badLine);
         if (fault != ConfigFault.None)
         {
             string what = fault switch
@@ -425,7 +431,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
                 ConfigFault.NoMyself => "exactly one line must have the flag \"myself\"",
                 _ => $"\"{badLine}\"",
             };
-            Stop($"Unrecoverable error: corrupted cluster config file {ConfigPath}: {what}.");
+            RefuseConfig(what);
             return;
         }
 
@@ -508,6 +514,9 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
 
         return text.ToString();
     }
+
+    private void RefuseConfig(string what) =>
+        DamagedNode.RefuseIdentity(_node, $"Unrecoverable error: corrupted cluster config file {ConfigPath}: {what}.");
 
     private void Stop(string why)
     {

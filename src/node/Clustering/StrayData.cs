@@ -1,7 +1,6 @@
 using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Serving;
-using Hexad.Serving.Seam;
 
 namespace Hexad.Clustering;
 
@@ -27,11 +26,10 @@ public static class StrayData
             return true;
         }
 
-        node.Host.Log(LogLevel.Warning,
+        DamagedNode.RefuseIdentity(node,
             $"The files have {node.Databases.KeyCount} keys of the durable shard {shard}, but {cluster.ConfigPath} does not make this " +
             $"node a member. It does not start, since it would be a second primary of these keys. {JoinAdvice} Only if no member of " +
             $"that shard will run again, found a new one with this data: start once with --cluster-adopt-shard {shard}");
-        node.Host.Exit(1);
         return false;
     }
 

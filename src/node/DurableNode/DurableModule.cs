@@ -82,7 +82,8 @@ public sealed class DurableModule(NodeState node, ServingModule serving, Replica
         cluster.Shards = Machine = ShardMachine.Start(ports, node.SeededRandom, _loaded);
         if (Machine is null)
         {
-            Stop($"Unrecoverable error: {Path} is {(_loaded is null ? "missing" : "damaged")}. It has this node's promises to durable " +
+            DamagedNode.RefuseIdentity(node,
+                $"Unrecoverable error: {Path} is {(_loaded is null ? "missing" : "damaged")}. It has this node's promises to durable " +
                 "shards, which would not be safe without them. Keep all files: they may have the only copy of some writes. " +
                 StrayData.JoinAdvice);
             return;

@@ -494,6 +494,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Serving.Atomic.Ownership = cluster.View;
         Serving.Refusals.WhyStopped = () =>
             cluster.Shards is { HasStopped: true } shard ? shard.WhyNotServing : cluster.Machine.WhyHeldBack;
+        Storage.Damage.Outlook = () => DamagedNode.OutlookOf(cluster);
         PubSub.Cluster = cluster;
         Replication.Shard = cluster;
         cluster.Moves = migrations;

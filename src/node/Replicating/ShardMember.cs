@@ -45,7 +45,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     {
         get
         {
-            if (_life.Life.IsNone && storage.Persistence.IsReady) _life.Begin(Life.Next(node.SeededRandom));
+            if (_life.Life.IsNone && (storage.Persistence.IsReady || IsDamaged)) _life.Begin(Life.Next(node.SeededRandom));
             return _life.Life;
         }
     }
@@ -57,11 +57,14 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     public Position Position => new(replication.History.Marker.TermOf(_shard), replication.Offset);
 
     /// <inheritdoc/>
-    public DataState State => !IsLoaded ? DataState.Loading : !Position.Term.IsNone ? DataState.Known
+    public DataState State => IsDamaged ? DataState.Damaged : !IsLoaded ? DataState.Loading : !Position.Term.IsNone ? DataState.Known
         : node.Databases.KeyCount == 0 ? DataState.Empty : DataState.Unknown;
 
     /// <inheritdoc/>
     public bool IsIncomplete { get; private set; }
+
+    /// <inheritdoc/>
+    public bool HasCutEnd { get; private set; }
 
     /// <inheritdoc/>
     public ReplicationOffset Confirmable
@@ -114,6 +117,8 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     private bool MayDiffer => node.Options
         is { ReplicaReadOnly: false } or { ReplicaIgnoreMaxMemory: false } or { PropagationErrorBehavior: PropagationError.Ignore };
 
+    private bool IsDamaged => storage.Damage.State == DamageState.Refused;
+
     private bool IsLeading => !_marker.Term.IsNone && !replication.IsReplica;
 
     /// <inheritdoc/>
@@ -157,7 +162,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         // An operator has accepted this data. The command that has failed must not end the life again at the next start.
         if ((IsIncomplete || storage.Aof.HasFailedCommands) && node.Options.AppendOnly) storage.Aof.Rewrite(atOnce: false);
         storage.Aof.AcceptFailedCommands();
-        IsIncomplete = false;
+        (IsIncomplete, HasCutEnd) = (false, false);
         _began = new Position(term, replication.Offset);
         replication.History.Marker = new TermMarker(_shard, term);
         replication.Append(replication.History.Marker.Encode());
@@ -169,6 +174,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     public void NoteCommitted(Position position)
     {
         if (!IsLoaded || position.Term != Position.Term || position.Offset > replication.Offset) return;
+        HasCutEnd = false;
         if (IsLeading) Committed.Advance(position);
         else Committed.Raise(position);
         Committed.Store(_shard);
@@ -222,6 +228,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     {
         if (!IsJoined) return;
         (IsIncomplete, _filesNameShard) = (place.IsIncomplete, State == DataState.Known);
+        HasCutEnd = place.IsAtCut;
         Committed.Load(_shard, replication.Offset);
         bool resumes = !place.IsPassed && !IsIncomplete && _life.TryResume(place.Member.Life, place.Offset, place.IsFromLog);
         if (!resumes) _life.Begin(Life.Next(node.SeededRandom));

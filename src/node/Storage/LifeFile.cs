@@ -44,7 +44,7 @@ public sealed class LifeFile(NodeState node, StorageModule storage)
 
     private string Path => node.InFolder(node.Options.ClusterConfigFile) + ".life";
 
-    /// <summary>Reads the file of a member that starts, before its data. A file that cannot be read ends the node.</summary>
+    /// <summary>Reads the file of a member that starts, before its data. A file that cannot be read counts as damage.</summary>
     public void Load(Action then)
     {
         if (!node.IsDurableMember) then();
@@ -60,8 +60,7 @@ public sealed class LifeFile(NodeState node, StorageModule storage)
                 return;
             }
 
-            node.Host.Log(LogLevel.Warning, $"Fatal error: can't read {Path}: {file.Error}");
-            node.Host.Exit(1);
+            storage.Damage.Refuse(Path, $"Fatal error: can't read {Path}: {file.Error}");
         }
     }
 

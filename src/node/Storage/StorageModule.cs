@@ -16,6 +16,7 @@ public sealed class StorageModule
     public StorageModule(NodeState node, ServingModule serving, Functions functions, Scripts scripts)
     {
         _functions = functions;
+        Damage = new FileDamage(node, this);
         Files = new OwnedFiles(node, this);
         TemporaryFiles = new TemporaryFiles(node);
         LastDump = new LastDump(node, this);
@@ -26,6 +27,9 @@ public sealed class StorageModule
         ArrivingValues = new ArrivingValues(node, serving);
         BesideKeys = new BesideKeys(node, serving, this);
     }
+
+    /// <summary>What the node does about damaged files.</summary>
+    public FileDamage Damage { get; }
 
     /// <summary>Files that are locked for this node.</summary>
     public OwnedFiles Files { get; }

@@ -62,7 +62,8 @@ public sealed class WholeAppends : IStreamTarget
 
     void IStreamTarget.Applied(ReadOnlySpan<byte> unit)
     {
-        if (!Holds)
+        // The checksum of an append follows its place.
+        if (!Holds || (_held.Length == 0 && unit.StartsWith("#SUM:"u8)))
         {
             _target.Applied(unit);
             return;

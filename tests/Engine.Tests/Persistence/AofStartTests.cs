@@ -165,7 +165,7 @@ public sealed class AofStartTests
         {
             writer.Append(0, "*1\r\n$4\r\nPING\r\n"u8, Commands.PropagationTarget.Both);
             writer.Flush();
-            writer.Open(writer.Path, 0);
+            writer.Open(writer.Path);
         });
         _family.Net.Run(50);
         Assert.Equal(writer.End, writer.Written);

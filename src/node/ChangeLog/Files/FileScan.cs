@@ -2,6 +2,7 @@ using System;
 using System.Buffers.Text;
 using Hexad.Commands;
 using Hexad.Core;
+using Hexad.Persistence.Checksums;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Wire;
@@ -44,6 +45,7 @@ internal sealed class FileScan(NodeState node, LogFile file, string path, long o
 
     // The beginning of a command that the next pieces complete.
     private readonly InputBuffer _begun = new();
+    private SumCheck? _check;
     private ArgumentRange[] _ranges = new ArgumentRange[16];
     private long _offset = offset;
     private long _neededBytes;
@@ -89,7 +91,12 @@ internal sealed class FileScan(NodeState node, LogFile file, string path, long o
     {
         ScanFault? fault = Check(work, blocks);
         ReadOnlySpan<byte> piece = fault is null ? work.Result.AsSpan((int)(_offset + _begun.Length - work.Offset)) : [];
-        if (file.Stage == IndexStage.Reading) file.Sums.Add(work.Offset, piece);
+        if (file.Stage == IndexStage.Reading)
+        {
+            file.Sums.Add(work.Offset, piece);
+            (_check ??= new SumCheck()).Add(piece);
+        }
+
         long length = blocks.Length > 0 ? file.Sums.End : work.Size;
         bool isLast = piece.IsEmpty || work.Offset + work.Result.Length >= Math.Min(end, length), isIntact = true;
         if (_begun.Length == 0)
@@ -113,6 +120,7 @@ internal sealed class FileScan(NodeState node, LogFile file, string path, long o
             return;
         }
 
+        if (_check?.Wrong is { } wrong) (file.HasFalseSums, fault) = (true, new ScanFault($"{path} {wrong}", IsPermanent: true));
         _begun.Release();
         target.End(fault);
     }

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Collections.Generic;
 using Hexad.ChangeRules;
 using Hexad.Core;
+using Hexad.Persistence.Checksums;
 using Hexad.Wire;
 
 namespace Hexad.ChangeLog;

@@ -13,6 +13,7 @@ using System.Linq;
 using Hexad.ChangeRules;
 using Hexad.Core;
 using Hexad.Persistence.Aof;
+using Hexad.Persistence.Checksums;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Storage;
@@ -383,7 +384,7 @@ internal sealed class LogFiles(NodeState node, StorageModule storage, StampClock
     private void Scanned(LogFile file, ScanFault? fault)
     {
         if (!_files.Contains(file)) return;
-        if (fault is not null && file.IsWrittenHere) Lose(file, fault.Text);
+        if (fault is not null && (file.IsWrittenHere || file.HasFalseSums)) Lose(file, fault.Text);
         else if (fault is not null) node.Host.Log(LogLevel.Warning, $"The log of changes lacks a part of a file: {fault.Text}");
         (file.Stage, _coverage) = (IndexStage.Following, null);
     }

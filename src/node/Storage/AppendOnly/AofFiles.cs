@@ -17,6 +17,7 @@ using System;
 using System.Linq;
 using Hexad.Core;
 using Hexad.Persistence.Aof;
+using Hexad.Persistence.Checksums;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 
@@ -49,6 +50,9 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
 
     /// <summary>After <see cref="Open"/>: whether a sync of a file that is loaded has failed in an earlier process.</summary>
     public bool HasUnsynced { get; private set; }
+
+    /// <summary>After <see cref="Open"/>: whether the manifest should have a checksum, and has none that matches.</summary>
+    public bool LacksSum { get; private set; }
 
     /// <summary>Whether the folder is this node's.</summary>
     public bool IsTaken { get; private set; }
@@ -146,9 +150,10 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         IsTaken = true;
         ListAndReadManifest((names, manifest) =>
         {
-            if (manifest.Fault == FileFault.NotFound) Upgrade(names, Opened);
+            if (manifest.Fault == FileFault.NotFound && HasHadManifest(names)) Refuse($"The AOF manifest file {ManifestPath} is missing");
+            else if (manifest.Fault == FileFault.NotFound) Upgrade(names, Opened);
             else if (manifest.Fault == FileFault.None) Parse(manifest.Result, names, Opened);
-            else End($"Fatal error: can't open the AOF manifest file {ManifestPath} for reading: {manifest.Error}");
+            else Refuse($"Fatal error: can't open the AOF manifest file {ManifestPath} for reading: {manifest.Error}");
 
             void Opened()
             {
@@ -214,12 +219,13 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         Manifest = next;
         if (Unlisted is null) _unlisted = null;
         _manifestsInProgress++;
+        byte[] text = LosslessUtf8.GetBytes(next.ToString());
         node.Host.Submit(new FileWork
         {
             Worker = Worker.Log,
             Verb = FileVerb.Replace,
             Path = ManifestPath,
-            Bytes = LosslessUtf8.GetBytes(next.ToString()),
+            Bytes = storage.Damage.WantsSums ? TextSum.OfManifest.Seal(text) : text,
             WhenDone = work =>
             {
                 _manifestsInProgress--;
@@ -255,7 +261,7 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
     /// </summary>
     public void RemoveHistory()
     {
-        if (IsRemovingHistory || !IsTaken || !IsSaved) return;
+        if (IsRemovingHistory || !IsTaken || !IsSaved || storage.Damage.State == DamageState.Refused) return;
         bool Stays(AofFile file) => node.Options.AppendKeepHistory || storage.ChangeMarks?.Keeps(file) == true;
         AofFile[] old = [.. Manifest.History.Where(file => file.KeptIn is not null || !Stays(file))];
         if (old.Length == 0) return;
@@ -328,14 +334,33 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         },
     });
 
+    // A life is stored only when the first base is complete.
+    private bool HasHadManifest(string[] names) =>
+        storage.Damage.IsSupervised && !storage.LifeFile.Life.LifeInFile.IsNone && names.Any(IsBaseOrIncrement);
+
     private void Parse(byte[] text, string[] names, Action then)
     {
+        // One bit turns an increment into history, which would be deleted, and history into an increment.
+        TextState state = TextSum.OfManifest.Check(text);
+        LacksSum = storage.Damage.WantsSums && state != TextState.Intact;
+        if (state == TextState.Flipped || (state == TextState.Changed && storage.Damage.IsSupervised))
+        {
+            string reason = $"The AOF manifest file {ManifestPath} has a wrong checksum. After an edit, remove its line with hexad-sum.";
+            if (!storage.Damage.TryTolerate(reason))
+            {
+                Refuse(reason);
+                return;
+            }
+
+            text = TextSum.OfManifest.Restore(text);
+        }
+
         AofManifest? read = AofManifest.Parse(TextFile.Read(text), out string fault, out (int Number, string Text) line);
         if (read is null)
         {
             node.Host.Log(LogLevel.Warning, "*** FATAL AOF MANIFEST FILE ERROR ***");
             node.Host.Log(LogLevel.Warning, $"Reading the manifest file, at line {line.Number}: '{line.Text}'");
-            End(fault);
+            Refuse(fault);
             return;
         }
 
@@ -436,6 +461,8 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
     {
         Worker = Worker.Log, Verb = FileVerb.Read, Path = path, MaxBytes = maxBytes, WhenDone = work => then((FileWork)work),
     });
+
+    private void Refuse(string fault) => storage.Damage.Refuse(ManifestPath, fault);
 
     private void End(string fault)
     {

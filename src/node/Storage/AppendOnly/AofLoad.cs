@@ -7,6 +7,8 @@
 // off as well: the power failed, and the length of the file had reached the disk before its last bytes. So is everything from
 // a hole on, if that had not been synced (AofHole). A member of a durable shard also cuts off an append that lacks its end
 // (WholeAppends), so that its data is exactly that of a term and an offset.
+//
+// Damage can look like any of these ends, so nothing is cut off before the checksums have been compared (SumCheck).
 using System;
 using System.Collections.Generic;
 using System.Text;
@@ -15,6 +17,7 @@ using Hexad.Core;
 using Hexad.Keyspace;
 using Hexad.Options;
 using Hexad.Persistence.Aof;
+using Hexad.Persistence.Checksums;
 using Hexad.Replication;
 using Hexad.Scripting;
 using Hexad.Serving;
@@ -26,7 +29,7 @@ namespace Hexad.Storage;
 /// <summary>Loads an append-only file.</summary>
 internal sealed class AofLoad : IStreamTarget
 {
-    private const int PieceBytes = 1 << 18;
+    private const int PieceBytes = CheckedFile.PieceBytes;
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly Functions _functions;
@@ -41,6 +44,7 @@ internal sealed class AofLoad : IStreamTarget
     private readonly LogGroups _groups;
     private readonly LogNames _names;
     private AofFile? _file;
+    private CheckedFile? _reader;
     private RdbLoad? _snapshot;
     private WholeAppends? _commands;
     private ReplicationId _history;
@@ -49,6 +53,7 @@ internal sealed class AofLoad : IStreamTarget
     private long _offset;
     private long _zeros;
     private bool _notesSyncs;
+    private bool _endsWithPlace;
 
     /// <param name="node">The node.</param>
     /// <param name="folder">The directory of the files.</param>
@@ -77,8 +82,11 @@ internal sealed class AofLoad : IStreamTarget
     /// <summary>Number of bytes read so far, of all files.</summary>
     public long LoadedBytes { get; private set; }
 
-    /// <summary>Number of bytes of the last file.</summary>
-    public long LastFileBytes { get; private set; }
+    /// <summary>The length and the checksum of the last increment.</summary>
+    public RunningSum LastFile { get; private set; }
+
+    /// <summary>The file that is being loaded, or the last one.</summary>
+    public string FilePath => _folder + "/" + _file?.Name;
 
     // Where the first command or transaction begins that has not been applied.
     private long Position => _offset - _zeros - (_commands?.Pending ?? 0);
@@ -111,6 +119,7 @@ internal sealed class AofLoad : IStreamTarget
         }
 
         _file = next;
+        _reader = new CheckedFile(_node, FilePath);
         _offset = _zeros = 0;
         _notesSyncs = false;
         _history = default;
@@ -163,6 +172,8 @@ internal sealed class AofLoad : IStreamTarget
     /// <inheritdoc/>
     public void Applied(ReadOnlySpan<byte> unit)
     {
+        if (unit.StartsWith(RunningSum.Prefix)) return;
+        if (unit[0] == '#') _reader!.Sums.TakeAnnotation(unit);
         Authors.Read(unit);
         _groups.Read(unit);
         _names.Read(unit);
@@ -218,7 +229,7 @@ internal sealed class AofLoad : IStreamTarget
         });
     }
 
-    private void Read() => Read(_file!, _offset, PieceBytes, Take);
+    private void Read() => _reader!.ReadNext(Take);
 
     private void Read(AofFile file, long offset, int maxBytes, Action<FileWork> then) => _node.Host.Submit(new FileWork
     {
@@ -234,13 +245,14 @@ internal sealed class AofLoad : IStreamTarget
     {
         if (work.Fault != FileFault.None)
         {
-            _whenOver($"Fatal error: can't open the append log file {_file!.Name} for reading: {work.Error}");
+            _snapshot?.Cancel();
+            Fail($"Fatal error: can't open the append log file {_file!.Name} for reading: {work.Error}");
             return;
         }
 
         if (_offset == 0 && AofFile.FaultOfStart(_file!.Name, work.Result) is { } fault)
         {
-            _whenOver(fault);
+            Fail(fault);
             return;
         }
 
@@ -254,16 +266,49 @@ internal sealed class AofLoad : IStreamTarget
             _snapshot = new RdbLoad(_node, _serving, _functions, _storage, SnapshotLoaded) { WhenHungry = Read };
         _offset += work.Result.Length;
         LoadedBytes += work.Result.Length;
+        _endsWithPlace = EndsWithPlace(work.Result);
+        if (_snapshot is null || _file!.Type == AofFileType.Increment) _reader!.Check(work.Result);
         if (_snapshot is { IsOver: false }) _snapshot.Feed(work.Result);
+        // Any other difference may be a hole, which the commands show.
+        else if (_reader!.Sums.Wrong is { FlippedByte: not null } wrong && !_storage.Damage.IsTolerant) Refuse(wrong);
         else Apply(work.Result);
     }
+
+    private static bool EndsWithPlace(ReadOnlySpan<byte> bytes) => bytes.EndsWith("\r\n"u8)
+        && ReplicationPlace.TryRead(bytes[(bytes[..^1].LastIndexOf((byte)'\n') + 1)..], default, out _);
+
+    // The rest of this file cannot be loaded.
+    private void Fail(string fault)
+    {
+        if (!_storage.Damage.TryTolerate(fault))
+        {
+            _whenOver(fault);
+            return;
+        }
+
+        if (_commands is { HeldBytes: > 0 }) ReleaseHeld();
+        Next();
+    }
+
+    private void Refuse(WrongSum wrong) => Fail($"The append only file {_file!.Name} {wrong}. {WaysOn(wrong.From)}");
+
+    private string WaysOn(long validBytes) =>
+        "If another node has the data, move the directory of the file aside and let this node copy from there as a replica. Otherwise " +
+        "restore a backup, or start once with --damaged-files load, which may load wrong values. Or make a backup of the file and cut " +
+        $"it, which loses all writes after byte {validBytes}: {RepairCommand}";
+
+    private void CheckSums(WrongSum? known, Action whenRight) => _reader!.CheckBlocks(block =>
+    {
+        if ((known ?? block) is { } wrong) Refuse(wrong);
+        else whenRight();
+    });
 
     private static bool IsSnapshot(ReadOnlySpan<byte> bytes) => bytes.StartsWith("REDIS"u8) || bytes.StartsWith("VALKEY"u8);
 
     private void SnapshotLoaded(string? fault)
     {
         if (fault is not null)
-            _whenOver($"Error reading the RDB preamble of the append only file {_file!.Name} near byte {_snapshot!.Decoder.Consumed}, " +
+            Fail($"Error reading the RDB preamble of the append only file {_file!.Name} near byte {_snapshot!.Decoder.Consumed}, " +
                 $"AOF loading aborted: {fault}");
         else
         {
@@ -299,16 +344,23 @@ internal sealed class AofLoad : IStreamTarget
     private bool MayHaveHole =>
         _commands!.IsDamaged && _file!.Type == AofFileType.Increment && (_notesSyncs || Position < AofNotes.SyncedEveryBytes);
 
-    private string FilePath => _folder + "/" + _file!.Name;
-
     private void CutHoleOrRefuse(bool isHole)
     {
-        if (isHole) CutEndOr(RefuseDamage);
+        if (isHole) _reader!.CheckRest(CutHole);
+        else RefuseDamage();
+    }
+
+    // A hole spoils the checksums behind it. But a value may have a sector of zeros as well, and a flipped bit beside it.
+    private void CutHole(bool isFileRead)
+    {
+        WrongSum? wrong = _reader!.Sums.Wrong;
+        bool isExplained = wrong is { FlippedByte: null } && wrong.To > Position;
+        if (isFileRead) CheckSums(isExplained ? null : wrong, () => CutEndOr(RefuseDamage));
         else RefuseDamage();
     }
 
     // A command that is well-formed, and that this node cannot run, is no reason to give up the writes after it.
-    private void RefuseDamage() => _whenOver(_commands!.IsDamaged
+    private void RefuseDamage() => Fail(_commands!.IsDamaged
         ? $"Bad file format reading the append only file {_file!.Name}, at byte {Position}: {_commands.Fault}. If another node has the " +
             "data, move the directory of the file aside and let this node copy from there as a replica. Otherwise make a backup of it, " +
             $"and cut the file, which loses all writes after that byte: {RepairCommand}"
@@ -321,12 +373,12 @@ internal sealed class AofLoad : IStreamTarget
     // The file has ended. Only the last one may end in the middle of a command: the server was killed while it wrote.
     private void End()
     {
-        if (_snapshot is { IsOver: false })
-        {
-            _snapshot.End();
-            return;
-        }
+        if (_snapshot is { IsOver: false }) _snapshot.End();
+        else CheckSums(_reader!.Sums.Wrong, EndCommands);
+    }
 
+    private void EndCommands()
+    {
         if (Position == _offset && _commands is { HeldBytes: > 0 })
         {
             CutEndOr(ApplyHeld);
@@ -335,22 +387,34 @@ internal sealed class AofLoad : IStreamTarget
 
         if (Position == _offset)
         {
-            LastFileBytes = _offset;
+            LastFile = _reader!.Sums.Sum;
             SyncAndGoOn();
             return;
         }
 
-        CutEndOr(() => _whenOver($"Unexpected end of file reading the append only file {_file!.Name}. You can: 1) Make a backup of your " +
+        // Without checksums, this is the sign of a wrong length: the last append is whole, and yet a command is open.
+        if (_endsWithPlace && NeedsWholeAppends && _reader!.Sums.VerifiedTo == 0)
+        {
+            Fail($"The append only file {_file!.Name} has a command at byte {Position} that does not end. {WaysOn(Position)}");
+            return;
+        }
+
+        CutEndOr(() => Fail($"Unexpected end of file reading the append only file {_file!.Name}. You can: 1) Make a backup of your " +
             $"AOF file, then use '{RepairCommand}'. 2) Alternatively you can set the 'aof-load-truncated' " +
             $"configuration option to yes and restart the server. The last complete command ends at byte {Position}."));
     }
 
-    private void ApplyHeld()
+    private void ReleaseHeld()
     {
         _names.Enter(_file!);
         _commands!.Release();
         _names.Leave();
-        if (_commands.Fault.Length == 0) End();
+    }
+
+    private void ApplyHeld()
+    {
+        ReleaseHeld();
+        if (_commands!.Fault.Length == 0) End();
         else RefuseDamage();
     }
 
@@ -364,7 +428,7 @@ internal sealed class AofLoad : IStreamTarget
 
         void Look()
         {
-            if (!rest.TryDequeue(out AofFile? next)) CutEnd();
+            if (!rest.TryDequeue(out AofFile? next)) _reader!.SumUpTo(Position - (_commands?.HeldBytes ?? 0), CutEnd);
             else Read(next, 0, 1, first =>
             {
                 if (first.Size > 0) refuse();
@@ -373,18 +437,24 @@ internal sealed class AofLoad : IStreamTarget
         }
     }
 
-    private void CutEnd()
+    private void CutEnd(RunningSum? kept)
     {
-        LastFileBytes = Position - (_commands?.HeldBytes ?? 0);
+        if (kept is null)
+        {
+            Fail($"Fatal error: can't read the append log file {_file!.Name} a second time");
+            return;
+        }
+
+        (LastFile, Place) = (kept.Value, Place with { IsAtCut = true });
         _node.Host.Log(LogLevel.Warning, $"!!! Warning: short read while loading the AOF file {_file!.Name}!!!");
         _node.Host.Log(LogLevel.Warning, $"AOF {_file.Name} loaded anyway because aof-load-truncated is enabled");
-        _node.Host.Log(LogLevel.Warning, $"Truncating the AOF {_file.Name} at offset {LastFileBytes}");
+        _node.Host.Log(LogLevel.Warning, $"Truncating the AOF {_file.Name} at offset {LastFile.Length}");
         _node.Host.Submit(new FileWork
         {
             Worker = Worker.Log,
             Verb = FileVerb.CutTo,
             Path = _folder + "/" + _file.Name,
-            Offset = LastFileBytes,
+            Offset = LastFile.Length,
             WhenDone = work =>
             {
                 if (((FileWork)work).Fault == FileFault.None) SyncAndGoOn();

@@ -130,16 +130,12 @@ public sealed class AofModule : IModule
     }
 
     /// <summary>
-    /// Loads the files, for a node that starts. <paramref name="then"/> gets false if there are none. The node ends if they are damaged.
+    /// Loads the files, for a node that starts. <paramref name="then"/> gets false if there are none, and nothing if they are damaged.
     /// </summary>
     public void Load(Action<bool> then) => _files.Open(() =>
     {
         if (_files.Manifest.Files.Count == 0) then(false);
-        else LoadFiles(fault =>
-        {
-            if (fault is null) then(true);
-            else EndNode(fault);
-        });
+        else LoadFiles(() => then(true));
     });
 
     /// <summary>Warns if a node starts without the append-only file of an earlier run, which is among the names in its folder.</summary>
@@ -169,10 +165,10 @@ public sealed class AofModule : IModule
             return;
         }
 
-        // What has been loaded may be only in the kernel's memory, so neither this increment nor a new one may follow it.
-        if (_files.HasUnsynced || _load!.HasUnsynced)
+        // What has been loaded may be damaged or only in the kernel's memory, so neither this increment nor a new one may follow it.
+        if (_files.HasUnsynced || _load!.HasUnsynced || IsSalvaged)
         {
-            RefuseWrites("a sync has failed before this start, so the file is being rewritten");
+            RefuseWrites($"{(IsSalvaged ? "it is damaged" : "a sync has failed before this start")}, so the file is being rewritten");
             _load = null;
             Rewrite(atOnce: true);
             return;
@@ -180,14 +176,15 @@ public sealed class AofModule : IModule
 
         if (manifest.LastIncrement is { } last)
         {
-            Writer.Open(_files.PathOf(last.Name), _load!.LastFileBytes);
-            _otherBytes = _load.LoadedBytes - _load.LastFileBytes;
+            Writer.Open(_files.PathOf(last.Name), _load!.LastFile);
+            _otherBytes = _load.LoadedBytes - _load.LastFile.Length;
+            if (_files.LacksSum) _files.Save(manifest);
         }
         else
         {
             AofFile first = _files.NextIncrement;
             _files.Create(first, static _ => { });
-            Writer.Open(_files.PathOf(first.Name), 0);
+            Writer.Open(_files.PathOf(first.Name));
             _files.Save(manifest.WithIncrement(first));
             _otherBytes = _load!.LoadedBytes;
         }
@@ -302,11 +299,10 @@ public sealed class AofModule : IModule
     public void Reload(Action then)
     {
         Writer.Flush();
-        LoadFiles(fault =>
+        LoadFiles(() =>
         {
             _load = null;
-            if (fault is null) then();
-            else EndNode(fault);
+            then();
         });
     }
 
@@ -343,6 +339,8 @@ public sealed class AofModule : IModule
     // Whether the files that the manifest names lead up to this moment. After an error, they do again when there is a new base.
     private bool LeadsHere => Writer.IsOpen && Writer.Path == _files.LastIncrementPath;
 
+    private bool IsSalvaged => _storage.Damage.State == DamageState.Tolerated;
+
     private bool IsIntact => LeadsHere && !Writer.HasFailed;
 
     // An operator switches automatic rewrites off in order to copy the directory, so no file may be added then.
@@ -357,12 +355,12 @@ public sealed class AofModule : IModule
     private bool HasToWait => _storage.Persistence.IsLoading || _storage.Persistence.IsSnapshotting || _storage.Persistence.IsSaving
         || !_node.Databases.CanStartWalk || _storage.ArrivingValues.Count > 0 || _isFinished;
 
-    private void LoadFiles(Action<string?> then)
+    private void LoadFiles(Action then)
     {
         _node.Databases.SetIncoming(exists: true);
         _load = new AofLoad(_node, _serving, _functions, _storage, _files.Folder, _files.Manifest.ToLoad, fault =>
         {
-            _failedCommands = _load!.FailedCommands;
+            _failedCommands = _load!.FailedCommands + (IsSalvaged && !_storage.Persistence.IsReady ? 1 : 0);
             _isJsonSourceGuessed = _load.Authors.IsGuessed;
             if (HasFailedCommands) KeepFiles();
             if (fault is null && _node.Databases is { Settings.ClusterMode: false, IncomingCount: > 0 and var count })
@@ -372,15 +370,10 @@ public sealed class AofModule : IModule
             }
 
             _node.Databases.SetIncoming(exists: false);
-            then(fault);
+            if (fault is null) then();
+            else _storage.Damage.Refuse(_load.FilePath, fault);
         });
         _load.Next();
-    }
-
-    private void EndNode(string fault)
-    {
-        _node.Host.Log(LogLevel.Warning, fault);
-        _node.Host.Exit(1);
     }
 
     // ---- Rewriting ----
@@ -429,7 +422,7 @@ public sealed class AofModule : IModule
         else
         {
             _files.UseUnlisted(next);
-            Writer.Open(_files.PathOf(next.Name), 0);
+            Writer.Open(_files.PathOf(next.Name));
         }
 
         if (IsOnlyCopy && _keepIn is null) KeepFiles();

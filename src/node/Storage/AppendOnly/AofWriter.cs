@@ -7,7 +7,8 @@
 // WriteChain: nothing reaches a file behind what has failed.
 //
 // Each append ends with an annotation: to which place in the replication history the data belongs (ReplicationPlace). Further
-// annotations tell a hole that a power failure has left from data and from damage (AofNotes).
+// annotations tell a hole that a power failure has left from data and from damage (AofNotes). In a durable shard, a checksum
+// of the file so far comes last (RunningSum).
 //
 // Disk space is reserved ahead of the commands. So when the disk fills up, there is still room for the writes that have been executed, and
 // clients are refused the next ones with an error, instead of losing replies.
@@ -20,6 +21,7 @@ using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Options;
 using Hexad.Persistence.Aof;
+using Hexad.Persistence.Checksums;
 using Hexad.Replication;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -39,6 +41,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     private CommandEncoder _filling = new() { GrowsInPlace = true };
     private CommandEncoder _appending = new() { GrowsInPlace = true };
     private WriteChain _chain = new();
+    private RunningSum _sum;
     private long _submitted;
     private int _selected = -1;
     private int _depth;
@@ -198,13 +201,13 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
     long IMemoryUser.UncountedBytes => BufferedBytes;
 
     /// <summary>Continues at the end of a file, or begins one, and drops what an earlier file has not got.</summary>
-    public void Open(string path, long fileBytes)
+    public void Open(string path, RunningSum content = default)
     {
         _filling.Clear();
         Written = Synced = _submitted;
         (_dropped, _chain) = (0, new WriteChain());
         State = State.After(WriterEvent.Opened);
-        Continue(path, fileBytes);
+        Continue(path, content);
         storage.ChangeMarks?.FileBegins(continues: false);
     }
 
@@ -229,7 +232,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         Flush();
         // With any policy: a power failure must not keep commands of the next file, and lose earlier ones.
         if (IsOpen && !HasFailed && node.Options.AppendFsync == AppendFsync.No) SyncAppended();
-        Continue(path, 0);
+        Continue(path, default);
         storage.ChangeMarks?.FileBegins(continues: true);
     }
 
@@ -255,6 +258,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         if (JsonPlan.HasRunCommands(node.Databases)) MarkAsOwn();
         NotePlace();
         NoteSynced();
+        NoteSum();
         _notedEnd = End;
         (_filling, _appending) = (_appending, _filling);
         _filling.Clear();
@@ -406,11 +410,18 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         AofNotes.NoteSynced(_filling, Math.Max(0, FileBytes - Math.Max(0, Written - Synced)));
     }
 
-    private void Continue(string path, long fileBytes)
+    // A cluster node can become a member in the middle of a file, so it always follows the sum.
+    private void NoteSum()
+    {
+        if (storage.Damage.WantsSums && !IsInTransaction) _sum = _sum.Seal(_filling);
+        else if (storage.Damage.WantsSums || node.Options.ClusterEnabled) _sum = _sum.After(_filling.Bytes);
+    }
+
+    private void Continue(string path, RunningSum content)
     {
         Invariant.That(_depth == 0);
         Path = path;
-        FileBytes = fileBytes;
+        (FileBytes, _sum) = (content.Length, content);
         IsMarked = false;
         _selected = -1;
         (_noted, _notedGroups, _hasNotedNames) = (default, null, false);
@@ -467,6 +478,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         {
             if (!IsInTransaction && JsonPlan.HasRunCommands(node.Databases)) MarkAsOwn();
             if (!IsInTransaction) NoteSynced();
+            NoteSum();
             Append(_filling.Bytes.ToArray());
         }
 

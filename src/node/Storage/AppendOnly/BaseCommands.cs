@@ -4,6 +4,7 @@ using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Keyspace;
+using Hexad.Persistence.Checksums;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
 
@@ -27,6 +28,7 @@ internal sealed class BaseCommands : ISnapshotEncoder
     private readonly CommandEncoder _commands = new();
     private readonly SnapshotCommands _values;
     private readonly ReplicationPlace _place;
+    private RunningSum? _sum;
     private int _database = -1;
     private long _valueBytes;
 
@@ -35,6 +37,7 @@ internal sealed class BaseCommands : ISnapshotEncoder
     {
         _values = new SnapshotCommands(storage.Persistence.WantedForm, node.Databases.Eviction.IsLfu);
         _place = storage.DataHistory.Place;
+        if (storage.Damage.WantsSums) _sum = new RunningSum();
         if (node.Options.AppendTimestamps)
         {
             string time = string.Create(CultureInfo.InvariantCulture, $"#TS:{node.Now.Wall.Value / 1000}\r\n");
@@ -59,12 +62,14 @@ internal sealed class BaseCommands : ISnapshotEncoder
     public void End()
     {
         if (!_place.Id.IsNone) _place.Write(_commands, withId: true);
+        _ = _sum?.Seal(_commands);
         _values.Dispose();
     }
 
     /// <inheritdoc/>
     public ArraySegment<byte> Take(byte[] free)
     {
+        _sum = _sum?.After(_commands.Bytes);
         ArraySegment<byte> taken = SnapshotBuffers.Copy(_commands.Bytes, free);
         _commands.Clear();
         return taken;

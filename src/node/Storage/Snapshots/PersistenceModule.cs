@@ -468,6 +468,7 @@ public sealed class PersistenceModule : IModule
         text.Line("rdb_last_load_keys_expired", _lastLoad.Expired);
         text.Line("rdb_last_load_keys_loaded", _lastLoad.Loaded);
         _storage.Aof.AddInfo(text);
+        _storage.Damage.AddInfo(text);
         _loading?.AddInfo(text, _node.Now.Wall, _node.Now.Monotonic - _loadStartedAt);
     }
 
@@ -552,13 +553,12 @@ public sealed class PersistenceModule : IModule
     {
         RdbLoad load = _loading!.Load;
         _loading = null;
-        if (fault is not null)
+        string name = _node.Options.DumpFileName;
+        string why = $"Loading {name} failed after {load.KeysLoaded} keys, near byte {load.Decoder.Consumed}: {fault}";
+        if (fault is not null && !_storage.Damage.TryTolerate(why))
         {
-            _node.Host.Log(LogLevel.Warning, $"Loading {_node.Options.DumpFileName} failed after {load.KeysLoaded} keys, near " +
-                $"byte {load.Decoder.Consumed}: {fault}");
-            _node.Host.Log(LogLevel.Warning, "Terminating server after rdb file reading failure.");
-            _node.Host.Log(LogLevel.Warning, "Fatal error loading the DB, check server logs. Exiting.");
-            _node.Host.Exit(1);
+            _storage.Damage.Refuse(_storage.Files.Dump, why,
+                "Terminating server after rdb file reading failure.", "Fatal error loading the DB, check server logs. Exiting.");
             return;
         }
 
@@ -568,7 +568,7 @@ public sealed class PersistenceModule : IModule
         string counts = $"keys loaded: {load.KeysLoaded}, keys expired: {load.KeysExpired}, empty keys skipped: {load.Decoder.EmptyKeys}";
         _node.Host.Log(LogLevel.Notice, $"Done loading RDB, {counts}.");
         _node.Host.Log(LogLevel.Notice, $"DB loaded from disk: {(_node.Now.Monotonic - _loadStartedAt) / 1000.0:F3} seconds");
-        then(ReplicationPlace.Of(load.Decoder.Facts));
+        then(ReplicationPlace.Of(load.Decoder.Facts) with { IsIncomplete = _storage.Damage.State == DamageState.Tolerated });
     }
 
     private void Unreadable(FileFault fault, string error, Action<ReplicationPlace> then)
@@ -580,8 +580,8 @@ public sealed class PersistenceModule : IModule
             return;
         }
 
-        _node.Host.Log(LogLevel.Warning, $"Fatal error: can't open the RDB file {_node.Options.DumpFileName} for reading: {error}");
-        _node.Host.Exit(1);
+        _storage.Damage.Refuse(
+            _storage.Files.Dump, $"Fatal error: can't open the RDB file {_node.Options.DumpFileName} for reading: {error}");
     }
 
     /// <summary>The loading of the start is over: clients are served.</summary>

@@ -52,7 +52,7 @@ public sealed class RdbLoad
         _whenOver = whenOver;
         Decoder = new RdbDecoder
         {
-            ChecksChecksum = node.Options.RdbChecksum,
+            ChecksChecksum = node.Options.RdbChecksum && !storage.Damage.IsTolerant,
             MaxBatchBytes = MaxBatchBytes,
             MaxBatchElements = MaxBatchElements,
         };
@@ -320,6 +320,7 @@ public sealed class RdbLoad
 
     private void Over(string? fault)
     {
+        if (fault is null && Decoder.HasWrongChecksum) _ = _storage.Damage.TryTolerate("The snapshot has a wrong checksum.");
         if (fault is null && !OnlyChecks && IsFirstData) fault = _storage.BesideKeys.Load(Decoder.Facts);
         if (fault is null && !_storage.Persistence.IsReady)
         {

@@ -29,6 +29,9 @@ public readonly record struct ReplicationPlace(ReplicationId Id, ReplicationOffs
     /// <summary>Whether a command before this place has failed, so that the data lacks a write.</summary>
     public bool IsIncomplete { get; init; }
 
+    /// <summary>Whether a torn end has been cut off behind this place.</summary>
+    public bool IsAtCut { get; init; }
+
     /// <summary>Whether it has been read from an append-only file.</summary>
     public bool IsFromLog { get; init; }
 
@@ -43,10 +46,12 @@ public readonly record struct ReplicationPlace(ReplicationId Id, ReplicationOffs
     public static bool TryRead(ReadOnlySpan<byte> line, ReplicationId id, out ReplicationPlace place)
     {
         place = default;
-        string[] parts = line.Length > MaxLineBytes ? [] : Encoding.ASCII.GetString(line).TrimEnd().Split(':');
-        if (parts is not ["#REPL", var at, var selected, ..] || !long.TryParse(at, CultureInfo.InvariantCulture, out long offset)
-            || !int.TryParse(selected, CultureInfo.InvariantCulture, out int database)) return false;
-        if (parts.Length > 3) id = HexId.TryParse(Encoding.ASCII.GetBytes(parts[3]), out HexId named) ? new ReplicationId(named) : default;
+        if (line.Length > MaxLineBytes || !line.StartsWith("#REPL:"u8)) return false;
+        line = line["#REPL:".Length..].TrimEnd(" \t\r\n"u8);
+        MemoryExtensions.SpanSplitEnumerator<byte> parts = line.Split((byte)':');
+        if (!parts.MoveNext() || !long.TryParse(line[parts.Current], CultureInfo.InvariantCulture, out long offset)) return false;
+        if (!parts.MoveNext() || !int.TryParse(line[parts.Current], CultureInfo.InvariantCulture, out int database)) return false;
+        if (parts.MoveNext()) id = HexId.TryParse(line[parts.Current], out HexId named) ? new ReplicationId(named) : default;
         place = new ReplicationPlace(id, new ReplicationOffset(offset), database);
         return true;
     }

@@ -13,6 +13,9 @@ public enum DataPlace
     Unknown,
     Empty,
     Loading,
+
+    /// <summary>Its files cannot be loaded, so it stays without data.</summary>
+    Damaged,
 }
 
 /// <summary>What a node says about the durability of its shard, in <c>INFO durability</c>.</summary>

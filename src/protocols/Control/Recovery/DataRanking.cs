@@ -29,6 +29,7 @@ internal sealed class DataRanking(IReadOnlyList<ObservedNode> members, Durabilit
         {
             DataPlace.Known => $"{member.Keys} keys, up to offset {member.Durability!.Data.Offset} of term {member.Durability.Data.Term}",
             DataPlace.Unknown => $"{member.Keys} keys, and does not know how recent they are",
+            DataPlace.Damaged => "damaged files",
             _ => "no data",
         };
         return $"{member.Address} has {place}" + Standing(member)
@@ -50,7 +51,8 @@ internal sealed class DataRanking(IReadOnlyList<ObservedNode> members, Durabilit
             .ThenBy(member =>
                 (member.Durability!.Data.Offset, !member.Storage.HasFailedReplay, !member.Storage.CannotStore, WasInSync(member)))
             .LastOrDefault();
-        if (furthest is null) return unknown.Count > 0 ? unknown : [members.MinBy(static member => member.Storage.CannotStore)!];
+        if (furthest is null && unknown.Count > 0) return unknown;
+        if (furthest is null) return [members.MinBy(static member => (member.Place == DataPlace.Damaged, member.Storage.CannotStore))!];
         return isCurrent && IsComplete(furthest) ? [furthest] : [furthest, .. unknown];
     }
 }

@@ -45,7 +45,7 @@ internal sealed class DurableIncident
         if (_status.HasLostAllSlots) return Returned(chosen);
         if (_status.State == "primary") return _status.Warnings.Contains("no-majority") ? LostVoters() : null;
         if (Barred is not null && DoesMajorityRespond) return NoPrimary();
-        return _members.All(static member => member.Durability!.State == "stopped" && !member.IsLoading) ? Stopped(chosen) : NoPrimary();
+        return _members.All(static member => member.Durability!.State == "stopped" && !WillLoad(member)) ? Stopped(chosen) : NoPrimary();
     }
 
     // A takeover would delete the keys of slots that the shard has lost.
@@ -84,7 +84,7 @@ internal sealed class DurableIncident
             $"The shard of {_newest.Address} is back, but its slots {_status.TakenSlots} have been given to others. It serves no keys.",
             .. _members.Select(ranking.Describe)]), [.. first, removal with { Orders = orders }])
         {
-            Refusal = WhoLoads(),
+            Refusal = WhoLoads() ?? WhoIsDamaged(best, chosen),
             Afterwards =
             [
                 .. best.Keys == 0 ? (string[])[] : [$"Keep {file} if keys with other values are named above: it may have the newer ones."],
@@ -94,8 +94,20 @@ internal sealed class DurableIncident
         };
     }
 
-    private string? WhoLoads() => _members.FirstOrDefault(static member => member.IsLoading) is { } loading
+    private string? WhoLoads() => _members.FirstOrDefault(WillLoad) is { } loading
         ? $"{loading.Address} is loading its data, which may be the most recent." : null;
+
+    private static bool WillLoad(ObservedNode member) => member.IsLoading && member.Place != DataPlace.Damaged;
+
+    private string? WhoIsDamaged(ObservedNode heir, string? chosen)
+    {
+        const string WaysOn = "Restore a backup, or start it once with --damaged-files load, which may load wrong values.";
+        if (heir.Place == DataPlace.Damaged) return $"The files of {heir.Address} are damaged. {WaysOn}";
+        ObservedNode? damaged = _members.FirstOrDefault(member => member.Place == DataPlace.Damaged && _status.InSync.Contains(member.Id));
+        if (damaged is null || heir.Address == chosen || heir.Durability!.IsLifeInSync) return null;
+        return $"{damaged.Address} may have the most data, but its files are damaged. {WaysOn} To go on without its writes, add "
+            + $"{_commands.Option("from")} {heir.Address}.";
+    }
 
     private Incident LostVoters()
     {
@@ -166,7 +178,7 @@ internal sealed class DurableIncident
         return new Incident(IncidentKind.StoppedShard, string.Join('\n', [$"{Shard} has stopped. {Cause(ranking)}",
             .. _members.Select(ranking.Describe)]), ways)
         {
-            Refusal = _cluster.WhoHears(_absent) ?? (unheard.Length > 0 ? CutOff(unheard) : null)
+            Refusal = _cluster.WhoHears(_absent) ?? (unheard.Length > 0 ? CutOff(unheard) : null) ?? WhoIsDamaged(heir, chosen)
                 ?? (heir.Address == chosen ? null : WhyUseless(heir) ?? WhyIncomplete(heir)),
             MustBeStopped = [.. _absent.Select(_cluster.Name)],
             Warnings = [.. Warnings(heir, ranking)],

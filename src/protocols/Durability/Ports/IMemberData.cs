@@ -14,6 +14,9 @@ public enum DataState
     /// <summary>It has neither keys nor a term.</summary>
     Empty,
     Loading,
+
+    /// <summary>Its files cannot be loaded. It has no keys, and a life that no record names.</summary>
+    Damaged,
 }
 
 /// <summary>The data of a member and its replication stream, as the shard's rules use them.</summary>
@@ -36,6 +39,9 @@ public interface IMemberData
 
     /// <summary>Whether a command of the log or the stream has failed, so that the data is not what its position says.</summary>
     bool IsIncomplete { get; }
+
+    /// <summary>Whether the start has cut off a torn end, and no primary has shown since that the data has all committed writes.</summary>
+    bool HasCutEnd { get; }
 
     /// <summary>The offset that this node may confirm in its life, also as a primary: with a stored life, what is on disk.</summary>
     ReplicationOffset Confirmable { get; }

@@ -109,6 +109,9 @@ public interface IShardDecisions
     /// <summary>Whether this member knows no primary, and no election can succeed now.</summary>
     bool HasStopped { get; }
 
+    /// <summary>Whether this member hears a primary that serves, and whose in-sync set does not name it.</summary>
+    bool IsServedWithoutThisNode { get; }
+
     /// <summary>Why the shard does not serve, as far as this member knows: for CLUSTERDOWN.</summary>
     string WhyNotServing { get; }
 

@@ -41,7 +41,7 @@ internal sealed class LocalNode(IShardHost host, IShardRouting routing, IMemberD
             message = message with
             {
                 Traits = message.Traits | Traits,
-                Life = data.IsLoaded ? data.Life : default,
+                Life = data.IsLoaded || data.State == DataState.Damaged ? data.Life : default,
                 Position = data.IsLoaded ? data.Position : default,
                 CommittedWrite = message.Kind == MessageKind.Heartbeat ? data.CommittedWrite : default,
             };

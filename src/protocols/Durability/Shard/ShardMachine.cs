@@ -54,6 +54,8 @@ public sealed class ShardMachine : IShardDecisions
 
     public bool HasStopped => _member is { IsFollowing: false, Succession: { } succession } && succession.WhyStopped() is not null;
 
+    public bool IsServedWithoutThisNode => _member is { IsFollowing: true } && !IsInSync(_file.Node);
+
     public bool HasOpenMoves => _member?.Serving?.Moves.HasOpen == true;
 
     /// <summary>Whether the node is no member, or one of the decided set.</summary>
@@ -191,6 +193,7 @@ public sealed class ShardMachine : IShardDecisions
         if (_member is not { } member) return "This node is no member of a durable shard";
         if (member.Serving is not null && (kind != FailoverKind.Takeover || (IsCurrent && !HasOpenMoves)))
             return "You should send CLUSTER FAILOVER to a replica";
+        if (_ports.Data.State == DataState.Damaged) return "The data files of this node are damaged";
         if (!_ports.Data.IsLoaded) return "This node is loading its data";
         _tickAt = default;
         if (kind == FailoverKind.Takeover)

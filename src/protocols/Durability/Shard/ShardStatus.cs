@@ -34,7 +34,7 @@ public sealed record ShardStatus(MemberState State, int WitnessOf, ShardRecord? 
 {
     private static readonly string[] StateNames = ["off", "primary", "in-sync", "syncing", "electing", "stopped"];
     private static readonly string[] StorageNames = ["ok", "recovering", "full", "failing", "stalled", "snapshot-failed"];
-    private static readonly string[] DataStateNames = ["known", "unknown", "empty", "loading"];
+    private static readonly string[] DataStateNames = ["known", "unknown", "empty", "loading", "damaged"];
 
     public string StateName => StateNames[(int)State];
 

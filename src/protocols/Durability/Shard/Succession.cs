@@ -18,6 +18,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     private const int PatientMs = 250;
     private const int SiblingsMs = 100;
     private const int HealthierTimeouts = 4;
+    private const int CutEndTimeouts = 5;
 
     private readonly Dictionary<NodeId, (ShardMessage Report, MonotonicMs At)> _reports = [];
     private readonly MonotonicMs _began = host.Now;
@@ -185,6 +186,7 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
     // so that the others can continue its stream. Every wait ends, since that member may be unable to win.
     private bool DefersTo(Member sibling, long waitedMs)
     {
+        if (data.HasCutEnd && !IsForced && MayHaveWhatWasCut(sibling, waitedMs)) return true;
         if (Recent(sibling.Node) is not { } report)
         {
             bool isLost = (sibling.Node == Record.Primary && !IsForced) || routing.Find(sibling.Node) is not { IsGone: false };
@@ -200,6 +202,16 @@ internal sealed class Succession(ShardState state, LocalNode local, IShardHost h
         if (preference != 0 && Record.Mode >= ShardMode.On) return preference < 0;
         if (report.Position != data.Position) return report.Position > data.Position;
         return Record.Primary != local.Myself && (sibling.Node == Record.Primary || sibling.Node.CompareTo(local.Myself) < 0);
+    }
+
+    // A torn end was never confirmed, but a disk that has lost the last synced sectors leaves the same bytes. So a sibling with more data
+    // goes first, and one that is loading is awaited. An absent one gets only some time: the shard must survive its loss.
+    private bool MayHaveWhatWasCut(Member sibling, long waitedMs)
+    {
+        if (!MayHaveData(sibling)) return false;
+        ShardMessage? report = Recent(sibling.Node);
+        if (report is { Life.IsNone: true } && !report.Has(MessageTraits.CannotStore)) return true;
+        return waitedMs < (long)CutEndTimeouts * host.TimeoutMs && (report is null || report.Position > data.Position);
     }
 
     private static Fitness FitnessOf(ShardMessage report) =>

@@ -51,6 +51,9 @@ public sealed class RdbDecoder : IDisposable
     /// <summary>Whether a wrong checksum is a fault (option <c>rdbchecksum</c>).</summary>
     public bool ChecksChecksum { get; init; } = true;
 
+    /// <summary>Whether the file has ended with a checksum that does not match, also if that is no fault.</summary>
+    public bool HasWrongChecksum { get; private set; }
+
     /// <summary>The size of a batch at which decoding pauses. Compressed bytes can expand to 88 times their size.</summary>
     public int MaxBatchBytes { get; init; } = int.MaxValue;
 
@@ -347,9 +350,10 @@ public sealed class RdbDecoder : IDisposable
         ulong stored = (ulong)cursor.Int64();
         if (!cursor.IsGood) return false;
         ulong computed = Crc64.Continue(_crc, [RdbOpcode.End]);
+        HasWrongChecksum = stored != 0 && stored != computed;
         // Anything between the last item and the end was an expiry without a key, which no server writes.
         if (_facts.IsAny) Fail("Bad data format: the file ends before the name of a key");
-        else if (stored != 0 && ChecksChecksum && stored != computed)
+        else if (HasWrongChecksum && ChecksChecksum)
             Fail($"Wrong RDB checksum expected: ({stored:x}) but got ({computed:x}). Aborting now: RDB CRC error");
         return true;
     }

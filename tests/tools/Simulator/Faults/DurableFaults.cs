@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
@@ -14,6 +15,7 @@ public sealed class DurableFaults(VirtualCluster cluster, SeededRandom random) :
 {
     // After this time a primary replaces a voter that it does not hear.
     private const long VoterLostUs = 30 * Second;
+    private const int LastAppendBytes = 150;
 
     private DurableOperator Operator => Cluster.Durable!;
 
@@ -190,12 +192,29 @@ public sealed class DurableFaults(VirtualCluster cluster, SeededRandom random) :
         Mend others = await Crash(seat);
         Tell($"{seat} is killed, and its data files are deleted");
         seat.Process!.Kill();
+        seat.DeleteData();
+        return () => Task.WhenAll(others(), MendBy(Cluster.StartMissing)());
+    }
+
+    /// <summary>A member is killed, often with its shard, and a synced bit flips. In the last append, that can look torn.</summary>
+    public async Task<Mend?> FlipBit()
+    {
+        if (AnySeat(static seat => seat.Shards is { Record.Mode: ShardMode.On }) is not { } seat) return null;
+        Cluster.Inspector.Durable!.Withdraws(seat.Name);
+        Mend others = await Crash(seat);
+        seat.Process!.Kill();
+        seat.DamagedFiles = DamagedFiles.Wait;
         Disk disk = seat.Machine.Disk;
-        foreach (string folder in (string[])[seat.Folder, seat.Folder + "/appendonlydir"])
+        string folder = seat.Folder + "/appendonlydir", suffix = OneIn(2) ? ".incr.aof" : "";
+        string[] paths = [.. disk.List(folder).Select(name => $"{folder}/{name}")
+            .Where(path => path.EndsWith(suffix, StringComparison.Ordinal) && disk.SyncedLength(path) > 0)];
+        if (paths.Length > 0)
         {
-            foreach (string name in disk.List(folder))
-                if (name == "dump.rdb" || folder != seat.Folder) disk.Delete($"{folder}/{name}");
-            disk.SyncFolder(folder + "/");
+            string path = paths[Random.Below(paths.Length)];
+            DiskFile file = disk.Find(path)!;
+            int offset = file.SyncedLength - 1 - Random.Below(OneIn(2) ? file.SyncedLength : Math.Min(file.SyncedLength, LastAppendBytes));
+            file.Content[offset] ^= (byte)(1 << Random.Below(8));
+            Tell($"{seat} is killed, and a bit flips in byte {offset} of the {file.Length} of {path}");
         }
 
         return () => Task.WhenAll(others(), MendBy(Cluster.StartMissing)());

@@ -75,4 +75,7 @@ public enum FaultKind
 
     /// <summary>It has an episode of its own, since one server has no faults.</summary>
     ComparedPort,
+
+    /// <summary>It joins an episode of each durable cluster that has append-only files.</summary>
+    FlippedBit,
 }

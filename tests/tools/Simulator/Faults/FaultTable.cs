@@ -97,6 +97,7 @@ public static class FaultTable
             FaultKind.MeddledMember => await durable.Meddle(),
             FaultKind.ReloadedData => await durable.Reload(),
             FaultKind.DeletedData => await durable.DeleteData(),
+            FaultKind.FlippedBit => await durable.FlipBit(),
             FaultKind.StoppedShard => await durable.StopShard(),
             FaultKind.SickShard => await new SickShard(cluster, random).Begin(),
             FaultKind.ComparedPort => await new ComparedPort(cluster, random).Begin(),

@@ -94,12 +94,15 @@ public sealed class DurableOperator(VirtualCluster cluster)
         _procedure = Procedure.None;
         _era = null;
         _joining.Clear();
+        // From now on, a node that takes its files for damaged ends, which is a violation.
+        cluster.Seats.ForEach(static seat => seat.DamagedFiles = Options.DamagedFiles.Exit);
         Watch.Settled();
     }
 
     /// <summary>Does what is due. Returns what keeps a shard from being on with all its members and voters; null if nothing does.</summary>
     public string? Tend()
     {
+        cluster.Seats.ForEach(ReplaceIfDamaged);
         if (cluster.Seats.Find(static seat => seat.Shards is null || !seat.Occupant.HasLoaded) is { } absent)
             return $"{absent.Name} has not started";
         string? obstacle = Introduce();
@@ -125,6 +128,18 @@ public sealed class DurableOperator(VirtualCluster cluster)
         }
 
         return obstacle;
+    }
+
+    // A last copy is given up too, when its shard has stopped for good. Recovery then checks that no member had kept its data.
+    private void ReplaceIfDamaged(NodeSeat seat)
+    {
+        if (seat.Shards is not { } shards || seat.Occupant.Member.State != Durability.DataState.Damaged) return;
+        if (!shards.IsServedWithoutThisNode && !shards.Shard.IsNone && !IsHopeless(seat)) return;
+        if (shards.IsServedWithoutThisNode) World.Counters.Count(Counter.DamagedCopiesReplaced);
+        cluster.Inspector.Story.Add($"{seat.Name} is damaged, and starts without its data files");
+        seat.Process!.Kill();
+        seat.DeleteData();
+        cluster.StartMissing();
     }
 
     private string[]? NextIntroduction(NodeSeat seat, ClusterMachine view)

@@ -59,6 +59,7 @@ public sealed class HexadOccupant : ClusterOccupant, IDisposable
             BacklogSizeBytes = plan.BacklogBytes,
             AppendOnly = plan.Log is not null,
             AppendFsync = plan.Log ?? AppendFsync.EverySecond,
+            DamagedFiles = seat.DamagedFiles,
             AutoRewriteMinBytes = plan.RewriteMinBytes,
             ClusterAllowReadsWhenDown = plan.Bug == InjectedBug.ReadAfterLease,
         };

@@ -1,5 +1,6 @@
 using Hexad.Cluster;
 using Hexad.Durability;
+using Hexad.Options;
 using Hexad.Serving.Seam;
 using Hexad.Simulator.Checks;
 using Hexad.Simulator.Virtual;
@@ -23,6 +24,9 @@ public sealed class NodeSeat(int index, Machine machine, int port)
 
     /// <summary>cluster-bus-accepted-secret.</summary>
     public string? AcceptedBusSecret { get; set; }
+
+    /// <summary>damaged-files.</summary>
+    public DamagedFiles DamagedFiles { get; set; }
 
     public string Name { get; init; } = $"n{index}";
 
@@ -52,6 +56,17 @@ public sealed class NodeSeat(int index, Machine machine, int port)
     public ClusterOccupant Occupant => (ClusterOccupant)Process!.Occupant;
 
     public ReplicationStatus Replication => ((ClusterOccupant)Process!.Occupant).Replication;
+
+    /// <summary>Deletes its dump and its append-only file.</summary>
+    public void DeleteData()
+    {
+        foreach (string folder in (string[])[Folder, Folder + "/appendonlydir"])
+        {
+            foreach (string name in Machine.Disk.List(folder))
+                if (name == "dump.rdb" || folder != Folder) Machine.Disk.Delete($"{folder}/{name}");
+            Machine.Disk.SyncFolder(folder + "/");
+        }
+    }
 
     /// <summary>Its name and its present role.</summary>
     public override string ToString() => View is { } view ? $"{Name} ({(view.Myself.IsPrimary ? "primary" : "replica")})" : Name;

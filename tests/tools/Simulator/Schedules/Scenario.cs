@@ -23,7 +23,7 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     private const int Episodes = 5, DurableEpisodes = 3;
 
     // It is the same in all scenarios, so that --faults can select the comparisons of many.
-    private const int ComparisonNumber = 1_000;
+    private const int ComparisonNumber = 1_000, FlipNumber = 999;
 
     // Only a VirtualClient knows the new names, and nobody else sends these.
     private const string Renamable =
@@ -108,7 +108,17 @@ public sealed record Scenario(ulong Seed, ClusterPlan Cluster, IReadOnlyList<Pla
     {
         string[] names = [.. Load.SideLoads.Draw(Seed).Where(name => name != Load.ChangeLoad.Name || Cluster.Log is not null)];
         bool hasManyShards = Cluster is { IsDurable: true, Primaries: 3 } && new SeededRandom(Seed ^ 0xBA7C).Below(4) == 0;
-        return hasManyShards ? WithManyShards(names) : WithLoads(names);
+        return (hasManyShards ? WithManyShards(names) : WithLoads(names)).WithFlippedBit();
+    }
+
+    // Only a member of a durable shard is mended, so the episode must not switch that off.
+    private Scenario WithFlippedBit()
+    {
+        int episode = new SeededRandom(Seed ^ 0xB17).Below(DurableEpisodes);
+        bool switches = Faults.Any(fault => fault.Episode == episode && fault.Kind == FaultKind.SwitchedDurability);
+        if (!Cluster.IsDurable || Cluster.Log is null || Standby is not null || switches) return this;
+        var flip = new PlannedFault(FlipNumber, episode, FaultKind.FlippedBit);
+        return this with { Faults = [.. Faults.Append(flip).OrderBy(static fault => fault.Episode)] };
     }
 
     /// <summary>The same with five or six shards that are overloaded with transactions, so that batches wait for further members.</summary>

@@ -67,6 +67,7 @@ public static class Scenarios
         ["replaced-primary-with-a-colliding-epoch"] = Repeat(3, Spread with { SetsEpochs = false }, IsolatePrimary, Takeover),
         ["setslot-waits-in-the-socket-of-a-paused-primary"] = Repeat(8, Spread, PauseProcess, MovedSlot),
         ["node-dies-as-slots-migrate"] = Repeat(10, Usual with { Log = AppendFsync.Always }, MigratedSlots, KillPrimary),
+        ["flipped-bits"] = Repeat(6, Durable with { Log = AppendFsync.Always, Clients = 2 }, FlippedBit),
         ["search-as-slots-move"] = Repeat(4, TwoShards with { InterruptsAtEachChance = true }, MigratedSlots).WithLoads("search"),
         ["search-through-moves-failovers-and-joins"] = Scenario.Of(
             Durable with { Log = AppendFsync.Always, InterruptsAtEachChance = true },

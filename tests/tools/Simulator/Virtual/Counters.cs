@@ -83,6 +83,7 @@ public enum Counter
     ShardVoterChanges,
     ResumedLives,
     LostLives,
+    DamagedCopiesReplaced,
     AcceptedLosses,
     RecoveriesWithoutNodes,
     ShardTakeovers,

@@ -5,10 +5,10 @@ using System.Text;
 using Hexad.Core;
 using Hexad.Wire;
 
-namespace Hexad.ChangeLog;
+namespace Hexad.Persistence.Checksums;
 
 /// <summary>A range of a file, and its checksum.</summary>
-internal readonly record struct Block(long Offset, int Length, ulong Crc)
+public readonly record struct Block(long Offset, int Length, ulong Crc)
 {
     public long End => Offset + Length;
 
@@ -35,7 +35,7 @@ internal readonly record struct Block(long Offset, int Length, ulong Crc)
 }
 
 /// <summary>The checksums of a file, from the bytes that the writer had in memory, or else from its first scan.</summary>
-internal sealed class BlockSums
+public sealed class BlockSums
 {
     // Short enough for one step of the node, and for the heap of small objects.
     public const int BlockBytes = 32 << 10;

@@ -1,0 +1,99 @@
+// Verifies a file of commands while it is read in pieces of any size.
+//
+// It finds each RunningSum by its text and without parsing commands, since a damaged length hides all that follows from a parser. A line
+// counts only at the offset that it names. So a value with such a text is no checksum, and neither is a line that an editor has moved.
+// A sum covers the file from its start: one that matches overrules all before it.
+//
+// Files of release 0.6.0 have only the Blocks that the log of changes notes. Those count where no RunningSum covers them.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Persistence.Checksums;
+
+/// <summary>A range of a file that differs from what was written, and the byte in it if only one bit differs.</summary>
+public sealed record WrongSum(long From, long To, long? FlippedByte = null)
+{
+    public override string ToString() =>
+        $"has a wrong checksum between bytes {From} and {To}" + (FlippedByte is { } at ? $": a bit of byte {at} has flipped" : "");
+}
+
+/// <summary>Compares one file with the checksums in it.</summary>
+public sealed class SumCheck
+{
+    private readonly Dictionary<long, Block> _notedBlocks = [];
+    private readonly BlockSums _blocks = new();
+    private long _blocksNotedTo;
+
+    // The last bytes, in which a line may have begun.
+    private byte[] _tail = [];
+    private RunningSum _beforeTail;
+
+    /// <summary>The sum of all pieces so far.</summary>
+    public RunningSum Sum => _beforeTail.After(_tail);
+
+    /// <summary>The offset of the last sum that matches; 0 without one.</summary>
+    public long VerifiedTo { get; private set; }
+
+    /// <summary>The range up to the first sum after that; null if there is none.</summary>
+    public WrongSum? Wrong { get; private set; }
+
+    /// <summary>The noted blocks that the pieces have not confirmed. The caller reads them again, and compares them.</summary>
+    public IEnumerable<Block> UnconfirmedBlocks =>
+        _notedBlocks.Values.Where(block => block.End > VerifiedTo && _blocks.At(block.Offset) != block);
+
+    /// <summary>Takes the next bytes of the file.</summary>
+    public void Add(ReadOnlySpan<byte> piece)
+    {
+        RunningSum before = Sum;
+        Search(_beforeTail, [.. _tail, .. piece[..Math.Min(piece.Length, RunningSum.MaxLineBytes)]]);
+        if (piece.Length > RunningSum.MaxLineBytes) Search(before, piece);
+        if (_blocksNotedTo > VerifiedTo) _blocks.Add(before.Length, piece);
+    }
+
+    /// <summary>Takes an annotation that a parser has found. The note of a block does not say where it is, so a value could have one.</summary>
+    public void TakeAnnotation(ReadOnlySpan<byte> line)
+    {
+        if (Block.OfLine(line) is not { } block || block.End <= VerifiedTo) return;
+        _notedBlocks[block.Offset] = block;
+        _blocksNotedTo = block.End;
+    }
+
+    private void Search(RunningSum before, ReadOnlySpan<byte> bytes)
+    {
+        int at = bytes.LastIndexOf(RunningSum.Prefix);
+        if (at >= 0 && RunningSum.Read(bytes[at..]) is { } last && last == before.After(bytes[..at]))
+        {
+            Compare(last, last);
+            KeepTail(last, bytes[at..]);
+            return;
+        }
+
+        for (int from = 0; at >= 0 && (at = bytes[from..].IndexOf(RunningSum.Prefix)) >= 0; from++)
+        {
+            from += at;
+            if (RunningSum.Read(bytes[from..]) is not { } noted || noted.Length != before.Length + from) continue;
+            before = before.After(bytes[..from]);
+            bytes = bytes[from..];
+            from = 0;
+            Compare(before, noted);
+        }
+
+        KeepTail(before, bytes);
+    }
+
+    private void KeepTail(RunningSum before, ReadOnlySpan<byte> rest)
+    {
+        int kept = Math.Min(rest.Length, RunningSum.MaxLineBytes);
+        _beforeTail = before.After(rest[..^kept]);
+        _tail = rest[^kept..].ToArray();
+    }
+
+    // A line near the border of two pieces comes twice.
+    private void Compare(RunningSum actual, RunningSum noted)
+    {
+        if (actual.Length <= VerifiedTo) return;
+        if (actual == noted) (VerifiedTo, Wrong) = (actual.Length, null);
+        else Wrong ??= new WrongSum(VerifiedTo, actual.Length, actual.FindFlippedBit(noted.Crc, VerifiedTo) / 8);
+    }
+}

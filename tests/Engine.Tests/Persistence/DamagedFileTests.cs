@@ -1,0 +1,252 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using System.Text.RegularExpressions;
+using Hexad.Core;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.SingleShard;
+using Hexad.Options;
+using Xunit;
+
+namespace Hexad.Engine.Tests.Persistence;
+
+/// <summary>The start of a member of a durable shard from files that are damaged or torn.</summary>
+public sealed partial class DamagedFileTests
+{
+    private const string Increment = ".incr.aof", Flipped = "balance=9000";
+
+    public static TheoryData<string> Files =>
+        [Increment, ".base.rdb", ".base.aof", ".manifest", "nodes.conf", ".records", ".life", ".committed"];
+
+    [Theory]
+    [MemberData(nameof(Files))]
+    public void Some_flipped_bits_are_found_or_harmless(string suffix) => FlipBits(suffix, step: 97);
+
+    [Theory, Trait("length", "long")]
+    [MemberData(nameof(Files))]
+    public void Every_flipped_bit_is_found_or_harmless(string suffix) => FlipBits(suffix, step: 1);
+
+    [Fact]
+    public void A_damaged_member_serves_nobody_keeps_its_files_and_votes_for_the_good_copy()
+    {
+        var shard = new CrashedShard();
+        (ShardScene scene, NetHost victim) = (shard.Scene, shard.Victim);
+        shard.Replace(Increment, CrashedShard.Balance, Flipped);
+        Dictionary<string, byte[]> evidence = shard.DataFiles();
+        shard.Start();
+        scene.Net.Run(3000);
+        Assert.Equal(shard.PathOf(Increment), scene.Field(victim, "damaged_file"));
+        Assert.Contains("has a wrong checksum", scene.Field(victim, "damaged_reason"), StringComparison.Ordinal);
+        Assert.Equal(("damaged", "0"), (scene.Field(victim, "durability_data_state"), scene.Field(victim, "damaged_replaceable")));
+        foreach (string call in (string[])["GET key0", "SCAN 0", "SYNC", "PSYNC ? -1", "SAVE", "BGREWRITEAOF", "CLUSTER FAILOVER TAKEOVER"])
+            Assert.StartsWith("-", scene.Ask(victim, call), StringComparison.Ordinal);
+
+        scene.Start(scene[1]);
+        scene.Until(() => scene.Field(victim, "damaged_replaceable") == "1");
+        Assert.Equal(shard.Written, CrashedShard.DataOf(scene.Primary));
+        victim.Connect().Send("SHUTDOWN SAVE\r\n"u8.ToArray());
+        scene.Until(() => victim.ExitCode == 0);
+        Assert.Equal(evidence, shard.DataFiles());
+
+        foreach (string path in evidence.Keys) victim.Disk.Remove(path);
+        shard.Start();
+        scene.Until(() => scene.Field(victim, "durability_state") == "in-sync");
+        Assert.Equal(shard.Written, CrashedShard.DataOf(victim));
+    }
+
+    [Theory]
+    [InlineData(Increment, CrashedShard.Balance, Flipped)]
+    [InlineData(Increment, "$12\r\n", "$92\r\n")]
+    [InlineData(Increment, CrashedShard.Balance, "other bytes!")]
+    [InlineData(".manifest", "type i", "type h")]
+    [InlineData(".records", "open", "opel")]
+    public void Without_the_option_damage_ends_the_node_with_code_1(string suffix, string old, string with)
+    {
+        var shard = new CrashedShard(DamagedFiles.Exit);
+        shard.Replace(suffix, old, with);
+        shard.Start();
+        Assert.Equal(1, shard.Victim.ExitCode);
+    }
+
+    [Theory]
+    [InlineData(Increment, null)]
+    [InlineData(".base.rdb", null)]
+    [InlineData(".manifest", null)]
+    [InlineData("nodes.conf", ExitCodes.DamagedIdentity)]
+    [InlineData(".records", ExitCodes.DamagedIdentity)]
+    public void A_missing_file_is_damage(string suffix, int? exitCode)
+    {
+        var shard = new CrashedShard();
+        shard.Victim.Disk.Remove(shard.PathOf(suffix));
+        Dictionary<string, byte[]> evidence = shard.DataFiles();
+        shard.Start();
+        Assert.Equal((exitCode, exitCode is null), (shard.Victim.ExitCode, shard.IsRefused));
+        Assert.Equal(evidence, shard.DataFiles());
+    }
+
+    [Theory]
+    [InlineData("nodes.conf", ":7002@17002", ":7012@17012")]
+    [InlineData(".manifest", "type b\n", "type b\n# a note\n")]
+    [InlineData(Increment, "$12\r\n" + CrashedShard.Balance, "$1\r\n0")]
+    public void Files_that_were_edited_by_hand_load(string suffix, string old, string with)
+    {
+        var shard = new CrashedShard(DamagedFiles.Exit);
+        shard.Replace(suffix, old, with);
+        for (int starts = 0; starts < 2; starts++)
+        {
+            shard.Start();
+            shard.Scene.Net.Run(50);
+            Assert.Equal((true, 3), (shard.Victim.IsUp, shard.Victim.KeyCount()));
+        }
+    }
+
+    [Fact]
+    public void An_edited_manifest_loads_without_its_checksum_and_gets_a_new_one()
+    {
+        var shard = new CrashedShard();
+        byte[] written = shard.Victim.Disk[shard.PathOf(".manifest")];
+        shard.Replace(".manifest", "type b\n", "type b\n# a note\n");
+        shard.Start();
+        Assert.Contains("remove its line with hexad-sum", shard.Victim.LineWith("checksum"), StringComparison.Ordinal);
+        shard.Edit(".manifest", static text => text[..text.IndexOf("# hexad-sum", StringComparison.Ordinal)]);
+        shard.Start();
+        shard.Scene.Net.Run(50);
+        Assert.Equal(shard.Written, CrashedShard.DataOf(shard.Victim));
+        Assert.Equal(written, shard.Victim.Disk[shard.PathOf(".manifest")]);
+    }
+
+    [Fact]
+    public void An_append_that_is_torn_anywhere_is_no_damage_and_the_checksums_go_on_behind_the_cut()
+    {
+        var shard = new CrashedShard();
+        string path = shard.PathOf(Increment);
+        byte[] log = shard.Victim.Disk[path];
+        for (int length = log.AsSpan().LastIndexOf("*3"u8); length < log.Length; length++)
+        {
+            shard.StartWith(path, [.. log[..length], .. new byte[length % 2 * (log.Length - length)]]);
+            shard.Scene.Net.Run(10);
+            shard.Start();
+            Assert.Equal((false, shard.Life), (shard.IsRefused, shard.Victim.Node.Replication.Member.Life));
+        }
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_shard_whose_members_all_have_a_torn_end_comes_back_by_itself(int members)
+    {
+        var shard = new CrashedShard();
+        foreach (NetHost host in shard.Scene.Net.Hosts) host.Disk[host.LogPath()] = [.. host.Disk[host.LogPath()], .. "*3\r\n$3\r\nSE"u8];
+        shard.Scene.Start([.. shard.Scene.Net.Hosts.Take(members)]);
+        shard.AwaitPrimary();
+        Assert.Equal(shard.Written, CrashedShard.DataOf(shard.Scene.Primary));
+    }
+
+    [Fact]
+    public void A_member_with_a_cut_end_waits_for_one_that_is_late_and_may_have_more()
+    {
+        var shard = new CrashedShard();
+        ShardScene scene = shard.Scene;
+        shard.Edit(Increment, static text => text[..text.IndexOf(CrashedShard.Balance, StringComparison.Ordinal)]);
+        scene[2].Disk.Remove("nodes.conf.life");
+        scene.Start(scene[0], scene[2]);
+        Assert.Equal(shard.Life, shard.Victim.Node.Replication.Member.Life);
+        scene.Net.Run(4000);
+        scene.Start(scene[1]);
+        shard.AwaitPrimary();
+        Assert.Equal(shard.Written, CrashedShard.DataOf(scene.Primary));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_hole_is_cut_off_but_not_a_value_of_zeros_with_a_flipped_bit(bool isHole)
+    {
+        var shard = new CrashedShard(lastWrite: $"SET last \"{string.Concat(Enumerable.Repeat(isHole ? "x" : "\\x00", 2000))}\"");
+        shard.Edit(Increment, text => isHole ? text[..1024] + new string('\0', 512) + text[1536..] : text[..1024] + '\x01' + text[1025..]);
+        shard.Start();
+        Assert.Equal((!isHole, isHole ? 2 : 0), (shard.IsRefused, shard.Victim.KeyCount()));
+    }
+
+    [Theory]
+    [InlineData(false, "$12\r\n", "$12\r\n", false)]
+    [InlineData(false, "$12\r\n", "$92\r\n", true)]
+    [InlineData(true, CrashedShard.Balance, CrashedShard.Balance, false)]
+    [InlineData(true, CrashedShard.Balance, Flipped, true)]
+    public void A_file_of_an_earlier_release_is_checked_by_what_it_has(bool notesBlocks, string old, string with, bool isRefused)
+    {
+        var shard = new CrashedShard();
+        shard.Edit(Increment, static text => SumLine().Replace(text, ""));
+        if (notesBlocks)
+        {
+            shard.Edit(Increment, static text => $"{text}#CHANGES-SUM:0:{text.Length:x}:{Crc64.Of(Encoding.Latin1.GetBytes(text)):x16}\r\n"
+                + text[text.LastIndexOf("#REPL", StringComparison.Ordinal)..]);
+        }
+
+        shard.Replace(Increment, old, with);
+        shard.Start();
+        Assert.Equal((isRefused, isRefused ? 0 : 3), (shard.IsRefused, shard.Victim.KeyCount()));
+    }
+
+    [Theory]
+    [InlineData(Increment, CrashedShard.Balance, Flipped, 3)]
+    [InlineData(Increment, "$12\r\n", "%12\r\n", 2)]
+    [InlineData(".base.rdb", "key0", "key4", 3)]
+    [InlineData(".base.rdb", "REDIS", "SEDIS", 2)]
+    [InlineData(".manifest", "type i", "type h", 3)]
+    public void The_last_copy_is_loaded_regardless_and_its_files_are_kept(string suffix, string old, string with, int keys)
+    {
+        var shard = new CrashedShard();
+        (ShardScene scene, NetHost victim) = (shard.Scene, shard.Victim);
+        shard.Replace(suffix, old, with);
+        byte[] log = victim.Disk[shard.PathOf(Increment)];
+        victim.Change = static options => options.DamagedFiles = DamagedFiles.Load;
+        shard.Start();
+        scene.Net.Run(500);
+        Assert.Equal(("0", "1"), (scene.Field(victim, "durability_life_in_sync"), scene.Field(victim, "durability_data_incomplete")));
+        scene.TakeOver(victim);
+        scene.Write(2, 1);
+        Assert.Contains(victim.Disk, file => file.Key.Contains("/kept-", StringComparison.Ordinal) && file.Value.SequenceEqual(log));
+        victim.Change = null;
+        shard.Start();
+        shard.AwaitPrimary();
+        Assert.Equal(keys + 1, victim.KeyCount());
+    }
+
+    [Fact]
+    public void A_last_copy_that_is_loaded_regardless_yields_to_a_good_one()
+    {
+        var shard = new CrashedShard();
+        shard.Replace(Increment, CrashedShard.Balance, Flipped);
+        shard.Victim.Change = static options => options.DamagedFiles = DamagedFiles.Load;
+        shard.Start();
+        shard.Scene.Net.Run(500);
+        shard.Start();
+        shard.Scene.Start(shard.Scene[1]);
+        shard.Scene.Until(() => shard.Scene.Field(shard.Victim, "durability_state") == "in-sync");
+        Assert.Equal(shard.Written, CrashedShard.DataOf(shard.Victim));
+    }
+
+    private static void FlipBits(string suffix, int step)
+    {
+        var shard = new CrashedShard(hasRdbBase: suffix != ".base.aof");
+        (string path, NetHost victim) = (shard.PathOf(suffix), shard.Victim);
+        byte[] file = victim.Disk[path];
+        bool isIdentity = suffix is "nodes.conf" or ".records";
+        for (int bit = 0; bit < file.Length * 8; bit += step)
+        {
+            byte[] flipped = [.. file];
+            flipped[bit / 8] ^= (byte)(1 << (bit % 8));
+            shard.StartWith(path, flipped);
+            bool isFound = isIdentity ? victim.ExitCode == ExitCodes.DamagedIdentity : shard.IsRefused && victim.KeyCount() == 0;
+            bool mayBeHarmless = victim.IsUp && (!isIdentity || file.AsSpan(0, bit / 8 + 1).IndexOf("lastVoteEpoch 0 "u8) >= 0);
+            bool isRight = isFound ? victim.Disk[path].SequenceEqual(flipped)
+                : mayBeHarmless && CrashedShard.DataOf(victim) == shard.Written;
+            if (!isRight) Assert.Fail($"Bit {bit % 8} of byte {bit / 8}:\n{string.Join('\n', victim.Lines)}");
+        }
+    }
+
+    [GeneratedRegex("#SUM:.*\n")]
+    private static partial Regex SumLine();
+}
