@@ -72,7 +72,7 @@ internal static class MendCommand
         if (NodeTrouble.Of(machine, index) is not { IsDamage: true })
             throw new MachineException($"{names[index]} has no damaged files now. See '{line.Typed("status")}'.");
 
-        var copy = new DamagedCopy(machine, index);
+        var copy = new CopyRepair(machine, index);
         if (copy.Ordered is null) copy.Order(mending);
         if (!Polling.Until(() => copy.Ordered is null, TakeMs, LookEveryMs))
             throw new MachineException($"The service has yet to restart {names[index]}. See its log.");

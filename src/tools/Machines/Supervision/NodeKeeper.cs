@@ -21,7 +21,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
 {
     private const int LookEveryMs = 250, AskEveryMs = 1000, FirstPauseMs = 500, LongestPauseMs = 30_000, ProbationMs = 60_000;
 
-    private readonly DamagedCopy _copy = new(machine, index);
+    private readonly CopyRepair _copy = new(machine, index);
     private volatile NodeTrouble? _trouble;
     private volatile bool _isFirstStartOver;
     private bool _isTroubleStored, _hasFailedWhileServing;

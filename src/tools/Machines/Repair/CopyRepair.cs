@@ -17,7 +17,7 @@ internal enum Mending
 }
 
 /// <summary>Whether and how the files of one node are replaced when they are damaged.</summary>
-internal sealed class DamagedCopy(MachineDirectory machine, int index)
+internal sealed class CopyRepair(MachineDirectory machine, int index)
 {
     // The directory of a move that has failed halfway.
     private string? _movingFolder;
