@@ -63,6 +63,20 @@ public sealed class MachineAddressTests
     });
 
     [Fact]
+    public void A_dead_machine_whose_address_another_has_taken_can_be_replaced() => Play(static machines =>
+    {
+        machines.FormWithThreeKeys();
+        machines.RebootAt((3, "10.9.0.3"));
+        Ambient.Sleep(20_000);
+        machines.RebootAt((2, "10.1.0.3"));
+        machines.Type(2, "address 10.1.0.3");
+        machines.Join(4);
+        Assert.Contains("drain 10.1.0.2 --lost", machines.Type(1, "status", exitCode: 1));
+        machines.Type(1, "drain 10.1.0.2 --lost");
+        machines.AssertOkWithThreeKeys(2);
+    });
+
+    [Fact]
     public void A_change_can_be_repeated_after_a_power_failure_at_any_sync() => Play(static machines =>
     {
         machines.FormWithThreeKeys();

@@ -123,8 +123,8 @@ public sealed record Roster(IReadOnlyList<KnownMachine> Machines)
         return null;
     }
 
-    private static string LineOf(KnownMachine machine) =>
-        string.Join(' ', (string[])["machine", machine.Id, Codes.Of(machine.State), machine.Address, machine.NoticeKey, .. machine.NodeIds]);
+    private static string LineOf(KnownMachine machine) => string.Join(' ',
+        (string[])["machine", machine.Id, Codes.Of(machine.State), machine.Address, machine.NoticeKey, .. machine.NodeIds]);
 
     private Roster Without(KnownMachine machine) => this with { Machines = [.. Machines.Where(other => other.Id != machine.Id)] };
 }

@@ -11,8 +11,8 @@ internal static class DrainCommand
     private const int PatienceMs = 300_000, RetirementMs = 30_000, LookEveryMs = 200;
 
     private const string CutOffWarning = "If it returns, it stops as soon as a machine of the cluster reaches it.\n"
-        + "Until then, lost machines that reach each other can form the old cluster again, and acknowledge writes that this one never gets. "
-        + "Nothing here can prevent that: keep them off, or take them out of all clients and load balancers.";
+        + "Until then, lost machines that reach each other can form the old cluster again, and acknowledge writes that this one never "
+        + "gets. Nothing here can prevent that: keep them off, or take them out of all clients and load balancers.";
 
     public static readonly MachineCommand Command = new("drain", "MACHINE", """
         Moves all data off the machine with this address, and takes it out. It then deletes its secrets, and stops.
@@ -53,7 +53,8 @@ internal static class DrainCommand
         if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, LookEveryMs))
             throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");
         line.Print(isLost
-            ? $"{name} is out of the cluster. {CutOffWarning}\nIf strangers may get its disk, replace all secrets: {line.Typed("rotate --help")}"
+            ? $"{name} is out of the cluster. {CutOffWarning}\n"
+                + $"If strangers may get its disk, replace all secrets: {line.Typed("rotate --help")}"
             : $"{name} is out of the cluster, and has stopped. Its directory can be deleted, or used for another 'hexad join'.");
         return 0;
     }

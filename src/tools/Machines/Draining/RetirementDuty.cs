@@ -22,6 +22,15 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
     private readonly MachineIdentity _identity = new(machine);
     private long _questionCount, _confirmedUntilMs;
 
+    /// <summary>Deletes the secrets and stops the service. It is a duty of its own, so that no silent machine delays it.</summary>
+    public static Duty Ending => new("retirement", 500, static context =>
+    {
+        if (!HasRetired(context.Machine)) return;
+        DeleteSecrets(context.Machine);
+        context.Log(Explanation(context.Machine));
+        context.StopMachine();
+    });
+
     public Duty Duty => new("list of machines", 1000, Run) { Resources = this };
 
     /// <summary>Whether another machine's goal and CLUSTER NODES show that a machine is out.</summary>
@@ -40,11 +49,12 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
         $"This machine has been taken out of its cluster, and has deleted its secrets. Its data stays in {machine.Root}, and may have keys "
         + "that the cluster lacks. To use it again, run 'hexad join TOKEN', which sets that data aside and says how to get keys from it.";
 
-    /// <summary>Ends all writes at once, and for good. The duty or the next start does the rest.</summary>
+    /// <summary>Ends all writes at once, and for good. <see cref="Ending"/> or the next start does the rest.</summary>
     public static void Begin(MachineDirectory machine)
     {
         // This comes first, since it also works on a full disk.
-        Ambient.Wait(Task.WhenAll(machine.Nodes.Select(node => Ambient.Spawn(() => PauseWrites(machine, node)))));
+        Task<bool>[] pauses = [.. machine.Nodes.Select(node => Ambient.Start(() => TryPauseWrites(machine, node)))];
+        foreach (Task<bool> pause in pauses) Ambient.ResultOf(pause);
         Mark(machine);
     }
 
@@ -81,31 +91,25 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
         MachineDirectory.Write(machine.PathOf(RetiredMark), "");
     }
 
-    private static void PauseWrites(MachineDirectory machine, Endpoint node)
+    private static bool TryPauseWrites(MachineDirectory machine, Endpoint node)
     {
         using var session = new NodeSession(machine, [node]);
         try
         {
             session.Call("CLIENT", "PAUSE", $"{WritePauseMs}", "WRITE");
+            return true;
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {
             // The node does not serve, and the service stops it next.
+            return false;
         }
     }
 
     private void Run(DutyContext context)
     {
-        if (!HasRetired(machine))
-        {
-            string[] others = [.. MachinesToAsk().Except([machine.Settings.Address])];
-            if (others.Length == 0 || !ConfirmsRemoval(others[_questionCount++ % others.Length])) return;
-            Begin(machine);
-        }
-
-        DeleteSecrets(machine);
-        context.Log(Explanation(machine));
-        context.StopMachine();
+        string[] others = [.. MachinesToAsk().Except([machine.Settings.Address])];
+        if (others.Length > 0 && ConfirmsRemoval(others[_questionCount++ % others.Length])) Begin(machine);
     }
 
     // Its own nodes cannot know of a removal: they have been reset, or the others have forgotten them.
@@ -124,7 +128,8 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
             }
         }
 
-        return LastMembers(machine).Union(PeerSearch.Named(machine));
+        // A machine that has never been in a goal has yet to join.
+        return LastMembers(machine) is [_, ..] members ? members.Union(PeerSearch.Named(machine)) : [];
     }
 
     private bool ConfirmsRemoval(string address)

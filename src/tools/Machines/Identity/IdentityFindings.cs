@@ -8,20 +8,25 @@ namespace Hexad.Machines;
 /// <summary>A machine's findings about its address, and about removed machines.</summary>
 internal static class IdentityFindings
 {
-    public static IEnumerable<Finding> Of(MachineDirectory machine, CommandText commands)
+    /// <summary>Null unless the machine lacks its address, or its cluster has another for it. It cannot judge the cluster then.</summary>
+    public static Finding? OfAddress(MachineDirectory machine, CommandText commands)
     {
+        if (OwnAddress.Absence(machine, commands) is { } absence) return absence;
         var identity = new MachineIdentity(machine);
         string address = machine.Settings.Address;
-        if (identity.Roster.FindMember(identity.Id) is { } known && known.Address != address)
-        {
-            yield return Finding.Risk(FindingCode.AddressChanging, address, $"The cluster still has {address} at {known.Address}.",
-                "The machine has yet to reach a majority of the others.", "Start them. If all have new addresses, name one of these: "
-                + commands.ForMachine("address", address, "--peer", Placeholder.Ip).If(Precondition.AddressChanged));
-        }
+        if (identity.Roster.FindMember(identity.Id) is not { } known || known.Address == address || !MachineService.IsRunning(machine))
+            return null;
+        return Finding.Fault(FindingCode.AddressChanging, address, $"The cluster still has this machine at {known.Address}.",
+            "It has yet to reach a majority of the machines.", "Start them. If all have new addresses, name one of these: "
+            + commands.ForMachine("address", address, "--peer", Placeholder.Ip).If(Precondition.AddressChanged)
+            + ". If they are lost: " + commands.ForCluster("recover").If(Precondition.GoneForGood));
+    }
 
+    public static IEnumerable<Finding> Of(MachineDirectory machine, CommandText commands)
+    {
         foreach (string other in NoticeDuty.Disputing(machine))
         {
-            AdvisedCommand stop = CommandText.Plain.ForMachine("service", "stop").If(Precondition.Chosen, other) with { Machine = other };
+            AdvisedCommand stop = commands.ForMachine("service", "stop").If(Precondition.Chosen, other) with { Machine = other };
             yield return Finding.Risk(FindingCode.RemovalDisputed, other, $"The removed machine {other} runs, and may accept writes.",
                 "Its side has had a join, a drain or a rotation of its own, so neither side stops the other.",
                 "Choose the side that goes on. If it is this one, run '" + stop + $"' on {other} and on the other machines of its side, "

@@ -45,7 +45,8 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
 
     private void Maintain(DutyContext context)
     {
-        if (Membership.IsPending(machine) || MachineFacts.TryRead(node.Facts.ReadCopy) is not { } copy) return;
+        if (Membership.IsPending(machine) || RetirementDuty.HasRetired(machine)) return;
+        if (MachineFacts.TryRead(node.Facts.ReadCopy) is not { } copy) return;
         // The node's copy may be from before this machine has entered or moved.
         if (copy.Roster.Find(_identity.Id) is { } own && (own.Address == Address || !_identity.IsRegistered))
             _identity.Remember(copy.Roster);
@@ -61,7 +62,8 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
             Dictionary<string, string> entries = node.Facts.Read(MachineFacts.Prefix);
-            MachineFacts present = MachineFacts.Of(entries) ?? throw new MachineException("The cluster is not managed. See 'hexad status'.");
+            MachineFacts present = MachineFacts.Of(entries)
+                ?? throw new MachineException("The cluster is not managed. See 'hexad status'.");
             MachineFacts next = change(present);
             if (!next.IsSameAs(present) && !next.TryCommit(node.Facts, entries, machine.Login)) continue;
             _identity.Remember(next.Roster);

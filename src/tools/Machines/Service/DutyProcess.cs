@@ -66,6 +66,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new("manager", FailurePauseMs, context => manager.Run(context.Stopping)),
             new BackupDuty(machine, ConsoleOf("backup")).Duty,
             new RetirementDuty(machine).Duty,
+            RetirementDuty.Ending,
             Registration.DutyOf(machine),
             new PeerSearch(machine).Duty,
             new NoticeDuty(machine).Duty,

@@ -52,6 +52,7 @@ internal static class StatusCommand
     {
         CommandText commands = line.Commands;
         string address = machine.Settings.Address;
+        if (IdentityFindings.OfAddress(machine, commands) is { } unsettled) return ([], [unsettled]);
         bool runs = ServiceHealth.Of(machine, address).Answers;
         try
         {

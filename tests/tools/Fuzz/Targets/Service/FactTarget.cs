@@ -6,7 +6,7 @@ using Hexad.Machines;
 
 namespace Hexad.Fuzz.Targets;
 
-/// <summary>An entry of the shared document, read as the goal, the manager's status, the backup's assignment and a region.</summary>
+/// <summary>An entry of the shared document, read as the goal, the roster, the status, the backup's assignment and a region.</summary>
 internal sealed class FactTarget : ServiceTarget
 {
     public override string Name => "fact";
@@ -17,6 +17,11 @@ internal sealed class FactTarget : ServiceTarget
         ReadStatus(text, ClusterGoal.Parse(sample.Facts[ClusterGoal.Entry])!);
         if (Accepts(() => BackupAssignment.Parse(text))) Use(BackupAssignment.Parse(text)!);
         if (ClusterGoal.Parse(text) is { } goal) Use(goal);
+
+        string roster = Roster.Parse(text).Encode();
+        Must(Roster.Parse(roster).Encode() == roster, "a roster is read back");
+        sample.Facts[Roster.Entry] = text;
+        Accepts(() => sample.Run(Registration.DutyOf(sample.Machine)));
 
         sample.Facts["region:west"] = text;
         using var regions = new Regions(sample.Machine);
@@ -30,6 +35,7 @@ internal sealed class FactTarget : ServiceTarget
         [sample.Facts[ClusterGoal.Entry]],
         ["replicas 2\npaused 4000000000000\nslots-held 1 2\nlater line\nmachine a%20b Draining a:1 ::1:2\nmachine c Later c:1"],
         [new ManagerStatus(ManagerPhase.Waiting, "joining", "A node is joining.", Ambient.UnixMs) { LostIds = ["a", "b"] }.Encode()],
+        [SampleMachine.RosterText],
         ["7\ncode\n1\n\nA number."],
         [new BackupAssignment(1, "127.0.0.1", "s3://backups/shop").Encode()],
         [new BackupAssignment(2, "::1", "/backups/a shop").Encode() + "\nlater line"],

@@ -45,11 +45,14 @@ internal sealed class MachineFileTarget : ServiceTarget
         using var membership = new Machines.Membership(machine);
         Accepts(() => membership.Advance(ClusterLog.Quiet()));
 
+        foreach (Duty duty in (Duty[])[new NoticeDuty(machine).Duty, new PeerSearch(machine).Duty, Registration.DutyOf(machine)])
+            Accepts(() => sample.Run(duty));
+
         // Only a machine whose nodes have no goal reads its list of members.
         sample.Facts.Remove(ClusterGoal.Entry);
-        using var retirement = new RetirementDuty(machine);
-        var context = new DutyContext(machine, ClusterLog.Quiet().Console, static () => Must(false, "the machine stays"), default);
-        Accepts(() => retirement.Duty.Run(context));
+        bool hadRetired = RetirementDuty.HasRetired(machine);
+        Accepts(() => sample.Run(new RetirementDuty(machine).Duty));
+        Must(RetirementDuty.HasRetired(machine) == hadRetired, "the machine stays");
     }
 
     protected override IEnumerable<string[]> Examples(SampleMachine sample) =>
@@ -58,6 +61,10 @@ internal sealed class MachineFileTarget : ServiceTarget
         ["machine.conf", (sample.Machine.Settings with { Port = 55_535 }).Format()],
         ["machine.conf", (sample.Machine.Settings with { HostNames = ["*.example", "bücher.example", "::1"], Zone = "west" }).Format()],
         ["founding", "127.0.0.1:16379\n127.0.0.2:16379\n[::1]:16379\n"],
+        ["identity", "0123456789abcdef\n"],
+        ["roster", SampleMachine.RosterText],
+        ["peers", "127.0.0.2\n::1\n"],
+        ["disputes", "127.0.0.9\n"],
         ["joining", $"{SampleMachine.Peer}\n"],
         ["secrets/first-backup", $"{sample.Machine.Settings.Cluster}\n{new BackupAssignment(1, "127.0.0.1", "/backups").Encode()}"],
     ];

@@ -13,6 +13,9 @@ namespace Hexad.Fuzz.Targets;
 /// <summary>A copy of a machine that a release has stored, on a <see cref="ClosedHost"/>, with scripted nodes and peers.</summary>
 internal sealed class SampleMachine : IDisposable
 {
+    public const string RosterText = "machine 0123456789abcdef registered 127.0.0.2 key a b\nmachine 1 presumed 127.0.0.1 key\n"
+        + "machine 2 removed 127.0.0.9 key\nlater line";
+
     private const string Root = "/machine";
 
     private static readonly string Recorded = Path.Combine(AppContext.BaseDirectory, "seeds/machine");
@@ -52,6 +55,13 @@ internal sealed class SampleMachine : IDisposable
     {
         using var membership = new Machines.Membership(Machine);
         return new ServiceRequests(Machine, membership, new Dictionary<string, string> { ["backup"] = "It fails." }).Answer(request);
+    }
+
+    /// <summary>Runs a duty once.</summary>
+    public void Run(Duty duty)
+    {
+        using IDisposable? resources = duty.Resources;
+        duty.Run(new DutyContext(Machine, ClusterTool.ClusterLog.Quiet().Console, static () => { }, default));
     }
 
     public void Dispose() => Ambient.Host = null;

@@ -33,7 +33,8 @@ internal sealed class ServiceReplyTarget : ServiceTarget
         Finding found = Finding.Note(FindingCode.NoBackup, "", "There is no backup.", "",
             "To begin one: " + CommandText.Plain.ForMachine("backup", Placeholder.Bucket).If(Precondition.Chosen));
         string[] report = ["REPORT", .. new MachineReport(1 << 30, new DiskSpace(1, 2), [], [found]).Encode()];
-        return [.. replies, report, invitation[..3], [.. invitation, .. invitation[^2..]], ["STATE", "9", "A number."]];
+        return [.. replies, [RemovalNotice.Request, "disputed"],
+            report, invitation[..3], [.. invitation, .. invitation[^2..]], ["STATE", "9", "A number."]];
     }
 
     private static string[] TrueReply(SampleMachine sample, string[] request) =>
@@ -60,9 +61,13 @@ internal sealed class ServiceReplyTarget : ServiceTarget
             case "CLUSTER":
                 RetirementDuty.IsInSameCluster(machine, SampleMachine.Peer.Host);
                 break;
+            case RemovalNotice.Request:
+                new MachineIdentity(machine).Remember(Roster.Parse(SampleMachine.RosterText));
+                sample.Run(new NoticeDuty(machine).Duty);
+                break;
             case "ANNOUNCE":
-                Membership.MarkJoining(machine, [SampleMachine.Peer]);
-                using (var membership = new Membership(machine)) membership.Advance(ClusterLog.Quiet());
+                Machines.Membership.MarkJoining(machine, [SampleMachine.Peer]);
+                using (var membership = new Machines.Membership(machine)) membership.Advance(ClusterLog.Quiet());
                 break;
             case "REGION":
                 regions.AllServices();

@@ -2,6 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
+using Hexad.Machines;
 
 namespace Hexad.Fuzz.Targets;
 
@@ -14,7 +16,9 @@ internal sealed class ServiceRequestTarget : ServiceTarget
     {
         bool hasToken = texts is ["JOIN", var token]
             && string.Concat(token.Split()).Contains(sample.Token.Signature, StringComparison.Ordinal);
-        Must(sample.Answer(texts).IsError || texts[0] == "HELLO" || hasToken, "a request without a secret is refused");
+        Must(sample.Answer(texts).IsError || texts[0] is "HELLO" or RemovalNotice.Request || hasToken,
+            "a request without a secret is refused");
+        Must(RetirementDuty.HasRetired(sample.Machine) == texts.SequenceEqual(Notice(sample)), "only a signed notice retires a machine");
         Reply reply = sample.Answer([texts[0], sample.Key, .. texts.Skip(1)]);
         Must(reply.IsError || reply.Kind == ReplyKind.Array, "a reply is an error or an array");
     }
@@ -34,6 +38,13 @@ internal sealed class ServiceRequestTarget : ServiceTarget
             Must(!reply.IsError, $"the example of {request[0]} is valid: {reply.Text}");
         }
 
-        return [["HELLO"], ["JOIN", $"{sample.Token}"], .. ofMachines];
+        return [["HELLO"], ["JOIN", $"{sample.Token}"], Notice(sample), .. ofMachines];
+    }
+
+    private static string[] Notice(SampleMachine sample)
+    {
+        string id = new MachineIdentity(sample.Machine).Id;
+        var removed = new KnownMachine(id, RosterState.Removed, "127.0.0.1", RemovalNotice.KeyFor(sample.Machine, id), []);
+        return RemovalNotice.For(removed, new Roster([removed]));
     }
 }
