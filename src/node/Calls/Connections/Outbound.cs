@@ -86,6 +86,15 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
         if (IsReady && _provenSecret != Node.Options.ClusterBusSecret) WriteLogin(withLogin: false);
     }
 
+    /// <summary>
+    /// Nothing watches the last frames of an idle connection. In a partition, TCP repeats them ever more rarely, and the first call after
+    /// it would wait behind them.
+    /// </summary>
+    public void CloseIfCutOff()
+    {
+        if (IsReady && !IsInUse && (Peer.IsSuspected || Peer.IsFailed)) Close("it does not answer");
+    }
+
     public override void Opened(Link link)
     {
         if (IsClosed) return;

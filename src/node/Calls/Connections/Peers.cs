@@ -146,6 +146,7 @@ internal sealed class Peers(NodeState node, ServingModule serving, ClusterModule
             _nextLoginCheck = node.Now.Monotonic + CheckEveryMs;
             foreach (Inbound connection in _inbound.Values) connection.CheckLogin();
             foreach (Outbound connection in _outbound.Values) connection.ProveCurrentSecret();
+            foreach (Outbound connection in _outbound.Values) connection.CloseIfCutOff();
         }
 
         if (node.Now.Monotonic < NextCheck) return;
