@@ -18,6 +18,18 @@ public sealed class LifeTests
         Assert.True(run.Code == 0 && run.Output.Contains(": passed"), run.ToString());
     }
 
+    // Unlike two runs in one process, these differ in the hash codes of strings.
+    [Fact, Trait("length", "long")]
+    public void A_seed_tells_the_same_story_in_another_process()
+    {
+        string[] arguments = ["--simulated", "--managed", "--seed", "3", "--episodes", "1", "--with", "None", "--operations",
+            "RestartServers", "--log"];
+        string Story() => Run(arguments).Output.Split("phases of")[0];
+        string first = Story();
+        Assert.Contains("episode 1", first);
+        Assert.Equal(first, Story());
+    }
+
     [Fact, Trait("length", "long")]
     public void A_life_of_real_processes_breaks_no_rule()
     {

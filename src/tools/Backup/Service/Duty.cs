@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using Hexad.Client;
 
@@ -16,7 +17,7 @@ internal abstract class Duty(ServiceLog log)
     private readonly ConcurrentDictionary<string, string> _troubles = [];
 
     /// <summary>What has failed since the last success.</summary>
-    public IEnumerable<string> Troubles => _troubles.Values;
+    public IEnumerable<string> Troubles => _troubles.Values.Order(StringComparer.Ordinal);
 
     protected ServiceLog Log => log;
 
