@@ -112,8 +112,14 @@ internal static class Program
         new("down", [], RunLocalCluster),
         new("kubernetes-zone", [], FirstProcess.EndsOnSigterm(KubernetesZone.Run)),
         .. OfMachine.Names.Select(static name => new SubProgram(
-            name, [], FirstProcess.EndsOnSigterm((_, arguments) => OfMachine.Run(name, arguments, ToolConsole.OfProcess())))),
+            name, [], FirstProcess.EndsOnSigterm((_, arguments) => RunOnMachine(name, arguments)))),
     ];
+
+    private static int RunOnMachine(string name, string[] arguments)
+    {
+        MachinePrograms.UseServerRules(new DirectiveRules(CommandTable.IsCommand, Serving.ForeignCommands.Has, CommandTable.FaultOfUser));
+        return OfMachine.Run(name, arguments, ToolConsole.OfProcess());
+    }
 
     private static int RunLocalCluster(string name, string[] arguments) => UpProgram.Run(name, arguments, PrintVersion);
 

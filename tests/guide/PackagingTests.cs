@@ -95,5 +95,21 @@ public sealed class PackagingTests
         Assert.Equal((0, expected), (outcome.Code, outcome.Error.Split(':')[0]));
     }
 
+    [Theory]
+    [InlineData("postinst", "configure", "true", "restart hexad.service", "")]
+    [InlineData("postinst", "configure", "false", "try-restart hexad-backup.service", "hexad still runs the former release")]
+    [InlineData("prerm", "remove", "false", "stop hexad-backup.service hexad.service", "hexad is stopped regardless")]
+    public void The_package_asks_whether_a_machine_may_go(string name, string action, string mayGo, string firstCall, string warning)
+    {
+        string script = Read($"packaging/debian/{name}").Replace("/run/systemd/system", "/", StringComparison.Ordinal)
+            .Replace("/var/lib/hexad/machine/machine.conf", "/", StringComparison.Ordinal);
+        Outcome outcome = Shell.Run("/bin/sh", ["-c", $"""
+            PATH=/nonexistent
+            alias adduser=: mkdir=: chown=: chmod=: systemctl=: deb-systemd-helper=: deb-systemd-invoke=echo runuser={mayGo}
+            {script}
+            """, name, action, "0.6.0"]);
+        Assert.Equal((0, firstCall, warning), (outcome.Code, outcome.Output.Split('\n')[0], outcome.Error.Split(':', '\n')[0]));
+    }
+
     private static string Read(string path) => File.ReadAllText(SourceTree.PathTo(path));
 }

@@ -22,6 +22,9 @@ public interface IMachineSystem
     /// <summary>Measures the file system that has this directory.</summary>
     DiskSpace SpaceOf(string folder);
 
+    /// <summary>Those of the server that this machine runs.</summary>
+    DirectiveRules DirectiveRules { get; }
+
     /// <summary>The addresses of the network interfaces that are up.</summary>
     IPAddress[] Addresses();
 

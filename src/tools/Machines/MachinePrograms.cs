@@ -21,18 +21,22 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
             JoinCommand.Flags, line => SetUp(line, new JoinCommand(line).SetUp, new JoinCommand(line).Report)),
         new("token", "", "Prints a new token for 'hexad join'. It gives its holder all secrets of the cluster.",
             [new("--valid", "DURATION", "How long it can be used (default: 1d)")], PrintToken),
-        new("service", "start|stop|restart|run|wait", """
+        new("service", "start|stop|restart|check|run|wait", """
             Controls the service of this machine: its nodes, and the duties that keep the cluster whole.
               start     Starts it, with systemd or in the background. If it runs, starts its nodes that are down.
               stop      Hands the primaries over to other machines, and stops it.
               restart   Both, and waits until its nodes have caught up. Then the next machine can restart.
+              check     Says whether it may stop now, and would start again. stop and restart check that too.
               run       Runs it in this process.
               wait      Waits until its nodes have caught up.
-            """, [], ControlService),
+            """, [StopCommands.Yes], ControlService),
         RotateCommand.Command, StatusCommand.Command, DrainCommand.Command, BackupCommands.Backup, BackupCommands.Restore,
         AddressCommand.Command,
         MendCommand.Command, DiscardCommand.Command,
     ];
+
+    /// <summary>Tells the checks of configuration files what only the server knows. The program calls it before any command.</summary>
+    public static void UseServerRules(DirectiveRules rules) => MachineSystem.Real.DirectiveRules = rules;
 
     /// <summary>Runs the command with one of the <see cref="Names"/>; returns the exit code.</summary>
     public int Run(string name, string[] arguments, ToolConsole console) =>
@@ -76,31 +80,41 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 
     private int ControlService(CommandLine line)
     {
-        if (line.Argument is not ("start" or "stop" or "restart" or "run" or "wait" or "duties"))
-            throw new MachineException("Name what to do: start, stop, restart, run or wait.");
+        if (line.Argument is not ("start" or "stop" or "restart" or "check" or "run" or "wait" or "duties"))
+            throw new MachineException("Name what to do: start, stop, restart, check, run or wait.");
         var control = new ServiceControl(line.Machine);
+        var checks = new StopCommands(line);
         switch (line.Argument)
         {
+            case "check":
+                return checks.Check();
             case "run":
                 return new MachineService(line.Machine, openLauncher).Run();
             case "duties":
                 using (var duties = new DutyProcess(line.Machine, line.Console)) return duties.Run();
             case "stop":
+                checks.ConfirmStop();
                 control.Stop();
                 return 0;
             case "start":
+                checks.CheckFiles();
                 control.Start();
                 OwnAddress.Require(line.Machine, line.Commands);
                 control.AwaitMembership(line.Print);
+                checks.NameIgnoredEdits();
                 return 0;
             case "restart":
+                checks.ConfirmRestart();
                 control.Stop();
+                checks.CheckFiles();
                 control.Start();
                 break;
         }
 
         OwnAddress.Require(line.Machine, line.Commands);
-        return control.AwaitNodes() ? 0 : throw new MachineException(
+        bool haveCaughtUp = control.AwaitNodes();
+        checks.NameIgnoredEdits();
+        return haveCaughtUp ? 0 : throw new MachineException(
             $"The service runs, but its nodes have not caught up. Stop no other machine, and see '{line.Typed("status")}'.");
     }
 }

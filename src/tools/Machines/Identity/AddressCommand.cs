@@ -21,6 +21,7 @@ internal static class AddressCommand
         """,
         [
             new("--peer", "IP", "The new address of another machine, if all have changed; can be repeated"),
+            StopCommands.Yes,
             new("--no-start", "", "Leaves the service stopped"),
         ],
         Run);
@@ -33,6 +34,7 @@ internal static class AddressCommand
         Check(line, address);
 
         var control = new ServiceControl(machine);
+        new StopCommands(line).ConfirmAbsence();
         if (MachineService.IsRunning(machine)) control.Stop();
         if (control.UsesSystemd && MachineSystem.Current.UserName == "root") WriteAsService(address, peers);
         else Write(machine, address, peers);
@@ -58,6 +60,7 @@ internal static class AddressCommand
     private static void Check(CommandLine line, string address)
     {
         MachineDirectory machine = line.Machine;
+        new ConfigCheck(machine).Require();
         if (!OwnAddress.IsPresent(address))
         {
             throw new MachineException($"{address} is not an address of this machine, which has "

@@ -50,7 +50,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
 
         CheckSecrets();
         RenewCertificate();
-        new NodeConfigs(machine).Write();
+        ConfigStart.Prepare(machine, Log);
         using INodeLauncher launcher = openLauncher(machine.Settings.NodeCount);
         using var stopping = new CancellationTokenSource();
         Task duties = Ambient.Spawn(() => KeepDuties(stopping.Token));

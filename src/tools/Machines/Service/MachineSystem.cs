@@ -18,10 +18,12 @@ namespace Hexad.Machines;
 /// <summary>The operating system. A program that cannot be started is a <see cref="MachineException"/>.</summary>
 internal sealed class MachineSystem : IMachineSystem
 {
-    private static readonly MachineSystem Real = new();
+    public static readonly MachineSystem Real = new();
 
     /// <summary>This one, unless the simulator has set <see cref="Ambient.Host"/>.</summary>
     public static IMachineSystem Current => Ambient.Host?.MachineSystem ?? Real;
+
+    public DirectiveRules DirectiveRules { get; set; } = DirectiveRules.None;
 
     public int ProcessId => Environment.ProcessId;
 

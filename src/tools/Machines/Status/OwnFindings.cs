@@ -15,6 +15,7 @@ internal static class OwnFindings
         AsideFolder.Findings,
         DamagedSecrets.Findings,
         NodeTroubleFindings.Of,
+        EditFindings.Of,
     ];
 
     public static List<Finding> Of(MachineDirectory machine, CommandText commands)

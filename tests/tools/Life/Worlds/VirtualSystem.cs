@@ -19,6 +19,8 @@ internal sealed class VirtualSystem(VirtualWorld world, VirtualTool tool) : IMac
 
     public long MemoryLimitBytes => MemoryBytes;
 
+    public DirectiveRules DirectiveRules => new(Engine.CommandTable.IsCommand, null, Engine.CommandTable.FaultOfUser);
+
     public DiskSpace SpaceOf(string folder) =>
         new(Math.Max(0, tool.Machine.Disk.CapacityBytes - tool.Machine.Disk.UsedBytes), tool.Machine.Disk.CapacityBytes);
 

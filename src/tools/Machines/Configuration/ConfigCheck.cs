@@ -1,0 +1,145 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Net;
+
+using Hexad.Client;
+using Hexad.Options;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// The check of a machine's configuration files, for the start, for a stop and for <c>status</c>. It reads them anew, as the next start
+/// would, and changes nothing. It refuses what the server refuses, and what would part a node from its cluster or from its data.
+/// </summary>
+internal sealed class ConfigCheck
+{
+    private const string WayOn = "Correct or delete that line.";
+
+    private readonly List<(int? Node, string Text)> _faults = [];
+
+    public ConfigCheck(MachineDirectory machine)
+    {
+        Machine = new MachineDirectory(machine.Root);
+        try
+        {
+            Machine.Settings = Machine.ReadSettings();
+            var layout = new ConfigLayout(Machine);
+            Nodes = [.. Enumerable.Range(0, Machine.Settings.NodeCount).Select(index => new NodeConfiguration(Machine, index, layout))];
+            foreach (NodeConfiguration node in Nodes)
+                if (FaultOf(node) is { } fault) _faults.Add((node.Index, fault));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _faults.Add((null, e.Message));
+        }
+    }
+
+    /// <summary>The machine, with the settings that its file has now.</summary>
+    public MachineDirectory Machine { get; }
+
+    public IReadOnlyList<NodeConfiguration> Nodes { get; } = [];
+
+    /// <summary>Why nodes would not start. Each names the file, the line and the way on.</summary>
+    public IReadOnlyList<string> Faults => [.. _faults.Select(static fault => fault.Text).Distinct()];
+
+    public void Require()
+    {
+        if (Faults.Count > 0) throw new MachineException(string.Join('\n', Faults));
+    }
+
+    private static string Fault(NodeConfiguration node, string option, string text) =>
+        $"{(node.EditOf(option) is { } line ? NodeConfiguration.PlaceOf(line) : node.File)}: {text}";
+
+    private string? FaultOf(NodeConfiguration node) => node.Loaded.Error is not null ? RefusalOfServer(node)
+        : WhyUnreachable(node) ?? MissingPath(node) ?? Collision(node) ?? DataLeftBehind(node);
+
+    private string RefusalOfServer(NodeConfiguration node)
+    {
+        string fault = node.Loaded.Fault!.Replace("'\n", "': ", StringComparison.Ordinal).ReplaceLineEndings(". ").TrimEnd('.');
+        if (!fault.EndsWith('?')) fault += ".";
+        if (node.Loaded.FaultyLine is not { } line) return $"{Machine.CommonConfigFile} or {node.File}: {fault} Correct these options.";
+        if (node.Edits.Contains(line)) return $"{NodeConfiguration.PlaceOf(line)}: {fault} {WayOn}";
+
+        // A generated line fails because of its source, or because the operator has defined its user before.
+        bool HasSameUser(ConfigLine edit) => ConfigText.Words(edit.Text) is ["user", var name, ..]
+            && ConfigText.Words(line.Text) is ["user", var own, ..] && name == own;
+        if (node.Edits.FirstOrDefault(HasSameUser) is { } user && !line.Text.Any(char.IsControl))
+            return $"{NodeConfiguration.PlaceOf(user)}: the service defines this user. Delete that line, and use ACL SETUSER.";
+        return Path.GetFileName(line.Path) == ReleaseOptions.FileName ? $"{Machine.SettingsFile} leads to {fault} Correct the value there."
+            : $"A file in {Machine.SecretsFolder} is damaged. Copy these files from another machine.";
+    }
+
+    private string? WhyUnreachable(NodeConfiguration node)
+    {
+        string address = Machine.Settings.Address;
+        (string Option, bool Holds, string Need)[] needs =
+        [
+            ("cluster-enabled", node.Options.ClusterEnabled, "yes"),
+            ("tls-port", node.Options.TlsPort == Machine.Nodes[node.Index].Port, $"{Machine.Nodes[node.Index].Port}"),
+            ("tls-cluster", node.ValueOf("tls-cluster") == "yes" || node.Options.Port != 0, "yes"),
+            ("tls-replication", node.ValueOf("tls-replication") == "yes" || node.Options.Port != 0, "yes"),
+            ("tls-auth-clients", node.ValueOf("tls-auth-clients") != "yes", "no or optional"),
+            ("bind", node.Options.Bind.Addresses.Any(Covers), $"with {address}"),
+        ];
+        return needs.Where(static need => !need.Holds).Select(need =>
+            Fault(node, need.Option, $"the other machines and the tools need {need.Option} {need.Need}. {WayOn}")).FirstOrDefault();
+
+        // A host name or a star may stand for the address.
+        bool Covers(string bound) => !IPAddress.TryParse(bound.TrimStart('-'), out IPAddress? ip)
+            || ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any) || ip.Equals(IPAddress.Parse(address));
+    }
+
+    private string? MissingPath(NodeConfiguration node)
+    {
+        string folder = node.Options.Directory;
+        bool HasFolder(string? path) => path == Machine.NodeFolder(node.Index) || Files.FolderExists(path);
+        if (!HasFolder(folder)) return Fault(node, "dir", $"there is no directory {folder}. Mount or create it, or correct that line.");
+        foreach (string option in (string[])["logfile", "unixsocket", "aclfile", "tls-cert-file", "tls-key-file", "tls-ca-cert-file"])
+        {
+            if (node.Values.GetValueOrDefault(option) is not [_, ..] name) continue;
+            string path = Path.Combine(folder, name);
+            bool isUsable = option is "logfile" or "unixsocket" ? HasFolder(Path.GetDirectoryName(path)) : Files.Exists(path);
+            if (!isUsable) return Fault(node, option, $"{option} {name} cannot be opened. {WayOn}");
+        }
+
+        return node.Options.AclFile.Length == 0 ? null
+            : Fault(node, "aclfile", "the cluster stores the users, so a node can have no aclfile. Delete that line, and use ACL SETUSER.");
+    }
+
+    private string? Collision(NodeConfiguration node)
+    {
+        foreach (string option in (string[])["dir", "port", "cluster-port", "metrics-port"])
+        {
+            if (node.Values.GetValueOrDefault(option) is not ({ } value and not "0")) continue;
+            if (Nodes.Any(other => other != node && other.ValueOf(option).TrimEnd('/') == value.TrimEnd('/')))
+                return Fault(node, option, $"two nodes would have {option} {value}. Give each its own, in its node.conf.");
+        }
+
+        return null;
+    }
+
+    // The node would start empty, or as a stranger to its cluster.
+    private string? DataLeftBehind(NodeConfiguration node)
+    {
+        string[] options = ["dir", "cluster-config-file", "appenddirname", "appendfilename"];
+        string Former(string option) => node.Started?.GetValueOrDefault(option)
+            ?? (option == "dir" ? Machine.NodeFolder(node.Index) : NodeOptions.Find(option)!.DefaultText);
+        if (Array.Find(options, option => Former(option) != node.ValueOf(option)) is not { } changed) return null;
+        foreach ((string former, string next) in DataFiles(Former).Zip(DataFiles(node.ValueOf)))
+        {
+            if (!Files.Exists(former) || Files.Exists(next)) continue;
+            return Fault(node, changed, $"with {changed} {node.ValueOf(changed)}, the node would not find {former}. Move its files while "
+                + $"the service is stopped, or write: {changed} {ConfigTokens.QuoteIfNeeded(Former(changed))}");
+        }
+
+        return null;
+    }
+
+    private static string[] DataFiles(Func<string, string> option) =>
+    [
+        Path.Combine(option("dir"), option("cluster-config-file")),
+        Path.Combine(option("dir"), option("appenddirname"), option("appendfilename") + ".manifest"),
+    ];
+}

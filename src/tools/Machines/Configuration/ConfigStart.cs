@@ -1,0 +1,49 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary>What a start of the service does with the configuration files.</summary>
+internal static class ConfigStart
+{
+    /// <summary>The lines of machine.conf that a restart puts into effect.</summary>
+    public static readonly string[] ChangeableLines = ["address", "host-names", "zone", "client-tls"];
+
+    /// <summary>Checks the files, generates those of the release, and records what is in effect from now on.</summary>
+    public static void Prepare(MachineDirectory machine, Action<string> log)
+    {
+        var check = new ConfigCheck(machine);
+        check.Require();
+        foreach (string change in Changes(check)) log(change);
+        new NodeConfigs(check.Machine).Write();
+        foreach (NodeConfiguration node in check.Nodes) node.RecordStart();
+        CheckedFile.Write(machine.AcceptedSettingsFile, InEffect(check.Machine).Format());
+    }
+
+    /// <summary>What the next start changes. Nothing can tell an edit from damage that leaves a valid value, so each is named.</summary>
+    public static IEnumerable<string> Changes(ConfigCheck check)
+    {
+        MachineSettings next = check.Machine.Settings, former = check.Machine.AcceptedSettings ?? next;
+        return ChangeableLines.Where(name => next.ValueOf(name) != former.ValueOf(name))
+            .Select(name => $"{check.Machine.SettingsFile} changes {name} from '{former.ValueOf(name)}' to '{next.ValueOf(name)}'.")
+            .Concat(check.Nodes.SelectMany(static node => node.ChangedSinceStart(),
+                static (node, name) => $"Since the last start, the configuration files have got {name} '{node.ValueOf(name)}'."))
+            .Distinct();
+    }
+
+    private static MachineSettings InEffect(MachineDirectory machine)
+    {
+        MachineSettings next = machine.Settings;
+        if (Membership.IsPending(machine) || machine.AcceptedSettings is not { } former) return next;
+        return former with
+        {
+            Address = next.Address,
+            HostNames = next.HostNames,
+            Zone = next.Zone,
+            RequiresClientTls = next.RequiresClientTls,
+        };
+    }
+}

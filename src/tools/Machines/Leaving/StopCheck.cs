@@ -1,0 +1,60 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>May this machine go now, and will it come back? It changes nothing, and ends in time whatever hangs.</summary>
+/// <param name="WhyNeeded">Why the cluster may stop serving without the machine; null if it goes on.</param>
+/// <param name="Obstacles">What would keep the machine from starting again, each with the way on.</param>
+internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstacles)
+{
+    public const int LongestMs = 10_000;
+
+    private const int AnswerMs = 4000;
+
+    public static StopCheck Of(MachineDirectory machine, CommandText commands)
+    {
+        Task<string?> need = Ambient.Start(() => FindNeed(machine));
+        Task<List<string>> obstacles = Ambient.Start(() => new ReturnCheck(machine, commands).Obstacles());
+        Ambient.Wait(Task.WhenAll(need, obstacles), LongestMs);
+        string late = $"{machine.Root} has not been examined within {LongestMs / 1000} s. See to its disk.";
+        return new StopCheck(
+            need.IsCompleted ? Ambient.ResultOf(need) : Unknown(late), obstacles.IsCompleted ? Ambient.ResultOf(obstacles) : [late]);
+    }
+
+    private static string Unknown(string cause) => $"It is unknown whether the cluster can do without this machine. {cause}";
+
+    private static string? FindNeed(MachineDirectory machine)
+    {
+        try
+        {
+            if (!MachineService.IsRunning(machine)) return null;
+            string address = (machine.AcceptedSettings ?? machine.Settings).Address;
+            IReadOnlyList<Endpoint> places = machine.Settings.NodesAt(address);
+            List<ObservedNode> own = Observe(machine, places);
+            if (own.Count == 0) return Unknown("Its nodes do not answer.");
+
+            IEnumerable<Endpoint> others = own.SelectMany(static node => node.Views).Where(static view => view.Host.Length > 0)
+                .Select(static view => new Endpoint(view.Host, view.Port)).Except(places);
+            var cluster = new ObservedCluster(own.Concat(Observe(machine, others)).DistinctBy(static node => node.Id));
+            var check = new DepartureCheck(cluster, new ManagedMachine(address, [.. own.Select(static node => node.Address)]));
+            return check.WhyNeeded() is { } reason ? $"{reason} Without it, clients get errors until it is back." : null;
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            return Unknown(e.Message);
+        }
+    }
+
+    private static List<ObservedNode> Observe(MachineDirectory machine, IEnumerable<Endpoint> nodes) =>
+    [
+        .. QuickCalls.Ask(machine, nodes, AnswerMs, ["INFO", "persistence", "replication", "durability"], ["CLUSTER", "NODES"])
+            .Select(static it => ObservedNode.Of($"{it.Key.Host}:{it.Key.Port}", it.Value[0].Text, it.Value[1].Text))
+            .OfType<ObservedNode>(),
+    ];
+}

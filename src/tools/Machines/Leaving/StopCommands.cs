@@ -1,0 +1,73 @@
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>What the verbs of <c>hexad service</c> make of the <see cref="StopCheck"/>. A signal stops the service without it.</summary>
+internal sealed class StopCommands(CommandLine line)
+{
+    public static readonly Flag Yes = new("--yes", "", "Stops without asking, even if the cluster needs this machine");
+
+    private MachineDirectory Machine => line.Machine;
+
+    /// <summary>Returns the exit code: 0 if the machine may restart now.</summary>
+    public int Check()
+    {
+        string[] objections = [.. Objections(StopCheck.Of(Machine, line.Commands))];
+        foreach (string text in objections.DefaultIfEmpty("OK: the cluster can do without this machine, and it can start again."))
+            line.Print(text);
+        return objections.Length == 0 ? 0 : 1;
+    }
+
+    public void ConfirmStop()
+    {
+        if (MachineService.IsRunning(Machine)) Confirm(StopCheck.Of(Machine, line.Commands));
+    }
+
+    /// <summary>For a command that is about to change what the machine starts with, and has checked that itself.</summary>
+    public void ConfirmAbsence()
+    {
+        if (MachineService.IsRunning(Machine) && OwnAddress.IsPresent(Machine.Settings.Address))
+            Confirm(StopCheck.Of(Machine, line.Commands) with { Obstacles = [] });
+    }
+
+    /// <summary>Throws while the machine still serves, if it would not start again.</summary>
+    public void ConfirmRestart()
+    {
+        if (!MachineService.IsRunning(Machine)) return;
+        var check = StopCheck.Of(Machine, line.Commands);
+        if (check.Obstacles.Count > 0) throw new MachineException($"{string.Join('\n', Objections(check))}\nNothing was stopped.");
+        Confirm(check);
+    }
+
+    /// <summary>The service checks its files too, but only its log would tell.</summary>
+    public void CheckFiles()
+    {
+        if (MachineService.IsRunning(Machine) || RetirementDuty.HasRetired(Machine)) return;
+        var check = new ConfigCheck(Machine);
+        check.Require();
+        foreach (string change in ConfigStart.Changes(check)) line.Print(change);
+    }
+
+    public void NameIgnoredEdits()
+    {
+        foreach (Finding found in EditFindings.Of(Machine, line.Commands)) line.Print($"{found.Problem} {found.Reason} {found.Remedy}");
+    }
+
+    private static IEnumerable<string> Objections(StopCheck check) =>
+        check.Obstacles.Select(static obstacle => $"This machine would not start again. {obstacle}").Prepend(check.WhyNeeded)
+            .OfType<string>();
+
+    private void Confirm(StopCheck check)
+    {
+        string[] objections = [.. Objections(check)];
+        foreach (string objection in objections) line.Console.WriteError($"Warning: {objection}\n");
+        if (objections.Length == 0 || line.Has(Yes.Name) || line.Console is not { InputIsTerminal: true, OutputIsTerminal: true }) return;
+        line.Console.Write("Stop it anyway? (type 'yes' to accept): ");
+        line.Console.Flush();
+        if (line.Console.ReadLine()?.Trim() != "yes") throw new MachineException($"Nothing was stopped. See '{line.Typed("status")}'.");
+    }
+}
