@@ -31,14 +31,9 @@ public sealed class MachineAccess
     public Endpoint Node => _machine.SoundNode;
 
     /// <summary>The addresses of the machines that the nodes know, or knew when they stopped.</summary>
-    public static IEnumerable<string> MembersOf(MachineDirectory machine)
-    {
-        // ID ADDRESS:PORT@BUS-PORT,... FLAGS ...
-        return machine.Nodes.Select((_, index) => Path.Join(machine.NodeFolder(index), "nodes.conf")).Where(Files.Exists)
-            .SelectMany(Files.ReadAllLines).Select(static line => line.Split(' ', '@'))
-            .Select(static words => words is [{ Length: 40 }, var at, ..] && at.LastIndexOf(':') is > 0 and var colon ? at[..colon] : null)
-            .OfType<string>().Distinct();
-    }
+    public static IEnumerable<string> MembersOf(MachineDirectory machine) =>
+        Enumerable.Range(0, machine.Settings.NodeCount).Where(index => !Files.Exists(machine.TroubleFile(index)))
+            .DefaultIfEmpty(0).SelectMany(machine.HostsKnownTo).Distinct();
 
     /// <summary>Null if this is no such machine, or if the user may not read its directory.</summary>
     public static MachineAccess? Find(Func<string, string?> environment, Action<string> warn)

@@ -76,8 +76,8 @@ public sealed class MachineDirectory(string path)
     /// <summary>The ordinary ports of this machine's nodes.</summary>
     public IReadOnlyList<Endpoint> Nodes => Settings.NodesAt(Settings.Address);
 
-    /// <summary>The first node that is in no trouble, or else the first.</summary>
-    public Endpoint SoundNode => Nodes.MinBy(IsInTrouble)!;
+    /// <summary>The first node that can speak for the cluster, or else the first.</summary>
+    public Endpoint SoundNode => Nodes.MinBy(IsUnsound)!;
 
     /// <summary>The port for applications, with TLS.</summary>
     public Endpoint ClientPort => new(Settings.Address, Settings.TlsPort);
@@ -108,8 +108,28 @@ public sealed class MachineDirectory(string path)
     /// <summary>It exists while a node has failed, is shut down or is damaged.</summary>
     public string TroubleFile(int index) => NodeFolder(index) + ".trouble";
 
-    /// <summary>Whether this is a node of this machine that has a <see cref="TroubleFile"/>.</summary>
-    public bool IsInTrouble(Endpoint node) => Nodes.Where((own, index) => own == node && Files.Exists(TroubleFile(index))).Any();
+    /// <summary>Whether this is a node of this machine that cannot speak for the cluster: it is in trouble, or new and alone.</summary>
+    public bool IsUnsound(Endpoint node) =>
+        Nodes.Where((own, index) => own == node && (Files.Exists(TroubleFile(index)) || HostsKnownTo(index).Length < 2)).Any();
+
+    /// <summary>The addresses of the machines that a node knows, or knew when it stopped.</summary>
+    public string[] HostsKnownTo(int index)
+    {
+        // ID ADDRESS:PORT@BUS-PORT,... FLAGS ...
+        static string? HostIn(string line) =>
+            line.Split(' ', '@') is [{ Length: 40 }, var at, ..] && at.LastIndexOf(':') is > 0 and var colon ? at[..colon] : null;
+
+        string file = Path.Join(NodeFolder(index), "nodes.conf");
+        try
+        {
+            return Files.Exists(file) ? [.. Files.ReadLines(file).Select(HostIn).OfType<string>().Distinct()] : [];
+        }
+        catch (IOException)
+        {
+            // It has just been set aside, or its disk fails. The node reports that, and the other nodes know the machines too.
+            return [];
+        }
+    }
 
     public string SecretFile(string name) => Path.Join(SecretsFolder, name);
 

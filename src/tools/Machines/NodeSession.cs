@@ -78,7 +78,7 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
         List<string> faults = [];
         HashSet<string> silentHosts = [];
         // A node with damaged data answers, but refuses most commands.
-        foreach (Endpoint node in nodes.OrderBy(machine.IsInTrouble).Where(node => !silentHosts.Contains(node.Host)))
+        foreach (Endpoint node in nodes.OrderBy(machine.IsUnsound).Where(node => !silentHosts.Contains(node.Host)))
         {
             try
             {

@@ -29,6 +29,10 @@ internal static class MendCommand
 
     public static string FlagOf(Mending mending) => $"--{Codes.Of(mending)}";
 
+    /// <summary>The command that lets a shard go on with a mended node.</summary>
+    public static AdvisedCommand RecoveryFrom(string node, CommandText commands) =>
+        commands.ForCluster("recover", commands.Option("from"), node).If(Precondition.Chosen);
+
     private static int MendSecrets(CommandLine line)
     {
         MachineDirectory machine = line.Machine;
@@ -77,7 +81,7 @@ internal static class MendCommand
         if (!Polling.Until(() => copy.Ordered is null, TakeMs, LookEveryMs))
             throw new MachineException($"The service has yet to restart {names[index]}. See its log.");
         AwaitLoad(line, index);
-        line.Print($"{names[index]} runs. If its shard stays stopped: {line.Commands.Tool("recover")}");
+        line.Print($"{names[index]} runs. If its shard stays stopped: {RecoveryFrom($"{machine.Nodes[index]}", line.Commands)}");
         return 0;
     }
 

@@ -31,7 +31,7 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
     /// <summary>Whether each node answers, or is known to be damaged.</summary>
     public bool HaveAllStarted => machine.Nodes.Where((_, index) => NodeTrouble.Of(machine, index) is not { IsDamage: true }).All(Answers);
 
-    private Endpoint AnyNode => machine.Nodes.OrderBy(machine.IsInTrouble).FirstOrDefault(Answers) ?? machine.SoundNode;
+    private Endpoint AnyNode => machine.Nodes.OrderBy(machine.IsUnsound).FirstOrDefault(Answers) ?? machine.SoundNode;
 
     /// <summary>The reply of a node. An error is a <see cref="MachineException"/>.</summary>
     public Reply Call(Endpoint node, params string[] command) => Send(node, command) is var reply && reply.IsError

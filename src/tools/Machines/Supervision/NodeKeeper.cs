@@ -12,6 +12,7 @@ using System.IO;
 using System.Threading;
 
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Core;
 using Hexad.Options;
 
@@ -26,6 +27,9 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
     private volatile bool _isFirstStartOver;
     private bool _isTroubleStored, _hasFailedWhileServing;
     private int _failureCount;
+
+    // What the operator has chosen for the next run.
+    private DamagedFiles _damagedFiles = DamagedFiles.Wait;
 
     /// <summary>Whether the node has been ready, or in trouble.</summary>
     public bool IsFirstStartOver => _isFirstStartOver;
@@ -61,7 +65,8 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         bool isClientPortClosed = Membership.IsPending(machine);
         var configs = new NodeConfigs(machine);
         ILaunchedNode node =
-            launcher.Start([configs.FileOf(index), .. configs.ServerArguments]);
+            launcher.Start([configs.FileOf(index), "--damaged-files", Codes.Of(_damagedFiles), .. configs.ServerArguments]);
+        _damagedFiles = DamagedFiles.Wait;
 
         Mending? mending = AwaitLoad(node);
         if (mending is not null) node.RequestStop();
@@ -72,6 +77,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         if (launcher.WaitForStop(0)) End(exit);
         else if (mending is { } chosen) Mend(chosen, exit);
         else if (exit.Code == 0) RestAfterShutdown();
+        else if (exit.Code == ExitCodes.DamagedIdentity) AwaitNewIdentity(exit);
         else PauseAfterFailure(exit.Error);
     }
 
@@ -149,6 +155,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         Invariant.That(_trouble is { IsDamage: true });
         if (mending == Mending.LoadAnyway)
         {
+            _damagedFiles = DamagedFiles.Load;
             Log("loads its damaged files, as the operator has chosen.");
             return;
         }

@@ -34,7 +34,11 @@ internal static class NodeTroubleFindings
         AdvisedCommand start = commands.ForMachine("service", "start");
         if (trouble.Kind == TroubleKind.ShutDown) return Finding.Risk(FindingCode.NodeShutDown, node, problem, "", "To start it: " + start);
         if (trouble.IsDamage)
-            return Finding.Risk(FindingCode.DamagedCopy, node, problem, trouble.Error, WaysOn(Path.GetFileName(folder), commands));
+        {
+            Remedy ways = trouble.Kind == TroubleKind.DamagedData ? WaysForData(node, folder, commands) : WaysForRecords(commands);
+            return Finding.Risk(FindingCode.DamagedCopy, node, problem, trouble.Error,
+                "The service replaces it once the cluster serves without it, so start all machines. If no good copy is left: " + ways);
+        }
 
         string log = Path.Join(folder, "node.log");
         if (trouble is { Kind: TroubleKind.Restarted, KeepsFailing: false })
@@ -43,14 +47,22 @@ internal static class NodeTroubleFindings
             $"Mend that cause; see {log}. The service keeps starting it. To try at once: " + start.If(Precondition.Persists));
     }
 
-    private static Remedy WaysOn(string name, CommandText commands)
+    private static Remedy WaysForData(string node, string folder, CommandText commands)
     {
-        AdvisedCommand Mend(Mending mending) => commands.ForMachine("mend", name, MendCommand.FlagOf(mending)).If(Precondition.Chosen);
-        AdvisedCommand recover = commands.ForCluster("recover").If(Precondition.Chosen);
-        AdvisedCommand restore = commands.ForMachine("restore", "--only-missing").If(Precondition.Chosen);
-        return "The service replaces it once its shard serves without it, so start all machines. If no good copy is left, choose one way. "
-            + "To restore the backup, which loses the writes that it lacks: " + Mend(Mending.StartEmpty) + ", then " + recover + ", then "
-            + restore + ". To load the files regardless, with values that may be wrong and writes that may be lost: "
-            + Mend(Mending.LoadAnyway) + ", then " + recover;
+        Remedy GoOn(Mending mending) =>
+            commands.ForMachine("mend", Path.GetFileName(folder), MendCommand.FlagOf(mending)).If(Precondition.Chosen) + ", then "
+            + MendCommand.RecoveryFrom(node, commands);
+
+        return "to restore the backup, which loses the writes that it lacks, run " + GoOn(Mending.StartEmpty) + ", then "
+            + Restore(commands) + ". To load the files regardless, with values that may be wrong and writes that may be lost, run "
+            + GoOn(Mending.LoadAnyway);
     }
+
+    private static Remedy WaysForRecords(CommandText commands) =>
+        "let the cluster go on without its keys, with " + commands.ForCluster("recover").If(Precondition.Chosen)
+        + ". The service then sets its files aside. To load its data regardless, name their appendonlydir in "
+        + Restore(commands, Placeholder.Folder) + ". Or restore the backup, which loses the writes that it lacks: " + Restore(commands);
+
+    private static AdvisedCommand Restore(CommandText commands, params Argument[] source) =>
+        commands.ForMachine("restore", [.. source, "--only-missing"]).If(Precondition.Chosen);
 }

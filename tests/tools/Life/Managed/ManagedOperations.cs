@@ -18,6 +18,8 @@ internal static class ManagedOperations
         new(3, Repairs.LongOutage),
         new(2, Repairs.CrashLoop),
         new(2, Repairs.LoseFiles),
+        new(4, NodeFailures.FlipBit),
+        new(2, NodeFailures.DeleteFile),
         new(1, Repairs.ShortOutages),
         new(1, Repairs.Minority),
         new(1, Repairs.TwoManagers),

@@ -1,0 +1,161 @@
+using System;
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+using static Hexad.Tools.Tests.TroubleScene;
+
+namespace Hexad.Tools.Tests;
+
+[Trait("length", "long")]
+public sealed class DamagedCopyTests
+{
+    private const string Data = ".incr.aof", Records = ".records";
+
+    [Theory]
+    [InlineData("init", Data, true)]
+    [InlineData("init --cache", Data, true)]
+    [InlineData("init", Records, false)]
+    public void A_damaged_primary_is_replaced_without_a_command(string init, string file, bool keepsId) => Play(machines =>
+    {
+        var scene = new TroubleScene(machines, init);
+        NodeView primary = scene.ShardOf(0)[0];
+        Damage(machines, scene, file, primary);
+        scene.AssertWhole();
+        Assert.Equal(keepsId, scene.Views().Any(view => view.Id == primary.Id));
+
+        PrintedFinding note = Assert.Single(scene.Findings(FindingCode.FilesSetAside));
+        Assert.Contains(file, note.Problem);
+        scene.Follow(note.Commands.Single());
+        Assert.Empty(scene.Findings(FindingCode.FilesSetAside));
+    });
+
+    [Fact]
+    public void A_spare_and_a_primary_of_a_standby_are_replaced_too() => Play(static machines =>
+    {
+        var scene = new TroubleScene(machines);
+        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
+        machines.Type(4, "status --wait");
+        NodeView primary = scene.Views(4).Single(static view => view.Slots.Has(0));
+        NodeView spare = scene.Views(4).First(view => view is { IsSlave: false, Slots.Count: 0 } && view.Host == primary.Host);
+        Damage(machines, scene, ".base.rdb", primary, spare);
+        scene.AssertWhole(4);
+        Assert.Equal(2, scene.Findings(FindingCode.FilesSetAside, 4).Length);
+    });
+
+    [Theory]
+    [InlineData(Data)]
+    [InlineData(Records)]
+    public void A_damaged_copy_stays_while_the_other_is_absent(string file) => Play(machines =>
+    {
+        var scene = new TroubleScene(machines);
+        NodeView[] shard = scene.ShardOf(0);
+        machines.Reboot(MachineOf(shard[0]));
+        Damage(machines, scene, file, shard[1]);
+        Ambient.Sleep(15_000);
+        Assert.Single(scene.Findings(FindingCode.DamagedCopy, MachineOf(shard[1])));
+        Assert.Empty(scene.Findings(FindingCode.FilesSetAside, MachineOf(shard[1])));
+        Assert.True(scene.ServiceOn(MachineOf(shard[1])).HasReportedReady);
+
+        machines.Type(MachineOf(shard[0]), "service start");
+        scene.AssertWhole();
+    });
+
+    [Theory]
+    [InlineData(Data, 0)]
+    [InlineData(Data, 16383)]
+    [InlineData(Records, 0)]
+    public void When_both_copies_are_damaged_the_advised_restore_brings_the_keys_back(string file, int slot) => Play(machines =>
+    {
+        var scene = new TroubleScene(machines);
+        machines.Type(1, "backup /backup");
+        PrintedCommand[] advice = DamageBoth(machines, scene, file, slot);
+        foreach (PrintedCommand command in advice[..3].Where(static command => command.Placeholders is [])) scene.Follow(command);
+        scene.AssertWhole();
+        Assert.Equal(2, scene.Findings(FindingCode.FilesSetAside).Length);
+    });
+
+    [Fact]
+    public void When_both_copies_are_damaged_one_can_be_loaded_regardless() => Play(static machines =>
+    {
+        var scene = new TroubleScene(machines);
+        PrintedCommand[] advice = DamageBoth(machines, scene, Data, 0);
+        foreach (PrintedCommand command in advice[3..]) scene.Follow(command);
+        machines.Type(1, "status --wait 60");
+        Assert.Equal("70", machines.Type(1, "cli DBSIZE"));
+        Assert.Contains("has no damaged files", machines.Type(1, "mend node-1 --start-empty", exitCode: 1));
+    });
+
+    [Fact]
+    public void When_both_copies_have_damaged_records_their_data_is_restored_from_what_is_set_aside() => Play(static machines =>
+    {
+        var scene = new TroubleScene(machines);
+        PrintedCommand[] advice = DamageBoth(machines, scene, Records, 0);
+        scene.Follow(advice[0]);
+        machines.Type(1, "status --wait 60");
+        string folder = scene.Findings(FindingCode.FilesSetAside)[0].Commands.Single().Arguments[0];
+        scene.Follow(advice[1], value: $"{folder}/appendonlydir");
+        scene.AssertWhole();
+    });
+
+    [Fact]
+    public void Secrets_can_be_rotated_while_a_node_waits_with_damaged_data() => Play(static machines =>
+    {
+        var scene = new TroubleScene(machines);
+        PrintedCommand[] advice = DamageBoth(machines, scene, Data, 16383);
+        machines.Type(2, "rotate secrets");
+        foreach (PrintedCommand command in advice[3..]) scene.Follow(command);
+        machines.Type(1, "status --wait 60");
+    });
+
+    [Fact]
+    public void A_damaged_secret_does_not_spread_and_is_fetched_from_another_machine() => Play(static machines =>
+    {
+        var scene = new TroubleScene(machines);
+        var secret = new StoredFile(machines[2].Disk, $"{Root}/secrets/bus-secret");
+        secret.Flip(0);
+        Assert.Contains("is damaged", machines.Type(2, "rotate secrets", exitCode: 1));
+        machines.Type(4, $"join {machines.Type(2, "token")}");
+        Assert.Equal(machines[1].Disk.Peek(secret.Path), machines[4].Disk.Peek(secret.Path));
+
+        var certificate = new StoredFile(machines[2].Disk, $"{Root}/machine.pem");
+        // The case of a letter in the signature, which leaves the certificate well-formed.
+        int signature = certificate.Bytes.AsSpan().IndexOf("-----END"u8) - 30;
+        certificate.Flip((8 * Array.FindIndex(certificate.Bytes!, signature, static letter => char.IsAsciiLetter((char)letter))) + 5);
+        byte[] damaged = certificate.Bytes!;
+        scene.Follow(Assert.Single(scene.Findings(FindingCode.DamagedSecret)).Commands.Single(), value: machines.Type(1, "token"));
+        Assert.Equal(machines[1].Disk.Peek(secret.Path), secret.Bytes);
+        Assert.NotEqual(damaged, certificate.Bytes);
+    });
+
+    [Fact]
+    public void A_sample_of_flipped_bits_loses_nothing()
+    {
+        using var tally = new StringWriter();
+        Assert.True(new FlipTrial(tally).Play(count: 6, seed: 1), tally.ToString());
+    }
+
+    private static PrintedCommand[] DamageBoth(SimulatedMachines machines, TroubleScene scene, string file, int slot)
+    {
+        Damage(machines, scene, file, scene.ShardOf(slot));
+        Ambient.Sleep(15_000);
+        Assert.Empty(scene.Findings(FindingCode.FilesSetAside));
+        PrintedFinding[] findings = scene.Findings(FindingCode.DamagedCopy);
+        Assert.Equal(2, findings.Length);
+        return findings[0].Commands;
+    }
+
+    // In a value if the file has one. The machines lose their power together.
+    private static void Damage(SimulatedMachines machines, TroubleScene scene, string ending, params NodeView[] nodes)
+    {
+        int[] numbers = [.. nodes.Select(MachineOf).Distinct()];
+        Array.ForEach(numbers, machines.Reboot);
+        foreach (StoredFile file in nodes.Select(node => scene.FileOf(node, ending)))
+            file.Flip(8 * (file.Bytes.AsSpan().IndexOf("balance"u8) is >= 0 and var value ? value : file.Bytes!.Length / 2));
+        foreach (int number in numbers) machines.Type(number, "service start");
+    }
+}
