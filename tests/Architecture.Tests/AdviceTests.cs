@@ -42,7 +42,7 @@ public sealed partial class AdviceTests
         ["node/Serving/Dispatch/OlderMembers.cs"] = (1, "A_write_that_an_older_Hexad_cannot_read_is_refused"),
         ["node/Standby/Orders.cs"] = (1, "A_gap_stops_it_with_its_data_and_a_reset_allows"),
         ["node/Storage/AppendOnly/AofFiles.cs"] = (1, "An_edited_manifest_loads_without_its_checksum"),
-        ["node/Storage/AppendOnly/AofLoad.cs"] = (3, "A_primary_with_a_damaged_file_gets_all_keys_back"),
+        ["node/Storage/AppendOnly/AofLoad.cs"] = (4, "A_primary_with_a_damaged_file_gets_all_keys_back"),
         ["node/Storage/AppendOnly/AofModule.cs"] = (1, "A_log_that_a_start_has_ignored_is_loaded"),
         ["node/Storage/Snapshots/OwnedFiles.cs"] = (1, NoAdvice),
         ["tools/ClusterTool/Admission.cs"] = (1, "A_node_that_claims_foreign_slots_is_reset"),

@@ -303,6 +303,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Begin(now);
         if (Serving.LongScripts.IsActive && Serving.LongScripts.Keeps(work)) return;
         if (work is FileWork { Fault: FileFault.NoSpace }) Storage.ChangeMarks?.DiskIsShort();
+        if (work is FileWork { Fault: FileFault.NoDescriptor }) Storage.Damage.HasLackedDescriptor = true;
         work.WhenDone?.Invoke(work);
     }
 

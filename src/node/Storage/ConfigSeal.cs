@@ -17,7 +17,7 @@ public static class ConfigSeal
     public static string Decode(byte[] file, StorageModule storage) =>
         Encoding.Latin1.GetString(storage.Damage.IsTolerant ? TextSum.OfClusterConfig.Restore(file) : file);
 
-    /// <summary>Why the node must not start from this content, or null. Without any, it would take a new id, and erase its records.</summary>
+    /// <summary>Why the node must not start from this content, or null. Without any, it would take a new id.</summary>
     public static string? FaultOf(byte[] file, StorageModule storage)
     {
         if (!storage.Damage.IsSupervised) return null;

@@ -41,6 +41,9 @@ public sealed class FileDamage(NodeState node, StorageModule storage)
 
     public DamageState State { get; private set; }
 
+    /// <summary>Whether the process has run out of descriptors. A failure to load then says nothing about the files.</summary>
+    public bool HasLackedDescriptor { get; set; }
+
     public Func<ShardOutlook> Outlook { get; set; } = static () => ShardOutlook.MayNeedFiles;
 
     /// <summary>Whether a supervisor looks after the files. Nobody edits them then, so any change is damage.</summary>
@@ -55,7 +58,7 @@ public sealed class FileDamage(NodeState node, StorageModule storage)
     /// <summary>Returns whether loading goes on in spite of damage. The data then counts as incomplete.</summary>
     internal bool TryTolerate(string reason)
     {
-        if (!IsTolerant) return false;
+        if (!IsTolerant || HasLackedDescriptor) return false;
         Invariant.That(State != DamageState.Refused);
         State = DamageState.Tolerated;
         node.Host.Log(LogLevel.Warning, $"Loading goes on, since damaged-files is load. Values may be wrong, and writes missing. {reason}");
@@ -67,7 +70,7 @@ public sealed class FileDamage(NodeState node, StorageModule storage)
     {
         Invariant.That(State != DamageState.Refused);
         node.Host.Log(LogLevel.Warning, reason);
-        if (!IsSupervised || storage.Persistence.IsReady || Outlook() == ShardOutlook.AwaitsExit)
+        if (!IsSupervised || HasLackedDescriptor || storage.Persistence.IsReady || Outlook() == ShardOutlook.AwaitsExit)
         {
             foreach (string line in linesAtExit) node.Host.Log(LogLevel.Warning, line);
             node.Host.Exit(1);

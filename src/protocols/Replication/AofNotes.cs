@@ -3,9 +3,14 @@
 //
 //     #ZEROS:length:count     the next command or transaction has this length, and this many zero bytes
 //     #SYNCED:length          when this line was appended, the file was on disk up to this length
+//
+// A file that has lost whole appends has no wrong checksum. The next one tells:
+//
+//     #FOLLOWS:length         the increment before this one has this length
 using System;
 using System.Buffers.Text;
 using System.Globalization;
+using System.Text;
 using System.Text.Unicode;
 using Hexad.Core;
 using Hexad.Wire.Resp;
@@ -26,6 +31,15 @@ public static class AofNotes
     private static ReadOnlySpan<byte> Synced => "#SYNCED:"u8;
 
     private static ReadOnlySpan<byte> Zeros => "#ZEROS:"u8;
+
+    private static ReadOnlySpan<byte> Follows => "#FOLLOWS:"u8;
+
+    /// <summary>The annotation that begins a file which continues one of this length.</summary>
+    public static byte[] FollowsNote(long length) => [.. Follows, .. Encoding.ASCII.GetBytes($"{length}\r\n")];
+
+    /// <summary>Reads such an annotation; null for any other.</summary>
+    public static long? ReadFollows(ReadOnlySpan<byte> line) =>
+        line.StartsWith(Follows) && Utf8Parser.TryParse(line[Follows.Length..], out long length, out _) ? length : null;
 
     /// <summary>Inserts the count of zeros before the command or transaction that begins at <paramref name="start"/>.</summary>
     public static void NoteZeros(CommandEncoder commands, int start)

@@ -51,6 +51,7 @@ public sealed class HistoryFileTests
     [InlineData("flipped", "in use")]
     [InlineData("flipped", "replaced")]
     [InlineData("flipped", "restarted")]
+    [InlineData("flipped", "restarted with a flipped index")]
     [InlineData("cut", "replaced")]
     [InlineData("cut and flipped", "restarted")]
     [InlineData("deleted", "in use")]
@@ -65,7 +66,8 @@ public sealed class HistoryFileTests
         if (damage.EndsWith("flipped", StringComparison.Ordinal)) Flip(scene[0]);
         if (damage.StartsWith("cut", StringComparison.Ordinal)) scene[0].Disk[First] = scene[0].Disk[First][..^20];
         if (damage == "deleted") scene[0].Disk.Remove(First);
-        if (when == "restarted") Restart(scene);
+        if (when.EndsWith("index", StringComparison.Ordinal)) scene[0].Disk[First + ".index"][20] ^= 1;
+        if (when.StartsWith("restarted", StringComparison.Ordinal)) Restart(scene);
 
         Assert.StartsWith("-CHANGESLOST", Range(scene, start), StringComparison.Ordinal);
         scene.Net.Run(1000);
@@ -91,9 +93,26 @@ public sealed class HistoryFileTests
         Flip(scene[0]);
         for (int i = 0; i < 2; i++)
         {
-            Restart(scene);
-            Assert.StartsWith("-CHANGESLOST", Range(scene, start), StringComparison.Ordinal);
+            scene[0].Kill();
+            scene[0].Boot();
+            scene.Cluster.Until(() => !scene[0].IsUp);
+            Assert.Contains(scene[0].Lines.TakeLast(3), static line => line.Contains("has a wrong checksum", StringComparison.Ordinal));
         }
+    }
+
+    [Fact]
+    public void A_damaged_node_gives_a_reader_none_of_its_changes()
+    {
+        var scene = new LoggingCluster(replicas: 1);
+        string start = scene.Now();
+        scene.Ask(0, "SET b amount=1000");
+        scene[0].Kill();
+        Flip(scene[0]);
+        scene[0].Change = static options => options.DamagedFiles = Options.DamagedFiles.Wait;
+        scene[0].Boot();
+        scene.Net.Run(5000);
+        Assert.Contains("damaged_replaceable:1", scene.Ask(0, "INFO persistence"), StringComparison.Ordinal);
+        Assert.Equal("amount=1000", Assert.Single(scene.Read(start)).Call[2]);
     }
 
     [Fact]

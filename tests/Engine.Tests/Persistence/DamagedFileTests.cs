@@ -7,6 +7,7 @@ using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.SingleShard;
 using Hexad.Options;
+using Hexad.Serving.Seam;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Persistence;
@@ -16,16 +17,18 @@ public sealed partial class DamagedFileTests
 {
     private const string Increment = ".incr.aof", Flipped = "balance=9000";
 
-    public static TheoryData<string> Files =>
-        [Increment, ".base.rdb", ".base.aof", ".manifest", "nodes.conf", ".records", ".life", ".committed"];
+    public static TheoryData<string> DataFiles => [Increment, ".base.rdb", ".base.aof", ".manifest", ".life"];
 
     [Theory]
-    [MemberData(nameof(Files))]
+    [MemberData(nameof(DataFiles))]
+    [InlineData("nodes.conf")]
+    [InlineData(".records")]
+    [InlineData(".committed")]
     public void Some_flipped_bits_are_found_or_harmless(string suffix) => FlipBits(suffix, step: 97);
 
     [Theory, Trait("length", "long")]
-    [MemberData(nameof(Files))]
-    public void Every_flipped_bit_is_found_or_harmless(string suffix) => FlipBits(suffix, step: 1);
+    [MemberData(nameof(DataFiles))]
+    public void Every_flipped_bit_of_the_data_is_found_or_harmless(string suffix) => FlipBits(suffix, step: 1);
 
     [Fact]
     public void A_damaged_member_serves_nobody_keeps_its_files_and_votes_for_the_good_copy()
@@ -46,7 +49,7 @@ public sealed partial class DamagedFileTests
         scene.Until(() => scene.Field(victim, "damaged_replaceable") == "1");
         Assert.Equal(shard.Written, CrashedShard.DataOf(scene.Primary));
         victim.Connect().Send("SHUTDOWN SAVE\r\n"u8.ToArray());
-        scene.Until(() => victim.ExitCode == 0);
+        scene.Until(() => victim is { ExitCode: 0, IsUp: false });
         Assert.Equal(evidence, shard.DataFiles());
 
         foreach (string path in evidence.Keys) victim.Disk.Remove(path);
@@ -163,7 +166,7 @@ public sealed partial class DamagedFileTests
     [InlineData(false)]
     public void A_hole_is_cut_off_but_not_a_value_of_zeros_with_a_flipped_bit(bool isHole)
     {
-        var shard = new CrashedShard(lastWrite: $"SET last \"{string.Concat(Enumerable.Repeat(isHole ? "x" : "\\x00", 2000))}\"");
+        var shard = new CrashedShard(lastWrite: $"SET last {new string(isHole ? 'x' : '\0', 2000)}");
         shard.Edit(Increment, text => isHole ? text[..1024] + new string('\0', 512) + text[1536..] : text[..1024] + '\x01' + text[1025..]);
         shard.Start();
         Assert.Equal((!isHole, isHole ? 2 : 0), (shard.IsRefused, shard.Victim.KeyCount()));
@@ -228,19 +231,89 @@ public sealed partial class DamagedFileTests
         Assert.Equal(shard.Written, CrashedShard.DataOf(shard.Victim));
     }
 
+    [Theory]
+    [InlineData(DamagedFiles.Wait, false)]
+    [InlineData(DamagedFiles.Exit, true)]
+    public void An_earlier_increment_that_has_lost_whole_appends_is_damage(DamagedFiles policy, bool isEmptied)
+    {
+        var shard = new CrashedShard(policy);
+        shard.Start();
+        shard.Scene.Net.Run(50);
+        shard.Victim.Step(() => shard.Victim.Node.Storage.Aof.RotateAt(0));
+        shard.Scene.Net.Run(50);
+        shard.Start();
+        Assert.Equal(shard.Written, CrashedShard.DataOf(shard.Victim));
+        shard.Edit(Increment, text => isEmptied ? "" : text[..text.LastIndexOf("*3", StringComparison.Ordinal)]);
+        shard.Start();
+        Assert.True(shard.IsRefused || shard.Victim.ExitCode == 1);
+        Assert.Contains("2.incr.aof has only", shard.Victim.LineWith("append only file"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_file_of_many_pieces_is_cut_continued_and_verified()
+    {
+        var shard = new CrashedShard(lastWrite: $"SET last {new string('x', 700_000)}");
+        shard.Edit(Increment, static text => text + "*3\r\n$3\r\nSE");
+        for (int starts = 0; starts < 2; starts++)
+        {
+            shard.Start();
+            shard.Scene.Net.Run(50);
+            Assert.Equal(shard.Written, CrashedShard.DataOf(shard.Victim));
+        }
+
+        shard.Victim.Disk[shard.PathOf(Increment)][100_000] ^= 1;
+        shard.Start();
+        Assert.EndsWith("byte 100000 has flipped", shard.Scene.Field(shard.Victim, "damaged_reason"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(FileFault.Other, true)]
+    [InlineData(FileFault.NoDescriptor, false)]
+    public void An_unreadable_file_is_damage_unless_descriptors_are_short(FileFault fault, bool isDamage)
+    {
+        var shard = new CrashedShard();
+        shard.Victim.OnFileWork = work =>
+        {
+            if (work.Path == shard.PathOf(Increment)) (work.Fault, work.Error) = (fault, "an error");
+        };
+        shard.Start();
+        Assert.Equal((isDamage, !isDamage), (shard.IsRefused, shard.Victim.ExitCode == 1));
+    }
+
+    [Theory]
+    [InlineData(DamagedFiles.Wait, 0)]
+    [InlineData(DamagedFiles.Load, 3)]
+    public void A_damaged_dump_is_treated_like_a_damaged_log(DamagedFiles policy, int keys)
+    {
+        var scene = new ShardScene(isDurable: true, options => options.DamagedFiles = policy);
+        scene.Write(0, 3);
+        Assert.Equal("+OK\r\n", scene.Ask(scene[0], "SAVE"));
+        scene.Net.Hosts.ForEach(static host => host.Kill());
+        byte[] dump = scene[0].Disk["dump.rdb"];
+        dump[dump.AsSpan().IndexOf("key0"u8)] ^= 1;
+        scene[0].Boot();
+        scene.Net.Run(100);
+        Assert.Equal(keys, scene[0].KeyCount());
+        Assert.Equal(keys == 0 ? "damaged" : "known", scene.Field(scene[0], "durability_data_state"));
+        Assert.Equal(keys == 0 ? "0" : "1", scene.Field(scene[0], "durability_data_incomplete"));
+    }
+
     private static void FlipBits(string suffix, int step)
     {
         var shard = new CrashedShard(hasRdbBase: suffix != ".base.aof");
         (string path, NetHost victim) = (shard.PathOf(suffix), shard.Victim);
         byte[] file = victim.Disk[path];
         bool isIdentity = suffix is "nodes.conf" or ".records";
+        // Only the checksum itself may differ in those two.
+        int sumAt = suffix == "nodes.conf" ? file.AsSpan().IndexOf(" hexad-sum "u8) : file.Length;
+        Assert.True(sumAt > 0);
         for (int bit = 0; bit < file.Length * 8; bit += step)
         {
             byte[] flipped = [.. file];
             flipped[bit / 8] ^= (byte)(1 << (bit % 8));
             shard.StartWith(path, flipped);
             bool isFound = isIdentity ? victim.ExitCode == ExitCodes.DamagedIdentity : shard.IsRefused && victim.KeyCount() == 0;
-            bool mayBeHarmless = victim.IsUp && (!isIdentity || file.AsSpan(0, bit / 8 + 1).IndexOf("lastVoteEpoch 0 "u8) >= 0);
+            bool mayBeHarmless = victim.IsUp && (!isIdentity || bit / 8 >= sumAt);
             bool isRight = isFound ? victim.Disk[path].SequenceEqual(flipped)
                 : mayBeHarmless && CrashedShard.DataOf(victim) == shard.Written;
             if (!isRight) Assert.Fail($"Bit {bit % 8} of byte {bit / 8}:\n{string.Join('\n', victim.Lines)}");

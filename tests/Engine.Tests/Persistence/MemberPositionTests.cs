@@ -57,7 +57,8 @@ public sealed class MemberPositionTests
         long offset = primary.Node.Replication.Offset.Value;
         scene.Write(5, 1);
         scene.Net.Hosts.ForEach(static host => host.Kill());
-        primary.Disk[primary.LogPath()] = primary.Disk[primary.LogPath()][..^3];
+        byte[] log = primary.Disk[primary.LogPath()];
+        primary.Disk[primary.LogPath()] = log[..(log.AsSpan().LastIndexOf("#SUM"u8) - 3)];
         scene.Start(primary);
         Assert.Equal(5, primary.KeyCount());
         // Pings count in the offset, and are not in the log.

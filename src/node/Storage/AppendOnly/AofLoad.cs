@@ -30,6 +30,10 @@ namespace Hexad.Storage;
 internal sealed class AofLoad : IStreamTarget
 {
     private const int PieceBytes = CheckedFile.PieceBytes;
+    private const string WaysOn =
+        "If another node has the data, move the directory of the file aside and let this node copy from there as a replica. Otherwise " +
+        "restore a backup, or start once with --damaged-files load, which may load wrong values.";
+
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly Functions _functions;
@@ -44,6 +48,7 @@ internal sealed class AofLoad : IStreamTarget
     private readonly LogGroups _groups;
     private readonly LogNames _names;
     private AofFile? _file;
+    private (AofFile? File, long Bytes, long NotedBytes) _previous;
     private CheckedFile? _reader;
     private RdbLoad? _snapshot;
     private WholeAppends? _commands;
@@ -118,6 +123,7 @@ internal sealed class AofLoad : IStreamTarget
             return;
         }
 
+        _previous = (_file, _offset, 0);
         _file = next;
         _reader = new CheckedFile(_node, FilePath);
         _offset = _zeros = 0;
@@ -141,7 +147,7 @@ internal sealed class AofLoad : IStreamTarget
         _storage.BesideKeys.DropWithKeys(FreeMode.Later);
         Authors = new LogAuthors(_node, _foreign, Authors);
         (_session.Db, LoadedBytes, FailedCommands, _groups.Present) = (_node.Databases[0], 0, 0, KeyGroups.None);
-        _names.Present = null;
+        (_names.Present, _file) = (null, null);
         foreach (AofFile file in _allFiles) _files.Enqueue(file);
         Next();
     }
@@ -182,6 +188,7 @@ internal sealed class AofLoad : IStreamTarget
         else if (ReplicationPlace.TryRead(unit, _history, out ReplicationPlace place)) Reached(place, namesId: unit.Count((byte)':') > 2);
         else if (MemberNote.TryRead(unit, out MemberNote note)) _announced = note;
         else if (unit.SequenceEqual(MemberNote.Cut)) EndLife();
+        else if (AofNotes.ReadFollows(unit) is { } length) _previous.NotedBytes = length;
         else _notesSyncs |= AofNotes.GreatestSynced(unit) >= 0;
     }
 
@@ -290,12 +297,10 @@ internal sealed class AofLoad : IStreamTarget
         Next();
     }
 
-    private void Refuse(WrongSum wrong) => Fail($"The append only file {_file!.Name} {wrong}. {WaysOn(wrong.From)}");
+    private void Refuse(WrongSum wrong) => Fail($"The append only file {_file!.Name} {wrong}. {WaysOn} {WayToCut(wrong.From)}");
 
-    private string WaysOn(long validBytes) =>
-        "If another node has the data, move the directory of the file aside and let this node copy from there as a replica. Otherwise " +
-        "restore a backup, or start once with --damaged-files load, which may load wrong values. Or make a backup of the file and cut " +
-        $"it, which loses all writes after byte {validBytes}: {RepairCommand}";
+    private string WayToCut(long validBytes) =>
+        $"Or make a backup of the file and cut it, which loses all writes after byte {validBytes}: {RepairCommand}";
 
     private void CheckSums(WrongSum? known, Action whenRight) => _reader!.CheckBlocks(block =>
     {
@@ -377,8 +382,19 @@ internal sealed class AofLoad : IStreamTarget
         else CheckSums(_reader!.Sums.Wrong, EndCommands);
     }
 
+    // Without a supervisor, an operator may have removed commands.
+    private bool IsPreviousShort => _previous.File is { Type: AofFileType.Increment } && _previous.Bytes < _previous.NotedBytes
+        && (_storage.Damage.IsSupervised || _previous.Bytes == 0);
+
     private void EndCommands()
     {
+        if (IsPreviousShort)
+        {
+            _file = _previous.File!;
+            Fail($"The append only file {_file.Name} has only {_previous.Bytes} of its {_previous.NotedBytes} bytes. {WaysOn}");
+            return;
+        }
+
         if (Position == _offset && _commands is { HeldBytes: > 0 })
         {
             CutEndOr(ApplyHeld);
@@ -395,7 +411,7 @@ internal sealed class AofLoad : IStreamTarget
         // Without checksums, this is the sign of a wrong length: the last append is whole, and yet a command is open.
         if (_endsWithPlace && NeedsWholeAppends && _reader!.Sums.VerifiedTo == 0)
         {
-            Fail($"The append only file {_file!.Name} has a command at byte {Position} that does not end. {WaysOn(Position)}");
+            Fail($"The append only file {_file!.Name} has a command at byte {Position} that does not end. {WaysOn} {WayToCut(Position)}");
             return;
         }
 

@@ -232,6 +232,7 @@ public sealed class AofWriter(NodeState node, ServingModule serving, StorageModu
         Flush();
         // With any policy: a power failure must not keep commands of the next file, and lose earlier ones.
         if (IsOpen && !HasFailed && node.Options.AppendFsync == AppendFsync.No) SyncAppended();
+        if (storage.Damage.WantsSums) Note(AofNotes.FollowsNote(_sum.Length));
         Continue(path, default);
         storage.ChangeMarks?.FileBegins(continues: true);
     }

@@ -51,7 +51,7 @@ public sealed class SumCheck
         if (_blocksNotedTo > VerifiedTo) _blocks.Add(before.Length, piece);
     }
 
-    /// <summary>Takes an annotation that a parser has found. The note of a block does not say where it is, so a value could have one.</summary>
+    /// <summary>Takes an annotation that a parser has found. The note of a block could also be the text of a value.</summary>
     public void TakeAnnotation(ReadOnlySpan<byte> line)
     {
         if (Block.OfLine(line) is not { } block || block.End <= VerifiedTo) return;
