@@ -70,6 +70,8 @@ public sealed partial class AdviceTests
         ["tools/ClusterTool/Standby/LostCommand.cs"] = (1, "The_old_side_becomes_the_standby_after_it_has_listed"),
         ["tools/Backup/TransferCommands.cs"] = (3, "An_import_overwrites_a_key_of_the_cluster_only"),
         ["tools/Machines/Backups/BackupAssignment.cs"] = (1, "Machines_and_secrets_are_replaced"),
+        ["tools/Machines/Configuration/ConfigCheck.cs"] = (3, "A_bad_line_is_refused_with_its_place"),
+        ["tools/Machines/Configuration/EditFindings.cs"] = (1, "An_edit_is_named_until_its_remedy"),
         ["tools/Machines/RotateCommand.cs"] = (1, "Machines_and_secrets_are_replaced"),
         ["tools/Machines/Setup/NewMachine.cs"] = (1, "A_reload_makes_the_server_use_a_renewed_certificate"),
         ["tools/Up/PairHints.cs"] = (1, "Up_prints_the_present_roles_and_the_way_out"),

@@ -28,6 +28,8 @@ public static class ConfigRewriter
         Page page = new(text);
         foreach (OptionRow row in NodeOptions.Rows)
         {
+            // An argument for one start must not become the rule for all later ones.
+            if (row.Id == OptionId.DamagedFiles && !everything) continue;
             if (options.Included.Values.TryGetValue(row.Id, out string? included))
             {
                 page.Override(row.Name, OverridingLines(options, row), everything || options.GetText(row) != included);

@@ -36,6 +36,9 @@ public sealed class MachineDirectory(string path)
     /// <summary>Keeps two threads from writing the certificates at once.</summary>
     internal ToolLock Renewal { get; } = new();
 
+    /// <summary>The same for the configuration files of the nodes.</summary>
+    public ToolLock ConfigWriting { get; } = new();
+
     public string Root { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
     public string SettingsFile => PathOf("machine.conf");

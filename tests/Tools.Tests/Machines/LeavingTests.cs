@@ -42,7 +42,7 @@ public sealed class LeavingTests
             ("common.conf", "io-thread 2", "common.conf, line 4"), ("machine.conf", "address 10.1.0.99", "address IP"),
             ("common.conf", "bind 10.1.0.1 10.1.0.99", "does not have the address 10.1.0.99"),
             ("node-1/node.conf", "metrics-port 16379", "is in use"), ("machine.conf", "host-names a/b", "no name for a certificate"),
-            ("common.conf", $"tls-cert-file {Root}/ca.crt", "Replace the certificate"),
+            ("common.conf", $"tls-cert-file {Root}/ca.crt", "Replace the certificate"), ("secrets/bus-secret", "x", "is damaged"),
         ];
         foreach ((string file, string line, string refusal) in cases)
         {
@@ -64,6 +64,31 @@ public sealed class LeavingTests
     });
 
     [Fact]
+    public void After_a_boot_a_bad_line_of_one_node_keeps_only_that_one_down_until_it_is_corrected() => Play(static machines =>
+    {
+        machines.Form();
+        machines.Reboot(2);
+        Disk disk = machines[2].Disk;
+        Append(disk, "node-1/node.conf", $"dir {Root}");
+        machines.Begin(2, "service run");
+        Assert.Equal("PONG", machines.Type(2, "cli --wait 30 -p 6381 ping").Split('\n')[^1]);
+        Assert.Contains($"write: dir {Root}/node-1", machines.Type(1, "status", exitCode: 1));
+        Append(disk, "node-1/node.conf", $"dir {Root}/node-1");
+        machines.Type(1, "status --wait 60");
+        Assert.Null(disk.Find($"{Root}/nodes.conf"));
+    });
+
+    [Fact]
+    public void A_machine_that_is_being_drained_gets_no_backup_directory() => Play(static machines =>
+    {
+        machines.Form();
+        machines.Join(4);
+        machines.Type(1, "cli --cluster manage 10.1.0.1:6380 pause 1h");
+        machines.Type(1, "cli --cluster manage 10.1.0.1:6380 drain 10.1.0.1 --cluster-allow-eviction");
+        Assert.Contains("is leaving the cluster", machines.Type(1, "backup /var/backups/hexad", exitCode: 1));
+    });
+
+    [Fact]
     public void The_check_ends_although_the_nodes_hang() => Play(static machines =>
     {
         machines.Type(1, "init");
@@ -76,7 +101,7 @@ public sealed class LeavingTests
     [Fact]
     public void An_edit_is_named_until_its_remedy_has_put_it_into_effect() => Play(static machines =>
     {
-        PrintedFinding[] Notes() => Array.FindAll(PrintedFinding.AllIn(machines.Type(1, "status --json --wait")),
+        PrintedFinding[] Notes() => Array.FindAll(PrintedFinding.AllIn(machines.Type(1, "status --json --wait 30")),
             static found => found.Code is FindingCode.EditIgnored or FindingCode.EditAwaitsRestart);
 
         machines.Form();
@@ -85,6 +110,7 @@ public sealed class LeavingTests
         Assert.Empty(Notes());
 
         Disk disk = machines[2].Disk;
+        Assert.DoesNotMatch("damaged-files|appendonly|bind", Encoding.UTF8.GetString(disk.Peek($"{Root}/node-1/node.conf")!));
         Append(disk, "common.conf", "syslog-ident 777\nslowlog-max-len 77");
         string settings = Encoding.UTF8.GetString(disk.Peek($"{Root}/machine.conf")!);
         disk.Place($"{Root}/machine.conf", Encoding.UTF8.GetBytes(settings.Replace("lost-after 600000", "lost-after 900000")));

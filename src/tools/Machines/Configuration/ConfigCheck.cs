@@ -19,12 +19,14 @@ internal sealed class ConfigCheck
 
     private readonly List<(int? Node, string Text)> _faults = [];
 
-    public ConfigCheck(MachineDirectory machine)
+    /// <param name="machine">The machine.</param>
+    /// <param name="settings">Those of a running service that starts a single node; null to read machine.conf.</param>
+    public ConfigCheck(MachineDirectory machine, MachineSettings? settings = null)
     {
         Machine = new MachineDirectory(machine.Root);
         try
         {
-            Machine.Settings = Machine.ReadSettings();
+            Machine.Settings = settings ?? Machine.ReadSettings();
             var layout = new ConfigLayout(Machine);
             Nodes = [.. Enumerable.Range(0, Machine.Settings.NodeCount).Select(index => new NodeConfiguration(Machine, index, layout))];
             foreach (NodeConfiguration node in Nodes)
@@ -44,6 +46,15 @@ internal sealed class ConfigCheck
     /// <summary>Why nodes would not start. Each names the file, the line and the way on.</summary>
     public IReadOnlyList<string> Faults => [.. _faults.Select(static fault => fault.Text).Distinct()];
 
+    /// <summary>A fault in the file of one node does not keep the others down.</summary>
+    public void RequireAnyNode()
+    {
+        if (Nodes.All(node => WhyRefused(node.Index) is not null)) Require();
+    }
+
+    /// <summary>Null if this node can start.</summary>
+    public string? WhyRefused(int index) => _faults.Find(fault => fault.Node is null || fault.Node == index).Text;
+
     public void Require()
     {
         if (Faults.Count > 0) throw new MachineException(string.Join('\n', Faults));
@@ -52,14 +63,16 @@ internal sealed class ConfigCheck
     private static string Fault(NodeConfiguration node, string option, string text) =>
         $"{(node.EditOf(option) is { } line ? NodeConfiguration.PlaceOf(line) : node.File)}: {text}";
 
-    private string? FaultOf(NodeConfiguration node) => node.Loaded.Error is not null ? RefusalOfServer(node)
-        : WhyUnreachable(node) ?? MissingPath(node) ?? Collision(node) ?? DataLeftBehind(node);
+    private string? FaultOf(NodeConfiguration node) => node.Loaded.FaultyLine is { } line ? RefusalOfServer(node, line)
+        : WhyUnreachable(node) ?? Contradiction(node) ?? MissingPath(node) ?? Collision(node) ?? DataLeftBehind(node);
 
-    private string RefusalOfServer(NodeConfiguration node)
+    private string? Contradiction(NodeConfiguration node) => node.Loaded.Fault is not { } fault ? null
+        : $"{Machine.CommonConfigFile} or {node.File}: {fault.TrimEnd('.')}. Correct these options.";
+
+    private string RefusalOfServer(NodeConfiguration node, ConfigLine line)
     {
         string fault = node.Loaded.Fault!.Replace("'\n", "': ", StringComparison.Ordinal).ReplaceLineEndings(". ").TrimEnd('.');
         if (!fault.EndsWith('?')) fault += ".";
-        if (node.Loaded.FaultyLine is not { } line) return $"{Machine.CommonConfigFile} or {node.File}: {fault} Correct these options.";
         if (node.Edits.Contains(line)) return $"{NodeConfiguration.PlaceOf(line)}: {fault} {WayOn}";
 
         // A generated line fails because of its source, or because the operator has defined its user before.
@@ -68,7 +81,7 @@ internal sealed class ConfigCheck
         if (node.Edits.FirstOrDefault(HasSameUser) is { } user && !line.Text.Any(char.IsControl))
             return $"{NodeConfiguration.PlaceOf(user)}: the service defines this user. Delete that line, and use ACL SETUSER.";
         return Path.GetFileName(line.Path) == ReleaseOptions.FileName ? $"{Machine.SettingsFile} leads to {fault} Correct the value there."
-            : $"A file in {Machine.SecretsFolder} is damaged. Copy these files from another machine.";
+            : $"A file in {Machine.SecretsFolder} is damaged. See 'hexad mend --help'.";
     }
 
     private string? WhyUnreachable(NodeConfiguration node)

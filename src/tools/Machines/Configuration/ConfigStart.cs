@@ -16,20 +16,29 @@ internal static class ConfigStart
     public static void Prepare(MachineDirectory machine, Action<string> log)
     {
         var check = new ConfigCheck(machine);
-        check.Require();
+        check.RequireAnyNode();
         foreach (string change in Changes(check)) log(change);
         new NodeConfigs(check.Machine).Write();
-        foreach (NodeConfiguration node in check.Nodes) node.RecordStart();
         CheckedFile.Write(machine.AcceptedSettingsFile, InEffect(check.Machine).Format());
+    }
+
+    /// <summary>The same before each start of one node. Its files may have changed since the service started.</summary>
+    public static void PrepareNode(MachineDirectory machine, int index)
+    {
+        var check = new ConfigCheck(machine, machine.Settings);
+        if (check.WhyRefused(index) is { } fault) throw new MachineException(fault);
+        new NodeConfigs(machine).WriteOptions();
+        check.Nodes[index].RecordStart();
     }
 
     /// <summary>What the next start changes. Nothing can tell an edit from damage that leaves a valid value, so each is named.</summary>
     public static IEnumerable<string> Changes(ConfigCheck check)
     {
         MachineSettings next = check.Machine.Settings, former = check.Machine.AcceptedSettings ?? next;
+        IEnumerable<NodeConfiguration> sound = check.Nodes.Where(node => check.WhyRefused(node.Index) is null);
         return ChangeableLines.Where(name => next.ValueOf(name) != former.ValueOf(name))
             .Select(name => $"{check.Machine.SettingsFile} changes {name} from '{former.ValueOf(name)}' to '{next.ValueOf(name)}'.")
-            .Concat(check.Nodes.SelectMany(static node => node.ChangedSinceStart(),
+            .Concat(sound.SelectMany(static node => node.ChangedSinceStart(),
                 static (node, name) => $"Since the last start, the configuration files have got {name} '{node.ValueOf(name)}'."))
             .Distinct();
     }

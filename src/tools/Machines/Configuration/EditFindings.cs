@@ -26,7 +26,7 @@ internal sealed class EditFindings(ConfigCheck check, CommandText commands)
         if (check.Faults.Count > 0)
         {
             return check.Faults.Select(fault => Finding.Risk(FindingCode.BadConfiguration, address,
-                $"The machine {address} cannot start with its files as they are.", fault, "Edit the file, as that says."));
+                $"Nodes of {address} cannot start with their files as they are.", fault, "Edit the file, as that says."));
         }
 
         var edits = new EditFindings(check, commands);
@@ -66,7 +66,7 @@ internal sealed class EditFindings(ConfigCheck check, CommandText commands)
         MachineSettings wanted = Machine.Settings;
         string bytes = $"{wanted.NodeMemoryBytes}", policy = wanted.IsCache ? "allkeys-lru" : "noeviction";
         AdvisedCommand Manage(string option, params Argument[] value) =>
-            commands.ForCluster("manage", [$"{Machine.Nodes[0]}", "on", commands.Option(option), .. value]).If(Precondition.Chosen);
+            commands.ForCluster("manage", [$"{Machine.SoundNode}", "on", commands.Option(option), .. value]).If(Precondition.Chosen);
         return name switch
         {
             "replicas" => (_running.Goal?.Replicas == wanted.ReplicaCount, Manage("replicas", $"{wanted.ReplicaCount}")),
@@ -126,7 +126,7 @@ internal sealed class EditFindings(ConfigCheck check, CommandText commands)
         .Select(file => Ignored(file, "an edit", "Each start writes this file anew.", "Put your options into common.conf or node.conf."));
 
     private AdvisedCommand ConfigSet(string option, string value) =>
-        commands.ForNode(Accepted.Address, Machine.Nodes[0].Port, "CONFIG", "SET", option, commands.Quoted(value)).If(Precondition.Chosen);
+        commands.ForCluster("call", $"{Machine.SoundNode}", "CONFIG", "SET", option, commands.Quoted(value)).If(Precondition.Chosen);
 
     private Finding Overridden(string place, string name, NodeConfiguration node, ConfigLine winner) => node.Edits.Contains(winner)
         ? Ignored(place, name, $"{NodeConfiguration.PlaceOf(winner)} overrides it.", "Delete that line, and restart the service.")

@@ -28,6 +28,7 @@ internal sealed class ReturnCheck(MachineDirectory machine, CommandText commands
     {
         try
         {
+            DamagedSecrets.RequireNone(machine);
             var files = new ConfigCheck(machine);
             if (files.Faults.Count > 0) return [.. files.Faults];
             return [.. files.Nodes.SelectMany(ObstaclesOf).OfType<string>().Distinct(), .. ClosedToService(files)];

@@ -48,8 +48,8 @@ internal sealed class StopCommands(CommandLine line)
     {
         if (MachineService.IsRunning(Machine) || RetirementDuty.HasRetired(Machine)) return;
         var check = new ConfigCheck(Machine);
-        check.Require();
-        foreach (string change in ConfigStart.Changes(check)) line.Print(change);
+        check.RequireAnyNode();
+        foreach (string text in check.Faults.Concat(ConfigStart.Changes(check))) line.Print(text);
     }
 
     public void NameIgnoredEdits()

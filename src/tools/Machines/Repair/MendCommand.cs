@@ -47,6 +47,7 @@ internal static class MendCommand
         else Array.ForEach(damaged, name => machine.WriteSecret(name, invitation.Secrets.GetValueOrDefault(name, "")));
         if (!line.Has("--no-restart"))
         {
+            new StopCommands(line).ConfirmRestart();
             control.Stop();
             control.Start();
             control.AwaitMembership(line.Print);

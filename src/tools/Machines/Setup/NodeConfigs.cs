@@ -34,9 +34,18 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     public void Write()
     {
         WriteSecrets();
-        for (int index = 0; index < Settings.NodeCount; index++) PrivateFiles.CreateFolder(machine.NodeFolder(index));
-        foreach ((string file, string text) in new ConfigLayout(machine).Texts)
-            if (ConfigText.Read(file) != text) PrivateFiles.Replace(file, LosslessUtf8.GetBytes(text));
+        WriteOptions();
+    }
+
+    public void WriteOptions()
+    {
+        using (machine.ConfigWriting.Enter())
+        {
+            foreach (string folder in Enumerable.Range(0, Settings.NodeCount).Select(machine.NodeFolder))
+                if (!Files.Exists(Path.Join(folder, ReleaseOptions.FileName))) PrivateFiles.CreateFolder(folder);
+            foreach ((string file, string text) in new ConfigLayout(machine).Texts)
+                if (ConfigText.Read(file) != text) PrivateFiles.Replace(file, LosslessUtf8.GetBytes(text));
+        }
     }
 
     public void WriteSecrets() => MachineDirectory.Write(SecretsFile, SecretsText());

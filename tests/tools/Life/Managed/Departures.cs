@@ -28,7 +28,7 @@ internal static class Departures
             if (!stop.Output.Contains("Warning", StringComparison.Ordinal))
             {
                 ClusterLife.Eventually(Rule.NoFalseOk, 2 * ManagedLife.DelayMs,
-                    () => life.Call(region.Balancer, "DBSIZE").IsError ? $"the stop of {stopped} has stopped a shard without a word" : null);
+                    () => life.Call(region.Balancer, "DBSIZE").IsError ? $"a shard has stopped with {stopped}, without a word" : null);
             }
         }
 

@@ -47,7 +47,8 @@ internal static class FileEdits
         VirtualTool? service = server.Service;
         (string file, string line) = life.Dice.Of(Bad);
         using Undo edit = Append(life, server, file, line);
-        foreach (Result result in (Result[])[life.Operator.Type(server, "service restart"), life.Operator.Type(server.Region.Any, "status")])
+        Result[] results = [life.Operator.Type(server, "service restart"), life.Operator.Type(server.Region.Any, "status")];
+        foreach (Result result in results)
         {
             ClusterLife.Require(!result.IsOk, Rule.NoFalseOk, $"{result.Arguments[0]} accepts '{line}' in {file}");
             RequireNamed(result, $"{file}, line ");
