@@ -93,6 +93,16 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
+    public void In_a_managed_cluster_no_value_is_advised_that_could_undo_a_change()
+    {
+        List<ObservedNode> nodes = [.. Nodes(Sound).Select(static (node, index) => With(node, "facts_manager_phase:idle") with
+        {
+            Options = new Dictionary<string, string> { ["maxmemory"] = index == 5 ? "2000" : "1000" },
+        })];
+        Assert.Equal([Placeholder.Value], Assert.Single(Find(nodes, [])).Remedy.Commands[0].Placeholders);
+    }
+
+    [Fact]
     public void Clocks_load_and_options_are_compared()
     {
         List<ObservedNode> nodes = Nodes(Sound);

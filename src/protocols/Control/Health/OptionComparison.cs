@@ -58,6 +58,13 @@ public static class OptionComparison
                 + "It takes effect with a restart.";
         }
 
+        // There, CONFIG SET on one node reaches all. The value of most nodes would undo a change that was made while they were asked.
+        if (ManagerStatus.In(others[0].Info) is not null)
+        {
+            return "Look again, since a change may be under way. If it stays so, set the value that you want: "
+                + commands.ForCluster("call", others[0].Address, "CONFIG", "SET", name, Placeholder.Value).If(Precondition.Persists);
+        }
+
         Argument wanted = value is null ? Placeholder.Value
             : new Argument(value, $"'{value.Replace("'", @"'\''", StringComparison.Ordinal)}'");
         AdvisedCommand set = commands.ForNode(others[0].Host, others[0].Port, "CONFIG", "SET", name, wanted);
