@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
+using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.Control;
 using Hexad.Life;
@@ -67,23 +68,28 @@ public sealed class DamagedCopyTests
 
     [Theory]
     [InlineData(Data, 0)]
-    [InlineData(Data, 16383)]
-    [InlineData(Records, 0)]
+    [InlineData(Records, 16383)]
     public void When_both_copies_are_damaged_the_advised_restore_brings_the_keys_back(string file, int slot) => Play(machines =>
     {
         var scene = new TroubleScene(machines);
         machines.Type(1, "backup /backup");
         PrintedCommand[] advice = DamageBoth(machines, scene, file, slot);
-        foreach (PrintedCommand command in advice[..3].Where(static command => command.Placeholders is [])) scene.Follow(command);
+        string printed = string.Concat(advice.TakeWhile(static command => command.Verb != "restore").Select(it => scene.Follow(it)));
+        // The operator is slow, so the backup goes on with the empty shard.
+        Ambient.Sleep(20_000);
+        machines.Type(1, "status --wait 120");
+        scene.Follow(advice[2],
+            value: name => Regex.Match(printed, name == Placeholder.Slots ? @"--only-slots (\S+)" : @"--until (\S+)").Groups[1].Value);
         scene.AssertWhole();
         Assert.Equal(2, scene.Findings(FindingCode.FilesSetAside).Length);
     });
 
     [Fact]
-    public void When_both_copies_are_damaged_one_can_be_loaded_regardless() => Play(static machines =>
+    public void When_both_copies_are_damaged_one_can_be_loaded_regardless_also_after_a_rotation() => Play(static machines =>
     {
         var scene = new TroubleScene(machines);
-        PrintedCommand[] advice = DamageBoth(machines, scene, Data, 0);
+        PrintedCommand[] advice = DamageBoth(machines, scene, Data, 16383);
+        machines.Type(2, "rotate secrets");
         foreach (PrintedCommand command in advice[3..]) scene.Follow(command);
         machines.Type(1, "status --wait 60");
         Assert.Equal("70", machines.Type(1, "cli DBSIZE"));
@@ -98,18 +104,8 @@ public sealed class DamagedCopyTests
         scene.Follow(advice[0]);
         machines.Type(1, "status --wait 60");
         string folder = scene.Findings(FindingCode.FilesSetAside)[0].Commands.Single().Arguments[0];
-        scene.Follow(advice[1], value: $"{folder}/appendonlydir");
+        scene.Follow(advice[1], value: _ => $"{folder}/appendonlydir");
         scene.AssertWhole();
-    });
-
-    [Fact]
-    public void Secrets_can_be_rotated_while_a_node_waits_with_damaged_data() => Play(static machines =>
-    {
-        var scene = new TroubleScene(machines);
-        PrintedCommand[] advice = DamageBoth(machines, scene, Data, 16383);
-        machines.Type(2, "rotate secrets");
-        foreach (PrintedCommand command in advice[3..]) scene.Follow(command);
-        machines.Type(1, "status --wait 60");
     });
 
     [Fact]
@@ -127,7 +123,7 @@ public sealed class DamagedCopyTests
         int signature = certificate.Bytes.AsSpan().IndexOf("-----END"u8) - 30;
         certificate.Flip((8 * Array.FindIndex(certificate.Bytes!, signature, static letter => char.IsAsciiLetter((char)letter))) + 5);
         byte[] damaged = certificate.Bytes!;
-        scene.Follow(Assert.Single(scene.Findings(FindingCode.DamagedSecret)).Commands.Single(), value: machines.Type(1, "token"));
+        scene.Follow(Assert.Single(scene.Findings(FindingCode.DamagedSecret)).Commands.Single(), value: _ => machines.Type(1, "token"));
         Assert.Equal(machines[1].Disk.Peek(secret.Path), secret.Bytes);
         Assert.NotEqual(damaged, certificate.Bytes);
     });

@@ -60,10 +60,10 @@ internal sealed class TroubleScene
     }
 
     /// <summary>Types a command that <c>status</c> has printed on a machine, and answers its question with yes.</summary>
-    public string Follow(PrintedCommand command, int number = 1, string? value = null)
+    public string Follow(PrintedCommand command, int number = 1, Func<Placeholder, string?>? value = null)
     {
         if (command.Machine is { } address) number = address[^1] - '0';
-        string[] arguments = command.Fill(_ => value)!;
+        string[] arguments = command.Fill(name => value?.Invoke(name))!;
         return AssertExit(0, _machines.World.StartHexad(_machines[number], arguments, new MemoryStream("yes\n"u8.ToArray())));
     }
 

@@ -101,11 +101,12 @@ internal sealed class DurableIncident
 
     private string? WhoIsDamaged(ObservedNode heir, string? chosen)
     {
-        const string WaysOn = "Restore a backup, or start it once with --damaged-files load, which may load wrong values.";
-        if (heir.Place == DataPlace.Damaged) return $"The files of {heir.Address} are damaged. {WaysOn}";
+        string waysOn = _commands.IsOnMachine ? "'hexad status' names the ways on."
+            : "Restore a backup, or start it once with --damaged-files load, which may load wrong values.";
+        if (heir.Place == DataPlace.Damaged) return $"The files of {heir.Address} are damaged. {waysOn}";
         ObservedNode? damaged = _members.FirstOrDefault(member => member.Place == DataPlace.Damaged && _status.InSync.Contains(member.Id));
         if (damaged is null || heir.Address == chosen || heir.Durability!.IsLifeInSync) return null;
-        return $"{damaged.Address} may have the most data, but its files are damaged. {WaysOn} To go on without its writes, add "
+        return $"{damaged.Address} may have the most data, but its files are damaged. {waysOn} To go on without its writes, add "
             + $"{_commands.Option("from")} {heir.Address}.";
     }
 
@@ -182,9 +183,21 @@ internal sealed class DurableIncident
                 ?? (heir.Address == chosen ? null : WhyUseless(heir) ?? WhyIncomplete(heir)),
             MustBeStopped = [.. _absent.Select(_cluster.Name)],
             Warnings = [.. Warnings(heir, ranking)],
-            Afterwards = _absent.Length == 0 ? [] : [$"If {_cluster.Names(_absent)} can be started later, do so, and run this command "
-                + "again: it names the files with the writes that were lost."],
+            Afterwards = [.. StepsAfterTakeover(heir)],
         };
+    }
+
+    private IEnumerable<string> StepsAfterTakeover(ObservedNode heir)
+    {
+        if (_absent.Length > 0)
+        {
+            yield return $"If {_cluster.Names(_absent)} can be started later, do so, and run this command again: it names the files with "
+                + "the writes that were lost.";
+        }
+
+        if (heir.Place != DataPlace.Empty || _newest.ShardSlots.Count == 0) yield break;
+        string slots = Layout.Text(_newest.ShardSlots, brackets: false);
+        yield return $"To get the keys back from a backup:\n{new SlotIncidents(_cluster, _commands).Restores(slots)}";
     }
 
     private string? WhyUseless(ObservedNode heir) => heir.Storage.Fault is not { } fault ? null

@@ -15,6 +15,14 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
     public static string Restore(CommandText commands, string address, string source, string slots) =>
         commands.ForMissingKeys(address, source, slots).Text;
 
+    /// <summary>The commands that bring back the keys which these slots had before their shard stopped.</summary>
+    public string Restores(string slots)
+    {
+        string restore = Restore(commands, cluster.Any, "BACKUP", slots);
+        return BackupPosition() is not { } position ? restore : $"{restore}\nFrom the continuous backup:\n"
+            + $"{Restore(commands, cluster.Any, "FOLDER", slots)} {commands.RestoreOption("until")} {position}";
+    }
+
     /// <summary>Asynchronous shards whose primary is absent, and of which a replica responds.</summary>
     public IEnumerable<Incident> Orphans(string? chosen)
     {
@@ -86,13 +94,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
                 [new WayOut($"Assign them: {commands.Tool(command)}", "No key is deleted.")]);
         }
 
-        string restore = Restore(commands, cluster.Any, "BACKUP", slots);
-        if (BackupPosition() is { } position)
-        {
-            restore += "\nFrom the continuous backup:\n"
-                + $"{Restore(commands, cluster.Any, "FOLDER", slots)} {commands.RestoreOption("until")} {position}";
-        }
-
+        string restore = Restores(slots);
         List<WayOut> ways = absent.Length == 0 ? [] : [new WayOut($"Start {cluster.Names(absent)}.", "This keeps what their files have.")];
         ways.Add(heirs.Count == 0
             ? new WayOut("Create a new cluster, and restore a backup into it.", "Writes since the backup are lost.")

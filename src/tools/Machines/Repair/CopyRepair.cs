@@ -43,6 +43,8 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
         string folder = Path.TrimEndingDirectorySeparator(options.Directory), view = options.ClusterConfigFile, dump = options.DumpFileName;
         List<string> names = [options.AppendDirName, dump, $"{dump}.backlog", $"{view}.life", $"{view}.committed"];
         if (damage.Kind == TroubleKind.DamagedIdentity) names.AddRange([view, $"{view}.records", $"{view}.facts"]);
+        // A file that is replaced keeps its former content in a spare.
+        names.AddRange(names.ConvertAll(static name => $"{name}.spare"));
         if (names.Find(static name => name != Path.GetFileName(name)) is { } elsewhere)
             throw new MachineException($"{damage.Error} The service cannot set its files aside, since {elsewhere} is not in {folder}.");
 

@@ -54,15 +54,20 @@ internal static class NodeTroubleFindings
             + MendCommand.RecoveryFrom(node, commands);
 
         return "to restore the backup, which loses the writes that it lacks, run " + GoOn(Mending.StartEmpty) + ", then "
-            + Restore(commands) + ". To load the files regardless, with values that may be wrong and writes that may be lost, run "
+            + RestoreOfBackup(commands) + " To load the files regardless, with values that may be wrong and writes that may be lost, run "
             + GoOn(Mending.LoadAnyway);
     }
 
     private static Remedy WaysForRecords(CommandText commands) =>
         "let the cluster go on without its keys, with " + commands.ForCluster("recover").If(Precondition.Chosen)
         + ". The service then sets its files aside. To load its data regardless, name their appendonlydir in "
-        + Restore(commands, Placeholder.Folder) + ". Or restore the backup, which loses the writes that it lacks: " + Restore(commands);
+        + Restore(commands, Placeholder.Folder) + ". Or restore the backup, which loses the writes that it lacks: "
+        + RestoreOfBackup(commands);
 
-    private static AdvisedCommand Restore(CommandText commands, params Argument[] source) =>
-        commands.ForMachine("restore", [.. source, "--only-missing"]).If(Precondition.Chosen);
+    // Soon after the recovery, the latest state in the backup is that of the empty shard.
+    private static Remedy RestoreOfBackup(CommandText commands) =>
+        Restore(commands, "--only-slots", Placeholder.Slots, "--until", Placeholder.Position) + ", with the values that recover prints.";
+
+    private static AdvisedCommand Restore(CommandText commands, params Argument[] arguments) =>
+        commands.ForMachine("restore", [.. arguments, "--only-missing"]).If(Precondition.Chosen);
 }

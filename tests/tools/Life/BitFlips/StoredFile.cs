@@ -24,9 +24,9 @@ internal sealed partial record StoredFile(Disk Disk, string Path)
     public static StoredFile[] AllOn(Disk disk) =>
         [.. PathsBelow(disk, Server.Root).Where(path => disk.Find(path)!.Length > 0).Select(path => new StoredFile(disk, path))];
 
-    /// <summary>Each kind is equally likely.</summary>
+    /// <summary>Each kind is equally likely, except that those on which a node's data depends count five times.</summary>
     public static StoredFile Draw(Dice dice, IEnumerable<StoredFile> files) =>
-        dice.Of<StoredFile>(dice.Of<StoredFile[]>([.. files.GroupBy(static file => file.Kind, static (_, alike) => alike.ToArray())]));
+        dice.Of<StoredFile>([.. dice.Weighted(files.GroupBy(static file => file.Kind), static kind => Vital().IsMatch(kind.Key) ? 5 : 1)]);
 
     /// <summary>No process may have the file open.</summary>
     public void Flip(int bit)
@@ -40,6 +40,9 @@ internal sealed partial record StoredFile(Disk Disk, string Path)
 
     private static IEnumerable<string> PathsBelow(Disk disk, string folder) => disk.List(folder).Select(name => $"{folder}/{name}")
         .Concat(disk.ListFolders(folder).Except([SetAside.FolderName]).SelectMany(name => PathsBelow(disk, $"{folder}/{name}")));
+
+    [GeneratedRegex(@"(\.base\.rdb|\.incr\.aof|\.manifest|/nodes\.conf|\.records)$")]
+    private static partial Regex Vital();
 
     [GeneratedRegex(@"\d+")]
     private static partial Regex Number();
