@@ -21,6 +21,9 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
 
     private const int RestartPauseMs = 1000, LockAttempts = 20;
 
+    // One for the whole run: a console on a pipe that is left to the garbage collector keeps the process from ending.
+    private readonly ToolConsole _output = MachineSystem.Current.OpenConsole();
+
     /// <summary>Whether the service of a directory runs. Unlike a pid file, its lock cannot outlive it.</summary>
     public static bool IsRunning(MachineDirectory machine)
     {
@@ -84,12 +87,14 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
         throw new MachineException($"The service of {machine.Root} is running already.");
     }
 
-    private static void Log(string line)
+    private void Log(string line)
     {
-        ToolConsole console = MachineSystem.Current.OpenConsole();
-        console.OutlivesOutput = true;
-        console.WriteLine(line);
-        console.Flush();
+        lock (_output)
+        {
+            _output.OutlivesOutput = true;
+            _output.WriteLine(line);
+            _output.Flush();
+        }
     }
 
     // The nodes start regardless: many can serve with a damaged secret, or with a full disk.

@@ -60,9 +60,9 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
     private void RunOnce()
     {
         ConfigStart.PrepareNode(machine, index);
-        _copy.PrepareStart();
         // A rotation leaves out a node that is down. So that state ends before the node reads the secrets.
         Publish(_trouble is { Kind: TroubleKind.Failed } failed && _failureCount > 0 ? failed with { Kind = TroubleKind.Restarted } : null);
+        _copy.PrepareStart();
         bool isClientPortClosed = Membership.IsPending(machine);
         var configs = new NodeConfigs(machine);
         ILaunchedNode node =
