@@ -40,6 +40,9 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
+    public void A_host_name_with_a_byte_that_is_not_UTF8_is_no_name() => Assert.False(CertificateAuthority.IsName("db\udcce.example"));
+
+    [Fact]
     public void It_is_renewed_early_and_after_a_long_stop_and_after_a_jump_of_the_clock()
     {
         foreach ((int day, bool isDue) in ((int, bool)[])[(100, false), (130, true), (131, false), (3000, true), (132, true)])

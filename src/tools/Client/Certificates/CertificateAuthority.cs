@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -70,7 +71,7 @@ public sealed class CertificateAuthority
 
     /// <summary>Whether a certificate can have this name: an IP address, or a host name that may begin with <c>*.</c>.</summary>
     public static bool IsName(string name) => IPAddress.TryParse(name, out _)
-        || Uri.CheckHostName(name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name) == UriHostNameType.Dns;
+        || IsHostName(name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name);
 
     /// <summary>Returns a new certificate for servers and clients, followed by that of the authority and by the new private key.</summary>
     /// <exception cref="CryptographicException">The authority is not valid at this time, or a name is invalid.</exception>
@@ -93,6 +94,19 @@ public sealed class CertificateAuthority
         using X509Certificate2 issued =
             Sign(request, issuer.SubjectName, issuerKey, from > start ? from : start, until < Expiration ? until : Expiration);
         return $"{issued.ExportCertificatePem()}\n{CertificatePem}{key.ExportPkcs8PrivateKeyPem()}\n";
+    }
+
+    // A certificate has the ASCII form, which not every name of a URI has.
+    private static bool IsHostName(string name)
+    {
+        try
+        {
+            return Uri.CheckHostName(name) == UriHostNameType.Dns && new IdnMapping().GetAscii(name).Length > 0;
+        }
+        catch (ArgumentException)
+        {
+            return false;
+        }
     }
 
     private static ECDsa NewKey() => Ambient.Host?.Keys.CreateKey() ?? ECDsa.Create(ECCurve.NamedCurves.nistP256);
