@@ -2,6 +2,7 @@
 //
 //   machine.conf                  the settings; written last, so a directory without it is no machine
 //   machine.accepted              the settings that are in effect, with a checksum
+//   identity, roster              the id of this machine, and its copy of the list of all machines
 //   secrets/                      the same on all machines: passwords, keys and the certificate authority
 //   machine.pem, ca.crt, ...      see MachineCertificates
 //   release.conf, common.conf     the options of all nodes: those of the release, and those of the operator

@@ -34,6 +34,9 @@ public sealed class MachineAddressTests
         string[] before = IdsOn(machines, 2);
         machines.RebootAt((2, "10.9.0.2"));
         Assert.Contains("Nothing was changed", machines.Type(2, "address 10.9.0.3", exitCode: 1));
+        machines[2].Disk.Place($"{Root}/common.conf", [.. "no-such-option 1\n"u8]);
+        Assert.Contains("Nothing was changed", machines.Type(2, "address 10.9.0.2", exitCode: 1));
+        machines[2].Disk.Place($"{Root}/common.conf", []);
         Assert.Contains("has taken it over", machines.Type(2, "address 10.9.0.2"));
         machines.AssertOkWithThreeKeys(2);
         Assert.Contains("written by 10.9.0.2", machines.Type(1, "status"));

@@ -108,7 +108,7 @@ public sealed class SetupTests : SetupScene
         AssertRefused("not an empty directory", () => Init(1));
         File.WriteAllText(Machine(1).PathOf(NewMachine.IncompleteMark), "");
         Init(1, "--cache");
-        Assert.Contains("allkeys-lru", File.ReadAllText(Machine(1).CommonConfigFile), StringComparison.Ordinal);
+        Assert.Contains("allkeys-lru", File.ReadAllText(Machine(1).PathOf(ReleaseOptions.FileName)), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -60,13 +60,15 @@ internal static class AddressCommand
     private static void Check(CommandLine line, string address)
     {
         MachineDirectory machine = line.Machine;
-        new ConfigCheck(machine).Require();
         if (!OwnAddress.IsPresent(address))
         {
             throw new MachineException($"{address} is not an address of this machine, which has "
                 + $"{string.Join(", ", MachineSystem.Current.Addresses().AsEnumerable())}. Nothing was changed.");
         }
 
+        var moved = new MachineDirectory(machine.Root) { Settings = machine.Settings with { Address = address } };
+        if (new ConfigCheck(machine, moved.Settings).Faults is [_, ..] faults)
+            throw new MachineException($"{string.Join('\n', faults)}\nNothing was changed.");
         if (address == machine.Settings.Address) return;
         if (Membership.IsFounding(machine))
         {
@@ -74,7 +76,6 @@ internal static class AddressCommand
                 + "its machines, move their directories away, and begin again with 'hexad init'.");
         }
 
-        var moved = new MachineDirectory(machine.Root) { Settings = machine.Settings with { Address = address } };
         new MachinePorts(moved.Settings, inheritedPort: 0).Dispose();
         TlsFiles files = moved.Certificates.NodeFiles;
         if (moved.Certificates.AreOwn && files.WhyUnfit([ClientAccess.HostOf(moved)], Ambient.Time.GetUtcNow()) is { } fault)
