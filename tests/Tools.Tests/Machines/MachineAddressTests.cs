@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Control;
@@ -21,6 +22,7 @@ public sealed class MachineAddressTests
 
         VirtualTool service = machines.Begin(1, "service run");
         Assert.False(service.WaitForExit(60_000));
+        Assert.DoesNotContain(machines.World.ToolsOn(machines[1]), static tool => tool.Arguments is [_, "duties", ..]);
         machines.World.World.Move([(machines[1], "10.1.0.1")]);
         machines.Type(1, "service start");
         Assert.Null(service.ExitCode);
@@ -77,6 +79,27 @@ public sealed class MachineAddressTests
         Assert.Contains("drain 10.1.0.2 --lost", machines.Type(1, "status", exitCode: 1));
         machines.Type(1, "drain 10.1.0.2 --lost");
         machines.AssertOkWithThreeKeys(2);
+    });
+
+    [Fact]
+    public void A_drain_goes_on_if_the_manager_sees_the_new_address_before_the_machine_reports_it() => Play(static machines =>
+    {
+        machines.FormWithThreeKeys();
+        machines.Join(4);
+        machines.Type(1, "status --wait");
+        VirtualTool drain = machines.Begin(1, "drain 10.1.0.4");
+        Ambient.Sleep(1000);
+        drain.Kill();
+        machines.RebootAt((4, "10.9.0.4"));
+        long reportsAtUs = machines.World.World.NowUs + 15_000_000;
+        machines.World.HexadStarted += tool => tool.BeforeSend = (_, request) =>
+        {
+            if (request.AsSpan().IndexOf("registered 10.9.0.4"u8) >= 0)
+                Ambient.Host!.Wait(() => machines.World.World.NowUs >= reportsAtUs, -1);
+        };
+        machines.Type(4, "address 10.9.0.4");
+        machines.AssertOkWithThreeKeys(1);
+        machines.AssertRetiresSoon(4);
     });
 
     [Fact]

@@ -111,7 +111,8 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
         // A machine that has lost its id is recognized by its nodes.
         string former = (known ?? facts.Roster.Members.FirstOrDefault(it => nodeIds.Length > 0 && it.NodeIds.SequenceEqual(nodeIds)))
             ?.Address ?? Address;
-        if (former != Address) facts = facts.Move(former, Address);
+        // A manager of release 0.6.0 may have replaced the address in the goal already.
+        if (former != Address && facts.Goal.Find(former) is not null) facts = facts.Move(former, Address);
         if (facts.Goal.Find(Address) is null) return facts;
         var own = new KnownMachine(id, RosterState.Registered, Address, known?.NoticeKey ?? RemovalNotice.KeyFor(machine, id), nodeIds);
         return facts with { Roster = facts.Roster.Register(own) };
