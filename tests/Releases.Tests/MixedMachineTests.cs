@@ -8,14 +8,26 @@ namespace Hexad.Releases.Tests;
 [Trait("length", "long")]
 public sealed class MixedMachineTests
 {
+    // Changed, added and deleted lines, and a file that a node has rewritten.
+    private const string Edits = """
+        sed -i -e 's/^logfile .*/logfile edited.log/' -e '/^tls-auto-reload-interval/d' -e 's/$/\r/' ?/common.conf &&
+            printf '# For bursts.\ntcp-backlog 777\n' | tee -a ?/common.conf &&
+            sed -i -e '/^unixsocket/d' -e '/^metrics-port/a syslog-ident second' ?/node-2/node.conf &&
+            sed -i 's/^host-names.*/# For clients.\nhost-names db.example/' ?/machine.conf &&
+            for machine in a b c; do hexad service restart --dir $machine; done && hexad status --wait 120 &&
+            hexad cli -e -h 127.0.0.2 -p 6380 config set replica-priority 9 &&
+            hexad cli -e -h 127.0.0.2 -p 6380 config rewrite
+        """;
+
     [Fact]
-    public void Three_machines_are_upgraded_one_by_one_without_losing_a_write_or_their_backup()
+    public void Three_machines_are_upgraded_one_by_one_without_losing_a_write_an_edit_or_their_backup()
     {
         Terminal.SkipUnlessAvailable();
         string? release = EarlierReleases.Program(EarlierReleases.Versions[0]);
         Assert.SkipWhen(release is null, EarlierReleases.HowToBuild);
         using var terminal = new Terminal(release);
         terminal.Require("three_machines --backup history && hexad status --wait 120");
+        terminal.Require(Edits);
         terminal.Require("""
             n=0
             until [ -e stop ]; do
@@ -34,6 +46,8 @@ public sealed class MixedMachineTests
         terminal.Require("hexad service restart --dir a && hexad status --wait 120");
         terminal.Require("hexad service restart --dir c && hexad status --wait 120");
         terminal.Require("touch stop && wait $!");
+        AssertEdits(terminal);
+        terminal.Require($"'{release}' server --check-config ?/node-?/node.conf");
 
         string upgraded = $"hexad cli --cluster call 127.0.0.1:6380 info server | grep -cF hexad_version:{Versions.Hexad}";
         Assert.Equal("9", terminal.Require(upgraded));
@@ -41,5 +55,27 @@ public sealed class MixedMachineTests
         Assert.Equal(count, terminal.Require("hexad cli exists $(cat acknowledged)"));
         terminal.Require("hexad cli -e flushall && hexad restore --before-flush");
         Assert.Equal(count, terminal.Require("hexad cli exists $(cat acknowledged)"));
+    }
+
+    private static void AssertEdits(Terminal terminal)
+    {
+        string Option(int machine, int port, string name) =>
+            terminal.Require($"hexad cli -e -h 127.0.0.{machine} -p {port} config get {name} | tail -n 1");
+
+        for (int machine = 1; machine <= 3; machine++)
+        {
+            Assert.Equal("edited.log", Option(machine, 6380, "logfile"));
+            Assert.Equal("777", Option(machine, 6380, "tcp-backlog"));
+            Assert.Equal("0", Option(machine, 6382, "tls-auto-reload-interval"));
+            Assert.Equal("second", Option(machine, 6381, "syslog-ident"));
+            Assert.Equal("", Option(machine, 6381, "unixsocket"));
+        }
+
+        Assert.Equal("9", Option(2, 6380, "replica-priority"));
+        Assert.Equal("6", terminal.Require("cat ?/common.conf ?/machine.conf | grep -cE '# For (bursts|clients)'"));
+        Assert.Contains("db.example", terminal.Require("openssl x509 -noout -text -in c/machine.pem"));
+
+        // The release's own options have left the operator's files.
+        terminal.Require("! grep -E '^(bind|appendonly|dir|tls-port) ' ?/common.conf ?/node-?/node.conf");
     }
 }
