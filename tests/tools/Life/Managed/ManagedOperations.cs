@@ -38,6 +38,7 @@ internal static class ManagedOperations
         new(2, Departures.StopSecondServer),
         new(1, Departures.ReplaceInFullCache),
         new(4, DeleteUser),
+        new(2, ClientFloods.LeakConnections),
         new(2, SetLogLimits),
         new(2, MoveKeyGroup),
         new(8, SwitchRegions, Features.Standby),
