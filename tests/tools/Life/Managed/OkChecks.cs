@@ -51,10 +51,13 @@ internal static class OkChecks
     // Each write is stored and replicated, and leaves no key that a restore or a comparison would meet.
     private static string? WriteToEachShard(ManagedLife life, Region region)
     {
-        using var caller = new Caller(life, Role.Application);
+        // As a writer, it gives up when the load balancer has dropped its server.
+        (object? route, long untilMs) = (region.Route, Ambient.NowMs + life.FailoverMs);
+        bool KeepsWaiting() => Equals(region.Route, route) && Ambient.NowMs < untilMs;
+        using var caller = new Caller(life, Role.Application) { KeepsWaiting = KeepsWaiting };
         Reply nodes = caller.Pipeline(region.Balancer, [["CLIENT", "CAPA", "cluster"], ["CLUSTER", "NODES"]]);
         if (nodes.IsError || !NodeView.TryParse(nodes.Elements[1].Text, out List<NodeView> views)) return $"a client gets: {nodes.Text}";
-        using var writer = new Caller(life, Role.Application);
+        using var writer = new Caller(life, Role.Application) { KeepsWaiting = KeepsWaiting };
         foreach (NodeView primary in views.Where(static view => view.Slots.Count > 0))
         {
             string key = Enumerable.Range(0, int.MaxValue).Select(static number => $"{Contents.Sessions}probe{number}")
