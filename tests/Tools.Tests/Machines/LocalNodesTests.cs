@@ -47,8 +47,10 @@ public sealed class LocalNodesTests : SetupScene
             while (reader.TryRead(out Reply request))
             {
                 string command = request.Elements[0].Text;
-                Requests.Add(command);
-                string reply = command == "INFO" ? $"cluster_links_with_other_secret:{oldLinkCounts.Dequeue()}" : "OK";
+                bool asksForLinks = command == "INFO" && request.Elements[1].Text == "cluster";
+                // The other sections only show whether the node runs.
+                if (command != "INFO" || asksForLinks) Requests.Add(command);
+                string reply = asksForLinks ? $"cluster_links_with_other_secret:{oldLinkCounts.Dequeue()}" : "OK";
                 transport.Send(Encoding.ASCII.GetBytes($"+{reply}\r\n"));
             }
         }
