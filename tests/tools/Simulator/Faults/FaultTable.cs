@@ -1,3 +1,4 @@
+using System;
 using System.Threading.Tasks;
 using Hexad.Core;
 using Hexad.Simulator.Schedules;
@@ -88,20 +89,26 @@ public static class FaultTable
             FaultKind.ChangedVoters => await elections.ChangeVoters(),
             FaultKind.NewAddresses => new Upkeep(cluster, random).Move(),
             FaultKind.ChangedSecret => await new Upkeep(cluster, random).ChangeSecret(),
-            FaultKind.SwitchedDurability => await durable.Switch(),
-            FaultKind.ReplacedMember => await durable.ReplaceMember(),
-            FaultKind.MovedMember => durable.MoveMember(),
             FaultKind.KillShard => processes.KillAnyShard(),
-            FaultKind.ShrunkSet => await durable.ShrinkSet(),
-            FaultKind.LostVoter => await durable.LoseVoter(),
-            FaultKind.MeddledMember => await durable.Meddle(),
-            FaultKind.ReloadedData => await durable.Reload(),
-            FaultKind.DeletedData => await durable.DeleteData(),
-            FaultKind.FlippedBit => await durable.FlipBit(),
-            FaultKind.StoppedShard => await durable.StopShard(),
+            (>= FaultKind.SwitchedDurability and <= FaultKind.StoppedShard) or FaultKind.FlippedBit => await Begin(fault.Kind, durable),
             FaultKind.SickShard => await new SickShard(cluster, random).Begin(),
             FaultKind.ComparedPort => await new ComparedPort(cluster, random).Begin(),
             _ => await new TransactionFaults(cluster, random).Begin(fault.Kind),
         };
     }
+
+    private static async Task<Mend?> Begin(FaultKind kind, DurableFaults durable) => kind switch
+    {
+        FaultKind.SwitchedDurability => await durable.Switch(),
+        FaultKind.ReplacedMember => await durable.ReplaceMember(),
+        FaultKind.MovedMember => durable.MoveMember(),
+        FaultKind.ShrunkSet => await durable.ShrinkSet(),
+        FaultKind.LostVoter => await durable.LoseVoter(),
+        FaultKind.MeddledMember => await durable.Meddle(),
+        FaultKind.ReloadedData => await durable.Reload(),
+        FaultKind.DeletedData => await durable.DeleteData(),
+        FaultKind.FlippedBit => await durable.FlipBit(),
+        FaultKind.StoppedShard => await durable.StopShard(),
+        _ => throw new ArgumentOutOfRangeException(nameof(kind)),
+    };
 }
