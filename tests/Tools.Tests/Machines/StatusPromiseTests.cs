@@ -72,6 +72,14 @@ public sealed class StatusPromiseTests
     }
 
     [Fact]
+    public void A_damaged_secret_is_the_cause_of_the_failed_logins()
+    {
+        FindingCode[] codes = [FindingCode.FewCopies, FindingCode.DutyFailing, FindingCode.DamagedSecret];
+        Problem problem = Assert.Single(Causes.Fold(codes.Select(static code => Finding.Risk(code, "m1", $"{code}", "", ""))));
+        Assert.Equal(FindingCode.DamagedSecret, problem.Cause.Code);
+    }
+
+    [Fact]
     public void A_shard_that_needs_a_command_in_any_case_is_not_folded() => Assert.Contains(
         Causes.Fold(Report("35 gone", "14 durability_state:stopped").Problems()), it => it.Cause.Code == FindingCode.ShardStopped);
 

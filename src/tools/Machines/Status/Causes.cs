@@ -29,6 +29,7 @@ internal static class Causes
         new(NodeFailing, OfAbsentNodes, OfFailedNode),
         new(NodeShutDown, OfAbsentNodes, OfFailedNode),
         new(MachineAbsent, [.. OfAbsentNodes, DutyFailing, ManagerFails, BackupBehind], [MachineAbsent, NodeAbsent]),
+        new(DamagedSecret, OfMissingCopies, [MachinePartlyUp, DutyFailing]),
         new(DiskFull, [], [CannotStore, DutyFailing]),
         new(CannotStore, OfAbsentNodes, []),
         new(MachinePartlyUp, OfAbsentNodes, [MachineAbsent, NodeAbsent, CountedAsFailed]),
