@@ -109,6 +109,21 @@ public sealed class MachineDirectory(string path)
     /// <summary>The directory of a node, counted from 0.</summary>
     public string NodeFolder(int index) => PathOf($"node-{index + 1}");
 
+    public string AcceptedOptionsFile(int index) => Path.Join(NodeFolder(index), "options.accepted");
+
+    /// <summary>The options that the operator's files have given a node at its last start; null if they are unknown.</summary>
+    public Dictionary<string, string>? AcceptedOptions(int index) =>
+        CheckedFile.Read(AcceptedOptionsFile(index))?.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(static line => QuotedText.Split(line)!.ConvertAll(static word => LosslessUtf8.GetString(word)))
+            .ToDictionary(static words => words[0], static words => words[1]);
+
+    /// <summary>Where a node has its data and its log: in its directory, unless the operator has set <c>dir</c>.</summary>
+    public string DataFolder(int index) => AcceptedOptions(index)?.GetValueOrDefault("dir") ?? NodeFolder(index);
+
+    /// <summary>A node's <c>nodes.conf</c>.</summary>
+    public string ViewFile(int index) =>
+        Path.Combine(DataFolder(index), AcceptedOptions(index)?.GetValueOrDefault("cluster-config-file") ?? "nodes.conf");
+
     /// <summary>It exists while a node has failed, is shut down or is damaged.</summary>
     public string TroubleFile(int index) => NodeFolder(index) + ".trouble";
 
@@ -123,12 +138,12 @@ public sealed class MachineDirectory(string path)
         static string? HostIn(string line) =>
             line.Split(' ', '@') is [{ Length: 40 }, var at, ..] && at.LastIndexOf(':') is > 0 and var colon ? at[..colon] : null;
 
-        string file = Path.Join(NodeFolder(index), "nodes.conf");
         try
         {
+            string file = ViewFile(index);
             return Files.Exists(file) ? [.. Files.ReadLines(file).Select(HostIn).OfType<string>().Distinct()] : [];
         }
-        catch (IOException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // It has just been set aside, or its disk fails. The node reports that, and the other nodes know the machines too.
             return [];

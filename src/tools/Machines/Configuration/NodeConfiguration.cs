@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 
 using Hexad.Client;
@@ -20,7 +19,7 @@ internal sealed class NodeConfiguration
         var configs = new NodeConfigs(machine);
         var texts = new Dictionary<string, string>(layout.Texts) { [configs.SecretsFile] = configs.SecretsText() };
         DirectiveRules rules = MachineSystem.Current.DirectiveRules;
-        (Index, File, _startedFile) = (index, configs.FileOf(index), Path.Join(machine.NodeFolder(index), "options.accepted"));
+        (Index, File, _startedFile) = (index, configs.FileOf(index), machine.AcceptedOptionsFile(index));
         Loaded = ConfigLoader.Load(new ConfigSources
         {
             Path = File,
@@ -32,8 +31,7 @@ internal sealed class NodeConfiguration
         });
         Edits = [.. Loaded.Directives.Where(line =>
             line.Path is { } path && path != configs.SecretsFile && !layout.GeneratedFiles.Contains(path))];
-        Started = CheckedFile.Read(_startedFile) is { } stored
-            ? ConfigText.Lines(stored).Select(ConfigText.Words).ToDictionary(static words => words[0], static words => words[1]) : null;
+        Started = machine.AcceptedOptions(index);
     }
 
     public int Index { get; }

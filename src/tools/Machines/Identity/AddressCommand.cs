@@ -1,4 +1,3 @@
-using System;
 using System.Linq;
 using System.Net;
 
@@ -66,9 +65,11 @@ internal static class AddressCommand
                 + $"{string.Join(", ", MachineSystem.Current.Addresses().AsEnumerable())}. Nothing was changed.");
         }
 
-        var moved = new MachineDirectory(machine.Root) { Settings = machine.Settings with { Address = address } };
-        if (new ConfigCheck(machine, moved.Settings).Faults is [_, ..] faults)
-            throw new MachineException($"{string.Join('\n', faults)}\nNothing was changed.");
+        var settings = MachineSettings.Parse(SettingsWith(machine, address), machine.SettingsFile, machine.AcceptedSettings);
+        var check = new ConfigCheck(machine, settings);
+        MachineDirectory moved = check.Machine;
+        string[] faults = [.. check.Faults.Union(check.Nodes.Select(new ReturnCheck(moved, line.Commands).LackOfRoom).OfType<string>())];
+        if (faults.Length > 0) throw new MachineException($"{string.Join('\n', faults)}\nNothing was changed.");
         if (address == machine.Settings.Address) return;
         if (Membership.IsFounding(machine))
         {
@@ -86,11 +87,12 @@ internal static class AddressCommand
     {
         new MachineIdentity(machine).Keep();
         PeerSearch.Name(machine, peers);
-        // The other lines may have the operator's comments.
-        string[] lines = Array.ConvertAll(Files.ReadAllLines(machine.SettingsFile),
-            text => text.TrimStart().Split()[0] == "address" ? $"address {address}\n" : $"{text}\n");
-        MachineDirectory.Write(machine.SettingsFile, string.Concat(lines));
+        MachineDirectory.Write(machine.SettingsFile, SettingsWith(machine, address));
     }
+
+    // The other lines may have the operator's comments.
+    private static string SettingsWith(MachineDirectory machine, string address) => ConfigText.Join(Files.ReadAllLines(machine.SettingsFile)
+        .Select(text => new SettingLines(text, machine.SettingsFile).Find("address") is null ? text : $"address {address}"));
 
     // The package's service could not read files of root, and a link in its directory could lead root to any file.
     private static void WriteAsService(string address, string[] peers)

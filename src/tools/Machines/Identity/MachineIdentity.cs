@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
 using System.Text;
@@ -54,8 +53,7 @@ internal sealed class MachineIdentity(MachineDirectory machine)
     // ID ADDRESS:PORT@BUS-PORT,... myself,...
     private IEnumerable<(string Id, string Host)> OwnNodes()
     {
-        IEnumerable<string> files =
-            Enumerable.Range(0, machine.Settings.NodeCount).Select(index => Path.Join(machine.NodeFolder(index), "nodes.conf"));
+        IEnumerable<string> files = Enumerable.Range(0, machine.Settings.NodeCount).Select(machine.ViewFile);
         foreach (string line in files.Where(Files.Exists).SelectMany(Files.ReadAllLines))
         {
             if (line.Split(' ', '@') is [{ Length: 40 } id, var place, _, var flags, ..]

@@ -39,6 +39,11 @@ internal sealed class ReturnCheck(MachineDirectory machine, CommandText commands
         }
     }
 
+    /// <summary>Null if the disks have room for the start of this node.</summary>
+    public string? LackOfRoom(NodeConfiguration node) => ((string[])[machine.Root, node.Options.Directory])
+        .Where(static folder => Files.FolderExists(folder) && MachineSystem.Current.SpaceOf(folder).FreeBytes < StartBytes)
+        .Select(static folder => $"The disk of {folder} is full, and a start has to write to it. Make room there.").FirstOrDefault();
+
     private static SocketError TryListen(string address, int port)
     {
         try
@@ -110,10 +115,6 @@ internal sealed class ReturnCheck(MachineDirectory machine, CommandText commands
 
         return files.WhyUnfit([], Ambient.Time.GetUtcNow()) is { } fault ? $"{fault} Replace the certificate." : null;
     }
-
-    private string? LackOfRoom(NodeConfiguration node) => ((string[])[machine.Root, node.Options.Directory])
-        .Where(static folder => Files.FolderExists(folder) && MachineSystem.Current.SpaceOf(folder).FreeBytes < StartBytes)
-        .Select(static folder => $"The disk of {folder} is full, and a start has to write to it. Make room there.").FirstOrDefault();
 
     private string? LostDatabases(NodeConfiguration node) => _running.DatabasesInUse > node.Options.ClusterDatabases
         ? $"{PlaceOf(node, "cluster-databases")}: database {_running.DatabasesInUse - 1} has keys, which the nodes could not load with "

@@ -73,13 +73,16 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
             throw new MachineException($"A node of {machine.Settings.Address} still has links with the old secret. Run the command again.");
     }
 
-    /// <summary>Whether a node has the data of its shard and admits clients. One whose metrics port is off counts as ready.</summary>
+    /// <summary>Whether a node has the data of its shard and admits clients. Without a metrics port, having loaded is enough.</summary>
     public bool IsReady(int index)
     {
         if (!Answers(machine.Nodes[index])) return false;
+        int port = int.TryParse(machine.AcceptedOptions(index)?.GetValueOrDefault("metrics-port"), out int edited)
+            ? edited : machine.Settings.MetricsPort + index;
+        if (port == 0) return HasLoaded(machine.Nodes[index]);
         try
         {
-            using var web = Connection.Open(new Endpoint(machine.Settings.Address, machine.Settings.MetricsPort + index), Timeouts);
+            using var web = Connection.Open(new Endpoint(machine.Settings.Address, port), Timeouts);
             web.Raw("GET /health/ready HTTP/1.0\r\n\r\n"u8);
             web.Flush();
             return web.ReadRaw("HTTP/1.1 200".Length).EndsWith(" 200"u8);

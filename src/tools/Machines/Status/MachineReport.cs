@@ -21,7 +21,7 @@ internal sealed record MachineReport(long MemoryBytes, DiskSpace Disk, IReadOnly
     public static MachineReport Measure(MachineDirectory machine, IReadOnlyList<string> failures)
     {
         IMachineSystem system = MachineSystem.Current;
-        DiskSpace disk = Enumerable.Range(0, machine.Settings.NodeCount).Select(machine.NodeFolder).Where(Files.FolderExists)
+        DiskSpace disk = Enumerable.Range(0, machine.Settings.NodeCount).Select(machine.DataFolder).Where(Files.FolderExists)
             .DefaultIfEmpty(machine.Root).Select(system.SpaceOf).MinBy(static space => space.FreeBytes);
         return new MachineReport(system.MemoryLimitBytes, disk, failures, OwnFindings.Of(machine, CommandText.Plain));
     }

@@ -14,7 +14,7 @@ internal static class NodeTroubleFindings
         for (int index = 0; index < machine.Nodes.Count; index++)
         {
             if (NodeTrouble.Of(machine, index) is { } trouble && MachineService.IsRunning(machine))
-                yield return FindingOf(trouble, $"{machine.Nodes[index]}", machine.NodeFolder(index), commands);
+                yield return FindingOf(trouble, machine, index, commands);
         }
     }
 
@@ -28,8 +28,9 @@ internal static class NodeTroubleFindings
         _ => "has failed.",
     };
 
-    private static Finding FindingOf(NodeTrouble trouble, string node, string folder, CommandText commands)
+    private static Finding FindingOf(NodeTrouble trouble, MachineDirectory machine, int index, CommandText commands)
     {
+        (string node, string folder) = ($"{machine.Nodes[index]}", machine.NodeFolder(index));
         string problem = $"The node {node} {Describe(trouble)}";
         AdvisedCommand start = commands.ForMachine("service", "start");
         if (trouble.Kind == TroubleKind.ShutDown) return Finding.Risk(FindingCode.NodeShutDown, node, problem, "", "To start it: " + start);
@@ -40,7 +41,7 @@ internal static class NodeTroubleFindings
                 "The service replaces it once the cluster serves without it, so start all machines. If no good copy is left: " + ways);
         }
 
-        string log = Path.Join(folder, "node.log");
+        string log = Path.Join(machine.DataFolder(index), "node.log");
         if (trouble is { Kind: TroubleKind.Restarted, KeepsFailing: false })
             return Finding.Note(FindingCode.NodeFailing, node, problem, trouble.Error, $"The service has started it again. See {log}.");
         return Finding.Risk(FindingCode.NodeFailing, node, problem, trouble.Error,
