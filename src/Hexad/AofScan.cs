@@ -52,19 +52,25 @@ internal sealed class AofScan(Stream file, long start, AofTimes? times)
         file.Position = 0;
         // Commands behind a snapshot in the same file are of servers without checksums.
         while (start == 0 && file.Read(piece) is > 0 and var length) sums.Add(piece.AsSpan(0, length));
-        var scan = new AofScan(file, start, times) { Sums = sums, Wrong = sums.Wrong };
+        var scan = new AofScan(file, start, times) { Sums = sums };
         scan.Run();
-        foreach (Block block in sums.UnconfirmedBlocks)
+        if ((sums.WrongOutsideValues(scan.ValidTo) ?? FirstWrongBlock(file, sums, piece)) is not { } wrong) return scan;
+        scan = new AofScan(file, start, times) { Sums = new SumCheck(), Wrong = wrong };
+        scan.Run();
+        return scan;
+    }
+
+    private static WrongSum? FirstWrongBlock(Stream file, SumCheck sums, byte[] buffer)
+    {
+        foreach (Block block in sums.UnconfirmedBlocks(allowsEdits: true))
         {
             file.Position = block.Offset;
-            Span<byte> bytes = piece.AsSpan(0, block.Length);
-            if (file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) == bytes.Length && Crc64.Of(bytes) == block.Crc) continue;
-            scan = new AofScan(file, start, times) { Sums = new SumCheck(), Wrong = new WrongSum(block.Offset, block.End) };
-            scan.Run();
-            break;
+            Span<byte> bytes = buffer.AsSpan(0, block.Length);
+            if (file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) != bytes.Length || Crc64.Of(bytes) != block.Crc)
+                return new WrongSum(block.Offset, block.End);
         }
 
-        return scan;
+        return null;
     }
 
     private void Run()

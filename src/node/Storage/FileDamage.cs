@@ -82,6 +82,13 @@ public sealed class FileDamage(NodeState node, StorageModule storage)
         node.Host.Log(LogLevel.Warning, $"{path} is damaged. This node serves no data, and leaves its data files as they are.");
     }
 
+    /// <summary>A file is intact, and needs other options or another release. The node ends, so that nobody replaces the file.</summary>
+    internal void RefuseIntact(string reason)
+    {
+        node.Host.Log(LogLevel.Warning, $"The data is not damaged, but does not fit these options or this release. {reason}");
+        node.Host.Exit(1);
+    }
+
     /// <summary>Lines of INFO persistence.</summary>
     internal void AddInfo(InfoText text)
     {

@@ -120,7 +120,8 @@ internal sealed class FileScan(NodeState node, LogFile file, string path, long o
             return;
         }
 
-        if (_check?.Wrong is { } wrong) (file.HasFalseSums, fault) = (true, new ScanFault($"{path} {wrong}", IsPermanent: true));
+        if (_check?.WrongOutsideValues(_offset) is { } wrong)
+            (file.HasFalseSums, fault) = (true, new ScanFault($"{path} {wrong}", IsPermanent: true));
         _begun.Release();
         target.End(fault);
     }
@@ -141,6 +142,7 @@ internal sealed class FileScan(NodeState node, LogFile file, string path, long o
         if (bytes[0] == '#')
         {
             int length = bytes.IndexOf((byte)'\n') + 1;
+            _check?.TakeAnnotation(bytes[..length]);
             if (length > 0) target.TakeLine(bytes[..length], _offset);
             return length;
         }

@@ -96,6 +96,8 @@ internal sealed class AofLoad : IStreamTarget
     // Where the first command or transaction begins that has not been applied.
     private long Position => _offset - _zeros - (_commands?.Pending ?? 0);
 
+    private WrongSum? Wrong => _reader!.Sums.WrongOutsideValues(Position - (_commands?.HeldBytes ?? 0));
+
     /// <summary>The last place in the replication history that the files name.</summary>
     public ReplicationPlace Place { get; private set; }
 
@@ -132,6 +134,22 @@ internal sealed class AofLoad : IStreamTarget
         _snapshot = null;
         _commands = null;
         Read();
+    }
+
+    /// <summary>After a failure: reports whether checksums prove that the snapshot or the command at fault is as it was written.</summary>
+    public void CheckFailedFile(Action<bool> then)
+    {
+        bool isOfSnapshot = _snapshot is not null && _commands is null;
+        if (!isOfSnapshot && _commands is not { IsDamaged: false, Fault.Length: > 0 })
+        {
+            then(false);
+            return;
+        }
+
+        var file = new CheckedFile(_node, FilePath);
+        SumCheck sums = file.Sums;
+        // Bytes that end with their own CRC have the CRC 0.
+        file.CheckRest(isRead => then(isRead && (isOfSnapshot ? sums.Sum.Crc == 0 : sums.Wrong is null && sums.VerifiedTo > Position)));
     }
 
     /// <inheritdoc/>
@@ -178,8 +196,8 @@ internal sealed class AofLoad : IStreamTarget
     /// <inheritdoc/>
     public void Applied(ReadOnlySpan<byte> unit)
     {
-        if (unit.StartsWith(RunningSum.Prefix)) return;
         if (unit[0] == '#') _reader!.Sums.TakeAnnotation(unit);
+        if (unit.StartsWith(RunningSum.Prefix)) return;
         Authors.Read(unit);
         _groups.Read(unit);
         _names.Read(unit);
@@ -302,7 +320,7 @@ internal sealed class AofLoad : IStreamTarget
     private string WayToCut(long validBytes) =>
         $"Or make a backup of the file and cut it, which loses all writes after byte {validBytes}: {RepairCommand}";
 
-    private void CheckSums(WrongSum? known, Action whenRight) => _reader!.CheckBlocks(block =>
+    private void CheckSums(WrongSum? known, Action whenRight) => _reader!.CheckBlocks(allowsEdits: !_storage.Damage.IsSupervised, block =>
     {
         if ((known ?? block) is { } wrong) Refuse(wrong);
         else whenRight();
@@ -358,7 +376,7 @@ internal sealed class AofLoad : IStreamTarget
     // A hole spoils the checksums behind it. But a value may have a sector of zeros as well, and a flipped bit beside it.
     private void CutHole(bool isFileRead)
     {
-        WrongSum? wrong = _reader!.Sums.Wrong;
+        WrongSum? wrong = Wrong;
         bool isExplained = wrong is { FlippedByte: null } && wrong.To > Position;
         if (isFileRead) CheckSums(isExplained ? null : wrong, () => CutEndOr(RefuseDamage));
         else RefuseDamage();
@@ -379,7 +397,7 @@ internal sealed class AofLoad : IStreamTarget
     private void End()
     {
         if (_snapshot is { IsOver: false }) _snapshot.End();
-        else CheckSums(_reader!.Sums.Wrong, EndCommands);
+        else CheckSums(Wrong, EndCommands);
     }
 
     // Without a supervisor, an operator may have removed commands.

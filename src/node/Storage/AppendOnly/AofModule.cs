@@ -371,9 +371,16 @@ public sealed class AofModule : IModule
 
             _node.Databases.SetIncoming(exists: false);
             if (fault is null) then();
+            else if (_storage.Damage.IsSupervised) _load.CheckFailedFile(isIntact => RefuseFile(fault, isIntact));
             else _storage.Damage.Refuse(_load.FilePath, fault);
         });
         _load.Next();
+    }
+
+    private void RefuseFile(string fault, bool isIntact)
+    {
+        if (isIntact) _storage.Damage.RefuseIntact(fault);
+        else _storage.Damage.Refuse(_load!.FilePath, fault);
     }
 
     // ---- Rewriting ----

@@ -46,9 +46,9 @@ internal sealed class CheckedFile(NodeState node, string path)
     });
 
     /// <summary>Reports the first of the noted blocks that differs or cannot be read, or null.</summary>
-    public void CheckBlocks(Action<WrongSum?> then)
+    public void CheckBlocks(bool allowsEdits, Action<WrongSum?> then)
     {
-        var blocks = new Queue<Block>(Sums.UnconfirmedBlocks);
+        var blocks = new Queue<Block>(Sums.UnconfirmedBlocks(allowsEdits));
         Next();
 
         void Next()

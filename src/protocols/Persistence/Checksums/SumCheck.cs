@@ -1,11 +1,12 @@
 // Verifies a file of commands while it is read in pieces of any size.
 //
 // It finds each RunningSum by its text and without parsing commands, since a damaged length hides all that follows from a parser. A line
-// counts only at the offset that it names. So a value with such a text is no checksum, and neither is a line that an editor has moved.
-// A sum covers the file from its start: one that matches overrules all before it.
+// counts only at the offset that it names. So a line that an editor has moved is no checksum. A sum covers the file from its start: one
+// that matches overrules all before it. Where none follows, only a parser can tell a wrong sum from a value that names its own offset.
 //
 // Files of release 0.6.0 have only the Blocks that the log of changes notes. Those count where no RunningSum covers them.
 using System;
+using System.Buffers.Text;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -24,6 +25,10 @@ public sealed class SumCheck
     private readonly Dictionary<long, Block> _notedBlocks = [];
     private readonly BlockSums _blocks = new();
     private long _blocksNotedTo;
+    private long _lastWrongOffset;
+
+    // The greatest offset in the sums that the parser has found, wherever they are now.
+    private long _sumsNotedTo;
 
     // The last bytes, in which a line may have begun.
     private byte[] _tail = [];
@@ -39,8 +44,20 @@ public sealed class SumCheck
     public WrongSum? Wrong { get; private set; }
 
     /// <summary>The noted blocks that the pieces have not confirmed. The caller reads them again, and compares them.</summary>
-    public IEnumerable<Block> UnconfirmedBlocks =>
-        _notedBlocks.Values.Where(block => block.End > VerifiedTo && _blocks.At(block.Offset) != block);
+    /// <param name="allowsEdits">Whether to leave out those before a sum that an editor has moved, since they have moved too.</param>
+    public IEnumerable<Block> UnconfirmedBlocks(bool allowsEdits)
+    {
+        long coveredTo = allowsEdits ? Math.Max(VerifiedTo, _sumsNotedTo) : VerifiedTo;
+        return _notedBlocks.Values.Where(block => block.End > coveredTo && _blocks.At(block.Offset) != block);
+    }
+
+    /// <summary><see cref="Wrong"/>, unless a parser that has read whole commands up to an offset shows it to be text in values.</summary>
+    public WrongSum? WrongOutsideValues(long parsedTo)
+    {
+        bool isInValues = _lastWrongOffset < parsedTo && _sumsNotedTo <= VerifiedTo;
+        // A flipped bit in a length can make a value end right behind the last sum.
+        return isInValues && Wrong is { FlippedByte: null } ? null : Wrong;
+    }
 
     /// <summary>Takes the next bytes of the file.</summary>
     public void Add(ReadOnlySpan<byte> piece)
@@ -54,6 +71,8 @@ public sealed class SumCheck
     /// <summary>Takes an annotation that a parser has found. The note of a block could also be the text of a value.</summary>
     public void TakeAnnotation(ReadOnlySpan<byte> line)
     {
+        if (line.StartsWith(RunningSum.Prefix) && Utf8Parser.TryParse(line[RunningSum.Prefix.Length..], out long offset, out _, 'x'))
+            _sumsNotedTo = Math.Max(_sumsNotedTo, offset);
         if (Block.OfLine(line) is not { } block || block.End <= VerifiedTo) return;
         _notedBlocks[block.Offset] = block;
         _blocksNotedTo = block.End;
@@ -93,7 +112,13 @@ public sealed class SumCheck
     private void Compare(RunningSum actual, RunningSum noted)
     {
         if (actual.Length <= VerifiedTo) return;
-        if (actual == noted) (VerifiedTo, Wrong) = (actual.Length, null);
-        else Wrong ??= new WrongSum(VerifiedTo, actual.Length, actual.FindFlippedBit(noted.Crc, VerifiedTo) / 8);
+        if (actual == noted)
+        {
+            (VerifiedTo, Wrong) = (actual.Length, null);
+            return;
+        }
+
+        _lastWrongOffset = Math.Max(_lastWrongOffset, actual.Length);
+        Wrong ??= new WrongSum(VerifiedTo, actual.Length, actual.FindFlippedBit(noted.Crc, VerifiedTo) / 8);
     }
 }
