@@ -19,7 +19,10 @@ public sealed class ManagementReserveTests
         Leak(30, 1, 2);
         Assert.Equal("ERR max number of clients reached", Connect(1, 6379).Call("AUTH", "shop", "secret").Text);
         Connection guess = Connect(1, 6379);
-        Assert.StartsWith("WRONGPASS", guess.Call("AUTH", "hexad", "wrong").Text);
+        guess.SendSome("*3\r\n$4\r\nAU"u8.ToArray());
+        Ambient.Sleep(10);
+        guess.SendSome("TH\r\n$5\r\nhexad\r\n$5\r\nwrong\r\n"u8.ToArray());
+        Assert.StartsWith("WRONGPASS", guess.Read().Text);
         Assert.Throws<ConnectionException>(() => guess.Call("AUTH", "shop", "secret"));
 
         machines.Type(3, "service start");

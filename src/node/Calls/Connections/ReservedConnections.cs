@@ -14,9 +14,9 @@ namespace Hexad.Calls;
 /// </summary>
 internal sealed class ReservedConnections(NodeState node, ServingModule serving, CallsModule calls) : ILinkOwner
 {
-    private const int MaxWaiting = 32, MaxAdmitted = 64, GreetingTimeoutMs = 500;
+    private const int MaxWaiting = 32, MaxAdmitted = 64, GreetingTimeoutMs = 500, MaxRequestBytes = 1024;
 
-    private readonly List<(Link Link, MonotonicMs Until)> _waiting = [];
+    private readonly List<(Link Link, MonotonicMs Until, byte[] Input)> _waiting = [];
     private readonly List<Session> _admitted = [];
 
     /// <summary>Takes a connection for which there is no room; false if it is to be refused at once.</summary>
@@ -25,7 +25,7 @@ internal sealed class ReservedConnections(NodeState node, ServingModule serving,
         if (serving.Sessions.ManagementUser is null && !MayBeNode(link)) return false;
         if (_waiting.Count == MaxWaiting) Refuse(_waiting[0].Link);
         link.Owner = this;
-        _waiting.Add((link, node.Now.Monotonic + GreetingTimeoutMs));
+        _waiting.Add((link, node.Now.Monotonic + GreetingTimeoutMs, []));
         return true;
     }
 
@@ -37,8 +37,26 @@ internal sealed class ReservedConnections(NodeState node, ServingModule serving,
 
     public void Opened(Link link) => Invariant.Unreachable("the link was accepted");
 
-    // Nodes and tools send their first requests in one piece.
     public void Received(Link link, ReadOnlySpan<byte> bytes)
+    {
+        int index = _waiting.FindIndex(entry => entry.Link == link);
+        byte[] input = [.. _waiting[index].Input, .. bytes];
+        bool isPartial = input.Length < MaxRequestBytes && IsPartialRequest(input);
+        _waiting[index] = _waiting[index] with { Input = isPartial ? input : [] };
+        if (!isPartial) Decide(link, input);
+    }
+
+    public void Drained(Link link)
+    {
+    }
+
+    public void Closed(Link link, LinkFault fault) => EndWait(link);
+
+    // An array has one line, and each of its arguments two.
+    private static bool IsPartialRequest(ReadOnlySpan<byte> input) => input is [(byte)'*']
+        || (input is [(byte)'*', >= (byte)'1' and <= (byte)'9' and var digit, ..] && input.Count((byte)'\n') <= 2 * (digit - '0'));
+
+    private void Decide(Link link, ReadOnlySpan<byte> bytes)
     {
         if (IsGreeting(link, bytes) || (IsManagementLogin(bytes) && _admitted.Count < MaxAdmitted))
         {
@@ -54,12 +72,6 @@ internal sealed class ReservedConnections(NodeState node, ServingModule serving,
             Refuse(link);
         }
     }
-
-    public void Drained(Link link)
-    {
-    }
-
-    public void Closed(Link link, LinkFault fault) => EndWait(link);
 
     private bool MayBeNode(Link link) => link.Listener is { LeadsToPrimary: false, IsUnix: false }
         && calls.IsStarted && calls.Nodes.Any(static peer => peer is { IsMyself: false, CallToken: not null });
