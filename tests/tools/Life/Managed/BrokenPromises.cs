@@ -51,7 +51,8 @@ internal static class BrokenPromises
         ManagedLife.AwaitRepair(region.LackOfCopies);
         foreach (PrintedCommand command in Expect(life, region, code, options).Commands)
         {
-            ManagedLife.AwaitRepair(() => life.Operator.Await(life.Operator.Begin(region.Any, command.Fill(static _ => null)!)).Output.Trim()
+            string[] arguments = command.Fill(static _ => null)!;
+            ManagedLife.AwaitRepair(() => life.Operator.Await(life.Operator.Begin(region.Any, arguments)).Output.Trim()
                 is not "OK" and var reply ? $"the remedy of {code} fails: {reply}" : null);
         }
 

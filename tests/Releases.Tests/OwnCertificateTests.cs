@@ -1,0 +1,34 @@
+using System.Text.RegularExpressions;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Releases.Tests;
+
+[Trait("length", "long")]
+public sealed class OwnCertificateTests
+{
+    [Fact]
+    public void A_new_address_needs_a_new_certificate_of_the_operator_and_then_keeps_the_data()
+    {
+        Terminal.SkipUnlessAvailable();
+        using var terminal = new Terminal(SourceTree.Hexad);
+        terminal.Require("""
+            issue() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 300 "$@"; }
+            own() { echo --dir m$1 --address 127.0.0.$1 --cert $1.crt --key $1.key; }
+            issue -subj /CN=authority -keyout ca.key -out ca.crt && for n in 1 2 3 4; do
+                issue -subj /CN=m$n -keyout $n.key -out $n.crt -CA ca.crt -CAkey ca.key \
+                    -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:127.0.0.$n
+            done && hexad init $(own 1) --cacert ca.crt --node-memory 64mb &&
+            hexad join $(hexad token --dir m1) $(own 2) && hexad join $(hexad token --dir m1) $(own 3) &&
+            hexad status --wait --dir m1 && HEXAD_DIR=m1 hexad cli -e mset a 1 b 2 c 3
+            """);
+
+        Outcome refusal = terminal.Run("hexad address 127.0.0.4 --dir m3");
+        Match files = Regex.Match(refusal.Error, @"Overwrite (\S+) and (\S+) first");
+        Assert.True(refusal.Code == 1 && files.Success, $"{refusal}");
+        terminal.Require($"cp 4.crt {files.Groups[1]} && cp 4.key {files.Groups[2]} && hexad address 127.0.0.4 --dir m3");
+
+        Assert.Contains("127.0.0.4", terminal.Require("hexad status --wait --dir m1"));
+        Assert.Equal("1\n2\n3", terminal.Require("HEXAD_DIR=m3 hexad cli mget a b c"));
+    }
+}
