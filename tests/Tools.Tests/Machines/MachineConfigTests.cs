@@ -169,6 +169,15 @@ public sealed class MachineConfigTests
     });
 
     [Fact]
+    public void A_link_to_an_absent_disk_keeps_only_its_node_from_starting() => Play(static () =>
+    {
+        Files.DeleteFolder(Machine.NodeFolder(1), recursive: true);
+        Files.CreateLink(Machine.NodeFolder(1), "/late/node-2");
+        Start();
+        Assert.Contains("Mount its disk", Assert.Throws<MachineException>(static () => ConfigStart.PrepareNode(Machine, 1)).Message);
+    });
+
+    [Fact]
     [Trait("length", "long")]
     public void A_flipped_bit_changes_no_option_without_a_word() => Play(static () =>
     {

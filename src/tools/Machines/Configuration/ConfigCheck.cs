@@ -107,6 +107,7 @@ internal sealed class ConfigCheck
     private string? MissingPath(NodeConfiguration node)
     {
         string folder = node.Options.Directory;
+        if (NodeConfigs.IsBrokenLink(folder)) return $"{folder} leads to no directory. Mount its disk, or correct the link.";
         bool HasFolder(string? path) => path == Machine.NodeFolder(node.Index) || Files.FolderExists(path);
         if (!HasFolder(folder)) return Fault(node, "dir", $"there is no directory {folder}. Mount or create it, or correct that line.");
         foreach (string option in (string[])["logfile", "unixsocket", "aclfile", "tls-cert-file", "tls-key-file", "tls-ca-cert-file"])

@@ -41,12 +41,21 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     {
         using (machine.ConfigWriting.Enter())
         {
-            foreach (string folder in Enumerable.Range(0, Settings.NodeCount).Select(machine.NodeFolder))
+            string[] folders = [.. Enumerable.Range(0, Settings.NodeCount).Select(machine.NodeFolder)];
+            // Found before the files are read, so that none is overwritten on a disk that is mounted meanwhile.
+            string?[] absent = [.. folders.Where(IsBrokenLink)];
+            foreach (string folder in folders.Where(folder => !absent.Contains(folder)))
                 if (!Files.Exists(Path.Join(folder, ReleaseOptions.FileName))) PrivateFiles.CreateFolder(folder);
             foreach ((string file, string text) in new ConfigLayout(machine).Texts)
+            {
+                if (absent.Contains(Path.GetDirectoryName(file))) continue;
                 if (ConfigText.Read(file) != text) PrivateFiles.Replace(file, LosslessUtf8.GetBytes(text));
+            }
         }
     }
+
+    /// <summary>A node's directory may be a link to a disk that is not mounted.</summary>
+    public static bool IsBrokenLink(string folder) => !Files.FolderExists(folder) && Files.Exists(folder);
 
     public void WriteSecrets() => MachineDirectory.Write(SecretsFile, SecretsText());
 
