@@ -16,6 +16,9 @@ internal sealed class NodeSettings(NodeState node, UserTable users, CallsModule 
 {
     public const string CheckTopic = "facts.check";
 
+    // Stored values that this node cannot take. They are no reason to refuse a change of something else.
+    private List<(OptionRow Row, string Text)> _declined = [];
+
     /// <summary>The present users and shared options, as entries.</summary>
     public Dictionary<string, string?> Describe()
     {
@@ -30,7 +33,7 @@ internal sealed class NodeSettings(NodeState node, UserTable users, CallsModule 
     public void Check(IncomingRpc rpc)
     {
         if (SharedDocument.Decode(rpc.Body) is not { } document) rpc.Fail(Report.Malformed);
-        else if ((WhyNotOptions(Differing(document)) ?? WhyNotUsers(document)) is { } reason) rpc.Fail(reason);
+        else if ((WhyNotOptions([.. Differing(document).Except(_declined)]) ?? WhyNotUsers(document)) is { } reason) rpc.Fail(reason);
         else rpc.RespondAtOnce([]);
     }
 
@@ -47,6 +50,7 @@ internal sealed class NodeSettings(NodeState node, UserTable users, CallsModule 
             else node.Host.Log(LogLevel.Warning, $"This node keeps its own value of the shared option {row.Name}: {reason}");
         }
 
+        _declined = Differing(document);
         optionsChanged(updates);
     }
 

@@ -45,8 +45,17 @@ public static class OptionComparison
                     : $"The option {name} is {string.Join(", and ", values.Select(static group =>
                         $"'{group.Key}' on {Diagnosis.Addresses(group)}"))}.",
                 "After a failover, the shard behaves differently.",
-                RemedyOf(name, isSecret ? null : values[0].Key, [.. values.Skip(1).SelectMany(static group => group)], commands));
+                name == "maxclients" && ManagerStatus.In(knowing[0].Info) is not null ? FewerClients(knowing, commands)
+                : RemedyOf(name, isSecret ? null : values[0].Key, [.. values.Skip(1).SelectMany(static group => group)], commands));
         }
+    }
+
+    private static Remedy FewerClients(List<ObservedNode> nodes, CommandText commands)
+    {
+        ObservedNode lowest = nodes.MinBy(static node => InfoFields.NumberIn(node.Options["maxclients"]))!;
+        return $"If it stays so, the limit of open files on {lowest.Host} allows no more. Raise that, or give all nodes the lowest value: "
+            + commands.ForNode(lowest.Host, lowest.Port, "CONFIG", "SET", "maxclients", lowest.Options["maxclients"])
+                .If(Precondition.Persists);
     }
 
     // A secret has no value.

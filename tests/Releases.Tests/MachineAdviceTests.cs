@@ -5,8 +5,27 @@ using Xunit;
 namespace Hexad.Releases.Tests;
 
 [Trait("length", "long")]
-public sealed class OwnCertificateTests
+public sealed class MachineAdviceTests
 {
+    [Fact]
+    public void A_machine_with_fewer_open_files_blocks_no_change_and_status_prints_a_limit_that_fits()
+    {
+        Terminal.SkipUnlessAvailable();
+        using var terminal = new Terminal(SourceTree.Hexad);
+        terminal.Require("""
+            export HEXAD_DIR=m1 && hexad init --address 127.0.0.1 --node-memory 64mb &&
+            hexad join $(hexad token) --dir m2 --address 127.0.0.2 && hexad join $(hexad token) --dir m3 --address 127.0.0.3 &&
+            hexad status --wait && (ulimit -n 900 && hexad service restart --dir m3)
+            """);
+
+        terminal.Require("hexad rotate secrets");
+
+        string status = terminal.Run("hexad status --all").Output;
+        Match advice = Regex.Match(status, @"cli -h \S+ -p \d+ CONFIG SET maxclients \d+");
+        Assert.True(advice.Success, status);
+        terminal.Require($"hexad {advice.Value} && hexad status --wait");
+    }
+
     [Fact]
     public void A_new_address_needs_a_new_certificate_of_the_operator_and_then_keeps_the_data()
     {
