@@ -150,7 +150,8 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         IsTaken = true;
         ListAndReadManifest((names, manifest) =>
         {
-            if (manifest.Fault == FileFault.NotFound && HasHadManifest(names)) Refuse($"The AOF manifest file {ManifestPath} is missing");
+            if (manifest.Fault == FileFault.NotFound && HasHadManifest(names))
+                RebuildOrRefuse($"The AOF manifest file {ManifestPath} is missing", names, Opened);
             else if (manifest.Fault == FileFault.NotFound) Upgrade(names, Opened);
             else if (manifest.Fault == FileFault.None) Parse(manifest.Result, names, Opened);
             else Refuse($"Fatal error: can't open the AOF manifest file {ManifestPath} for reading: {manifest.Error}");
@@ -335,8 +336,28 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
     });
 
     // A life is stored only when the first base is complete.
-    private bool HasHadManifest(string[] names) =>
-        storage.Damage.IsSupervised && !storage.LifeFile.Life.LifeInFile.IsNone && names.Any(IsBaseOrIncrement);
+    private bool HasHadManifest(string[] names) => names.Any(IsBaseOrIncrement)
+        && (storage.Damage.IsTolerant || (storage.Damage.IsSupervised && !storage.LifeFile.Life.LifeInFile.IsNone));
+
+    // The result is saved only with the next base. Otherwise another start would take the data for complete.
+    private void RebuildOrRefuse(string fault, string[] names, Action then)
+    {
+        string[] files = Array.FindAll(names, IsBaseOrIncrement);
+        if (files.Length > 0 && storage.Damage.TryTolerate(fault)) new ManifestRebuild(node, Folder, Rebuilt).Begin(files);
+        else Refuse(fault);
+
+        void Rebuilt(AofManifest? manifest)
+        {
+            if (manifest is null)
+            {
+                Refuse($"{fault}, and the files do not show which belong together: write it as docs/operations/persistence.md says");
+                return;
+            }
+
+            Manifest = manifest;
+            SetAside([.. files.Except(manifest.Files.Select(static file => file.Name))], "it has no writes after the newest base", then);
+        }
+    }
 
     private void Parse(byte[] text, string[] names, Action then)
     {
@@ -360,7 +381,7 @@ public sealed class AofFiles(NodeState node, StorageModule storage, Action whenC
         {
             node.Host.Log(LogLevel.Warning, "*** FATAL AOF MANIFEST FILE ERROR ***");
             node.Host.Log(LogLevel.Warning, $"Reading the manifest file, at line {line.Number}: '{line.Text}'");
-            Refuse(fault);
+            RebuildOrRefuse(fault, names, then);
             return;
         }
 

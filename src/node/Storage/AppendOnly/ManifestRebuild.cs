@@ -1,0 +1,102 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using Hexad.Persistence.Aof;
+using Hexad.Persistence.Rdb;
+using Hexad.Replication;
+using Hexad.Serving;
+using Hexad.Serving.Seam;
+
+namespace Hexad.Storage;
+
+/// <summary>Makes a manifest of the newest base in a directory, and of the increments that follow it. It changes no file.</summary>
+/// <param name="node">The node.</param>
+/// <param name="folder">The directory.</param>
+/// <param name="then">Gets null if the files do not show which belong together.</param>
+internal sealed class ManifestRebuild(NodeState node, string folder, Action<AofManifest?> then)
+{
+    private const int HeadBytes = 1 << 20, EndBytes = 1 << 16;
+
+    private readonly List<IncrementEnds> _examined = [];
+    private Queue<AofFile> _unread = [];
+    private AofFile? _base;
+    private long? _baseOffset;
+
+    /// <summary>Begins with the names of all bases and increments.</summary>
+    public void Begin(string[] names)
+    {
+        AofFile[] files = [.. names.Select(FileOf).OfType<AofFile>().OrderBy(static file => file.Sequence)];
+        _base = files.LastOrDefault(static file => file.Type == AofFileType.Base);
+        _unread = new Queue<AofFile>(files.Where(static file => file.Type == AofFileType.Increment));
+        if (_unread.Count <= 1) End([.. _unread]);
+        else if (_base is null) ExamineNext();
+        else Read(_base, 0, HeadBytes, TakeBase);
+    }
+
+    private static AofFile? FileOf(string name) => name.Split('.') is [.., var digits, var kind, _]
+        && long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long sequence) && sequence > 0
+            ? new AofFile(name, sequence, kind == "base" ? AofFileType.Base : AofFileType.Increment) : null;
+
+    private static bool Continues(ReadOnlySpan<byte> start)
+    {
+        foreach (Range line in start.Split((byte)'\n'))
+        {
+            if (!start[line].StartsWith("#"u8)) break;
+            if (AofNotes.ReadFollows(start[line]) is not null) return true;
+        }
+
+        return false;
+    }
+
+    private static long? LastOffset(ReadOnlySpan<byte> end)
+    {
+        long? offset = null;
+        foreach (Range line in end.Split((byte)'\n'))
+            if (ReplicationPlace.TryRead(end[line], default, out ReplicationPlace place)) offset = place.Offset.Value;
+        return offset;
+    }
+
+    private void TakeBase(FileWork head)
+    {
+        using var reader = new BinaryReader(new MemoryStream(head.Result));
+        _baseOffset = RdbHead.Read(() => reader.ReadBytes(HeadBytes), out _)?.Facts.ReplicationOffset.Value;
+        ExamineNext();
+    }
+
+    private void ExamineNext()
+    {
+        if (!_unread.TryDequeue(out AofFile? file))
+        {
+            End(IncrementChain.After(_baseOffset, _examined));
+            return;
+        }
+
+        Read(file, 0, EndBytes, start => Read(file, Math.Max(0, start.Size - EndBytes), EndBytes, end =>
+        {
+            if (start.Size > 0) _examined.Add(new IncrementEnds(file, Continues(start.Result), LastOffset(end.Result)));
+            ExamineNext();
+        }));
+    }
+
+    private void End(AofFile[]? increments)
+    {
+        if (increments is null || (_base is null && increments.Length == 0)) then(null);
+        else then(new AofManifest { Files = _base is null ? increments : [_base, .. increments] });
+    }
+
+    private void Read(AofFile file, long offset, int maxBytes, Action<FileWork> take) => node.Host.Submit(new FileWork
+    {
+        Worker = Worker.Log,
+        Verb = FileVerb.Read,
+        Path = $"{folder}/{file.Name}",
+        Offset = offset,
+        MaxBytes = maxBytes,
+        WhenDone = work =>
+        {
+            if (work is FileWork { Fault: FileFault.None } read) take(read);
+            else then(null);
+        },
+    });
+}
