@@ -91,6 +91,7 @@ internal static class Program
                 IEnumerable<string> names = Programs.SelectMany(p => (IEnumerable<string>)[p.Name, .. p.OtherNames]);
                 string? question = ClusterCommands.Has(arguments[0])
                     ? $"Did you mean '{Invocation.Command} trib {arguments[0]}'?"
+                    : arguments[0] is "start" or "stop" or "restart" ? $"Did you mean '{Invocation.Command} service {arguments[0]}'?"
                     : Misspelling.Question(arguments[0], names);
                 Console.Error.WriteLine($"hexad: unknown program '{arguments[0]}'. {question}\n");
                 return Explain(1);

@@ -78,6 +78,8 @@ public sealed class DamagedCopyTests
         // The operator is slow, so the backup goes on with the empty shard.
         Ambient.Sleep(20_000);
         machines.Type(1, "status --wait 120");
+        Assert.Matches(@"(?s)stop the clients first.*hexad restore --only-slots \S+ --only-missing --until \d", printed);
+        Assert.Matches("(LAST|ONLY) COPY", machines.Type(1, "status"));
         scene.Follow(advice[2],
             value: name => Regex.Match(printed, name == Placeholder.Slots ? @"--only-slots (\S+)" : @"--until (\S+)").Groups[1].Value);
         scene.AssertWhole();
@@ -89,6 +91,9 @@ public sealed class DamagedCopyTests
     {
         var scene = new TroubleScene(machines);
         PrintedCommand[] advice = DamageBoth(machines, scene, Data, 16383);
+        string status = machines.Type(1, "status", exitCode: 1);
+        Assert.True(status.EndsWith("\n2 problems", StringComparison.Ordinal), status);
+        Assert.Contains("'hexad mend'", machines.Type(1, "cli --cluster recover", exitCode: 1));
         machines.Type(2, "rotate secrets");
         foreach (PrintedCommand command in advice[3..]) scene.Follow(command);
         machines.Type(1, "status --wait 60");
@@ -96,15 +101,43 @@ public sealed class DamagedCopyTests
         Assert.Contains("has no damaged files", machines.Type(1, "mend node-1 --start-empty", exitCode: 1));
     });
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Last_copies_without_a_manifest_load_each_write_once(bool isMissing) => Play(machines =>
+    {
+        var scene = new TroubleScene(machines);
+        // That of the key "counter". The log of changes keeps the increment that the rewrite replaces.
+        NodeView[] shard = scene.ShardOf(6680);
+        machines.Type(1, "cli INCR counter");
+        foreach (NodeView node in shard) scene.Keys.Call(KnownKeys.NodeOf(machines[MachineOf(node)], node.Port - 6380), "BGREWRITEAOF");
+        Ambient.Sleep(2000);
+        machines.Type(1, "cli INCR counter");
+        foreach (NodeView node in shard) machines.Reboot(MachineOf(node));
+        foreach (StoredFile manifest in shard.Select(node => scene.FileOf(node, ".manifest")))
+        {
+            Assert.True(manifest.Bytes.AsSpan().IndexOf("type h"u8) > 0);
+            if (isMissing) manifest.Disk.Delete(manifest.Path);
+            else manifest.Disk.Place(manifest.Path, "garbage"u8);
+        }
+
+        foreach (NodeView node in shard) machines.Type(MachineOf(node), "service start");
+        Ambient.Sleep(15_000);
+        foreach (PrintedCommand command in scene.Findings(FindingCode.DamagedCopy)[0].Commands[3..]) scene.Follow(command);
+        machines.Type(1, "status --wait 60");
+        Assert.Equal("2", machines.Type(1, "cli GETDEL counter"));
+        scene.AssertWhole();
+    });
+
     [Fact]
     public void When_both_copies_have_damaged_records_their_data_is_restored_from_what_is_set_aside() => Play(static machines =>
     {
         var scene = new TroubleScene(machines);
         PrintedCommand[] advice = DamageBoth(machines, scene, Records, 0);
-        scene.Follow(advice[0]);
+        Assert.Contains("hexad restore DIRECTORY --only-slots", scene.Follow(advice[0]));
         machines.Type(1, "status --wait 60");
         string folder = scene.Findings(FindingCode.FilesSetAside)[0].Commands.Single().Arguments[0];
-        scene.Follow(advice[1], value: _ => $"{folder}/appendonlydir");
+        scene.Follow(advice[1], value: _ => folder);
         scene.AssertWhole();
     });
 

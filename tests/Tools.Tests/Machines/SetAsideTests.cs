@@ -36,7 +36,7 @@ public sealed class SetAsideTests
         foreach (string other in (string[])[folder, $"{first.Path}/..", "."]) machines.Type(1, $"discard {other}", exitCode: 1);
         Assert.Equal([first, second], Aside.List());
 
-        machines.Type(1, $"discard {first.Path}");
+        Assert.Contains("(1 KB)", machines.Type(1, $"discard {first.Path}"));
         Assert.Equal([second], Aside.List());
         Assert.Equal(4, second.CountBytes() - "Two.\n".Length);
         Assert.True(Files.Exists($"{folder}/nodes.conf"));

@@ -137,6 +137,31 @@ public sealed class StatusReportTests
             BackupCommands.CommandsAfterRestore(line).Restore("m1:6380", "s3://b/p --replace"));
     }
 
+    [Fact]
+    public void A_backup_that_was_switched_off_is_no_separate_service() =>
+        Assert.Contains("Backup:   none", (Report() with { Backup = new BackupAssignment(3, "m2", BackupAssignment.Off) }).Overview());
+
+    [Fact]
+    public void A_stopped_machine_does_not_advise_to_drain_itself() =>
+        Assert.Equal("To start it: hexad service start",
+            Causes.Fold((Report("35 gone") with { OwnAddress = "m3" }).Problems())[0].Cause.Remedy.Text);
+
+    [Theory]
+    [InlineData("working", false)]
+    [InlineData("idle", true)]
+    public void A_handover_of_slots_is_no_fault_while_the_manager_moves_them(string phase, bool isFault)
+    {
+        StatusReport report = Report($"123456 facts_manager_phase:{phase}");
+        var cluster = new ObservedCluster(report.State.Cluster.Nodes.Select(static node => node with { WriteError = "TRYAGAIN Wait" }));
+        Assert.Equal(isFault, new WriteFindings(report.State with { Cluster = cluster }, report.Findings, CommandText.Plain).All().Any());
+    }
+
+    [Theory]
+    [InlineData(FindingCode.DamagedSecret, FindingCode.ClusterNotExamined, "")]
+    [InlineData(FindingCode.MachineJoining, FindingCode.DutyFailing, "m1")]
+    public void An_effect_comes_after_its_cause(FindingCode cause, FindingCode effect, string subject) => Assert.Equal(cause,
+        Assert.Single(Causes.Fold([Finding.Fault(effect, subject, "", "", ""), Finding.Risk(cause, "m1", "", "", "")])).Cause.Code);
+
     private static string Risks(StatusReport report) =>
         string.Join('\n', report.Problems().Where(static it => it.Severity > Severity.Note));
 

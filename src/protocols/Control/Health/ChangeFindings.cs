@@ -13,6 +13,8 @@ public static class ChangeFindings
 
     public static IEnumerable<Finding> Of(IReadOnlyList<ObservedNode> nodes, CommandText commands)
     {
+        // A node learns the state of the log from its data, and opens its file afterwards.
+        nodes = [.. nodes.Where(static node => !node.IsLoading && node.Durability is not { State: "stopped" })];
         if (!nodes.Any(static node => node.Serves && node.LogsChanges)) yield break;
         foreach (ObservedNode node in nodes.Where(static node => node.Serves && !node.LogsChanges))
         {

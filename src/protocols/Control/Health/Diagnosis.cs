@@ -170,6 +170,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         masters.RemoveAll(static node => !node.Serves);
         double total = masters.Sum(static node => (double)node.Keys);
         if (total < FewKeys || masters.Count < 2 || !HaveAllReported) yield break;
+        if (masters.Exists(static node => node.IsLoading || node.Durability is { State: "stopped" })) yield break;
         ObservedNode heaviest = masters.MaxBy(static node => node.Keys)!;
         double share = total / masters.Count;
         if (heaviest.Keys <= share * (1 + LoadTolerance)) yield break;

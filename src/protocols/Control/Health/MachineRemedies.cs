@@ -11,7 +11,9 @@ internal sealed class MachineRemedies(ObservedCluster cluster, CommandText comma
     public Remedy? Of(Finding found) => found.Code switch
     {
         FindingCode.MachineAbsent or FindingCode.NodeAbsent => OfAbsence(found),
-        FindingCode.OneCopy or FindingCode.NoReplica or FindingCode.UnevenPrimaries or FindingCode.EmptyPrimary => Wait,
+        FindingCode.OneCopy or FindingCode.NoReplica or FindingCode.EmptyPrimary => Wait,
+        FindingCode.UnevenPrimaries => "Wait. The manager evens that out when the nodes have been healthy for long enough.",
+        FindingCode.ManagerWaits when cluster.Manager!.Reason == WaitReason.Returned => "Wait. By default, that takes ten minutes.",
         FindingCode.OutageRisk when cluster.Manager!.Phase != ManagerPhase.Idle => Wait,
         FindingCode.OutageRisk or FindingCode.FewVoters when found.Remedy.Advises("add-node") => Join,
         FindingCode.MemoryFull => Join + ". Or delete keys. Or, if the machines have this much for each of their nodes: "

@@ -101,7 +101,14 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
                 "Calls wait for the slots that it has locked.", "See what it waits for: " + commands.ForCluster("check", cluster.Any));
         }
 
-        if (Where(static node => node.Info["loading"] == "1") is not [_, ..] loading) yield break;
+        foreach (ObservedNode node in cluster.Reported.Where(static node => node.IsDamaged))
+        {
+            yield return Finding.Risk(FindingCode.Loading, node.Address, $"{node.Address} does not load {node.Info["damaged_file"]}.",
+                "That file is damaged, and clients get LOADING.",
+                commands.IsOnMachine ? "'hexad status' on its machine names the ways on." : "See docs/operations/persistence.md.");
+        }
+
+        if (Where(static node => node.Info["loading"] == "1" && !node.IsDamaged) is not [_, ..] loading) yield break;
         yield return Finding.Risk(FindingCode.Loading, loading, $"Data is being loaded on {loading}.", "Clients get LOADING.", "Wait.");
     }
 

@@ -110,6 +110,9 @@ public sealed record ObservedNode
 
     public bool IsLoading => Info["loading"] == "1" || Durability is { Place: DataPlace.Loading };
 
+    /// <summary>Whether it has refused its data files. It then never ends loading.</summary>
+    public bool IsDamaged => Info["damaged_file"] is not null;
+
     public long ReplicationOffset => Info.Number("master_repl_offset") ?? 0;
 
     /// <summary>The memory that counts against <c>maxmemory</c>.</summary>

@@ -101,7 +101,8 @@ internal sealed class DurableIncident
 
     private string? WhoIsDamaged(ObservedNode heir, string? chosen)
     {
-        string waysOn = _commands.IsOnMachine ? "'hexad status' names the ways on."
+        string waysOn = _commands.IsOnMachine
+            ? "Run 'hexad mend' on its machine, with --load-anyway or, before a restore, --start-empty. 'hexad status' prints both ways."
             : "Restore a backup, or start it once with --damaged-files load, which may load wrong values.";
         if (heir.Place == DataPlace.Damaged) return $"The files of {heir.Address} are damaged. {waysOn}";
         ObservedNode? damaged = _members.FirstOrDefault(member => member.Place == DataPlace.Damaged && _status.InSync.Contains(member.Id));
@@ -239,6 +240,7 @@ internal sealed class DurableIncident
                 + $"the number of keys. To choose another, add {_commands.Option("from")} HOST:PORT.";
         }
 
+        if (heir.Place == DataPlace.Empty && _newest.ShardSlots.Count > 0) yield return SlotIncidents.StopClientsFirst;
         if (heir.Durability!.TakenSlots is { Length: > 0 } taken)
             yield return $"{heir.Address} deletes its keys of slots {taken}, which others have got. Send it SAVE, and copy its dump first.";
         if (heir.Storage.HasFailedReplay)

@@ -11,6 +11,10 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
     /// <summary>The refusal of a way out that needs the rest of the cluster.</summary>
     public const string OthersFirst = "The other shards have to serve first.";
 
+    /// <summary>The warning before slots serve without their keys.</summary>
+    public const string StopClientsFirst =
+        "If you will restore the keys, stop the clients first: a key that they write anew, such as a counter, is not restored.";
+
     /// <summary>The command that brings back the keys of some slots, and overwrites none.</summary>
     public static string Restore(CommandText commands, string address, string source, string slots) =>
         commands.ForMissingKeys(address, source, slots).Text;
@@ -19,8 +23,10 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
     public string Restores(string slots)
     {
         string restore = Restore(commands, cluster.Any, "BACKUP", slots);
-        return BackupPosition() is not { } position ? restore : $"{restore}\nFrom the continuous backup:\n"
-            + $"{Restore(commands, cluster.Any, "FOLDER", slots)} {commands.RestoreOption("until")} {position}";
+        if (BackupPosition() is not { } position) return restore;
+        string continuous = commands.IsOnMachine ? commands.ForMachine("restore", "--only-slots", slots, "--only-missing").Text
+            : Restore(commands, cluster.Any, "FOLDER", slots);
+        return $"{restore}\nFrom the continuous backup:\n{continuous} {commands.RestoreOption("until")} {position}";
     }
 
     /// <summary>Asynchronous shards whose primary is absent, and of which a replica responds.</summary>
@@ -110,14 +116,22 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
                     : null),
             MustBeStopped = [.. absent.Select(cluster.Name)],
             Warnings = [.. cluster.Nodes.Where(node => node.Keys > 0 && node.Self.MasterId is { } id && absent.Contains(id)).Select(
-                static node => $"{node.Address} never joined the shard, but has {node.Keys} older keys. Send it SAVE, and copy its dump.")],
+                static node => $"{node.Address} never joined the shard, but has {node.Keys} older keys. Send it SAVE, and copy its dump."),
+                StopClientsFirst],
             Afterwards =
             [
                 $"To get the keys back from a backup, or from one RDB file:\n{restore}",
+                .. RestoreOfSetAside(slots),
                 .. Removals(absent),
             ],
         };
     }
+
+    private string[] RestoreOfSetAside(string slots) => !commands.IsOnMachine ? [] :
+    [
+        "If only the records of its nodes are damaged, the service now sets their data aside, and 'hexad status' names the directories. "
+        + $"Before you discard them, run on such a machine:\n{Restore(commands, cluster.Any, "DIRECTORY", slots)}",
+    ];
 
     private string[] Removals(string[] absent) => absent.Length == 0 ? [] : cluster.Manager is not null ?
     [

@@ -238,8 +238,10 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
             {
                 if (!refusal.IsTransient) return Refuse($"Node {node.Address}: {refusal.Message}");
                 if (Ambient.NowMs - startMs < PatienceMs) continue;
-                return Refuse($"The shard of slot 0 has not confirmed the change, which may still take effect: {refusal.Message}\n"
-                    + $"To see why: {log.Commands.Tool($"doctor {node.Address}")}");
+                return Refuse($"The shard of slot 0 has not confirmed the change, which may still take effect.\n"
+                    + $"The last of several attempts got: {refusal.Message}\n"
+                    + $"To see why: {log.Commands.Tool($"doctor {node.Address}")}\n"
+                    + $"If its machines are lost, first run: {log.Commands.Tool($"recover {node.Address}")}");
             }
         }
     }

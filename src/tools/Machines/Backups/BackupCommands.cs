@@ -123,6 +123,7 @@ internal static class BackupCommands
         using NodeSession node = NodeSession.ToCluster(machine);
         node.RequireCluster();
         string place = line.Argument ?? OwnTarget(line, node);
+        if (SetAside.LogIn(place) is { } setAside) place = setAside;
         var request = new ClusterRequest
         {
             Command = "restore",

@@ -19,10 +19,17 @@ internal sealed record AsideFolder(string Path, string Reason)
         from folder in new SetAside(machine).List()
         let address = machine.Settings.Address
         select Finding.Note(FindingCode.FilesSetAside, address,
-            $"The machine {address} keeps {NewMachine.Size(folder.CountBytes())} in {folder.Path}.", folder.Reason,
+            $"The machine {address} keeps {folder.MeasureSize()} in {folder.Path}.", folder.Reason,
             folder.Advice(commands));
 
     public long CountBytes() => FoldersFrom(Path).SelectMany(Files.ListFiles).Sum(static file => Files.StatusOf(file)?.Length ?? 0);
+
+    /// <summary>It is never rounded to 0, which would suggest that the files have no keys.</summary>
+    public string MeasureSize()
+    {
+        long bytes = CountBytes();
+        return bytes < 1 << 20 ? $"{(bytes + 1023) >> 10} KB" : NewMachine.Size(bytes);
+    }
 
     /// <summary>How to get keys from the files, and how to delete them.</summary>
     public Remedy Advice(CommandText commands)

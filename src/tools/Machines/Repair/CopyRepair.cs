@@ -49,7 +49,8 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
             throw new MachineException($"{damage.Error} The service cannot set its files aside, since {elsewhere} is not in {folder}.");
 
         _movingFolder = folder;
-        return new SetAside(machine).Move(folder, names, $"They are the damaged files of {machine.Nodes[index]}: {damage.Error}");
+        return new SetAside(machine).Move(folder, names,
+            $"They are the damaged files of {machine.Nodes[index]}: {damage.Error.TrimEnd('.')}.{WhyKeep(damage)}");
     }
 
     /// <summary>
@@ -84,6 +85,18 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
         List<NodeView> views = ViewsOf(nodes, primary);
         bool IsOther(string id) => views.Exists(view => view.Id == id && new Endpoint(view.Host, view.Port) != machine.Nodes[index]);
         return durability.InSync.All(IsOther) ? views.Find(static view => view.Has("myself")) : null;
+    }
+
+    private string WhyKeep(NodeTrouble damage)
+    {
+        if (damage.Kind == TroubleKind.DamagedIdentity)
+        {
+            return " If 'recover' has given their shard up, they may be the ONLY COPY of its keys: restore them first, with "
+                + "'hexad restore DIRECTORY --only-missing'.";
+        }
+
+        return Ordered is null ? ""
+            : " They may be the LAST COPY of their shard: keep them until 'hexad restore' has brought its keys back.";
     }
 
     private string FileOf(Mending mending) => $"{machine.NodeFolder(index)}.{Codes.Of(mending)}";

@@ -14,12 +14,13 @@ internal static class DiscardCommand
     {
         string root = line.Directory.Root;
         List<AsideFolder> folders = new SetAside(line.Directory).List();
-        if (folders.Count == 0) throw new MachineException($"Nothing is set aside in {line.Machine.Root} on this machine.");
+        if (folders.Count == 0)
+            throw new MachineException($"Nothing is set aside in {line.Machine.Root} on this machine. For another directory, add --dir.");
 
-        string path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(line.Argument ?? ".", root));
-        AsideFolder chosen = folders.Find(folder => folder.Path == path)
+        string[] paths = line.Argument is [_, ..] typed ? [Path.GetFullPath(typed, root), Path.GetFullPath(typed)] : [];
+        AsideFolder chosen = folders.Find(folder => paths.Any(path => Path.TrimEndingDirectorySeparator(path) == folder.Path))
             ?? throw new MachineException($"Name one of these:{string.Concat(folders.Select(static folder => $"\n  {folder.Path}"))}");
-        string size = NewMachine.Size(chosen.CountBytes());
+        string size = chosen.MeasureSize();
         chosen.Delete();
         line.Print($"Deleted {chosen.Path} ({size}).");
         return 0;

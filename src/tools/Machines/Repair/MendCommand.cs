@@ -83,6 +83,8 @@ internal static class MendCommand
             throw new MachineException($"The service has yet to restart {names[index]}. See its log.");
         AwaitLoad(line, index);
         line.Print($"{names[index]} runs. If its shard stays stopped: {RecoveryFrom($"{machine.Nodes[index]}", line.Commands)}");
+        if (mending == Mending.StartEmpty)
+            line.Print("Stop the clients before that, until you have run the 'hexad restore' that it prints.");
         return 0;
     }
 

@@ -65,6 +65,13 @@ internal sealed class SetAside(MachineDirectory machine)
             .Select(static target => new AsideFolder(target, ReasonOf(target))),
     ];
 
+    /// <summary>The directory of the append-only file, if a path is that of a node's files which are set aside; else null.</summary>
+    public static string? LogIn(string path)
+    {
+        string log = Path.Join(path, "appendonlydir");
+        return Files.Exists(Path.Join(path, ReasonFile)) && Files.FolderExists(log) ? log : null;
+    }
+
     private static string Lines(IEnumerable<string> lines) => string.Concat(lines.Select(static line => line + "\n"));
 
     private static bool IsMovable(string name) =>

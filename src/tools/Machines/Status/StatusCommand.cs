@@ -109,6 +109,7 @@ internal static class StatusCommand
             BackupAssignment.Parse(node.Known(BackupAssignment.Entry)), line.Commands)
         {
             IsCache = machine.Settings.IsCache,
+            OwnAddress = machine.Settings.Address,
             IsStrict = line.Has("--strict"),
         };
     }

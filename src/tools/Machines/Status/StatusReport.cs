@@ -21,9 +21,15 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     /// <summary>Whether weaker settings and the lack of a backup are risks.</summary>
     public bool IsStrict { get; init; }
 
+    /// <summary>The address of the machine on which the command runs.</summary>
+    public string? OwnAddress { get; init; }
+
     private ObservedCluster Cluster => State.Cluster;
 
     private RegisteredReader[] Readers => [.. RegisteredReader.AllOf(Cluster.Nodes[0].Info)];
+
+    // The cluster's own backup stays registered for a while after it is switched off.
+    private bool HasSeparateBackup => Readers.Except(Backup?.ReplacedIn(Readers) ?? []).Any(static reader => reader.IsBackup);
 
     private bool IsStandby => StandbyStatus.Of(Cluster) is { IsStandby: true };
 
@@ -107,7 +113,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         if (standby is not null) yield return $"Standby:  {(standby.LagMs is { } ms ? $"{ms} ms behind" : "its lag is unknown")}";
     }
 
-    private string BackupText() => Backup is not { IsOn: true } ? Readers.Any(static it => it.IsBackup) ? "by a separate service" : "none"
+    private string BackupText() => Backup is not { IsOn: true } ? HasSeparateBackup ? "by a separate service" : "none"
         : $"{Backup.Target}, written by {Backup.Machine}, "
             + (Backup.RestorableUntilMs(Readers) is { } ms ? $"restores until {TimeText.Of(ms)}" : "restores nothing yet")
             + (IsStandby ? "; paused while this cluster is a standby" : "");
@@ -134,7 +140,12 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     private IEnumerable<Finding> ProblemsOf(ManagedMachine machine)
     {
         ServiceHealth service = Services[machine.Name];
-        if (machine.State != MachineState.Lost && IsDown(machine))
+        if (machine.State != MachineState.Lost && IsDown(machine) && machine.Name == OwnAddress)
+        {
+            yield return Finding.Risk(FindingCode.MachineAbsent, machine.Name, $"The machine {machine.Name} does not respond.",
+                "It is this one.", "To start it: " + Commands.ForMachine("service", "start"));
+        }
+        else if (machine.State != MachineState.Lost && IsDown(machine))
         {
             bool needsOther = State.Goal.Machines.Count(other => other.Stays && other != machine) < ClusterGoal.FewestMachines;
             AdvisedCommand start = CommandText.Plain.ForMachine("service", "start") with { Machine = machine.Name };
@@ -183,7 +194,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         if (Backup is not { IsOn: true } backup)
         {
             bool isExpected = IsStrict || (!IsStandby && Cluster.Nodes.Any(static node => node.LogsChanges));
-            if (isExpected && !Readers.Any(static reader => reader.IsBackup))
+            if (isExpected && !HasSeparateBackup)
             {
                 yield return Finding.Note(FindingCode.NoBackup, "", "There is no backup.", "",
                     "To begin one: " + Commands.ForMachine("backup", Placeholder.Bucket).If(Precondition.Chosen));

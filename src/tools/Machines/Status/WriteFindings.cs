@@ -32,12 +32,17 @@ internal sealed class WriteFindings(ManagedState state, IReadOnlyList<Finding> k
         }
 
         foreach (IGrouping<string, ObservedNode> alike in Primaries.Except(strict)
-            .Where(node => node.WriteError.Length > 0 && !HasKnownCause(node)).GroupBy(static node => node.WriteError))
+            .Where(node => node.WriteError.Length > 0 && !HasKnownCause(node) && !IsHandingOver(node))
+            .GroupBy(static node => node.WriteError))
         {
             yield return Finding.Fault(FindingCode.WritesRefused, Addresses(alike), $"The shards of {Addresses(alike)} refuse writes.",
                 $"They reply: {alike.Key.TrimEnd('.')}.", "If that lasts, see the files node-*/node.log on their machines.");
         }
     }
+
+    // Each move of slots ends with such a moment. The manager's step is a finding, and so is its failure.
+    private bool IsHandingOver(ObservedNode node) =>
+        node.WriteError.Split(' ')[0] == "TRYAGAIN" && known.Any(static found => found.Code == FindingCode.ManagerWorks);
 
     private bool HasKnownCause(ObservedNode node) => known.Any(found => found.Subject.Split(", ").Contains(node.Address)
         && found.Code is FindingCode.MemoryFull or FindingCode.CannotStore or FindingCode.ShardStopped or FindingCode.NoPrimary

@@ -54,15 +54,16 @@ internal static class NodeTroubleFindings
             commands.ForMachine("mend", Path.GetFileName(folder), MendCommand.FlagOf(mending)).If(Precondition.Chosen) + ", then "
             + MendCommand.RecoveryFrom(node, commands);
 
-        return "to restore the backup, which loses the writes that it lacks, run " + GoOn(Mending.StartEmpty) + ", then "
-            + RestoreOfBackup(commands) + " To load the files regardless, with values that may be wrong and writes that may be lost, run "
+        return "choose one way.\n    Only with a backup, whose missing writes are lost: stop the clients, and run "
+            + GoOn(Mending.StartEmpty) + ", then " + RestoreOfBackup(commands)
+            + "\n    Without a backup, load the files regardless, with values that may be wrong and writes that may be lost: run "
             + GoOn(Mending.LoadAnyway);
     }
 
     private static Remedy WaysForRecords(CommandText commands) =>
-        "let the cluster go on without its keys, with " + commands.ForCluster("recover").If(Precondition.Chosen)
-        + ". The service then sets its files aside. To load its data regardless, name their appendonlydir in "
-        + Restore(commands, Placeholder.Folder) + ". Or restore the backup, which loses the writes that it lacks: "
+        "stop the clients, and let the cluster go on without its keys, with " + commands.ForCluster("recover").If(Precondition.Chosen)
+        + ". The service then sets its files aside. To load its data regardless, name their directory in "
+        + Restore(commands, Placeholder.Folder) + ". Or restore a backup, if there is one, which loses the writes that it lacks: "
         + RestoreOfBackup(commands);
 
     // Soon after the recovery, the latest state in the backup is that of the empty shard.
