@@ -54,7 +54,10 @@ internal sealed class StopCommands(CommandLine line)
 
     public void NameIgnoredEdits()
     {
-        foreach (Finding found in EditFindings.Of(Machine, line.Commands)) line.Print($"{found.Problem} {found.Reason} {found.Remedy}");
+        Finding[] findings = [.. EditFindings.Of(Machine, line.Commands)];
+        // A machine that was taken out while it was off learns that soon after its start, and gives its files up.
+        if (RetirementDuty.HasRetired(Machine)) throw new MachineException(RetirementDuty.Explanation(Machine));
+        foreach (Finding found in findings) line.Print($"{found.Problem} {found.Reason} {found.Remedy}");
     }
 
     private static IEnumerable<string> Objections(StopCheck check) =>
