@@ -54,7 +54,8 @@ public sealed partial class AdviceTests
         ["tools/ClusterTool/NodeCommands.cs"] = (1, NoAdvice),
         ["protocols/Control/Recovery/DurableIncident.cs"] = (2, "The_keys_of_a_lost_shard_come_back"),
         ["protocols/Control/Recovery/NodeIncidents.cs"] = (3, "A_stopped_shard_serves_again_and_a_node_with_damaged"),
-        ["protocols/Control/Recovery/SlotIncidents.cs"] = (1, "The_keys_of_a_lost_shard_come_back"),
+        // The second is played by When_both_copies_have_damaged_records.
+        ["protocols/Control/Recovery/SlotIncidents.cs"] = (2, "The_keys_of_a_lost_shard_come_back"),
         ["tools/ClusterTool/ReshardCommands.cs"] = (1, "The_file_of_an_interrupted_plan_is_named"),
         // The fourth is no advice, but a question before an overwrite that the operator has asked for.
         ["tools/Backup/Restore/RestoreCommand.cs"] = (4, "The_missing_keys_of_a_lost_shard_come_back"),

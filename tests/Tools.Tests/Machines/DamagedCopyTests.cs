@@ -15,6 +15,7 @@ namespace Hexad.Tools.Tests;
 public sealed class DamagedCopyTests
 {
     private const string Data = ".incr.aof", Records = ".records";
+    private const int CounterSlot = 6680;
 
     [Theory]
     [InlineData("init", Data, true)]
@@ -101,14 +102,26 @@ public sealed class DamagedCopyTests
         Assert.Contains("has no damaged files", machines.Type(1, "mend node-1 --start-empty", exitCode: 1));
     });
 
+    [Fact]
+    public void A_damaged_name_of_a_command_costs_only_that_command() => Play(static machines =>
+    {
+        var scene = new TroubleScene(machines);
+        NodeView[] shard = scene.ShardOf(CounterSlot);
+        machines.Type(1, "cli DECR counter");
+        machines.Type(1, "cli INCR counter");
+        foreach (NodeView node in shard) machines.Reboot(MachineOf(node));
+        foreach (StoredFile log in shard.Select(node => scene.FileOf(node, Data))) log.Flip(8 * log.Bytes.AsSpan().IndexOf("DECR"u8));
+        Assert.Equal("1", CounterAfterLoad(machines, scene, shard));
+    });
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Last_copies_without_a_manifest_load_each_write_once(bool isMissing) => Play(machines =>
     {
         var scene = new TroubleScene(machines);
-        // That of the key "counter". The log of changes keeps the increment that the rewrite replaces.
-        NodeView[] shard = scene.ShardOf(6680);
+        // The log of changes keeps the increment that the rewrite replaces.
+        NodeView[] shard = scene.ShardOf(CounterSlot);
         machines.Type(1, "cli INCR counter");
         foreach (NodeView node in shard) scene.Keys.Call(KnownKeys.NodeOf(machines[MachineOf(node)], node.Port - 6380), "BGREWRITEAOF");
         Ambient.Sleep(2000);
@@ -121,11 +134,7 @@ public sealed class DamagedCopyTests
             else manifest.Disk.Place(manifest.Path, "garbage"u8);
         }
 
-        foreach (NodeView node in shard) machines.Type(MachineOf(node), "service start");
-        Ambient.Sleep(15_000);
-        foreach (PrintedCommand command in scene.Findings(FindingCode.DamagedCopy)[0].Commands[3..]) scene.Follow(command);
-        machines.Type(1, "status --wait 60");
-        Assert.Equal("2", machines.Type(1, "cli GETDEL counter"));
+        Assert.Equal("2", CounterAfterLoad(machines, scene, shard));
         scene.AssertWhole();
     });
 
@@ -166,6 +175,15 @@ public sealed class DamagedCopyTests
     {
         using var tally = new StringWriter();
         Assert.True(new FlipTrial(tally).Play(count: 6, seed: 1), tally.ToString());
+    }
+
+    private static string CounterAfterLoad(SimulatedMachines machines, TroubleScene scene, NodeView[] shard)
+    {
+        foreach (NodeView node in shard) machines.Type(MachineOf(node), "service start");
+        Ambient.Sleep(15_000);
+        foreach (PrintedCommand command in scene.Findings(FindingCode.DamagedCopy)[0].Commands[3..]) scene.Follow(command);
+        machines.Type(1, "status --wait 60");
+        return machines.Type(1, "cli GETDEL counter");
     }
 
     private static PrintedCommand[] DamageBoth(SimulatedMachines machines, TroubleScene scene, string file, int slot)

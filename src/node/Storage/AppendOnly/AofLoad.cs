@@ -59,6 +59,7 @@ internal sealed class AofLoad : IStreamTarget
     private long _zeros;
     private bool _notesSyncs;
     private bool _endsWithPlace;
+    private bool _skipsUnknown;
 
     /// <param name="node">The node.</param>
     /// <param name="folder">The directory of the files.</param>
@@ -153,12 +154,17 @@ internal sealed class AofLoad : IStreamTarget
     }
 
     /// <inheritdoc/>
-    public string? WhyNot(in Arguments call) => _node.Names.FindLogged(call) is null
-        ? $"Unknown command '{Encoding.Latin1.GetString(call[0])}' reading the append only file" : null;
+    public string? WhyNot(in Arguments call)
+    {
+        if (_node.Names.FindLogged(call) is not null) return null;
+        string reason = $"Unknown command '{Encoding.Latin1.GetString(call[0])}' reading the append only file";
+        _skipsUnknown = _skipsUnknown || _storage.Damage.TryTolerate($"{reason}. All unknown commands are skipped.");
+        return _skipsUnknown ? null : reason;
+    }
 
     /// <inheritdoc/>
-    public ApplyOutcome Apply(in Arguments call, int size) =>
-        ApplyOutcome.Of(Authors.TryApply(_session, call, size, out string? fault) ? fault : Run(call, size));
+    public ApplyOutcome Apply(in Arguments call, int size) => _skipsUnknown && _node.Names.FindLogged(call) is null ? ApplyOutcome.Applied
+        : ApplyOutcome.Of(Authors.TryApply(_session, call, size, out string? fault) ? fault : Run(call, size));
 
     private void LoadAgain()
     {
