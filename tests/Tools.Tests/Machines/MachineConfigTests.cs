@@ -169,6 +169,20 @@ public sealed class MachineConfigTests
     });
 
     [Fact]
+    public void A_node_does_not_start_from_an_outdated_copy_of_its_directory() => Play(static () =>
+    {
+        Start();
+        Files.CreateFolder("/other");
+        Files.WriteAllText("/other/nodes.conf", "");
+        Files.WriteAllText("/other/nodes.conf.life", "earlier");
+        Files.WriteAllText($"{Root}/node-1/nodes.conf.life", "later");
+        Files.WriteAllLines(Machine.PathOf(Node), [.. Files.ReadAllLines(Machine.PathOf(Node)), "dir /other"]);
+        Assert.Contains("outdated copy", Assert.Throws<MachineException>(Start).Message);
+        Files.WriteAllText("/other/nodes.conf.life", "later");
+        Assert.Contains("dir '/other'", Start());
+    });
+
+    [Fact]
     public void A_link_to_an_absent_disk_keeps_only_its_node_from_starting() => Play(static () =>
     {
         Files.DeleteFolder(Machine.NodeFolder(1), recursive: true);

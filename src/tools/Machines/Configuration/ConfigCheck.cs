@@ -148,8 +148,16 @@ internal sealed class ConfigCheck
                 + $"the service is stopped, or write: {changed} {ConfigTokens.QuoteIfNeeded(Former(changed))}");
         }
 
-        return null;
+        // An old copy of a directory has the node's id and its place in the shard, but lacks writes.
+        (string used, string found) = (LifeFile(Former), LifeFile(node.ValueOf));
+        bool isOtherCopy = node.Started is not null && Files.Exists(used) && Files.Exists(found)
+            && !Files.ReadAllBytes(used).SequenceEqual(Files.ReadAllBytes(found));
+        return !isOtherCopy ? null : Fault(node, changed, $"{node.ValueOf("dir")} has an outdated copy of the node's files in "
+            + $"{Former("dir")}. Copy them again while the service is stopped, or write: {changed} "
+            + ConfigTokens.QuoteIfNeeded(Former(changed)));
     }
+
+    private static string LifeFile(Func<string, string> option) => Path.Combine(option("dir"), option("cluster-config-file") + ".life");
 
     private static string[] DataFiles(Func<string, string> option) =>
     [

@@ -38,7 +38,8 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
                 [RemovalNotice.Request, var id, var members, var removed, var signature] =>
                     RemovalNotice.Answer(machine, id, members, removed, signature),
                 [var name, var key, .. var arguments] when IsServiceKey(key) => AnswerMachine(name, arguments),
-                _ => throw new MachineException($"The service of {machine.Settings.Address} has other secrets than its caller."),
+                _ => throw new MachineException(
+                    $"The service of {machine.Settings.Address} has other secrets than its caller. See 'hexad status' there."),
             };
             return Reply.Aggregate(ReplyKind.Array, [.. reply.Select(static text => Reply.Scalar(ReplyKind.Bulk, text))]);
         }
