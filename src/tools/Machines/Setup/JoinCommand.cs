@@ -41,8 +41,11 @@ internal sealed class JoinCommand(CommandLine line)
             throw new MachineException($"The machines of this cluster have zones, such as {invitation.Settings.Zone}. Add --zone.");
         using (MachinePorts ports = _new.Reserve(settings))
         {
-            foreach (string silent in ports.CheckWith(invitation))
+            string[] silentMachines = [.. ports.CheckWith(invitation)];
+            foreach (string silent in silentMachines)
                 line.Print($"Warning: The machine {silent} does not answer. If it runs, open {MachinePorts.Ranges(settings)} there.");
+            if (silentMachines.Length > 1)
+                line.Print("If they are lost, this join may have to wait until you have run 'hexad cli --cluster recover' on a member.");
         }
 
         _new.Write(settings, invitation.Secrets, () => Membership.MarkJoining(Machine, invitation.Services));
