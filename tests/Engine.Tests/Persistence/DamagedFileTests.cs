@@ -194,7 +194,8 @@ public sealed partial class DamagedFileTests
 
     [Theory]
     [InlineData(Increment, CrashedShard.Balance, Flipped, 3)]
-    [InlineData(Increment, "$12\r\n", "%12\r\n", 2)]
+    [InlineData(Increment, "$12\r\n", "%12\r\n", 3)]
+    [InlineData(Increment, "$12\r\n", "?12\r\n", 2)]
     [InlineData(".base.rdb", "key0", "key4", 3)]
     [InlineData(".base.rdb", "REDIS", "SEDIS", 2)]
     [InlineData(".manifest", "type i", "type h", 3)]

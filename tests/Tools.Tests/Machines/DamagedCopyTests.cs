@@ -103,7 +103,7 @@ public sealed class DamagedCopyTests
     });
 
     [Fact]
-    public void A_damaged_name_of_a_command_costs_only_that_command() => Play(static machines =>
+    public void A_flipped_bit_in_the_name_of_a_command_costs_no_write() => Play(static machines =>
     {
         var scene = new TroubleScene(machines);
         NodeView[] shard = scene.ShardOf(CounterSlot);
@@ -111,7 +111,7 @@ public sealed class DamagedCopyTests
         machines.Type(1, "cli INCR counter");
         foreach (NodeView node in shard) machines.Reboot(MachineOf(node));
         foreach (StoredFile log in shard.Select(node => scene.FileOf(node, Data))) log.Flip(8 * log.Bytes.AsSpan().IndexOf("DECR"u8));
-        Assert.Equal("1", CounterAfterLoad(machines, scene, shard));
+        Assert.Equal("0", CounterAfterLoad(machines, scene, shard));
     });
 
     [Theory]

@@ -59,7 +59,6 @@ internal sealed class AofLoad : IStreamTarget
     private long _zeros;
     private bool _notesSyncs;
     private bool _endsWithPlace;
-    private bool _skipsUnknown;
 
     /// <param name="node">The node.</param>
     /// <param name="folder">The directory of the files.</param>
@@ -154,17 +153,12 @@ internal sealed class AofLoad : IStreamTarget
     }
 
     /// <inheritdoc/>
-    public string? WhyNot(in Arguments call)
-    {
-        if (_node.Names.FindLogged(call) is not null) return null;
-        string reason = $"Unknown command '{Encoding.Latin1.GetString(call[0])}' reading the append only file";
-        _skipsUnknown = _skipsUnknown || _storage.Damage.TryTolerate($"{reason}. All unknown commands are skipped.");
-        return _skipsUnknown ? null : reason;
-    }
+    public string? WhyNot(in Arguments call) => _node.Names.FindLogged(call) is null
+        ? $"Unknown command '{Encoding.Latin1.GetString(call[0])}' reading the append only file" : null;
 
     /// <inheritdoc/>
-    public ApplyOutcome Apply(in Arguments call, int size) => _skipsUnknown && _node.Names.FindLogged(call) is null ? ApplyOutcome.Applied
-        : ApplyOutcome.Of(Authors.TryApply(_session, call, size, out string? fault) ? fault : Run(call, size));
+    public ApplyOutcome Apply(in Arguments call, int size) =>
+        ApplyOutcome.Of(Authors.TryApply(_session, call, size, out string? fault) ? fault : Run(call, size));
 
     private void LoadAgain()
     {
@@ -302,7 +296,17 @@ internal sealed class AofLoad : IStreamTarget
         if (_snapshot is { IsOver: false }) _snapshot.Feed(work.Result);
         // Any other difference may be a hole, which the commands show.
         else if (_reader!.Sums.Wrong is { FlippedByte: not null } wrong && !_storage.Damage.IsTolerant) Refuse(wrong);
-        else Apply(work.Result);
+        else Apply(WithBitRestored(work.Result));
+    }
+
+    // Only for a last copy. A bit in an earlier piece has been applied as it was.
+    private byte[] WithBitRestored(byte[] piece)
+    {
+        long startBit = 8 * (_offset - piece.Length);
+        if (_reader!.Sums.Wrong?.FlippedBit - startBit is not (>= 0 and long bit)) return piece;
+        byte[] restored = [.. piece];
+        restored[bit / 8] ^= (byte)(1 << (int)(bit % 8));
+        return restored;
     }
 
     private static bool EndsWithPlace(ReadOnlySpan<byte> bytes) => bytes.EndsWith("\r\n"u8)

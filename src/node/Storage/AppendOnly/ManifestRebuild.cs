@@ -30,7 +30,7 @@ internal sealed class ManifestRebuild(NodeState node, string folder, Action<AofM
         AofFile[] files = [.. names.Select(FileOf).OfType<AofFile>().OrderBy(static file => file.Sequence)];
         _base = files.LastOrDefault(static file => file.Type == AofFileType.Base);
         _unread = new Queue<AofFile>(files.Where(static file => file.Type == AofFileType.Increment));
-        if (_unread.Count <= 1) End([.. _unread]);
+        if (_unread.Count == 0) End([]);
         else if (_base is null) ExamineNext();
         else Read(_base, 0, HeadBytes, TakeBase);
     }

@@ -12,9 +12,11 @@ using System.Linq;
 
 namespace Hexad.Persistence.Checksums;
 
-/// <summary>A range of a file that differs from what was written, and the byte in it if only one bit differs.</summary>
-public sealed record WrongSum(long From, long To, long? FlippedByte = null)
+/// <summary>A range of a file that differs from what was written, and the bit in it if only one differs.</summary>
+public sealed record WrongSum(long From, long To, long? FlippedBit = null)
 {
+    public long? FlippedByte => FlippedBit / 8;
+
     public override string ToString() =>
         $"has a wrong checksum between bytes {From} and {To}" + (FlippedByte is { } at ? $": a bit of byte {at} has flipped" : "");
 }
@@ -119,6 +121,6 @@ public sealed class SumCheck
         }
 
         _lastWrongOffset = Math.Max(_lastWrongOffset, actual.Length);
-        Wrong ??= new WrongSum(VerifiedTo, actual.Length, actual.FindFlippedBit(noted.Crc, VerifiedTo) / 8);
+        Wrong ??= new WrongSum(VerifiedTo, actual.Length, actual.FindFlippedBit(noted.Crc, VerifiedTo));
     }
 }
