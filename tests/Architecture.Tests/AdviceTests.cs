@@ -120,6 +120,7 @@ public sealed partial class AdviceTests
     private static partial Regex Sentence();
 
     [GeneratedRegex("""
+        TRIMSLOTS\ \w|
         TAKEOVER|CLUSTER\ (RESET|FORGET)|FLUSH(SLOT|ALL|DB)\b|NOSAVE|--fix\b|cluster-replace|Option\("replace"\)|adopt-shard|\ aside\b
         |\b(?i:remove|delete|cut|replace|overwrite)\ (it|its|them|their|that|this|these|the\ (files?|directory)|keys|\{)
         """, RegexOptions.IgnorePatternWhitespace)]

@@ -154,7 +154,12 @@ public sealed class RenamedWriteTests
         Follower standby = new Follower(scene.Net, scene[0].Port).Pin();
         scene.Ask(0, "DECR b");
         foreach (byte[] file in scene[0].Disk.Values)
+        {
             if (file.AsSpan().IndexOf("DECR"u8) is >= 0 and int at) "PLUS"u8.CopyTo(file.AsSpan(at));
+            // An older release has written no such lines.
+            while (file.AsSpan().IndexOf("#SUM:"u8) is >= 0 and int sum) "#OLD:"u8.CopyTo(file.AsSpan(sum));
+        }
+
         // A start takes the checksums from the file.
         Restart("INCR=PLUS");
         Assert.Equal(["incr", "b"], Assert.Single(scene.Read()).Call);

@@ -177,7 +177,7 @@ public sealed class MachineConfigTests
         Files.WriteAllText("/other/nodes.conf.life", "earlier");
         Files.WriteAllText($"{Root}/node-1/nodes.conf.life", "later");
         Files.WriteAllLines(Machine.PathOf(Node), [.. Files.ReadAllLines(Machine.PathOf(Node)), "dir /other"]);
-        Assert.Contains("outdated copy", Assert.Throws<MachineException>(Start).Message);
+        Assert.Contains("differs from those in use", Assert.Throws<MachineException>(Start).Message);
         Files.WriteAllText("/other/nodes.conf.life", "later");
         Assert.Contains("dir '/other'", Start());
     });

@@ -152,8 +152,9 @@ internal sealed class ConfigCheck
         (string used, string found) = (LifeFile(Former), LifeFile(node.ValueOf));
         bool isOtherCopy = node.Started is not null && Files.Exists(used) && Files.Exists(found)
             && !Files.ReadAllBytes(used).SequenceEqual(Files.ReadAllBytes(found));
-        return !isOtherCopy ? null : Fault(node, changed, $"{node.ValueOf("dir")} has an outdated copy of the node's files in "
-            + $"{Former("dir")}. Copy them again while the service is stopped, or write: {changed} "
+        return !isOtherCopy ? null : Fault(node, changed, $"{node.ValueOf("dir")} has a copy of the node's files that differs from "
+            + $"those in use, in {Former("dir")}. If it is outdated, copy them again while the service is stopped. If it is newer, rename "
+            + $"{used}. Or write: {changed} "
             + ConfigTokens.QuoteIfNeeded(Former(changed)));
     }
 

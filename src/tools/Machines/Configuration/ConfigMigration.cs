@@ -37,7 +37,8 @@ internal static class ConfigMigration
             ConfigText.Lines(common).LastOrDefault(line => ConfigText.OptionOf(line) == row) ?? DefaultLine(row);
 
         // No node has run without these two, so their absence is damage.
-        IEnumerable<OptionRow> deleted = Deleted(lines, written).Where(static row => row.Id is not (OptionId.Directory or OptionId.TlsPort));
+        IEnumerable<OptionRow> deleted = Deleted(lines, written)
+            .Where(static row => row.Id is not (OptionId.Directory or OptionId.TlsPort));
         return ConfigText.Join(Edited(lines, written, machine).Concat(deleted.Select(FormerLine)));
     }
 
