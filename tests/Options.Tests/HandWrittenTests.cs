@@ -117,13 +117,13 @@ public sealed class HandWrittenTests
             }
         }
 
-        // Left out: options that contradict others, or that loading adjusts.
+        // Left out: options that contradict others, that loading adjusts, or that count for one start.
         NodeOptions Scrambled(NodeOptions options)
         {
             foreach (OptionRow row in NodeOptions.Rows)
             {
                 if (row.Name is "cluster-enabled" or "maxclients-reserved" or "hz" or "cluster-single-shard" or "primary-port"
-                    or "primary-port-plain" or "sentinel-port" || random.Below(2) == 0) continue;
+                    or "primary-port-plain" or "sentinel-port" or "damaged-files" || random.Below(2) == 0) continue;
                 string[] choices = [.. values, .. row.Keywords, row.DefaultText];
                 for (int tries = 0; tries < 20 && options.Set(row, choices[random.Below(choices.Length)]) is not null;) tries++;
             }
