@@ -24,6 +24,7 @@ internal static class ClientFloods
         ClusterLife.Require(status.Output.Contains("maxclients"), Rule.NoFalseOk, $"with full nodes, status says: {status.Output}");
         life.Operator.Achieve(() => server, static () => "cli -e CLIENT KILL USER leaky");
         life.Operator.Achieve(region, "cli -e CONFIG SET maxclients 10000");
+        life.Operator.Achieve(region, "cli -e ACL DELUSER leaky");
         leaked.ForEach(static connection => connection.Dispose());
     }
 
