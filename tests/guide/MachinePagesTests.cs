@@ -28,7 +28,7 @@ public sealed class MachinePagesTests : MachinesScene
         """,
         .. Commands(Read("docs/operations/secrets.md")),
         """
-        refused 'verify' hexad cli --tls --cacert old.crt -h 127.0.0.5 ping
+        refused 'verify' hexad cli --tls --cacert old.crt -h 127.0.0.6 ping
         hexad cli -p 6380 info server | grep run_id | cmp - run
         hexad cli set late written
         hexad cli flushall

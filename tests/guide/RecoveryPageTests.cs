@@ -319,10 +319,10 @@ public sealed class RecoveryPageTests : MachinesScene
         slot=$(hexad cli cluster keyslot k1)
         printf 'cluster setslot %s importing %s\nasking\nset k1 stray\ncluster setslot %s stable\n' \
           $slot $(hexad cli -h 127.0.0.3 -p 6381 cluster myid) $slot | hexad cli
-        advice=$(hexad cli --cluster doctor 127.0.0.1:6379 | sed -n 's/.*for each slot: \(.*\) SLOT$/\1/p')
+        advice=$(hexad cli --cluster doctor 127.0.0.1:6379 | sed -n 's/.*: \(.* TRIMSLOTS RANGES [0-9 ]*\)$/\1/p')
         test -n "$advice"
         keys=$(hexad cli dbsize)
-        $advice $slot
+        $advice
         test $(hexad cli dbsize) = $((keys - 1)) -a $(count 100) = 100
         """);
 

@@ -26,6 +26,7 @@ public sealed class ManagementReserveTests
         Assert.Throws<ConnectionException>(() => guess.Call("AUTH", "shop", "secret"));
 
         machines.Type(3, "service start");
+        machines.Type(3, "service wait");
         Assert.Contains(Enumerable.Range(6380, 3), port => machines.Type(3, $"cli -p {port} INFO").Contains("master_link_status:up"));
         Assert.Contains("maxclients", machines.Type(1, "status", exitCode: 1));
         machines.Type(1, "cli -e CLIENT KILL USER shop");
