@@ -153,13 +153,10 @@ public sealed class RenamedWriteTests
         var scene = new LoggingCluster(change: Renaming("INCR=PLUS") + (static options => options.AppendFsync = AppendFsync.Always));
         Follower standby = new Follower(scene.Net, scene[0].Port).Pin();
         scene.Ask(0, "DECR b");
-        foreach (byte[] file in scene[0].Disk.Values)
-        {
-            if (file.AsSpan().IndexOf("DECR"u8) is >= 0 and int at) "PLUS"u8.CopyTo(file.AsSpan(at));
-            // An older release has written no such lines.
-            while (file.AsSpan().IndexOf("#SUM:"u8) is >= 0 and int sum) "#OLD:"u8.CopyTo(file.AsSpan(sum));
-        }
-
+        (string path, byte[] file) = scene[0].Disk.Single(static it => it.Value.AsSpan().IndexOf("DECR"u8) >= 0);
+        "PLUS"u8.CopyTo(file.AsSpan(file.AsSpan().IndexOf("DECR"u8)));
+        // An append of an older release ends without a checksum.
+        scene[0].Disk[path] = file[..file.AsSpan().LastIndexOf("#SUM:"u8)];
         // A start takes the checksums from the file.
         Restart("INCR=PLUS");
         Assert.Equal(["incr", "b"], Assert.Single(scene.Read()).Call);
