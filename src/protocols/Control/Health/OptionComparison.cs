@@ -86,7 +86,7 @@ public static class OptionComparison
     private static string? LossBy(string name, string? value, List<ObservedNode> nodes) => (name, value) switch
     {
         ("maxmemory-policy", not "noeviction") => "a full node deletes keys",
-        ("maxmemory", not "0") when nodes.Exists(static node => node.Info["maxmemory_policy"] is not (null or "noeviction")) =>
+        ("maxmemory", not "0") when nodes.Exists(ShardRoom.CanEvict) =>
             "the keys above this limit are deleted",
         ("appendonly", "no") or ("appendfsync", not "always") or ("save", "") => "a crash can lose writes",
         _ => null,

@@ -12,7 +12,7 @@ internal static class AddressList
 
     public static void Write(string file, IEnumerable<string> addresses)
     {
-        string text = string.Concat(addresses.Select(static address => $"{address}\n"));
+        string text = ConfigText.Join(addresses);
         if (text.Length > 0 || Files.Exists(file)) MachineDirectory.Write(file, text);
     }
 }

@@ -31,13 +31,13 @@ internal sealed class SetAside(MachineDirectory machine)
     /// <summary>Moves entries of the machine's directory, or of a node's. No process may use them. Missing ones are skipped.</summary>
     public AsideFolder Move(string folder, IEnumerable<string> names, string reason)
     {
-        if (!Sources().Contains(folder)) MachineDirectory.Write(PlacesFile, Lines(OtherPlaces().Append(folder)));
+        if (!Sources().Contains(folder)) MachineDirectory.Write(PlacesFile, ConfigText.Join(OtherPlaces().Append(folder)));
         Finish(folder);
         string[] entries = [.. names];
         Invariant.That(Array.TrueForAll(entries, IsMovable));
         string target = PrivateFiles.CreateFolder(UnusedPathIn(folder));
         MachineDirectory.Write(Path.Join(target, ReasonFile), reason + "\n");
-        MachineDirectory.Write(Path.Join(target, JournalFile), Lines(entries));
+        MachineDirectory.Write(Path.Join(target, JournalFile), ConfigText.Join(entries));
         Finish(folder);
         return new AsideFolder(target, reason);
     }
@@ -71,8 +71,6 @@ internal sealed class SetAside(MachineDirectory machine)
         string log = Path.Join(path, "appendonlydir");
         return Files.Exists(Path.Join(path, ReasonFile)) && Files.FolderExists(log) ? log : null;
     }
-
-    private static string Lines(IEnumerable<string> lines) => string.Concat(lines.Select(static line => line + "\n"));
 
     private static bool IsMovable(string name) =>
         name is not ("" or "." or ".." or FolderName or ReasonFile or JournalFile) && name == Path.GetFileName(name);

@@ -80,7 +80,7 @@ internal sealed class CapacityFindings(ManagedState state, IReadOnlyDictionary<s
         long megabytes = Math.Max(1, (long)fittingBytes >> 20);
         IReadOnlyList<ObservedNode> nodes = state.Cluster.Nodes;
         AdvisedCommand set = commands.ForNode(nodes[0].Host, nodes[0].Port, "CONFIG", "SET", "maxmemory", $"{megabytes}mb");
-        if (nodes.Any(static node => node.Info["maxmemory_policy"] is not (null or "noeviction")))
+        if (nodes.Any(ShardRoom.CanEvict))
             return ". That deletes the keys which no longer fit: " + set.If(Precondition.DataUnneeded);
         return nodes.Any(node => node.UsedBytes > fittingBytes)
             ? ". Let another machine join first, since shards that have more refuse writes: " + set.If(Precondition.Chosen)
