@@ -294,7 +294,7 @@ public sealed class RecoveryTests
         scene.Await(() => Advises($"from {Address(scene, 1)}"), 20 * Second, "recover names the member");
         Assert.Equal("OK", Send(scene, Assert.Single(RecoveryPlan.Of(Observe(scene), chosen: Address(scene, 1)).Orders)));
         scene.Await(() => scene[0].Shards!.IsServedWithoutThisNode, 10 * Second, "the shard serves");
-        Assert.Equal(9, Count(scene, 1, 10));
+        Assert.Equal(10, Count(scene, 1, 10));
     }
 
     private static string Address(DurableScene scene, int seat) => $"{scene[seat].Machine.Address}:{scene[seat].Port}";
