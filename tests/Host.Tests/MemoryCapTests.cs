@@ -1,5 +1,5 @@
 using System.Collections.Generic;
-using Hexad.Host.Process;
+using Hexad.Core;
 using Xunit;
 
 namespace Hexad.Host.Tests;

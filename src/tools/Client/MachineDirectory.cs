@@ -75,7 +75,7 @@ public sealed class MachineDirectory(string path)
     /// The settings of the service's last start; null if they are unknown. Lines that only count at the set-up have the values of then.
     /// </summary>
     public MachineSettings? AcceptedSettings =>
-        CheckedFile.Read(AcceptedSettingsFile) is { } text ? MachineSettings.Parse(text, AcceptedSettingsFile) : null;
+        GeneratedFile.Read(AcceptedSettingsFile) is { } text ? MachineSettings.Parse(text, AcceptedSettingsFile) : null;
 
     /// <summary>The ordinary ports of this machine's nodes.</summary>
     public IReadOnlyList<Endpoint> Nodes => Settings.NodesAt(Settings.Address);
@@ -113,7 +113,7 @@ public sealed class MachineDirectory(string path)
 
     /// <summary>The options that the operator's files have given a node at its last start; null if they are unknown.</summary>
     public Dictionary<string, string>? AcceptedOptions(int index) =>
-        CheckedFile.Read(AcceptedOptionsFile(index))?.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        GeneratedFile.Read(AcceptedOptionsFile(index))?.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(static line => QuotedText.Split(line)!.ConvertAll(static word => LosslessUtf8.GetString(word)))
             .ToDictionary(static words => words[0], static words => words[1]);
 

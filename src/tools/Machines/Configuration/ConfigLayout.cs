@@ -47,14 +47,14 @@ internal sealed class ConfigLayout
 
         common = Relocate(common);
         Texts.Add(machine.CommonConfigFile, isMigrated ? common : CommonHead + ConfigMigration.EditsOfCommon(machine, common));
-        Texts.Add(ReleaseFile, CheckedFile.WithChecksum(ReleaseOptions.Common(machine)));
+        Texts.Add(ReleaseFile, GeneratedFile.WithChecksum(ReleaseOptions.Common(machine)));
         foreach ((int index, string? stored) in nodes.Index())
         {
             string text = Relocate(stored ?? "");
             if (stored is not null && !IncludesRelease(stored) && !Files.Exists(ReleaseFileOf(index)))
                 text = ConfigMigration.EditsOfNode(machine, index, text, common);
             Texts.Add(NodeFile(index), WithIncludes(text, index));
-            Texts.Add(ReleaseFileOf(index), CheckedFile.WithChecksum(ReleaseOptions.OfNode(machine, index)));
+            Texts.Add(ReleaseFileOf(index), GeneratedFile.WithChecksum(ReleaseOptions.OfNode(machine, index)));
         }
     }
 

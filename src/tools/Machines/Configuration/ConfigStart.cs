@@ -19,7 +19,7 @@ internal static class ConfigStart
         check.RequireAnyNode();
         foreach (string change in Changes(check)) log(change);
         new NodeConfigs(check.Machine).Write();
-        CheckedFile.Write(machine.AcceptedSettingsFile, InEffect(check.Machine).Format());
+        GeneratedFile.Write(machine.AcceptedSettingsFile, InEffect(check.Machine).Format());
     }
 
     /// <summary>The same before each start of one node. Its files may have changed since the service started.</summary>

@@ -122,7 +122,7 @@ internal sealed class EditFindings(ConfigCheck check, CommandText commands)
 
     private IEnumerable<Finding> OfGeneratedFiles() => Enumerable.Range(0, Accepted.NodeCount).Select(Machine.NodeFolder)
         .Prepend(Machine.Root).Select(static folder => System.IO.Path.Join(folder, ReleaseOptions.FileName))
-        .Where(static file => Files.Exists(file) && CheckedFile.Read(file) is null)
+        .Where(static file => Files.Exists(file) && GeneratedFile.Read(file) is null)
         .Select(file => Ignored(file, "an edit", "Each start writes this file anew.", "Put your options into common.conf or node.conf."));
 
     private AdvisedCommand ConfigSet(string option, string value) =>

@@ -72,7 +72,7 @@ internal sealed class NodeConfiguration
         : Values.Keys.Union(Started.Keys).Where(name => Started.GetValueOrDefault(name) != ValueOf(name));
 
     public void RecordStart() =>
-        CheckedFile.Write(_startedFile, ConfigText.Join(Values.Select(static it => $"{it.Key} {ConfigTokens.Quote(it.Value)}")));
+        GeneratedFile.Write(_startedFile, ConfigText.Join(Values.Select(static it => $"{it.Key} {ConfigTokens.Quote(it.Value)}")));
 
     private Dictionary<string, string> FindValues()
     {

@@ -8,7 +8,6 @@ using System.Net.NetworkInformation;
 using System.Threading;
 using Hexad.Client;
 using Hexad.Core;
-using Hexad.Host.Process;
 using Hexad.Up;
 
 namespace Hexad.Machines;

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 
-namespace Hexad.Host.Process;
+namespace Hexad.Core;
 
 /// <summary>The memory that Linux allows a process: the lowest limit of its control group, the groups above it, and its data.</summary>
 public static class MemoryCap

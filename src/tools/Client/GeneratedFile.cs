@@ -3,7 +3,7 @@ using Hexad.Core;
 namespace Hexad.Client;
 
 /// <summary>A text that a machine writes for itself, and can do without. Its first line has a checksum of the others.</summary>
-public static class CheckedFile
+public static class GeneratedFile
 {
     public static void Write(string file, string text) => MachineDirectory.Write(file, WithChecksum(text));
 
