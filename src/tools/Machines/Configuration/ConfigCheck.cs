@@ -18,17 +18,21 @@ internal sealed class ConfigCheck
     private const string WayOn = "Correct or delete that line.";
 
     private readonly List<(int? Node, string Text)> _faults = [];
+    private readonly int? _onlyNode;
 
     /// <param name="machine">The machine.</param>
     /// <param name="settings">Those of a running service that starts a single node; null to read machine.conf.</param>
-    public ConfigCheck(MachineDirectory machine, MachineSettings? settings = null)
+    /// <param name="onlyNode">That node; null to check all.</param>
+    public ConfigCheck(MachineDirectory machine, MachineSettings? settings = null, int? onlyNode = null)
     {
+        _onlyNode = onlyNode;
         Machine = new MachineDirectory(machine.Root);
         try
         {
             Machine.Settings = settings ?? Machine.ReadSettings();
-            var layout = new ConfigLayout(Machine);
-            Nodes = [.. Enumerable.Range(0, Machine.Settings.NodeCount).Select(index => new NodeConfiguration(Machine, index, layout))];
+            var layout = new ConfigLayout(Machine, onlyNode);
+            foreach ((int index, string error) in layout.UnreadableNodes) _faults.Add((index, error));
+            Nodes = NodesOf(layout);
             foreach (NodeConfiguration node in Nodes)
                 if (FaultOf(node) is { } fault) _faults.Add((node.Index, fault));
         }
@@ -41,10 +45,14 @@ internal sealed class ConfigCheck
     /// <summary>The machine, with the settings that its file has now.</summary>
     public MachineDirectory Machine { get; }
 
+    /// <summary>The checked nodes whose node.conf can be read.</summary>
     public IReadOnlyList<NodeConfiguration> Nodes { get; } = [];
 
     /// <summary>Why nodes would not start. Each names the file, the line and the way on.</summary>
     public IReadOnlyList<string> Faults => [.. _faults.Select(static fault => fault.Text).Distinct()];
+
+    // The check of one node needs the others only if the operator has given it a port or a directory.
+    private IReadOnlyList<NodeConfiguration> AllNodes => field ??= _onlyNode is null ? Nodes : NodesOf(new ConfigLayout(Machine));
 
     /// <summary>A fault in the file of one node does not keep the others down.</summary>
     public void RequireAnyNode()
@@ -63,8 +71,21 @@ internal sealed class ConfigCheck
     private static string Fault(NodeConfiguration node, string option, string text) =>
         $"{(node.EditOf(option) is { } line ? NodeConfiguration.PlaceOf(line) : node.File)}: {text}";
 
-    private string? FaultOf(NodeConfiguration node) => node.Loaded.FaultyLine is { } line ? RefusalOfServer(node, line)
-        : WhyUnreachable(node) ?? Contradiction(node) ?? MissingPath(node) ?? Collision(node) ?? DataLeftBehind(node);
+    private NodeConfiguration[] NodesOf(ConfigLayout layout) =>
+        [.. layout.ReadableNodes.Select(index => new NodeConfiguration(Machine, index, layout))];
+
+    private string? FaultOf(NodeConfiguration node)
+    {
+        try
+        {
+            return node.Loaded.FaultyLine is { } line ? RefusalOfServer(node, line)
+                : WhyUnreachable(node) ?? Contradiction(node) ?? MissingPath(node) ?? Collision(node) ?? DataLeftBehind(node);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return e.Message;
+        }
+    }
 
     private string? Contradiction(NodeConfiguration node) => node.Loaded.Fault is not { } fault ? null
         : $"{Machine.CommonConfigFile} or {node.File}: {fault.TrimEnd('.')}. Correct these options.";
@@ -127,7 +148,7 @@ internal sealed class ConfigCheck
         foreach (string option in (string[])["dir", "port", "cluster-port", "metrics-port"])
         {
             if (node.Values.GetValueOrDefault(option) is not ({ } value and not "0")) continue;
-            if (Nodes.Any(other => other != node && other.ValueOf(option).TrimEnd('/') == value.TrimEnd('/')))
+            if (AllNodes.Any(other => other.Index != node.Index && other.ValueOf(option).TrimEnd('/') == value.TrimEnd('/')))
                 return Fault(node, option, $"two nodes would have {option} {value}. Give each its own, in its node.conf.");
         }
 

@@ -36,19 +36,24 @@ internal sealed class ConfigLayout
     private readonly string _formerRoot;
     private readonly string? _formerAddress;
 
-    public ConfigLayout(MachineDirectory machine)
+    /// <param name="machine">The machine.</param>
+    /// <param name="onlyNode">Leaves the files of the other nodes out.</param>
+    public ConfigLayout(MachineDirectory machine, int? onlyNode = null)
     {
         _machine = machine;
-        string?[] nodes = [.. Enumerable.Range(0, machine.Settings.NodeCount).Select(NodeFile).Select(ConfigText.Read)];
+        Dictionary<int, string?> nodes = ReadNodeFiles(onlyNode is { } only ? [only] : Enumerable.Range(0, machine.Settings.NodeCount));
+        ReadableNodes = [.. nodes.Keys];
         string common = ConfigText.Read(machine.CommonConfigFile) ?? CommonHead;
-        bool isMigrated = Files.Exists(ReleaseFile) || common.Contains(CommonTitle, StringComparison.Ordinal) || nodes.Any(IncludesRelease);
-        _formerRoot = nodes.Select(RootIn).FirstOrDefault(root => root is not null && root != machine.Root) ?? machine.Root;
+        bool isMigrated = Files.Exists(ReleaseFile) || common.Contains(CommonTitle, StringComparison.Ordinal)
+            || nodes.Values.Any(IncludesRelease);
+        _formerRoot = nodes.Select(node => RootIn(node.Value, node.Key))
+            .FirstOrDefault(root => root is not null && root != machine.Root) ?? machine.Root;
         _formerAddress = isMigrated ? machine.AcceptedSettings?.Address : ConfigMigration.AddressIn(common);
 
         common = Relocate(common);
         Texts.Add(machine.CommonConfigFile, isMigrated ? common : CommonHead + ConfigMigration.EditsOfCommon(machine, common));
         Texts.Add(ReleaseFile, GeneratedFile.WithChecksum(ReleaseOptions.Common(machine)));
-        foreach ((int index, string? stored) in nodes.Index())
+        foreach ((int index, string? stored) in nodes)
         {
             string text = Relocate(stored ?? "");
             if (stored is not null && !IncludesRelease(stored) && !Files.Exists(ReleaseFileOf(index)))
@@ -61,6 +66,11 @@ internal sealed class ConfigLayout
     /// <summary>By the paths of their files, in the order in which these have to be written.</summary>
     public OrderedDictionary<string, string> Texts { get; } = [];
 
+    public IReadOnlyList<int> ReadableNodes { get; }
+
+    /// <summary>The errors of the nodes whose node.conf cannot be read. They have no <see cref="Texts"/>.</summary>
+    public Dictionary<int, string> UnreadableNodes { get; } = [];
+
     public IEnumerable<string> GeneratedFiles => Texts.Keys.Where(static file => Path.GetFileName(file) == ReleaseOptions.FileName);
 
     private string ReleaseFile => _machine.PathOf(ReleaseOptions.FileName);
@@ -72,6 +82,24 @@ internal sealed class ConfigLayout
 
     private static bool IncludesRelease(string? text) =>
         IncludesIn(text).Any(static path => Path.GetFileName(path) == ReleaseOptions.FileName);
+
+    private Dictionary<int, string?> ReadNodeFiles(IEnumerable<int> indexes)
+    {
+        Dictionary<int, string?> texts = [];
+        foreach (int index in indexes)
+        {
+            try
+            {
+                texts[index] = ConfigText.Read(NodeFile(index));
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                UnreadableNodes[index] = $"{NodeFile(index)}: {e.Message.TrimEnd('.')}. Make that file readable, or replace it.";
+            }
+        }
+
+        return texts;
+    }
 
     private string NodeFile(int index) => new NodeConfigs(_machine).FileOf(index);
 

@@ -18,17 +18,17 @@ internal static class ConfigStart
         var check = new ConfigCheck(machine);
         check.RequireAnyNode();
         foreach (string change in Changes(check)) log(change);
-        new NodeConfigs(check.Machine).Write();
+        new NodeConfigs(check.Machine).Write(nodeFailed: log);
         GeneratedFile.Write(machine.AcceptedSettingsFile, InEffect(check.Machine).Format());
     }
 
     /// <summary>The same before each start of one node. Its files may have changed since the service started.</summary>
     public static void PrepareNode(MachineDirectory machine, int index)
     {
-        var check = new ConfigCheck(machine, machine.Settings);
+        var check = new ConfigCheck(machine, machine.Settings, index);
         if (check.WhyRefused(index) is { } fault) throw new MachineException(fault);
-        new NodeConfigs(machine).WriteOptions();
-        check.Nodes[index].RecordStart();
+        new NodeConfigs(machine).WriteOptions(index);
+        check.Nodes.Single().RecordStart();
     }
 
     /// <summary>What the next start changes. Nothing can tell an edit from damage that leaves a valid value, so each is named.</summary>

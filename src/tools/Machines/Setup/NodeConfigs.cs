@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -31,25 +32,32 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     }
 
     /// <summary>Generates the release's files. Those of the operator are only written if they are missing, old or have moved.</summary>
-    public void Write()
+    /// <param name="nodeFailed">Gets the error of a node's files, and the other nodes get theirs regardless; null to throw it.</param>
+    public void Write(Action<string>? nodeFailed = null)
     {
         WriteSecrets();
-        WriteOptions();
+        WriteOptions(onlyNode: null, nodeFailed);
     }
 
-    public void WriteOptions()
+    public void WriteOptions(int? onlyNode, Action<string>? nodeFailed = null)
     {
         using (machine.ConfigWriting.Enter())
         {
-            string[] folders = [.. Enumerable.Range(0, Settings.NodeCount).Select(machine.NodeFolder)];
             // Found before the files are read, so that none is overwritten on a disk that is mounted meanwhile.
-            string?[] absent = [.. folders.Where(IsBrokenLink)];
-            foreach (string folder in folders.Where(folder => !absent.Contains(folder)))
-                if (!Files.Exists(Path.Join(folder, ReleaseOptions.FileName))) PrivateFiles.CreateFolder(folder);
-            foreach ((string file, string text) in new ConfigLayout(machine).Texts)
+            string[] absent = [.. Enumerable.Range(0, Settings.NodeCount).Select(machine.NodeFolder).Where(IsBrokenLink)];
+            var layout = new ConfigLayout(machine, onlyNode);
+            WriteFilesIn(machine.Root, layout);
+            foreach (string folder in layout.ReadableNodes.Select(machine.NodeFolder).Except(absent))
             {
-                if (absent.Contains(Path.GetDirectoryName(file))) continue;
-                if (ConfigText.Read(file) != text) PrivateFiles.Replace(file, LosslessUtf8.GetBytes(text));
+                try
+                {
+                    if (!Files.Exists(Path.Join(folder, ReleaseOptions.FileName))) PrivateFiles.CreateFolder(folder);
+                    WriteFilesIn(folder, layout);
+                }
+                catch (Exception e) when (nodeFailed is not null && e is IOException or UnauthorizedAccessException)
+                {
+                    nodeFailed(e.Message);
+                }
             }
         }
     }
@@ -67,6 +75,12 @@ internal sealed class NodeConfigs(MachineDirectory machine)
         standby-password-file {InstanceConfig.Quote(machine.SecretFile(MachineSecrets.NodePassword))}
         {string.Concat(SecretOptions().Select(static option => $"{option.Name} \"{option.Value}\"\n"))}
         """;
+
+    private static void WriteFilesIn(string folder, ConfigLayout layout)
+    {
+        foreach ((string file, string text) in layout.Texts.Where(entry => Path.GetDirectoryName(entry.Key) == folder))
+            if (ConfigText.Read(file) != text) PrivateFiles.Replace(file, LosslessUtf8.GetBytes(text));
+    }
 
     private string Passwords(string secret) => string.Join(' ', machine.AcceptedSecrets(secret).Select(static value => ">" + value));
 
