@@ -132,16 +132,16 @@ public sealed class MachineDirectory(string path)
         Nodes.Where((own, index) => own == node && (Files.Exists(TroubleFile(index)) || HostsKnownTo(index).Length < 2)).Any();
 
     /// <summary>The addresses of the machines that a node knows, or knew when it stopped.</summary>
-    public string[] HostsKnownTo(int index)
-    {
-        // ID ADDRESS:PORT@BUS-PORT,... FLAGS ...
-        static string? HostIn(string line) =>
-            line.Split(' ', '@') is [{ Length: 40 }, var at, ..] && at.LastIndexOf(':') is > 0 and var colon ? at[..colon] : null;
+    public string[] HostsKnownTo(int index) =>
+        [.. NodesKnownTo(index).Select(static node => node.Host).Where(static host => host.Length > 0).Distinct()];
 
+    /// <summary>What can be read of a node's <see cref="ViewFile"/>.</summary>
+    public StoredNode[] NodesKnownTo(int index)
+    {
         try
         {
             string file = ViewFile(index);
-            return Files.Exists(file) ? [.. Files.ReadLines(file).Select(HostIn).OfType<string>().Distinct()] : [];
+            return Files.Exists(file) ? [.. Files.ReadLines(file).Select(StoredNode.Parse).OfType<StoredNode>()] : [];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

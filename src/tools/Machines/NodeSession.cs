@@ -24,8 +24,14 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
     public static NodeSession ToCluster(MachineDirectory machine) => new(machine, AllNodesOf(machine));
 
     /// <summary>The nodes of all machines that this one knows, with its own first.</summary>
-    public static List<Endpoint> AllNodesOf(MachineDirectory machine) =>
-        [.. MachineAccess.MembersOf(machine).Prepend(machine.Settings.Address).Distinct().SelectMany(machine.Settings.NodesAt)];
+    public static List<Endpoint> AllNodesOf(MachineDirectory machine)
+    {
+        string own = machine.Settings.Address;
+        string[] others = [.. MachineAccess.MembersOf(machine).Except([own])];
+        // The records of all its nodes may be damaged.
+        if (others.Length == 0) others = RetirementDuty.LastMembers(machine);
+        return [.. others.Prepend(own).Distinct().SelectMany(machine.Settings.NodesAt)];
+    }
 
     /// <summary>The node's copy of the goal; null if it is in no managed cluster.</summary>
     public ClusterGoal? KnownGoal() => ClusterGoal.Parse(Known(ClusterGoal.Entry));

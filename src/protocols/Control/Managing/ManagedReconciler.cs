@@ -24,18 +24,18 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
     public string Failure { get; private set; } = "";
 
     /// <summary>Never <see cref="Refused"/>. The caller commits the value of the fence before it takes a step.</summary>
-    public Decision Next(ClusterGoal goal, Membership membership, Fence fence, long nowMs)
+    public Decision Next(ClusterGoal goal, Membership membership, Fence fence, long nowMs, Roster? roster = null)
     {
         Failure = "";
         if (goal.WhyNotUnderstood is { } reason) return new Wait(WaitReason.UnknownGoal, reason);
-        Decision decision = Observe(goal, membership, fence, nowMs).Decide();
+        Decision decision = Observe(goal, membership, fence, nowMs, roster).Decide();
         if (decision is Done) _attempts.Clear();
         return decision;
     }
 
     /// <summary>Observes the nodes during a long step; true if a repair could begin.</summary>
-    public bool IsRepairDue(ClusterGoal goal, Membership membership, Fence fence, long nowMs) =>
-        goal.WhyNotUnderstood is null && Observe(goal, membership, fence, nowMs).IsRepairDue();
+    public bool IsRepairDue(ClusterGoal goal, Membership membership, Fence fence, long nowMs, Roster? roster = null) =>
+        goal.WhyNotUnderstood is null && Observe(goal, membership, fence, nowMs, roster).IsRepairDue();
 
     /// <summary>Notes an attempt. One that has succeeded backs off too, in case it has had no effect.</summary>
     public void Attempted(Step step, (Order Order, string Error)? failure, long nowMs)
@@ -56,9 +56,9 @@ public sealed class ManagedReconciler(IEnumerable<string> lostIds, CommandText c
         return step.Intent!;
     }
 
-    private ManagerRound Observe(ClusterGoal goal, Membership membership, Fence fence, long nowMs)
+    private ManagerRound Observe(ClusterGoal goal, Membership membership, Fence fence, long nowMs, Roster? roster)
     {
-        var survey = new ManagedSurvey(goal, membership);
+        var survey = new ManagedSurvey(goal, membership, roster ?? new Roster([]));
         _health.Observe(survey, nowMs);
         foreach ((Intent intent, Attempt attempt) in _attempts)
             if (nowMs - attempt.EndedMs > 2 * LongestBackoffMs) _attempts.Remove(intent);

@@ -7,10 +7,11 @@ namespace Hexad.Control;
 internal sealed class ManagedSurvey
 {
     private readonly Membership _membership;
+    private readonly Roster _roster;
 
-    public ManagedSurvey(ClusterGoal goal, Membership membership)
+    public ManagedSurvey(ClusterGoal goal, Membership membership, Roster roster)
     {
-        (Goal, _membership) = (goal, membership);
+        (Goal, _membership, _roster) = (goal, membership, roster);
         HashSet<string> arriving = [.. Outsiders.Select(static node => node.Id)];
         Silent = [.. Membership.BestViews(Cluster.Nodes, view => goal.MachineOf(view) is not null)
             .Where(view => !Cluster.Responds(view.Id) && !arriving.Contains(view.Id))];
@@ -28,18 +29,21 @@ internal sealed class ManagedSurvey
     /// <summary>The nodes that are to become members.</summary>
     public IEnumerable<ObservedNode> Outsiders => _membership.Outsiders.Where(Stays);
 
-    /// <summary>Members that an operator has added during a pause.</summary>
-    public IEnumerable<NodeView> Unlisted => IsAccountedFor ? _membership.Unlisted : [];
+    /// <summary>Members that an operator has added during a pause. With a roster, a silent one may be from a former address.</summary>
+    public IEnumerable<NodeView> Unlisted =>
+        IsAccountedFor ? _membership.Unlisted.Where(view => !_roster.Members.Any() || Cluster.Responds(view.Id)) : [];
 
     // If not, a member without a listed address may be the node of a silent one.
     private bool IsAccountedFor { get; }
 
     public bool Stays(ObservedNode node) => Goal.MachineOf(node) is not { Stays: false };
 
-    /// <summary>Whether a silent member will never return: an operator says so, or another node has its address.</summary>
+    /// <summary>
+    /// Whether a silent member will never return: an operator says so, another node has its address, or its machine has moved without it.
+    /// </summary>
     public bool IsGone(NodeView view) => Goal.MachineOf(view) is { } machine
         ? machine.State == MachineState.Lost || machine.Addresses.Where(view.IsAt).Any(Responds)
-        : view.Has("noaddr") && IsAccountedFor;
+        : IsAccountedFor && (view.Has("noaddr") || (view.Has("fail") && _roster.Disowns(view.Id, Goal)));
 
     public IEnumerable<ObservedNode> NodesOf(ManagedMachine machine) => Cluster.Nodes.Where(node => Goal.MachineOf(node) == machine);
 

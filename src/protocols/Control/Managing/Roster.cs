@@ -123,6 +123,10 @@ public sealed record Roster(IReadOnlyList<KnownMachine> Machines)
         return null;
     }
 
+    /// <summary>Whether each registered machine has reported all its nodes, and none has this one.</summary>
+    public bool Disowns(string nodeId, ClusterGoal goal) => Members.Any() && Members.All(machine => machine.State == RosterState.Presumed
+        || (!machine.NodeIds.Contains(nodeId) && machine.NodeIds.Count >= goal.Find(machine.Address)?.Addresses.Count));
+
     private static string LineOf(KnownMachine machine) => string.Join(' ',
         (string[])["machine", machine.Id, Codes.Of(machine.State), machine.Address, machine.NoticeKey, .. machine.NodeIds]);
 

@@ -53,11 +53,11 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
         if (!survey.Cluster.Responds(leaderId))
             return new Wait(WaitReason.MissingAnswer, "the manager does not reach its own node at the address that the goal has");
         if (roster.OpenMove(goal, survey) is { } move) return move;
-        Decision decision = _manager!.Next(goal, survey, fence, Ambient.NowMs);
+        Decision decision = _manager!.Next(goal, survey, fence, Ambient.NowMs, roster);
         if (decision is not NeedsSlotBytes) return decision;
         if (Ambient.NowMs - _measuredMs > MeasurementMs) _slotBytes.Clear();
         survey = new Membership([.. goal.Addresses], [.. survey.Listed.Union(survey.Members).Select(Measure)]);
-        decision = _manager.Next(goal, survey, fence, Ambient.NowMs);
+        decision = _manager.Next(goal, survey, fence, Ambient.NowMs, roster);
         return decision is NeedsSlotBytes ? new Wait(WaitReason.MissingAnswer, "the memory of some slots is unknown") : decision;
     }
 
@@ -84,7 +84,8 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
             if (!facts.TryAmend(renewed, ManagedCluster.Unchanged(entries))) return false;
         }
 
-        return _manager!.IsRepairDue(goal, _watch.Survey(goal.Addresses), fence, Ambient.NowMs);
+        var roster = Roster.Parse(entries.GetValueOrDefault(Roster.Entry));
+        return _manager!.IsRepairDue(goal, _watch.Survey(goal.Addresses), fence, Ambient.NowMs, roster);
     }
 
     private (Order, string)? Take(Step step, Func<bool> isRepairDue, CancellationToken token)

@@ -50,15 +50,6 @@ internal sealed class MachineIdentity(MachineDirectory machine)
 
     public void Remember(Roster roster) => MachineDirectory.Write(RosterFile, roster.Encode());
 
-    // ID ADDRESS:PORT@BUS-PORT,... myself,...
-    private IEnumerable<(string Id, string Host)> OwnNodes()
-    {
-        IEnumerable<string> files = Enumerable.Range(0, machine.Settings.NodeCount).Select(machine.ViewFile);
-        foreach (string line in files.Where(Files.Exists).SelectMany(Files.ReadAllLines))
-        {
-            if (line.Split(' ', '@') is [{ Length: 40 } id, var place, _, var flags, ..]
-                && flags.StartsWith("myself", StringComparison.Ordinal) && id.All(char.IsAsciiHexDigit))
-                yield return (id, place[..Math.Max(0, place.LastIndexOf(':'))]);
-        }
-    }
+    private IEnumerable<StoredNode> OwnNodes() =>
+        Enumerable.Range(0, machine.Settings.NodeCount).SelectMany(machine.NodesKnownTo).Where(static node => node.IsMyself);
 }

@@ -46,11 +46,11 @@ internal sealed class PeerSearch(MachineDirectory machine) : IDisposable
         bool isKnown = false;
         foreach (Endpoint other in machine.Settings.NodesAt(address))
         {
-            List<NodeView> theirs = ViewsOf(other);
+            List<NodeView> theirs = _nodes.ViewsOf(other);
             if (theirs.Find(static view => view.IsMyself) is not { } peer) continue;
             foreach (Endpoint own in machine.Nodes.Except([other]))
             {
-                List<NodeView> ours = ViewsOf(own);
+                List<NodeView> ours = _nodes.ViewsOf(own);
                 // Each must still be a member for the other. Otherwise MEET would bring a removed node back.
                 if (ours.Find(view => view.Id == peer.Id) is not { } known
                     || !ours.Exists(self => self.IsMyself && theirs.Exists(view => view.Id == self.Id))) continue;
@@ -60,19 +60,6 @@ internal sealed class PeerSearch(MachineDirectory machine) : IDisposable
         }
 
         return isKnown;
-    }
-
-    // Empty if no node of this cluster's regions answers there yet.
-    private List<NodeView> ViewsOf(Endpoint node)
-    {
-        try
-        {
-            return NodeView.TryParse(_nodes.Call(node, "CLUSTER", "NODES").Text, out List<NodeView> views) ? views : [];
-        }
-        catch (MachineException)
-        {
-            return [];
-        }
     }
 
     private bool MeetsRegion(string address)

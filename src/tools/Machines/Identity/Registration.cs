@@ -46,7 +46,12 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
     private void Maintain(DutyContext context)
     {
         if (Membership.IsPending(machine) || RetirementDuty.HasRetired(machine)) return;
-        if (MachineFacts.TryRead(node.Facts.ReadCopy) is not { } copy) return;
+        if (MachineFacts.TryRead(node.Facts.ReadCopy) is not { } copy)
+        {
+            if (!_identity.IsRegistered && machine.Nodes.All(machine.IsUnsound)) ReportThroughOthers();
+            return;
+        }
+
         // The node's copy may be from before this machine has entered or moved.
         if (copy.Roster.Find(_identity.Id) is { } own && (own.Address == Address || !_identity.IsRegistered))
             _identity.Remember(copy.Roster);
@@ -55,6 +60,20 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
         Commit(Updated);
         if (committed.Roster.FindMember(_identity.Id) is { } former && former.Address != Address)
             context.Log($"The cluster now has this machine at {Address}.");
+    }
+
+    // Nodes that have lost their records know no cluster, and the manager looks for them at the former address.
+    private void ReportThroughOthers()
+    {
+        foreach (string address in PeerSearch.Named(machine).Union(RetirementDuty.LastMembers(machine)).Except([Address]))
+        {
+            using var other = new NodeSession(machine, machine.Settings.NodesAt(address));
+            if (MachineFacts.TryRead(other.Facts.Read)?.Roster.FindMember(_identity.Id) is not { } known) continue;
+            // While those nodes run, this directory is only a copy of that machine's.
+            if (other.Views().Exists(view => known.NodeIds.Contains(view.Id) && !view.IsGone)) return;
+            new Registration(machine, other).Commit(facts => facts.Roster.FindMember(known.Id) is null ? facts : WithSelf(facts));
+            return;
+        }
     }
 
     private MachineFacts Commit(Func<MachineFacts, MachineFacts> change)

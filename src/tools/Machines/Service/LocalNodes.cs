@@ -7,6 +7,7 @@ using System.Text;
 
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Machines;
 
@@ -49,6 +50,10 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
             return null;
         }
     }
+
+    /// <summary>A node's CLUSTER NODES; empty if it does not answer.</summary>
+    public List<NodeView> ViewsOf(Endpoint node) =>
+        TryCall(node, "CLUSTER", "NODES") is { } reply && NodeView.TryParse(reply.Text, out List<NodeView> views) ? views : [];
 
     /// <summary>Makes the running nodes use the secrets with these names, as they are in the files. The others read those.</summary>
     public void Apply(ICollection<string> changed)
