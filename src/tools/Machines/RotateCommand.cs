@@ -50,6 +50,8 @@ internal static class RotateCommand
         }
         else if (line.Has("--finish"))
         {
+            if (name == MachineSecrets.Password && Rotation.AwaitsNewPassword(machine))
+                throw new MachineException($"The clients have got no new password yet. First run '{line.Typed("rotate password")}' again.");
             bool hasBegun = rotation.HasBegun(name);
             rotation.Finish(name);
             line.Print(hasBegun ? $"Only the new {name} is accepted now."

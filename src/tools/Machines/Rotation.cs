@@ -27,6 +27,10 @@ internal sealed class Rotation(MachineDirectory machine, Action<OrderedDictionar
 
     public bool HasBegun(string name) => machine.AcceptedSecrets(name).Length > 1;
 
+    /// <summary>Whether a rotation of the password has stopped before round 2, and so before it has printed the new one.</summary>
+    public static bool AwaitsNewPassword(MachineDirectory machine) =>
+        machine.FindSecret(MachineSecrets.Next(MachineSecrets.Password)) is { } next && next != machine.Secret(MachineSecrets.Password);
+
     /// <summary>Round 1.</summary>
     public void Offer(string name)
     {

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -22,7 +23,17 @@ internal static class Peers
     {
         foreach (Endpoint service in services) Call(machine, service, "PING");
         string[] pairs = [.. secrets.SelectMany(static secret => new[] { secret.Key, secret.Value })];
-        foreach (Endpoint service in services) Call(machine, service, "STORE", pairs);
+        try
+        {
+            foreach (Endpoint service in services) Call(machine, service, "STORE", pairs);
+        }
+        catch (MachineException e)
+        {
+            // A node says that of its own command, but the service has stored the secrets before.
+            string cause = e.Message.Replace("Nothing was changed. ", "", StringComparison.Ordinal)
+                .Replace("Nothing was changed", "It was refused", StringComparison.Ordinal);
+            throw new MachineException($"{cause}\nWhat machines have stored so far is not undone. Mend that, and repeat the command.");
+        }
     }
 
     /// <summary>The services of this cluster's machines, with this machine's first.</summary>
