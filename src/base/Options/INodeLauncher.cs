@@ -14,6 +14,9 @@ public interface INodeLauncher : IDisposable
     /// <summary>Notifies systemd that the start of the process is over.</summary>
     void ReportReady();
 
+    /// <summary>Sends other lines of sd_notify(3) to systemd, if the process runs under it.</summary>
+    void Notify(string lines);
+
     /// <summary>Stops all nodes as SIGTERM does, also those that start later.</summary>
     void StopAll();
 

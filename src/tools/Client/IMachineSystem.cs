@@ -31,8 +31,8 @@ public interface IMachineSystem
     /// <summary>A further console on the standard streams of this process, for another thread.</summary>
     ToolConsole OpenConsole();
 
-    /// <summary>Runs another program, drops its output, and returns its exit code.</summary>
-    int Execute(string program, params string[] arguments);
+    /// <summary>Runs another program with a short input, drops its output, and returns its exit code.</summary>
+    int Execute(string program, string[] arguments, string input = "");
 
     /// <summary>Runs <c>hexad</c>, and returns its exit code. Its input ends with this process, or when the token is canceled.</summary>
     int RunChild(string[] arguments, CancellationToken inputEnd);

@@ -93,8 +93,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
             case "duties":
                 using (var duties = new DutyProcess(line.Machine, line.Console)) return duties.Run();
             case "stop":
-                checks.ConfirmStop();
-                control.Stop();
+                checks.Stop();
                 return 0;
             case "start":
                 checks.CheckFiles();
@@ -104,8 +103,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
                 checks.NameIgnoredEdits();
                 return 0;
             case "restart":
-                checks.ConfirmRestart();
-                control.Stop();
+                checks.StopForRestart();
                 checks.CheckFiles();
                 control.Start();
                 break;

@@ -27,7 +27,6 @@ public sealed class NodeLauncher : INodeLauncher
         _signals = ServerProgram.PassSignals(Running, Stop);
         // Even if no node can read its options, systemd must hear of the end of the start.
         _supervisor = Supervisor.Find(isWanted: true, nodeCount);
-        _supervisor?.Send("STATUS=Loading the data");
     }
 
     /// <inheritdoc/>
@@ -64,6 +63,9 @@ public sealed class NodeLauncher : INodeLauncher
 
     /// <inheritdoc/>
     public void ReportReady() => _supervisor?.ReportReady();
+
+    /// <inheritdoc/>
+    public void Notify(string lines) => _supervisor?.Send(lines);
 
     /// <inheritdoc/>
     public void StopAll() => Stop(StopReason.Terminate);

@@ -33,9 +33,8 @@ internal static class AddressCommand
         Check(line, address);
 
         var control = new ServiceControl(machine);
-        new StopCommands(line).ConfirmAbsence();
-        if (MachineService.IsRunning(machine)) control.Stop();
-        if (control.UsesSystemd && MachineSystem.Current.UserName == "root") WriteAsService(address, peers);
+        if (MachineService.IsRunning(machine)) new StopCommands(line).StopForChange();
+        if (ServiceUser.IsNeededFor(machine)) WriteAsService(address, peers);
         else Write(machine, address, peers);
         machine.Settings = machine.Settings with { Address = address };
         line.Print($"This machine has the address {address}. Give it to the clients or their load balancer.");
@@ -94,15 +93,9 @@ internal static class AddressCommand
     private static string SettingsWith(MachineDirectory machine, string address) => ConfigText.Join(Files.ReadAllLines(machine.SettingsFile)
         .Select(text => new SettingLines(text, machine.SettingsFile).Find("address") is null ? text : $"address {address}"));
 
-    // The package's service could not read files of root, and a link in its directory could lead root to any file.
     private static void WriteAsService(string address, string[] peers)
     {
-        string[] command =
-        [
-            "-u", "hexad", "--", "/usr/bin/hexad", "address", address, "--no-start", "--dir", MachineDirectory.PackagePath,
-            .. peers.Select(static peer => $"--peer={peer}"),
-        ];
-        if (MachineSystem.Current.Execute("/sbin/runuser", command) != 0)
-            throw new MachineException($"'runuser {string.Join(' ', command)}' has failed. The service is stopped.");
+        if (!ServiceUser.TryRunHexad(["address", address, "--no-start", .. peers.Select(static peer => $"--peer={peer}")]))
+            throw new MachineException("The user hexad cannot store the new address. The service is stopped.");
     }
 }

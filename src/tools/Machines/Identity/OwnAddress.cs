@@ -1,10 +1,9 @@
 using System;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
-using System.Threading;
 
 using Hexad.Client;
 using Hexad.Control;
+using Hexad.Options;
 
 namespace Hexad.Machines;
 
@@ -43,18 +42,14 @@ internal static class OwnAddress
     }
 
     /// <summary>Waits until the machine has its address; false if a signal stops the service first.</summary>
-    public static bool Await(MachineDirectory machine, Action<string> log)
+    public static bool Await(MachineDirectory machine, INodeLauncher launcher, Action<string> log)
     {
         if (Absence(machine, CommandText.Plain) is not { } absence) return true;
-        using var stopping = new CancellationTokenSource();
-        using IDisposable terminate = Ambient.OnSignal(PosixSignal.SIGTERM, stopping.Cancel),
-            interrupt = Ambient.OnSignal(PosixSignal.SIGINT, stopping.Cancel),
-            reload = Ambient.OnSignal(PosixSignal.SIGHUP, static () => { });
         log($"{absence.Problem} {absence.Reason} {absence.Remedy}");
         // Otherwise the boot and "systemctl start" would wait too, and with them whatever brings the address.
-        Systemd.Notify($"READY=1\nSTATUS=Waiting for the address {machine.Settings.Address}", log);
-        while (!stopping.IsCancellationRequested && !IsPresent(machine.Settings.Address))
-            Ambient.SleepUnlessCanceled(LookEveryMs, stopping.Token);
-        return !stopping.IsCancellationRequested;
+        launcher.Notify($"READY=1\nSTATUS=Waiting for the address {machine.Settings.Address}");
+        while (!launcher.WaitForStop(LookEveryMs))
+            if (IsPresent(machine.Settings.Address)) return true;
+        return false;
     }
 }

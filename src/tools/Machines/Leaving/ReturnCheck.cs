@@ -15,7 +15,6 @@ internal sealed class ReturnCheck(MachineDirectory machine, CommandText commands
 {
     // A start writes small files: the configuration, and the records of each node.
     private const long StartBytes = 1 << 20;
-    private const string RunUser = "/sbin/runuser";
 
     private static readonly string[] PortOptions = ["port", "metrics-port", "primary-port", "primary-port-plain"];
 
@@ -65,14 +64,11 @@ internal sealed class ReturnCheck(MachineDirectory machine, CommandText commands
     // Root can read a file that it has put there, but the package's service may not.
     private IEnumerable<string> ClosedToService(ConfigCheck check)
     {
-        static bool CanRead(string path) => MachineSystem.Current.Execute(RunUser, "-u", "hexad", "--", "test", "-r", path) == 0;
-
-        bool runsAsOther = MachineSystem.Current.UserName == "root" && new ServiceControl(machine).UsesSystemd;
-        if (!runsAsOther || !Files.Exists(RunUser) || !CanRead(machine.Root)) return [];
+        if (!ServiceUser.IsNeededFor(machine) || !ServiceUser.CanRead(machine.Root)) return [];
         TlsFiles tls = machine.Certificates.NodeFiles;
         return check.Nodes.SelectMany(static node => node.Edits, static (_, line) => line.Path!)
             .Union([machine.SettingsFile, machine.CommonConfigFile, tls.CertificateFile, tls.KeyFile])
-            .Where(static file => Files.Exists(file) && !CanRead(file))
+            .Where(static file => Files.Exists(file) && !ServiceUser.CanRead(file))
             .Select(static file => $"The user hexad may not read {file}. Make it the owner of that file.");
     }
 

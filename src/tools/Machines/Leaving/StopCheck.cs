@@ -36,14 +36,18 @@ internal sealed record StopCheck(string? WhyNeeded, IReadOnlyList<string> Obstac
             if (!MachineService.IsRunning(machine)) return null;
             string address = (machine.AcceptedSettings ?? machine.Settings).Address;
             IReadOnlyList<Endpoint> places = machine.Settings.NodesAt(address);
+            Task<string[]> intents = Ambient.Start(() => StopIntent.FindAmong(machine, MachineAccess.MembersOf(machine).Except([address])));
             List<ObservedNode> own = Observe(machine, places);
             if (own.Count == 0) return Unknown("Its nodes do not answer.");
 
+            // In this order, a machine that ends its stop meanwhile is missed by neither question.
+            string[] stopping = Ambient.ResultOf(intents);
             IEnumerable<Endpoint> others = own.SelectMany(static node => node.Views).Where(static view => view.Host.Length > 0)
-                .Select(static view => new Endpoint(view.Host, view.Port)).Except(places);
+                .Select(static view => new Endpoint(view.Host, view.Port)).Except(places).Where(node => !stopping.Contains(node.Host));
             var cluster = new ObservedCluster(own.Concat(Observe(machine, others)).DistinctBy(static node => node.Id));
             var check = new DepartureCheck(cluster, new ManagedMachine(address, [.. own.Select(static node => node.Address)]));
-            return check.WhyNeeded() is { } reason ? $"{reason} Without it, clients get errors until it is back." : null;
+            string cause = string.Concat(stopping.Select(static other => $"{other} is stopping, and counts as down. "));
+            return check.WhyNeeded() is { } reason ? $"{cause}{reason} Without it, clients get errors until it is back." : null;
         }
         catch (Exception e) when (MachineException.IsExpected(e))
         {

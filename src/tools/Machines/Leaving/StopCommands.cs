@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -22,17 +23,15 @@ internal sealed class StopCommands(CommandLine line)
         return objections.Length == 0 ? 0 : 1;
     }
 
-    public void ConfirmStop()
-    {
-        if (MachineService.IsRunning(Machine)) Confirm(StopCheck.Of(Machine, line.Commands));
-    }
+    public void Stop() => StopAfter(() => Confirm(StopCheck.Of(Machine, line.Commands)));
 
     /// <summary>For a command that is about to change what the machine starts with, and has checked that itself.</summary>
-    public void ConfirmAbsence()
+    public void StopForChange() => StopAfter(() =>
     {
-        if (MachineService.IsRunning(Machine) && OwnAddress.IsPresent(Machine.Settings.Address))
-            Confirm(StopCheck.Of(Machine, line.Commands) with { Obstacles = [] });
-    }
+        if (OwnAddress.IsPresent(Machine.Settings.Address)) Confirm(StopCheck.Of(Machine, line.Commands) with { Obstacles = [] });
+    });
+
+    public void StopForRestart() => StopAfter(ConfirmRestart);
 
     /// <summary>Throws while the machine still serves, if it would not start again.</summary>
     public void ConfirmRestart()
@@ -63,6 +62,13 @@ internal sealed class StopCommands(CommandLine line)
     private static IEnumerable<string> Objections(StopCheck check) =>
         check.Obstacles.Select(static obstacle => $"This machine would not start again. {obstacle}").Prepend(check.WhyNeeded)
             .OfType<string>();
+
+    private void StopAfter(Action confirm)
+    {
+        using IDisposable? intent = StopIntent.Declare(Machine);
+        if (MachineService.IsRunning(Machine)) confirm();
+        new ServiceControl(Machine).Stop();
+    }
 
     private void Confirm(StopCheck check)
     {

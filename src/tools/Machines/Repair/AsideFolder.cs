@@ -7,16 +7,20 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>The files of one move of <see cref="SetAside"/>.</summary>
+/// <summary>The files of one move of <see cref="SetAside"/>, or an append-only file that a node keeps.</summary>
 /// <param name="Path">The full path of their directory.</param>
 /// <param name="Reason">A sentence.</param>
 internal sealed record AsideFolder(string Path, string Reason)
 {
     private const int ReadingPort = 6300;
 
+    public static IEnumerable<AsideFolder> AllOf(MachineDirectory machine) => new SetAside(machine).List().Concat(
+        NodeData.AllOf(machine).SelectMany(static node => node.KeptLogs()).Select(static path => new AsideFolder(path,
+            "They are a former append-only file, which may have writes and keys that its shard has lost.")));
+
     /// <summary>The notes of <c>hexad status</c>.</summary>
     public static IEnumerable<Finding> Findings(MachineDirectory machine, CommandText commands) =>
-        from folder in new SetAside(machine).List()
+        from folder in AllOf(machine)
         let address = machine.Settings.Address
         select Finding.Note(FindingCode.FilesSetAside, address,
             $"The machine {address} keeps {folder.MeasureSize()} in {folder.Path}.", folder.Reason,
@@ -35,7 +39,9 @@ internal sealed record AsideFolder(string Path, string Reason)
     public Remedy Advice(CommandText commands)
     {
         AdvisedCommand discard = commands.ForMachine("discard", commands.Quoted(Path)).If(Precondition.DataUnneeded);
-        Remedy deletion = "To delete them: " + discard;
+        string[] kept = [.. FoldersFrom(Path).SelectMany(NodeData.KeptIn)];
+        string givenUp = kept.Length == 0 ? "" : $"Data that nodes had given up before is in {string.Join(", ", kept)}. ";
+        Remedy deletion = $"{givenUp}To delete {(kept.Length == 0 ? "them" : "all")}: " + discard;
         string[] folders = [.. FoldersFrom(Path).Where(static folder => Files.FolderExists($"{folder}/appendonlydir"))];
         if (folders.Length == 0) return deletion;
 

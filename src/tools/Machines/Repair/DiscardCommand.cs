@@ -2,27 +2,41 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 
+using Hexad.Client;
+
 namespace Hexad.Machines;
 
-/// <summary><c>hexad discard</c> deletes files that were set aside, and refuses any other path.</summary>
+/// <summary><c>hexad discard</c> deletes files that were set aside or that a node keeps as kept-*, and refuses any other path.</summary>
 internal static class DiscardCommand
 {
-    public static readonly MachineCommand Command = new("discard", "DIRECTORY",
-        "Deletes files that this machine has set aside, with the keys in them. 'hexad status' lists them.", [], Run);
+    public static readonly MachineCommand Command = new("discard", "DIRECTORY|FILE",
+        "Deletes files that this machine has set aside or keeps as kept-*, with the keys in them. 'hexad status' names them.",
+        [], Run);
 
     private static int Run(CommandLine line)
     {
         string root = line.Directory.Root;
-        List<AsideFolder> folders = new SetAside(line.Directory).List();
-        if (folders.Count == 0)
+        List<AsideFolder> folders = [.. AsideFolder.AllOf(line.Directory)];
+        IEnumerable<string> dumps = NodeData.AllOf(line.Directory).SelectMany(static node => node.KeptDumps());
+        string[] unused = [.. folders.Select(static folder => folder.Path), .. dumps];
+        if (unused.Length == 0)
             throw new MachineException($"Nothing is set aside in {line.Machine.Root} on this machine. For another directory, add --dir.");
 
         string[] paths = line.Argument is [_, ..] typed ? [Path.GetFullPath(typed, root), Path.GetFullPath(typed)] : [];
-        AsideFolder chosen = folders.Find(folder => paths.Any(path => Path.TrimEndingDirectorySeparator(path) == folder.Path))
-            ?? throw new MachineException($"Name one of these:{string.Concat(folders.Select(static folder => $"\n  {folder.Path}"))}");
-        string size = chosen.MeasureSize();
-        chosen.Delete();
-        line.Print($"Deleted {chosen.Path} ({size}).");
+        string chosen = paths.Select(static path => Path.TrimEndingDirectorySeparator(path)).Intersect(unused).FirstOrDefault()
+            ?? throw new MachineException($"Name one of these:\n  {string.Join("\n  ", unused)}");
+        if (folders.Find(folder => folder.Path == chosen) is { } aside)
+        {
+            string size = aside.MeasureSize();
+            aside.Delete();
+            line.Print($"Deleted {chosen} ({size}).");
+        }
+        else
+        {
+            MachineDirectory.Delete(chosen);
+            line.Print($"Deleted {chosen}.");
+        }
+
         return 0;
     }
 }

@@ -19,18 +19,13 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
     /// <summary>The exit code with which the duties stop the whole service.</summary>
     public const int StopCode = 3;
 
-    private const int RestartPauseMs = 1000, LockAttempts = 20;
+    private const int RestartPauseMs = 1000;
 
     // One for the whole run: a console on a pipe that is left to the garbage collector keeps the process from ending.
     private readonly ToolConsole _output = MachineSystem.Current.OpenConsole();
 
     /// <summary>Whether the service of a directory runs. Unlike a pid file, its lock cannot outlive it.</summary>
-    public static bool IsRunning(MachineDirectory machine)
-    {
-        if (!HasRun(machine)) return false;
-        using Stream? free = TryLock(machine, FileMode.Open, FileShare.Read);
-        return free is null;
-    }
+    public static bool IsRunning(MachineDirectory machine) => LockFile.Excludes(LockFileOf(machine), FileShare.Read);
 
     public static bool HasRun(MachineDirectory machine) => Files.Exists(LockFileOf(machine));
 
@@ -45,7 +40,9 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
         Files.WriteAllText(machine.PidFile, $"{MachineSystem.Current.ProcessId}\n");
         new SetAside(machine).Finish();
         new MachineIdentity(machine).Keep();
-        if (!OwnAddress.Await(machine, Log))
+        StopIntent.Prepare(machine);
+        using INodeLauncher launcher = openLauncher(machine.Settings.NodeCount);
+        if (!OwnAddress.Await(machine, launcher, Log))
         {
             Files.Delete(machine.PidFile);
             return 0;
@@ -54,7 +51,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
         CheckSecrets();
         RenewCertificate();
         ConfigStart.Prepare(machine, Log);
-        using INodeLauncher launcher = openLauncher(machine.Settings.NodeCount);
+        launcher.Notify("STATUS=Loading the data");
         using var stopping = new CancellationTokenSource();
         Task duties = Ambient.Spawn(() => KeepDuties(stopping.Token));
         if (whenStarted is not null) Ambient.Spawn(whenStarted);
@@ -67,25 +64,8 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
 
     private static string LockFileOf(MachineDirectory machine) => machine.PathOf("lock");
 
-    private static Stream? TryLock(MachineDirectory machine, FileMode mode, FileShare share)
-    {
-        try
-        {
-            return Files.Open(LockFileOf(machine), mode, FileAccess.Read, share);
-        }
-        catch (IOException) when (Files.Exists(LockFileOf(machine)))
-        {
-            return null;
-        }
-    }
-
-    // A tool that asks whether the service runs holds the lock briefly.
-    private Stream Lock()
-    {
-        for (int attempt = 0; attempt < LockAttempts; attempt++, Ambient.Sleep(10))
-            if (TryLock(machine, FileMode.OpenOrCreate, FileShare.None) is { } held) return held;
-        throw new MachineException($"The service of {machine.Root} is running already.");
-    }
+    private Stream Lock() => LockFile.Acquire(LockFileOf(machine), FileMode.OpenOrCreate, FileShare.None)
+        ?? throw new MachineException($"The service of {machine.Root} is running already.");
 
     private void Log(string line)
     {

@@ -53,9 +53,16 @@ internal sealed class MachineSystem : IMachineSystem
 
     public ToolConsole OpenConsole() => ToolConsole.OfProcess();
 
-    public int Execute(string program, params string[] arguments)
+    public int Execute(string program, string[] arguments, string input = "")
     {
-        using Process process = Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true });
+        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardInput = input.Length > 0 };
+        using Process process = Start(start);
+        if (start.RedirectStandardInput)
+        {
+            using StreamWriter writer = process.StandardInput;
+            writer.Write(input);
+        }
+
         _ = process.StandardOutput.ReadToEnd();
         process.WaitForExit();
         return process.ExitCode;

@@ -18,7 +18,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     /// <summary>Ends the refusal of a request that a later release has added. It is the same in all releases.</summary>
     public const string UnknownRequest = "which does not know this request.";
 
-    private readonly ToolLock _secrets = new();
+    private readonly ToolLock _secrets = new(), _stopIntent = new();
 
     /// <summary>Reads alternating names and values.</summary>
     public static List<KeyValuePair<string, string>> SecretsIn(string[] arguments) =>
@@ -66,6 +66,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("FAILURES", []) => Failures(),
         ("REPORT", []) => MachineReport.Measure(machine, Failures()).Encode(),
         ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
+        (StopIntent.Request, []) => AnswerStopIntent(),
         ("STORE", _) => Store(SecretsIn(arguments)),
         _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, {UnknownRequest}"),
     };
@@ -76,6 +77,11 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     {
         using var regions = new Regions(machine);
         return regions.Answer(cluster, services);
+    }
+
+    private string[] AnswerStopIntent()
+    {
+        using (_stopIntent.Enter()) return StopIntent.Answer(machine);
     }
 
     private string[] CheckFolder(string path)

@@ -141,13 +141,36 @@ internal sealed class NewMachine(CommandLine line)
     // A machine that was taken out may have the last copy of a shard, or of a backup. What Clear finds afterwards is from this command.
     private void SetOldDataAside()
     {
-        var aside = new SetAside(Machine);
-        aside.Finish();
+        new SetAside(Machine).Finish();
         if (!MachineService.HasRun(Machine) && !RetirementDuty.HasRetired(Machine)) return;
         if (MachineService.IsRunning(Machine)) throw new MachineException($"The former service of {Machine.Root} has not stopped yet.");
-        AsideFolder moved = aside.Move(Machine.Root, Entries().Select(static entry => Path.GetFileName(entry)),
+        // These come first, since only the machine's old files say where they are.
+        foreach (NodeData node in NodeData.AllOf(Machine).Where(static node => node.IsOutsideMachine)) MoveAside(node);
+        MoveAside(Machine.Root, Entries().Select(static entry => Path.GetFileName(entry)));
+    }
+
+    private void MoveAside(NodeData node)
+    {
+        string[] names = node.Names();
+        if (names.Length == 0) return;
+        // The service has named that directory, so root moves nothing there that the service could not.
+        bool actsForService = ServiceUser.IsNeededFor(Machine);
+        if (actsForService && !ServiceUser.TryCreateFolder(Path.Join(node.Folder, SetAside.FolderName)))
+        {
+            line.Print($"Old files of this machine stay in {node.Folder}, which its service may not change.");
+            return;
+        }
+
+        AsideFolder moved = MoveAside(node.Folder, names);
+        if (actsForService) ServiceUser.Give(moved.Path);
+    }
+
+    private AsideFolder MoveAside(string folder, IEnumerable<string> names)
+    {
+        AsideFolder moved = new SetAside(Machine).Move(folder, names,
             "They are from before it was taken out of a cluster, which may lack some of their keys.");
         line.Print($"The old files of this machine are now in {moved.Path}. {moved.Reason}\n{moved.Advice(line.Commands)}");
+        return moved;
     }
 
     private void CopyOwnCertificate()

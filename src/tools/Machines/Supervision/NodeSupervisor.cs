@@ -19,6 +19,8 @@ internal sealed class NodeSupervisor(MachineDirectory machine, INodeLauncher lau
     {
         _keepers = [.. machine.Nodes.Select((_, index) => new NodeKeeper(machine, index, launcher, log, Review))];
         Task[] threads = [.. _keepers.Select(static keeper => Ambient.Spawn(keeper.Run))];
+        launcher.WaitForStop(Timeout.Infinite);
+        using IDisposable? intent = StopIntent.Declare(machine);
         foreach (Task thread in threads) Ambient.Wait(thread);
         return _keepers.Max(static keeper => keeper.ExitCode);
     }

@@ -36,6 +36,26 @@ internal static class Departures
         life.Mend();
     }
 
+    /// <summary>One of two stops at nearly the same time has to warn, unless all shards go on.</summary>
+    public static void StopTwoServers(ManagedLife life)
+    {
+        life.ComeToRest();
+        Server[] pair = [.. life.Source.Members.OrderBy(_ => life.Dice.Below(100)).Take(2)];
+        using var allowance = life.Outages.Allow(Impact.Outage);
+        var first = life.Operator.Begin(pair[0], ["service", "stop"]);
+        Ambient.Sleep(life.Dice.Between(1, 50));
+        Result[] stops = [life.Operator.Type(pair[1], "service stop"), life.Operator.Await(first)];
+        ClusterLife.Require(stops.All(static stop => stop.IsOk), Rule.NoDeadEnd, $"{pair[0]} or {pair[1]} does not stop");
+        if (!stops.Any(static stop => stop.Output.Contains("Warning", StringComparison.Ordinal)))
+        {
+            ClusterLife.Eventually(Rule.NoFalseOk, 2 * ManagedLife.DelayMs,
+                () => life.Call(life.Source.Balancer, "DBSIZE").IsError ? "two stops have stopped a shard, without a word" : null);
+        }
+
+        foreach (Server server in pair) server.Supervise();
+        life.Mend();
+    }
+
     /// <summary>The life's own clients must lose no key, so the cache is a further cluster, which exists for this operation.</summary>
     public static void ReplaceInFullCache(ManagedLife life)
     {

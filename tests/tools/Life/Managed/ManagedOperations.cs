@@ -36,6 +36,7 @@ internal static class ManagedOperations
         new(3, FileEdits.EditOptions),
         new(3, FileEdits.BreakOptions),
         new(2, Departures.StopSecondServer),
+        new(1, Departures.StopTwoServers),
         new(1, Departures.ReplaceInFullCache),
         new(4, DeleteUser),
         new(2, ClientFloods.LeakConnections),

@@ -41,6 +41,8 @@ internal sealed class VirtualNodeLauncher : INodeLauncher
 
     public void ReportReady() => _tool.HasReportedReady = true;
 
+    public void Notify(string lines) => _tool.HasReportedReady |= lines.Contains("READY=1", StringComparison.Ordinal);
+
     public void StopAll()
     {
         _isStopping = true;

@@ -28,7 +28,8 @@ internal sealed class VirtualSystem(VirtualWorld world, VirtualTool tool) : IMac
 
     public ToolConsole OpenConsole() => new(Stream.Null, Journal(), Journal());
 
-    public int Execute(string program, params string[] arguments) => throw new MachineException($"{program}: No such file or directory");
+    public int Execute(string program, string[] arguments, string input = "") =>
+        world.OtherPrograms?.Invoke([program, .. arguments], input) ?? throw new MachineException($"{program}: No such file or directory");
 
     public int RunChild(string[] arguments, CancellationToken inputEnd)
     {

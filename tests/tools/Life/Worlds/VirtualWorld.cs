@@ -58,6 +58,9 @@ internal sealed class VirtualWorld : IWorld
     /// <summary>Raised before a process of <see cref="StartHexad"/> runs.</summary>
     public event Action<VirtualTool>? HexadStarted;
 
+    /// <summary>Stands for the programs besides <c>hexad</c>: it gets the command and the input, and returns the exit code.</summary>
+    public Func<string[], string, int>? OtherPrograms { get; set; }
+
     public int TakePort() => ++_lastPort;
 
     /// <summary>Returns the process id for a new tool.</summary>

@@ -24,7 +24,7 @@ internal sealed class ClosedSystem : IMachineSystem
 
     public ToolConsole OpenConsole() => throw new NotSupportedException();
 
-    public int Execute(string program, params string[] arguments) => throw new NotSupportedException();
+    public int Execute(string program, string[] arguments, string input = "") => throw new NotSupportedException();
 
     public int RunChild(string[] arguments, CancellationToken inputEnd) => throw new NotSupportedException();
 

@@ -27,7 +27,8 @@ internal sealed class ServiceRequestTarget : ServiceTarget
     {
         string[][] ofMachines =
         [
-            ["PING"], ["CLUSTER"], ["STATE"], ["MACHINES"], ["FAILURES"], ["REPORT"], ["ANNOUNCE", "127.0.0.4"], ["PROBE", "::1"],
+            ["PING"], ["CLUSTER"], ["STATE"], ["MACHINES"], ["FAILURES"], ["REPORT"], ["STOPPING"],
+            ["ANNOUNCE", "127.0.0.4"], ["PROBE", "::1"],
             ["REGION", "west", "127.0.1.1:16379 [::1]:16379"], ["CHECK-FOLDER", "/backups/shop"],
             ["STORE", "next-password", "new", "former-password", ""], ["STORE", "next-node-password", "new"],
             ["STORE", "next-authority", sample.Machine.Secret(MachineSecrets.Authority)],

@@ -1,0 +1,33 @@
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// Acts for root as the user of the package's service. That could not read files of root, and a link in its directory could lead root
+/// to any file.
+/// </summary>
+internal static class ServiceUser
+{
+    private const string Name = "hexad", RunUser = "/sbin/runuser";
+
+    public static bool IsNeededFor(MachineDirectory machine) =>
+        MachineSystem.Current.UserName == "root" && new ServiceControl(machine).UsesSystemd;
+
+    /// <summary>A secret belongs in the input, since all users can see the arguments.</summary>
+    public static bool TryRunHexad(string[] arguments, string input = "") =>
+        TryRun(["/usr/bin/hexad", .. arguments, "--dir", MachineDirectory.PackagePath], input);
+
+    public static bool CanRead(string path) => Files.Exists(RunUser) && TryRun(["test", "-r", path]);
+
+    /// <summary>Succeeds also if the directory exists, and the user can write to it.</summary>
+    public static bool TryCreateFolder(string path) => TryRun(["mkdir", "-p", "-m", "700", path]) && TryRun(["test", "-w", path]);
+
+    public static void Give(string path)
+    {
+        if (MachineSystem.Current.Execute("chown", ["-RhP", $"{Name}:", path]) != 0)
+            throw new MachineException($"Cannot make the user {Name} the owner of {path}.");
+    }
+
+    private static bool TryRun(string[] command, string input = "") =>
+        MachineSystem.Current.Execute(RunUser, ["-u", Name, "--", .. command], input) == 0;
+}

@@ -1,0 +1,59 @@
+using Hexad.Simulator.Virtual;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>Data that a node no longer uses, in a directory that its operator has chosen.</summary>
+public sealed class OldDataTests
+{
+    private const string Elsewhere = "/mnt/data", KeptLog = $"{Elsewhere}/appendonlydir/kept-17", KeptDump = $"{Elsewhere}/kept-17.rdb";
+
+    [Fact]
+    public void Discard_deletes_what_a_node_has_kept_but_nothing_that_it_uses() => Play(static machines =>
+    {
+        Disk disk = Prepare(machines);
+        Assert.Contains($"discard {KeptLog}", machines.Type(1, "status", exitCode: 1));
+        machines.Type(1, $"discard {Elsewhere}/appendonlydir", exitCode: 1);
+        disk.Place($"{Elsewhere}/appendonlydir/appendonly.aof.manifest", "file appendonly.aof.1.incr.aof seq 1 type h kept kept-17\n"u8);
+        machines.Type(1, $"discard {KeptLog}", exitCode: 1);
+        disk.Place($"{Elsewhere}/appendonlydir/appendonly.aof.manifest", []);
+        machines.Type(1, $"discard {KeptLog}");
+        machines.Type(1, $"discard {KeptDump}");
+        Assert.False(disk.HasFolder(KeptLog));
+        Assert.Null(disk.Find(KeptDump));
+    });
+
+    [Fact]
+    public void A_join_sets_it_aside_and_leaves_other_files_alone() => Play(static machines =>
+    {
+        Disk disk = Prepare(machines);
+        disk.Place($"{Elsewhere}/notes.txt", "mine"u8);
+        foreach (string mark in (string[])["retired", "machine.incomplete"]) disk.Place($"{Root}/{mark}", []);
+        disk.Delete($"{Root}/machine.conf");
+        machines.Type(2, "init");
+
+        string output = machines.Type(1, $"join {machines.Type(2, "token")}");
+        Assert.Contains($"--dir {Elsewhere}/set-aside/", output);
+        Assert.Contains("kept-17.rdb", output);
+        Assert.All([KeptDump, $"{Elsewhere}/nodes.conf"], file => Assert.Null(disk.Find(file)));
+        machines.Type(1, $"discard {Elsewhere}/set-aside/{Assert.Single(disk.ListFolders($"{Elsewhere}/set-aside"))}");
+        Assert.NotNull(disk.Find($"{Elsewhere}/notes.txt"));
+    });
+
+    private static Disk Prepare(SimulatedMachines machines)
+    {
+        Disk disk = machines[1].Disk;
+        machines.Type(1, "init");
+        machines.Type(1, "service stop");
+        disk.MakeFolder("/mnt");
+        disk.RenameFolder($"{Root}/node-1", Elsewhere);
+        disk.MakeFolder($"{Root}/node-1");
+        disk.Place($"{Root}/node-1/node.conf", [.. disk.Peek($"{Elsewhere}/node.conf")!, .. "dir /mnt/data\n"u8]);
+        machines.Type(1, "service start");
+        machines.Type(1, "service stop");
+        disk.MakeFolder(KeptLog);
+        foreach (string file in (string[])[KeptDump, $"{KeptLog}/appendonly.aof.1.base.rdb"]) disk.Place(file, "data"u8);
+        return disk;
+    }
+}
