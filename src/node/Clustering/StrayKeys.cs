@@ -34,7 +34,8 @@ public static class StrayKeys
     /// <summary>Why the keys of a slot that this node does not serve may be the only current ones; null if they cannot be.</summary>
     public static string? WhyNeeded(ClusterModule cluster, int slot)
     {
-        if (cluster.Machine.Slots.ImportingFrom(slot) is not null) return "is being moved to this node";
+        // As in Redis: clients that send ASKING are served here.
+        if (cluster.Machine.Slots.ImportingFrom(slot) is not null) return "is served by this node";
         if (cluster.Machine.DoubtsSlots || cluster.Shards?.IsOpen(slot) == true) return "has no certain owner at the moment";
         if (cluster.Shards?.Leading?.Slots.Has(slot) == true) return "was taken from this shard without its keys";
         return cluster.View.IsWaiting ? "may belong to the shard of this node, which has no primary" : null;

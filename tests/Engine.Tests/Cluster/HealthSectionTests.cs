@@ -19,7 +19,8 @@ public sealed class HealthSectionTests
         _net.Run(200);
         _client.Run("ASKING");
         Assert.Equal("+OK\r\n", _client.Run("SET b moved"));
-        Assert.Equal("-ERR the slot 3300 is being moved to this node\r\n", _client.Run(Trim));
+        // The reply of Redis 8.8.
+        Assert.Equal("-ERR the slot 3300 is served by this node\r\n", _client.Run(Trim));
         Assert.Contains("health_stray_slots:\r\n", _client.Run("INFO health"));
 
         _client.Run("CLUSTER SETSLOT 3300 STABLE");
