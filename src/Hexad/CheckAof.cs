@@ -8,6 +8,7 @@ using Hexad.Client;
 using Hexad.Core;
 using Hexad.Persistence.Aof;
 using Hexad.Persistence.Checksums;
+using Hexad.Replication;
 
 namespace Hexad;
 
@@ -19,6 +20,7 @@ internal static class CheckAof
 {
     private const int EndsWithinMs = 2_000;
     private const int LookEveryMs = 50;
+    private const int FirstNotesBytes = 1 << 16;
 
     private const string Advice =
         "because it is not the last file. To do so nevertheless, which loses all writes in the later files, too, first move these files "
@@ -146,12 +148,29 @@ internal static class CheckAof
             else if (!announced) Console.WriteLine("Start to check INCR files.");
             announced |= kind == "INCR";
             if (!(file == files[^1] ? CheckLast(paths, fixes, times) : CheckFile(name, isLast: false, fixes, times))) return false;
+            if (kind == "INCR" && file != files[^1] && !CheckLength(name, paths[Array.IndexOf(files, file) + 1])) return false;
             Console.WriteLine($"{kind} AOF {file.Name} is valid");
         }
 
         if (!CanTellTime(times)) return false;
         Console.WriteLine("All AOF files and manifest are valid");
         return true;
+    }
+
+    // A file that has lost whole appends has no wrong checksum. One from which an editor has removed a command still has its last sum.
+    private static bool CheckLength(string path, string nextPath)
+    {
+        using FileStream file = File.OpenRead(path);
+        if (AofNotes.FindFollows(StartOf(nextPath, FirstNotesBytes)) is not { } noted || file.Length >= noted) return true;
+        var end = new byte[Math.Min(file.Length, RunningSum.MaxLineBytes)];
+        file.Seek(-end.Length, SeekOrigin.End);
+        file.ReadExactly(end);
+        int at = end.AsSpan().LastIndexOf(RunningSum.Prefix);
+        bool isEdited = at >= 0 && RunningSum.Read(end.AsSpan(at))?.Length + (end.Length - at) == noted;
+        string fault = $"AOF {Path.GetFileName(path)} has only {file.Length} of its {noted} bytes";
+        Console.WriteLine(isEdited ? $"Warning: {fault}, as after an edit. A node with damaged-files wait refuses it."
+            : $"{fault}, so it lacks writes. Prefer the data of another node, or a backup.");
+        return isEdited;
     }
 
     private static bool CheckManifestSum(string path)
@@ -291,9 +310,9 @@ internal static class CheckAof
     private static bool IsSnapshot(string path) =>
         StartOf(path) is var start && (start.StartsWith("REDIS"u8) || start.StartsWith("VALKEY"u8));
 
-    private static ReadOnlySpan<byte> StartOf(string path)
+    private static ReadOnlySpan<byte> StartOf(string path, int length = 6)
     {
-        var head = new byte[6];
+        var head = new byte[length];
         using FileStream file = File.OpenRead(path);
         return head.AsSpan(0, file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false));
     }

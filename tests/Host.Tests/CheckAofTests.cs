@@ -112,5 +112,22 @@ public sealed class CheckAofTests : IDisposable
         Assert.Equal(isOfBlock ? first : Set, File.ReadAllText(At("a.aof")));
     }
 
+    [Theory]
+    [InlineData("whole", 0, "All AOF files and manifest are valid")]
+    [InlineData("edited", 0, "Warning: AOF 1.aof has only")]
+    [InlineData("short", 1, "AOF 1.aof has only")]
+    [InlineData("empty", 1, "AOF 1.aof has only 0 of")]
+    public void An_increment_is_compared_with_the_length_that_the_next_one_notes(string state, int code, string text)
+    {
+        static string Seal(string file) => $"{file}#SUM:{file.Length:x}:{Crc64.Of(Encoding.ASCII.GetBytes(file)):x16}\r\n";
+        string first = Seal(Set), both = Seal(first + Set);
+        File.WriteAllText(At("1.aof"), state switch { "whole" => both, "edited" => both[Set.Length..], "short" => first, _ => "" });
+        File.WriteAllText(At("2.aof"), $"#FOLLOWS:{both.Length}\r\n{Set}");
+        File.WriteAllText(At("manifest"), "file 1.aof seq 1 type i\nfile 2.aof seq 2 type i\n");
+        Outcome outcome = Shell.Run(SourceTree.Hexad, ["check-aof", At("manifest")]);
+        Assert.Contains(text, outcome.Output, StringComparison.Ordinal);
+        Assert.Equal(code, outcome.Code);
+    }
+
     private string At(string name) => Path.Combine(_folder, name);
 }

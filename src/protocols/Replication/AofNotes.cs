@@ -41,6 +41,18 @@ public static class AofNotes
     public static long? ReadFollows(ReadOnlySpan<byte> line) =>
         line.StartsWith(Follows) && Utf8Parser.TryParse(line[Follows.Length..], out long length, out _) ? length : null;
 
+    /// <summary>The same among the annotations with which a file begins.</summary>
+    public static long? FindFollows(ReadOnlySpan<byte> start)
+    {
+        foreach (Range line in start.Split((byte)'\n'))
+        {
+            if (!start[line].StartsWith("#"u8)) break;
+            if (ReadFollows(start[line]) is { } length) return length;
+        }
+
+        return null;
+    }
+
     /// <summary>Inserts the count of zeros before the command or transaction that begins at <paramref name="start"/>.</summary>
     public static void NoteZeros(CommandEncoder commands, int start)
     {
