@@ -303,7 +303,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         Begin(now);
         if (Serving.LongScripts.IsActive && Serving.LongScripts.Keeps(work)) return;
         if (work is FileWork { Fault: FileFault.NoSpace }) Storage.ChangeMarks?.DiskIsShort();
-        if (work is FileWork { Fault: FileFault.NoDescriptor }) Storage.Damage.HasLackedDescriptor = true;
+        if (work is FileWork { Fault: FileFault.NoDescriptor or FileFault.Denied }) Storage.Damage.HasLackedAccess = true;
         work.WhenDone?.Invoke(work);
     }
 

@@ -1,5 +1,6 @@
 // What a member of a durable shard gives up because of a takeover. It may have acknowledged writes that the new primary lacks. It has
 // such writes for sure if the primary was elected without one that the member knows to be committed (CommittedWrites).
+// What it has beyond a torn end of the primary was acknowledged only if that disk has lost synced sectors, which nobody can tell.
 //
 //   in memory                      saved as kept-*.rdb; no full copy begins before that
 //   in the append-only file        the next rewrite moves the files into a subdirectory
@@ -77,17 +78,19 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
 
     /// <summary>A full copy is about to replace the data. False if that has to be saved first, which then begins.</summary>
     /// <param name="began">The term of the primary, and the offset at which it has begun.</param>
-    internal bool TryGiveUp(Position began)
+    /// <param name="beganAtCut">The same for a term that has begun at a torn end; default if there is none.</param>
+    internal bool TryGiveUp(Position began, Position beganAtCut)
     {
         long takeover = TakeoverTime();
         bool isLost = replication.Member.Committed.IsLostIn(began);
         if (takeover > _emptiedAfter || (isLost && _emptiedAfter is not null)) KeepFiles();
         if (ClaimWithData is not { } claim) return true;
         bool isTakenOver = takeover > claim.Position.Term.TakeoverTime;
-        if (!isTakenOver && !isLost) return true;
-        storage.Aof.KeepFiles();
+        bool isBeyondCut = claim.Position.Term < beganAtCut.Term && claim.Position.Offset > beganAtCut.Offset;
+        if (isTakenOver || isLost) storage.Aof.KeepFiles();
+        else if (!isBeyondCut) return true;
         // With the offset in the name, a member that restarts with less data does not overwrite what it has saved.
-        string cause = isTakenOver ? $"{takeover}" : "committed";
+        string cause = isTakenOver ? $"{takeover}" : isLost ? "committed" : "torn";
         string name = $"kept-{cause}-{claim.Member.Node.ToString()[..8]}-{claim.Position.Offset.Value}.rdb";
         if (name == _settled)
         {
@@ -147,11 +150,13 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
         replication.Member.Committed.Forget();
     }
 
-    // The name of a takeover's file begins with its time, and a file with a part of a script comes last.
+    // The name of a takeover's file begins with its time, and one for a torn end must hide no other.
     private static string LastOf(string[] names) => names
         .Where(static name => name.StartsWith("kept-", StringComparison.Ordinal) && name.EndsWith(".rdb", StringComparison.Ordinal))
-        .OrderBy(static name => char.IsAsciiDigit(name["kept-".Length])).ThenBy(static name => name, StringComparer.Ordinal)
-        .LastOrDefault() ?? "";
+        .OrderBy(static name => (!IsOfTornEnd(name), char.IsAsciiDigit(name["kept-".Length])))
+        .ThenBy(static name => name, StringComparer.Ordinal).LastOrDefault() ?? "";
+
+    private static bool IsOfTornEnd(string name) => name.StartsWith("kept-torn-", StringComparison.Ordinal);
 
     private void KeepFiles()
     {
@@ -165,8 +170,9 @@ public sealed class KeptData(NodeState node, Functions functions, StorageModule 
         _isSaving = false;
         if (fault is null)
         {
-            _settled = LastFile = name;
+            (_settled, LastFile) = (name, IsOfTornEnd(name) ? LastOf([LastFile, name]) : name);
             string why = isTakenOver ? "An operator has let the durable shard go on with the data of another member."
+                : IsOfTornEnd(name) ? "The durable shard has elected a member whose append-only file had a torn end."
                 : "The durable shard has elected a member that lacks committed writes, as after a start from an old copy of its files.";
             node.Host.Log(LogLevel.Warning, $"{why} What this one had is kept in {node.InFolder(name)}. "
                 + "Delete that file when nobody needs it.");

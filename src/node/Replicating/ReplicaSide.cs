@@ -445,7 +445,7 @@ public sealed class ReplicaSide : ILinkOwner
 
     private void BeginTransfer(Handshake handshake)
     {
-        if (_storage.Persistence.IsReloading || !_replication.Kept.TryGiveUp(handshake.Began))
+        if (_storage.Persistence.IsReloading || !_replication.Kept.TryGiveUp(handshake.Began, handshake.BeganAtCut))
         {
             Fail("The snapshot of the master is requested again when this node has reloaded or saved its own data.");
             return;

@@ -32,6 +32,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     private NodeId _myself;
     private Position _marker;
     private Position _began;
+    private Position _beganAtCut;
     private (Life Life, ReplicationOffset Offset) _sent;
     private MonotonicMs _grantedAt;
     private bool _isGranting;
@@ -140,7 +141,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     public void Leave()
     {
         (_shard, _rules, _marker, node.IsDurableMember) = (default, null, default, false);
-        (IsIncomplete, _filesNameShard) = (false, false);
+        (IsIncomplete, _filesNameShard, _beganAtCut) = (false, false, default);
         Committed.Forget();
         _life.Begin(default);
         replication.Replica.MembershipChanged();
@@ -162,8 +163,9 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
         // An operator has accepted this data. The command that has failed must not end the life again at the next start.
         if ((IsIncomplete || storage.Aof.HasFailedCommands) && node.Options.AppendOnly) storage.Aof.Rewrite(atOnce: false);
         storage.Aof.AcceptFailedCommands();
-        (IsIncomplete, HasCutEnd) = (false, false);
         _began = new Position(term, replication.Offset);
+        if (HasCutEnd) _beganAtCut = _began;
+        (IsIncomplete, HasCutEnd) = (false, false);
         replication.History.Marker = new TermMarker(_shard, term);
         replication.Append(replication.History.Marker.Encode());
         _marker = new Position(term, replication.Offset);
@@ -175,6 +177,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     {
         if (!IsLoaded || position.Term != Position.Term || position.Offset > replication.Offset) return;
         HasCutEnd = false;
+        storage.TornEnd.Forget();
         if (IsLeading) Committed.Advance(position);
         else Committed.Raise(position);
         Committed.Store(_shard);
@@ -228,7 +231,7 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     {
         if (!IsJoined) return;
         (IsIncomplete, _filesNameShard) = (place.IsIncomplete, State == DataState.Known);
-        HasCutEnd = place.IsAtCut;
+        HasCutEnd = storage.TornEnd.IsNoted;
         Committed.Load(_shard, replication.Offset);
         bool resumes = !place.IsPassed && !IsIncomplete && _life.TryResume(place.Member.Life, place.Offset, place.IsFromLog);
         if (!resumes) _life.Begin(Life.Next(node.SeededRandom));
@@ -314,7 +317,11 @@ public sealed class ShardMember(NodeState node, StorageModule storage, Replicati
     }
 
     /// <summary>What the reply to PSYNC ends with, if a snapshot follows.</summary>
-    internal string SnapshotAdmission(Replica replica) => replica.IsAdmitted ? $" {MemberClaim.Began}{_began}{replica.Admission}" : "";
+    internal string SnapshotAdmission(Replica replica)
+    {
+        string cut = _beganAtCut.Term.IsNone ? "" : $" {MemberClaim.BeganAtCut}{_beganAtCut}";
+        return replica.IsAdmitted ? $" {MemberClaim.Began}{_began}{cut}{replica.Admission}" : "";
+    }
 
     /// <summary>Whether a replica that continues at this offset will know the term: it has seen the marker, or will get it.</summary>
     internal bool WillKnowTerm(Replica replica, ReplicationOffset from) =>

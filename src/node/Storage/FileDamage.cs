@@ -41,8 +41,8 @@ public sealed class FileDamage(NodeState node, StorageModule storage)
 
     public DamageState State { get; private set; }
 
-    /// <summary>Whether the process has run out of descriptors. A failure to load then says nothing about the files.</summary>
-    public bool HasLackedDescriptor { get; set; }
+    /// <summary>Whether the process has lacked a descriptor or a permission. A failure to load then proves no damage.</summary>
+    public bool HasLackedAccess { get; set; }
 
     public Func<ShardOutlook> Outlook { get; set; } = static () => ShardOutlook.MayNeedFiles;
 
@@ -58,7 +58,7 @@ public sealed class FileDamage(NodeState node, StorageModule storage)
     /// <summary>Returns whether loading goes on in spite of damage. The data then counts as incomplete.</summary>
     internal bool TryTolerate(string reason)
     {
-        if (!IsTolerant || HasLackedDescriptor) return false;
+        if (!IsTolerant || HasLackedAccess) return false;
         Invariant.That(State != DamageState.Refused);
         State = DamageState.Tolerated;
         node.Host.Log(LogLevel.Warning, $"Loading goes on, since damaged-files is load. Values may be wrong, and writes missing. {reason}");
@@ -70,7 +70,7 @@ public sealed class FileDamage(NodeState node, StorageModule storage)
     {
         Invariant.That(State != DamageState.Refused);
         node.Host.Log(LogLevel.Warning, reason);
-        if (!IsSupervised || HasLackedDescriptor || storage.Persistence.IsReady || Outlook() == ShardOutlook.AwaitsExit)
+        if (!IsSupervised || HasLackedAccess || storage.Persistence.IsReady || Outlook() == ShardOutlook.AwaitsExit)
         {
             foreach (string line in linesAtExit) node.Host.Log(LogLevel.Warning, line);
             node.Host.Exit(1);
@@ -86,7 +86,7 @@ public sealed class FileDamage(NodeState node, StorageModule storage)
     internal void RefuseIntact(string reason)
     {
         node.Host.Log(LogLevel.Warning, $"The data is not damaged, but does not fit these options or this release. {reason}");
-        node.Host.Exit(1);
+        node.Host.Exit(ExitCodes.UnfitData);
     }
 
     /// <summary>Lines of INFO persistence.</summary>

@@ -24,6 +24,7 @@ public sealed class StorageModule
         Persistence = new PersistenceModule(node, serving, functions, this);
         Aof = new AofModule(node, serving, functions, this);
         LifeFile = new LifeFile(node, this);
+        TornEnd = new TornEnd(node, this);
         ArrivingValues = new ArrivingValues(node, serving);
         BesideKeys = new BesideKeys(node, serving, this);
     }
@@ -51,6 +52,9 @@ public sealed class StorageModule
 
     /// <summary>The life of a member of a durable shard.</summary>
     public LifeFile LifeFile { get; }
+
+    /// <summary>Whether such a member has cut off the end of its log.</summary>
+    public TornEnd TornEnd { get; }
 
     /// <summary>Values of which only some parts have come.</summary>
     public ArrivingValues ArrivingValues { get; }

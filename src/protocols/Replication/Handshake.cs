@@ -102,6 +102,9 @@ public sealed class Handshake(Introduction introduction)
     /// <summary>The same: see <see cref="MemberClaim.Began"/>. Its term is none if the primary has not sent it.</summary>
     public Position Began { get; private set; }
 
+    /// <summary>The same for <see cref="MemberClaim.BeganAtCut"/>.</summary>
+    public Position BeganAtCut { get; private set; }
+
     /// <summary>Whether the replica had to use SYNC: then there are no offsets and no acknowledgements.</summary>
     public bool UsesSync => _sentSync;
 
@@ -261,6 +264,8 @@ public sealed class Handshake(Introduction introduction)
             Offset = new ReplicationOffset(offset);
             if (arguments is [_, _, _, var text, ..] && text.StartsWith(MemberClaim.Began, StringComparison.Ordinal)
                 && Position.TryParse(text[MemberClaim.Began.Length..], out Position began)) Began = began;
+            if (arguments is [_, _, _, _, var word, ..] && word.StartsWith(MemberClaim.BeganAtCut, StringComparison.Ordinal)
+                && Position.TryParse(word[MemberClaim.BeganAtCut.Length..], out Position cut)) BeganAtCut = cut;
             return HandshakeOutcome.SendsSnapshot;
         }
 

@@ -11,6 +11,9 @@ public readonly record struct MemberClaim(ShardId Shard, Member Member, Position
     /// <summary>Before that, if a snapshot follows: precedes the primary's term, and the offset of the data that it began with.</summary>
     public const string Began = "began=";
 
+    /// <summary>Between those two: the same for a term that the primary has begun after it had cut off a torn end.</summary>
+    public const string BeganAtCut = "cut=";
+
     /// <summary>Reads what <see cref="ToString"/> returns; null for any other text.</summary>
     public static MemberClaim? Parse(string text) =>
         text.Split(',') is [var first, var second, var third] && ShardId.TryParse(first, out ShardId shard)

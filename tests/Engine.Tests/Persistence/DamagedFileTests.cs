@@ -146,14 +146,36 @@ public sealed partial class DamagedFileTests
         Assert.Equal(shard.Written, CrashedShard.DataOf(shard.Scene.Primary));
     }
 
-    [Fact]
-    public void A_member_with_a_cut_end_waits_for_one_that_is_late_and_may_have_more()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_member_that_returns_too_late_keeps_what_the_primary_has_cut_off(bool hasMore)
+    {
+        var shard = new CrashedShard();
+        ShardScene scene = shard.Scene;
+        shard.Edit(Increment, text => hasMore ? text[..text.IndexOf(CrashedShard.Balance, StringComparison.Ordinal)] : text + "*3\r\n$");
+        scene[2].Disk.Remove("nodes.conf.life");
+        scene.Start(scene[0], scene[2]);
+        shard.AwaitPrimary();
+        scene.Start(scene[1]);
+        scene.Until(() => scene.Field(scene[1], "durability_state") == "in-sync" && scene[1].KeyCount() == scene[0].KeyCount());
+        string kept = scene.Field(scene[1], "durability_kept_file");
+        Assert.Matches(hasMore ? "^kept-torn-" : "^$", kept);
+        if (hasMore) Assert.Contains(CrashedShard.Balance, Encoding.Latin1.GetString(scene[1].Disk[kept]), StringComparison.Ordinal);
+        Assert.DoesNotContain("nodes.conf.torn", scene[0].Disk.Keys);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_with_a_cut_end_waits_for_one_that_is_late_and_may_have_more(bool startsTwice)
     {
         var shard = new CrashedShard();
         ShardScene scene = shard.Scene;
         shard.Edit(Increment, static text => text[..text.IndexOf(CrashedShard.Balance, StringComparison.Ordinal)]);
         scene[2].Disk.Remove("nodes.conf.life");
         scene.Start(scene[0], scene[2]);
+        if (startsTwice) shard.Start();
         Assert.Equal(shard.Life, shard.Victim.Node.Replication.Member.Life);
         scene.Net.Run(4000);
         scene.Start(scene[1]);
@@ -270,12 +292,18 @@ public sealed partial class DamagedFileTests
     [Theory]
     [InlineData(FileFault.Other, true)]
     [InlineData(FileFault.NoDescriptor, false)]
-    public void An_unreadable_file_is_damage_unless_descriptors_are_short(FileFault fault, bool isDamage)
+    [InlineData(FileFault.Denied, false)]
+    [InlineData(FileFault.Denied, false, ".base.rdb")]
+    [InlineData(FileFault.Denied, false, ".manifest")]
+    [InlineData(FileFault.Denied, false, ".life")]
+    [InlineData(FileFault.Denied, false, ".records")]
+    [InlineData(FileFault.Denied, false, "nodes.conf")]
+    public void An_unreadable_file_is_damage_unless_the_process_lacks_access(FileFault fault, bool isDamage, string suffix = Increment)
     {
         var shard = new CrashedShard();
         shard.Victim.OnFileWork = work =>
         {
-            if (work.Path == shard.PathOf(Increment)) (work.Fault, work.Error) = (fault, "an error");
+            if (work.Path == shard.PathOf(suffix)) (work.Fault, work.Error) = (fault, "an error");
         };
         shard.Start();
         Assert.Equal((isDamage, !isDamage), (shard.IsRefused, shard.Victim.ExitCode == 1));

@@ -1,6 +1,9 @@
 using System;
+using System.Linq;
 using System.Text;
 using Hexad.Core;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.SingleShard;
 using Hexad.Options;
 using Xunit;
 
@@ -62,10 +65,30 @@ public sealed class IntactFileTests
         AssertEndsWithoutDamage(shard);
     }
 
+    [Fact]
+    public void Without_a_manifest_an_increment_is_loaded_that_another_server_has_continued()
+    {
+        var scene = new ShardScene(isDurable: false, static options =>
+        {
+            MemberFiles.Always(options);
+            options.DamagedFiles = DamagedFiles.Load;
+        });
+        NetHost node = scene[0];
+        scene.Write(0, 1);
+        scene.Ask(node, "BGREWRITEAOF");
+        scene.Net.Run(500);
+        scene.Net.Hosts.ForEach(static host => host.Kill());
+        node.Disk[node.LogPath()] = [.. node.Disk[node.LogPath()], .. "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n"u8];
+        node.Disk.Remove(node.Disk.Keys.Single(static path => path.EndsWith(".manifest", StringComparison.Ordinal)));
+        node.Boot();
+        scene.Net.Run(100);
+        Assert.Equal(2, node.KeyCount());
+    }
+
     private static void AssertEndsWithoutDamage(CrashedShard shard)
     {
         shard.Start();
-        Assert.Equal(1, shard.Victim.ExitCode);
+        Assert.Equal(ExitCodes.UnfitData, shard.Victim.ExitCode);
         Assert.Contains(shard.Victim.Lines, static line => line.Contains("The data is not damaged", StringComparison.Ordinal));
     }
 

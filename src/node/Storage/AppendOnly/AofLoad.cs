@@ -489,7 +489,12 @@ internal sealed class AofLoad : IStreamTarget
             return;
         }
 
-        (LastFile, Place) = (kept.Value, Place with { IsAtCut = true });
+        LastFile = kept.Value;
+        _storage.TornEnd.Note(Truncate);
+    }
+
+    private void Truncate()
+    {
         _node.Host.Log(LogLevel.Warning, $"!!! Warning: short read while loading the AOF file {_file!.Name}!!!");
         _node.Host.Log(LogLevel.Warning, $"AOF {_file.Name} loaded anyway because aof-load-truncated is enabled");
         _node.Host.Log(LogLevel.Warning, $"Truncating the AOF {_file.Name} at offset {LastFile.Length}");

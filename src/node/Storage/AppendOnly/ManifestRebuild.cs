@@ -39,22 +39,16 @@ internal sealed class ManifestRebuild(NodeState node, string folder, Action<AofM
         && long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long sequence) && sequence > 0
             ? new AofFile(name, sequence, kind == "base" ? AofFileType.Base : AofFileType.Increment) : null;
 
-    private static bool Continues(ReadOnlySpan<byte> start)
-    {
-        foreach (Range line in start.Split((byte)'\n'))
-        {
-            if (!start[line].StartsWith("#"u8)) break;
-            if (AofNotes.ReadFollows(start[line]) is not null) return true;
-        }
-
-        return false;
-    }
-
-    private static long? LastOffset(ReadOnlySpan<byte> end)
+    // Commands after the last place of the newest file lie beyond it: a server without a replication history has written them.
+    private static long? LastOffset(ReadOnlySpan<byte> end, bool isNewest)
     {
         long? offset = null;
         foreach (Range line in end.Split((byte)'\n'))
+        {
             if (ReplicationPlace.TryRead(end[line], default, out ReplicationPlace place)) offset = place.Offset.Value;
+            else if (isNewest && end[line].StartsWith("*"u8)) offset++;
+        }
+
         return offset;
     }
 
@@ -75,7 +69,8 @@ internal sealed class ManifestRebuild(NodeState node, string folder, Action<AofM
 
         Read(file, 0, EndBytes, start => Read(file, Math.Max(0, start.Size - EndBytes), EndBytes, end =>
         {
-            if (start.Size > 0) _examined.Add(new IncrementEnds(file, Continues(start.Result), LastOffset(end.Result)));
+            bool continues = AofNotes.FindFollows(start.Result) is not null;
+            if (start.Size > 0) _examined.Add(new IncrementEnds(file, continues, LastOffset(end.Result, isNewest: _unread.Count == 0)));
             ExamineNext();
         }));
     }

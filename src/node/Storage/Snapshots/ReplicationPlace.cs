@@ -29,9 +29,6 @@ public readonly record struct ReplicationPlace(ReplicationId Id, ReplicationOffs
     /// <summary>Whether a command before this place has failed, so that the data lacks a write.</summary>
     public bool IsIncomplete { get; init; }
 
-    /// <summary>Whether a torn end has been cut off behind this place.</summary>
-    public bool IsAtCut { get; init; }
-
     /// <summary>Whether it has been read from an append-only file.</summary>
     public bool IsFromLog { get; init; }
 

@@ -51,6 +51,13 @@ public static class NodeFindings
     public static Finding Kept(ObservedNode node, string path, CommandText commands)
     {
         string address = node.Address;
+        if (path.Contains("kept-torn-", StringComparison.Ordinal))
+        {
+            return Finding.Note(FindingCode.KeptData, address, $"Node {address} has given up its last writes, and keeps them in {path}.",
+                "A member whose file had a torn end was elected without them. They were acknowledged only if its disk loses synced data.",
+                "If you trust that disk, nobody needs the file. Otherwise docs/operations/recovery.md shows how to copy keys from it.");
+        }
+
         AdvisedCommand restore = commands.ForMissingKeys(address, commands.Quoted(path));
         bool hasScript = path.Contains("kept-script-", StringComparison.Ordinal);
         string reason = path.Contains("kept-committed-", StringComparison.Ordinal)
