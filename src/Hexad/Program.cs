@@ -37,7 +37,7 @@ internal static class Program
           service start|stop|restart         Controls the service of this machine
           address IP                         Gives this machine a new address
           rotate password|authority|secrets  Replaces a secret on all machines
-          mend NODE|secrets [option]…        Goes on after damage to a last copy, or to a secret
+          mend NODE|secrets|slots [option]…  Goes on after damage to a last copy or a secret, or a loss of keys
           discard DIRECTORY                  Deletes files that this machine has set aside
 
           server [CONF]… [--option value]…   Runs one node per configuration file (redis-server)

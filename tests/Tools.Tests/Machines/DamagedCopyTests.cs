@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
+using System.Text;
 using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.Control;
@@ -78,9 +79,11 @@ public sealed class DamagedCopyTests
         string printed = string.Concat(advice.TakeWhile(static command => command.Verb != "restore").Select(it => scene.Follow(it)));
         // The operator is slow, so the backup goes on with the empty shard.
         Ambient.Sleep(20_000);
-        machines.Type(1, "status --wait 120");
+        PrintedCommand restore = AwaitLossAlone(machines).Commands[0];
         Assert.Matches(@"(?s)stop the clients first.*hexad restore --only-slots \S+ --only-missing --until \d", printed);
-        Assert.Matches("(LAST|ONLY) COPY", machines.Type(1, "status"));
+        Assert.Matches("(LAST|ONLY) COPY", machines.Type(1, "status", exitCode: 1));
+        Assert.Contains(restore.Text, printed);
+        Assert.Contains("still lack", machines.Type(1, $"restore --only-missing --until {Ambient.UnixMs}"));
         scene.Follow(advice[2],
             value: name => Regex.Match(printed, name == Placeholder.Slots ? @"--only-slots (\S+)" : @"--until (\S+)").Groups[1].Value);
         scene.AssertWhole();
@@ -144,9 +147,43 @@ public sealed class DamagedCopyTests
         var scene = new TroubleScene(machines);
         PrintedCommand[] advice = DamageBoth(machines, scene, Records, 0);
         Assert.Contains("hexad restore DIRECTORY --only-slots", scene.Follow(advice[0]));
-        machines.Type(1, "status --wait 60");
+        string slots = AwaitLossAlone(machines).Commands[^1].Arguments[^1];
         string folder = scene.Findings(FindingCode.FilesSetAside)[0].Commands.Single().Arguments[0];
-        scene.Follow(advice[1], value: _ => folder);
+        scene.Follow(advice[1], value: name => name == Placeholder.Slots ? slots : folder);
+        scene.AssertWhole();
+    });
+
+    [Fact]
+    public void An_emptied_shard_is_a_problem_until_the_loss_of_all_its_slots_is_accepted() => Play(static machines =>
+    {
+        var scene = new TroubleScene(machines);
+        foreach (PrintedCommand command in DamageBoth(machines, scene, Data, 16383)[..2]) scene.Follow(command);
+        AwaitLossAlone(machines);
+        machines.Type(1, "cli --cluster backup 10.1.0.1:6380 /later");
+        Assert.Contains("still lack", machines.Type(1, "restore /later --only-missing"));
+        machines.Type(1, "mend slots --accept-loss 0", exitCode: 1);
+        machines.Type(1, "mend slots --accept-loss 16383");
+        PrintedCommand accept = AwaitLossAlone(machines).Commands[^1];
+        Assert.EndsWith("-16382", accept.Arguments[^1]);
+        scene.Follow(accept);
+        machines.Type(2, "status --wait 10");
+    });
+
+    [Theory]
+    [InlineData("--start-empty")]
+    [InlineData("--load-anyway")]
+    public void An_intact_file_that_cannot_be_run_stays_until_the_operator_chooses(string way) => Play(machines =>
+    {
+        var scene = new TroubleScene(machines);
+        NodeView replica = scene.ShardOf(0)[1];
+        machines.Type(MachineOf(replica), "service stop");
+        StoredFile log = scene.FileOf(replica, Data);
+        byte[] newer = [.. log.Bytes!, .. "*1\r\n$5\r\nNEWER\r\n"u8];
+        log.Disk.Place(log.Path, [.. newer, .. Encoding.ASCII.GetBytes($"#SUM:{newer.Length:x}:{Core.Crc64.Of(newer):x16}\r\n")]);
+        machines.Begin(MachineOf(replica), "service run");
+        Ambient.Sleep(10_000);
+        Assert.Empty(scene.Findings(FindingCode.FilesSetAside));
+        scene.Follow(Assert.Single(scene.Findings(FindingCode.NodeFailing)).Commands.First(command => command.Arguments.Contains(way)));
         scene.AssertWhole();
     });
 
@@ -175,6 +212,15 @@ public sealed class DamagedCopyTests
     {
         using var tally = new StringWriter();
         Assert.True(new FlipTrial(tally).Play(count: 6, seed: 1), tally.ToString());
+    }
+
+    private static PrintedFinding AwaitLossAlone(SimulatedMachines machines)
+    {
+        PrintedFinding[] Problems() => Array.FindAll(
+            PrintedFinding.AllIn(machines.Type(1, "status --json", exitCode: 1)), static found => found.Severity > Severity.Note);
+
+        ClusterTool.Polling.Until(() => Problems() is [{ Code: FindingCode.KeysLost }], 120_000, 2000);
+        return Assert.Single(Problems());
     }
 
     private static string CounterAfterLoad(SimulatedMachines machines, TroubleScene scene, NodeView[] shard)

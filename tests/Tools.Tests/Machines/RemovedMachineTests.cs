@@ -113,6 +113,7 @@ public sealed class RemovedMachineTests
         machines.Join(5);
         Assert.Contains("Nothing here can prevent that", machines.Type(1, "drain 10.1.0.2 --lost"));
         machines.Type(1, "drain 10.1.0.3 --lost");
+        machines.Type(1, "mend slots --accept-loss 0-16383");
     }
 
     private static void FormOldCluster(SimulatedMachines machines)

@@ -184,6 +184,7 @@ internal sealed class DurableIncident
                 ?? (heir.Address == chosen ? null : WhyUseless(heir) ?? WhyIncomplete(heir)),
             MustBeStopped = [.. _absent.Select(_cluster.Name)],
             Warnings = [.. Warnings(heir, ranking)],
+            Losses = heir.Place == DataPlace.Empty ? new SlotIncidents(_cluster, _commands).LossesOf(_newest.ShardSlots) : [],
             Afterwards = [.. StepsAfterTakeover(heir)],
         };
     }

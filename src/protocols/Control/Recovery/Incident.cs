@@ -70,6 +70,9 @@ public sealed record Incident(IncidentKind Kind, string Story, IReadOnlyList<Way
     /// <summary>What the operator has to know before the orders are sent.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>The slots that serve without their keys after the orders, if the cluster keeps track of such.</summary>
+    public IReadOnlyList<KeyLoss> Losses { get; init; } = [];
+
     /// <summary>What is left to do afterwards.</summary>
     public IReadOnlyList<string> Afterwards { get; init; } = [];
 

@@ -29,6 +29,16 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
         return $"{restore}\nFrom the continuous backup:\n{continuous} {commands.RestoreOption("until")} {position}";
     }
 
+    /// <summary>One for each former owner, since each has its own files. A standby gets the keys from its source again.</summary>
+    public KeyLoss[] LossesOf(SlotSet emptied)
+    {
+        if (cluster.Manager is null || StandbyStatus.Of(cluster) is { IsStandby: true }) return [];
+        long unixMs = cluster.Nodes.Max(static node => node.Info.Number("server_time_usec") ?? 0) / 1000;
+        return [.. Enumerable.Range(0, Layout.SlotCount).Where(emptied.Has)
+            .GroupBy(slot => cluster.Nodes[0].Views.FirstOrDefault(view => view.Slots.Has(slot))?.Id)
+            .Select(shard => new KeyLoss(Layout.SetOf(shard), unixMs, BackupPosition()))];
+    }
+
     /// <summary>Asynchronous shards whose primary is absent, and of which a replica responds.</summary>
     public IEnumerable<Incident> Orphans(string? chosen)
     {
@@ -118,6 +128,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
             Warnings = [.. cluster.Nodes.Where(node => node.Keys > 0 && node.Self.MasterId is { } id && absent.Contains(id)).Select(
                 static node => $"{node.Address} never joined the shard, but has {node.Keys} older keys. Send it SAVE, and copy its dump."),
                 StopClientsFirst],
+            Losses = LossesOf(lost),
             Afterwards =
             [
                 $"To get the keys back from a backup, or from one RDB file:\n{restore}",

@@ -90,12 +90,13 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             IsOfDump = true,
         };
         var shared = new RestoredDefinitions(request, map, log, SameData(path), IsOfOneShard(path));
+        var losses = new RestoredLosses(request, log, groups);
         var evictions = new Evictions(map);
         string which = request.OnlySlots is null ? "" : $" in slots {Layout.Text(slots, brackets: false)}";
         IEnumerable<PlanStep> steps = source.Dumps.Select(dump => new PlanStep("restore",
             $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {map.Masters.Count()} masters", () =>
             {
-                import.IsWanted = Selection(slots, GroupsOf(dump), groups);
+                import.IsWanted = losses.Watching(Selection(slots, GroupsOf(dump), groups));
                 return Restore(map, dump, import, shared, state) && (dump != source.Dumps[^1] || shared.CreateTemporary());
             })
         {
@@ -132,6 +133,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
                 + shared.Command);
         }
 
+        if (source.IsComplete && evicted == 0) losses.Settle(address, slots, _replay?.Stamp, import.KeyCount > import.KeptCount);
         return Report(import, address, source, evicted, shared.LacksLibrary);
     }
 

@@ -79,6 +79,13 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
     /// <summary>Deletes the goal. The nodes stay as they are.</summary>
     public bool SwitchOff() => Commit(static (facts, _) => facts.TryAmend(Unchanged([]), new Dictionary<string, string?>()));
 
+    /// <summary>Commits a function of the entry that lists each <see cref="KeyLoss"/>. The function may run several times.</summary>
+    public bool AmendLosses(Func<string?, string?> change) => Commit((facts, _) =>
+    {
+        facts.Update(KeyLoss.Entry, change);
+        return true;
+    });
+
     /// <summary>Observes the cluster. That works without a quorum too, from a node's own copy of the goal.</summary>
     public ManagedState? Read()
     {

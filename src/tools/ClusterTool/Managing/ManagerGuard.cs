@@ -59,7 +59,8 @@ public static class ManagerGuard
         return ManagedMember(addresses, request.Credentials);
     }
 
-    private static Endpoint? ManagedMember(IEnumerable<string> addresses, Credentials credentials)
+    /// <summary>The first of these nodes that is in a cluster, if that is managed.</summary>
+    public static Endpoint? ManagedMember(IEnumerable<string> addresses, Credentials credentials)
     {
         foreach (string address in addresses)
         {

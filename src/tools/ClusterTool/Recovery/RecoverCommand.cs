@@ -20,6 +20,7 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
     private readonly HashSet<string> _shown = [];
     private readonly List<Order> _sent = [];
     private readonly List<string> _afterwards = [];
+    private readonly List<KeyLoss> _unrecorded = [];
     private readonly RecoveryPause _pause = new(request.Credentials, log);
     private Endpoint _first = endpoint;
     private string? _chosen = request.From, _spare = request.To;
@@ -30,6 +31,15 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
 
     /// <summary>Runs the command; returns the exit code, which is 1 while something needs the operator.</summary>
     public int Run()
+    {
+        int exitCode = Recover();
+        RecordLosses(_first);
+        foreach (KeyLoss loss in _unrecorded)
+            log.Warn($"[WARNING] The cluster has not stored that slots {loss.Slots.Describe(',')} lack their keys: status may say OK.");
+        return exitCode;
+    }
+
+    private int Recover()
     {
         if (request.PatienceSeconds < 0) return log.Fail($"{log.Option("patience")} needs a number of seconds.");
         if (_spare is not null && !Endpoint.TryParse(_spare, out _))
@@ -151,6 +161,8 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         }
 
         RecoveryPlan taken = _plan;
+        _unrecorded.AddRange(taken.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static i => i.Losses));
+        RecordLosses(RecoveryPause.OwnerIn(_poll.Nodes));
         if (run.Run(new Plan(taken.Steps(PatienceMs)) { IsShown = true }) != 0)
             return log.Fail("What has been done stays so. To go on, run the command again.");
         _sent.AddRange(taken.Orders);
@@ -161,7 +173,16 @@ public sealed class RecoverCommand(ClusterRequest request, ClusterLog log, Endpo
         _afterwards.AddRange(_plan.Incidents.Where(static incident => incident.Orders.Count > 0).SelectMany(static i => i.Afterwards));
         log.Step(">>> Waiting for the nodes...");
         Polling.Until(() => !Look() || _plan.ShowsEffectOf(taken, _sent), PatienceMs);
+        RecordLosses(RecoveryPause.OwnerIn(_poll.Nodes));
         return null;
+    }
+
+    // As early as possible, since the command may be interrupted. That is before the orders, unless the shard of slot 0 has stopped.
+    private void RecordLosses(Endpoint? member)
+    {
+        if (_unrecorded.Count == 0 || member is null) return;
+        var cluster = new ManagedCluster(member, request.Credentials, ClusterLog.Quiet()) { PatienceMs = 0 };
+        if (cluster.AmendLosses(entry => KeyLoss.With(entry, _unrecorded))) _unrecorded.Clear();
     }
 
     private int End()

@@ -41,7 +41,7 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
     public AsideFolder MoveAside(NodeTrouble damage, NodeOptions options)
     {
         string folder = Path.TrimEndingDirectorySeparator(options.Directory), view = options.ClusterConfigFile, dump = options.DumpFileName;
-        List<string> names = [options.AppendDirName, dump, $"{dump}.backlog", $"{view}.life", $"{view}.committed"];
+        List<string> names = [options.AppendDirName, dump, $"{dump}.backlog", $"{view}.life", $"{view}.committed", $"{view}.torn"];
         if (damage.Kind == TroubleKind.DamagedIdentity) names.AddRange([view, $"{view}.records", $"{view}.facts"]);
         // A file that is replaced keeps its former content in a spare.
         names.AddRange(names.ConvertAll(static name => $"{name}.spare"));
@@ -49,8 +49,9 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
             throw new MachineException($"{damage.Error} The service cannot set its files aside, since {elsewhere} is not in {folder}.");
 
         _movingFolder = folder;
+        string state = damage.HasUnfitData ? "intact" : "damaged";
         return new SetAside(machine).Move(folder, names,
-            $"They are the damaged files of {machine.Nodes[index]}: {damage.Error.TrimEnd('.')}.{WhyKeep(damage)}");
+            $"They are the {state} files of {machine.Nodes[index]}: {damage.Error.TrimEnd('.')}.{WhyKeep(damage)}");
     }
 
     /// <summary>

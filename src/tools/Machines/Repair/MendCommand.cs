@@ -14,18 +14,26 @@ internal static class MendCommand
 {
     private const int LookEveryMs = 250, TakeMs = 60_000;
 
-    public static readonly MachineCommand Command = new("mend", "NODE|secrets", """
+    public static readonly MachineCommand Command = new("mend", "NODE|secrets|slots", """
         Goes on after damage that 'hexad status' names, and that the service cannot mend by itself.
-          NODE      A node of this machine, such as node-1, whose damaged files are the last copy of their shard.
+          NODE      A node of this machine, such as node-1, whose damaged files are the last copy of their shard,
+                    or whose intact files this release cannot load.
           secrets   Replaces the damaged secrets of this machine with those of another, and restarts the service.
+          slots     Ends the report of slots that serve without their keys since 'recover'.
         """,
         [
             new(FlagOf(Mending.StartEmpty), "", "Sets the node's files aside, so that a backup can be restored"),
             new(FlagOf(Mending.LoadAnyway), "", "Loads what can be read of them. Values may be wrong, and writes missing"),
             new("--token", "TOKEN", "For secrets: what 'hexad token' prints on another machine"),
             new("--no-restart", "", "For secrets: leaves the restart to you"),
+            new(LostKeys.AcceptFlag, "SLOTS", "For slots: those whose keys you will not restore"),
         ],
-        static line => line.Argument == "secrets" ? MendSecrets(line) : MendNode(line));
+        static line => line.Argument switch
+        {
+            "secrets" => MendSecrets(line),
+            "slots" => LostKeys.Accept(line),
+            _ => MendNode(line),
+        });
 
     public static string FlagOf(Mending mending) => $"--{Codes.Of(mending)}";
 
@@ -70,11 +78,11 @@ internal static class MendCommand
         MachineDirectory machine = line.Machine;
         string[] names = [.. machine.Nodes.Select((_, each) => Path.GetFileName(machine.NodeFolder(each)))];
         int index = Array.IndexOf(names, line.Argument);
-        if (index < 0) throw new MachineException($"Name what to mend: {string.Join(", ", names)} or secrets.");
+        if (index < 0) throw new MachineException($"Name what to mend: {string.Join(", ", names)}, secrets or slots.");
         if (Array.FindAll(Enum.GetValues<Mending>(), each => line.Has(FlagOf(each))) is not [var mending])
             throw new MachineException($"Add either {FlagOf(Mending.StartEmpty)} or {FlagOf(Mending.LoadAnyway)}.");
         RequireService(line);
-        if (NodeTrouble.Of(machine, index) is not { IsDamage: true })
+        if (NodeTrouble.Of(machine, index) is not ({ IsDamage: true } or { HasUnfitData: true }))
             throw new MachineException($"{names[index]} has no damaged files now. See '{line.Typed("status")}'.");
 
         var copy = new CopyRepair(machine, index);

@@ -66,7 +66,8 @@ internal static class StatusCommand
             }
 
             StatusReport report = Observe(line, machine, node, goal);
-            return ([.. report.Overview(), ""], [.. report.Problems(), .. OpenRotations(commands, machine)]);
+            IEnumerable<Finding> losses = LostKeys.Findings(node.Known(KeyLoss.Entry), report.IsCache, commands);
+            return ([.. report.Overview(), ""], [.. losses, .. report.Problems(), .. OpenRotations(commands, machine)]);
         }
         catch (MachineException e)
         {

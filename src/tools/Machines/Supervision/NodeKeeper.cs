@@ -6,7 +6,8 @@
 //   DamagedData       ─ its shard serves without it: the data is set aside            ─▶ the next run, as an empty member
 //   DamagedIdentity   ─ all shards serve without it: data and records are set aside   ─▶ the next run, as a new node
 //
-// A damaged last copy waits for "hexad mend". While its node serves, the thread sleeps, and allocates nothing.
+// A damaged last copy waits for "hexad mend". Nothing else replaces intact files that the node cannot load.
+// While its node serves, the thread sleeps, and allocates nothing.
 using System;
 using System.IO;
 using System.Threading;
@@ -79,6 +80,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         else if (mending is { } chosen) Mend(chosen, exit);
         else if (exit.Code == 0) RestAfterShutdown();
         else if (exit.Code == ExitCodes.DamagedIdentity) AwaitNewIdentity(exit);
+        else if (exit.Code == ExitCodes.UnfitData) PauseWithUnfitData(exit);
         else PauseAfterFailure(exit.Error);
     }
 
@@ -132,11 +134,20 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         Rest(_isTroubleStored ? long.MaxValue : LongestPauseMs);
     }
 
-    private void PauseAfterFailure(string error)
+    private void PauseAfterFailure(string error, bool hasUnfitData = false)
     {
         _failureCount++;
-        Enter(TroubleKind.Failed, error);
+        Enter(TroubleKind.Failed, error, hasUnfitData);
         Rest((long)Math.Min(FirstPauseMs * Math.Pow(2, _failureCount - 1), LongestPauseMs));
+    }
+
+    private void PauseWithUnfitData(NodeExit exit)
+    {
+        PauseAfterFailure(exit.Error, hasUnfitData: true);
+        if (_copy.Ordered is not { } mending) return;
+        _failureCount = 0;
+        Mend(mending, exit);
+        ForgetFailures();
     }
 
     private void AwaitNewIdentity(NodeExit exit)
@@ -153,7 +164,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
 
     private void Mend(Mending mending, NodeExit exit)
     {
-        Invariant.That(_trouble is { IsDamage: true });
+        Invariant.That(_trouble is { IsDamage: true } or { HasUnfitData: true });
         if (mending == Mending.LoadAnyway)
         {
             _damagedFiles = DamagedFiles.Load;
@@ -166,12 +177,13 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         if (_failureCount++ > 1) Rest(LongestPauseMs);
     }
 
-    // False if a stop of the process, or "service start", has cut it short.
+    // False if a stop of the process, "service start" or "mend" has cut it short.
     private bool Rest(long durationMs)
     {
         for (long startMs = Ambient.NowMs; Ambient.NowMs - startMs < durationMs;)
         {
             if (launcher.WaitForStop(LookEveryMs)) return false;
+            if (_trouble is { HasUnfitData: true } && _copy.Ordered is not null) return false;
             if (!_isTroubleStored || NodeTrouble.IsStored(machine, index)) continue;
             _failureCount = 0;
             return false;
@@ -180,10 +192,10 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         return true;
     }
 
-    private void Enter(TroubleKind kind, string error)
+    private void Enter(TroubleKind kind, string error, bool hasUnfitData = false)
     {
         string line = string.Join(' ', error.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries));
-        var trouble = new NodeTrouble(kind, _failureCount, line);
+        var trouble = new NodeTrouble(kind, _failureCount, line, hasUnfitData);
         if (trouble != _trouble) Log($"{NodeTroubleFindings.Describe(trouble)} {line}".TrimEnd());
         if (trouble != _trouble || !_isTroubleStored) Publish(trouble);
         EndFirstStart();

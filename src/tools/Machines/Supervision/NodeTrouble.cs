@@ -31,9 +31,11 @@ internal enum TroubleKind
 /// <param name="Kind">The state of the node.</param>
 /// <param name="FailureCount">How often it has failed in a row.</param>
 /// <param name="Error">The last error, in one line.</param>
-internal sealed record NodeTrouble(TroubleKind Kind, int FailureCount, string Error)
+/// <param name="HasUnfitData">Whether it has failed because its intact files need other options or another release.</param>
+internal sealed record NodeTrouble(TroubleKind Kind, int FailureCount, string Error, bool HasUnfitData = false)
 {
     private const int LastingFailureCount = 3;
+    private const string UnfitDataLine = "unfit-data";
 
     /// <summary>Whether the node will read its configuration and the secrets anew before it runs again.</summary>
     public bool IsDown => Kind is TroubleKind.Failed or TroubleKind.ShutDown or TroubleKind.DamagedIdentity;
@@ -48,9 +50,9 @@ internal sealed record NodeTrouble(TroubleKind Kind, int FailureCount, string Er
         string file = machine.TroubleFile(index);
         try
         {
-            if (!Files.Exists(file) || Files.ReadAllLines(file) is not [var code, var count, var error]) return null;
+            if (!Files.Exists(file) || Files.ReadAllLines(file) is not [var code, var count, var error, .. var rest]) return null;
             return Codes.Parse<TroubleKind>(code) is { } kind && int.TryParse(count, CultureInfo.InvariantCulture, out int failureCount)
-                ? new NodeTrouble(kind, failureCount, error) : null;
+                ? new NodeTrouble(kind, failureCount, error, rest is [UnfitDataLine]) : null;
         }
         catch (FileNotFoundException)
         {
@@ -73,7 +75,9 @@ internal sealed record NodeTrouble(TroubleKind Kind, int FailureCount, string Er
 
         try
         {
-            Files.WriteAllLines(draft, [Codes.Of(trouble.Kind), $"{trouble.FailureCount}", trouble.Error]);
+            string[] lines = [Codes.Of(trouble.Kind), $"{trouble.FailureCount}", trouble.Error];
+            if (trouble.HasUnfitData) lines = [.. lines, UnfitDataLine];
+            Files.WriteAllLines(draft, lines);
             Files.Move(draft, file, overwrite: true);
         }
         catch (IOException)

@@ -41,6 +41,14 @@ internal static class NodeTroubleFindings
                 "The service replaces it once the cluster serves without it, so start all machines. If no good copy is left: " + ways);
         }
 
+        if (trouble.HasUnfitData)
+        {
+            return Finding.Risk(FindingCode.NodeFailing, node, problem, trouble.Error,
+                "Give it the release and the options that have written its files, which loses nothing, and run "
+                + start.If(Precondition.Persists) + "\n    If that is impossible, and its shard serves without it, it copies anew after "
+                + Mend(folder, Mending.StartEmpty, commands) + "\n    If no other copy is left: " + WaysForData(node, folder, commands));
+        }
+
         string log = Path.Join(machine.DataFolder(index), "node.log");
         if (trouble is { Kind: TroubleKind.Restarted, KeepsFailing: false })
             return Finding.Note(FindingCode.NodeFailing, node, problem, trouble.Error, $"The service has started it again. See {log}.");
@@ -48,11 +56,12 @@ internal static class NodeTroubleFindings
             $"Mend that cause; see {log}. The service keeps starting it. To try at once: " + start.If(Precondition.Persists));
     }
 
+    private static AdvisedCommand Mend(string folder, Mending mending, CommandText commands) =>
+        commands.ForMachine("mend", Path.GetFileName(folder), MendCommand.FlagOf(mending)).If(Precondition.Chosen);
+
     private static Remedy WaysForData(string node, string folder, CommandText commands)
     {
-        Remedy GoOn(Mending mending) =>
-            commands.ForMachine("mend", Path.GetFileName(folder), MendCommand.FlagOf(mending)).If(Precondition.Chosen) + ", then "
-            + MendCommand.RecoveryFrom(node, commands);
+        Remedy GoOn(Mending mending) => Mend(folder, mending, commands) + ", then " + MendCommand.RecoveryFrom(node, commands);
 
         return "choose one way.\n    Only with a backup, whose missing writes are lost: stop the clients, and run "
             + GoOn(Mending.StartEmpty) + ", then " + RestoreOfBackup(commands)
@@ -63,8 +72,8 @@ internal static class NodeTroubleFindings
     private static Remedy WaysForRecords(CommandText commands) =>
         "stop the clients, and let the cluster go on without its keys, with " + commands.ForCluster("recover").If(Precondition.Chosen)
         + ". The service then sets its files aside. To load its data regardless, name their directory in "
-        + Restore(commands, Placeholder.Folder) + ". Or restore a backup, if there is one, which loses the writes that it lacks: "
-        + RestoreOfBackup(commands);
+        + Restore(commands, Placeholder.Folder, "--only-slots", Placeholder.Slots)
+        + ". Or restore a backup, if there is one, which loses the writes that it lacks: " + RestoreOfBackup(commands);
 
     // Soon after the recovery, the latest state in the backup is that of the empty shard.
     private static Remedy RestoreOfBackup(CommandText commands) =>

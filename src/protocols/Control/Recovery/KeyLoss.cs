@@ -1,0 +1,55 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Control;
+
+/// <summary>
+/// Slots of one former shard that serve without their keys. A managed cluster has a line for each in an entry of its shared document,
+/// which earlier releases keep and do not read.
+/// </summary>
+/// <param name="Slots">Those that nobody has restored or given up.</param>
+/// <param name="UnixMs">The cluster's time just before they were emptied.</param>
+/// <param name="BackupPosition">Up to where the continuous backup has their keys; null without one.</param>
+public sealed record KeyLoss(SlotSet Slots, long UnixMs, string? BackupPosition)
+{
+    public const string Entry = "manager-lost-keys";
+
+    private const string NoPosition = "-";
+
+    public static IEnumerable<KeyLoss> AllIn(string? entry) => LinesOf(entry).Select(Parse).OfType<KeyLoss>();
+
+    /// <summary>The entry with further losses.</summary>
+    public static string? With(string? entry, IEnumerable<KeyLoss> losses) =>
+        Join(LinesOf(entry).Concat(losses.Select(static loss => loss.Encode())).Distinct());
+
+    /// <summary>The entry without some slots, in the losses that the caller settles. Lines that this release cannot read stay.</summary>
+    public static string? Without(string? entry, SlotSet slots, Func<KeyLoss, bool> isSettled)
+    {
+        List<string> lines = [];
+        foreach (string line in LinesOf(entry))
+        {
+            if (Parse(line) is not { } loss || !isSettled(loss))
+            {
+                lines.Add(line);
+                continue;
+            }
+
+            SlotSet left = Layout.SetOf(Enumerable.Range(0, Layout.SlotCount).Where(slot => loss.Slots.Has(slot) && !slots.Has(slot)));
+            if (left.Count > 0) lines.Add((loss with { Slots = left }).Encode());
+        }
+
+        return Join(lines);
+    }
+
+    private static string[] LinesOf(string? entry) => entry?.Split('\n') ?? [];
+
+    private static string? Join(IEnumerable<string> lines) => string.Join('\n', lines) is [_, ..] entry ? entry : null;
+
+    private static KeyLoss? Parse(string line) =>
+        line.Split(' ') is [var ranges, var time, var position, ..] && SlotSet.Parse(ranges, ',') is { } slots
+        && long.TryParse(time, out long unixMs) ? new KeyLoss(slots, unixMs, position == NoPosition ? null : position) : null;
+
+    private string Encode() => $"{Slots.Describe(',')} {UnixMs} {BackupPosition ?? NoPosition}";
+}

@@ -1,0 +1,36 @@
+using System;
+using Hexad.ClusterTool;
+using Hexad.Control;
+using Hexad.Core;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Backup;
+
+/// <summary>Ends each <see cref="KeyLoss"/> that a restore has undone. Files of another shard, or from after the loss, end none.</summary>
+internal sealed class RestoredLosses(ClusterRequest request, ClusterLog log, KeyGroups groups)
+{
+    private readonly SlotSet _slotsWithKeys = new();
+
+    /// <summary>The same selection, which also notes the slots of the selected keys.</summary>
+    public Func<ReadOnlySpan<byte>, bool> Watching(Func<ReadOnlySpan<byte>, bool> isWanted) => key =>
+    {
+        if (!isWanted(key)) return false;
+        _slotsWithKeys.Add(groups.SlotOf(key).Value);
+        return true;
+    };
+
+    /// <summary>After a complete restore of these slots. <paramref name="stamp"/> is the time of a continuous backup's data.</summary>
+    public void Settle(string address, SlotSet slots, long? stamp, bool hasAddedKeys)
+    {
+        if (request.OnlyRegrouped || ManagerGuard.ManagedMember([address], request.Credentials) is not { } member) return;
+        bool IsUndone(KeyLoss loss) => stamp is null ? hasAddedKeys && loss.Slots.Overlaps(_slotsWithKeys.Bits)
+            : stamp <= loss.UnixMs || loss.BackupPosition == $"{stamp + 1}-0";
+
+        var quiet = ClusterLog.Quiet();
+        string? left = null;
+        if (!new ManagedCluster(member, request.Credentials, quiet).AmendLosses(entry => left = KeyLoss.Without(entry, slots, IsUndone)))
+            log.Warn($"*** If 'hexad status' reports these slots as emptied, it goes on doing so: {quiet.Report.ErrorLine}");
+        foreach (KeyLoss loss in KeyLoss.AllIn(left))
+            log.Warn($"*** Slots {loss.Slots.Describe(',')} may still lack the keys that they had before 'recover'. See 'hexad status'.");
+    }
+}

@@ -1,0 +1,43 @@
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Wire.Bus;
+
+namespace Hexad.Machines;
+
+/// <summary>What <c>hexad status</c> says about each <see cref="KeyLoss"/>, and the command that accepts one.</summary>
+internal static class LostKeys
+{
+    public const string AcceptFlag = "--accept-loss";
+
+    public static IEnumerable<Finding> Findings(string? entry, bool isCache, CommandText commands)
+    {
+        foreach (KeyLoss loss in KeyLoss.AllIn(entry))
+        {
+            string slots = loss.Slots.Describe(',');
+            AdvisedCommand restore = loss.BackupPosition is { } position
+                ? commands.ForMachine("restore", "--only-slots", slots, "--only-missing", "--until", position)
+                : commands.ForMachine("restore", Placeholder.Backup, "--only-slots", slots, "--only-missing");
+            Finding found = Finding.Risk(FindingCode.KeysLost, slots, $"Slots {slots} lack their former keys.",
+                $"'recover' has given them up at {TimeText.Of(loss.UnixMs)}, and no restore has brought them back.",
+                "To get them from a backup: " + restore.If(Precondition.Chosen) + "\n    To go on without them, which changes no data: "
+                + commands.ForMachine("mend", "slots", AcceptFlag, slots).If(Precondition.Chosen));
+            yield return isCache ? found with { Severity = Severity.Note } : found;
+        }
+    }
+
+    public static int Accept(CommandLine line)
+    {
+        if (SlotSet.Parse(line.Value(AcceptFlag) ?? "", ',') is not { Count: > 0 } slots)
+            throw new MachineException($"Add {AcceptFlag} with the slots that '{line.Typed("status")}' names, such as 0-5460,7000.");
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        node.RequireCluster();
+        if (!KeyLoss.AllIn(node.Facts.Get(KeyLoss.Entry)).Any(loss => loss.Slots.Overlaps(slots.Bits)))
+            throw new MachineException($"No loss of keys is reported for these slots. See '{line.Typed("status")}'.");
+        node.Facts.Update(KeyLoss.Entry, entry => KeyLoss.Without(entry, slots, static _ => true));
+        line.Print($"The loss of keys in slots {slots.Describe(',')} is accepted.");
+        return 0;
+    }
+}
