@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 
@@ -37,6 +38,17 @@ public sealed class RotationTests : SetupScene
 
             Assert.NotEqual("old", Assert.Single(machines.SelectMany(static machine => machine.ReadSecrets()).Distinct()).Value);
         }
+    }
+
+    [Fact]
+    public void The_refusal_of_a_node_does_not_deny_what_its_service_has_stored()
+    {
+        Init(1);
+        Endpoint service = Machine(1).Settings.ServiceAt(Address(1));
+        Listeners[service.Port] = new RequestListener(service, Machine(1).Certificates.Files, static request => request[0] == "STORE"
+            ? Reply.Scalar(ReplyKind.Error, "ERR Nothing was changed. A node refuses") : Reply.Aggregate(ReplyKind.Array, []));
+        var failure = Assert.Throws<MachineException>(() => Peers.Share(Machine(1), [service], new Dictionary<string, string>()));
+        Assert.StartsWith("ERR A node refuses\n", failure.Message, StringComparison.Ordinal);
     }
 
     private static void Rotate(MachineDirectory from, MachineDirectory[] machines, int writeCount)

@@ -31,16 +31,13 @@ internal sealed class StopCommands(CommandLine line)
         if (OwnAddress.IsPresent(Machine.Settings.Address)) Confirm(StopCheck.Of(Machine, line.Commands) with { Obstacles = [] });
     });
 
-    public void StopForRestart() => StopAfter(ConfirmRestart);
-
     /// <summary>Throws while the machine still serves, if it would not start again.</summary>
-    public void ConfirmRestart()
+    public void StopForRestart() => StopAfter(() =>
     {
-        if (!MachineService.IsRunning(Machine)) return;
         var check = StopCheck.Of(Machine, line.Commands);
         if (check.Obstacles.Count > 0) throw new MachineException($"{string.Join('\n', Objections(check))}\nNothing was stopped.");
         Confirm(check);
-    }
+    });
 
     /// <summary>The service checks its files too, but only its log would tell.</summary>
     public void CheckFiles()

@@ -62,7 +62,7 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
     {
         using var nodes = new LocalNodes(machine);
         var served = new HashSet<int>();
-        List<NodeView> views = NodeSession.AllNodesOf(machine).Select(node => ViewsOf(nodes, node))
+        List<NodeView> views = NodeSession.AllNodesOf(machine).Select(nodes.ViewsOf)
             .FirstOrDefault(static known => known.Exists(static view => view.Slots.Count > 0)) ?? [];
         foreach (NodeView primary in views.Where(static view => view.Slots.Count > 0))
         {
@@ -73,9 +73,6 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
         return served.Count == Layout.SlotCount;
     }
 
-    private static List<NodeView> ViewsOf(LocalNodes nodes, Endpoint node) =>
-        nodes.TryCall(node, "CLUSTER", "NODES") is { } reply && NodeView.TryParse(reply.Text, out List<NodeView> views) ? views : [];
-
     // The primary's view of itself; null unless it serves without the damaged node.
     private NodeView? ServingWithout(LocalNodes nodes, Endpoint primary)
     {
@@ -83,7 +80,7 @@ internal sealed class CopyRepair(MachineDirectory machine, int index)
         var info = new InfoFields(reply.Text);
         if (info.Number("loading") != 0 || DurabilityStatus.Of(info) is not { State: "primary" or "off" } durability) return null;
 
-        List<NodeView> views = ViewsOf(nodes, primary);
+        List<NodeView> views = nodes.ViewsOf(primary);
         bool IsOther(string id) => views.Exists(view => view.Id == id && new Endpoint(view.Host, view.Port) != machine.Nodes[index]);
         return durability.InSync.All(IsOther) ? views.Find(static view => view.Has("myself")) : null;
     }

@@ -24,7 +24,7 @@ internal static class MendCommand
         [
             new(FlagOf(Mending.StartEmpty), "", "Sets the node's files aside, so that a backup can be restored"),
             new(FlagOf(Mending.LoadAnyway), "", "Loads what can be read of them. Values may be wrong, and writes missing"),
-            new("--token", "TOKEN", "For secrets: what 'hexad token' prints on another machine"),
+            new("--token", "TOKEN", "For secrets: what 'hexad token' prints on another machine; - reads it from the input"),
             new("--no-restart", "", "For secrets: leaves the restart to you"),
             new(LostKeys.AcceptFlag, "SLOTS", "For slots: those whose keys you will not restore"),
         ],
@@ -46,17 +46,17 @@ internal static class MendCommand
         MachineDirectory machine = line.Machine;
         string[] damaged = DamagedSecrets.NamesOn(machine);
         if (damaged.Length == 0) throw new MachineException("No secret of this machine is damaged.");
-        JoinToken token = JoinToken.Parse(line.Value("--token") ?? throw new MachineException($"Add --token. {JoinToken.Advice}"));
+        string typed = line.Value("--token") ?? throw new MachineException($"Add --token. {JoinToken.Advice}");
+        JoinToken token = JoinToken.Parse(typed == "-" ? line.Console.ReadLine() ?? "" : typed);
         if (token.Cluster != machine.Settings.Cluster) throw new MachineException("The token is that of another cluster.");
 
         Invitation invitation = Invitation.Fetch(token);
         var control = new ServiceControl(machine);
-        if (control.UsesSystemd && MachineSystem.Current.UserName == "root") WriteAsService(machine, token);
+        if (ServiceUser.IsNeededFor(machine)) WriteAsService(machine, token);
         else Array.ForEach(damaged, name => machine.WriteSecret(name, invitation.Secrets.GetValueOrDefault(name, "")));
         if (!line.Has("--no-restart"))
         {
-            new StopCommands(line).ConfirmRestart();
-            control.Stop();
+            new StopCommands(line).StopForRestart();
             control.Start();
             control.AwaitMembership(line.Print);
         }
@@ -65,11 +65,9 @@ internal static class MendCommand
         return 0;
     }
 
-    // The service must own the files, and could lead root to others with a link.
     private static void WriteAsService(MachineDirectory machine, JoinToken token)
     {
-        string[] command = ["/usr/bin/hexad", "mend", "secrets", "--no-restart", "--dir", machine.Root, "--token", $"{token}"];
-        if (MachineSystem.Current.Execute("/sbin/runuser", ["-u", "hexad", "--", .. command]) != 0)
+        if (!ServiceUser.TryRunHexad(["mend", "secrets", "--no-restart", "--token", "-"], input: $"{token}\n"))
             throw new MachineException($"The user hexad cannot replace the files in {machine.SecretsFolder}.");
     }
 

@@ -118,7 +118,14 @@ internal static class StatusCommand
     private static IEnumerable<Finding> OpenRotations(CommandText commands, MachineDirectory machine) =>
         from name in Rotation.Internal.Concat([MachineSecrets.Password, MachineSecrets.Authority])
         where machine.AcceptedSecrets(name).Length > 1
-        select Finding.Note(FindingCode.OldSecretAccepted, name, $"The old {name} is still accepted.", "", Rotation.Internal.Contains(name)
-            ? "To end that: " + commands.ForMachine("rotate", "secrets")
-            : "When all clients have the new one: " + commands.ForMachine("rotate", name, "--finish").If(Precondition.ClientsUpdated));
+        select Finding.Note(
+            FindingCode.OldSecretAccepted, name, $"The old {name} is still accepted.", "", NextRound(name, commands, machine));
+
+    private static Remedy NextRound(string name, CommandText commands, MachineDirectory machine)
+    {
+        if (Rotation.Internal.Contains(name)) return "To end that: " + commands.ForMachine("rotate", "secrets");
+        if (name == MachineSecrets.Password && Rotation.AwaitsNewPassword(machine))
+            return "Its rotation has yet to print the new one. To go on: " + commands.ForMachine("rotate", name).If(Precondition.Chosen);
+        return "When all clients have the new one: " + commands.ForMachine("rotate", name, "--finish").If(Precondition.ClientsUpdated);
+    }
 }

@@ -1,0 +1,54 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Text;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+public sealed class SecretChangeTests
+{
+    [Fact]
+    public void Root_mends_a_secret_as_the_user_of_the_service_without_the_token_among_the_arguments() => Play(static machines =>
+    {
+        machines.Type(1, "init");
+        machines.Join(2);
+        string token = machines.Type(1, "token");
+        machines[2].Disk.Place($"{Root}/secrets/password", "damaged\n"u8);
+        machines[2].Disk.MakeFolder("/run/systemd/system");
+        List<string> shown = [];
+        machines.World.OtherPrograms = (command, input) =>
+        {
+            // The child is root too in the simulator, and so must find no unit.
+            if (command is not ["/sbin/runuser", "-u", "hexad", "--", "/usr/bin/hexad", .. var arguments]) return shown.Count;
+            shown.Add(string.Join(' ', arguments));
+            VirtualTool child = machines.World.StartHexad(machines[2], arguments, new MemoryStream(Encoding.UTF8.GetBytes(input)));
+            child.WaitForExit(-1);
+            return child.ExitCode!.Value;
+        };
+
+        machines.Type(2, $"mend secrets --no-restart --token {token}");
+        Assert.DoesNotContain(token, Assert.Single(shown));
+        Assert.Equal(machines.FileOn(1, "secrets/password"), machines.FileOn(2, "secrets/password"));
+    });
+
+    [Fact]
+    [Trait("length", "long")]
+    public void A_rotation_that_a_node_refuses_has_begun_and_cannot_be_finished_before_it_is_repeated() => Play(static machines =>
+    {
+        machines.Form();
+        string? old = machines.FileOn(1, "secrets/password");
+        machines.Type(1, "cli -e -p 6380 acl setuser hexad -acl|getuser");
+        string failure = machines.Type(1, "rotate password", exitCode: 1);
+        machines.Type(1, "cli -e -p 6380 acl setuser hexad +@all");
+
+        Assert.Contains("no new password", machines.Type(1, "rotate password --finish", exitCode: 1));
+        Assert.Contains("is not undone", failure);
+        Assert.DoesNotContain("--finish", machines.Type(1, "status --wait 30"));
+        Assert.Equal(old, machines.FileOn(1, "secrets/password"));
+        machines.Type(1, "rotate password");
+        machines.Type(1, "rotate password --finish");
+        Assert.NotEqual(old, machines.FileOn(3, "secrets/password"));
+    });
+}
