@@ -117,7 +117,8 @@ internal static class Repairs
     private static void WithoutNewCopy(ManagedLife life, Action<Region> trouble)
     {
         Region region = life.AnyRegion;
-        life.Episode.AwaitFaults();
+        // A server that has not returned from a fault yet would be absent for longer than the delay.
+        life.ComeToRest();
         // After an earlier outage, the manager moves copies back when the delay has passed.
         ManagedLife.AwaitRepair(() => region.IsManagerIdle ? null : "the manager does not come to rest");
         int before = life.Steps.CopiesBegun(region);
