@@ -17,9 +17,11 @@ internal sealed class NodeData(MachineDirectory machine, int index)
 
     public bool IsOutsideMachine => !$"{Folder}/".StartsWith($"{machine.Root}/", StringComparison.Ordinal);
 
+    /// <summary>Leaves out a node with a relative <c>dir</c>. From where a command is typed, that may name another server's.</summary>
     public static IEnumerable<NodeData> AllOf(MachineDirectory machine)
     {
-        for (int index = 0; Files.PathExists(machine.NodeFolder(index)); index++) yield return new NodeData(machine, index);
+        for (int index = 0; Files.PathExists(machine.NodeFolder(index)); index++)
+            if (Path.IsPathRooted(machine.DataFolder(index))) yield return new NodeData(machine, index);
     }
 
     /// <summary>The dumps, or the directories of append-only files, in which a node keeps data that it has given up.</summary>
