@@ -50,8 +50,7 @@ internal static class RotateCommand
         }
         else if (line.Has("--finish"))
         {
-            if (name == MachineSecrets.Password && Rotation.AwaitsNewPassword(machine))
-                throw new MachineException($"The clients have got no new password yet. First run '{line.Typed("rotate password")}' again.");
+            if (name == MachineSecrets.Password && Rotation.AwaitsNewPassword(machine)) ConfirmUnprintedPassword(line);
             bool hasBegun = rotation.HasBegun(name);
             rotation.Finish(name);
             line.Print(hasBegun ? $"Only the new {name} is accepted now."
@@ -76,6 +75,18 @@ internal static class RotateCommand
         }
 
         return 0;
+    }
+
+    // A script may have taken the new password from the files, so only an operator is asked.
+    private static void ConfirmUnprintedPassword(CommandLine line)
+    {
+        line.Console.WriteError("Warning: The rotation has printed no new password yet. Finishing it locks out the clients with the old "
+            + $"one. The new one is then in {line.Machine.SecretFile(MachineSecrets.Password)}.\n");
+        if (line.Console is not { InputIsTerminal: true, OutputIsTerminal: true }) return;
+        line.Console.Write("Finish it anyway? (type 'yes' to accept): ");
+        line.Console.Flush();
+        if (line.Console.ReadLine()?.Trim() != "yes")
+            throw new MachineException($"The old password still works. To get the new one, run '{line.Typed("rotate password")}' again.");
     }
 
     private static List<Endpoint> InOrder(List<Endpoint> services) => [.. services.OrderBy(static at => $"{at}", StringComparer.Ordinal)];

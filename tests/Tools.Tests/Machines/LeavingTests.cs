@@ -133,15 +133,16 @@ public sealed class LeavingTests
     private static void Append(Disk disk, string file, string line) =>
         disk.Place($"{Root}/{file}", [.. disk.Peek($"{Root}/{file}")!, .. Encoding.UTF8.GetBytes(line + "\n")]);
 
-    private static VirtualTool AtTerminal(SimulatedMachines machines, int number, string answer)
+    internal static VirtualTool AtTerminal(SimulatedMachines machines, int number, string answer, string command = "service stop")
     {
-        return new VirtualTool(machines.World, Stop) { Machine = machines[number], Arguments = ["service", "stop"] };
+        string[] words = command.Split(' ');
+        return new VirtualTool(machines.World, Run) { Machine = machines[number], Arguments = words };
 
-        int Stop(Stream output)
+        int Run(Stream output)
         {
             var input = new MemoryStream(Encoding.UTF8.GetBytes(answer + "\n"));
             var terminal = new ToolConsole(input, output, output) { InputIsTerminal = true, OutputIsTerminal = true };
-            return new MachinePrograms(static _ => new VirtualNodeLauncher()).Run("service", ["stop"], terminal);
+            return new MachinePrograms(static _ => new VirtualNodeLauncher()).Run(words[0], words[1..], terminal);
         }
     }
 }

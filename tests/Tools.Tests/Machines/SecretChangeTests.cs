@@ -35,7 +35,7 @@ public sealed class SecretChangeTests
 
     [Fact]
     [Trait("length", "long")]
-    public void A_rotation_that_a_node_refuses_has_begun_and_cannot_be_finished_before_it_is_repeated() => Play(static machines =>
+    public void A_rotation_that_a_node_refuses_has_begun_and_its_finish_asks_or_warns() => Play(static machines =>
     {
         machines.Form();
         string? old = machines.FileOn(1, "secrets/password");
@@ -43,12 +43,11 @@ public sealed class SecretChangeTests
         string failure = machines.Type(1, "rotate password", exitCode: 1);
         machines.Type(1, "cli -e -p 6380 acl setuser hexad +@all");
 
-        Assert.Contains("no new password", machines.Type(1, "rotate password --finish", exitCode: 1));
+        Assert.Contains("no new password", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", "rotate password --finish")));
         Assert.Contains("is not undone", failure);
         Assert.DoesNotContain("--finish", machines.Type(1, "status --wait 30"));
         Assert.Equal(old, machines.FileOn(1, "secrets/password"));
-        machines.Type(1, "rotate password");
-        machines.Type(1, "rotate password --finish");
+        Assert.Contains("no new password", machines.Type(1, "rotate password --finish"));
         Assert.NotEqual(old, machines.FileOn(3, "secrets/password"));
     });
 }
