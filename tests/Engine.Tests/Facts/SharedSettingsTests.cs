@@ -185,6 +185,22 @@ public sealed class SharedSettingsTests
         Assert.Equal("*2\r\n$7\r\ndefault\r\n$6\r\nreport\r\n", Ask(2, "ACL USERS"));
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 0)]
+    public void Changes_that_have_waited_through_an_outage_take_effect_in_their_order_or_not_at_all(int secondNode, int refusals)
+    {
+        Assert.Equal(Ok, Ask(1, "CONFIG SET cluster-call-timeout 30000"));
+        _region[0].Kill();
+        NetClient[] clients = [_region[2].Connect(), _region[secondNode].Connect()];
+        foreach ((int i, NetClient client) in clients.Index()) client.Send(Encoding.ASCII.GetBytes($"ACL SETUSER u{i} on >p\r\n"));
+        _region.Net.Run(1500);
+        Boot(0);
+        string[] replies = Array.ConvertAll(clients, client => _region.Read(client));
+        Assert.Equal(refusals, replies.Count(static reply => reply.StartsWith("-TRYAGAIN This change has waited")));
+        foreach ((int i, string reply) in replies.Index()) Assert.Equal(reply == Ok, Ask(1, $"AUTH u{i} p") == Ok);
+    }
+
     private string Ask(int node, string line) => _region.Ask(_region[node], line);
 
     private void Boot(int node)

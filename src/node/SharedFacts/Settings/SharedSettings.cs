@@ -4,6 +4,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Access;
 using Hexad.Calls;
+using Hexad.Core;
 using Hexad.Durability;
 using Hexad.Options;
 using Hexad.Serving;
@@ -14,7 +15,7 @@ namespace Hexad.SharedFacts;
 /// <summary>Turns the commands that change users and options into changes of the document, and runs one at a time.</summary>
 public sealed class SharedSettings : ISharedSettings
 {
-    private const int MaxWaiting = 256;
+    private const int MaxWaiting = 256, StallMs = 1_000;
 
     private readonly ServingModule _serving;
     private readonly UserTable _users;
@@ -23,6 +24,8 @@ public sealed class SharedSettings : ISharedSettings
     private readonly NodeCopy _copy;
     private readonly Queue<SettingsChange> _changes = new();
     private readonly HashSet<Session> _local = [];
+    private MonotonicMs _advancedAt;
+    private int _stalls;
 
     internal SharedSettings(ServingModule serving, UserTable users, CallsModule calls, Amendments amendments, NodeCopy copy)
     {
@@ -105,6 +108,24 @@ public sealed class SharedSettings : ISharedSettings
     private void Change(Session session, SettingsPlan plan, Action<ReplyWriter>? success = null) => Run(session, (document, values) =>
         SettingEntries.AreShared(document) ? plan(document, values) : "TRYAGAIN Shared settings have just been switched off", success);
 
+    // While the queue stalls, as in a failover, a client may give up, repeat its change on another node, and then revoke it. Its closed
+    // connection looks like one that has only ended its input, so the rule holds for all clients.
+    private SettingsPlan UnlessOvertaken(SettingsPlan plan)
+    {
+        if (_changes.Count == 0) _advancedAt = _serving.State.Now.Monotonic;
+        (int stallsBefore, string? revisionBefore) = (_stalls, _copy.Document[SettingEntries.Revision]);
+        return (document, values) =>
+        {
+            if (_serving.State.Now.Monotonic >= _advancedAt + StallMs) _stalls++;
+            _advancedAt = _serving.State.Now.Monotonic;
+            bool isOvertaken = document[SettingEntries.Revision] is { } revision && revision != revisionBefore
+                && !revision.EndsWith($"@{_calls.Myself.Id}", StringComparison.Ordinal);
+            return isOvertaken && _stalls > stallsBefore
+                ? "TRYAGAIN This change has waited through an outage, and another one has come first. Nothing was changed"
+                : plan(document, values);
+        };
+    }
+
     private void Run(Session session, SettingsPlan plan, Action<ReplyWriter>? success = null)
     {
         string? refusal = _changes.Count >= MaxWaiting ? $"TRYAGAIN {MaxWaiting} changes of shared settings wait on this node already"
@@ -119,7 +140,7 @@ public sealed class SharedSettings : ISharedSettings
         }
 
         session.Wait();
-        _changes.Enqueue(new SettingsChange(_calls, _amendments, _copy, plan, error =>
+        _changes.Enqueue(new SettingsChange(_calls, _amendments, _copy, UnlessOvertaken(plan), error =>
         {
             if (error is null) session.EndWait(success ?? (static reply => reply.Ok()));
             else session.EndWait(reply => reply.Error(Encoding.Latin1.GetBytes(error.Replace('\r', ' ').Replace('\n', ' '))));
