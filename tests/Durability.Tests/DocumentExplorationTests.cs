@@ -59,7 +59,16 @@ public sealed class DocumentExplorationTests
         while (holders.Next(all, ids[1..].ToHashSet(), ids[..(wasSilent ? 1 : 0)].ToHashSet()) is { } next) holders = next;
         Assert.Null(holders.Next(all, ids[2..].ToHashSet(), ids[..2].ToHashSet()));
         Assert.Equal(wasSilent, holders.Confirm(ids[2..].ToHashSet(), ids));
-        Assert.Equal(wasSilent, !holders.Admit(ids[..2].ToHashSet()));
+        Assert.Equal(wasSilent, !holders.Admit(ids[..2].ToHashSet(), ids));
+    }
+
+    [Fact]
+    public void Before_the_first_list_of_holders_a_node_admits_clients_when_it_has_compared_with_all_members()
+    {
+        NodeId[] ids = [.. Enumerable.Range(1, 4).Select(static number => new NodeId(HexId.FromRandom((ulong)number, 0, 0)))];
+        var none = Holders.Of(SharedDocument.Empty);
+        Assert.False(none.Admit(ids[1..].ToHashSet(), ids));
+        Assert.True(none.Admit(ids.ToHashSet(), ids));
     }
 
     [Fact]
@@ -102,6 +111,8 @@ public sealed class DocumentExplorationTests
         private string? _fault;
 
         private Member Any => _members[_dice.Next(_members.Count)];
+
+        private IEnumerable<NodeId> Ids => _members.Select(static node => node.Id);
 
         public string? Run()
         {
@@ -159,7 +170,7 @@ public sealed class DocumentExplorationTests
         {
             List<Member> up = _members.FindAll(static node => node.IsUp && node.File.Version != default);
             SharedDocument highest = up.Aggregate(SharedDocument.Empty, static (best, node) => best.OrNewer(node.File));
-            if (!Holders.Of(highest).Admit(up.Select(static node => node.Id).ToHashSet())) return;
+            if (!Holders.Of(highest).Admit(up.Select(static node => node.Id).ToHashSet(), Ids)) return;
             (_committed, _open) = (rule == Without.HighestVersion ? up[0].File : highest, null);
             if (rule != Without.HigherGeneration) _floor = _floor with { Generation = _floor.Generation + 2 };
             _committed = _committed.Next(_floor);
@@ -196,7 +207,7 @@ public sealed class DocumentExplorationTests
             if (_open is not (var name, var document)) return;
             Holders holders = Holders.Of(document);
             bool skipsNew = rule == Without.NewMembersStore && !holders.Current.IsEmpty;
-            if (!holders.Confirm(With(document.Version), skipsNew ? [] : _members.Select(static it => it.Id))
+            if (!holders.Confirm(With(document.Version), skipsNew ? [] : Ids)
                 && !(rule == Without.MajorityStores && _members.TrueForAll(static it => it.File.Version != default))) return;
             _open = null;
             foreach (Member member in _members) member.Owed = (name, member.Owed.AtStart);
@@ -213,7 +224,7 @@ public sealed class DocumentExplorationTests
         {
             node.File = node.File.OrNewer(peer.File);
             if (peer.File.Version != default) node.Compared!.Add(peer.Id);
-            if (!Holders.Of(node.File).Admit(node.Compared!) && rule != Without.HalfCompares) return;
+            if (!Holders.Of(node.File).Admit(node.Compared!, Ids) && rule != Without.HalfCompares) return;
             Admit(node, node.File);
             seen.Add("admitted by peers");
         }

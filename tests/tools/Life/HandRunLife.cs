@@ -89,7 +89,7 @@ internal sealed class HandRunLife : ClusterLife
             Operator.Achieve(Standby, () => $"standby {Standby} {Source}");
         }
 
-        foreach (Side side in Dice.OneIn(3) ? Sides : []) Operator.Achieve(side, () => $"shared-settings {side.Any} on");
+        foreach (Side side in Dice.OneIn(3) ? Sides : []) Operator.Achieve(side, () => $"shared-settings {side.AnyOrdinaryPort} on");
     }
 
     protected override Strike Aim(Fault fault, Dice dice)

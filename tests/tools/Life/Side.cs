@@ -54,6 +54,9 @@ internal sealed class Side : ICluster
     /// <summary>"Any node" of the manual.</summary>
     public Endpoint Any => Entries is { Length: > 0 } entries && !_life.Dice.OneIn(4) ? _life.Dice.Of(entries).Endpoint : Balancer;
 
+    /// <summary>For a command that takes the values of the node that it names.</summary>
+    public Endpoint AnyOrdinaryPort => Any is var any && any != Balancer ? any : Entries.FirstOrDefault(Machines[0]).Endpoint;
+
     private Machine[] Entries => [.. Machines.Except(Outsiders).Where(static machine => machine.Responds)];
 
     /// <summary>Starts empty nodes on new machines.</summary>

@@ -52,6 +52,6 @@ internal sealed class StartGate(UserTable users, ClusterModule cluster, CallsMod
         // A node that has lost its file cannot vouch for what it had stored.
         if (report.IsComplete) _compared.Add(peer.Id);
         bool isOff = !SettingEntries.AreShared(copy.Document) && (report.IsComplete || report.Origin == FactsOrigin.FirstShard);
-        if (isOff || Holders.Of(copy.Document).Admit(_compared)) Open();
+        if (isOff || Holders.Of(copy.Document).Admit(_compared, calls.Members().Select(static member => member.Id))) Open();
     }
 }

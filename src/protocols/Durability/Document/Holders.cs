@@ -48,10 +48,11 @@ public sealed record Holders(ImmutableArray<Holder> Current, ImmutableArray<Hold
         members.Except(Current.Select(static holder => holder.Node)).All(stored.Contains) && HaveMajorities(stored, static _ => true);
 
     /// <summary>Whether one of these nodes has each confirmed change, given that none has a version above that of this list.</summary>
-    public bool Admit(IReadOnlySet<NodeId> compared)
+    /// <remarks>Until there is a list, it takes all members.</remarks>
+    public bool Admit(IReadOnlySet<NodeId> compared, IEnumerable<NodeId> members)
     {
         bool HasHalf(ImmutableArray<Holder> list) => 2 * VotesOf(list, compared.Contains) >= VotesOf(list, static _ => true);
-        return !Current.IsEmpty && HasHalf(Current) && HasHalf(Former);
+        return Current.IsEmpty ? members.All(compared.Contains) : HasHalf(Current) && HasHalf(Former);
     }
 
     /// <summary>

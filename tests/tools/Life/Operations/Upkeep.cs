@@ -85,7 +85,7 @@ internal static class Upkeep
     public static void RevokeUser(HandRunLife life)
     {
         Side side = life.AnySide;
-        life.Operator.Achieve(side, () => $"shared-settings {side.Any} on");
+        life.Operator.Achieve(side, () => $"shared-settings {side.AnyOrdinaryPort} on");
         life.Operator.Insist(side, "ACL", "SETUSER", "guest", "on", ">guest", "+ping");
         Machine absent = life.Dice.Of(side.Machines);
         life.Tell($"{absent} is stopped");
@@ -103,14 +103,14 @@ internal static class Upkeep
     {
         Side side = life.Source;
         bool IsReported() => life.Operator.Type($"doctor {side.Any}").Output.Contains("cannot save the users");
-        life.Operator.Achieve(side, () => $"shared-settings {side.Any} off");
+        life.Operator.Achieve(side, () => $"shared-settings {side.AnyOrdinaryPort} off");
         life.Backup.BeginAnew(" --cluster-with-settings");
         ClusterLife.Eventually(Rule.NoFalseOk, 30_000, () => IsReported() ? null : "doctor overlooks a backup without its settings");
         foreach (Side each in life.Sides)
             life.Operator.Insist(each, "ACL", "SETUSER", "backup", "+cluster|settings", "+acl|list");
         ClusterLife.Eventually(Rule.NoDeadEnd, 30_000, () =>
             life.Backup.Output.Contains("--user ADMIN --pass PASSWORD --cluster shared-settings") ? null : life.Backup.Output);
-        life.Operator.Achieve(side, () => $"shared-settings {side.Any} on");
+        life.Operator.Achieve(side, () => $"shared-settings {side.AnyOrdinaryPort} on");
         ClusterLife.Eventually(Rule.NoDeadEnd, 120_000, () => IsReported() ? "the backup still lacks its settings" : null);
     }
 
