@@ -28,6 +28,14 @@ public sealed class RosterTests
     }
 
     [Fact]
+    public void A_node_that_its_machine_has_replaced_is_known_but_not_one_that_was_added_by_hand()
+    {
+        Roster roster = Three.Register(Machine(1) with { NodeIds = ["old"] }).Register(Machine(1) with { NodeIds = ["new"] });
+        Roster stored = Roster.Parse(roster.Encode());
+        Assert.Equal(["old", "new"], ((string[])["old", "new", "by-hand"]).Where(stored.Knows));
+    }
+
+    [Fact]
     public void Lines_of_later_releases_are_kept()
     {
         const string Later = "\nmachine m9 sleeping 10.0.0.9 key\nrack m1 4";

@@ -29,9 +29,9 @@ internal sealed class ManagedSurvey
     /// <summary>The nodes that are to become members.</summary>
     public IEnumerable<ObservedNode> Outsiders => _membership.Outsiders.Where(Stays);
 
-    /// <summary>Members that an operator has added during a pause. With a roster, a silent one may be from a former address.</summary>
+    /// <summary>Members that an operator has added during a pause. A silent one of a machine is from its former address.</summary>
     public IEnumerable<NodeView> Unlisted =>
-        IsAccountedFor ? _membership.Unlisted.Where(view => !_roster.Members.Any() || Cluster.Responds(view.Id)) : [];
+        IsAccountedFor ? _membership.Unlisted.Where(view => !_roster.Knows(view.Id) || Cluster.Responds(view.Id)) : [];
 
     // If not, a member without a listed address may be the node of a silent one.
     private bool IsAccountedFor { get; }

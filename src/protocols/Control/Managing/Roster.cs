@@ -1,7 +1,8 @@
 // Which machine has each address of the goal, and which machines have been removed. It is an entry of the shared document beside the
-// goal, so release 0.6.0 neither reads nor erases it. Each line is:
+// goal, so release 0.6.0 neither reads nor erases it. Each line is one of:
 //
 //   machine ID STATE ADDRESS NOTICE-KEY NODE-ID ...
+//   former NODE-ID
 //
 //   Presumed ─ its service reports ─▶ Registered ─ it has left the goal, or a new machine has its address ─▶ Removed
 using System;
@@ -34,9 +35,14 @@ public sealed record Roster(IReadOnlyList<KnownMachine> Machines)
     public const string Entry = ClusterGoal.Prefix + "machines";
     public const int MaxRemoved = 32;
 
+    private const int MaxFormerNodes = 96;
+
     public IEnumerable<KnownMachine> Members => Machines.Where(static machine => machine.State != RosterState.Removed);
 
     public IEnumerable<KnownMachine> Removed => Machines.Where(static machine => machine.State == RosterState.Removed);
+
+    // Nodes that a machine has reported, and then no longer.
+    private List<string> FormerNodeIds { get; init; } = [];
 
     // Those of later releases.
     private List<string> UnknownLines { get; init; } = [];
@@ -45,19 +51,21 @@ public sealed record Roster(IReadOnlyList<KnownMachine> Machines)
     public static Roster Parse(string? text)
     {
         List<KnownMachine> machines = [];
-        List<string> unknown = [];
+        List<string> former = [], unknown = [];
         foreach (string line in (text ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             if (line.Split(' ') is ["machine", var id, var code, var address, var key, .. var nodeIds]
                 && Codes.Parse<RosterState>(code) is { } state && IPAddress.TryParse(address, out _))
                 machines.Add(new KnownMachine(id, state, address, key, nodeIds));
+            else if (line.Split(' ') is ["former", var nodeId]) former.Add(nodeId);
             else unknown.Add(line);
         }
 
-        return new Roster([.. machines.DistinctBy(static machine => machine.Id)]) { UnknownLines = unknown };
+        return new Roster([.. machines.DistinctBy(static machine => machine.Id)]) { FormerNodeIds = former, UnknownLines = unknown };
     }
 
-    public string Encode() => string.Join('\n', Machines.Select(LineOf).Concat(UnknownLines));
+    public string Encode() =>
+        string.Join('\n', Machines.Select(LineOf).Concat(FormerNodeIds.Select(static id => $"former {id}")).Concat(UnknownLines));
 
     public KnownMachine? Find(string id) => Machines.FirstOrDefault(machine => machine.Id == id);
 
@@ -75,7 +83,8 @@ public sealed record Roster(IReadOnlyList<KnownMachine> Machines)
     public Roster Register(KnownMachine machine)
     {
         Invariant.That(machine.State == RosterState.Registered);
-        Roster next = this;
+        IEnumerable<string> former = FormerNodeIds.Concat(Find(machine.Id)?.NodeIds ?? []).Except(machine.NodeIds);
+        Roster next = this with { FormerNodeIds = [.. former.TakeLast(MaxFormerNodes)] };
         foreach (KnownMachine other in Members.Where(member => member.Id != machine.Id))
         {
             // An operator can carry the directory of a node to another machine.
@@ -123,8 +132,11 @@ public sealed record Roster(IReadOnlyList<KnownMachine> Machines)
         return null;
     }
 
-    /// <summary>Whether each registered machine has reported all its nodes, and none has this one.</summary>
-    public bool Disowns(string nodeId, ClusterGoal goal) => Members.Any() && Members.All(machine => machine.State == RosterState.Presumed
+    /// <summary>Whether a machine has ever reported this node. None has if an operator has added it by hand.</summary>
+    public bool Knows(string nodeId) => FormerNodeIds.Contains(nodeId) || Members.Any(machine => machine.NodeIds.Contains(nodeId));
+
+    /// <summary>Whether each registered machine has reported all its nodes, and none has this one any more.</summary>
+    public bool Disowns(string nodeId, ClusterGoal goal) => Knows(nodeId) && Members.All(machine => machine.State == RosterState.Presumed
         || (!machine.NodeIds.Contains(nodeId) && machine.NodeIds.Count >= goal.Find(machine.Address)?.Addresses.Count));
 
     private static string LineOf(KnownMachine machine) => string.Join(' ',
