@@ -17,7 +17,7 @@ public sealed record MachineSettings
     private const int DefaultMetricsPort = 9121;
 
     // The other machines and the stored data rely on these.
-    private static readonly string[] FixedLines = ["cluster", "port", "nodes"];
+    private static readonly string[] FixedLines = ["cluster", "port", "nodes", "single-shard"];
 
     /// <summary>A random name that distinguishes the cluster from others.</summary>
     public required string Cluster { get; init; }
@@ -33,6 +33,9 @@ public sealed record MachineSettings
 
     /// <summary>The port for applications. All other ports follow from it.</summary>
     public int Port { get; init; } = DefaultPort;
+
+    /// <summary>Whether the nodes have <c>cluster-single-shard yes</c>, so that further machines become spares.</summary>
+    public bool IsSingleShard { get; init; }
 
     public int NodeCount { get; init; } = 3;
 
@@ -80,6 +83,7 @@ public sealed record MachineSettings
         cache {(IsCache ? "yes" : "no")}
         client-tls {(RequiresClientTls ? "yes" : "no")}
         standby-of {StandbyOf}
+        single-shard {(IsSingleShard ? "yes" : "no")}
 
         """);
 
@@ -111,6 +115,8 @@ public sealed record MachineSettings
             IsCache = lines.Flag("cache"),
             RequiresClientTls = lines.Flag("client-tls"),
             StandbyOf = lines.Text("standby-of"),
+            // The files of 0.6.0 lack this line.
+            IsSingleShard = lines.Find("single-shard") is not null && lines.Flag("single-shard"),
         };
         if (accepted is not null && Array.Find(FixedLines, name => settings.ValueOf(name) != accepted.ValueOf(name)) is { } changed)
             throw lines.Invalid(changed, "cannot change after the set-up");
