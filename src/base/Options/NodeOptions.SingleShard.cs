@@ -29,7 +29,7 @@ public sealed partial class NodeOptions
     public partial string? PrimaryPortBind { get; set; }
 
     [Option("primary-port-shared", false,
-        Help = "Hexad only. Whether nodes of one sharded cluster on a Linux machine use the same primary-port, so that the kernel spreads "
+        Help = "Hexad only. Whether nodes of one cluster on a Linux machine use the same primary-port, so that the kernel spreads "
             + "the clients over them. A node then listens there only while it is in a cluster. Never give two clusters the same one.")]
     public partial bool PrimaryPortShared { get; set; }
 
@@ -37,8 +37,13 @@ public sealed partial class NodeOptions
         Help = "Hexad only. Whether this node does not listen on a shared primary-port, as while its cluster is being set up.")]
     public partial bool PrimaryPortClosed { get; set; }
 
-    [Option("primary-port-plain", 0, Max = 65535,
-        Help = "Hexad only. A second port like primary-port of a sharded cluster, but always without TLS, so that clients can move to "
+    [Option("primary-port-close-when-isolated", false, Live = true,
+        Help = "Hexad only. Whether a node that has reached no serving shard for 5 seconds closes primary-port, primary-port-plain and "
+            + "their connections, so that clients try another address. The ports open again as soon as it reaches one.")]
+    public partial bool PrimaryPortCloseWhenIsolated { get; set; }
+
+    [Option("primary-port-plain", 0, Live = true, Max = 65535,
+        Help = "Hexad only. A second port like primary-port, but always without TLS, so that clients can move to "
             + "TLS one by one. 0 means none.")]
     public partial int PrimaryPortPlain { get; set; }
 
@@ -52,10 +57,16 @@ public sealed partial class NodeOptions
             + "clients of primary-port. 0 means not at all.")]
     public partial int RedeliveryWindowMs { get; set; }
 
-    [Option("sentinel-port", 0, Max = 65535, Sample = "# sentinel-port 26379",
-        Help = "Hexad only. TCP port on which every node of a single shard answers as a sentinel. 0 means none. It uses TLS with "
-            + "tls-replication yes, or if port is 0.")]
+    [Option("sentinel-port", 0, Live = true, Max = 65535, Sample = "# sentinel-port 26379",
+        Help = "Hexad only. TCP port on which a node of a cluster answers as a sentinel. 0 means none. It uses TLS with "
+            + "tls-replication yes, or if port is 0, unless it names primary-port-plain.")]
     public partial int SentinelPort { get; set; }
+
+    [Option("sentinel-port-target", SentinelTarget.Port, Live = true,
+        Help = "Hexad only. The port that sentinel-port names: port (the ordinary one; only in a single shard), primary-port or "
+            + "primary-port-plain. With the last two, clients log in to sentinel-port as they do there, and primary-port-shared holds "
+            + "for it too.")]
+    public partial SentinelTarget SentinelPortTarget { get; set; }
 
     [Option("sentinel-announce-port", 0, Live = true, Max = 65535,
         Help = "Hexad only. The port at which clients reach this node's sentinel-port, behind NAT. 0 means sentinel-port itself.")]
@@ -79,10 +90,20 @@ public sealed partial class NodeOptions
     private string? SingleShardContradiction =>
         ClusterSingleShard && !ClusterEnabled ? "cluster-single-shard needs cluster-enabled yes"
         : !ClusterEnabled && PrimaryPort != 0 ? "primary-port needs cluster-enabled yes"
-        : !ClusterSingleShard && SentinelPort != 0 ? "sentinel-port needs cluster-single-shard yes"
-        : ClusterSingleShard && HasPrimaryPortApart
-            ? "a single shard cannot have primary-port-shared, primary-port-bind or primary-port-plain"
+        : ClusterSingleShard && !string.IsNullOrEmpty(PrimaryPortBind) ? "a single shard cannot have primary-port-bind"
         : PrimaryPortPlain != 0 && (PrimaryPort == 0 || PrimaryPort == PrimaryPortPlain)
             ? "primary-port-plain needs a primary-port with another number"
-        : null;
+        : SentinelPort == 0 ? null
+        : SentinelContradiction;
+
+    private string? SentinelContradiction => SentinelPortTarget switch
+    {
+        SentinelTarget.Port when !ClusterSingleShard => "sentinel-port needs cluster-single-shard yes, or a sentinel-port-target",
+        SentinelTarget.Port => null,
+        SentinelTarget.PrimaryPort when PrimaryPort == 0 => "sentinel-port-target names primary-port, which is 0",
+        SentinelTarget.PrimaryPortPlain when PrimaryPortPlain == 0 => "sentinel-port-target names primary-port-plain, which is 0",
+        _ when !string.IsNullOrEmpty(PrimaryPortBind) => "sentinel-port cannot name a port with primary-port-bind",
+        _ when SentinelPort == PrimaryPort || SentinelPort == PrimaryPortPlain => "sentinel-port needs a number of its own",
+        _ => null,
+    };
 }

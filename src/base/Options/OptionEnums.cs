@@ -117,6 +117,12 @@ public enum UnknownOutcome : byte
     Error, Close,
 }
 
+/// <summary>The port to which <c>sentinel-port</c> sends its clients.</summary>
+public enum SentinelTarget : byte
+{
+    Port, PrimaryPort, PrimaryPortPlain,
+}
+
 public enum PropagationError : byte
 {
     Ignore, Panic, PanicOnReplicas, Resync,
