@@ -3,6 +3,7 @@ import binascii
 import contextlib
 import random
 import selectors
+import socket
 import subprocess
 import time
 from collections.abc import Callable
@@ -60,7 +61,7 @@ def together(loads: list[Load]) -> Load:
 
 
 def batches(port: int, request: Callable[[int], bytes], lines: int, count: int, depth: int = 1, clients: int = CLIENTS,
-            nodes: int = 1, shares: list[list[int]] | None = None) -> Load:
+            nodes: int = 1, shares: list[list[int]] | None = None, open_link: Callable[[int], socket.socket] = connect) -> Load:
     """Each client sends a request of depth calls, awaits this many lines of replies, and goes on. A wait lasts to the last reply."""
     def run() -> Result:
         requests = [request(i % clients) for i in range(max(count, clients))]
@@ -68,7 +69,7 @@ def batches(port: int, request: Callable[[int], bytes], lines: int, count: int, 
         counts, began_at, awaited = [0] * clients, [0.0] * clients, [0] * clients
         with contextlib.ExitStack() as stack:
             selector = stack.enter_context(selectors.DefaultSelector())
-            links = [stack.enter_context(connect(port + i % nodes)) for i in range(clients)]
+            links = [stack.enter_context(open_link(port + i % nodes)) for i in range(clients)]
 
             def send(i: int) -> None:
                 began_at[i], awaited[i] = time.perf_counter(), lines
