@@ -79,8 +79,7 @@ internal sealed class ReservedConnections(NodeState node, ServingModule serving,
     private bool IsGreeting(Link link, ReadOnlySpan<byte> bytes) =>
         bytes is [(byte)'*', _, ..] && bytes[2..].StartsWith("\r\n$7\r\nCLUSTER\r\n$5\r\nCALLS\r\n"u8) && MayBeNode(link);
 
-    private bool IsManagementLogin(ReadOnlySpan<byte> bytes) => serving.Sessions.ManagementUser is { } user
-        && bytes.StartsWith(LosslessUtf8.GetBytes($"*3\r\n$4\r\nAUTH\r\n${LosslessUtf8.GetBytes(user).Length}\r\n{user}\r\n"));
+    private bool IsManagementLogin(ReadOnlySpan<byte> bytes) => serving.Sessions.ManagementLogin() is { } login && bytes.StartsWith(login);
 
     // A replica logs in only after the reply.
     private bool IsPingOfReplica(Link link, ReadOnlySpan<byte> bytes) => bytes.SequenceEqual("*1\r\n$4\r\nPING\r\n"u8)

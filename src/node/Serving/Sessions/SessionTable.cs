@@ -114,12 +114,19 @@ public sealed class SessionTable(NodeState node, ServingModule serving)
     public bool IsManagement(Session session) =>
         ManagementUser is { } name && session.User?.Name == Encoding.Latin1.GetString(LosslessUtf8.GetBytes(name));
 
+    /// <summary>How the login of <see cref="ManagementUser"/> begins; null if there is no such user.</summary>
+    public byte[]? ManagementLogin() => ManagementUser is not { } user ? null
+        : LosslessUtf8.GetBytes($"*3\r\n$4\r\nAUTH\r\n${LosslessUtf8.GetBytes(user).Length}\r\n{user}\r\n");
+
+    /// <summary>Whether <c>primary-port-tls-only</c> refuses a connection.</summary>
+    public bool LacksTls(Link link) =>
+        node.Options.PrimaryPortTlsOnly && link.Listener is { LeadsToPrimary: true } at && at.At.Port == node.Options.PrimaryPortPlain;
+
     /// <summary>A client has connected.</summary>
     public void Accept(Link link)
     {
         node.Statistics.ConnectionsReceived++;
-        if (node.Options.PrimaryPortTlsOnly && link.Listener is { LeadsToPrimary: true } at && at.At.Port == node.Options.PrimaryPortPlain)
-            Reject(link, LosslessUtf8.GetBytes($"-DENIED Connect with TLS, to port {node.Options.PrimaryPort}\r\n"));
+        if (LacksTls(link)) Reject(link, LosslessUtf8.GetBytes($"-DENIED Connect with TLS, to port {node.Options.PrimaryPort}\r\n"));
         else if (HasRoomFor(link, 1)) Admit(link);
         else if (TakesSurplus?.Invoke(link) != true) Reject(link);
     }

@@ -19,8 +19,18 @@ using Hexad.Wire;
 
 namespace Hexad.SingleShard;
 
+/// <summary>Whether <c>maxclients</c> lets a connection stay.</summary>
+internal enum Admission
+{
+    Granted,
+
+    /// <summary>It is beyond the limit, so its first request must be a valid login of the management user.</summary>
+    NeedsLogin,
+}
+
 /// <summary>Owns the link of a client, and the one to the primary.</summary>
-internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort port, Link client, long id) : ILinkOwner
+internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort port, Link client, long id, Admission admission)
+    : ILinkOwner
 {
     // Above this, the other side is not read.
     private const int MaxBufferedBytes = 256 * 1024;
@@ -48,11 +58,16 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
 
     public long Id => id;
 
+    public Admission Admission { get; private set; } = admission;
+
     // Requests that are followed by the end of the input still reach the primary.
     public bool IsAnswering => _stage is Stage.Waiting or Stage.Connecting && _kept.Length > 0;
 
     // An election after a silent failure takes the node timeout and a little.
     private long PatienceMs => Math.Max(MinPatienceMs, 2 * node.Options.ClusterNodeTimeoutMs);
+
+    // Clients of primary-port-plain are relayed to primary-port too.
+    private bool UpstreamUsesTls => node.Options.TlsPort != 0 && (node.Options.TlsReplication || node.Options.Port == 0);
 
     public void Opened(Link link)
     {
@@ -99,13 +114,14 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     {
         bool hasPreamble = _kept.Waiting is [Preamble.FirstByte, ..];
         long ageMs = node.Now.Monotonic - _acceptedAt;
-        if (_stage == Stage.Unknown && !hasPreamble && (_kept.Length > 0 || ageMs >= FirstBytesMs)) _stage = Stage.Waiting;
+        if (_stage == Stage.Unknown && !hasPreamble && (HasFirstRequest() || ageMs >= FirstBytesMs)) _stage = Stage.Waiting;
         if (_upstream is { IsInHandshake: true }) _attemptEnds = node.Now.Monotonic + AttemptMs;
         if (_stage == Stage.Connecting && node.Now.Monotonic >= _attemptEnds) GiveUpAttempt();
         if (ageMs >= PatienceMs) Refuse("MASTERDOWN The shard has no primary that this node can reach");
         else if (_stage == Stage.Unknown && hasPreamble) ReadPreamble();
         else if (_stage == Stage.Waiting && port.HasLeftShard) Refuse("MASTERDOWN This node has been removed from its shard");
         else if (_stage == Stage.Waiting && port.IsServing) BecomeSession();
+        else if (_stage == Stage.Waiting && !MayBeRelayed()) RefuseAsSurplus();
         else if (_stage == Stage.Waiting && port.Target is { } primary) Connect(primary);
     }
 
@@ -122,10 +138,24 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     public void Refuse(string error)
     {
         if (_stage == Stage.Connecting) GiveUpAttempt();
+        if (_stage == Stage.Relaying) _upstream!.Close(node.Host, CloseMode.Now);
         End();
         Send(client, Encoding.ASCII.GetBytes($"-{error}\r\n"));
         client.Close(node.Host, CloseMode.AfterFlush);
     }
+
+    public void RefuseAsSurplus()
+    {
+        node.Statistics.ConnectionsRejected++;
+        Refuse("ERR max number of clients reached");
+    }
+
+    // A login may arrive in parts.
+    private bool HasFirstRequest() => _kept.Length > 0
+        && (Admission == Admission.Granted || !serving.Sessions.ManagementLogin().AsSpan().StartsWith(_kept.Waiting));
+
+    private bool MayBeRelayed() =>
+        Admission == Admission.Granted || (serving.Sessions.ManagementLogin() is { } login && _kept.Waiting.StartsWith(login));
 
     private Link Other(Link link) => link == client ? _upstream! : client;
 
@@ -144,7 +174,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         {
             Remote = _upstream!.Remote,
             Local = node.Source,
-            UsesTls = client.UsesTls,
+            UsesTls = _upstream.UsesTls,
             ConnectTimeoutMs = AttemptMs,
             Owner = new BreakReport(node, serving, new Preamble(port.Token, client.Remote, null) { IsBroken = true }),
         });
@@ -202,7 +232,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         {
             Remote = new Endpoint(primary.Address, primary.Services.PrimaryPort),
             Local = node.Source,
-            UsesTls = client.UsesTls,
+            UsesTls = UpstreamUsesTls,
             KeepAliveSeconds = node.Options.TcpKeepaliveSeconds,
             Owner = this,
         };
@@ -227,6 +257,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         port.EndWait(this);
         client.SetReading(node.Host, ReadingStop.Owner, true);
         Pass(_upstream!, bytes[1..]);
+        if (_stage == Stage.Ended) return;
         Pass(client, _kept.Waiting);
         _kept.Release();
         // If the client's input has ended already, the host passes that on at this flush.
@@ -236,10 +267,23 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     private void Pass(Link from, ReadOnlySpan<byte> bytes)
     {
         if (bytes.IsEmpty) return;
+        if (Admission == Admission.NeedsLogin && from == _upstream)
+        {
+            // This is the reply to the login.
+            if (bytes[0] != '+')
+            {
+                RefuseAsSurplus();
+                return;
+            }
+
+            Admission = Admission.Granted;
+        }
+
         Link to = Other(from);
         Send(to, bytes);
         // Bytes that the host passes on by itself must not overtake those that a script has kept waiting.
-        if (from.RelaysTo is null && !serving.LongScripts.AnyKept) (from.RelaysTo, to.RelaysTo) = (to, from);
+        if (from.RelaysTo is null && Admission == Admission.Granted && !serving.LongScripts.AnyKept)
+            (from.RelaysTo, to.RelaysTo) = (to, from);
         if (to.Output.Length < MaxBufferedBytes) return;
         to.WantsDrained = true;
         from.SetReading(node.Host, ReadingStop.Owner, false);

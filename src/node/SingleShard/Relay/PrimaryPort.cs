@@ -15,9 +15,10 @@ namespace Hexad.SingleShard;
 /// <summary>The connections of <c>primary-port</c> that have not become sessions of this node.</summary>
 internal sealed class PrimaryPort(NodeState node, ServingModule serving, ClusterModule cluster, IRelayEnd shard)
 {
-    private const int LookEveryMs = 20, TokenBytes = 20;
+    private const int LookEveryMs = 20, TokenBytes = 20, MaxSurplus = 64;
     private readonly SortedDictionary<long, Passage> _passages = [];
     private readonly SortedSet<long> _waiting = [];
+    private readonly List<Passage> _surplus = [];
     private (ClusterNode? Primary, bool IsServing) _seen;
     private MonotonicMs _nextLook;
     private long _lastId;
@@ -44,17 +45,24 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
     /// <summary>A client or a relay has connected.</summary>
     public void Accept(Link link)
     {
+        if (serving.Sessions.LacksTls(link))
+        {
+            // The session table refuses it, with the number of the right port.
+            serving.Sessions.Accept(link);
+            return;
+        }
+
         // A relayed client needs two connections.
         bool hasRoom = serving.Sessions.HasRoomFor(link, IsServing ? 1 : 2);
-        var passage = new Passage(node, serving, this, link, ++_lastId);
+        var passage = new Passage(node, serving, this, link, ++_lastId, hasRoom ? Admission.Granted : Admission.NeedsLogin);
         link.Owner = passage;
         // A relayed client goes to a thread together with its connection to the primary.
         link.StaysOnLoop = true;
         link.KeepAliveSeconds = node.Options.TcpKeepaliveSeconds;
         _passages.Add(passage.Id, passage);
-        serving.Sessions.OtherLinks += 2;
         Wait(passage);
-        if (!hasRoom) passage.Refuse("ERR max number of clients reached");
+        if (hasRoom) serving.Sessions.OtherLinks += 2;
+        else TakeSurplus(passage);
     }
 
     /// <summary>A secret for this run of the node.</summary>
@@ -105,6 +113,14 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
     internal void Forget(Passage passage)
     {
         EndWait(passage);
-        if (_passages.Remove(passage.Id)) serving.Sessions.OtherLinks -= 2;
+        if (_passages.Remove(passage.Id) && !_surplus.Remove(passage)) serving.Sessions.OtherLinks -= 2;
+    }
+
+    // The tools get in beyond maxclients, as on the ordinary port. The oldest connection that has not logged in makes room.
+    private void TakeSurplus(Passage passage)
+    {
+        _surplus.Add(passage);
+        if (serving.Sessions.ManagementUser is null) passage.RefuseAsSurplus();
+        else if (_surplus.Count > MaxSurplus) _surplus.First(static each => each.Admission == Admission.NeedsLogin).RefuseAsSurplus();
     }
 }
