@@ -19,6 +19,9 @@ public interface IMachineSystem
     /// <summary>The physical memory, or the limit of this process's control group or of one above it, if that is lower.</summary>
     long MemoryLimitBytes { get; }
 
+    /// <summary>The CPUs that this process may use.</summary>
+    int CpuCount { get; }
+
     /// <summary>Measures the file system that has this directory.</summary>
     DiskSpace SpaceOf(string folder);
 

@@ -83,6 +83,14 @@ public sealed class MachineAccess
         (server.Port == _settings.TlsPort || _machine.Nodes.Any(node => node.Port == server.Port))
         && _hosts.Contains(IPAddress.TryParse(server.Host, out IPAddress? ip) ? $"{ip}" : server.Host, StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>For the client port of a single shard, which answers only while that has a primary: a node. Otherwise null.</summary>
+    public Endpoint? NodeBehind(Endpoint server)
+    {
+        if (!_settings.IsSingleShard || server.Port != _settings.TlsPort || !Has(server)) return null;
+        // A host name may be that of a load balancer, which has no other ports.
+        return _settings.HostNames.Contains(server.Host, StringComparer.OrdinalIgnoreCase) ? Node : _settings.NodesAt(server.Host)[0];
+    }
+
     /// <summary>Whether a command for these servers may have the login. Besides this cluster, it may name that of another region.</summary>
     public bool Covers(IReadOnlyCollection<Endpoint> servers) =>
         // The cluster's authority signs no strangers, so TLS keeps the login from them. That of the operator may sign any.

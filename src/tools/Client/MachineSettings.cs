@@ -41,6 +41,9 @@ public sealed record MachineSettings
 
     public long NodeMemoryBytes { get; init; }
 
+    /// <summary>The <c>repl-backlog-size</c> with which the cluster is formed.</summary>
+    public long BacklogBytes => BacklogBytesFor(NodeMemoryBytes);
+
     /// <summary>The replicas of each shard when the cluster is formed. From then on, the cluster stores its goal.</summary>
     public int ReplicaCount { get; init; } = 1;
 
@@ -60,6 +63,8 @@ public sealed record MachineSettings
 
     /// <summary>The metrics port of the first node.</summary>
     public int MetricsPort => Port - DefaultPort + DefaultMetricsPort;
+
+    public static long BacklogBytesFor(long maxMemoryBytes) => Math.Max(1 << 20, maxMemoryBytes / 32);
 
     /// <summary>The ordinary ports of a machine's nodes.</summary>
     public IReadOnlyList<Endpoint> NodesAt(string address) =>

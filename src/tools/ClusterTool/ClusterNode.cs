@@ -135,7 +135,7 @@ public sealed class ClusterNode : IDisposable
     private static ClusterNode? Load(Endpoint endpoint, ClusterLog log, Credentials credentials, out bool isAbsent, out NodeView? behind)
     {
         behind = null;
-        ClusterNode node = Dial(endpoint, log, credentials);
+        ClusterNode node = Dial(credentials.Machine?.NodeBehind(endpoint) ?? endpoint, log, credentials);
         isAbsent = node._dialFailure is { IsAbsent: true };
         if (!node.CheckDial()) return null;
         if (node.IsClusterNode(out behind) && node.LoadView()) return node.Direct();

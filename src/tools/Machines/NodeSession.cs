@@ -58,7 +58,7 @@ internal sealed class NodeSession(MachineDirectory machine, IReadOnlyList<Endpoi
         {
             // A node that is idle sends nothing but the end of the connection.
             if (_connection?.WaitReadable(0) == true) Dispose();
-            Reply reply = (_connection ??= Open()).Call(command);
+            Reply reply = (_connection ??= Open()).CallAsOperator(command, out _);
             if (!reply.IsError) return reply;
             // A login from before the node has compared its users has few rights.
             Dispose();

@@ -16,13 +16,16 @@ internal sealed class MachineRemedies(ObservedCluster cluster, CommandText comma
         FindingCode.ManagerWaits when cluster.Manager!.Reason == WaitReason.Returned => "Wait. By default, that takes ten minutes.",
         FindingCode.OutageRisk when cluster.Manager!.Phase != ManagerPhase.Idle => Wait,
         FindingCode.OutageRisk or FindingCode.FewVoters when found.Remedy.Advises("add-node") => Join,
-        FindingCode.MemoryFull => Join + ". Or delete keys. Or, if the machines have this much for each of their nodes: "
-            + commands.ForNode(cluster.Nodes[0].Host, cluster.Nodes[0].Port, "CONFIG", "SET", "maxmemory", Placeholder.Bytes)
-                .If(Precondition.Chosen),
+        FindingCode.MemoryFull when cluster.IsSingleShard =>
+            "Delete keys. Or give each machine more memory, one at a time, and then: " + RaiseLimit,
+        FindingCode.MemoryFull => Join + ". Or delete keys. Or, if the machines have this much for each of their nodes: " + RaiseLimit,
         FindingCode.NoBackup => commands.ForMachine("backup", Placeholder.Bucket).If(Precondition.Chosen),
         FindingCode.ManagerAbsent => "Run this on each machine: " + commands.ForMachine("service", "start").If(Precondition.Persists),
         _ => null,
     };
+
+    private AdvisedCommand RaiseLimit => commands
+        .ForNode(cluster.Nodes[0].Host, cluster.Nodes[0].Port, "CONFIG", "SET", "maxmemory", Placeholder.Bytes).If(Precondition.Chosen);
 
     private Remedy Wait => "Wait for the manager: " + commands.ForMachine("status", "--wait");
 

@@ -125,7 +125,7 @@ internal sealed class ManagerRound(
         ManagedMachine[] staying = [.. _goal.Machines.Where(static machine => machine.Stays)];
         (bool drains, bool joins) = (_goal.Has(MachineState.Draining), _goal.Has(MachineState.Joining));
         int shards = drains ? Math.Min(ShardCount, _goal.ShardsFor(staying)) : ShardCount;
-        if (joins) shards = Math.Max(shards, _goal.ShardsFor(staying.Where(IsWhole)));
+        if (joins && !_cluster.IsSingleShard) shards = Math.Max(shards, _goal.ShardsFor(staying.Where(IsWhole)));
         // The empty nodes of a draining machine go last, since its clients are connected to all of them.
         Copy[] copies = [.. _placed.Where(node => !IsLeftOver(node) && (survey.Stays(node) || node.Serves || node.Self.IsSlave))
             .Select(node => Copy.Of(node) with { Stays = survey.Stays(node) })];

@@ -47,6 +47,8 @@ public sealed class ObservedCluster
 
     public IReadOnlyList<ObservedNode> Nodes { get; }
 
+    public bool IsSingleShard => Nodes.Any(static node => node.IsSingleShard);
+
     /// <summary>Those whose INFO is known.</summary>
     public IEnumerable<ObservedNode> Reported => Nodes.Where(static node => node.HasReported);
 

@@ -34,8 +34,9 @@ public static class Joining
 
     /// <summary>Why a node cannot join in that way; null if it can. One that knows a member is halfway in.</summary>
     public static string? WhyNoSpare(ObservedNode node, ObservedCluster cluster) =>
-        node is { Keys: 0, Self: { IsSlave: false, Slots.Count: 0 }, IsSingleShard: false, Durability: not null }
-            && (node.IsAlone || cluster.Nodes.Any(member => Membership.Knows(node, member))) ? NodeFit.OfNewMember(node, cluster.Nodes)
+        node is { Keys: 0, Self: { IsSlave: false, Slots.Count: 0 }, Durability: not null }
+            && (node.IsAlone || cluster.Nodes.Any(member => Membership.Knows(node, member)))
+        ? NodeFit.OfSingleShard([.. cluster.Reported.Take(1), node]) ?? NodeFit.OfNewMember(node, cluster.Nodes)
         : $"Node {node.Address} has keys or slots, is in another cluster, or cannot be durable. "
             + "Start Hexad there with an empty directory. Keep the old one.";
 

@@ -42,7 +42,7 @@ internal sealed class ClusterPoll
         var poll = new ClusterPoll();
         HashSet<string> known = [];
         List<Answer> strangers = [];
-        Answer start = AskDirectly(first, credentials);
+        Answer start = AskDirectly(credentials.Machine?.NodeBehind(first) ?? first, credentials);
         for (Answer[] answers = [start]; answers.Length > 0;)
         {
             List<NodeView> heardOf = [];

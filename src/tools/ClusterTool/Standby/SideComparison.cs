@@ -37,7 +37,7 @@ internal sealed record SideComparison(string[] UserNames, string[] OptionNames, 
     }
 
     // Sides with different numbers of shards have nodes of different sizes. A primary-port hides its cluster.
-    private static bool IsShared(string option) => option is not ("maxmemory" or "cluster-enabled")
+    private static bool IsShared(string option) => option is not ("maxmemory" or "repl-backlog-size" or "cluster-enabled")
         && !Array.Exists(Regional, start => option.StartsWith(start, StringComparison.Ordinal));
 
     private static Version? VersionOf(ClusterNode node, out string fault)

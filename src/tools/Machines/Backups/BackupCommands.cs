@@ -141,11 +141,11 @@ internal static class BackupCommands
         foreach (string flag in ToolFlags.Select(static flag => flag.Name).Where(line.Has))
             request = ClusterOptions.Flag(request, flag[2..]) ?? ClusterOptions.Valued(request, flag[2..], line.Value(flag)!)!;
         var log = new ClusterLog(line.Console, CommandsAfterRestore(line));
-        string maxMemory = node.Call("CONFIG", "GET", "maxmemory").Elements[1].Text;
+        string[] sizes = [.. node.Call("CONFIG", "GET", "maxmemory", "repl-backlog-size").Elements.Select(static word => word.Text)];
         int exitCode = new TransferCommands(request, log).Restore(node.Node, place);
         if (request is not { WithSettings: true, DryRun: false } || exitCode != 0) return exitCode;
-        // It belongs to the machines, and the backup may be of others.
-        node.Call("CONFIG", "SET", "maxmemory", maxMemory);
+        // They belong to the machines, and the backup may be of others.
+        node.Call(["CONFIG", "SET", .. sizes]);
         line.Print($"The cluster keeps its own maxmemory, and its passwords of default and {MachineDirectory.User}.");
         return 0;
     }

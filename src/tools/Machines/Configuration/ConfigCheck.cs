@@ -108,9 +108,13 @@ internal sealed class ConfigCheck
     private string? WhyUnreachable(NodeConfiguration node)
     {
         string address = Machine.Settings.Address;
+        bool isSingleShard = Machine.Settings.IsSingleShard;
         (string Option, bool Holds, string Need)[] needs =
         [
             ("cluster-enabled", node.Options.ClusterEnabled, "yes"),
+            ("cluster-single-shard", node.Options.ClusterSingleShard == isSingleShard, isSingleShard ? "yes" : "no"),
+            ("databases", !isSingleShard || node.ValueOf("databases") == "16", "16"),
+            ("primary-port", !isSingleShard || node.Options.PrimaryPort != 0, $"{Machine.Settings.TlsPort}"),
             ("tls-port", node.Options.TlsPort == Machine.Nodes[node.Index].Port, $"{Machine.Nodes[node.Index].Port}"),
             ("tls-cluster", node.ValueOf("tls-cluster") == "yes" || node.Options.Port != 0, "yes"),
             ("tls-replication", node.ValueOf("tls-replication") == "yes" || node.Options.Port != 0, "yes"),

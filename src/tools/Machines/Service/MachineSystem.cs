@@ -28,6 +28,8 @@ internal sealed class MachineSystem : IMachineSystem
 
     public string UserName => Environment.UserName;
 
+    public int CpuCount => Environment.ProcessorCount;
+
     public long MemoryBytes => Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, MemoryLimitBytes);
 
     public long MemoryLimitBytes => MemoryLimit(static file => File.Exists(file) ? File.ReadAllText(file) : "")

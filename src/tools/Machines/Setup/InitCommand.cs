@@ -14,9 +14,13 @@ internal sealed class InitCommand(CommandLine line)
     private const int MaxNodeCount = 32, MaxPort = 55_000;
     private const long MinNodeBytes = 32L << 20, MaxNodeBytes = 1L << 50;
 
+    // One thread loads a shard, and a new copy is sent as a whole.
+    private const long MaxAdvisedShardBytes = 25L << 30;
+
     public static readonly Flag[] Flags =
     [
         .. NewMachine.Flags,
+        new("--single-shard", "", "One shard with three copies: faster, and any keys may meet in a script (advised up to 25 GB)"),
         new("--cacert", "FILE", "The authority of your own certificates"),
         new("--no-client-tls", "", "Clients connect without TLS; with it, they use the port below"),
         new("--port", "PORT", "The port for clients, with which all others move (default: 6379)"),
@@ -52,7 +56,8 @@ internal sealed class InitCommand(CommandLine line)
         MachineSettings settings = WithOptions(Defaults(source));
         if (settings.IsCache && (source is not null || line.Has("--backup")))
             throw new MachineException("A cache keeps no log of changes, which a backup and a standby need.");
-        if (settings.HasSpares && settings.NodeCount * (ClusterGoal.FewestMachines - 1) <= settings.ReplicaCount)
+        if (settings.IsSingleShard) RequireSingleShardFits(settings, source);
+        else if (settings.HasSpares && settings.NodeCount * (ClusterGoal.FewestMachines - 1) <= settings.ReplicaCount)
             throw new MachineException("Three machines would have no spare node. Raise --nodes, or add --no-spares.");
         _new.Reserve(settings).Dispose();
         if (source is not null) MachinePorts.CheckSource(source.Settings);
@@ -68,12 +73,13 @@ internal sealed class InitCommand(CommandLine line)
     public void Report(MembershipState state)
     {
         MachineSettings settings = Machine.Settings;
-        line.Print($"{settings.Address} runs {settings.NodeCount} nodes of {NewMachine.Size(settings.NodeMemoryBytes)}. {state.Text}");
+        line.Print($"{settings.Address} runs {NewMachine.Nodes(settings)}. {state.Text}");
         if (state.Phase == MembershipPhase.Waiting)
         {
             ClusterGoal goal = Membership.GoalOf(settings, Enumerable.Repeat(settings.Address, ClusterGoal.FewestMachines));
             long bytes = ClusterGoal.BytesThatFit(goal.ShardsFor(goal.Machines), settings.NodeMemoryBytes);
             line.Print($"Three machines will hold {NewMachine.Size(bytes)} of data, in {settings.ReplicaCount + 1} copies.");
+            if (settings.StandbyOf.Length == 0 && AdviceOnShape(settings, bytes) is { } advice) line.Print(advice);
         }
 
         line.Print($"""
@@ -87,6 +93,25 @@ internal sealed class InitCommand(CommandLine line)
         if (BackupTarget.FirstOf(Machine) is { IsBucket: true }) line.Print($"\n{BackupTarget.KeyNotice(Machine)}");
     }
 
+    private static void RequireSingleShardFits(MachineSettings settings, Invitation? source)
+    {
+        if (source is { Settings.IsSingleShard: false })
+            throw new MachineException("The source is no single shard, and a standby has its shape. Leave --single-shard out.");
+        if (settings is { NodeCount: 1, ReplicaCount: ClusterGoal.FewestMachines - 1, HasSpares: true }) return;
+        throw new MachineException("A single shard has one node on each machine and three copies, and further machines are spares. "
+            + "Leave --nodes, --replicas and --no-spares out.");
+    }
+
+    private string? AdviceOnShape(MachineSettings settings, long capacityBytes)
+    {
+        string limit = NewMachine.Size(MaxAdvisedShardBytes);
+        string again = $"To change now, run '{line.Typed("service stop")}', move {Machine.Root} away, and repeat this command";
+        if (!settings.IsSingleShard)
+            return $"For up to {limit}, one shard with three copies is faster at transactions and scripts.\n{again} with --single-shard.";
+        return capacityBytes <= MaxAdvisedShardBytes ? null
+            : $"If you expect more than {limit}, several shards restart and repair sooner.\n{again} without --single-shard.";
+    }
+
     // A standby is like its source, so that it can take its place.
     private MachineSettings Defaults(Invitation? source)
     {
@@ -95,6 +120,7 @@ internal sealed class InitCommand(CommandLine line)
         if (source is not null)
             return source.Settings with { Cluster = cluster, Address = address, Zone = "", StandbyOf = source.Settings.Cluster };
         var settings = new MachineSettings { Cluster = cluster, Address = address };
+        if (line.Has("--single-shard")) settings = settings with { NodeCount = 1, ReplicaCount = ClusterGoal.FewestMachines - 1 };
         long megabytes = (NewMachine.MemoryBytes >> 20) * 3 / 4 / (line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount);
         return settings with { NodeMemoryBytes = Math.Max(MinNodeBytes, megabytes << 20) };
     }
@@ -107,6 +133,7 @@ internal sealed class InitCommand(CommandLine line)
         ReplicaCount = line.Number("--replicas", 1, ClusterGoal.FewestMachines - 1) ?? settings.ReplicaCount,
         LostAfterMs = line.DurationMs("--lost-after") ?? settings.LostAfterMs,
         HasSpares = settings.HasSpares && !line.Has("--no-spares"),
+        IsSingleShard = settings.IsSingleShard || line.Has("--single-shard"),
         IsCache = settings.IsCache || line.Has("--cache"),
         RequiresClientTls = settings.RequiresClientTls && !line.Has("--no-client-tls"),
     };

@@ -34,6 +34,9 @@ internal sealed class NewMachine(CommandLine line)
 
     public static string Size(long bytes) => bytes >= 1L << 30 ? $"{bytes / (double)(1L << 30):0.#} GB" : $"{bytes >> 20} MB";
 
+    public static string Nodes(MachineSettings settings) =>
+        $"{settings.NodeCount} {(settings.NodeCount == 1 ? "node" : "nodes")} of {Size(settings.NodeMemoryBytes)}";
+
     /// <summary>Runs the checks and the writing, and adds to a failure that it has left nothing behind.</summary>
     public static void Attempt(Action setUp)
     {
@@ -95,8 +98,8 @@ internal sealed class NewMachine(CommandLine line)
         long neededBytes = settings.NodeMemoryBytes * settings.NodeCount / MaxMemoryPercent * 100;
         if (neededBytes > MemoryBytes)
         {
-            throw new MachineException($"This machine is too small: {settings.NodeCount} nodes of {Size(settings.NodeMemoryBytes)} "
-                + $"need {Size(neededBytes)} of memory, and it has {Size(MemoryBytes)}.");
+            throw new MachineException($"This machine is too small: {Nodes(settings)} {(settings.NodeCount == 1 ? "needs" : "need")} "
+                + $"{Size(neededBytes)} of memory, and it has {Size(MemoryBytes)}.");
         }
 
         return new MachinePorts(settings, new ServiceControl(Machine).PortOfUnusedServer());

@@ -1,3 +1,4 @@
+using System;
 using System.IO;
 using System.Text;
 
@@ -17,6 +18,7 @@ internal static class ReleaseOptions
 
     private const string Socket = "node.sock";
     private const int MaxSocketPathBytes = 107;
+    private const int FewestCpusForThreads = 4, MaxThreads = 8;
 
     public static string Common(MachineDirectory machine)
     {
@@ -35,7 +37,7 @@ internal static class ReleaseOptions
             standby-tls yes
             {machine.Certificates.NodeFiles.Config}
             cluster-enabled yes
-            cluster-databases 16
+            {(settings.IsSingleShard ? SingleShard(MachineSystem.Current.CpuCount) : "cluster-databases 16")}
             cluster-node-timeout 5000
             cluster-require-full-coverage no
             cluster-allow-replica-migration no
@@ -56,6 +58,10 @@ internal static class ReleaseOptions
             + (settings.IsCache ? "maxmemory-policy allkeys-lru\nprimary-port-order relaxed\n"
                 : "maxmemory-policy noeviction\nprimary-port-unknown-outcome close\nredelivery-window 10000\n");
     }
+
+    /// <summary>The machine has only one node, which leaves one CPU to the disk, the service and the backup.</summary>
+    public static string SingleShard(int cpuCount) => "cluster-single-shard yes"
+        + (cpuCount < FewestCpusForThreads ? "" : $"\nio-threads {Math.Min(cpuCount - 1, MaxThreads)}");
 
     public static string OfNode(MachineDirectory machine, int index) => $"""
         # Each start of the service writes this file anew, from machine.conf. Your own options belong in node.conf.

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
+using Hexad.Client;
 using Hexad.Control;
 using Hexad.Options;
 
@@ -59,7 +60,7 @@ internal static class WeakSettings
         {
             IsWeak = value => InfoFields.NumberIn(value) == state.Goal.Replicas,
         };
-        foreach (Setting setting in OfAll.Append(quorum).Concat(isCache ? [] : OfStores))
+        foreach (Setting setting in OfAll.Append(quorum).Append(Backlog(state)).Concat(isCache ? [] : OfStores))
         {
             ObservedNode[] nodes =
                 [.. state.Cluster.Nodes.Where(node => node.Options.TryGetValue(setting.Name, out string? value) && setting.IsWeak(value))];
@@ -69,6 +70,17 @@ internal static class WeakSettings
             yield return Finding.Note(FindingCode.WeakSetting, setting.Name, $"{setting.Name} is {nodes[0].Options[setting.Name]}{where}.",
                 setting.Cost, RemedyOf(setting, nodes, commands));
         }
+    }
+
+    // The backlog keeps its size when maxmemory is lowered.
+    private static Setting Backlog(ManagedState state)
+    {
+        long limitBytes = state.Cluster.Nodes.Min(static node => node.Info.Number("maxmemory")) ?? 0;
+        long advisedBytes = MachineSettings.BacklogBytesFor(limitBytes);
+        return new Setting("repl-backlog-size", $"{advisedBytes}", "The backlog can take more than a quarter of maxmemory from the data.")
+        {
+            IsWeak = value => limitBytes > 0 && InfoFields.NumberIn(value) > Math.Max(advisedBytes, limitBytes / 4),
+        };
     }
 
     private static Remedy RemedyOf(Setting setting, ObservedNode[] nodes, CommandText commands)

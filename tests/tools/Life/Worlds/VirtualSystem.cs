@@ -19,6 +19,8 @@ internal sealed class VirtualSystem(VirtualWorld world, VirtualTool tool) : IMac
 
     public long MemoryLimitBytes => MemoryBytes;
 
+    public int CpuCount => 1;
+
     public DirectiveRules DirectiveRules => new(Engine.CommandTable.IsCommand, null, Engine.CommandTable.FaultOfUser);
 
     public DiskSpace SpaceOf(string folder) =>

@@ -16,6 +16,8 @@ internal sealed class ClosedSystem : IMachineSystem
 
     public long MemoryLimitBytes => MemoryBytes;
 
+    public int CpuCount => 1;
+
     public DirectiveRules DirectiveRules => DirectiveRules.None;
 
     public DiskSpace SpaceOf(string folder) => new(8L << 30, 16L << 30);

@@ -1,0 +1,123 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Machines;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+[Trait("length", "long")]
+public sealed class SingleShardMachineTests
+{
+    [Fact]
+    public void Each_machine_serves_scripts_on_any_keys_and_further_ones_are_spares() => Play(static machines =>
+    {
+        Form(machines);
+        // With two copies, six nodes would suffice for two shards and a spare.
+        machines.Type(1, "cli --cluster manage 10.1.0.1:6380 on --cluster-replicas 1");
+        for (int number = 4; number <= 6; number++) Assert.Contains("stays a single shard", machines.Join(number));
+        Assert.Contains("Shards: 1, spares: 4", machines.Type(1, "status --wait"));
+        for (int number = 1; number <= 6; number++)
+            Assert.Equal($"{number}", machines.Type(number, "cli -e -n 15 eval return(redis.call('incr','undeclared')) 2 a b"));
+    });
+
+    [Fact]
+    public void It_holds_as_much_as_three_shards_and_both_have_a_backlog_that_follows_their_memory() => Play(static machines =>
+    {
+        Form(machines);
+        Assert.Contains("with --single-shard", machines.Type(4, "init"));
+        for (int number = 5; number <= 6; number++) machines.Type(number, $"join {machines.Type(4, "token")}");
+        string Capacity(int number) => machines.Type(number, "status --wait").Split(" that fit")[0].Split("of the ")[^1];
+        long Option(int number, string name) => long.Parse(machines.Type(number, $"cli config get {name}").Split('\n')[1]);
+
+        Assert.Equal(Capacity(4), Capacity(1));
+        Assert.True(Option(2, "maxmemory") >= 3 * Option(5, "maxmemory"));
+        Assert.All([2, 5], number => Assert.Equal(Option(number, "maxmemory") / 32, Option(number, "repl-backlog-size")));
+        machines.Type(1, "cli -e config set maxmemory 64mb");
+        Assert.Contains("repl-backlog-size 2097152", machines.Type(1, "status --strict", exitCode: 1));
+    });
+
+    [Fact]
+    public void Options_for_another_shape_are_refused() => Play(static machines =>
+    {
+        foreach (string option in (string[])["--nodes 2", "--replicas 1", "--no-spares"])
+            Assert.Contains("one node on each machine", machines.Type(1, $"init --single-shard {option}", exitCode: 1));
+        machines.Type(1, "init");
+        Assert.Contains("has 'single-shard no'", machines.Type(1, "init --single-shard", exitCode: 1));
+        Assert.Contains("has its shape", machines.Type(2, $"init --single-shard --standby-of {machines.Type(1, "token")}", exitCode: 1));
+    });
+
+    [Fact]
+    public void Each_machine_of_a_cache_serves_clients_without_TLS_until_those_are_refused() => Play(static machines =>
+    {
+        Form(machines, " --cache --no-client-tls");
+        machines.Type(1, "cli -e acl setuser app on >secret ~* +@all");
+        for (int number = 1; number <= 3; number++)
+        {
+            var port = new Endpoint($"10.1.0.{number}", 6379);
+            using var client = Connection.Open(port, new ConnectOptions());
+            Assert.Equal("OK", client.Call("AUTH", "app", "secret").Text);
+            Assert.Equal(number, client.Call("INCR", "visits").Integer);
+        }
+
+        for (int number = 1; number <= 3; number++)
+        {
+            machines.Type(number, "cli -e -p 6380 config set primary-port-tls-only yes");
+            using var client = Connection.Open(new Endpoint($"10.1.0.{number}", 6379), new ConnectOptions());
+            Assert.Equal("DENIED Connect with TLS, to port 6378", client.Call("PING").Text);
+        }
+    });
+
+    [Fact]
+    public void Only_the_tools_get_through_the_client_port_of_full_nodes() => Play(static machines =>
+    {
+        Form(machines);
+        machines.Type(1, "cli -e config set maxclients 24");
+        var options = new ConnectOptions { Tls = new ClientTls(new() { VerifiesServer = false }, null) };
+        List<Connection> leaked = [];
+        for (int number = 1; number <= 3; number++)
+            leaked.AddRange(Enumerable.Range(0, 24).Select(_ => Connection.Open(new Endpoint($"10.1.0.{number}", 6380), options)));
+
+        for (int number = 1; number <= 3; number++)
+        {
+            var port = new Endpoint($"10.1.0.{number}", 6379);
+            Assert.Equal($"{number}", machines.Type(number, "cli -e incr visits"));
+            using var application = Connection.Open(port, options);
+            Assert.Equal("ERR max number of clients reached", application.Call("PING").Text);
+            using var mistyped = Connection.Open(port, options);
+            Assert.True(mistyped.Call("AUTH", MachineDirectory.User, "wrong").IsError);
+            Assert.Throws<ConnectionException>(() => mistyped.Call("PING"));
+        }
+
+        leaked.ForEach(static connection => connection.Dispose());
+    });
+
+    [Fact]
+    public void Doctor_and_recover_take_the_client_port_of_a_stopped_shard() => Play(static machines =>
+    {
+        Form(machines);
+        machines.Type(1, "cli -e set kept 1");
+        machines[1].PowerFailure();
+        machines[2].PowerFailure();
+        Ambient.Sleep(20_000);
+        Assert.Contains("To mend it", machines.Type(3, "cli --cluster doctor 10.1.0.3:6379", exitCode: 1));
+        machines.Type(3, "cli --cluster recover 10.1.0.3:6379 --cluster-yes");
+        Assert.Equal("2", machines.Type(3, "cli -e incr kept"));
+    });
+
+    [Theory]
+    [InlineData(3, "")]
+    [InlineData(4, "\nio-threads 3")]
+    [InlineData(64, "\nio-threads 8")]
+    public void Spare_CPUs_become_threads(int cpuCount, string threads) =>
+        Assert.Equal($"cluster-single-shard yes{threads}", ReleaseOptions.SingleShard(cpuCount));
+
+    private static void Form(SimulatedMachines machines, string options = "")
+    {
+        Assert.Contains("in 3 copies", machines.Type(1, $"init --single-shard{options}"));
+        machines.Join(2);
+        Assert.DoesNotContain("spare", machines.Join(3));
+        machines.Type(1, "status --wait");
+    }
+}
