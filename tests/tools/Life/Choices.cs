@@ -22,6 +22,7 @@ internal sealed class Choices
           --faults A,B      draws only these, or none
           --managed         the machines of "hexad init" (default in the simulator: three seeds in four)
           --by-hand         a cluster that is run with "hexad cli --cluster"; a named operation or fault can decide that too
+          --shape SHAPE     of a managed cluster: Sharded or SingleShard (default: each for half of the seeds)
           --with FEATURES   None, Standby, Backup or All, besides what the named operations and faults need (default: drawn)
           --only 3,5,5.1    keeps only these episodes and faults of those that are drawn, or none
           --thorough        restores the backup after each episode, and not only after the last
@@ -39,11 +40,12 @@ internal sealed class Choices
     private static readonly string[] DrawingOptions =
     [
         "--simulated", "--episodes", "--operations", "--in-order", "--faults", "--managed", "--by-hand", "--with", "--thorough", "--plant",
-        "--unfenced", "--group-keys", "--twice",
+        "--unfenced", "--group-keys", "--twice", "--shape",
     ];
 
     private readonly string[]? _operations, _faults, _parts;
     private readonly Features? _features;
+    private readonly Shape? _shape;
     private readonly Plant _plant;
     private readonly int _episodes = 12, _groupKeys = 30;
     private readonly bool _isInOrder, _isThorough;
@@ -70,6 +72,7 @@ internal sealed class Choices
                 case "--managed": Kinds = [LifeKind.Managed]; break;
                 case "--by-hand": Kinds = [LifeKind.ByHand]; break;
                 case "--with": _features = Named<Features>(Value()); break;
+                case "--shape": (_shape, Kinds) = (Named<Shape>(Value()), [LifeKind.Managed]); break;
                 case "--thorough": _isThorough = true; break;
                 case "--plant": (_plant, Kinds) = (Named<Plant>(Value()), [LifeKind.Managed]); break;
                 case "--unfenced": (_plant, Kinds) = (Plant.UnfencedManager, [LifeKind.Managed]); break;
@@ -112,7 +115,8 @@ internal sealed class Choices
     public LifeKind[] Kinds { get; } = [LifeKind.ByHand, LifeKind.Managed];
 
     /// <summary>Whether the lives can reach all that their kinds count.</summary>
-    public bool DrawsEverything => IsSimulated && _operations is null && _faults is null && _features is null && _parts is null;
+    public bool DrawsEverything =>
+        IsSimulated && _shape is null && _operations is null && _faults is null && _features is null && _parts is null;
 
     public string? Stories { get; }
 
@@ -136,6 +140,8 @@ internal sealed class Choices
         PlannedEpisode[] episodes = [.. Enumerable.Range(1, _episodes).Select(number => DrawEpisode(number, dice, operations, faults))];
         var plan = new LifePlan(seed, kind, features, creationSeed, episodes)
         {
+            // The seed modulo 4 has chosen the kind.
+            Shape = _shape ?? ((seed + (seed / 4)) % 2 == 0 ? Shape.Sharded : Shape.SingleShard),
             Plant = _plant,
             IsThorough = _isThorough,
             GroupKeys = _groupKeys,

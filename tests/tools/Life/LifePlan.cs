@@ -13,6 +13,13 @@ internal enum Features
     All = Standby | Backup,
 }
 
+/// <summary>What <c>hexad init</c> makes of a managed cluster.</summary>
+internal enum Shape
+{
+    Sharded,
+    SingleShard,
+}
+
 /// <summary>A fault that is put into Hexad, to show that lives find it.</summary>
 internal enum Plant
 {
@@ -25,6 +32,8 @@ internal enum Plant
 /// <summary>A life as data. Each episode and fault has its own seed, so it makes the same choices when others are left out.</summary>
 internal sealed record LifePlan(ulong Seed, LifeKind Kind, Features Features, ulong CreationSeed, PlannedEpisode[] Episodes)
 {
+    public Shape Shape { get; init; }
+
     public Plant Plant { get; init; }
 
     /// <summary>Whether the backup is restored after each episode, and not only after the last.</summary>

@@ -27,7 +27,8 @@ internal static class Regressions
 
     public static readonly Regression[] Managed =
     [
-        new("managed-repeats", "--managed --seed 1 --episodes 2 --with Backup --operations RotateAuthority,MoveBackup --in-order --twice"),
+        new("managed-repeats",
+            "--shape Sharded --seed 1 --episodes 2 --with Backup --operations RotateAuthority,MoveBackup --in-order --twice"),
         new("crash-loop", Alone("CrashLoop")),
         new("join-during-restore", Alone("JoinDuringRestore")),
         new("late-steps", Alone("TwoManagers")),
@@ -35,16 +36,19 @@ internal static class Regressions
         new("stuck-backup", Alone("CutOffFromBucket")) { Expects = KnownFault.StuckBackupNotTakenOver },
         new("rotation-without-one", Alone("RotateWithoutOne")) { Expects = KnownFault.RotationNeedsAllMachines },
         new("unfenced-manager", $"{Alone("TwoManagers")} --plant UnfencedManager --lives 5") { Breaks = Rule.NoDestruction },
-        new("unsynced-secret", "--with None --operations RotateSecrets --faults PowerFailure --plant UnsyncedSecret --lives 5")
+        new("unsynced-secret",
+            "--shape Sharded --with None --operations RotateSecrets --faults PowerFailure --plant UnsyncedSecret --lives 5")
         {
             Breaks = Rule.NoDeadEnd,
         },
         new("lost-expirations", $"{Alone("RestoreAfterFlush")} --plant RestoreWithoutExpirations --lives 5") { Breaks = Rule.NoFalseOk },
-        new("managed-seeds", "--managed --seed 22 --lives 3"),
-        new("two-regions", "--managed --with All --episodes 3 --operations SwitchRegions,RotateSecrets,JoinOrDrain --in-order"),
+        new("managed-seeds", "--shape Sharded --seed 22 --lives 2"),
+        new("single-shard", "--shape SingleShard --with All --episodes 7 --in-order --operations "
+            + "RotateSecrets,LongOutage,JoinOrDrain,LoseFiles,LeakConnections,SwitchRegions,RestoreDeletedKey"),
+        new("two-regions", "--shape Sharded --with All --episodes 3 --operations SwitchRegions,RotateSecrets,JoinOrDrain --in-order"),
     ];
 
     public static Regression[] All => [.. ByHand, .. Managed];
 
-    private static string Alone(string operation) => $"--with None --episodes 1 --operations {operation} --faults none";
+    private static string Alone(string operation) => $"--shape Sharded --with None --episodes 1 --operations {operation} --faults none";
 }

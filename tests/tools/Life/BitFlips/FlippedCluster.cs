@@ -32,7 +32,7 @@ internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter s
     public FlipOutcome FlipOne()
     {
         Hardware machine = dice.Of(_machines);
-        if (dice.OneIn(2)) Keys.Call(KnownKeys.NodeOf(machine, dice.Below(Server.NodeCount)), dice.OneIn(4) ? "BGSAVE" : "BGREWRITEAOF");
+        if (dice.OneIn(2)) Keys.Call(KnownKeys.NodeOf(machine, dice.Below(Region.ShardedNodesPerServer)), dice.OneIn(4) ? "BGSAVE" : "BGREWRITEAOF");
         Keys.Write(KnownKeys.PortOf(machine), 12);
         Stop(machine);
 
@@ -45,7 +45,7 @@ internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter s
         byte[] damaged = file.Bytes!;
 
         FlipOutcome outcome = Restart(machine, file, original);
-        LetServe(KnownKeys.NodeOf(machine, file.NodeIndex ?? dice.Below(Server.NodeCount)));
+        LetServe(KnownKeys.NodeOf(machine, file.NodeIndex ?? dice.Below(Region.ShardedNodesPerServer)));
         Keys.RequireAll(KnownKeys.PortOf(machine));
         // The next flip in this file would not be a single one.
         if (!file.IsOfNode && damaged.AsSpan().SequenceEqual(file.Bytes)) file.Flip(bit);
@@ -111,7 +111,7 @@ internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter s
             Result status = Type(machine, "status", "--json");
             if (status.IsOk) return PrintedFinding.AllIn(status.Output);
             ClusterLife.Require(Ambient.NowMs < endMs, Rule.NoDeadEnd, $"status does not say OK\n{PrintedFinding.ProseOf(status.Output)}");
-            for (int index = 0; index < Server.NodeCount; index++) Keys.Read(KnownKeys.NodeOf(machine, index));
+            for (int index = 0; index < Region.ShardedNodesPerServer; index++) Keys.Read(KnownKeys.NodeOf(machine, index));
         }
     }
 

@@ -18,9 +18,12 @@ internal static class BrokenPromises
         foreach (Server server in servers) server.Hardware.Disk.CapacityBytes = long.MaxValue;
     }
 
-    /// <summary>The operator takes <c>maxmemory</c> for the limit of a machine.</summary>
-    public static void TooMuchMaxmemory(ManagedLife life) =>
-        SetAndMend(life, life.AnyRegion, $"maxmemory {life.Dice.Of("1400mb", "3gb")}", FindingCode.MemoryOvercommitted);
+    /// <summary>The operator gives the nodes all of a machine's memory, or more.</summary>
+    public static void TooMuchMaxmemory(ManagedLife life)
+    {
+        Region region = life.AnyRegion;
+        SetAndMend(life, region, $"maxmemory {life.Dice.Of(4200, 9216) / region.NodesPerServer}mb", FindingCode.MemoryOvercommitted);
+    }
 
     /// <summary>No fault strikes meanwhile, since it could cost what <c>status</c> says.</summary>
     public static void WeakerSetting(ManagedLife life)

@@ -17,7 +17,7 @@ internal static class FileEdits
     [
         ("common.conf", "io-thread 2"), ("common.conf", "cluster-enabled no"), ("common.conf", "bind 10.9.9.9"),
         ("common.conf", "rename-command NOSUCH other"), ("common.conf", "cluster-config-file other.conf"),
-        ("node-2/node.conf", "dir /nowhere"), ("machine.conf", "port 6378"), ("machine.conf", "spares maybe"),
+        ("node-1/node.conf", "dir /nowhere"), ("machine.conf", "port 6378"), ("machine.conf", "spares maybe"),
     ];
 
     public static void EditOptions(ManagedLife life)

@@ -37,7 +37,7 @@ internal static class IdentityChanges
         Region region = life.Source;
         Server[] pair = [.. region.Members.OrderBy(_ => life.Dice.Below(100)).Take(2)];
         // A recovery begins a new era, which a standby and a backup would not follow without the operator.
-        bool mayRecover = region.Members.Length == ClusterGoal.FewestMachines && Repairs.HasSpares(region)
+        bool mayRecover = region.Members.Length == ClusterGoal.FewestMachines && (life.IsSingleShard || Repairs.HasSpares(region))
             && !life.Has(Features.Standby) && !life.Has(Features.Backup);
         IDisposable outage = mayRecover ? LoseMajority(life, pair) : Undo.All([.. pair.Select(server => Replace(life, server))]);
         if (life.Dice.OneIn(2)) life.Operator.Achieve(region, "rotate secrets");
@@ -65,7 +65,7 @@ internal static class IdentityChanges
         MachineChanges.AwaitRetirement(life, server).Dispose();
         (string Name, string? Content)[] files =
         [
-            .. from folder in Enumerable.Range(1, Server.NodeCount).Select(static number => $"node-{number}/appendonlydir")
+            .. from folder in Enumerable.Range(1, server.NodeCount).Select(static number => $"node-{number}/appendonlydir")
                from name in server.Hardware.Disk.List($"{Server.Root}/{folder}")
                select ($"{folder}/{name}", server.Read($"{folder}/{name}")),
         ];
@@ -98,7 +98,8 @@ internal static class IdentityChanges
     {
         Region region = pair[0].Region;
         IDisposable first = MachineChanges.Lose(life, pair[0]);
-        ManagedLife.AwaitRepair(region.LackOfCopies);
+        if (life.IsSingleShard) life.Insist(region.Balancer, "DBSIZE");
+        else ManagedLife.AwaitRepair(region.LackOfCopies);
         life.Outages.Allow(Impact.Outage, region);
         life.Episode.Note(Events.HistoryEnded);
         IDisposable second = MachineChanges.Lose(life, pair[1]);

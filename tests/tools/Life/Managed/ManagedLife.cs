@@ -9,6 +9,7 @@ namespace Hexad.Life;
 
 internal enum ManagedEvent
 {
+    SingleShard,
     FormedUnderFault,
     CommandKilled,
     CommandRepeated,
@@ -38,8 +39,6 @@ internal sealed class ManagedLife : ClusterLife
     /// <summary>The value of <c>--lost-after</c>.</summary>
     public const int DelayMs = 15_000;
 
-    public const int Copies = 2;
-
     private const int RepairMs = 120_000, EpisodesPerLoss = 8;
 
     private readonly ClientTls _tls;
@@ -48,6 +47,7 @@ internal sealed class ManagedLife : ClusterLife
     public ManagedLife(IWorld world, LifePlan plan, Story story) : base(world, plan, story)
     {
         Simulator = (VirtualWorld)world;
+        IsSingleShard = plan.Shape == Shape.SingleShard;
         _source = new Region(this, 1);
         Standby = Has(Features.Standby) ? new Region(this, 2) : null;
         (Operator, Steps, Backups) = (new ManagedOperator(this), new ManagerSteps(this), new BackupPlaces(this));
@@ -59,6 +59,8 @@ internal sealed class ManagedLife : ClusterLife
     }
 
     public VirtualWorld Simulator { get; }
+
+    public bool IsSingleShard { get; }
 
     public override Region Source => _source;
 
@@ -132,7 +134,8 @@ internal sealed class ManagedLife : ClusterLife
         Writers.Targets = null;
     }
 
-    public override Login LoginFor(Role role, Endpoint endpoint) => new("default", Password, _tls);
+    public override Login LoginFor(Role role, Endpoint endpoint) =>
+        new("default", Password, _tls) { SeesCluster = IsSingleShard && endpoint.Port != MachineSettings.DefaultPort };
 
     public override void Mend() => Operator.Mend();
 
@@ -148,7 +151,8 @@ internal sealed class ManagedLife : ClusterLife
     protected override void Create()
     {
         string backup = Has(Features.Backup) && Dice.OneIn(2) ? $" --backup {Backups.Draw()}" : "";
-        Form(Source, () => $"init --lost-after {DelayMs / 1000}s{backup}");
+        if (IsSingleShard) Count(ManagedEvent.SingleShard);
+        Form(Source, () => $"init{(IsSingleShard ? " --single-shard" : "")} --lost-after {DelayMs / 1000}s{backup}");
         StartClients();
         if (Standby is not null) Form(Standby, () => $"init --standby-of {Operator.Token(Source)}");
         foreach (Region region in Has(Features.Backup) ? Regions : [])

@@ -11,7 +11,7 @@ internal static class NodeFailures
     /// <summary>The node crashes up to four times, each soon after the service has started it again.</summary>
     public static void FailingNode(ServerStrike at)
     {
-        string folder = $"{Server.Root}/node-{1 + at.Dice.Below(Server.NodeCount)}";
+        string folder = $"{Server.Root}/node-{1 + at.Dice.Below(at.Server.NodeCount)}";
         Process? Running() => at.Server.Service?.Nodes.Find(node => node.Folder == folder && node.State != ProcessState.Ended);
 
         for (int left = 1 + at.Dice.Below(4); left > 0; left--)

@@ -9,6 +9,8 @@ namespace Hexad.Life;
 /// <summary>The servers of one managed cluster, and the load balancer before them.</summary>
 internal sealed class Region : ICluster
 {
+    public const int ShardedNodesPerServer = 3;
+
     private readonly ManagedLife _life;
     private readonly int _network;
     private Server? _target;
@@ -21,6 +23,10 @@ internal sealed class Region : ICluster
     }
 
     public Endpoint Balancer { get; }
+
+    public int Copies => _life.IsSingleShard ? 3 : 2;
+
+    public int NodesPerServer => _life.IsSingleShard ? 1 : ShardedNodesPerServer;
 
     public object? Route => Target?.Service;
 
@@ -76,7 +82,7 @@ internal sealed class Region : ICluster
     }
 
     /// <summary>Null if each shard has all its copies in sync, on different servers that serve.</summary>
-    public string? LackOfCopies() => Lack("in_sync", ManagedLife.Copies);
+    public string? LackOfCopies() => Lack("in_sync", Copies);
 
     public string? LackOfVoters() => Lack("voters", ClusterGoal.FewestMachines);
 

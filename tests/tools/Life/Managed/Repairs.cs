@@ -33,11 +33,11 @@ internal static class Repairs
     public static void LoseFiles(ManagedLife life)
     {
         Server server = DrawAtRest(life);
-        int first = life.Dice.Below(Server.NodeCount);
+        int first = life.Dice.Below(server.NodeCount);
         string[] ids = [.. server.Nodes[first..].Select(node => life.Insist(node, "CLUSTER", "MYID").Text)];
         using (server.Kill())
         {
-            for (int index = first; index < Server.NodeCount; index++) server.Hardware.Disk.DeleteFolder($"{Server.Root}/node-{index + 1}");
+            for (int index = first; index < server.NodeCount; index++) server.Hardware.Disk.DeleteFolder($"{Server.Root}/node-{index + 1}");
         }
 
         ManagedLife.AwaitRepair(() => server.Region.Views().Any(view => ids.Contains(view.Id)) ? "the former nodes are still known" : null);
@@ -88,12 +88,19 @@ internal static class Repairs
 
     // A cluster that has lost a server for good keeps its shards, and may have used up its spares.
     public static bool HasSpares(Region region) =>
-        region.Views().Count(static view => view.Slots.Count > 0) * ManagedLife.Copies <= (region.Members.Length - 1) * Server.NodeCount;
+        region.Views().Count(static view => view.Slots.Count > 0) * region.Copies <= (region.Members.Length - 1) * region.NodesPerServer;
 
     // Without spares, the operator lets a server join instead, as status advises.
     private static Server? DrawReplaceable(ManagedLife life)
     {
         Server server = DrawAtRest(life);
+        if (life.IsSingleShard && !HasSpares(server.Region))
+        {
+            MachineChanges.Enter(life, server.Region.Add());
+            life.Mend();
+            life.Outages.Allow(Impact.Failover, server.Region);
+        }
+
         if (HasSpares(server.Region)) return server;
         MachineChanges.Enter(life, server.Region.Add());
         return null;

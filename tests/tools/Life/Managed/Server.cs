@@ -22,7 +22,6 @@ internal enum Standing
 internal sealed class Server(VirtualWorld world, Region region, string address)
 {
     public const string Root = MachineDirectory.PackagePath;
-    public const int NodeCount = 3;
 
     private int _stoppages, _hangs, _fullDisks, _slowdowns, _failedHealthChecks, _lateAddresses;
 
@@ -37,6 +36,8 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
     public Endpoint ClientPort => new(Address, MachineSettings.DefaultPort);
 
     public Endpoint ServicePort => new(Address, MachineSettings.DefaultPort + MachineSettings.BusOffset);
+
+    public int NodeCount => Region.NodesPerServer;
 
     public Endpoint[] Nodes => [.. Enumerable.Range(ClientPort.Port + 1, NodeCount).Select(port => new Endpoint(Address, port))];
 
