@@ -1,3 +1,5 @@
+using System;
+
 namespace Hexad.Guide;
 
 /// <summary>For pages that go on from docs/start/setup.md.</summary>
@@ -7,4 +9,8 @@ public abstract class MachinesScene : PageScene
 
     /// <summary>Makes the machines a, b and c at 127.0.0.1 to 127.0.0.3, with the keys alice and bob. HEXAD_DIR is a.</summary>
     private protected static string[] ThreeMachines => Commands(Section(SetupPage, "Try it on one computer"));
+
+    /// <summary>The same with three shards.</summary>
+    private protected static string[] ThreeShardedMachines =>
+        Array.ConvertAll(ThreeMachines, static block => block.Replace(" --single-shard", "", StringComparison.Ordinal));
 }

@@ -223,7 +223,7 @@ public sealed class RecoveryPageTests : MachinesScene
         """);
 
     [Fact]
-    public void Deleted_keys_and_a_flushed_cluster_come_back_from_the_continuous_backup() => Run(Tools, ThreeMachines[0], """
+    public void Deleted_keys_and_a_flushed_cluster_come_back_from_the_continuous_backup() => Run(Tools, ThreeShardedMachines[0], """
         hexad backup history
         write 1 30
         hexad cli -c set user:1 Ada
