@@ -98,9 +98,9 @@ def start_servers(stack: contextlib.ExitStack) -> dict[str, tuple[Address, Addre
     redis(stack, options.peer, peer.port, with_replica=True, more=SYNCED)
     columns = {"single": (single.address(primary), peer), "relay": (single.address(primary % 3 + 1), peer)}
     if "tls" in options.columns:
-        secure, identity = Address(HOST, peer.port + 2, authority=single.address(1, tls=True).authority), single.directory(1) / "tls"
-        prepare(peer, "CONFIG", "SET", "tls-cert-file", identity / "node.crt", "tls-key-file", identity / "node.key",
-                "tls-auth-clients", "no", "tls-port", secure.port)
+        secure = Address(HOST, peer.port + 2, authority=single.address(1, tls=True).authority)
+        pem = single.directory(1) / "machine.pem"
+        prepare(peer, "CONFIG", "SET", "tls-cert-file", pem, "tls-key-file", pem, "tls-auth-clients", "no", "tls-port", secure.port)
         columns["tls"] = single.address(primary, tls=True), secure
     if "shards" in options.columns:
         shards = Machines(stack, options.hexad, options.port + 100)
