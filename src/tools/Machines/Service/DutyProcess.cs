@@ -70,6 +70,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             Registration.DutyOf(machine),
             new PeerSearch(machine).Duty,
             new NoticeDuty(machine).Duty,
+            new ClientPortsDuty(machine).Duty,
             new("regions", 5000, context =>
             {
                 if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member) _regions.Maintain(node, LogTo(context.Console));

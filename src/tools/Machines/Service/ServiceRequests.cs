@@ -67,6 +67,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("REPORT", []) => MachineReport.Measure(machine, Failures()).Encode(),
         ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
         (StopIntent.Request, []) => AnswerStopIntent(),
+        (PortCheck.Request, _) => PortCheck.Answer(machine, arguments),
         ("STORE", _) => Store(SecretsIn(arguments)),
         _ => throw new MachineException($"{machine.Settings.Address} runs Hexad {Versions.Hexad}, {UnknownRequest}"),
     };

@@ -14,10 +14,11 @@ internal static class ClientAccess
     public static string Describe(MachineDirectory machine)
     {
         MachineSettings settings = machine.Settings;
+        ClientPorts ports = ClientPorts.Of(machine);
         string Url(string scheme, int port) =>
             $"{scheme}://default:{machine.Secret(MachineSecrets.Password)}@{new Endpoint(HostOf(machine), port)}";
         return "Clients connect to this or any other machine:\n"
-            + (settings.RequiresClientTls ? "" : $"  without TLS     {Url("redis", settings.Port)}\n")
+            + (ports.HasPlain ? $"  without TLS     {Url("redis", ports.PlainPort)}\n" : "")
             + $"  URL             {Url("rediss", settings.TlsPort)}\n  CA certificate  {machine.TrustFile}";
     }
 }

@@ -82,13 +82,16 @@ internal sealed class InitCommand(CommandLine line)
             if (settings.StandbyOf.Length == 0 && AdviceOnShape(settings, bytes) is { } advice) line.Print(advice);
         }
 
+        ClientPorts ports = ClientPorts.Of(Machine);
+        string forClients = ports.HasSentinel ? $"{ports.PreferredPort} and {ports.SentinelPort}" : $"{ports.PreferredPort}";
         line.Print($"""
 
-            Open the ports {MachinePorts.Ranges(settings)} between the machines, and {settings.Port} for clients.
+            Open the ports {MachinePorts.Ranges(settings)} between the machines, and {forClients} for clients.
             Then run this on each other machine. It is valid for a day, and '{line.Typed("token")}' prints a new token.
               hexad join {JoinToken.Issue(Machine, Peers.Of(Machine), Ambient.UnixMs + JoinToken.DefaultLifetimeMs)}
 
             {ClientAccess.Describe(Machine)}
+            After the joins, '{line.Typed("connect")}' prints settings with which clients survive the loss of a machine.
             """);
         if (BackupTarget.FirstOf(Machine) is { IsBucket: true }) line.Print($"\n{BackupTarget.KeyNotice(Machine)}");
     }

@@ -20,6 +20,7 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     /// <summary>The arguments of each node. The secrets come last, so that they win over old ones that CONFIG REWRITE has saved.</summary>
     public string[] ServerArguments =>
     [
+        .. ClientPorts.Of(machine).NodeOptions().SelectMany(static option => new[] { $"--{option.Name}", option.Value }),
         "--primary-port-closed", Membership.IsPending(machine) ? "yes" : "no", "--include", SecretsFile,
     ];
 

@@ -1,0 +1,89 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad clients</c> commits a change of the <see cref="ClientPorts"/>, and waits until the machines follow.</summary>
+internal sealed class ClientsCommand(CommandLine line)
+{
+    private const int FollowMs = 30_000, LookEveryMs = 500, NodeTimeoutMs = 3000;
+
+    public static readonly MachineCommand Command = new("clients", "",
+        "Shows the ports for clients, or changes them on all machines. Only the clients of a port that closes are disconnected.",
+        [
+            new($"--{ClientPorts.Sentinel}", "on|off", "Answers Sentinel's protocol on port 26379"),
+            new($"--{ClientPorts.CloseIsolated}", "on|off", "Makes a machine that is cut off from the others disconnect its clients"),
+            new($"--{ClientPorts.Plain}", "on|off", "Admits clients without TLS on port 6378, or on 6379 after init --no-client-tls"),
+        ], static line => new ClientsCommand(line).Run());
+
+    private MachineDirectory Machine => line.Machine;
+
+    private int Run()
+    {
+        Dictionary<string, bool> choices = ReadChoices();
+        using NodeSession node = NodeSession.ToCluster(Machine);
+        ClientView view = ClientView.Read(Machine, node);
+        if (choices.Count > 0) view = Change(node, view, choices);
+        line.Print(view.Describe());
+        return 0;
+    }
+
+    private Dictionary<string, bool> ReadChoices()
+    {
+        Dictionary<string, bool> choices = [];
+        foreach (string name in (string[])[ClientPorts.Sentinel, ClientPorts.CloseIsolated, ClientPorts.Plain])
+        {
+            if (line.Value($"--{name}") is not { } value) continue;
+            choices[name] = value is "on" or "off" ? value == "on" : throw new MachineException($"--{name} needs on or off, not '{value}'.");
+        }
+
+        return choices;
+    }
+
+    private ClientView Change(NodeSession node, ClientView view, Dictionary<string, bool> choices)
+    {
+        bool opensPlain = choices.GetValueOrDefault(ClientPorts.Plain);
+        List<int> opening = [];
+        if (choices.GetValueOrDefault(ClientPorts.Sentinel)) opening.Add(view.Ports.SentinelPort);
+        if (opensPlain) opening.Add(view.Ports.PlainPort);
+        string[] absent = PortCheck.Require(Machine, view.Addresses, opening);
+
+        ClientPorts ports = view.Ports;
+        node.Facts.Update(ClientPorts.Entry, stored =>
+        {
+            ports = ports with { Text = stored ?? "" };
+            foreach ((string name, bool isOn) in choices) ports = ports.With(name, isOn);
+            return ports.Text;
+        });
+        if (opensPlain)
+        {
+            line.Print($"Warning: On port {ports.PlainPort}, passwords and data cross the network unencrypted, and can be read or changed "
+                + $"on their way.\nLet the firewall admit only the clients that need it. To close it: {line.Typed("clients --plain off")}");
+            if (view.IsTlsOnly) node.Call("CONFIG", "SET", ClientView.TlsOnlyOption, "no");
+        }
+
+        if (view.Ports.HasSentinel && ports.HasSentinel && ports.PrefersTls != view.Ports.PrefersTls)
+            line.Print($"Warning: The sentinel port now names port {ports.PreferredPort}. Its clients need new settings.");
+        foreach (string address in absent) line.Print($"The machine {address} does not answer. It follows when it is back.");
+        AwaitNodes(ports, [.. view.Addresses.Except(absent).SelectMany(Machine.Settings.NodesAt)]);
+        return view with { Ports = ports, IsTlsOnly = view.IsTlsOnly && !opensPlain };
+    }
+
+    private void AwaitNodes(ClientPorts ports, Endpoint[] nodes)
+    {
+        bool HaveFollowed()
+        {
+            Dictionary<Endpoint, Reply[]> answers = QuickCalls.Ask(Machine, nodes, NodeTimeoutMs, ports.Query());
+            foreach (Endpoint silent in nodes.Except(answers.Keys)) line.Print($"The node {silent} does not answer. It follows later.");
+            nodes = Array.FindAll(nodes, node => answers.TryGetValue(node, out Reply[]? replies) && !ports.AreIn(replies[0]));
+            return nodes.Length == 0;
+        }
+
+        if (Polling.Until(HaveFollowed, FollowMs, LookEveryMs)) return;
+        throw new MachineException($"The cluster has stored the change, but {nodes[0]} has not followed. See '{line.Typed("status")}'.");
+    }
+}

@@ -1,0 +1,113 @@
+using System;
+using System.Linq;
+
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad connect</c> prints the settings of a client. Remarks go to standard error, so the output can be saved.</summary>
+internal sealed class ConnectCommand(CommandLine line)
+{
+    private static readonly ClientKind[] Kinds =
+    [
+        new("redis-cli", Route.OneAddress, BalancerSettings.RedisCli),
+        new("redis-py", Route.Sentinel, LibrarySettings.RedisPy),
+        new("celery", Route.Sentinel, LibrarySettings.Celery),
+        new("rq", Route.Sentinel, LibrarySettings.Rq),
+        new("ioredis", Route.Sentinel, LibrarySettings.Ioredis),
+        new("bullmq", Route.Sentinel, LibrarySettings.BullMq),
+        new("node-redis", Route.Sentinel, LibrarySettings.NodeRedis),
+        new("sidekiq", Route.Sentinel, LibrarySettings.Sidekiq),
+        new("go-redis", Route.Sentinel, LibrarySettings.GoRedis),
+        new("stackexchange.redis", Route.Sentinel, LibrarySettings.StackExchange),
+        new("haproxy", Route.Balancer, BalancerSettings.HaProxy),
+    ];
+
+    public static readonly MachineCommand Command = new("connect", "[CLIENT]",
+        $"Prints settings with which a client survives the loss of a machine. CLIENT is one of:\n  {Names}",
+        [
+            new("--show-password", "", $"Prints the password, which the settings otherwise read from ${ClientTarget.PasswordVariable}"),
+            new("--user", "NAME", "The application's user (default: default)"),
+            new("--cacert", "FILE", "Where the client has its copy of the CA certificate (default: ca.crt)"),
+            new("--balancer", "HOST", "Where HAProxy listens (default: 127.0.0.1), and where redis-cli connects"),
+        ], static line => new ConnectCommand(line).Run());
+
+    private enum Route
+    {
+        OneAddress,
+        Sentinel,
+        Balancer,
+    }
+
+    private static string Names => string.Join(", ", Kinds.Select(static kind => kind.Name));
+
+    private MachineDirectory Machine => line.Machine;
+
+    private string FailoverCommand => line.Typed($"clients --{ClientPorts.Sentinel} on --{ClientPorts.CloseIsolated} on");
+
+    private int Run()
+    {
+        ClientKind? kind = Array.Find(Kinds, kind => kind.Name.Equals(line.Argument, StringComparison.OrdinalIgnoreCase));
+        if (kind is null && line.Argument is not null) throw new MachineException($"Unknown client. There are settings for {Names}.");
+        ClientTarget target = ReadTarget();
+        if (kind is null) PrintOverview(target);
+        else PrintSettings(kind, target);
+        return 0;
+    }
+
+    private ClientTarget ReadTarget()
+    {
+        string user = line.Value("--user") ?? "default";
+        if (line.Has("--show-password") && user != "default")
+            throw new MachineException("Only the password of the user 'default' can be shown. The cluster stores hashes of the others.");
+        string? balancer = line.Value("--balancer");
+        if (balancer?.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or ':') == false)
+            throw new MachineException($"--balancer needs a host name or an IP address, not '{balancer}'.");
+        if (balancer is not null && Uri.CheckHostName(balancer) == UriHostNameType.Unknown)
+            throw new MachineException($"--balancer needs a host without a port, not '{balancer}'.");
+
+        using NodeSession node = NodeSession.ToCluster(Machine);
+        return new ClientTarget(ClientView.Read(Machine, node), user, line.Value("--cacert") ?? "ca.crt")
+        {
+            Password = line.Has("--show-password") ? Machine.Secret(MachineSecrets.Password) : null,
+            Balancer = balancer,
+        };
+    }
+
+    private void PrintOverview(ClientTarget target)
+    {
+        line.Print($"""
+            {target.View.Describe()}
+            CA certificate  {Machine.TrustFile}
+            User            {target.User}
+            Password        {target.Password ?? "shown with --show-password"}
+
+            '{line.Typed("connect CLIENT")}' prints settings that survive the loss of a machine, for:
+              {Names}
+            """);
+        if (!target.Ports.HasSentinel) line.Print($"The libraries need the sentinel port. To open it: {FailoverCommand}");
+    }
+
+    private void PrintSettings(ClientKind kind, ClientTarget target)
+    {
+        // Release 0.6.0 has neither a sentinel port nor the balancer's probe.
+        if (kind.Route != Route.OneAddress) _ = PortCheck.Require(Machine, target.View.Addresses, []);
+        if (kind.Route == Route.Sentinel && !target.Ports.HasSentinel)
+            throw new MachineException($"These settings need the sentinel port. To open it: {FailoverCommand}");
+        if (kind.Route != Route.Balancer && !target.Ports.PrefersTls && target.View.IsTlsOnly)
+            throw new MachineException($"The port without TLS refuses new clients. Close it first: {line.Typed("clients --plain off")}");
+
+        line.Print(kind.Write(target));
+        if (kind.Route == Route.Balancer) return;
+        if (target.Ports.PrefersTls) Remark($"Copy {Machine.TrustFile} to the client, as {target.AuthorityFile}.");
+        if (target.Password is null) Remark($"Give the client the password of the user {target.User} in {ClientTarget.PasswordVariable}.");
+        if (kind.Route == Route.Sentinel && !target.Ports.ClosesWhenIsolated)
+            Remark($"Clients may stay with a machine that is cut off. To prevent that: {FailoverCommand}");
+        if (kind.Route == Route.OneAddress && target.Balancer is null)
+            Remark($"This depends on one machine. To fail over, see '{line.Typed("connect haproxy")}', and add --balancer HOST here.");
+    }
+
+    private void Remark(string text) => line.Console.WriteError($"{text}\n");
+
+    private sealed record ClientKind(string Name, Route Route, Func<ClientTarget, string> Write);
+}

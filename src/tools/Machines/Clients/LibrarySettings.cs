@@ -1,0 +1,193 @@
+// Only a timeout frees a client that waits for a silent machine. Each text has two: a short one for connecting and for sentinels, so that
+// the next is tried soon, and one for replies, which exceeds the longest blocking call that the library makes by itself.
+// tests/tools/Applications/connect runs these texts.
+using static Hexad.Machines.ClientTarget;
+
+namespace Hexad.Machines;
+
+/// <summary>Source code that connects a library through the sentinel port.</summary>
+internal static class LibrarySettings
+{
+    public static string RedisPy(ClientTarget target) => $"""
+        {PythonSentinel(target, "NoBackoff")}
+        # Keep blocking calls, such as BLPOP, shorter than socket_timeout.
+        client = sentinel.master_for({Literal(target.View.MasterName)}, socket_timeout=10, **login)
+        """;
+
+    public static string Rq(ClientTarget target) => $"""
+        from rq import Worker
+        {PythonSentinel(target, "ConstantBackoff, NoBackoff")}
+        # Without retries, a worker quits at the first timeout.
+        connection = sentinel.master_for({Literal(target.View.MasterName)}, socket_timeout=15, retry=Retry(ConstantBackoff(1), 30), **login)
+
+        # With this worker_ttl, a worker blocks for 5 s, not 405. With a second queue, it takes jobs in a way that a failover redelivers.
+        def make_worker(worker_class=Worker):
+            return worker_class(["default", "spare"], connection=connection, worker_ttl=20)
+        """;
+
+    public static string Celery(ClientTarget target) => $$"""
+        # celeryconfig.py, for app.config_from_object("celeryconfig")
+        import os
+        import ssl
+        from urllib.parse import quote
+        from redis.backoff import NoBackoff
+        from redis.retry import Retry
+
+        {{PythonLogin(target)}}
+        account = quote(login["username"], safe="") + ":" + quote(login["password"], safe="")
+        sentinels = [{{target.Sentinels(static at => Literal(HostAndPort(at)))}}]
+        broker_url = ";".join(f"sentinel://{account}@{address}/0" for address in sentinels)
+        broker_use_ssl = {{(target.Ports.PrefersTls ? CeleryTls : "False")}}
+        broker_transport_options = {
+            "master_name": {{Literal(target.View.MasterName)}},
+            "sentinel_kwargs": dict(login, socket_timeout=1, retry=Retry(NoBackoff(), 0)),
+            "socket_connect_timeout": 1,
+            "socket_timeout": 5,  # A worker blocks for 1 s.
+        }
+        broker_connection_max_retries = None
+        """;
+
+    public static string Ioredis(ClientTarget target) => $$"""
+        const { Redis } = require("ioredis");
+        {{NodeLogin(target)}}
+        const client = new Redis({
+        {{IoredisOptions(target)}}
+          socketTimeout: 10000, // Keep blocking calls, such as BLPOP, shorter.
+        });
+        client.on("error", console.error);
+        """;
+
+    public static string BullMq(ClientTarget target) => $$"""
+        {{NodeLogin(target)}}
+        // For new Queue(name, { connection }) and new Worker(name, processor, { connection }).
+        const connection = {
+        {{IoredisOptions(target)}}
+          socketTimeout: 15000, // A worker blocks for up to 10 s.
+          maxRetriesPerRequest: null,
+        };
+        """;
+
+    public static string NodeRedis(ClientTarget target) => $$"""
+        const { createSentinel } = require("redis");
+        {{NodeLogin(target)}}
+        // socketTimeout also ends an idle connection, which pingInterval prevents.
+        const options = socketTimeout => ({
+          username, password, pingInterval: 1000,
+          socket: { {{target.IfTls("tls: true, ca, ")}}connectTimeout: 1000, socketTimeout, reconnectStrategy: 500 },
+        });
+        const client = createSentinel({
+          name: {{Literal(target.View.MasterName)}},
+          sentinelRootNodes: [{{HostsAndPorts(target)}}],
+          sentinelClientOptions: options(3000),
+          nodeClientOptions: options(10000), // Keep blocking calls, such as BLPOP, shorter.
+          scanInterval: 2000,
+        });
+        client.on("error", console.error);
+        const connected = client.connect(); // Await it before the first command.
+        """;
+
+    public static string Sidekiq(ClientTarget target) => $$"""
+        require "sidekiq"
+
+        login = { username: {{Literal(target.User)}}, password: {{target.PasswordOr($"ENV.fetch(\"{PasswordVariable}\")")}} }
+        sentinels = [{{HostsAndPorts(target)}}]
+        connection = login.merge(
+          url: {{Literal($"redis{target.IfTls("s")}://{target.View.MasterName}/0")}},
+          sentinels: sentinels.map { |address| address.merge(login) },
+          ssl: {{(target.Ports.PrefersTls ? $"true, ssl_params: {{ ca_file: {Literal(target.AuthorityFile)} }}" : "false")}},
+          connect_timeout: 1,
+          timeout: 5 # A worker blocks for 2 s.
+        )
+        Sidekiq.configure_client { |config| config.redis = connection }
+        Sidekiq.configure_server { |config| config.redis = connection }
+        """;
+
+    public static string GoRedis(ClientTarget target) => $$"""
+        package main
+
+        import ({{target.IfTls("\n    \"crypto/tls\"\n    \"crypto/x509\"")}}{{(GoNeedsOs(target) ? "\n    \"os\"" : "")}}
+            "time"
+
+            "github.com/redis/go-redis/v9"
+        )
+
+        func connect() (*redis.Client, error) {
+            username, password := {{Literal(target.User)}}, {{target.PasswordOr($"os.Getenv(\"{PasswordVariable}\")")}}
+            options := &redis.FailoverOptions{
+                MasterName:       {{Literal(target.View.MasterName)}},
+                SentinelAddrs:    []string{{{target.Sentinels(static at => Literal(HostAndPort(at)))}}},
+                SentinelUsername: username,
+                SentinelPassword: password,
+                Username:         username,
+                Password:         password,
+                DialTimeout:      time.Second,
+                ReadTimeout:      3 * time.Second, // The library extends it for a blocking call.
+                MaxRetries:       -1,              // Retries would go to the same silent sentinel.
+            }{{target.IfTls(GoTls(target))}}
+            return redis.NewFailoverClient(options), nil
+        }
+        """.Replace("\n        ", "\n\t\t", System.StringComparison.Ordinal).Replace("\n    ", "\n\t", System.StringComparison.Ordinal);
+
+    public static string StackExchange(ClientTarget target) => $$"""
+        using StackExchange.Redis;
+
+        var options = new ConfigurationOptions
+        {
+            ServiceName = {{Literal(target.View.MasterName)}},
+            EndPoints = { {{target.Sentinels(static at => Literal(HostAndPort(at)))}} },
+            User = {{Literal(target.User)}},
+            Password = {{target.PasswordOr($"Environment.GetEnvironmentVariable(\"{PasswordVariable}\")")}},
+            Ssl = {{(target.Ports.PrefersTls ? "true" : "false")}},
+            AbortOnConnectFail = false,
+            ConnectTimeout = 2000,
+            KeepAlive = 2,
+            SyncTimeout = 5000, // The library makes no blocking calls.
+            AsyncTimeout = 5000,
+        };{{target.IfTls($"\noptions.TrustIssuer({Literal(target.AuthorityFile)});")}}
+        var connection = await ConnectionMultiplexer.ConnectAsync(options);
+        """;
+
+    private static string CeleryTls => """{"ssl_cert_reqs": ssl.CERT_REQUIRED, "ssl_ca_certs": login["ssl_ca_certs"]}""";
+
+    private static string PythonSentinel(ClientTarget target, string backoffs) => $"""
+        import os
+        from redis import Sentinel
+        from redis.backoff import {backoffs}
+        from redis.retry import Retry
+
+        {PythonLogin(target)}
+        sentinel = Sentinel([{target.Sentinels(static at => $"({Literal(at.Host)}, {at.Port})")}],
+                            sentinel_kwargs=dict(login, socket_timeout=1, retry=Retry(NoBackoff(), 0)))
+        """;
+
+    private static string PythonLogin(ClientTarget target) =>
+        $"login = dict(username={Literal(target.User)}, password={target.PasswordOr($"os.environ[\"{PasswordVariable}\"]")}, "
+        + $"socket_connect_timeout=1{target.IfTls($",\n             ssl=True, ssl_ca_certs={Literal(target.AuthorityFile)}")})";
+
+    private static string NodeLogin(ClientTarget target) =>
+        $"const username = {Literal(target.User)}, password = {target.PasswordOr($"process.env.{PasswordVariable}")};"
+        + target.IfTls($"\nconst ca = require(\"node:fs\").readFileSync({Literal(target.AuthorityFile)});");
+
+    private static string IoredisOptions(ClientTarget target) => $"""
+          name: {Literal(target.View.MasterName)},
+          sentinels: [{HostsAndPorts(target)}],
+          username, password, sentinelUsername: username, sentinelPassword: password,
+          connectTimeout: 1000, sentinelCommandTimeout: 1000, failoverDetector: true,
+        """ + target.IfTls("\n  tls: { ca }, sentinelTLS: { ca }, enableTLSForSentinelMode: true,");
+
+    private static string HostsAndPorts(ClientTarget target) =>
+        target.Sentinels(static at => $"{{ host: {Literal(at.Host)}, port: {at.Port} }}");
+
+    // Go refuses an import that is not used.
+    private static bool GoNeedsOs(ClientTarget target) => target.Ports.PrefersTls || target.Password is null;
+
+    private static string GoTls(ClientTarget target) => $$"""
+
+            authority, err := os.ReadFile({{Literal(target.AuthorityFile)}})
+            if err != nil {
+                return nil, err
+            }
+            options.TLSConfig = &tls.Config{RootCAs: x509.NewCertPool()}
+            options.TLSConfig.RootCAs.AppendCertsFromPEM(authority)
+        """;
+}
