@@ -87,9 +87,13 @@ public sealed class Plan
     public static Plan Of(IReadOnlyList<TransactionCall> calls, byte[] reply) =>
         Of(calls, replies => [Array.Find(replies, static each => each is [(byte)'-', ..]) ?? reply]);
 
+    /// <summary>A reply that one server would give too. If it is an error, the other commands of its MULTI still run.</summary>
     public static Plan Answer(byte[] reply) => Of([], reply);
 
-    /// <summary>After a read: nothing runs. Unlike an answer, it holds also if the locks have been lost meanwhile.</summary>
+    /// <summary>
+    /// After a read: nothing runs, nor do the plans that are together with this one. Every error that one server cannot have is a refusal.
+    /// Unlike an answer, it holds also if the locks have been lost meanwhile.
+    /// </summary>
     public static Plan Refusal(string error) => new([]) { Error = error };
 
     /// <summary>After a read: another plan begins, with its own locks. Without one, the transaction is done, and has no reply.</summary>
@@ -98,7 +102,7 @@ public sealed class Plan
     /// <summary>Several plans as one: first all their reads, then all their calls. <paramref name="replied"/> gets each reply.</summary>
     public static Plan Together(Plan[] plans, Action<int, byte[][]> replied)
     {
-        Invariant.That(Array.TrueForAll(plans, static plan => plan.ForOlderNodes is null));
+        Invariant.That(Array.TrueForAll(plans, static plan => plan is { ForOlderNodes: null, Error: null, Releases: false }));
         TransactionCall[] last = [.. plans.Where(static plan => plan.Next is null).SelectMany(static plan => plan.Calls)];
         Plan[] reading = Array.FindAll(plans, static plan => plan.Next is not null);
         return reading.Length == 0 ? Of(last, Distribute) : new Plan([.. reading.SelectMany(static plan => plan.Calls)])
@@ -113,7 +117,11 @@ public sealed class Plan
         {
             Plan[] next = [.. plans];
             for (int i = 0, at = 0; i < plans.Length; i++)
+            {
                 if (plans[i].Next is { } choose) next[i] = choose(seen[at..(at += plans[i].Calls.Count)]);
+                if (next[i].Error is not null) return next[i];
+            }
+
             return Together(next, replied);
         }
 

@@ -40,6 +40,7 @@ public sealed class OneServerModule : IModule, IDisposable
     {
         (_node, _serving, _storage, _cluster, Calls, CrossShard) = (serving.State, serving, storage, cluster, calls, crossShard);
         Scripts = new KnownScripts(serving, scripts, crossShard);
+        ScriptFailures = new ScriptFailures(scripts.CrossSlot, calls);
         Copies = new ScriptsOnCopies(this, serving, scripts, pubSub, storage.Persistence);
         Broadcasts = new BroadcastRouting(serving, calls, scripts.Functions, pubSub, tracking);
         Messages = new MessageOrder(_node, cluster, calls, pubSub, Broadcasts.Subscribers);
@@ -69,6 +70,8 @@ public sealed class OneServerModule : IModule, IDisposable
     internal CrossShardModule CrossShard { get; }
 
     internal KnownScripts Scripts { get; }
+
+    internal ScriptFailures ScriptFailures { get; }
 
     internal ScriptsOnCopies Copies { get; }
 
@@ -128,7 +131,7 @@ public sealed class OneServerModule : IModule, IDisposable
                 ? Plan.Of(request.Whole)
                 : Plan.Answer(RawReply.Error(ErrorReplies.WrongArity(request.Row.FullName))),
             Route.Conditional => ConditionalPlans.PlanOf(request, Scratch),
-            _ => Computation.PlanOf(request, Scratch, _storage.Persistence),
+            _ => Computation.PlanOf(request, Copies, _storage.Persistence),
         };
     }
 

@@ -94,6 +94,9 @@ public class ScriptRun(
     /// <summary>The slot of the declared keys; -1: that of the first key that the script uses.</summary>
     public int Slot { init => _slot = value; }
 
+    /// <summary>Its first declared key, if it runs in the slot of that. The script can change its own table of keys.</summary>
+    internal LuaString? HomeKey { get; init; }
+
     /// <summary>Where its commands run, and the queue for their replies.</summary>
     protected virtual (ServingModule Serving, OutputQueue Output) Data => (serving, scripts.Output);
 
@@ -355,7 +358,12 @@ public class ScriptRun(
         }
 
         bool isShortOfMemory = _isShortOfMemory && !HasWritten && (request.Flags & ScriptFlags.AllowOom) == 0;
-        if (serving.Dispatcher.RefusalInScript(session, row, call, isShortOfMemory, out int slot) is { } refusal) return refusal;
+        if (serving.Dispatcher.RefusalInScript(session, row, call, isShortOfMemory, out int slot) is { } refusal)
+        {
+            if (caller == serving.Part.Session) NoteIfCopiesWouldHelp(row, call);
+            return refusal;
+        }
+
         if (slot >= 0) serving.SlotUse.Use(slot);
         if (slot < 0 || (request.Flags & (ScriptFlags.Undeclared | ScriptFlags.AllowCrossSlotKeys)) != 0) return null;
         if (_slot < 0) _slot = slot;
@@ -365,7 +373,12 @@ public class ScriptRun(
     // Also if this node has the other slot: the script must not work only until the next reshard.
     private string? BySlot(CommandRow row, in Arguments call)
     {
-        if (!ScriptSlots.Leaves(_slot, row, call, node.KeySlots)) return null;
+        if (!ScriptSlots.Leaves(_slot, row, call, node.KeySlots))
+        {
+            if (MayRestart && Placement.MayRedirect && HasEffect(row)) RedirectIfKnownToFail();
+            return null;
+        }
+
         if (MayRestart && Placement.MayRedirect)
         {
             bool mayChangeSlot = !_hasUsedSlot && ScriptRestart.IsPossibleFor(caller);
@@ -374,7 +387,20 @@ public class ScriptRun(
             else if (row.Keys.Length > 0) Redirect(RedirectKind.ToCopies, 0, row, call);
         }
 
+        NoteIfCopiesWouldHelp(row, call);
         return (row.Keys.Length > 0 ? BeyondSlot : OnAllKeys(row)) + Aftermath + Advice(row, call);
+    }
+
+    private void NoteIfCopiesWouldHelp(CommandRow row, in Arguments call)
+    {
+        if (row.Keys.Length > 0 && HomeKey is { } key && ScriptSlots.Leaves(_slot, row, call, node.KeySlots))
+            scripts.CrossSlot.NoteFailure(Name, key.Span);
+    }
+
+    private void RedirectIfKnownToFail()
+    {
+        if (HomeKey is not { } key || !scripts.CrossSlot.Contains(Name, key.Span)) return;
+        StartAgain(new RedirectedRestart(caller, node.Now.Monotonic, new ScriptRedirect(RedirectKind.ToCopies, 0, [key.Span.ToArray()])));
     }
 
     private void CountUnshardable(string advice)

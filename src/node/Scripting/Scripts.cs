@@ -40,10 +40,14 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         _permissions = permissions;
         Functions = new Functions(node, serving, this);
         Output = new OutputQueue(node.Segments);
+        CrossSlot = new CrossSlotScripts(node);
     }
 
     /// <summary>The scripts that EVALSHA finds.</summary>
     public ScriptCache Cache { get; } = new();
+
+    /// <summary>The scripts that run on copies, since they have failed in place.</summary>
+    public CrossSlotScripts CrossSlot { get; }
 
     /// <summary>The script that runs now, or null.</summary>
     public ScriptRun? Running { get; private set; }
@@ -318,6 +322,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
             Arguments = arguments,
             Slot = placement.Slot ?? SlotOf(call.Arguments, arguments.Keys.Length),
             Placement = placement,
+            HomeKey = placement.Slot is null ? arguments.Keys[1].AsString : null,
             MayWait = mayWait,
             MayRestart = isAlone || (placement.MayRedirect && _serving.Atomic is { HasWritten: false, HasPublished: false }),
             RestartBeforeEffect = mayWait ? _serving.Locks?.RestartBeforeEffect(session, call.Row, call.Arguments) : null,

@@ -165,7 +165,7 @@ public sealed class UndeclaredKeyTests
             string Exec(string calls) => cluster.Talk(cluster.Port(node), $"FLUSHALL; MULTI; {calls}; EXEC; DBSIZE").Split("QUEUED ")[^1];
             Assert.Equal("*2 :2 :3 :3", Exec($"{Count} 0 a b; {Count} 0 b {{c}}1"));
             Assert.Equal("*3 $-1 :2 :2 :2", Exec($"GET a; {Count} 1 a b a; INCR a"));
-            Assert.Matches(@"^\*2 :1 -CROSSSLOT .* :1$", Exec($"{Count} 1 a a; {Count} 1 a b"));
+            Assert.Matches(node == 0 ? @"^\*2 :1 -CROSSSLOT .* :1$" : @"^\*2 :1 :1 :2$", Exec($"{Count} 1 a a; {Count} 1 a b"));
             Assert.Matches(@"^\*2 :0 -CROSSSLOT .* :0$", Exec($"EVAL return(redis.call('PUBLISH','news',1)) 0; {Count} 0 b"));
         }
     }

@@ -131,7 +131,15 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     private string? FirstDenial() => _keyed.Select(call => exec.Denial(call.Index)).FirstOrDefault(static denial => denial is not null);
 
     private bool NeedsCopies() => _keyed.Exists(static call => call.Request.RunsOnCopies)
+        || HasFailingScript()
         || (_keyed.Exists(static call => call.Plan.Next is not null) && ReadsAfterWrite());
+
+    private bool HasFailingScript()
+    {
+        foreach ((_, ClientCall request, _) in _keyed)
+            if (port.ScriptFailures.Predicts(request.Row, request.Whole.Arguments)) return true;
+        return false;
+    }
 
     // All read phases precede all writes. Names count in every database, because of MOVE and COPY.
     private bool ReadsAfterWrite()

@@ -119,6 +119,7 @@ internal sealed class QueuedCalls(
         {
             if (port.RouteById[row.Id] is Route.Broadcast or Route.Channels or Route.WrittenShards || row.Has(Traits.Coordinates))
                 return false;
+            if (port.ScriptFailures.Predicts(row, call.Words)) return false;
             int next = CommandRouting.SlotOf(row, call.Words, port.Calls.KeySlots);
             if (next != CommandRouting.NoSlot && slot != CommandRouting.NoSlot && next != slot) return false;
             if (next != CommandRouting.NoSlot) slot = next;

@@ -20,27 +20,29 @@ namespace Hexad.OneServer;
 internal sealed class Computation
 {
     private readonly ClientCall _request;
+    private readonly ScriptsOnCopies _copies;
     private readonly ScratchKeyspace _scratch;
     private readonly PersistenceModule _persistence;
     private readonly CallKey[] _sources, _targets;
 
-    private Computation(ClientCall request, ScratchKeyspace scratch, PersistenceModule persistence)
+    private Computation(ClientCall request, ScriptsOnCopies copies, PersistenceModule persistence)
     {
-        (_request, _scratch, _persistence) = (request, scratch, persistence);
+        (_request, _copies, _scratch, _persistence) = (request, copies, copies.Scratch, persistence);
         _sources = [.. request.Keys.Where(static key => (key.Flags & KeyFlags.Overwrite) == 0).DistinctBy(static key => key.Identity)];
         _targets = [.. request.Keys.ExceptBy(_sources.Select(static key => key.Identity), static key => key.Identity)];
     }
 
-    public static Plan PlanOf(ClientCall request, ScratchKeyspace scratch, PersistenceModule persistence)
+    public static Plan PlanOf(ClientCall request, ScriptsOnCopies copies, PersistenceModule persistence)
     {
         // COPY source destination [DB index]. A wrong index is an error in the scratch keyspace.
         for (int i = 3; request.Row.Has(Traits.MayWriteOtherDatabase) && i < request.Words.Length - 1; i++)
         {
             if (Ascii.EqualsIgnoreCase(request.Words[i], "DB"u8) && NumberText.TryInt64(request.Words[++i], out long index)
-                && index >= 0 && index < scratch.Databases.VisibleCount) request.Keys[1] = request.Keys[1] with { Database = (int)index };
+                && index >= 0 && index < copies.Scratch.Databases.VisibleCount)
+                request.Keys[1] = request.Keys[1] with { Database = (int)index };
         }
 
-        return new Computation(request, scratch, persistence).Measure();
+        return new Computation(request, copies, persistence).Measure();
     }
 
     private static IEnumerable<TransactionCall> Each(IEnumerable<CallKey> keys, string command) => keys.Select(key => key.Call(command));
@@ -65,7 +67,7 @@ internal sealed class Computation
         {
             byte[] source = RawReply.FieldOf(infos[i], "sourceKey"u8);
             bool isLinked = !RawReply.IsNull(source) || RawReply.NumberOf(RawReply.FieldOf(infos[i], "rules"u8)) > 0;
-            if (isLinked && (series[i].Flags & KeyFlags.Delete) != 0) return Plan.Answer(RawReply.Error(PortErrors.LinkedKeys));
+            if (isLinked && (series[i].Flags & KeyFlags.Delete) != 0) return Plan.Refusal(PortErrors.LinkedKeys);
             if (readsLatest && !RawReply.IsNull(source)) linked.Add(series[i] with { Name = RawReply.TextOf(source).ToArray() });
         }
 
@@ -77,29 +79,30 @@ internal sealed class Computation
 
     private Plan Fetch(CallKey[] sources, byte[][] sizes, byte[][] targetTypes)
     {
-        long maxBytes = _scratch.Options.ClusterTransactionMaxBytes;
-        if (sizes.Sum(RawReply.NumberOf) > maxBytes) return Plan.Answer(RawReply.Error(PortErrors.TooLarge(_request.Row, maxBytes)));
+        long bytes = sizes.Sum(RawReply.NumberOf), maxBytes = _scratch.Options.ClusterTransactionMaxBytes;
+        if (bytes > maxBytes) return Plan.Refusal(PortErrors.TooLarge(_request.Row, maxBytes) + _copies.AdviceFor(_request));
+        if (bytes >= maxBytes / 4) _copies.WarnOfLimit(_request, bytes);
         CallKey[] existing = [.. sources.Where((_, i) => !RawReply.IsNull(sizes[i]))];
         TransactionCall[] reads = [.. existing.SelectMany(static key => new[] { key.Call("DUMP"), key.Call("PEXPIRETIME") })];
-        return reads.Length == 0 ? WithValues([]) : Plan.ReadMore(reads, WithValues, replyBytes: sizes.Sum(RawReply.NumberOf));
+        return reads.Length == 0 ? WithValues([]) : Plan.ReadMore(reads, WithValues, replyBytes: bytes);
 
         Plan WithValues(byte[][] values)
         {
-            Plan plan = Load(existing, values) is { } error ? Plan.Answer(error) : Compute(targetTypes);
+            Plan plan = Load(existing, values) is { } error ? Plan.Refusal(error) : Compute(targetTypes);
             _scratch.Clear();
             return plan;
         }
     }
 
-    private byte[]? Load(CallKey[] keys, byte[][] values)
+    private string? Load(CallKey[] keys, byte[][] values)
     {
-        if (RawReply.FirstError(values) is { } error) return error;
+        if (RawReply.FirstError(values) is { } error) return LosslessUtf8.GetString(RawReply.TextOf(error));
         for (int i = 0; i < keys.Length; i++)
         {
             if (RawReply.IsNull(values[2 * i])) continue;
             Database database = _scratch.DatabaseAt(keys[i].Database);
             using IncomingValue value = ResultCommand.Read(_scratch, database, RawReply.TextOf(values[2 * i]));
-            if (!value.IsComplete || value.Fault is not null) return RawReply.Error(PortErrors.Unreadable(value.Fault));
+            if (!value.IsComplete || value.Fault is not null) return PortErrors.Unreadable(value.Fault);
             value.Store(database, keys[i].Name, ResultCommand.LifetimeOf(RawReply.NumberOf(values[2 * i + 1])));
         }
 
@@ -111,7 +114,7 @@ internal sealed class Computation
         for (int i = 0; i < _targets.Length; i++)
             if (ConditionalPlans.Exists(targetTypes[i]))
                 _scratch.DatabaseAt(_targets[i].Database).SetString(_targets[i].Name, [], Lifetime.Forever);
-        byte[] reply = _scratch.Run(_request);
+        if (_scratch.Run(_request) is not { } reply) return Plan.Refusal(PortErrors.TooLarge(_request.Row, Array.MaxLength));
         for (int i = 0; i < _targets.Length; i++) CorrectTypeEvent(_targets[i], targetTypes[i]);
         List<TransactionCall> stores = [];
         foreach (CallKey key in _request.Keys)

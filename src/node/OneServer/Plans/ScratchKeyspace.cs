@@ -81,8 +81,8 @@ internal sealed class ScratchKeyspace(NodeState node, Databases databases) : Com
     /// <summary>The owners have decided which keys exist, so none expires here.</summary>
     public Database DatabaseAt(int index) => Databases[index].With(ExpiredKeys.Ignore);
 
-    /// <summary>Runs a call on the keys that have been put here. <see cref="Clear()"/> must follow.</summary>
-    public byte[] Run(ClientCall request) => Run(request, request.Whole, mayBlock: false);
+    /// <summary>Runs a call on the keys that have been put here; null for too long a reply. <see cref="Clear()"/> must follow.</summary>
+    public byte[]? Run(ClientCall request) => Run(request, request.Whole, mayBlock: false);
 
     /// <summary>For one of several calls. As on a primary, a key that one of them gives a time in the past is removed.</summary>
     public CommandContext ContextOf(CommandRow row, in Arguments call, int database, bool isResp3)
@@ -116,9 +116,9 @@ internal sealed class ScratchKeyspace(NodeState node, Databases databases) : Com
     /// <summary>The reply to a call, or to the same command with other arguments, if none of its keys existed.</summary>
     public byte[] ReplyWithoutKeys(ClientCall request, TransactionCall? other = null)
     {
-        byte[] reply = Run(request, other ?? request.Whole, mayBlock: false);
+        byte[]? reply = Run(request, other ?? request.Whole, mayBlock: false);
         Clear();
-        return reply;
+        return reply ?? RawReply.Error(PortErrors.TooLarge(request.Row, Array.MaxLength));
     }
 
     /// <summary>What a pop or a move would wait for; null if its arguments are wrong.</summary>
@@ -183,14 +183,14 @@ internal sealed class ScratchKeyspace(NodeState node, Databases databases) : Com
         _eventBytes += EventBytes + channel.Length + message.Length;
     }
 
-    private byte[] Run(ClientCall request, TransactionCall copy, bool mayBlock)
+    private byte[]? Run(ClientCall request, TransactionCall copy, bool mayBlock)
     {
         Databases.Now = node.Databases.Now;
         _reply.TurnTo(_reply.Target, request.IsResp3);
         var call = new CommandContext(this, request.Row, copy.Arguments, _reply, DatabaseAt(request.Database), mayBlock);
         request.Row.Run(ref call);
         bool isTooLong = _reply.IsCut || _reply.Target.Length > Array.MaxLength;
-        byte[] reply = isTooLong ? RawReply.Error(PortErrors.TooLarge(request.Row, Array.MaxLength)) : _reply.Target.ToArray();
+        byte[]? reply = isTooLong ? null : _reply.Target.ToArray();
         _reply.Target.Clear();
         return reply;
     }

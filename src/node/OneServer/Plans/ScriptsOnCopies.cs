@@ -110,6 +110,21 @@ internal sealed class ScriptsOnCopies
             statistics.CopyingScripts.Advise(name, plan.SuggestGroup(), _node.KeySlots.Groups);
     }
 
+    /// <summary>Lists a command among the scripts that copy much, so that an operator gets a group before it is refused.</summary>
+    public void WarnOfLimit(ClientCall command, long copiedBytes)
+    {
+        (CopyingScripts copying, string name) = (_node.Statistics.CopyingScripts, PortErrors.NameOf(command.Row));
+        var keys = new CopiedKeys(_node.KeySlots);
+        foreach (CallKey key in command.Keys) keys.Declare(key, isWritable: false);
+        if (copying.Add(name, copiedBytes, keys.CommonPrefix(), _node.Now.Monotonic) is { } line) _node.Host.Log(LogLevel.Notice, line);
+        copying.Advise(name, GroupFor(command), _node.KeySlots.Groups);
+    }
+
+    /// <summary>A sentence that names the group in which a command would copy nothing; empty if there is none.</summary>
+    public string AdviceFor(ClientCall command) => GroupedCalls.Advice(GroupFor(command), _node);
+
+    private KeyGroup? GroupFor(ClientCall command) => _node.KeySlots.Groups.Suggest([.. command.Keys.ConvertAll(static key => key.Name)]);
+
     private void Count(Session client, ClientCall call, byte[] reply, long durationNs)
     {
         ref CommandCounters counters = ref _node.Statistics.ByCommand[call.Row.Id];

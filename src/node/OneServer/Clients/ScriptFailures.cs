@@ -1,0 +1,56 @@
+using System.Collections.Generic;
+using System.Text;
+using Hexad.Calls;
+using Hexad.Cluster;
+using Hexad.Commands;
+using Hexad.Scripting;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.OneServer;
+
+/// <summary>
+/// Shares <see cref="CrossSlotScripts"/> among the nodes. An owner redirects a single script by itself, but only the client's node can run
+/// a whole MULTI on copies. A node that has missed a report gets it with the next failure, and one before 0.7.0 refuses it.
+/// </summary>
+internal sealed class ScriptFailures
+{
+    private const string Topic = "port.script-failure";
+
+    private readonly CrossSlotScripts _known;
+    private readonly CallsModule _calls;
+    private readonly HashSet<(ClusterNode Peer, string Entry)> _underWay = [];
+
+    public ScriptFailures(CrossSlotScripts known, CallsModule calls)
+    {
+        (_known, _calls) = (known, calls);
+        known.Failed += entry => calls.Soon(() => Report(entry));
+        calls.Handle(Topic, Take);
+    }
+
+    /// <summary>Whether a call is a script that is expected to fail in the slot of its declared keys.</summary>
+    public bool Predicts(CommandRow row, in Arguments call)
+    {
+        if ((row.Flags & Flags.RunsScript) == 0 || _known.IsEmpty) return false;
+        var keys = new CallKeys(row, call);
+        if (!keys.MoveNext()) return false;
+        bool isNamed = row.Has(Traits.NamesScript | Traits.NamesFunction);
+        return _known.Contains(isNamed ? Encoding.Latin1.GetString(call[1]) : ScriptId.Of(call[1]).ToString(), call[keys.Position]);
+    }
+
+    private void Report(string entry)
+    {
+        foreach (ClusterNode peer in _calls.Nodes)
+        {
+            if (peer.IsMyself || peer.IsFailed || !peer.HasVersion06Features) continue;
+            if (_underWay.Count == CrossSlotScripts.MaxEntries || !_underWay.Add((peer, entry))) continue;
+            _calls.RequestFromNode(peer, new RpcRequest(Topic, Encoding.Latin1.GetBytes(entry)), _ => _underWay.Remove((peer, entry)));
+        }
+    }
+
+    private void Take(IncomingRpc call)
+    {
+        _known.Add(Encoding.Latin1.GetString(call.Body));
+        call.RespondAtOnce([]);
+    }
+}
