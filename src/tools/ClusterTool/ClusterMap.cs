@@ -21,7 +21,7 @@ public sealed class ClusterMap : IDisposable
     public IReadOnlyList<ClusterNode> Nodes => _nodes;
 
     /// <summary>The primaries among them.</summary>
-    public IEnumerable<ClusterNode> Masters => _nodes.Where(n => !n.IsReplica);
+    public IEnumerable<ClusterNode> Masters => _nodes.Where(n => !n.IsReplica && !n.IsSpareOfSingleShard);
 
     /// <summary>The number of primaries that cannot be reached.</summary>
     public int UnreachableMasters { get; private set; }

@@ -60,6 +60,9 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Whether it has <c>cluster-single-shard yes</c>. Set by <see cref="LoadView"/>.</summary>
     public bool IsSingleShard { get; private set; }
 
+    /// <summary>Unlike an empty primary of a sharded cluster, such a node refuses all commands that use data.</summary>
+    public bool IsSpareOfSingleShard => IsSingleShard && !IsReplica && Slots.Count == 0 && Others.Any(static view => view.Slots.Count > 0);
+
     /// <summary>The number of its replicas.</summary>
     public int ReplicaCount { get; set; }
 

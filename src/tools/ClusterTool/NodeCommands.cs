@@ -172,6 +172,7 @@ public sealed class NodeCommands(ClusterRequest request, ClusterLog log)
         string text = string.Join(' ', command);
         byte[][] words = command.Select(LosslessUtf8.GetBytes).ToArray();
         List<ClusterNode> nodes = [.. map.Nodes.Where(n => n.IsReplica ? !request.OnlyMasters : !request.OnlyReplicas)];
+        if (request.OnlyMasters) nodes.RemoveAll(static node => node.IsSpareOfSingleShard);
         return _run.Run(new Plan([new PlanStep("call", $"Send {text} to {nodes.Count} nodes", () =>
         {
             log.Step($">>> Calling {text}");

@@ -23,7 +23,8 @@ internal sealed class BackupManifest(BackupFolder backup)
     public byte[]? Settings { get; init; }
 
     /// <summary>The manifest for nodes whose dumps have been written.</summary>
-    public string TextOf(IEnumerable<ClusterNode> nodes) => $"[\n{string.Join(",\n", nodes.Select(Description))}\n]";
+    public string TextOf(IEnumerable<ClusterNode> nodes) =>
+        $"[\n{string.Join(",\n", nodes.Where(static node => !node.IsSpareOfSingleShard).Select(Description))}\n]";
 
     private string DumpFields(ClusterNode primary)
     {

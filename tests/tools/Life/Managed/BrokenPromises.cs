@@ -7,13 +7,16 @@ namespace Hexad.Life;
 /// <summary>States in which all nodes run and all copies are in sync, and which <c>status</c> has to name all the same.</summary>
 internal static class BrokenPromises
 {
-    private const int FreeBytes = 2 << 20, NoticeMs = 10_000;
+    // Less than the rewrite of a file needs.
+    private const int FreeBytesPerNode = 700_000;
+    private const int NoticeMs = 10_000;
 
     public static void NearlyFullDisks(ManagedLife life)
     {
         Region region = DrawAtRest(life);
         Server[] servers = life.Dice.OneIn(2) ? region.Members : [region.Any];
-        foreach (Server server in servers) server.Hardware.Disk.CapacityBytes = server.Hardware.Disk.UsedBytes + FreeBytes;
+        int freeBytes = FreeBytesPerNode * region.NodesPerServer;
+        foreach (Server server in servers) server.Hardware.Disk.CapacityBytes = server.Hardware.Disk.UsedBytes + freeBytes;
         Expect(life, region, FindingCode.DiskFull);
         foreach (Server server in servers) server.Hardware.Disk.CapacityBytes = long.MaxValue;
     }
@@ -29,7 +32,7 @@ internal static class BrokenPromises
     public static void WeakerSetting(ManagedLife life)
     {
         string setting = life.Dice.Of("appendfsync everysec", "appendfsync no", "maxmemory 0", "maxmemory-policy allkeys-lru",
-            "auto-aof-rewrite-percentage 0", "cluster-require-full-coverage yes", "min-replicas-to-write 1");
+            "auto-aof-rewrite-percentage 0", "cluster-require-full-coverage yes", $"min-replicas-to-write {life.Source.Copies - 1}");
         SetAndMend(life, DrawAtRest(life), setting, FindingCode.WeakSetting, " --strict");
     }
 

@@ -9,7 +9,7 @@ internal static class FileEdits
 {
     private static readonly (string File, string Line)[] Ineffective =
     [
-        ("common.conf", "slowlog-max-len 77"), ("common.conf", "metrics-port 9500"), ("machine.conf", "replicas 2"),
+        ("common.conf", "slowlog-max-len 77"), ("common.conf", "metrics-port 9500"), ("machine.conf", "replicas 3"),
         ("machine.conf", "hostnames db.example"),
     ];
 
