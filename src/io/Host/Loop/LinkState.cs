@@ -52,6 +52,9 @@ internal sealed class LinkState
     /// <summary>The place in the list of accepted connections whose TLS handshake has not ended.</summary>
     internal LinkedListNode<LinkState>? Handshake { get; set; }
 
+    /// <summary>Whether its client has sent plain text in place of a handshake, and has got an error. Its input is discarded.</summary>
+    internal bool IsRefused { get; set; }
+
     /// <summary>Whether output is waiting to be sent.</summary>
     internal bool HasOutput => !Link!.Output.IsEmpty || Tls is { Encrypted.IsEmpty: false };
 

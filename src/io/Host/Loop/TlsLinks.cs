@@ -118,6 +118,15 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
         if (!ready.Input) return;
         int got = _sockets.Receive(state.Socket, buffer);
         if (got == SocketLayer.WouldBlock) return;
+        if (got > 0 && state is { Tls: null, IsRefused: false } && PlainTextClients.BeginsRequest(state.Link!.Kind, buffer[0]))
+            RefusePlainText(state, now);
+        if (state.IsRefused)
+        {
+            if (got <= 0) _links.Drop(state);
+            else _sockets.Watch(state.Socket, input: true, output: false);
+            return;
+        }
+
         if (got <= 0 || (state.Tls is null && HasGivenUp(state, ready, buffer, ref got)))
         {
             Fail(state, now, GoneText);
@@ -306,9 +315,26 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
         _sockets.Watch(state.Socket, state.Reading, state.AwaitsRoom);
     }
 
+    // Closing a socket with unread input resets it, which can destroy the error. So it stays an unfinished handshake, within their limits,
+    // until the client closes it. The buffer of a new socket takes the whole error.
+    private void RefusePlainText(LinkState state, StepTime now)
+    {
+        state.IsRefused = true;
+        _sockets.Send(state.Socket, PlainTextClients.ErrorAt(state.Link!.Listener!));
+        _sockets.EndOutput(state.Socket);
+        ReportFailure(state.Link, now, "the client has sent plain text");
+    }
+
     private void Fail(LinkState state, StepTime now, string reason)
     {
         Link link = state.Link!;
+        if (!state.IsRefused) ReportFailure(link, now, reason);
+        if (link.Listener is null) _links.EndNow(state, now, LinkFault.Tls);
+        else _links.Drop(state);
+    }
+
+    private void ReportFailure(Link link, StepTime now, string reason)
+    {
         string what = link.Listener is null ? $"Error connecting to {link.Remote}"
             : link.Kind is LinkKind.Client or LinkKind.Sentinel ? $"Error accepting a client connection from {link.Remote}"
             : $"Error accepting cluster node {link.Remote}";
@@ -316,8 +342,6 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
         if (_failures.Take(now.Monotonic, text) is { } warning) _host.Log(LogLevel.Warning, warning);
         else _host.Log(LogLevel.Verbose, text);
         _node.HandshakeFailed();
-        if (link.Listener is null) _links.EndNow(state, now, LinkFault.Tls);
-        else _links.Drop(state);
     }
 
     // Returns false if the connection is closed.
