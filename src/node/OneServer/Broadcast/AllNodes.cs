@@ -14,7 +14,10 @@ internal sealed class AllNodes(BroadcastRunner runner)
     private const int MaxNamedNodes = 8, ScriptPatienceMs = 3_000;
 
     private static readonly string[] ownOptions =
-        ["port", "bind", "bind-source-addr", "dir", "dbfilename", "cluster-machine", "cluster-scale-order", "availability-zone"];
+    [
+        "port", "bind", "bind-source-addr", "dir", "dbfilename", "cluster-machine", "cluster-scale-order", "availability-zone",
+        "primary-port-plain",
+    ];
 
     private CallsModule Calls => runner.Calls;
 

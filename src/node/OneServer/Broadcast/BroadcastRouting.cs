@@ -50,7 +50,8 @@ internal sealed class BroadcastRouting
         var runner = new BroadcastRunner(node, serving, calls);
         (_serving, _tracking, _calls) = (serving, tracking, calls);
         (_keys, _scan) = (new AllKeys(node, runner), new AllKeysScan(node, runner));
-        (_shards, _nodes, _info) = (new AllShards(node, runner, functions), new AllNodes(runner), new ClusterInfo(runner));
+        (_shards, _nodes) = (new AllShards(node, runner, functions), new AllNodes(runner));
+        _info = new ClusterInfo(runner, new SharedPortInfo(node, runner));
         _feeds = new EventFeeds(node, serving, calls, pubSub, tracking);
         _admin = new AdminRouting(serving, runner, pubSub);
         _ = new EventReporter(node, serving, calls, pubSub, tracking);

@@ -14,39 +14,42 @@ namespace Hexad.OneServer;
 /// INFO through the port: that of this node, as a standalone primary without replicas, merged as <see cref="InfoMerges"/> declares.
 /// Clients send it when they connect, so it does not wait for a failover: <c>slots_not_counted</c> says what the sums lack.
 /// </summary>
-internal sealed class ClusterInfo(BroadcastRunner runner)
+internal sealed class ClusterInfo(BroadcastRunner runner, SharedPortInfo sharedPort)
 {
     private const int PatienceMs = 1_000, ReplicaPatienceMs = 200;
 
     public void Info(BroadcastCommand broadcast) =>
         runner.Calls.RequestFromNode(runner.Calls.Myself, broadcast.For(BroadcastRunner.OnNode, isRepeatable: true), own =>
         {
-            if (broadcast.FailsWith(own)) return;
-            string[] lines = LinesOf(own);
-            string[] ofPrimary = [.. SectionsOf(lines).Where(InfoMerges.CoversShards)];
-            // A primary whose disk fails may hand over, and is a replica then.
-            string[] ofReplica = Array.FindAll(ofPrimary, static section => section == "Persistence");
-            ClusterNode[] asked = [.. runner.Members.Where(node => node is { IsMyself: false, IsFailed: false }
-                && (node.ServesSlots ? ofPrimary.Length > 0 : ofReplica.Length > 0 && !node.IsPrimary && !node.IsMissing))];
-            ClusterNode[] replicas = Array.FindAll(asked, static node => !node.ServesSlots);
-            BroadcastRunner.Gather(asked, Ask, others => broadcast.DoneWithText(Merge(lines, broadcast.Client!.SeesStandby, replicas,
-                [.. others.Append(own).Where(static response => response.Error is null && !BroadcastCommand.IsError(response.Body))])));
-
-            void Ask(ClusterNode node, Action<RpcResponse> answered)
-            {
-                (string[] sections, int timeoutMs) = node.ServesSlots ? (ofPrimary, PatienceMs) : (ofReplica, ReplicaPatienceMs);
-                RpcRequest request = (broadcast with { Words = [broadcast.Words[0], .. sections.Select(BroadcastCommand.Ascii)] })
-                    .For(BroadcastRunner.OnBusyNode, isRepeatable: true);
-                runner.Calls.RequestFromNode(node, request with { TimeoutMs = timeoutMs }, answered);
-            }
+            if (!broadcast.FailsWith(own)) sharedPort.Describe(broadcast, own, lines => AddShards(broadcast, own, lines));
         });
 
     public static void Role(BroadcastCommand broadcast) =>
         broadcast.Done(BroadcastCommand.Ascii(broadcast.Client!.SeesStandby
             ? UnknownPrimary.RoleReply : "*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n"));
 
-    private static string[] LinesOf(RpcResponse response) =>
+    public static string[] LinesOf(RpcResponse response) =>
         Encoding.Latin1.GetString(new RespReader(response.Body).Text()).Split("\r\n", StringSplitOptions.RemoveEmptyEntries);
+
+    private void AddShards(BroadcastCommand broadcast, RpcResponse own, string[] lines)
+    {
+        string[] ofPrimary = [.. SectionsOf(lines).Where(InfoMerges.CoversShards)];
+        // A primary whose disk fails may hand over, and is a replica then.
+        string[] ofReplica = Array.FindAll(ofPrimary, static section => section == "Persistence");
+        ClusterNode[] asked = [.. runner.Members.Where(node => node is { IsMyself: false, IsFailed: false }
+            && (node.ServesSlots ? ofPrimary.Length > 0 : ofReplica.Length > 0 && !node.IsPrimary && !node.IsMissing))];
+        ClusterNode[] replicas = Array.FindAll(asked, static node => !node.ServesSlots);
+        BroadcastRunner.Gather(asked, Ask, others => broadcast.DoneWithText(Merge(lines, broadcast.Client!.SeesStandby, replicas,
+            [.. others.Append(own).Where(static response => response.Error is null && !BroadcastCommand.IsError(response.Body))])));
+
+        void Ask(ClusterNode node, Action<RpcResponse> answered)
+        {
+            (string[] sections, int timeoutMs) = node.ServesSlots ? (ofPrimary, PatienceMs) : (ofReplica, ReplicaPatienceMs);
+            RpcRequest request = (broadcast with { Words = [broadcast.Words[0], .. sections.Select(BroadcastCommand.Ascii)] })
+                .For(BroadcastRunner.OnBusyNode, isRepeatable: true);
+            runner.Calls.RequestFromNode(node, request with { TimeoutMs = timeoutMs }, answered);
+        }
+    }
 
     private static IEnumerable<(string Section, string Name, string Value)> FieldsOf(string[] lines)
     {
