@@ -28,8 +28,7 @@ public static class ConfigRewriter
         Page page = new(text);
         foreach (OptionRow row in NodeOptions.Rows)
         {
-            // An argument for one start must not become the rule for all later ones.
-            if (row.Id == OptionId.DamagedFiles && !everything) continue;
+            if (IsForOneStart(row, options) && !everything) continue;
             if (options.Included.Values.TryGetValue(row.Id, out string? included))
             {
                 page.Override(row.Name, OverridingLines(options, row), everything || options.GetText(row) != included);
@@ -47,6 +46,16 @@ public static class ConfigRewriter
         if (userLines is { Count: > 0 } && options.Included.Users.Count > 0) page.Mark();
         return page.ToString();
     }
+
+    // An argument for one start must not become the rule for all later ones. The service of a machine, which gives its nodes damaged-files,
+    // also decides at each start which ports clients have.
+    private static bool IsForOneStart(OptionRow row, NodeOptions options) => row.Id switch
+    {
+        OptionId.DamagedFiles => true,
+        OptionId.PrimaryPortPlain or OptionId.PrimaryPortCloseWhenIsolated or OptionId.SentinelPort or OptionId.SentinelPortTarget =>
+            options is { PrimaryPortShared: true, DamagedFiles: not DamagedFiles.Exit },
+        _ => false,
+    };
 
     // Lines that give an option its value, whatever earlier lines have set.
     private static string[] OverridingLines(NodeOptions options, OptionRow row)

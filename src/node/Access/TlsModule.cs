@@ -102,9 +102,12 @@ public sealed class TlsModule(NodeState node, UserTable users, Permissions permi
     /// The user that a client is by its certificate, as tls-auth-clients-user selects it; null if there is none, which the log of denials
     /// shows.
     /// </summary>
-    public User? UserOf(Session session)
+    public User? UserOf(Session session) => UserOf(session.Link!, session);
+
+    /// <summary>The same for a connection that may have no session.</summary>
+    public User? UserOf(Link link, Session? session)
     {
-        if (node.Options.TlsAuthClientsUser == TlsUserField.Off || session.Link!.PeerNames is not { } names) return null;
+        if (node.Options.TlsAuthClientsUser == TlsUserField.Off || link.PeerNames is not { } names) return null;
         string[] candidates = node.Options.TlsAuthClientsUser == TlsUserField.Uri ? names.Uris
             : names.CommonName is { } commonName ? [commonName] : [];
         byte[][] texts = [.. candidates.Select(Encoding.UTF8.GetBytes)];
@@ -112,11 +115,12 @@ public sealed class TlsModule(NodeState node, UserTable users, Permissions permi
         {
             if (users.Find(Encoding.Latin1.GetString(text)) is not { } user) continue;
             if (user.Rights.IsOn) return user;
-            string warning = $"The TLS certificate of {session.Link!.Remote} names the user '{Encoding.UTF8.GetString(text)}', who is off";
+            string warning = $"The TLS certificate of {link.Remote} names the user '{Encoding.UTF8.GetString(text)}', who is off";
             if (_warnings.Take(node.Now.Monotonic, warning) is { } due) node.Host.Log(LogLevel.Warning, due);
         }
 
-        permissions.Log.Add(SessionText.Of(session), Denial.TlsCertificate, CallOrigin.TopLevel, [], texts.Length > 0 ? texts[0] : []);
+        string client = session is null ? $"addr={link.Remote} laddr={link.Local}" : SessionText.Of(session);
+        permissions.Log.Add(client, Denial.TlsCertificate, CallOrigin.TopLevel, [], texts.Length > 0 ? texts[0] : []);
         return null;
     }
 

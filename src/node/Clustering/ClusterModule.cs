@@ -51,6 +51,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         _effects = new BusEffects(node, serving, pubSub, storage, replication, this);
         Machine = new ClusterMachine(node.Options, new SeededRandom(node.SeededRandom.Next()), _effects, this);
         Routing = new ShardRouting(Machine, () => node.Now);
+        Reach = new ShardReach(node, this);
         Members = new MemberCommands(node, this);
         View = new RoutingView(node, serving, this);
         Router = new SlotRouter(node, serving, this, View);
@@ -80,6 +81,9 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         get => Routing.Shards;
         set => Routing.Shards = value;
     }
+
+    /// <summary>Whether this node reaches a shard that serves.</summary>
+    public ShardReach Reach { get; }
 
     internal MemberCommands Members { get; }
 
@@ -191,6 +195,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         _effects.Tick();
         _effects.Strangers.Tick();
         Machine.Tick(_node.Now);
+        Reach.Tick();
         _replication.ExpectedReplicas = Machine.Myself.Replicas.Count;
         if (Machine.HasHeardOlderHexad) _olderNodes.Look(Machine, _serving.Refusals.OlderMembers);
         LookAtHandOver();

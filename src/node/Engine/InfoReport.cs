@@ -166,6 +166,8 @@ public sealed class InfoReport(Node node) : IInfoSections
         text.Line("io_threads_active", node.State.Host.IoThreads.Count > 0 ? 1 : 0);
         text.Line("available_cpus", facts.CpuCount);
         if (node.Shutdown.IsInProgress) text.Line("shutdown_in_milliseconds", node.Shutdown.LeftMs);
+        if (node is { ClientPorts: { } ports, Listeners.HasTransient: true })
+            text.Line("unavailable_ports", string.Join(',', ports.Unavailable));
         string addresses = string.Join(",bind=", options.Bind.Addresses);
         if (options.Port != 0) text.Line("listener0", $"name=tcp,bind={addresses},port={options.Port}");
         if (options.TlsPort != 0) text.Line("listener2", $"name=tls,bind={addresses},port={options.TlsPort}");
@@ -348,6 +350,7 @@ public sealed class InfoReport(Node node) : IInfoSections
 
         int otherSecretCount = (node.Cluster?.OtherSecretCount ?? 0) + (node.Calls?.OtherSecretCount ?? 0);
         if (otherSecretCount > 0) text.Line("cluster_links_with_other_secret", otherSecretCount);
+        if (node.Cluster is { Reach.ClosesPort: true }) text.Line("cluster_port_isolated", true);
         node.Cluster?.KeyGroups.AddInfo(text);
         if (node.SingleShard is null) return;
         text.Line("cluster_single_shard", true);

@@ -26,10 +26,28 @@ internal sealed class Listeners(NodeState node) : IModule
     /// <summary>Whether the ports are open, and the data has been loaded.</summary>
     public bool IsReady => _hasData && node.IsListening;
 
+    /// <summary>Whether the ports have been opened, and none is being moved.</summary>
+    public bool IsSettled => node.IsListening && _waiting == 0;
+
+    /// <summary>Whether <c>primary-port</c> is left to <see cref="ClientPorts"/>.</summary>
+    public bool HasTransient { get; private set; } = node.Options.PrimaryPortShared;
+
+    private bool IsSentinelPortShared => node.Options is { PrimaryPortShared: true, SentinelPortTarget: not SentinelTarget.Port };
+
     private bool UsesTlsOnOtherPorts => node.Options.TlsPort != 0 && (node.Options.TlsReplication || node.Options.Port == 0);
 
-    /// <summary>New listeners for <c>primary-port</c>. If it is shared, <see cref="SharedPort"/> opens them.</summary>
-    public IEnumerable<Listener> OfPrimaryPort() => PrimaryPlaces().Select(ListenerAt);
+    /// <summary>New listeners for the ports that are left to <see cref="ClientPorts"/>.</summary>
+    public IEnumerable<Listener> Transient() => AllPlaces().Where(IsTransient).Select(ListenerAt);
+
+    /// <summary>Leaves <c>primary-port</c> to the caller from now on, and returns its open listeners.</summary>
+    public List<Listener> HandOverPrimaryPort()
+    {
+        Invariant.That(IsSettled);
+        HasTransient = true;
+        List<Listener> given = _open.FindAll(static listener => listener.LeadsToPrimary);
+        _open.RemoveAll(given.Contains);
+        return given;
+    }
 
     public void Start()
     {
@@ -167,8 +185,13 @@ internal sealed class Listeners(NodeState node) : IModule
         node.Host.Exit(1);
     }
 
-    private List<Place> Places()
+    private List<Place> Places() => AllPlaces().FindAll(place => !IsTransient(place));
+
+    private bool IsTransient(Place place) => place.LeadsToPrimary ? HasTransient : place.Kind == LinkKind.Sentinel && IsSentinelPortShared;
+
+    private List<Place> AllPlaces()
     {
+        bool namesPlainPort = node.Options.SentinelPortTarget == SentinelTarget.PrimaryPortPlain;
         var places = new List<Place>();
         foreach (string address in node.Options.Bind.Addresses)
         {
@@ -177,7 +200,7 @@ internal sealed class Listeners(NodeState node) : IModule
             Add(LinkKind.Client, node.Options.Port, usesTls: false);
             Add(LinkKind.Client, node.Options.TlsPort, usesTls: true);
             Add(LinkKind.Web, node.Options.MetricsPort, usesTls: false);
-            Add(LinkKind.Sentinel, node.Options.SentinelPort, UsesTlsOnOtherPorts);
+            Add(LinkKind.Sentinel, node.Options.SentinelPort, UsesTlsOnOtherPorts && !namesPlainPort);
             Add(LinkKind.BusInbound, node.Options.ClusterEnabled ? node.Options.BusPort : 0, node.Options.TlsCluster);
 
             void Add(LinkKind kind, int port, bool usesTls)
@@ -186,7 +209,7 @@ internal sealed class Listeners(NodeState node) : IModule
             }
         }
 
-        if (!node.Options.PrimaryPortShared) places.AddRange(PrimaryPlaces());
+        places.AddRange(PrimaryPlaces());
         return places;
     }
 
@@ -210,7 +233,7 @@ internal sealed class Listeners(NodeState node) : IModule
         At = place.At,
         UsesTls = place.UsesTls,
         LeadsToPrimary = place.LeadsToPrimary,
-        IsShared = place.LeadsToPrimary && node.Options.PrimaryPortShared,
+        IsShared = IsTransient(place) && node.Options.PrimaryPortShared,
         Backlog = node.Options.TcpBacklog,
         Optional = place.IsOptional,
     };

@@ -42,7 +42,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 {
     private readonly IModule[] _modules;
     private readonly ConvertedMember? _converted;
-    private readonly SharedPort? _sharedPort;
+    private readonly SentinelModule? _sentinel;
     private readonly OverdueScripts? _overdueScripts;
     private bool _clockStarted;
 
@@ -80,8 +80,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
             };
             Facts = new FactsModule(State, Serving, Users, Cluster, Calls, Changes, Standby, updates => OptionChanges.Apply(this, updates));
             if (options.ClusterSingleShard)
-                SingleShard = new SingleShardModule(State, Serving, Users, Permissions, Cluster) { TryRewriteLog = TryRewriteLog };
+                SingleShard = new SingleShardModule(State, Serving, Cluster) { TryRewriteLog = TryRewriteLog };
             else OneServer = new OneServerModule(Serving, Scripts, Storage, Cluster, Calls, CrossShard, PubSub, Tracking);
+            _sentinel = new SentinelModule(Serving, Users, Permissions, Tls, Cluster, SingleShard);
             _overdueScripts = new OverdueScripts(State, Serving, Cluster, Durable);
             ConnectCluster(Cluster, SlotMigrations);
         }
@@ -99,8 +100,12 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         if (OneServer is not null) cluster = [.. cluster, OneServer];
         if (options is { IsSharded: true, PrimaryPort: > 0 })
             cluster = [.. cluster, _converted = new ConvertedMember(State, Serving, Cluster!)];
-        if (Cluster is not null && options.PrimaryPortShared)
-            cluster = [.. cluster, _sharedPort = new SharedPort(State, Cluster, Listeners)];
+        if (Cluster is not null && options.PrimaryPort > 0)
+        {
+            Action<Predicate<Link>> endRelays = SingleShard is null ? _converted!.EndRelays : SingleShard.EndRelays;
+            cluster = [.. cluster, ClientPorts = new ClientPorts(Serving, Cluster, Listeners, endRelays)];
+        }
+
         _modules =
         [
             Tls, Listeners, Web, Serving.Cron, Serving.Background, Shutdown, .. cluster, Storage.Persistence, Storage.Aof, Replication,
@@ -195,6 +200,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     /// <summary>The listening sockets.</summary>
     internal Listeners Listeners { get; }
 
+    /// <summary>Those that come and go with its state; null without <c>primary-port</c>.</summary>
+    internal ClientPorts? ClientPorts { get; }
+
     /// <summary>SHUTDOWN and the signals that stop the node.</summary>
     public Shutdown Shutdown { get; }
 
@@ -234,7 +242,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     public void ListenerOpened(StepTime now, Listener listener, string? error)
     {
         Begin(now);
-        if (listener.IsShared) _sharedPort!.Opened(listener, error);
+        if (ClientPorts?.IsOpening(listener) == true) ClientPorts.Opened(listener, error);
         else Listeners.Opened(listener, error);
     }
 
@@ -249,9 +257,10 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     private void Opened(Link link)
     {
         if (link.Owner is { } owner) owner.Opened(link);
+        else if (ClientPorts?.Excludes(link) == true) link.Close(State.Host, CloseMode.Now);
         else if (link.Listener is { LeadsToPrimary: true } && SingleShard is not null) SingleShard.Connected(link);
         else if (link.Listener is { LeadsToPrimary: true }) _converted!.Connected(link);
-        else if (link.Kind == LinkKind.Sentinel) SingleShard!.Sentinel.Accept(link);
+        else if (link.Kind == LinkKind.Sentinel) _sentinel!.Accept(link);
         else if (link.Kind == LinkKind.Client) Serving.Sessions.Accept(link);
         else if (link.Kind == LinkKind.BusInbound) Cluster!.Accepted(link);
         else if (link.Kind == LinkKind.Web) Web.Accept(link);
@@ -348,6 +357,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         // 2. Commands run. A single shard first follows its role and puts jobs back. Clients that wait for keys are served before those
         //    that are queued, which could take their elements. Serving a client queues it.
         SingleShard?.EndBatch();
+        _sentinel?.EndBatch();
         _converted?.EndBatch();
         OneServer?.EndBatch();
         Serving.KeyWaits.Serve();

@@ -3,6 +3,7 @@ using System.Linq;
 using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Commands;
+using Hexad.Options;
 using Hexad.Serving;
 
 namespace Hexad.SingleShard;
@@ -13,7 +14,7 @@ internal static class ConversionCheck
     /// <summary>What this node has seen since its start, or CONFIG RESETSTAT.</summary>
     public static ShardUses UsesOf(NodeState node) =>
         (node.Statistics.UnshardableCalls > 0 ? ShardUses.UnshardableCalls : 0)
-            | (node.Statistics.SentinelLookups > 0 ? ShardUses.Sentinel : 0);
+            | (node.Statistics.SentinelLookups > 0 && node.Options.SentinelPortTarget == SentinelTarget.Port ? ShardUses.Sentinel : 0);
 
     public static IEnumerable<string> Warnings(NodeState node, ServingModule serving, ClusterModule cluster)
     {

@@ -2,6 +2,7 @@
 // the calls of the sharded port. Until the last one has restarted, all nodes therefore go on relaying to the primary:
 //
 //   single shard ─ CONVERT ─▶ each node restarts as a sharded one, and still relays ─ all have ─▶ each node serves its own clients
+using System;
 using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Core;
@@ -51,6 +52,9 @@ public sealed class ConvertedMember : IModule, IRelayEnd
         if (IsConverting) _relay.Accept(link);
         else _serving.Sessions.Accept(link);
     }
+
+    /// <inheritdoc cref="SingleShardModule.EndRelays"/>
+    public void EndRelays(Predicate<Link> isConcerned) => _relay.Disconnect(isConcerned);
 
     /// <summary>Follows what the cluster has decided in this iteration.</summary>
     public void EndBatch()

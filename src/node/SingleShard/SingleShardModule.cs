@@ -7,7 +7,6 @@
 // The cluster elects as always. The keyspace has no slots, and a primary that serves has no condition set, so a call costs what it costs
 // on a standalone node.
 using System;
-using Hexad.Access;
 using Hexad.Cluster;
 using Hexad.Clustering;
 using Hexad.Commands;
@@ -35,14 +34,12 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     private string _token = "";
     private bool _isLogRewritten;
 
-    /// <summary>Users log in to the sentinel port, too.</summary>
-    public SingleShardModule(NodeState node, ServingModule serving, UserTable users, Permissions permissions, ClusterModule cluster)
+    public SingleShardModule(NodeState node, ServingModule serving, ClusterModule cluster)
     {
         (_node, _serving, _cluster) = (node, serving, cluster);
         var view = new ShardView(node, cluster);
         _failover = new RequestedFailover(node, cluster, view);
         _former = new FormerPrimary(node, serving, cluster);
-        Sentinel = new SentinelPort(node, serving, new SentinelAccess(node, users, permissions), view, _failover);
         PrimaryPort = new PrimaryPort(node, serving, cluster, this);
         Redelivery = new Redelivery(node, serving);
         serving.Atomic.Ended += AfterScript;
@@ -51,8 +48,8 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     /// <summary>Schedules a rewrite of the append-only file, if there is one. False while another rewrite runs.</summary>
     public required Func<bool> TryRewriteLog { get; init; }
 
-    /// <summary>Answers as a sentinel.</summary>
-    public SentinelPort Sentinel { get; }
+    /// <summary>Carries out SENTINEL FAILOVER.</summary>
+    internal RequestedFailover Failover => _failover;
 
     /// <summary>Leads clients to the primary.</summary>
     internal PrimaryPort PrimaryPort { get; }
@@ -83,6 +80,9 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     /// <summary>A client or a relay has connected to <c>primary-port</c>.</summary>
     public void Connected(Link link) => PrimaryPort.Accept(link);
 
+    /// <summary>Closes the connections of these clients, if they are relayed or wait for a primary.</summary>
+    public void EndRelays(Predicate<Link> isConcerned) => PrimaryPort.Disconnect(isConcerned);
+
     /// <summary>Calls follow: the lease may have ended, or another node may have taken over.</summary>
     public void BeforeCalls()
     {
@@ -100,7 +100,6 @@ public sealed class SingleShardModule : IModule, IRelayEnd
         CleanLog();
         _failover.Look();
         Announce();
-        Sentinel.Look();
         PrimaryPort.Look();
     }
 

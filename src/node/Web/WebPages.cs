@@ -3,6 +3,7 @@
 //   /health/live     200 as long as the node works, also while it loads its data or runs a long script
 //   /health/ready    200 while it serves clients and has the data of its shard, else 503 with the reason
 //   /health/member   the same, and in cluster mode only while it is in a cluster that has slots
+//   /health/machine  200 while its machine can serve clients at primary-port; with ?writable, only if its region takes writes
 //   /metrics         its counters, for Prometheus
 //   /                the dashboard of the cluster, which reads /status.json once a second, asks single nodes (NodeQuestions),
 //                    and queries indexes (IndexQueries)
@@ -72,13 +73,24 @@ public sealed class WebPages(
         "/health/primary" => (WhyNotReady() ?? (!IsPrimary ? "not the primary" : node.ClusterRefusesWrites ? "standby" : null)) is { } why
             ? new WebResponse("503 Service Unavailable", why + "\n")
             : new WebResponse("200 OK", "primary\n"),
+        "/health/machine" => Machine(request.Query),
         "/metrics" => _access.Refusal(request, link, WebAccess.Metrics, out _)
             ?? new WebResponse("200 OK", web.Metrics(), "text/plain; version=0.0.4; charset=utf-8"),
         "/status.json" => _access.Refusal(request, link, WebAccess.Dashboard, out Viewer? viewer) ?? Status(viewer!),
         _ when AssetOf(request.Path) is { } name => _access.Refusal(request, link, WebAccess.Dashboard, out _) ?? Asset(name),
         _ => new WebResponse("404 Not Found",
-            "There are /, /metrics, /health/live, /health/ready, /health/member and /health/primary.\n"),
+            "There are /, /metrics, /health/live, /health/ready, /health/member, /health/machine and /health/primary.\n"),
     };
+
+    private WebResponse Machine(string query)
+    {
+        // A misspelled parameter must not let a load balancer send writes to a standby.
+        if (query is not ("" or "writable")) return new WebResponse("400 Bad Request", "The only parameter is ?writable.\n");
+        MachineProbe? probe = cluster is null ? null : new MachineProbe(node, users, cluster);
+        string? reason = probe is null ? WhyNotReady() : probe.WhyUnfit();
+        if (query == "writable") reason ??= probe is not null ? probe.WhyNoWrites() : IsPrimary ? null : "not the primary";
+        return reason is null ? new WebResponse("200 OK", "serving\n") : new WebResponse("503 Service Unavailable", reason + "\n");
+    }
 
     private WebResponse Status(Viewer viewer)
     {

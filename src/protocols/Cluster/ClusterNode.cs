@@ -82,6 +82,12 @@ public sealed class ClusterNode
     /// <summary>Whether it is suspected or has failed, or has not been heard since this node started.</summary>
     public bool IsMissing => !IsMyself && (IsSuspected || IsFailed || (Badge is null && !HadHealthyLink));
 
+    /// <summary>Whether its last packet said that it does not serve: its <c>cluster_state</c> is fail, or its shard waits.</summary>
+    public bool ReportsClusterDown { get; internal set; }
+
+    /// <summary>Whether it is connected, and says that it serves, and neither loads its files nor shuts down.</summary>
+    public bool IsInService => !IsMissing && Link is { Up: true } && !ReportsClusterDown && !Is(HexadFlags.Loading | HexadFlags.Stopping);
+
     /// <summary>When something last came from it on the bus.</summary>
     public MonotonicMs HeardAt => DataReceived;
 

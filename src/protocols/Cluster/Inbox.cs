@@ -131,6 +131,7 @@ internal sealed class Inbox(
         if (IsOvertaken(sender, packet)) return;
         sender.Offset = packet.Offset;
         sender.OffsetReceived = state.Now;
+        sender.ReportsClusterDown = packet.ClusterDown;
         if (packet.Badge is { } badge) state.TakeStatus(sender, badge);
         if ((packet.MessageFlags & MessageFlags.ExtensionData) != 0) sender.Set(NodeFlags.Extensions);
     }

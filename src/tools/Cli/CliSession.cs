@@ -115,8 +115,10 @@ public sealed class CliSession : IDisposable
         catch (ConnectionException e)
         {
             string place = endpoint.SocketPath ?? $"{endpoint.Host}:{endpoint.Port}";
-            if (!quiet)
-                _console.WriteError($"Could not connect to Redis at {place}: {e.Message}\n{MachineAccess.AdviceIfUnreachable(endpoint)}");
+            if (quiet) return false;
+            string advice = e.IsAbsent && _options.Machine is { } machine
+                ? ClosedPort.Explain(endpoint, machine) : MachineAccess.AdviceIfUnreachable(endpoint);
+            _console.WriteError($"Could not connect to Redis at {place}: {e.Message}\n{advice}");
             return false;
         }
 

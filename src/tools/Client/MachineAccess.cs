@@ -91,6 +91,9 @@ public sealed class MachineAccess
         return _settings.HostNames.Contains(server.Host, StringComparer.OrdinalIgnoreCase) ? Node : _settings.NodesAt(server.Host)[0];
     }
 
+    /// <summary>Whether this is the TLS port for clients, on any machine of the cluster.</summary>
+    public bool IsClientPort(Endpoint server) => server.Port == _settings.TlsPort && Has(server);
+
     /// <summary>Whether a command for these servers may have the login. Besides this cluster, it may name that of another region.</summary>
     public bool Covers(IReadOnlyCollection<Endpoint> servers) =>
         // The cluster's authority signs no strangers, so TLS keeps the login from them. That of the operator may sign any.

@@ -29,7 +29,10 @@ internal sealed class ConfigChange(Node node, Session session, List<(string Name
     // The changed option that decides where the node listens, if there is one.
     private string? ListenerOption => Changed(OptionId.Port) ? "port" : Changed(OptionId.TlsPort) ? "tls-port"
         : Changed(OptionId.MetricsPort) ? "metrics-port" : Changed(OptionId.Bind) ? "bind"
-        : Changed(OptionId.TlsCluster) ? "tls-cluster" : null;
+        : Changed(OptionId.TlsCluster) ? "tls-cluster" : ClientPortOption;
+
+    private string? ClientPortOption => Changed(OptionId.PrimaryPortPlain) ? "primary-port-plain"
+        : Changed(OptionId.SentinelPort) ? "sentinel-port" : Changed(OptionId.SentinelPortTarget) ? "sentinel-port-target" : null;
 
     public void Run(List<string> texts)
     {
@@ -73,7 +76,8 @@ internal sealed class ConfigChange(Node node, Session session, List<(string Name
             return Failed("maxclients", $"The operating system is not able to handle the specified number of clients, try with {most}");
         if (_node.Cluster is not null && BusGreeting.WhyUnprotected(_node.State.Options) is { } open) return Failed(options[0].Name, open);
         if (_node.Cluster is { BusPort: > ushort.MaxValue }) return Failed(ListenerOption ?? options[0].Name, BusPortTooHigh);
-        string? changed = Changed(OptionId.MaxClients) ? "maxclients" : Changed(OptionId.MaxClientsReserved) ? "maxclients-reserved" : null;
+        string? changed = Changed(OptionId.MaxClients) ? "maxclients" : Changed(OptionId.MaxClientsReserved) ? "maxclients-reserved"
+            : ClientPortOption;
         return changed is not null && _node.State.Options.Contradiction is { } fault ? Failed(changed, fault) : null;
     }
 

@@ -58,6 +58,8 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
 
     public long Id => id;
 
+    public Link Client => client;
+
     public Admission Admission { get; private set; } = admission;
 
     // Requests that are followed by the end of the input still reach the primary.
@@ -129,9 +131,13 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     {
         if (_stage == Stage.Connecting && port.Target != _primary) GiveUpAttempt();
         if (_stage == Stage.Waiting) Continue();
-        if (_stage != Stage.Relaying || port.Target == _primary) return;
+        if (_stage == Stage.Relaying && port.Target != _primary) Disconnect();
+    }
+
+    public void Disconnect()
+    {
         End();
-        _upstream!.Close(node.Host, CloseMode.Now);
+        _upstream?.Close(node.Host, CloseMode.Now);
         client.Close(node.Host, CloseMode.AfterFlush);
     }
 

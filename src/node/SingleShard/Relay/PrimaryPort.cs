@@ -88,6 +88,11 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
         foreach (Passage passage in _passages.Values.ToList()) passage.PrimaryChanged();
     }
 
+    internal void Disconnect(Predicate<Link> isConcerned)
+    {
+        foreach (Passage passage in _passages.Values.Where(passage => isConcerned(passage.Client)).ToList()) passage.Disconnect();
+    }
+
     /// <summary>The member that has announced this token, or null. The time that a wrong one takes does not depend on the token.</summary>
     internal ClusterNode? MemberWith(string token) => !cluster.IsStarted ? null : cluster.Machine.Nodes.All.FirstOrDefault(member =>
         member.Services is { } services

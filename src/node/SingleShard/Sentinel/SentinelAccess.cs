@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Hexad.Access;
 using Hexad.Core;
+using Hexad.Options;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
 using Hexad.Wire.Resp;
@@ -10,13 +11,28 @@ using Hexad.Wire.Resp;
 namespace Hexad.SingleShard;
 
 /// <summary>Who may ask on the sentinel port, and who may do more there.</summary>
-internal sealed class SentinelAccess(NodeState node, UserTable users, Permissions permissions)
+internal sealed class SentinelAccess(NodeState node, UserTable users, Permissions permissions, TlsModule tls)
 {
-    /// <summary>Whether a client has to log in first.</summary>
+    /// <summary>Whether the port has a password of its own.</summary>
     public bool HasPassword => !string.IsNullOrEmpty(node.Options.SentinelPassword);
 
+    /// <summary>Whether clients log in as they do at the port that the sentinel names.</summary>
+    public bool SharesLogins => node.Options.SentinelPortTarget != SentinelTarget.Port;
+
+    /// <summary>Whether a client has to log in first.</summary>
+    public bool RequiresLogin => HasPassword || (SharesLogins && users.RequiresLogin);
+
+    /// <summary>Whether the node cannot tell a right password from a revoked one yet.</summary>
+    public bool AwaitsUsers => SharesLogins && users.AreUnconfirmed;
+
+    /// <summary>The user that a client is by its certificate, or null.</summary>
+    public User? UserOf(Link link) => SharesLogins ? tls.UserOf(link, session: null) : null;
+
+    /// <summary>Whether the user of a client has been deleted.</summary>
+    public bool HasLostUser(SentinelClient client) => client.User is { } user && users.Find(user.Name) != user;
+
     /// <summary>Whether protected mode lets a client in.</summary>
-    public bool Admits(Link link) => !node.Options.ProtectedMode || HasPassword || link.IsLocal;
+    public bool Admits(Link link) => !node.Options.ProtectedMode || RequiresLogin || link.IsLocal;
 
     /// <summary>
     /// Accepts the password of the port, or the name and password of one of the node's users; <paramref name="user"/> is that one.

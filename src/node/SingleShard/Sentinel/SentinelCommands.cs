@@ -14,7 +14,7 @@ namespace Hexad.SingleShard;
 
 /// <summary>What client libraries send to a sentinel. As Redis: the replies, and the beginnings of errors.</summary>
 internal sealed class SentinelCommands(
-    NodeState node, ServingModule serving, SentinelAccess access, ShardView view, RequestedFailover failover, SentinelClients clients)
+    NodeState node, ServingModule serving, SentinelAccess access, ShardView view, RequestedFailover? failover, SentinelClients clients)
 {
     private const int MaxShownLength = 128;
     private const string WrongPassword = "WRONGPASS invalid username-password pair or user is disabled.";
@@ -105,7 +105,7 @@ internal sealed class SentinelCommands(
         client.ForgetSubscriptions();
         client.Tracking.Stop();
         client.ChooseReplies("on");
-        (client.IsLoggedIn, client.User, client.Name) = (!access.HasPassword, null, "");
+        (client.IsLoggedIn, client.User, client.Name) = (!access.RequiresLogin, null, "");
         client.Reply.TurnTo(client.Link.Output, resp3: false);
         client.Reply.Simple("RESET"u8);
     }
@@ -183,7 +183,7 @@ internal sealed class SentinelCommands(
         (string Name, List<string> Lines)[] sections =
         [
             ("Server", [$"redis_version:{node.Options.RedisVersion}", $"hexad_version:{Versions.Hexad}", "redis_mode:sentinel",
-                $"process_id:{facts.ProcessId}", $"run_id:{node.RunId}", $"tcp_port:{node.Options.SentinelPort}",
+                $"process_id:{facts.ProcessId}", $"run_id:{view.RunId}", $"tcp_port:{node.Options.SentinelPort}",
                 $"uptime_in_seconds:{(node.Now.Monotonic - node.StartedAt.Monotonic) / 1000}"]),
             ("Clients", [$"connected_clients:{clients.All.Count}", $"maxclients:{node.Options.MaxClients}", "blocked_clients:0",
                 $"pubsub_clients:{clients.All.Count(static client => client.IsSubscribed)}"]),

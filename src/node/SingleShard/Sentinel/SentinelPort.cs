@@ -8,7 +8,7 @@ using Hexad.Serving.Seam;
 namespace Hexad.SingleShard;
 
 /// <summary>Accepts the connections of the sentinel port, and publishes the events that they subscribe to.</summary>
-public sealed class SentinelPort
+internal sealed class SentinelPort
 {
     private const string Denied = "-DENIED Redis is running in protected mode, and the sentinel port has no password: it accepts "
         + "connections from the loopback interface only. Set sentinel-password, or protected-mode no.\r\n";
@@ -17,7 +17,7 @@ public sealed class SentinelPort
     private readonly ServingModule _serving;
     private readonly SentinelAccess _access;
     private readonly ShardView _view;
-    private readonly RequestedFailover _failover;
+    private readonly RequestedFailover? _failover;
     private readonly SentinelCommands _commands;
     private readonly SentinelClients _clients;
     private readonly Dictionary<ClusterNode, Health> _known = [];
@@ -25,12 +25,14 @@ public sealed class SentinelPort
     private (int Begun, int Aborted) _requests;
     private ClusterNode? _primary;
     private bool _hasRefusedWrites;
-    private long _lookedAtMs = -1;
+    private bool _wasIsolated;
+    private long _nextLookMs;
 
-    internal SentinelPort(NodeState node, ServingModule serving, SentinelAccess access, ShardView view, RequestedFailover failover)
+    internal SentinelPort(NodeState node, ServingModule serving, SentinelAccess access, ShardView view, RequestedFailover? failover)
     {
         (_node, _serving, _access, _view, _failover) = (node, serving, access, view, failover);
         _clients = new SentinelClients(node, serving);
+        _requests = Requests;
         _commands = new SentinelCommands(node, serving, access, view, failover, _clients);
     }
 
@@ -41,32 +43,51 @@ public sealed class SentinelPort
         Failed,
     }
 
+    private (int Begun, int Aborted) Requests => _failover is null ? default : (_failover.Begun, _failover.Aborted);
+
     /// <summary>A client has connected.</summary>
     public void Accept(Link link)
     {
-        var client = new SentinelClient(_node, _serving, _commands, _clients, link) { IsLoggedIn = !_access.HasPassword };
+        var client = new SentinelClient(_node, _serving, _commands, _clients, link) { User = _access.UserOf(link) };
+        client.IsLoggedIn = client.User is not null || !_access.RequiresLogin;
         link.Owner = client;
         link.KeepAliveSeconds = _node.Options.TcpKeepaliveSeconds;
         bool hasRoom = _serving.Sessions.HasRoomFor(link, 1);
         _clients.Add(client);
         if (!hasRoom) client.Refuse("-ERR max number of clients reached\r\n");
-        else if (!_access.Admits(link)) client.Refuse(Denied);
+        else if (_access.AwaitsUsers) client.Refuse("-LOADING This node has yet to compare its users with the cluster\r\n");
+        else if (client.User is null && !_access.Admits(link)) client.Refuse(Denied);
     }
 
-    /// <summary>Publishes what has changed since the last time. Without a change, it looks once in a millisecond at most.</summary>
+    public void Disconnect(Func<SentinelClient, bool> isConcerned)
+    {
+        foreach (SentinelClient client in _clients.All.Where(isConcerned).ToList()) client.Close(CloseMode.AfterFlush);
+    }
+
+    /// <summary>Publishes what has changed since the last time.</summary>
     internal void Look()
     {
         _clients.Tick();
-        if (_node.Options.SentinelPort == 0 || (_view.Primary == _primary && _lookedAtMs == _node.Now.Monotonic.Value)) return;
-        _lookedAtMs = _node.Now.Monotonic.Value;
-        if (_view.Primary is not { } primary) return;
+        if (_view.Primary == _primary && _node.Now.Monotonic.Value < _nextLookMs) return;
+        _nextLookMs = _node.Now.Monotonic.Value + _view.LookEveryMs;
+        _view.Refresh();
+        if (_access.SharesLogins) Disconnect(_access.HasLostUser);
+        if (_view.Primary is { } primary) PublishChanges(primary);
+        // A client that listens to one sentinel would wait here in vain for the next master.
+        if (_view.IsIsolated && !_wasIsolated) Disconnect(static client => client.IsSubscribed);
+        _wasIsolated = _view.IsIsolated;
+    }
+
+    private void PublishChanges(ClusterNode primary)
+    {
         ClusterNode old = _primary ?? primary;
-        if (_requests.Begun != _failover.Begun) Publish("+try-failover", old, old);
-        if (_requests.Aborted != _failover.Aborted) Publish("-failover-abort-slave-timeout", old, old);
-        _requests = (_failover.Begun, _failover.Aborted);
-        if (old != primary) Switch(old, primary);
+        if (_requests.Begun != Requests.Begun) Publish("+try-failover", old, old);
+        if (_requests.Aborted != Requests.Aborted) Publish("-failover-abort-slave-timeout", old, old);
+        _requests = Requests;
+        bool hasMoved = !_view.HaveSameAddress(old, primary);
+        if (hasMoved) Switch(old, primary);
         // Clients that listen to the sentinels of both sides learn of a promotion in this way.
-        bool isNewToClients = !_node.ClusterRefusesWrites && _hasRefusedWrites && old == primary;
+        bool isNewToClients = !_node.ClusterRefusesWrites && _hasRefusedWrites && !hasMoved;
         if (isNewToClients) PublishSwitch(primary, primary);
         (_primary, _hasRefusedWrites) = (primary, _node.ClusterRefusesWrites);
         foreach (ClusterNode member in _view.Members) LookAt(member, primary);
@@ -86,7 +107,7 @@ public sealed class SentinelPort
         Publish("+new-epoch", _ => $"{primary.ConfigEpoch}");
         Publish("+promoted-slave", primary, old);
         Publish("+failover-end", old, old);
-        if (!_node.ClusterRefusesWrites) PublishSwitch(old, primary);
+        if (!_node.ClusterRefusesWrites && !_view.IsIsolated) PublishSwitch(old, primary);
         foreach (ClusterNode member in _view.Members.Where(member => member != primary)) Publish("+slave", member, primary);
         if (_view.IsDown(old)) Publish("+sdown", old, primary);
     }
@@ -96,7 +117,7 @@ public sealed class SentinelPort
 
     private void LookAt(ClusterNode member, ClusterNode primary)
     {
-        if (member is { IsMyself: false, Services.SentinelPort: > 0 } && _sentinels.Add(member))
+        if (_view.IsOtherSentinel(member) && _sentinels.Add(member))
             PublishOfSentinel("+sentinel", member, primary);
         Health now = member.IsFailed ? Health.Failed : _view.IsShownDown(member) ? Health.Suspected : Health.Up;
         bool isKnown = _known.TryGetValue(member, out Health before);
@@ -121,11 +142,13 @@ public sealed class SentinelPort
         ? $"master {_view.Name} {Place(member, link)}"
         : $"slave {_view.AddressOf(member, link)} {Place(member, link)} @ {_view.Name} {Place(primary, link)}";
 
-    private void Publish(string channel, ClusterNode member, ClusterNode primary) =>
-        Publish(channel, link => Subject(member, primary, link));
+    private void Publish(string channel, ClusterNode member, ClusterNode primary)
+    {
+        if (member == primary || _view.HasReplicas) Publish(channel, link => Subject(member, primary, link));
+    }
 
     private void PublishOfSentinel(string channel, ClusterNode member, ClusterNode primary) => Publish(channel, link =>
-        $"sentinel {member.Id} {_view.AddressOf(member, link).Address} {member.Services?.SentinelPort} "
+        $"sentinel {_view.IdOf(member)} {_view.AddressOf(member, link).Address} {_view.SentinelPortOf(member)} "
         + $"@ {_view.Name} {Place(primary, link)}");
 
     private void Publish(string channel, Func<Link, string> message)

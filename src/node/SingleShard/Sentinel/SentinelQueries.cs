@@ -13,7 +13,7 @@ using Hexad.Wire.Resp;
 namespace Hexad.SingleShard;
 
 /// <summary>The subcommands of SENTINEL.</summary>
-internal sealed class SentinelQueries(NodeState node, SentinelAccess access, ShardView view, RequestedFailover failover)
+internal sealed class SentinelQueries(NodeState node, SentinelAccess access, ShardView view, RequestedFailover? failover)
 {
     /// <summary>A subcommand with the right number of arguments.</summary>
     public void Run(SentinelClient client, string name, string[] rest)
@@ -23,7 +23,7 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
             node.Statistics.SentinelLookups++;
         switch (name)
         {
-            case "myid": reply.Bulk(view.Myself.Id.ToString()); break;
+            case "myid": reply.Bulk(view.IdOf(view.Myself).ToString()); break;
             case "masters" or "primaries":
                 Write(reply, Find(view.Name) is { } only ? [view.DescribePrimary(only, client.Link)] : []);
                 break;
@@ -113,18 +113,14 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
                     + $"master_link_status:{(view.IsLinked(member) ? "up" : "down")}";
             reply.Array(2);
             reply.Integer(view.SilentMs(member));
-            reply.Bulk($"# Server\r\nrun_id:{member.Id}\r\ntcp_port:{view.AddressOf(member, client.Link).Port}\r\n\r\n"
+            reply.Bulk($"# Server\r\nrun_id:{view.IdOf(member)}\r\ntcp_port:{view.AddressOf(member, client.Link).Port}\r\n\r\n"
                 + $"# Replication\r\nrole:{role}\r\nmaster_repl_offset:{view.OffsetOf(member)}\r\n");
         }
     }
 
-    // A node that has lost the primary and the majority cannot know the successor: without an answer, the client asks the next sentinel.
-    private bool MayBeOutdated(ClusterNode primary) =>
-        node.ClusterRefusesWrites || (view.IsDown(primary) && (primary.IsMyself || view.Usable < view.Quorum));
-
     private void Address(SentinelClient client, ClusterNode? primary)
     {
-        if (primary is not { IsReachable: true } || MayBeOutdated(primary))
+        if (primary is not { IsReachable: true } || view.MayBeOutdated(primary))
         {
             client.Reply.NullArray();
             return;
@@ -142,7 +138,7 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
         switch (name)
         {
             // node-redis asks the next sentinel only after an error.
-            case "master" or "primary" when MayBeOutdated(primary):
+            case "master" or "primary" when view.MayBeOutdated(primary):
                 reply.Error("MASTERDOWN This node knows no primary that serves. Ask another one; SENTINEL MASTERS shows the last"u8);
                 break;
             case "master" or "primary": Write(reply, view.DescribePrimary(primary, client.Link)); break;
@@ -157,9 +153,9 @@ internal sealed class SentinelQueries(NodeState node, SentinelAccess access, Sha
                 break;
             case "ckquorum": reply.Error(view.NoQuorum); break;
             default:
-                string? error = access.MayRun(client, ["CLUSTER", "FAILOVER"])
-                    ? failover.Begin(primary)
-                    : "NOPERM Log in as a user who may run CLUSTER FAILOVER";
+                string? error = !access.MayRun(client, ["CLUSTER", "FAILOVER"]) ? "NOPERM Log in as a user who may run CLUSTER FAILOVER"
+                    : failover is null ? "ERR This cluster is sharded: send CLUSTER FAILOVER to the ordinary port of a replica"
+                    : failover.Begin(primary);
                 if (error is null) reply.Ok();
                 else reply.Error(error);
                 break;

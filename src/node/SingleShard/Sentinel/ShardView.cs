@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Cluster;
 using Hexad.Clustering;
+using Hexad.Core;
 using Hexad.Options;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -10,9 +11,20 @@ using Hexad.Serving.Seam;
 namespace Hexad.SingleShard;
 
 /// <summary>The shard in the terms of Sentinel: one master, its replicas, and the other nodes as sentinels.</summary>
-internal sealed class ShardView(NodeState node, ClusterModule cluster)
+internal class ShardView(NodeState node, ClusterModule cluster)
 {
     public const int DefaultPriority = 100, FailoverTimeoutMs = 180_000;
+
+    /// <summary>How often to look for events while the primary stays the same.</summary>
+    public virtual int LookEveryMs => 1;
+
+    /// <summary>Whether the members besides the primary are shown as its replicas.</summary>
+    public virtual bool HasReplicas => true;
+
+    /// <summary>Whether this sentinel can learn nothing that its clients need.</summary>
+    public virtual bool IsIsolated => false;
+
+    public virtual string RunId => node.RunId.ToString();
 
     /// <summary>The name by which clients ask for the primary.</summary>
     public string Name => node.Options.SentinelMasterName;
@@ -20,23 +32,28 @@ internal sealed class ShardView(NodeState node, ClusterModule cluster)
     public ClusterNode Myself => cluster.Machine.Myself;
 
     /// <summary>The primary as far as this node knows; null before the shard has been created.</summary>
-    public ClusterNode? Primary => cluster.IsStarted ? cluster.Machine.Slots.Owner(0) : null;
+    public virtual ClusterNode? Primary => cluster.IsStarted ? cluster.Machine.Slots.Owner(0) : null;
 
     /// <summary>All known nodes, but for lost ones whose address is unknown or another member's by now.</summary>
-    public IEnumerable<ClusterNode> Members => Known.Where(member => member.IsReachable && !(IsDown(member) && HasHeir(member)));
+    public virtual IEnumerable<ClusterNode> Members => Known.Where(member => member.IsReachable && !(IsDown(member) && HasHeir(member)));
 
     /// <summary>A primary that has been replaced counts as a replica before it knows that itself.</summary>
-    public IEnumerable<ClusterNode> Replicas => Members.Where(member => member != Primary && (member.IsReplica || IsDown(member)));
+    public IEnumerable<ClusterNode> Replicas =>
+        HasReplicas ? Members.Where(member => member != Primary && (member.IsReplica || IsDown(member))) : [];
 
-    public IEnumerable<ClusterNode> Sentinels => Members.Where(static member => member is { IsMyself: false, Services.SentinelPort: > 0 });
+    public IEnumerable<ClusterNode> Sentinels => Members.Where(IsOtherSentinel);
 
     /// <summary>How many nodes have to agree that the primary has failed.</summary>
-    public int Quorum => (Voters.Count() / 2) + 1;
+    public virtual int Quorum => (Voters.Count() / 2) + 1;
 
     /// <summary>How many of those who vote are in touch with this node, itself included.</summary>
-    public int Usable => Voters.Count(static voter => !voter.IsMissing);
+    public virtual int Usable => Voters.Count(static voter => !voter.IsMissing);
 
     public string NoQuorum => $"NOQUORUM {Usable} usable Sentinels. An election needs {Quorum}";
+
+    protected NodeState Node => node;
+
+    protected ClusterModule Cluster => cluster;
 
     private IEnumerable<ClusterNode> Known => cluster.Machine.Nodes.All.Where(static member => !member.InHandshake);
 
@@ -44,12 +61,32 @@ internal sealed class ShardView(NodeState node, ClusterModule cluster)
     private IEnumerable<ClusterNode> Voters =>
         cluster.Machine.Voters.Members is { Length: > 0 } ids ? Known.Where(member => ids.Contains(member.Id)) : Known;
 
+    /// <summary>Updates what depends on time, before each look for events.</summary>
+    public virtual void Refresh()
+    {
+    }
+
+    public virtual bool IsOtherSentinel(ClusterNode member) => !member.IsMyself && SentinelPortOf(member) > 0;
+
+    public virtual int SentinelPortOf(ClusterNode member) => member.Services?.SentinelPort ?? 0;
+
+    public virtual NodeId IdOf(ClusterNode member) => member.Id;
+
+    /// <summary>Whether clients have no reason to move from one to the other.</summary>
+    public virtual bool HaveSameAddress(ClusterNode one, ClusterNode other) => one == other;
+
+    /// <summary>
+    /// A node that has lost the primary and the majority cannot know the successor: without an answer, the client asks the next sentinel.
+    /// </summary>
+    public virtual bool MayBeOutdated(ClusterNode primary) =>
+        node.ClusterRefusesWrites || (IsDown(primary) && (primary.IsMyself || Usable < Quorum));
+
     /// <summary>Whether clients should not use a node. A primary that has lost its majority says so of itself.</summary>
-    public bool IsDown(ClusterNode member) =>
+    public virtual bool IsDown(ClusterNode member) =>
         member.IsMyself ? member == Primary && !cluster.IsServingPrimary : member.IsSuspected || member.IsFailed;
 
     /// <summary>The same for clients, who must not use the primary of a standby either. They then ask the next sentinel.</summary>
-    public bool IsShownDown(ClusterNode member) => IsDown(member) || (member == Primary && node.ClusterRefusesWrites);
+    public bool IsShownDown(ClusterNode member) => IsDown(member) || (member == Primary && (node.ClusterRefusesWrites || IsIsolated));
 
     /// <summary>Whether a replica gets its primary's stream.</summary>
     public bool IsLinked(ClusterNode replica) => replica.IsMyself ? cluster.IsInTouchWithPrimary : replica.IsInTouch;
@@ -64,7 +101,7 @@ internal sealed class ShardView(NodeState node, ClusterModule cluster)
         var view = new ClientView(link.UsesTls, link.Remote.Address.Contains(':', StringComparison.Ordinal));
         bool usesName = node.Options.ClusterEndpointType == EndpointType.HostName && member.Hostname.Length > 0;
         string host = usesName ? member.Hostname : view.AddressOf(member);
-        return new Endpoint(host.Length == 0 && member.IsMyself ? link.Local.Address : host, view.PortOf(member));
+        return new Endpoint(host.Length == 0 && member.IsMyself ? link.Local.Address : host, PortOf(member, view));
     }
 
     public List<(string Field, object Value)> DescribePrimary(ClusterNode primary, Link link) =>
@@ -88,9 +125,11 @@ internal sealed class ShardView(NodeState node, ClusterModule cluster)
 
     public List<(string Field, object Value)> DescribeSentinel(ClusterNode member, Link link) =>
     [
-        .. Describe(member.Id.ToString(), member, AddressOf(member, link) with { Port = member.Services!.SentinelPort }, "sentinel"),
+        .. Describe(IdOf(member).ToString(), member, AddressOf(member, link) with { Port = SentinelPortOf(member) }, "sentinel"),
         ("last-hello-message", SilentMs(member)), ("voted-leader", "?"), ("voted-leader-epoch", 0),
     ];
+
+    protected virtual int PortOf(ClusterNode member, ClientView client) => client.PortOf(member);
 
     private bool HasHeir(ClusterNode lost) => lost != Primary && Known.Any(other => !IsDown(other) && other.Hostname == lost.Hostname
         && (other.Port, other.TlsPort) == (lost.Port, lost.TlsPort) && (lost.Hostname.Length > 0 || other.Address == lost.Address));
@@ -105,7 +144,7 @@ internal sealed class ShardView(NodeState node, ClusterModule cluster)
         long waitingMs = member.PingSent.Value == 0 ? 0 : node.Now.Monotonic - member.PingSent;
         return
         [
-            ("name", name), ("ip", at.Address), ("port", at.Port), ("runid", member.Id), ("flags", flags), ("link-pending-commands", 0),
+            ("name", name), ("ip", at.Address), ("port", at.Port), ("runid", IdOf(member)), ("flags", flags), ("link-pending-commands", 0),
             ("link-refcount", 1), ("last-ping-sent", waitingMs), ("last-ok-ping-reply", SilentMs(member)),
             ("last-ping-reply", SilentMs(member)), ("down-after-milliseconds", node.Options.ClusterNodeTimeoutMs),
         ];

@@ -32,6 +32,10 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
     /// <summary>Whether each node answers, or is known to be damaged.</summary>
     public bool HaveAllStarted => machine.Nodes.Where((_, index) => NodeTrouble.Of(machine, index) is not { IsDamage: true }).All(Answers);
 
+    /// <summary>Whether a node keeps the client port closed until it reaches a shard that serves.</summary>
+    public bool AreIsolated =>
+        machine.Nodes.Any(node => TryCall(node, "INFO", "cluster") is { } info && InfoText.Number(info.Text, ClosedPort.Field) == 1);
+
     private Endpoint AnyNode => machine.Nodes.OrderBy(machine.IsUnsound).FirstOrDefault(Answers) ?? machine.SoundNode;
 
     /// <summary>The reply of a node. An error is a <see cref="MachineException"/>.</summary>

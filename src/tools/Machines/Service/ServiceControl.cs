@@ -97,6 +97,12 @@ internal sealed class ServiceControl(MachineDirectory machine)
                 && MachinePorts.IsOpen(new Endpoint(machine.Settings.Address, machine.Settings.Port))
                 && (waitedMs > NodesMs || nodes.HaveAllStarted))
                 return state;
+            if (state.Phase == MembershipPhase.Member && nodes.AreIsolated && !machine.Nodes.Any(nodes.IsLoading))
+            {
+                progress("The port for clients stays closed until this machine reaches a shard that serves.");
+                return state;
+            }
+
             if (waitedMs > NodesMs) DamagedSecrets.RequireNone(machine);
             if (state.Phase == MembershipPhase.Forming && state != before) progress((before = state).Text);
             if (waitedMs > JoinMs && !machine.Nodes.Any(nodes.IsLoading))

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 
+using Hexad.Client;
 using Hexad.Control;
 
 namespace Hexad.Machines;
@@ -14,7 +15,7 @@ internal sealed class WriteFindings(ManagedState state, IReadOnlyList<Finding> k
 
     private IEnumerable<ObservedNode> Primaries => state.Cluster.Nodes.Where(static node => node.Serves);
 
-    public IEnumerable<Finding> All() => [.. Refusals(), .. Pauses(), .. Commits(), .. ClosedPorts(), .. Connections()];
+    public IEnumerable<Finding> All() => [.. Refusals(), .. Pauses(), .. Commits(), .. ClosedPorts(), .. IsolatedPorts(), .. Connections()];
 
     private static string Addresses(IEnumerable<ObservedNode> nodes) => string.Join(", ", nodes.Select(static node => node.Address));
 
@@ -76,6 +77,16 @@ internal sealed class WriteFindings(ManagedState state, IReadOnlyList<Finding> k
                 $"Its nodes have {Closed} yes.", "Unless it has just joined: "
                 + Remedy.Join("\n    ", nodes.Select(node => Command(node, "CONFIG", "SET", Closed, "no").If(Precondition.Chosen))));
         }
+    }
+
+    private IEnumerable<Finding> IsolatedPorts()
+    {
+        ObservedNode[] isolated = [.. state.Cluster.Nodes.Where(static node => node.Info.Number(ClosedPort.Field) == 1)];
+        if (isolated.Length == 0) yield break;
+        string hosts = string.Join(", ", isolated.Select(static node => node.Host).Distinct());
+        yield return Finding.Fault(FindingCode.ClientsRefused, hosts, $"The port for clients is closed on {hosts}.",
+            "No shard that serves can be reached from there, so clients are made to try another machine.",
+            "It opens again by itself. Check the other machines, and the network between them.");
     }
 
     private IEnumerable<Finding> Connections()
