@@ -13,6 +13,7 @@ internal static class HealthSection
         text.Section("Health");
         text.Line("health_stray_slots", StrayKeys.SlotsOf(node.State, cluster).Describe(','));
         text.Line("health_write_error", cluster.Machine.Myself.ServesSlots ? WriteError(node.Serving, cluster) ?? "" : "");
+        text.Line("health_other_connections", node.Serving.Sessions.OtherLinks);
     }
 
     // It asks what a call has to pass, in the same order. That a standby refuses writes is no error.

@@ -70,7 +70,14 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         SlotSet? old = health["health_stray_slots"] is { } reported ? SlotSet.Parse(reported, ',') ?? new SlotSet()
             : mayCount ? StraySlots.Of(node) : new SlotSet();
         if (old is null) return null;
-        return observed with { ClockMs = clockMs, OldKeys = old, WriteError = health["health_write_error"] ?? "", Users = UsersOf(node) };
+        return observed with
+        {
+            ClockMs = clockMs,
+            OldKeys = old,
+            WriteError = health["health_write_error"] ?? "",
+            OtherConnections = health.Number("health_other_connections") ?? 0,
+            Users = UsersOf(node),
+        };
     }
 
     /// <summary>Reads the lines of ACL LIST: <c>user name rule…</c>. Null if the node refuses the command.</summary>

@@ -23,6 +23,27 @@ public sealed class SingleShardMachineTests
     });
 
     [Fact]
+    public void A_spare_restarts_and_backs_the_shard_up_and_restores_it() => Play(static machines =>
+    {
+        Form(machines);
+        machines.Join(4);
+        machines.Type(4, "status --wait");
+        machines.Type(4, "service restart");
+        machines.Type(4, "cli -e mset price 10 stock 3");
+        machines[4].Disk.MakeFolder("/var/lib/hexad/dump");
+        machines.Type(4, "cli --cluster backup 10.1.0.4:6380 /var/lib/hexad/dump");
+        machines.Type(4, "backup /var/lib/hexad/history");
+        foreach (string source in (string[])["--before-flush", "/var/lib/hexad/dump", "/var/lib/hexad/dump --pattern price --yes"])
+        {
+            machines.Type(4, "cli -e flushall");
+            machines.Type(4, $"restore {source}");
+            Assert.Equal("10", machines.Type(4, "cli get price"));
+        }
+
+        Assert.DoesNotContain("READONLY", machines.Type(4, "cli --cluster call 10.1.0.4:6380 get price --cluster-only-masters"));
+    });
+
+    [Fact]
     public void It_holds_as_much_as_three_shards_and_both_have_a_backlog_that_follows_their_memory() => Play(static machines =>
     {
         Form(machines);
@@ -59,6 +80,7 @@ public sealed class SingleShardMachineTests
             using var client = Connection.Open(port, new ConnectOptions());
             Assert.Equal("OK", client.Call("AUTH", "app", "secret").Text);
             Assert.Equal(number, client.Call("INCR", "visits").Integer);
+            Assert.Matches(@"laddr=\S+:6379 ", client.Call("CLIENT", "INFO").Text);
         }
 
         for (int number = 1; number <= 3; number++)
@@ -90,6 +112,19 @@ public sealed class SingleShardMachineTests
             Assert.Throws<ConnectionException>(() => mistyped.Call("PING"));
         }
 
+        leaked.ForEach(static connection => connection.Dispose());
+    });
+
+    [Fact]
+    public void Status_counts_the_clients_that_a_machine_relays() => Play(static machines =>
+    {
+        Form(machines);
+        machines.Type(1, "cli -e config set maxclients 60");
+        int relay = Enumerable.Range(1, 3).First(number => machines.Type(number, "cli -p 6380 info replication").Contains("role:slave"));
+        var options = new ConnectOptions { Tls = new ClientTls(new() { VerifiesServer = false }, null) };
+        List<Connection> leaked = [.. Enumerable.Range(0, 30).Select(_ => Connection.Open(new Endpoint($"10.1.0.{relay}", 6379), options))];
+
+        Assert.Contains($"used up maxclients (60) on 10.1.0.{relay}:6380.", machines.Type(1, "status", exitCode: 1));
         leaked.ForEach(static connection => connection.Dispose());
     });
 

@@ -74,7 +74,8 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     public void Opened(Link link)
     {
         if (link != _upstream) return;
-        Send(link, new Preamble(port.Token, client.Remote, client.PeerNames).ToBytes());
+        int plainPort = link.UsesTls && !client.UsesTls ? client.Local.Port : 0;
+        Send(link, new Preamble(port.Token, client.Remote, client.PeerNames) { PlainPort = plainPort }.ToBytes());
     }
 
     public void Received(Link link, ReadOnlySpan<byte> bytes)
@@ -206,8 +207,11 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         {
             _kept.Consume(end + 1);
             client.TakeOriginOf(preamble.Client, preamble.Names);
+            // CLIENT LIST shows who has yet to move to TLS.
+            if (preamble.PlainPort != 0) client.Local = new Endpoint(client.Local.Address, preamble.PlainPort);
+            bool mayBePlain = preamble.PlainPort != 0 && node.Options.PrimaryPortPlain != 0;
             Send(client, [Preamble.Accepted]);
-            if (client.UsesTls && preamble.Names is null && node.Options.TlsAuthClients == TlsClientAuth.Yes)
+            if (client.UsesTls && !mayBePlain && preamble.Names is null && node.Options.TlsAuthClients == TlsClientAuth.Yes)
                 Refuse("NOAUTH The primary of this shard requires a client certificate");
             else BecomeSession(new RelayedClient(relay, preamble.Token, preamble.Client));
         }

@@ -59,6 +59,9 @@ public sealed record ObservedNode
     /// <summary>Whether it has <c>cluster-single-shard yes</c>.</summary>
     public bool IsSingleShard { get; init; }
 
+    /// <summary>What counts for <c>maxclients</c> besides its clients and replicas: relays, and clients of the sentinel port.</summary>
+    public long OtherConnections { get; init; }
+
     /// <summary>The options that it has returned.</summary>
     public IReadOnlyDictionary<string, string> Options { get; init; } = new Dictionary<string, string>();
 

@@ -92,15 +92,18 @@ internal sealed class WriteFindings(ManagedState state, IReadOnlyList<Finding> k
     private IEnumerable<Finding> Connections()
     {
         static double? Share(ObservedNode node) =>
-            (double?)(node.Info.Number("connected_clients") + (node.Info.Number("connected_slaves") ?? 0))
+            (double?)(node.Info.Number("connected_clients") + (node.Info.Number("connected_slaves") ?? 0) + node.OtherConnections)
             / (node.Info.Number("maxclients") - (node.NumericOption("maxclients-reserved") ?? 0));
         ObservedNode[] crowded = [.. state.Cluster.Nodes.Where(static node => Share(node) >= MostClientsShare).OrderByDescending(Share)];
         if (crowded is not [var fullest, ..]) yield break;
+        // Relayed clients are sessions of the primary.
+        bool isRelay = fullest.IsSingleShard && fullest.OtherConnections > fullest.Info.Number("connected_clients");
+        ObservedNode holder = isRelay ? Primaries.FirstOrDefault(fullest) : fullest;
         bool isFull = Share(fullest) >= 1;
         yield return new Finding(isFull ? Severity.Fault : Severity.Note, FindingCode.ClientsRefused, Addresses(crowded),
             $"Connections have {(isFull ? "" : "nearly ")}used up maxclients ({fullest.Info["maxclients"]}) on {Addresses(crowded)}.",
-            "At that limit, new clients are refused.",
-            "See who has them: " + Command(fullest, "CLIENT", "LIST") + ". Close leaked ones with CLIENT KILL USER, or raise the limit: "
+            "At that limit, new clients are refused." + (isRelay ? " A client that is relayed to the primary counts twice." : ""),
+            "See who has them: " + Command(holder, "CLIENT", "LIST") + ". Close leaked ones with CLIENT KILL USER, or raise the limit: "
             + Command(fullest, "CONFIG", "SET", "maxclients", Placeholder.Value).If(Precondition.Chosen));
     }
 

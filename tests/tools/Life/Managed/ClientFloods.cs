@@ -18,7 +18,9 @@ internal static class ClientFloods
         using var allowance = life.Outages.Allow(Impact.Outage, region);
         life.Operator.Achieve(region, "cli -e ACL SETUSER leaky on >leaky +ping");
         life.Operator.Achieve(region, $"cli -e CONFIG SET maxclients {MaxClients}");
-        List<Connection> leaked = [.. server.Nodes.SelectMany(node => Enumerable.Range(0, MaxClients).Select(_ => Leak(life, node)))];
+        // A shared port would spread the connections unevenly.
+        Endpoint[] ports = life.IsSingleShard ? [server.ClientPort] : server.Nodes;
+        List<Connection> leaked = [.. ports.SelectMany(port => Enumerable.Range(0, MaxClients).Select(_ => Leak(life, port)))];
 
         Result status = life.Operator.Type(server, "status");
         ClusterLife.Require(status.Output.Contains("maxclients"), Rule.NoFalseOk, $"with full nodes, status says: {status.Output}");
