@@ -59,12 +59,20 @@ internal sealed class ManagerSteps
         if (request.AsSpan().IndexOf("\r\nSTEP\r\n"u8) < 0) return;
         var step = new Sent(node, [.. Encoding.Latin1.GetString(request).Split("\r\n").Where(static (_, at) => at > 0 && at % 2 == 0)]);
         _sent.Add(step);
+        if (_life.IsSingleShard && step.Action[0] == "FAILOVER") AllowHandover(manager.Machine.Address);
         if (_heldRegion?.Find(node.Host) is null || _held.Exists(step.IsLike)) return;
         _life.Tell($"! The manager of {manager.Machine.Address} is stopped before {step}");
         _held.Add(step);
         _heldRegion.IsDisturbed = true;
         manager.Abort();
         manager.ThrowIfEnded();
+    }
+
+    // A single shard disconnects its clients when its primary changes. Only the drain of that primary, where the manager runs, needs that.
+    private void AllowHandover(string primaryAddress)
+    {
+        foreach (Region region in _life.Regions.Where(region => region.Find(primaryAddress) is { Standing: Standing.Leaving }))
+            _life.Outages.Allow(Impact.Failover, region).Dispose();
     }
 
     /// <summary><c>CLUSTER STEP</c>, three arguments for the fence, and the action.</summary>
