@@ -32,7 +32,7 @@ internal sealed class ImportScene(VirtualWorld world)
             var scene = new ImportScene(world);
             scene.Source = scene.Add("");
             scene.Nodes = [.. Enumerable.Range(0, isSingleShard ? 3 : 3 + 3 * replicas).Select(_ => scene.Add(
-                $"cluster-enabled yes\nprimary-port {Machine.PrimaryPort}\nappendonly yes\nappendfsync always\n"
+                $"cluster-enabled yes\nprimary-port {Machine.PrimaryPort}\nappendonly yes\nappendfsync always\nenable-debug-command yes\n"
                 + (isSingleShard ? "cluster-single-shard yes" : "cluster-databases 16")))];
             Ambient.Sleep(100);
             Finish(scene.Start($"create {string.Join<Machine>(' ', scene.Nodes)} --cluster-replicas {replicas} --cluster-durable "

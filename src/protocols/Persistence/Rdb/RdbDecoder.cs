@@ -69,6 +69,9 @@ public sealed class RdbDecoder : IDisposable
     /// <summary>Whether the next item continues a value.</summary>
     internal bool IsInValue => _value.IsOpen;
 
+    /// <summary>The number of elements that have been read, of all values.</summary>
+    internal long ElementsRead => _value.ElementsRead;
+
     /// <summary>Whether the last batch was full: the next call goes on, also with an empty piece.</summary>
     public bool IsPaused { get; private set; }
 

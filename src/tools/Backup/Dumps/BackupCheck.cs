@@ -92,40 +92,65 @@ internal sealed class BackupCheck(ClusterLog log, BackupFiles files)
             return 0;
         }
 
-        using DumpServer? server = DumpServer.Load(dump, dump.Options is null ? DumpServer.MaxDatabases : 1, log, out ClusterNode? node);
-        using (node)
+        using var parts = DumpParts.ToRead(dump, log);
+        var found = new Contents(dump);
+        if (!parts.ForEach((_, node) => found.Add(node))) return 0;
+        log.Line($"{dump.File}: {found.Keys} keys, {found.Indexes} search indexes, {found.Libraries} function libraries");
+        log.Report.Results.Add([("file", dump.File), ("keys", found.Keys), ("indexes", found.Indexes), ("libraries", found.Libraries)]);
+        if (dump.Keys > 0 && dump.Keys != found.Keys)
         {
-            if (node is null || !node.Ask(out Reply info, "INFO", "keyspace") || !node.Ask(out Reply indexes, "FT._LIST")
-                || !node.Ask(out Reply libraries, "FUNCTION", "LIST")) return 0;
-            long keys = InfoText.Databases(info.Text).Sum(database => InfoText.KeyCount(info.Text, database, "keys"));
-            (int indexCount, int libraryCount) = (indexes.Elements.Count, libraries.Elements.Count);
-            log.Line($"{dump.File}: {keys} keys, {indexCount} search indexes, {libraryCount} function libraries");
-            log.Report.Results.Add([("file", dump.File), ("keys", keys), ("indexes", indexCount), ("libraries", libraryCount)]);
-            if (dump.Keys > 0 && dump.Keys != keys)
-            {
-                log.Note($"*** nodes.json names {dump.Keys} keys for this file. They are counted after the snapshot, so writes and "
-                    + "expirations make a difference.");
-            }
-
-            if (dump.Slots.Count < Layout.SlotCount) CheckKeys(dump, node, InfoText.Databases(info.Text));
-            return keys;
+            log.Note($"*** nodes.json names {dump.Keys} keys for this file. They are counted after the snapshot, so writes and "
+                + "expirations make a difference.");
         }
+
+        if (found.FirstForeignKey is { } first) ReportForeignKeys(dump, found.ForeignKeys, first);
+        return found.Keys;
     }
 
-    private void CheckKeys(BackupDump dump, ClusterNode node, List<int> databases)
+    private void ReportForeignKeys(BackupDump dump, long count, byte[] first)
     {
-        KeyGroups groups = DumpFacts.KeyGroupsOf(dump.Fetch());
-        (long count, byte[]? first) = (0, null);
-        bool Count(byte[][] keys)
-        {
-            foreach (byte[] key in keys.Where(key => !dump.Slots.Has(groups.SlotOf(key).Value))) (count, first) = (count + 1, first ?? key);
-            return true;
-        }
-
-        if (!databases.TrueForAll(database => node.InDatabase(database, () => KeyScan.Run(node, Count))) || first is null) return;
         string text = $"{dump.File} has {count} keys of other slots than nodes.json gives it, such as {QuotedText.Quote(first)}.";
         // The target of an open slot has some of its keys.
         if (dump.HadErrors) log.Warn($"*** {text}");
         else log.Bad($"[ERR] {text}");
+    }
+
+    /// <summary>Counts what the parts of a dump have. A foreign key is one of another slot.</summary>
+    private sealed class Contents(BackupDump dump)
+    {
+        private readonly KeyGroups _groups = DumpFacts.KeyGroupsOf(dump.Fetch());
+
+        public long Keys { get; private set; }
+
+        public int Indexes { get; private set; }
+
+        public int Libraries { get; private set; }
+
+        public long ForeignKeys { get; private set; }
+
+        public byte[]? FirstForeignKey { get; private set; }
+
+        public bool Add(ClusterNode node)
+        {
+            if (!node.Ask(out Reply info, "INFO", "keyspace") || !node.Ask(out Reply indexes, "FT._LIST")
+                || !node.Ask(out Reply libraries, "FUNCTION", "LIST")) return false;
+            List<int> databases = InfoText.Databases(info.Text);
+            Keys += databases.Sum(database => InfoText.KeyCount(info.Text, database, "keys"));
+            Indexes += indexes.Elements.Count;
+            Libraries += libraries.Elements.Count;
+            return dump.Slots.Count == Layout.SlotCount
+                || databases.TrueForAll(database => node.InDatabase(database, () => KeyScan.Run(node, CountForeign)));
+        }
+
+        private bool CountForeign(byte[][] keys)
+        {
+            foreach (byte[] key in keys.Where(key => !dump.Slots.Has(_groups.SlotOf(key).Value)))
+            {
+                ForeignKeys++;
+                FirstForeignKey ??= key;
+            }
+
+            return true;
+        }
     }
 }

@@ -49,10 +49,13 @@ internal sealed record BackupDump(string File, long Keys, SlotSet Slots)
     /// <summary>Whether its indexes and functions count. In the log of changes, those are of slot 0.</summary>
     public bool HasDefinitions => Changes is null || Slots.Has(0);
 
+    /// <summary>The temporary file that stands for it, if this is one of its <see cref="DumpParts"/>.</summary>
+    public string? PartFile { get; init; }
+
     public BackupFiles Files { get; init; } = BackupFiles.OnDisk;
 
     /// <summary>The path at which it can be opened. After <see cref="BackupFolder.FaultOf"/>, this does not fail.</summary>
-    public string Fetch() => Files.Fetch(File);
+    public string Fetch() => PartFile ?? Files.Fetch(File);
 }
 
 /// <summary>The files of a backup, as those of redis-cli: an RDB file for each primary, and a manifest that lists the nodes.</summary>

@@ -52,7 +52,8 @@ internal sealed class DumpServer : IDisposable
         : InfoText.Databases(info.Text).Sum(database => InfoText.KeyCount(info.Text, database, "keys"));
 
     /// <summary>Loads a file, and the commands that follow it, and connects; null after an error, which is printed.</summary>
-    public static DumpServer? Load(BackupDump dump, int databases, ClusterLog log, out ClusterNode? node)
+    /// <remarks><paramref name="admits"/> gets the server's memory in bytes as it grows, and can end it.</remarks>
+    public static DumpServer? Load(BackupDump dump, int databases, ClusterLog log, out ClusterNode? node, Func<long, bool>? admits = null)
     {
         string file = dump.File;
         node = null;
@@ -75,8 +76,16 @@ internal sealed class DumpServer : IDisposable
             return null;
         }
 
-        while (!server.IsLoaded(log))
+        while (true)
         {
+            bool isLoaded = server.IsLoaded(log, out long usedBytes);
+            if (admits?.Invoke(usedBytes) == false)
+            {
+                server.Dispose();
+                return null;
+            }
+
+            if (isLoaded) break;
             if (!scratch.WaitForExit(LookEveryMs)) continue;
             string text = Files.Exists(server.LogFile) ? Files.ReadAllText(server.LogFile) : "";
             log.Bad($"[ERR] {file} cannot be loaded:\n{text[Math.Max(0, text.Length - LogEndBytes)..]}");
@@ -127,14 +136,17 @@ internal sealed class DumpServer : IDisposable
         string Increment(int number) => Path.Combine(folder, $"replay.{number}.incr.aof");
     }
 
-    private bool IsLoaded(ClusterLog log)
+    private bool IsLoaded(ClusterLog log, out long usedBytes)
     {
+        usedBytes = 0;
         if (!Files.Exists(Socket)) return false;
         try
         {
             using Connection connection = Connection.Open(new Endpoint("", 0, Socket));
-            if (!connection.Call("PING").IsError) return true;
-            string info = connection.Call("INFO", "persistence").Text;
+            bool isLoaded = !connection.Call("PING").IsError;
+            string info = connection.Call("INFO", "persistence", "memory").Text;
+            usedBytes = InfoText.Number(info, "used_memory");
+            if (isLoaded) return true;
             (long total, long loaded) = (InfoText.Number(info, "loading_total_bytes"), InfoText.Number(info, "loading_loaded_bytes"));
             if (total != _loading.Total) _loading = (new Progress(log, "bytes loaded", total), total, 0);
             _loading.Progress?.Advance(loaded - _loading.Loaded);

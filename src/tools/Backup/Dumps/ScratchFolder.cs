@@ -52,7 +52,7 @@ public sealed class ScratchFolder : IScratchFolder
         using PosixSignalRegistration hangUp = Ignore(PosixSignal.SIGHUP);
         try
         {
-            DirectoryInfo folder = new(Path.GetFullPath(Directory.CreateTempSubdirectory("hexad-restore-").FullName));
+            DirectoryInfo folder = new(Path.GetFullPath(CreateOnDisk().FullName));
             Console.WriteLine(folder.FullName);
             string last = "";
             while (Console.ReadLine() is { } line) last = line;
@@ -99,6 +99,25 @@ public sealed class ScratchFolder : IScratchFolder
         _owner.StandardInput.Close();
         _owner.WaitForExit();
         _owner.Dispose();
+    }
+
+    // Where /tmp is in memory, the files would be a second copy of the data there.
+    private static DirectoryInfo CreateOnDisk()
+    {
+        const string Prefix = "hexad-restore-", Variable = "TMPDIR", Mounts = "/proc/self/mounts";
+        bool isInMemory = Environment.GetEnvironmentVariable(Variable) is null && File.Exists(Mounts)
+            && File.ReadAllText(Mounts).Contains(" /tmp tmpfs ", StringComparison.Ordinal);
+        if (isInMemory) Environment.SetEnvironmentVariable(Variable, "/var/tmp");
+        try
+        {
+            return Directory.CreateTempSubdirectory(Prefix);
+        }
+        catch (Exception e) when (isInMemory && e is IOException or UnauthorizedAccessException)
+        {
+            // A read-only container has no other place.
+            Environment.SetEnvironmentVariable(Variable, null);
+            return Directory.CreateTempSubdirectory(Prefix);
+        }
     }
 
     private static void Kill(int id)

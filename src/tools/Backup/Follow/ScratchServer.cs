@@ -6,10 +6,17 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
 
+/// <summary>Where a command has its keys, as COMMAND INFO says.</summary>
+internal readonly record struct KeyPositions(int First, int Last, int Step, bool AreMovable, bool HasSubcommands)
+{
+    public int LastOf(int argumentCount) => Math.Min(argumentCount - 1, Last < 0 ? argumentCount + Last : Last);
+}
+
 /// <summary>A <see cref="DumpServer"/> that begins without keys. It describes commands, and runs them on copies of values.</summary>
 internal sealed class ScratchServer : IDisposable
 {
     private readonly DumpServer _server;
+    private readonly Dictionary<string, KeyPositions> _positions = [];
 
     /// <summary>Starts it empty, or with the definitions in an RDB file.</summary>
     public ScratchServer(int databases, ClusterLog log, byte[]? definitions = null)
@@ -40,6 +47,16 @@ internal sealed class ScratchServer : IDisposable
             static _ => true) ?? throw new ImportException("The temporary server has ended.");
         return replies.Find(static reply => reply.IsError) is not { } error ? [.. replies.Where(static (_, i) => i % 2 == 1)]
             : throw new ImportException($"A command of the source has failed here: {error.Text}.", ImportFault.FailedWrite);
+    }
+
+    /// <summary>An unknown command has no keys.</summary>
+    public KeyPositions PositionsOf(string name)
+    {
+        if (_positions.TryGetValue(name, out KeyPositions known)) return known;
+        return _positions[name] = Call("COMMAND INFO", SourceCommand.Word(name)).Elements[0].Elements
+            is not [_, _, var flags, var first, var last, var step, .., var subcommands] ? default
+            : new KeyPositions((int)first.Integer, (int)last.Integer, (int)step.Integer,
+                flags.Elements.Any(static flag => flag.Text == "movablekeys"), subcommands.Elements.Count > 0);
     }
 
     public void Dispose()

@@ -17,7 +17,6 @@ internal sealed class WriteRouter(ImportTarget target, ScratchServer scratch)
 {
     private const int MaxCopies = 100_000, MaxCopiedBytes = 256 << 20, KeysPerRead = 256;
 
-    private readonly Dictionary<string, KeyPositions> _positions = [];
     private readonly HashSet<SourceKey> _copies = [];
     private readonly List<SourceCommand> _forCopies = [];
 
@@ -77,24 +76,14 @@ internal sealed class WriteRouter(ImportTarget target, ScratchServer scratch)
             return [write.KeyAt(1), new(database, write.Arguments[name == "MOVE" ? 1 : 2])];
         }
 
-        KeyPositions positions = PositionsOf(name);
-        if (positions.HasSubcommands && count > 1) positions = PositionsOf($"{name}|{write.Keyword(1)}");
+        KeyPositions positions = scratch.PositionsOf(name);
+        if (positions.HasSubcommands && count > 1) positions = scratch.PositionsOf($"{name}|{write.Keyword(1)}");
         if (positions.AreMovable)
             return [.. scratch.Call("COMMAND GETKEYS", write.Arguments).Elements.Select(key => new SourceKey(write.Database, key.Bytes))];
         List<SourceKey> keys = [];
-        int last = Math.Min(count - 1, positions.Last < 0 ? count + positions.Last : positions.Last);
+        int last = positions.LastOf(count);
         for (int i = positions.First; i > 0 && i <= last; i += positions.Step) keys.Add(write.KeyAt(i));
         return [.. keys];
-    }
-
-    // An unknown command has no keys, and the cluster refuses it.
-    private KeyPositions PositionsOf(string name)
-    {
-        if (_positions.TryGetValue(name, out KeyPositions known)) return known;
-        return _positions[name] = scratch.Call("COMMAND INFO", SourceCommand.Word(name)).Elements[0].Elements
-            is not [_, _, var flags, var first, var last, var step, .., var subcommands] ? default
-            : new KeyPositions((int)first.Integer, (int)last.Integer, (int)step.Integer,
-                flags.Elements.Any(static flag => flag.Text == "movablekeys"), subcommands.Elements.Count > 0);
     }
 
     private void RouteWithoutKeys(SourceCommand write)
@@ -161,6 +150,4 @@ internal sealed class WriteRouter(ImportTarget target, ScratchServer scratch)
         _forCopies.Clear();
         return replies;
     }
-
-    private readonly record struct KeyPositions(int First, int Last, int Step, bool AreMovable, bool HasSubcommands);
 }

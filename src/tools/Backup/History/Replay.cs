@@ -120,15 +120,15 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
         }
     }
 
-    /// <summary>Loads one dump after the other for an action; false after an error, which is printed.</summary>
+    /// <summary>Loads each part of each dump for an action; false after an error, which is printed.</summary>
     public bool ForEachLoaded(Func<BackupDump, ClusterNode, bool> action) => Dumps.TrueForAll(dump =>
     {
-        using DumpServer? server = DumpServer.Load(dump, dump.Options is null ? DumpServer.MaxDatabases : 1, log, out ClusterNode? node);
-        using (node)
+        using var parts = DumpParts.ToRead(dump, log);
+        return parts.ForEach((server, node) =>
         {
-            if (server?.Failures.Any() == true) FailedDumps.Add(dump.File);
-            return node is not null && action(dump, node);
-        }
+            if (server.Failures.Any()) FailedDumps.Add(dump.File);
+            return action(dump, node);
+        });
     });
 
     public void Dispose() => _folder.Dispose();

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using System.Text;
 using Hexad.Client;
@@ -9,51 +10,64 @@ using Hexad.Core;
 
 namespace Hexad.Backup;
 
-/// <summary>Runs an action with a temporary server that has loaded a dump, and with its databases that have keys.</summary>
-internal delegate bool DumpLoader(BackupDump dump, Func<ClusterNode, List<int>, bool> action);
-
 /// <summary>
 /// restore with a pattern: compares the matching keys of a backup with those of a running cluster, shows the difference, and writes only
-/// that. It keeps the names of these keys in memory, and loads a dump a second time to copy from it.
+/// that. It keeps the names of these keys in temporary files, and loads a dump a second time to copy from it.
 /// </summary>
-internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, ClusterLog log, DumpLoader load, Func<string, int> finish)
+internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, ClusterLog log, DumpLoader loader, Func<string, int> finish)
+    : IDisposable
 {
-    private const int ExampleCount = 5, ComparedAtOnce = 100;
+    private const int ExampleCount = 5, ComparedAtOnce = 100, DeletedAtOnce = 10_000;
+    private const int NoSuchKey = -2;
     private const double Megabyte = 1 << 20;
 
     private readonly ClusterNode?[] _owners = map.Owners();
     private readonly ClusterClock _clock = new(map.Nodes[0]);
     private readonly PlanRun _run = new(request, log);
-
-    // The matching keys of the cluster that no dump has had so far.
-    private readonly HashSet<Key> _later = [];
-    private readonly HashSet<Key> _missing = [], _differing = [];
+    private readonly Tally _missing = new(), _differing = new();
     private readonly Dictionary<ClusterNode, long> _addedBytes = [];
     private KeyGroups _groups = KeyGroups.None;
     private long _keptCount, _expiredCount;
-    private int _spareDatabase;
+    private int _spareDatabase, _fileCount;
+    private IScratchFolder? _folder;
 
     /// <summary>Returns the exit code.</summary>
     public int Run(string path, List<BackupDump> dumps, bool isComplete)
     {
         if (!isComplete) return log.Fail("A restore of a pattern needs a backup of all slots.");
-        if (GroupState.Of(map.Nodes[0]) is not { } cluster || !map.Masters.All(ListKeys)) return 1;
+        try
+        {
+            return Run(path, dumps);
+        }
+        catch (IOException e)
+        {
+            return log.Fail($"A temporary file has failed. TMPDIR chooses their directory: {e.Message}");
+        }
+    }
+
+    public void Dispose() => _folder?.Dispose();
+
+    private int Run(string path, List<BackupDump> dumps)
+    {
+        // The matching keys of the cluster that no dump has.
+        var unsaved = new KeyDifference(map.Masters.Sum(static master => master.CountKeys()), NewFile);
+        if (GroupState.Of(map.Nodes[0]) is not { } cluster || !map.Masters.All(master => ListKeys(master, unsaved))) return 1;
         _groups = cluster.Groups;
         ClusterRequest copying = request with { Replace = !request.OnlyMissing, Pipeline = Math.Max(request.Pipeline, ComparedAtOnce) };
         var import = new KeyImport(copying, map, log, _run) { KeepsExisting = true, IsOfDump = true };
         List<PlanStep> steps = [];
         foreach (BackupDump dump in dumps)
         {
-            int before = _missing.Count + _differing.Count;
-            if (!load(dump, Compare)) return 1;
-            int count = _missing.Count + _differing.Count - before;
+            if (Compare(dump, unsaved) is not { } changed) return 1;
+            long count = changed.Sum(static keys => keys.Count);
             if (count == 0) continue;
-            steps.Add(new PlanStep("restore", $"Copy {count} keys of {dump.File}", () => Copy(dump, import)));
+            steps.Add(new PlanStep("restore", $"Copy {count} keys of {dump.File}", () => Copy(dump, changed, import)));
         }
 
-        int deletedCount = request.DeleteKeys ? _later.Count : 0;
-        if (deletedCount > 0) steps.Add(new PlanStep("delete", $"Delete {deletedCount} keys that the backup lacks", DeleteLater));
-        if (!Show()) return 1;
+        KeyList later = unsaved.ToList();
+        long deletedCount = request.DeleteKeys ? later.Count : 0;
+        if (deletedCount > 0) steps.Add(new PlanStep("delete", $"Delete {deletedCount} keys that the backup lacks", () => Delete(later)));
+        if (!Show(later)) return 1;
         var evictions = new Evictions(map);
         string? question = steps.Count > 0 ? "Do you want to proceed? (type 'yes' to accept): " : null;
         int exitCode = _run.Run(new Plan(steps) { Question = question });
@@ -74,27 +88,44 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
 
     private bool Scan(ClusterNode node, Func<byte[][], bool> take) => KeyScan.Run(node, take, "MATCH", request.Pattern!);
 
-    private bool ListKeys(ClusterNode master) => master.Slots.Count == 0 || (master.Ask(out Reply info, "INFO", "keyspace")
+    private string NewFile() => Path.Combine((_folder ??= ScratchFolder.Create()).Root, $"{_fileCount++}");
+
+    private bool ListKeys(ClusterNode master, KeyDifference unsaved) =>
+        master.Slots.Count == 0 || (master.Ask(out Reply info, "INFO", "keyspace")
         && InfoText.Databases(info.Text).TrueForAll(database => master.InDatabase(database, () => Scan(master, keys =>
         {
-            _later.UnionWith(keys.Select(key => new Key(database, key)));
+            foreach (byte[] key in keys) unsaved.Include(new SourceKey(database, key));
             return true;
         }))));
 
-    private bool Compare(ClusterNode source, List<int> databases)
+    // The keys to copy from each part; null after an error, which is printed.
+    private List<KeyList>? Compare(BackupDump dump, KeyDifference unsaved)
     {
-        _spareDatabase = Enumerable.Range(0, databases.Count + 1).Except(databases).First();
-        return SearchDefinitions.DropFrom(source) && databases.TrueForAll(database => source.InDatabase(database, () => Scan(source, keys =>
-            Unexpired(source, database, keys)?.GroupBy(OwnerOf).All(group => group.Key.InDatabase(
-                database, () => group.Chunk(ComparedAtOnce).All(some => Compare(source, group.Key, database, some)))) == true)));
+        List<KeyList> changed = [];
+        return loader.ForEachPart(dump, ComparePart) ? changed : null;
+
+        bool ComparePart(LoadedPart part)
+        {
+            (ClusterNode source, List<int> databases) = (part.Server, part.Databases);
+            changed.Add(new KeyList(NewFile));
+            _spareDatabase = Enumerable.Range(0, databases.Count + 1).Except(databases).First();
+            return OpenKeyMove.HasUsualNames(source, log) && SearchDefinitions.DropFrom(source) && databases.TrueForAll(
+                database => source.InDatabase(database, () => Scan(source, keys => ComparePage(source, database, keys))));
+        }
+
+        bool ComparePage(ClusterNode source, int database, byte[][] keys)
+        {
+            foreach (byte[] key in keys) unsaved.Exclude(new SourceKey(database, key));
+            return Unexpired(source, keys)?.GroupBy(OwnerOf).All(group => group.Key.InDatabase(
+                database, () => group.Chunk(ComparedAtOnce).All(some => Compare(source, group.Key, database, some, changed[^1])))) == true;
+        }
     }
 
     // If the cluster has a key that has expired in the backup, its expiration was renewed. It is neither overwritten nor deleted.
-    private IEnumerable<byte[]>? Unexpired(ClusterNode source, int database, byte[][] keys)
+    private IEnumerable<byte[]>? Unexpired(ClusterNode source, byte[][] keys)
     {
         if (source.CallAll([.. keys.Select(static key => Command("PEXPIRETIME", key))]) is not { } deadlines) return null;
         ILookup<bool, byte[]> byHasExpired = keys.Zip(deadlines).ToLookup(it => _clock.HasPassed(it.Second.Integer), static it => it.First);
-        _later.ExceptWith(byHasExpired[true].Select(key => new Key(database, key)));
         _expiredCount += byHasExpired[true].Count();
         return byHasExpired[false];
     }
@@ -114,13 +145,14 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
         return [.. saved.Zip(now, static (a, b) => a == b && a.Type is "string" or "list" or "set" or "zset" or "hash" or "stream")];
     }
 
-    private bool Compare(ClusterNode source, ClusterNode target, int database, byte[][] keys)
+    private bool Compare(ClusterNode source, ClusterNode target, int database, byte[][] keys, KeyList changed)
     {
         if (SlotLoads.SizesOf(source, keys) is not { } saved || SlotLoads.SizesOf(target, keys) is not { } present) return false;
+        if (target.CallAll([.. keys.Select(static key => Command("PEXPIRETIME", key))]) is not { } deadlines) return false;
         List<int> comparable = [];
         for (int i = 0; i < keys.Length; i++)
         {
-            if (!_later.Remove(new Key(database, keys[i]))) Note(_missing, i);
+            if (deadlines[i].Integer == NoSuchKey) Note(_missing, i);
             else if (request.OnlyMissing) _keptCount++;
             else if (Math.Max(saved[i], present[i]) > ValueParts.WholeBytes) Note(_differing, i);
             else comparable.Add(i);
@@ -138,61 +170,73 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
         return true;
 
         // The order of the writes is unknown, so a value that shrinks makes no room for another.
-        void Note(HashSet<Key> changed, int i)
+        void Note(Tally tally, int i)
         {
-            changed.Add(new Key(database, keys[i]));
+            var key = new SourceKey(database, keys[i]);
+            tally.Add(key);
+            changed.Add(key);
             _addedBytes[target] = _addedBytes.GetValueOrDefault(target) + Math.Max(0, saved[i] - present[i]);
         }
     }
 
     // Returns whether the keys fit.
-    private bool Show()
+    private bool Show(KeyList later)
     {
         log.Line($"Of the keys that match {QuotedText.Quote(LosslessUtf8.GetBytes(request.Pattern!))}:");
-        Line(_missing, "are missing in the cluster, and come back");
-        Line(_differing, "differ or are too large to compare, and get the value of the backup");
+        Line(_missing.Count, _missing.Examples, "are missing in the cluster, and come back");
+        Line(_differing.Count, _differing.Examples, "differ or are too large to compare, and get the value of the backup");
         log.Line($"  {_keptCount} {(request.OnlyMissing ? "exist" : "are equal")}, and stay");
-        Line(_later, $"are not in the backup, and {(request.DeleteKeys ? "are deleted" : "stay")}");
+        Line(later.Count, later.Read().Take(ExampleCount), $"are not in the backup, and {(request.DeleteKeys ? "are deleted" : "stay")}");
         if (_expiredCount > 0) log.Line($"  {_expiredCount} have expired since the backup, and stay as they are in the cluster");
         log.Line($"That needs about {_addedBytes.Values.Sum() / Megabyte:F1} MB more memory"
             + string.Concat(_addedBytes.Select(static it => $", {it.Value / Megabyte:F1} MB in the shard of {it.Key.Address}")) + ".");
         log.Report.Results.Add([("missing", _missing.Count), ("differing", _differing.Count), ("kept", _keptCount),
-            ("not_in_backup", _later.Count), ("added_bytes", _addedBytes.Values.Sum()), ("expired", _expiredCount)]);
+            ("not_in_backup", later.Count), ("added_bytes", _addedBytes.Values.Sum()), ("expired", _expiredCount)]);
         if (map.Observe(log) is not { } cluster) return false;
         var memory = new ShardRoom(cluster, request.AllowEviction);
         string[] lacks = [.. _addedBytes.Where(static it => it.Value > 0).Select(it => memory.Lack(it.Key.Id, it.Value)).OfType<string>()];
         foreach (string lack in lacks) log.Fail($"{lack}. Nothing was changed. Raise maxmemory, or choose fewer keys.");
         return lacks.Length == 0;
 
-        void Line(HashSet<Key> keys, string text) => log.Line($"  {keys.Count} {text}"
-            + (keys.Count == 0 ? "" : $": {string.Join(", ", keys.Take(ExampleCount))}{(keys.Count > ExampleCount ? ", ..." : "")}"));
+        void Line(long count, IEnumerable<SourceKey> examples, string text) => log.Line($"  {count} {text}"
+            + (count == 0 ? "" : $": {string.Join(", ", examples.Select(TextOf))}{(count > ExampleCount ? ", ..." : "")}"));
+
+        static string TextOf(SourceKey key) => key.Database == 0 ? QuotedText.Quote(key.Name) : key.ToString();
     }
 
-    private bool Copy(BackupDump dump, KeyImport import)
+    private bool Copy(BackupDump dump, List<KeyList> changed, KeyImport import)
     {
         // A repeated run compares anew, so it needs no note of this one.
         var state = new StateFile(request with { StateFolder = null }, log);
-        return load(dump, (source, databases) => SearchDefinitions.DropFrom(source) && databases.TrueForAll(database =>
+        HashSet<SourceKey> wanted = [];
+        return loader.ForEachPart(dump, part =>
         {
-            if (database == databases[0]) import.Advance = new Progress(log, "keys of this file", DumpServer.KeyCountOf(source)).Advance;
-            import.IsWanted = bytes => new Key(database, bytes) is var key && (_missing.Contains(key) || _differing.Contains(key));
-            return import.Run(source, [database], state);
-        }));
+            if (part.Index == 0) import.Advance = new Progress(log, "keys of this file", part.DumpKeyCount).Advance;
+            wanted.Clear();
+            wanted.UnionWith(changed[part.Index].Read());
+            return SearchDefinitions.DropFrom(part.Server) && part.Databases.TrueForAll(database =>
+            {
+                import.IsWanted = name => wanted.Contains(new SourceKey(database, name.ToArray()));
+                return import.Run(part.Server, [database], state);
+            });
+        });
     }
 
-    private bool DeleteLater() => _later.GroupBy(key => (Owner: OwnerOf(key.Bytes), key.Database)).All(static keys =>
-        keys.Key.Owner.InDatabase(keys.Key.Database,
-            () => keys.Key.Owner.CallAll([.. keys.Select(static key => Command("UNLINK", key.Bytes))]) is not null));
+    private bool Delete(KeyList later) => later.Read().Chunk(DeletedAtOnce)
+        .SelectMany(page => page.GroupBy(key => (Owner: OwnerOf(key.Name), key.Database)))
+        .All(static keys => keys.Key.Owner.InDatabase(keys.Key.Database,
+            () => keys.Key.Owner.CallAll([.. keys.Select(static key => Command("UNLINK", key.Name))]) is not null));
 
-    private readonly record struct Key(int Database, string Name)
+    /// <summary>A number of keys, and the first of them.</summary>
+    private sealed class Tally
     {
-        public Key(int database, ReadOnlySpan<byte> bytes)
-            : this(database, Encoding.Latin1.GetString(bytes))
+        public long Count { get; private set; }
+
+        public List<SourceKey> Examples { get; } = [];
+
+        public void Add(SourceKey key)
         {
+            if (Count++ < ExampleCount) Examples.Add(key);
         }
-
-        public byte[] Bytes => Encoding.Latin1.GetBytes(Name);
-
-        public override string ToString() => QuotedText.Quote(Bytes) + (Database == 0 ? "" : $" in database {Database}");
     }
 }

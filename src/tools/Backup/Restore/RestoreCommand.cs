@@ -17,7 +17,6 @@ namespace Hexad.Backup;
 /// </summary>
 internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 {
-    private const int DefaultDatabases = 16;
     private readonly PlanRun _run = new(request, log);
     private Replay? _replay;
     private PlanStep[] _settingsSteps = [];
@@ -58,10 +57,14 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (map is null || !new ClusterCheck(map, log, request).CanTakeKeys(quiet: true)) return 1;
         foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
         if (!PlanSettings(map, _replay is null ? dumps.FirstOrDefault()?.Settings : _replay.Settings)) return 1;
-        if (request.OnlyDefinitions) return RestoreDefinitions(map, path, dumps.FindAll(static dump => dump.HasDefinitions));
-        DumpLoader load = (dump, action) =>
-            WithLoaded(map, dump, (source, databases) => OpenKeyMove.HasUsualNames(source, log) && action(source, databases));
-        if (request.Pattern is not null) return new PatternRestore(request, map, log, load, Finish).Run(path, dumps, isComplete);
+        using var loader = new DumpLoader(request, map, log, _replay, CommandElsewhere(map.Nodes[0].Address, path));
+        if (request.OnlyDefinitions) return RestoreDefinitions(map, loader, path, dumps.FindAll(static dump => dump.HasDefinitions));
+        if (request.Pattern is not null)
+        {
+            using var restore = new PatternRestore(request, map, log, loader, Finish);
+            return restore.Run(path, dumps, isComplete);
+        }
+
         KeyGroups saved = dumps.Count == 0 ? KeyGroups.None : GroupsOf(dumps[0]);
         if (GroupState.Of(map.Nodes[0]) is not { } cluster || Adoption(map, cluster, saved) is not { } adoption) return 1;
         KeyGroups groups = adoption.Length > 0 ? saved : cluster.Groups;
@@ -72,18 +75,19 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             dumps = all;
         }
 
-        return RestoreKeys(map, new Source(path, dumps, isComplete), adoption, slots, groups);
+        return RestoreKeys(map, loader, new Source(path, dumps, isComplete), adoption, slots, groups);
     }
 
     private KeyGroups GroupsOf(BackupDump dump) => _replay?.Groups ?? DumpFacts.KeyGroupsOf(dump.Fetch());
 
-    private int RestoreKeys(ClusterMap map, Source source, PlanStep[] adoption, SlotSet slots, KeyGroups groups)
+    private int RestoreKeys(ClusterMap map, DumpLoader loader, Source source, PlanStep[] adoption, SlotSet slots, KeyGroups groups)
     {
         (string path, string address) = (source.Path, map.Nodes[0].Address);
         WarnOfWhatIsUndone();
         string[] key = [map.Identity, Path.GetFullPath(path) + Time, .. request.OnlySlots is null ? (string[])[] : [request.OnlySlots]];
         var state = new StateFile(request, log, key);
         if (_replay is not null && !state.Exists && !MayMix(map)) return 1;
+        if (!request.DryRun && !source.Dumps.TrueForAll(loader.Prepare)) return Unfinished(map);
         var import = new KeyImport(request, map, log, _run)
         {
             KeepsExisting = state.Exists || request.OnlyMissing || request.OnlyRegrouped,
@@ -97,13 +101,13 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             $"Copy the {(request.OnlyMissing ? "missing " : "")}keys of {dump.File}{which} to {map.Masters.Count()} masters", () =>
             {
                 import.IsWanted = losses.Watching(Selection(slots, GroupsOf(dump), groups));
-                return Restore(map, dump, import, shared, state) && (dump != source.Dumps[^1] || shared.CreateTemporary());
+                return Restore(loader, dump, import, shared, state) && (dump != source.Dumps[^1] || shared.CreateTemporary());
             })
         {
             Facts = [("file", dump.File), ("keys", dump.Keys)],
             Size = dump.Keys,
         });
-        if (!Preview(map, source.Dumps, shared)) return 1;
+        if (!Preview(loader, source.Dumps, shared)) return 1;
         // Added keys are ordinary writes, which readers and standbys follow.
         PlanStep[] newEra = request.Replace && map.Masters.Any(static master => master.CountKeys() != 0)
             ? new ChangesCommand(request, log).NewEra(map) : [];
@@ -197,18 +201,19 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     }
 
     // A dry run shows what would become of the definitions that the cluster has.
-    private bool Preview(ClusterMap map, List<BackupDump> dumps, RestoredDefinitions shared) =>
+    private bool Preview(DumpLoader loader, List<BackupDump> dumps, RestoredDefinitions shared) =>
         !request.DryRun || dumps.Find(static dump => dump.HasDefinitions) is not { } first || !shared.AreOnCluster
-        || WithLoaded(map, first, (dump, _) => shared.TakeFrom(dump));
+        || loader.ForEachPart(first, part => shared.TakeFrom(part.Server));
 
     // Every shard has all definitions, but a dump may have missed a change that the others have.
-    private int RestoreDefinitions(ClusterMap map, string path, List<BackupDump> dumps)
+    private int RestoreDefinitions(ClusterMap map, DumpLoader loader, string path, List<BackupDump> dumps)
     {
         var shared = new RestoredDefinitions(request, map, log, SameData(path), isOfOneShard: false);
-        if (!Preview(map, dumps, shared)) return 1;
+        if (!request.DryRun && !dumps.TrueForAll(loader.Prepare)) return Unfinished(map);
+        if (!Preview(loader, dumps, shared)) return 1;
         int exitCode = _run.Run(new Plan([.. dumps.Select(dump => new PlanStep("definitions",
             $"Create the search indexes and function libraries of {dump.File} that the cluster lacks",
-            () => WithLoaded(map, dump, (source, _) => shared.TakeFrom(source))) { Facts = [("file", dump.File)] }),
+            () => loader.ForEachPart(dump, part => shared.TakeFrom(part.Server))) { Facts = [("file", dump.File)] }),
             .. _settingsSteps]));
         if (exitCode != 0) AdviseAfterLoss(map);
         if (exitCode != 0 || request.DryRun) return exitCode;
@@ -322,6 +327,12 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             + (request.WithSettings ? $" {log.Option("with-settings")}" : ""));
     }
 
+    private int Unfinished(ClusterMap map)
+    {
+        AdviseAfterLoss(map);
+        return 1;
+    }
+
     private void AdviseAfterLoss(ClusterMap map)
     {
         if (map.Nodes.Any(static node => node.IsLost))
@@ -329,12 +340,31 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     }
 
     // The command for the same keys, with another option.
-    private string Repetition(string address, string path, string option)
+    private string Repetition(string address, string path, string option) =>
+        log.Commands.Restore(address, $"{SameKeys(path)} {log.Option(option)}");
+
+    // The same restore, for a machine that need not be of the cluster.
+    private string CommandElsewhere(string address, string path)
+    {
+        (string Name, bool IsSet)[] switches =
+        [
+            ("replace", request.Replace), ("only-missing", request.OnlyMissing), ("only-definitions", request.OnlyDefinitions),
+            ("delete-keys", request.DeleteKeys), ("allow-eviction", request.AllowEviction), ("dry-run", request.DryRun),
+        ];
+        string pattern = request.Pattern is null ? "" : $" {log.Option("pattern")} {Invocation.Word(request.Pattern)}";
+        string options = string.Concat(switches.Where(static it => it.IsSet).Select(it => $" {log.Option(it.Name)}"));
+        string command = log.Commands.Tool($"restore {address} {SameKeys(path)}{pattern}{options}");
+        // Only a machine of the cluster knows which users must stay.
+        return !request.WithSettings ? command : $"{command}\nThen run this here:\n"
+            + log.Commands.Restore(address, $"{SameData(path)} {log.Option("only-definitions")} {log.Option("with-settings")}");
+    }
+
+    private string SameKeys(string path)
     {
         string slots = request.OnlySlots is null ? "" : $" {log.Option("only-slots")} {request.OnlySlots}";
         string regrouped = request.RegroupedBy is { } groups ? $" {log.Option("regrouped-by")} {Invocation.Word(groups)}"
             : request.OnlyRegrouped ? $" {log.Option("only-regrouped")}" : "";
-        return log.Commands.Restore(address, $"{SameData(path)}{slots}{regrouped} {log.Option(option)}");
+        return SameData(path) + slots + regrouped;
     }
 
     // The file may be the newer one: that of a member which returns after a backup has been restored.
@@ -343,41 +373,6 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             + $"{string.Join(", ", import.Differing.Select(static key => QuotedText.Quote(key)))}. If those are the newer ones, this takes "
             + "them. It overwrites every key and function that it copies, also those that the cluster has changed since:\n"
             + Repetition(address, path, "replace"));
-
-    /// <summary>Runs an action with a temporary server that has loaded a file, and with its databases that have keys.</summary>
-    private bool WithLoaded(ClusterMap map, BackupDump dump, Func<ClusterNode, List<int>, bool> action)
-    {
-        string file = dump.File;
-        log.Step($">>> Loading {file}{(dump.Changes is null ? "" : " and the changes after it")}");
-        int most = map.Masters.Min(static master => master.Databases() ?? 0);
-        if (most == 0) return false;
-        if (dump is { Changes: not null, Options: null }) dump = dump with { Options = ReplayOptions.Of(map.Masters.First()) };
-        // A restore of a pattern needs an empty database.
-        using DumpServer? server = DumpServer.Load(dump, Math.Max(DefaultDatabases, most + 1), log, out ClusterNode? source);
-        if (server is null) return false;
-        using (source)
-        {
-            if (!AcceptsReplay(dump, server)) return false;
-            if (!source!.Ask(out Reply info, "INFO", "keyspace")) return false;
-            if (!request.OnlyDefinitions && !new ExpiredFields(source, new ClusterClock(map.Nodes[0])).Remove(info.Text)) return false;
-            List<int> databases = InfoText.Databases(info.Text);
-            if (request.OnlyDefinitions || databases.TrueForAll(database => database < most)) return action(source, databases);
-            log.Bad($"[ERR] {file} has keys in database {databases.Max()}, and the cluster has {most}. Start its nodes with a greater "
-                + "cluster-databases.");
-            return false;
-        }
-    }
-
-    // Most keys are right, so the restore goes on. It overwrites none without a question, which a pattern asks later.
-    private bool AcceptsReplay(BackupDump dump, DumpServer server)
-    {
-        string[] failures = [.. server.Failures.Distinct()];
-        if (failures.Length == 0 || _replay?.FailedDumps.Add(dump.File) != true) return true;
-        log.Bad($"[ERR] Changes after {dump.File} could not be replayed, so their keys may have wrong values:\n"
-            + string.Join('\n', failures));
-        return request is not { Replace: true, Pattern: null, Yes: false, DryRun: false }
-            || Question.IsAccepted(log, "Overwrite keys of the cluster with those of this shard? (type 'yes' to accept): ");
-    }
 
     // Prints the last line of a restore that has done all its steps, and returns the exit code.
     private int Finish(string result)
@@ -392,18 +387,17 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         return 0;
     }
 
-    private bool Restore(ClusterMap map, BackupDump dump, KeyImport import, RestoredDefinitions shared, StateFile state)
+    private bool Restore(DumpLoader loader, BackupDump dump, KeyImport import, RestoredDefinitions shared, StateFile state)
     {
         Func<ClusterNode, bool> define = dump.HasDefinitions ? shared.TakeFrom : SearchDefinitions.DropFrom;
-        bool Copy(ClusterNode source, List<int> databases)
+        bool Copy(LoadedPart part)
         {
-            if (_replay is not null || dump.Keys == 0)
-                import.Advance = new Progress(log, "keys of this file", DumpServer.KeyCountOf(source)).Advance;
-            else import.Advance = _run.Advance;
-            return define(source) && import.Run(source, databases, state);
+            if (_replay is null && dump.Keys > 0) import.Advance = _run.Advance;
+            else if (part.Index == 0) import.Advance = new Progress(log, "keys of this file", part.DumpKeyCount).Advance;
+            return define(part.Server) && import.Run(part.Server, part.Databases, state);
         }
 
-        if (WithLoaded(map, dump, Copy)) return true;
+        if (loader.ForEachPart(dump, Copy)) return true;
         if (!import.FoundExisting) return false;
         log.Bad($"The cluster has this key already, and its value may be newer. To keep such keys, add {log.Option("only-missing")}. "
             + $"After the loss of a shard, also name its slots with {log.Option("only-slots")}, so that other shards do not get deleted "

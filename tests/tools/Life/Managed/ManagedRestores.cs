@@ -9,7 +9,8 @@ namespace Hexad.Life;
 /// <summary>Accidents that <c>hexad restore</c> undoes. Afterwards the cluster has exactly the data of before.</summary>
 internal static class ManagedRestores
 {
-    private const int SlowRestoreMs = 20_000;
+    private const int SlowRestoreMs = 20_000, TinyPartBytes = 32 << 10;
+    private const string PartVariable = "HEXAD_RESTORE_PART_BYTES";
 
     public static void RestoreDeletedKey(ManagedLife life) => Undoing(life, (before, beforeMs) =>
     {
@@ -61,7 +62,9 @@ internal static class ManagedRestores
         life.Writers.Stop();
         Contents before = Contents.Of(life, life.Source.Balancer);
         Ambient.Sleep(2 * (int)life.Ledger.ClockErrorMs);
+        Ambient.SetVariable(PartVariable, life.IsSingleShard ? $"{TinyPartBytes}" : null);
         accident(before, Ambient.UnixMs - life.Ledger.ClockErrorMs);
+        Ambient.SetVariable(PartVariable, null);
         life.ComeToRest();
         string? difference = Contents.Of(life, life.Source.Balancer).DifferenceFrom(before);
         ClusterLife.Require(difference is null, Rule.NoFalseOk, $"after the restore, the cluster {difference}");

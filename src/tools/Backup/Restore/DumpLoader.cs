@@ -1,0 +1,122 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Net;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>A temporary server that has a part of a dump.</summary>
+/// <param name="Server">The connection to it.</param>
+/// <param name="Databases">Those that have keys.</param>
+/// <param name="Index">The number of the part.</param>
+/// <param name="DumpKeyCount">The number of keys in all parts.</param>
+internal sealed record LoadedPart(ClusterNode Server, List<int> Databases, int Index, long DumpKeyCount);
+
+/// <summary>
+/// Loads the dumps of a restore, part by part. All parts of a large dump are loaded once on trial, since only that shows whether they
+/// fit, and whether their changes can be replayed. <paramref name="commandElsewhere"/> is the same restore for another machine.
+/// </summary>
+internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, ClusterLog log, Replay? replay, string commandElsewhere)
+    : IDisposable
+{
+    private const int DefaultDatabases = 16;
+
+    private readonly Dictionary<BackupDump, (DumpParts Parts, Contents Contents)> _prepared = [];
+    private int _clusterDatabases;
+
+    private string Advice => $"Run this on a machine that has more free memory, and can read the backup:\n{commandElsewhere}";
+
+    /// <summary>Divides and tries a dump, before the cluster is changed; false after an error, which is printed.</summary>
+    public bool Prepare(BackupDump dump)
+    {
+        if (_prepared.ContainsKey(dump)) return true;
+        if (_clusterDatabases == 0) _clusterDatabases = map.Masters.Min(static master => master.Databases() ?? 0);
+        if (_clusterDatabases == 0) return false;
+        string? options = dump is { Changes: not null, Options: null } ? ReplayOptions.Of(map.Masters.First()) : dump.Options;
+        // A restore of a pattern needs an empty database.
+        int databases = Math.Max(DefaultDatabases, _clusterDatabases + 1);
+        var parts = new DumpParts(dump with { Options = options }, databases, RestoreMemory.LimitBytes(map.Nodes.Any(IsLocal)), log);
+        var contents = new Contents();
+        _prepared[dump] = (parts, contents);
+        if (request.OnlyDefinitions) parts.KeepOnlyDefinitions();
+        var progress = new Progress(log, "parts tried", parts.Count);
+        if (parts.IsSmall || parts.ForEach(Try)) return true;
+        if (parts.IsTooLarge) log.Bad($"Nothing was changed. {Advice}");
+        return false;
+
+        bool Try(DumpServer server, ClusterNode source)
+        {
+            progress.Advance(1);
+            return contents.Add(server, source);
+        }
+    }
+
+    /// <summary>Runs an action with each part of a dump; false after an error, which is printed.</summary>
+    public bool ForEachPart(BackupDump dump, Func<LoadedPart, bool> action)
+    {
+        log.Step($">>> Loading {dump.File}{(dump.Changes is null ? "" : " and the changes after it")}");
+        if (!Prepare(dump)) return false;
+        (DumpParts parts, Contents contents) = _prepared[dump];
+        int index = 0;
+        bool isDone = parts.ForEach((server, source) =>
+        {
+            if (!contents.IsKnown && !contents.Add(server, source)) return false;
+            if (!AcceptsReplay(dump, contents) || !HasDatabases(dump, contents)) return false;
+            if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
+            if (!request.OnlyDefinitions && !new ExpiredFields(source, new ClusterClock(map.Nodes[0])).Remove(info.Text)) return false;
+            return action(new LoadedPart(source, InfoText.Databases(info.Text), index++, contents.KeyCount));
+        });
+        if (parts.IsTooLarge) log.Bad(Advice);
+        return isDone;
+    }
+
+    public void Dispose()
+    {
+        foreach ((DumpParts parts, _) in _prepared.Values) parts.Dispose();
+    }
+
+    private static bool IsLocal(ClusterNode node) =>
+        node.Connection.Local is not { Address: var own } || IPAddress.IsLoopback(own) || own.ToString() == node.Endpoint.Host;
+
+    private bool HasDatabases(BackupDump dump, Contents contents)
+    {
+        if (request.OnlyDefinitions || contents.LastDatabase < _clusterDatabases) return true;
+        log.Bad($"[ERR] {dump.File} has keys in database {contents.LastDatabase}, and the cluster has {_clusterDatabases}. Start its nodes "
+            + "with a greater cluster-databases.");
+        return false;
+    }
+
+    // Most keys are right, so the restore goes on. It overwrites none without a question, which a pattern asks later.
+    private bool AcceptsReplay(BackupDump dump, Contents contents)
+    {
+        if (contents.Failures.Count == 0 || replay?.FailedDumps.Add(dump.File) != true) return true;
+        log.Bad($"[ERR] Changes after {dump.File} could not be replayed, so their keys may have wrong values:\n"
+            + string.Join('\n', contents.Failures));
+        return request is not { Replace: true, Pattern: null, Yes: false, DryRun: false }
+            || Question.IsAccepted(log, "Overwrite keys of the cluster with those of this shard? (type 'yes' to accept): ");
+    }
+
+    /// <summary>What the parts of a dump have together.</summary>
+    private sealed class Contents
+    {
+        public bool IsKnown { get; private set; }
+
+        public HashSet<string> Failures { get; } = [];
+
+        public long KeyCount { get; private set; }
+
+        public int LastDatabase { get; private set; }
+
+        public bool Add(DumpServer server, ClusterNode source)
+        {
+            if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
+            Failures.UnionWith(server.Failures);
+            KeyCount += DumpServer.KeyCountOf(source);
+            LastDatabase = InfoText.Databases(info.Text).Append(LastDatabase).Max();
+            IsKnown = true;
+            return true;
+        }
+    }
+}
