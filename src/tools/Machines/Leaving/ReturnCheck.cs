@@ -112,7 +112,8 @@ internal sealed class ReturnCheck(MachineDirectory machine, CommandText commands
         return files.WhyUnfit([], Ambient.Time.GetUtcNow()) is { } fault ? $"{fault} Replace the certificate." : null;
     }
 
-    private string? LostDatabases(NodeConfiguration node) => node.Options.IsSharded && _running.DatabasesInUse > node.Options.ClusterDatabases
+    private string? LostDatabases(NodeConfiguration node) =>
+        node.Options.IsSharded && _running.DatabasesInUse > node.Options.ClusterDatabases
         ? $"{PlaceOf(node, "cluster-databases")}: database {_running.DatabasesInUse - 1} has keys, which the nodes could not load with "
             + $"cluster-databases {node.Options.ClusterDatabases}. Correct that line." : null;
 }

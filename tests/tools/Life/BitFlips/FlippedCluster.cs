@@ -32,7 +32,8 @@ internal sealed class FlippedCluster(VirtualWorld world, Dice dice, TextWriter s
     public FlipOutcome FlipOne()
     {
         Hardware machine = dice.Of(_machines);
-        if (dice.OneIn(2)) Keys.Call(KnownKeys.NodeOf(machine, dice.Below(Region.ShardedNodesPerServer)), dice.OneIn(4) ? "BGSAVE" : "BGREWRITEAOF");
+        if (dice.OneIn(2))
+            Keys.Call(KnownKeys.NodeOf(machine, dice.Below(Region.ShardedNodesPerServer)), dice.OneIn(4) ? "BGSAVE" : "BGREWRITEAOF");
         Keys.Write(KnownKeys.PortOf(machine), 12);
         Stop(machine);
 
