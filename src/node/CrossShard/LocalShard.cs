@@ -42,6 +42,7 @@ internal sealed class LocalShard : IShardLinks, IOpenTransactions
         _participant = new Participant(Parts, data, this);
         _term = NewTerm();
         calls.Handle(TransactionTransport.Topic, Receive);
+        calls.Handle(TransactionTransport.TakeOverTopic, Receive);
         serving.Sessions.Ended += session => data.BackupHolds.Remove(session.Id);
     }
 

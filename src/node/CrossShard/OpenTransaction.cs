@@ -10,9 +10,13 @@
 //
 // An attempt that waits for a lock or for its coordinator sends nothing that a sick shard would fail to answer in time. So it probes all
 // its shards, and gives up when one has been silent for a step. Those ahead in a queue thus leave it together, and not one step each.
+//
+// A plan that lacks a key has a successor. The attempt for that one takes over the locks of the last, so that the data from which it has
+// its keys stays the same. It is optimistic, and so cannot deadlock.
 using System;
 using System.Collections.Generic;
 using Hexad.Calls;
+using Hexad.Cluster;
 using Hexad.Core;
 using Hexad.Serving;
 using Hexad.TransactionRules;
@@ -37,6 +41,9 @@ public sealed class OpenTransaction : IClientNode
 {
     private const int MaxPauseMs = 50, CheckEveryMs = 20, ManyLocks = 64, TimeoutGrowth = 2;
 
+    // For how long attempts pass their locks on, before those that wait have their turn.
+    private const int MaxTakeOverMs = 500;
+
     private const string Room = "512 MB, and a 24th of a machine's memory";
 
     private readonly NodeState _node;
@@ -58,6 +65,8 @@ public sealed class OpenTransaction : IClientNode
     private Plan _phase;
     private Locking _locking;
     private MonotonicMs _attemptedAt;
+    private TransactionId _id;
+    private Predecessor? _predecessor;
 
     // Since when it may hold locks: null while it waits for those of its first shard.
     private MonotonicMs? _lockedAt;
@@ -114,6 +123,8 @@ public sealed class OpenTransaction : IClientNode
         Attempt attempt = _attempt!;
         if (request.Verb != Verb.Release && (request.IsLocked || request.WaitMs <= request.StepTimeoutMs))
             _lockedAt ??= _node.Now.Monotonic;
+        if (request.Verb == Verb.Lock && _predecessor?.PartAt(_calls.OwnerOf(request.Id.Slot)) is { } former)
+            request = request with { Predecessor = former };
         Transport.Send(request, isFromCoordinator: false, response => attempt.Responded(request, response));
     }
 
@@ -179,8 +190,23 @@ public sealed class OpenTransaction : IClientNode
         else if (_node.Now.Monotonic >= _deadline) EndTimedOut("it has not found all its keys");
         else
         {
-            _attempt!.Cancel();
             _first = successor;
+            BeginSuccessor(_attempt!);
+        }
+    }
+
+    private void BeginSuccessor(Attempt former)
+    {
+        MonotonicMs since = _predecessor?.Since ?? _node.Now.Monotonic;
+        if (_node.Now.Monotonic - since < MaxTakeOverMs)
+        {
+            // The releases follow the new locks, and free what has not been taken over.
+            BeginAttempt(new Predecessor(_id, _parts, since));
+            former.Cancel();
+        }
+        else
+        {
+            former.Cancel();
             BeginAttempt();
         }
     }
@@ -192,7 +218,7 @@ public sealed class OpenTransaction : IClientNode
         _state = next;
     }
 
-    private void BeginAttempt()
+    private void BeginAttempt(Predecessor? predecessor = null)
     {
         MoveTo(State.Attempting);
         if (Veto?.Invoke() is { } veto)
@@ -206,13 +232,13 @@ public sealed class OpenTransaction : IClientNode
         if (_reads == ReadMode.Isolated && _phase.Next is not null) _phase = _phase.AfterLocking();
         (_parts, _attemptedAt) = (new ShardParts(_node, _calls, format, _phase, Watched, _reads), _node.Now.Monotonic);
         Invariant.That(_parts.Count > 0);
-        _lockedAt = null;
-        _locking = _failures > 0 || _parts.Count == 1 || (IsLargeWrite && _module.OptimisticLocking.SkipsNext())
+        (_lockedAt, _id, _predecessor) = (null, _module.NewId(), predecessor);
+        _locking = predecessor is null && (_failures > 0 || _parts.Count == 1 || (IsLargeWrite && _module.OptimisticLocking.SkipsNext()))
             ? Locking.InOrder
             : Locking.Optimistic;
         int stepTimeoutMs = StepTimeoutMs(), waitMs = _locking == Locking.Optimistic ? 0
             : Retries == Retries.UntilTimeout ? (int)Math.Max(1, _deadline - _attemptedAt) : stepTimeoutMs;
-        Attempt attempt = _attempt = new Attempt(this, _module.NewId(), waitMs) { StepTimeoutMs = stepTimeoutMs };
+        Attempt attempt = _attempt = new Attempt(this, _id, waitMs) { StepTimeoutMs = stepTimeoutMs };
         // A watched key must not expire before the time of the transaction, which is known only when all locks are granted.
         bool coordinatorLocks = _parts.Count == 1 || (_locking == Locking.Optimistic && _parts.AllWrite && Watched.Count == 0);
         if (Obstacle(format, stepTimeoutMs) is { } failure) _calls.Soon(() => Failed(failure));
@@ -371,5 +397,11 @@ public sealed class OpenTransaction : IClientNode
         else counts.Reads++;
         bool isWrite = kind == OutcomeKind.TimedOut || (kind == OutcomeKind.Done && _parts.Writes);
         _done(new Outcome(kind, reply ?? [], error) { WrittenSlots = isWrite ? _parts.WrittenSlots() : [] });
+    }
+
+    /// <summary>The attempt whose locks the present one takes over, and when they were first passed on.</summary>
+    private sealed record Predecessor(TransactionId Id, ShardParts Parts, MonotonicMs Since)
+    {
+        public PartId? PartAt(ClusterNode? owner) => Parts.IndexOf(owner) is >= 0 and int part ? new PartId(Id, Parts.SlotOf(part)) : null;
     }
 }

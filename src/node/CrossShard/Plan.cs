@@ -58,7 +58,7 @@ public sealed class Plan
     /// <summary>The error with which the transaction ends at once, or null.</summary>
     internal string? Error { get; private init; }
 
-    /// <summary>Whether the transaction gives up its locks, and ends or begins anew with <see cref="Successor"/>.</summary>
+    /// <summary>Whether the transaction gives up this attempt, and ends or begins anew with <see cref="Successor"/>.</summary>
     internal bool Releases { get; private init; }
 
     internal Plan? Successor { get; private init; }

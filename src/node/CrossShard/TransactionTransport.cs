@@ -16,6 +16,9 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
 {
     public const string Topic = "txn";
 
+    /// <summary>That of requests with a predecessor. A node before 0.7.0 refuses it, which counts as a busy lock.</summary>
+    public const string TakeOverTopic = "txn.take-over";
+
     private const int ShortMs = 1_000, MaxRoundTripMs = 300;
 
     // No transaction has this id. An inquiry about it changes nothing, and its response passes the commit point.
@@ -84,7 +87,7 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
         // While locks are held elsewhere, a step has little time, and is not tried again. After the decision there is nothing else to do.
         bool isStep = request.Verb is Verb.Lock or Verb.Read or Verb.Prepare
             || (request.Verb == Verb.Confirm && (isFromCoordinator || isOfBatch) && !IsScriptOfOlderNode(request.Part));
-        bool insists = request.Verb is Verb.Commit or Verb.Inquire;
+        bool insists = request.Verb is Verb.Commit or Verb.Inquire, takesOver = request.Predecessor is not null;
         if (isStep && IsSilent(slot))
         {
             calls.Soon(() => done(NoAnswer(slot)));
@@ -95,7 +98,7 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
             : request.Verb is Verb.Abort or Verb.Release ? ShortMs
             : (long)request.WaitMs + request.StepTimeoutMs + calls.TimeoutMs;
         if (request.Verb == Verb.Commit && !AllKnowKeyLocks) request = request with { Time = default };
-        var rpc = new RpcRequest(Topic, request)
+        var rpc = new RpcRequest(takesOver ? TakeOverTopic : Topic, request)
         {
             IsRepeatable = insists,
             IsTriedOnce = !insists,
@@ -111,7 +114,8 @@ internal sealed class TransactionTransport(NodeState node, CallsModule calls)
             long tookMs = node.Now.Monotonic - sentAt;
             if (isStep && owner is not null && response.Fault != CallFault.None && tookMs >= timeoutMs) Suspect(owner, slot);
             if (isStep && response.Fault == CallFault.None && !mayWait) NoteRoundTrip(slot, tookMs);
-            done(ResponseOf(response, slot));
+            if (takesOver && response.Fault == CallFault.Error) done(new Response(Verdict.Busy, [], response.Error!));
+            else done(ResponseOf(response, slot));
         }
     }
 

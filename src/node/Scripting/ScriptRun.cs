@@ -106,7 +106,7 @@ public class ScriptRun(
     public void CountIfUnshardable(in Arguments call)
     {
         if ((request.Flags & ScriptFlags.NoCluster) != 0) CountUnshardable("");
-        else _forecast = new ShardingForecast(node.KeySlots, call, Arguments.Keys.Length, _slot, isAlone: MayRestart);
+        else _forecast = new ShardingForecast(node, call, Arguments.Keys.Length, _slot, isAlone: MayRestart);
     }
 
     /// <summary>Publishes the messages that it has held back, or drops them if it starts again.</summary>

@@ -15,7 +15,9 @@ internal sealed class ShardingForecast
 
     private readonly KeySlots _slots;
     private readonly bool _isAlone;
-    private int _slot, _runCount = 1;
+    private readonly long _maxBytes;
+    private RestartWork? _work;
+    private int _slot, _restartCount;
     private int? _commonSlot;
     private bool _hasEffect;
 
@@ -23,9 +25,9 @@ internal sealed class ShardingForecast
     private HashSet<string>? _copied;
 
     /// <summary>For a call whose declared keys have this slot, or none in common. It is alone if it is not in MULTI.</summary>
-    public ShardingForecast(KeySlots slots, in Arguments call, int keyCount, int slot, bool isAlone)
+    public ShardingForecast(NodeState node, in Arguments call, int keyCount, int slot, bool isAlone)
     {
-        (_slots, _slot, _isAlone) = (slots, slot, isAlone);
+        (_slots, _slot, _isAlone, _maxBytes) = (node.KeySlots, slot, isAlone, node.Options.ClusterTransactionMaxBytes);
         for (int i = 0; slot < 0 && i < keyCount; i++) (_copied ??= []).Add(Encoding.Latin1.GetString(call[FirstKey + i]));
     }
 
@@ -46,7 +48,17 @@ internal sealed class ShardingForecast
         if (_copied is not null && !row.UsesAllKeys && (row.Has(Traits.NamesChannel) || keys.All(_copied.Contains))) return true;
         if (_isAlone && _commonSlot is >= 0 and int slot) (_slot, _copied) = (slot, null);
         else if (row.UsesAllKeys) return false;
-        else (_copied ??= []).UnionWith(keys);
-        return _copied is null || _runCount++ <= ScriptRedirect.MaxRuns;
+        else return AllowsRestart(keys);
+        return true;
+    }
+
+    // The sizes of the values are not known here.
+    private bool AllowsRestart(string[] keys)
+    {
+        _copied ??= [];
+        _work ??= new RestartWork();
+        _work.AddRun(_copied.Count, valueBytes: 0);
+        _copied.UnionWith(keys);
+        return !_work.IsExcessive(_restartCount++, _maxBytes);
     }
 }

@@ -128,6 +128,19 @@ public sealed class LockTable
     }
 
     /// <summary>
+    /// Whether a claim can replace a lock ahead of those that wait for it: each of its resources is free, or that lock has it in the same
+    /// mode. It then conflicts with no other claim that has been admitted.
+    /// </summary>
+    internal bool CanReplace(Claim held, Claim claim)
+    {
+        Invariant.That(held is { IsLock: true, IsGranted: true });
+        HashSet<Claim.Entry> kept = [.. held.Entries];
+        foreach (Claim.Entry entry in claim.Entries)
+            if (!kept.Contains(entry) && !_resources.IsFreeFor(entry.Resource, entry.Mode)) return false;
+        return true;
+    }
+
+    /// <summary>
     /// Those locks of a part for which it would not have to wait. A part must name the slot that it is addressed to, so if one is left
     /// out, it also locks a key there that has the name of its transaction.
     /// </summary>
@@ -148,7 +161,7 @@ public sealed class LockTable
         return _free.Build();
     }
 
-    /// <summary>Grants the claim of a part at once: one that is free, or that of a stored intent.</summary>
+    /// <summary>Grants the claim of a part at once: one that is free, one that replaces a lock, or that of a stored intent.</summary>
     internal void Take(Claim claim, UnixMs time)
     {
         Invariant.That(claim.IsLock);

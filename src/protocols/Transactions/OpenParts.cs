@@ -89,7 +89,8 @@ public sealed class OpenParts
     internal OpenParts Copy()
     {
         var all = new OpenParts { Disabled = Disabled, IntentBytes = IntentBytes };
-        foreach (OpenPart part in _parts.Values.OrderBy(static part => part.Claim?.Order))
+        // A lock that has been taken over is newer than claims that wait for it.
+        foreach (OpenPart part in _parts.Values.OrderBy(static part => (!part.HasLocks, part.Claim?.Order)))
         {
             OpenPart copy = all._parts[part.Id] = part.CopyWithoutClaim();
             if (part.Claim is not { } claim) continue;

@@ -170,7 +170,8 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         OpenPart part = parts.Add(request.Id, Stage.Waiting);
         (part.Request, part.Part, part.Due) = (request, request.Part, data.Now.Monotonic + request.WaitMs);
         Claim claim = parts.NewClaim(part);
-        if (parts.Locks.IsFree(claim))
+        if (request.Predecessor is { } predecessor && TryTakeOver(predecessor, claim)) Proceed(part, request);
+        else if (parts.Locks.IsFree(claim))
         {
             parts.Locks.Take(claim, data.Now.Wall);
             Proceed(part, request);
@@ -178,6 +179,16 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         else if (!request.MayWait) End(part, Conflict);
         else if (parts.IsBehindStuckLock(claim, data.Now.Monotonic)) End(part, WhyWaits(part));
         else parts.Locks.Enqueue(claim);
+    }
+
+    // The predecessor ends in any case. Its successor relies on nothing that it has read, so only the order of the queues changes.
+    private bool TryTakeOver(PartId predecessor, Claim claim)
+    {
+        if (parts.Find(predecessor) is not { Stage: Stage.Locked } former) return false;
+        bool canReplace = parts.Locks.CanReplace(former.Claim!, claim);
+        if (canReplace) parts.Locks.Take(claim, data.Now.Wall);
+        End(former, LockLost);
+        return canReplace;
     }
 
     // The part has its locks.

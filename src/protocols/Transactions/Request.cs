@@ -46,7 +46,7 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
     private const int Extended = 16, MaxMs = int.MaxValue / 8;
 
     // How it gets its locks, unless it takes all of them itself.
-    private const int Locked = 1, Skipping = 2, SkippingAndAwaiting = 3;
+    private const int Locked = 1, Skipping = 2, SkippingAndAwaiting = 3, Succeeding = 4;
 
     /// <summary>The slot of the sender's own part, if that is a shard.</summary>
     public int FromSlot { get; init; }
@@ -59,6 +59,9 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
 
     /// <summary>With <see cref="SkipsBusyLocks"/>: the response waits for the commit point, to show that the shard can commit.</summary>
     public bool AwaitsCommit { get; init; }
+
+    /// <summary>With <see cref="Verb.Lock"/>: a part that its sender gives up, whose locks it may take over. It needs 0.7.0.</summary>
+    public PartId? Predecessor { get; init; }
 
     /// <summary>How long it may wait for its locks; 0: not at all.</summary>
     public int WaitMs { get; init => field = Math.Min(value, MaxMs); }
@@ -89,7 +92,7 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
         var fields = new FieldReader(bytes.Span);
         (int extension, int verb) = Math.DivRem(fields.Below(2 * Extended), Extended);
         (PartId id, var parts) = (PartId.Read(ref fields), new Part[fields.Slot()]);
-        (int fromSlot, int locking) = (fields.Slot(), fields.UpTo(verb == (int)Verb.Lock ? SkippingAndAwaiting : Locked));
+        (int fromSlot, int locking) = (fields.Slot(), fields.UpTo(verb == (int)Verb.Lock ? Succeeding : Locked));
         (int waitMs, int stepTimeoutMs) = (fields.Below(int.MaxValue), fields.Below(int.MaxValue));
         for (int i = 0; i < parts.Length; i++)
             parts[i] = Part.Read(ref fields, bytes, extension == 0 ? PartFormat.SlotLocks : PartFormat.KeyLocks);
@@ -97,10 +100,11 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
         {
             FromSlot = fromSlot,
             IsLocked = locking == Locked,
-            SkipsBusyLocks = locking >= Skipping,
+            SkipsBusyLocks = locking is Skipping or SkippingAndAwaiting,
             AwaitsCommit = locking == SkippingAndAwaiting,
             WaitMs = waitMs,
             StepTimeoutMs = stepTimeoutMs,
+            Predecessor = locking == Succeeding ? PartId.Read(ref fields) : null,
             Time = extension == 0 ? default : TransactionRecord.ReadTime(ref fields),
             Stamp = extension != 0 && fields.HasMore ? TransactionRecord.ReadStamp(ref fields) : 0,
             Sender = sender,
@@ -117,8 +121,10 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
         bool isExtended = Parts.Length == 0 ? Time != default || Stamp != 0 : Parts[0].Format == PartFormat.KeyLocks;
         FieldWriter fields = Id.Write(new FieldWriter(capacity).Number((int)Verb + (isExtended ? Extended : 0)));
         int locking = IsLocked ? Locked : AwaitsCommit ? SkippingAndAwaiting : SkipsBusyLocks ? Skipping : 0;
+        if (Predecessor is not null) locking = Succeeding;
         fields.Number(Parts.Length).Number(FromSlot).Number(locking).Number(WaitMs).Number(StepTimeoutMs);
         foreach (Part part in Parts) part.Write(fields);
+        Predecessor?.Write(fields);
         if (isExtended) fields.Number(Time.Value);
         return Stamp == 0 ? fields : fields.Number(Stamp);
     }

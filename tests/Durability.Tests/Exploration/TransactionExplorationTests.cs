@@ -25,6 +25,8 @@ public sealed class TransactionExplorationTests(ITestOutputHelper output)
     [InlineData("AA~ AA~", 0, 0, 0, 0)]
     [InlineData("AA~$", 1, 1, 0, 0)]
     [InlineData("aa~ AA", 0, 0, 0, 0)]
+    [InlineData("AA?] AA?!", 0, 0, 0, 0)]
+    [InlineData("AA?[ AA?]", 0, 0, 0, 0)]
     public void No_state_within_small_bounds_breaks_a_promise(string plans, int failovers, int losses, int timeouts, int moves) =>
         AssertSafe(Explorer.All(new TransactionWorld(plans, new Faults(failovers, losses, timeouts, moves))), "states");
 
@@ -56,6 +58,7 @@ public sealed class TransactionExplorationTests(ITestOutputHelper output)
     [InlineData("wwr?! rww?! r-r --w!")]
     [InlineData("AAB BBB$ -wa!$ rar!")]
     [InlineData("AAB~ ABB~$ aab~ -wA!")]
+    [InlineData("AAB?] AAa?[ aab?] wAB!")]
     public void No_random_walk_beyond_these_bounds_breaks_a_promise(string plans) =>
         AssertSafe(Explorer.Walk(new TransactionWorld(plans, Many), 300 * Scale), "walks");
 

@@ -40,11 +40,12 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
     /// Up to four transactions, with a letter for each slot: w writes all of it and r reads all of it; A and B write one of its keys,
     /// and a and b read one; - leaves it. Then ? reads first, ! waits for locks in order, and $ prefers the last shard as the coordinator.
     /// With ~ it is a batch: it skips busy locks, and the letter of a slot whose lock it lacks becomes _. Slot n begins on shard n.
+    /// With [ or ] an earlier attempt locks only its first or its last slot, and it takes that lock over.
     /// </param>
     public TransactionWorld(string plans, Faults faults, TransactionRule disabled = TransactionRule.None)
     {
         (_plans, _left, _disabled) = (plans.Split(' '), faults, disabled);
-        _owners = [.. Enumerable.Range(0, _plans[0].TrimEnd('?', '!', '$', '~').Length)];
+        _owners = [.. Enumerable.Range(0, _plans[0].TrimEnd('?', '!', '$', '~', '[', ']').Length)];
         (_formerOwners, _after) = ([.. _owners], new int[_plans.Length]);
         var empty = new State([.. new int[_owners.Length]], []);
         _primaries = [.. _owners.Select(shard => new Primary(this, shard, shard, empty, new OpenParts { Disabled = disabled }))];
@@ -115,7 +116,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
     private static ulong Sum<T>(IEnumerable<T> items, Func<T, Digest> digestOf) =>
         items.Aggregate(0UL, (sum, item) => sum + digestOf(item).Value);
 
-    private static Digest Of(PartId id) => new Digest(2).And(id.Transaction.Number).And(id.Slot);
+    private static Digest Of(PartId id) => new Digest(2).And(id.Transaction.Incarnation).And(id.Transaction.Number).And(id.Slot);
 
     private static Digest Of(Request? request) => request is null ? default
         : Of(request.Id).And((int)request.Verb).And(request.FromSlot).And(request.Sender as int? ?? -1);
@@ -395,7 +396,7 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
 
         // The transactions that come before this one if it takes effect: they had ended when it began, or have missed its writes.
         private int _earlier;
-        private bool _hasEffect;
+        private bool _hasEffect, _isPredecessor;
 
         public int Index => index;
 
@@ -411,22 +412,42 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
 
         private int Preferred => Plan.Contains('$') ? Used.Length - 1 : 0;
 
+        private PartId? Predecessor => Plan.Contains('[') || Plan.Contains(']')
+            ? new PartId(new TransactionId(1, index), Plan.Contains('[') ? Used[0] : Used[^1])
+            : null;
+
         public int[] Slots(params char[] uses) => [.. Enumerable.Range(0, Plan.Length).Where(slot => uses.Contains(Plan[slot]))];
 
         public void Begin()
         {
             foreach (Client other in world._clients.Where(static other => other.Outcome == Verdict.Yes)) Missed(other.Index);
+            if (Predecessor is { } first)
+            {
+                (Attempt, _isPredecessor) = (new Attempt(this, first.Transaction, waitMs: 1) { StepTimeoutMs = 1_000 }, true);
+                Attempt.Lock(Array.FindAll(PartsOf(isLast: false), part => part.Slot == first.Slot));
+                return;
+            }
+
             Attempt = new Attempt(this, new TransactionId(0, index), waitMs: Plan.Contains('!') ? 1 : 0) { StepTimeoutMs = 1_000 };
             if (Plan.Contains('~')) Attempt.Lock(PartsOf(isLast: false), skipsBusyLocks: true);
             else if (!Plan.Contains('?') && Attempt.MaySkipLock(PartsOf(isLast: true))) Finish();
             else Attempt.Lock(PartsOf(isLast: false));
         }
 
-        public void Send(Request request) => world.Send(
-            request with { AwaitsCommit = request.SkipsBusyLocks && Plan.Contains('$') && request.Id.Slot == Used[^1] }, Clients + index);
+        public void Send(Request request) => world.Send(request with
+        {
+            AwaitsCommit = request.SkipsBusyLocks && Plan.Contains('$') && request.Id.Slot == Used[^1],
+            Predecessor = request.Verb == Verb.Lock && !_isPredecessor ? Predecessor : null,
+        }, Clients + index);
 
         public void HasRead(byte[][] results)
         {
+            if (_isPredecessor)
+            {
+                TakeOver(Attempt);
+                return;
+            }
+
             _read = results;
             if (Plan.Contains('~')) FinishGranted();
             else Finish();
@@ -456,13 +477,20 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
 
         public Digest AddTo(Digest digest) => !HasBegun ? digest.And(-1).And(_earlier)
             : And(And(digest, _read), Attempt.Results).And((int?)Attempt.Step ?? -1).And((int?)Outcome ?? -1)
-                .And(_earlier).And(_hasEffect);
+                .And(_earlier).And(_hasEffect).And(_isPredecessor);
 
         public Client Copy(TransactionWorld other)
         {
             var copy = new Client(other, index) { _read = _read, _earlier = _earlier, _hasEffect = _hasEffect, Outcome = Outcome };
-            copy.Attempt = Attempt?.Copy(copy)!;
+            (copy.Attempt, copy._isPredecessor) = (Attempt?.Copy(copy)!, _isPredecessor);
             return copy;
+        }
+
+        private void TakeOver(Attempt former)
+        {
+            (Attempt, _isPredecessor) = (new Attempt(this, new TransactionId(0, index), waitMs: 0) { StepTimeoutMs = 1_000 }, false);
+            Attempt.Lock(PartsOf(isLast: false));
+            former.Cancel();
         }
 
         private void Finish() => Attempt.Finish(PartsOf(isLast: true), Preferred);

@@ -40,7 +40,7 @@ public sealed class ScriptsOnCopiesTests
     [InlineData("redis.pcall('TS.CREATERULE',KEYS[1],KEYS[2],'AGGREGATION','sum',1)", "cannot use TS.CREATERULE.*hash tag")]
     public void What_copies_cannot_serve_ends_the_script_and_nothing_has_run(string step, string reason)
     {
-        ShardedCluster cluster = PortScene.Start();
+        ShardedCluster cluster = PortScene.Start(change: static o => o.ClusterTransactionMaxBytes = 16 << 10);
         NetClient subscriber = cluster.Port(1);
         cluster.Talk(subscriber, "SUBSCRIBE news");
         string script = $"EVAL {Write}redis.call('PUBLISH','news',1)redis.log(3,'written'){step}while\ttrue\tdo\tend 2 job:1 job:2";

@@ -219,8 +219,8 @@ public sealed class UndeclaredKeyTests
     [Fact]
     public void Past_a_limit_nothing_has_run()
     {
-        ShardedCluster cluster = PortScene.Start();
-        Assert.Matches("^-CROSSSLOT .* 16 times .*'job:16'. Nothing has run", cluster.Talk($"{Count} 0 {Jobs(17)}"));
+        ShardedCluster cluster = PortScene.Start(change: static o => o.ClusterTransactionMaxBytes = 200_000);
+        Assert.Matches("^-CROSSSLOT .* 16 times .*'job:56'. Nothing has run", cluster.Talk($"{Count} 0 {Jobs(60)}"));
         // Only the first 1,024 random numbers are repeated.
         const string Late = "string.gsub(string.rep('9',1024),'.',math.random)redis.call('INCR',math.random(1e9))";
         Assert.Matches("^-CROSSSLOT .*other undeclared keys each time", cluster.Talk($"EVAL {Late} 0"));
@@ -313,7 +313,7 @@ public sealed class UndeclaredKeyTests
     [InlineData($"{Count} 0 {{a}}1 {{b}}1", "")]
     public void A_script_works_with_the_group_that_its_error_advises(string call, string group)
     {
-        ShardedCluster cluster = GroupScene.Start();
+        ShardedCluster cluster = GroupScene.Start(change: static o => o.ClusterTransactionMaxBytes = 16 << 10);
         string error = cluster.Talk(call);
         Assert.StartsWith("-CROSSSLOT", error, StringComparison.Ordinal);
         Assert.Equal(group, Regex.Match(error, @"key-groups [\d.]+:\d+ add (\S+)").Groups[1].Value);

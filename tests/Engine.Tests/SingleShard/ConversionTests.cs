@@ -74,7 +74,7 @@ public sealed class ConversionTests
     {
         const string Get = "EVAL redis.call('get',ARGV[1])redis.call('get',ARGV[1])";
         const string Set = "EVAL for\t_,k\tin\tipairs(ARGV)do\tredis.call('set',k,1)end";
-        string many = string.Join(' ', Enumerable.Range(0, 16));
+        string many = string.Join(' ', Enumerable.Range(0, 22));
         string[] failing =
         [
             $"{Set} 1 a a b", $"{Set} 0 {{a}} b", $"{Set} 2 a b {{c}} a", $"{Set} 0 {many} q",
@@ -92,6 +92,7 @@ public sealed class ConversionTests
             "MULTI; SET a 1; RENAME a {a}b; EXEC", "MULTI; GET a; DBSIZE; EXEC",
         ];
         var scene = new ShardScene();
+        LimitCopies();
         Assert.All([.. failing, .. working], calls =>
         {
             Assert.NotEqual('-', Play(scene, scene[1], "CONFIG RESETSTAT; " + calls)[0]);
@@ -100,7 +101,11 @@ public sealed class ConversionTests
 
         Assert.Equal(Ok, scene.Ask(scene[0], Convert));
         foreach (NetHost host in scene.Net.Hosts) Restart(scene, host);
+        LimitCopies();
         Assert.All([.. failing, .. working], calls => Assert.Equal(failing.Contains(calls), Play(scene, scene[1], calls)[0] == '-'));
+
+        // That is enough to find 22 keys one by one.
+        void LimitCopies() => scene.Net.Hosts.ForEach(static host => host.Node.State.Options.ClusterTransactionMaxBytes = 32_000);
     }
 
     [Fact]

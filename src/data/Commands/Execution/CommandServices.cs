@@ -11,7 +11,7 @@ namespace Hexad.Commands;
 public abstract class CommandServices(Databases databases, NodeOptions options, SeededRandom random) : ValueServices(databases, options)
 {
     /// <summary>The random numbers of the node.</summary>
-    public SeededRandom SeededRandom { get; } = random;
+    public SeededRandom SeededRandom { get; protected set; } = random;
 
     /// <summary>What the running command propagates.</summary>
     public Propagation Propagation { get; } = new();

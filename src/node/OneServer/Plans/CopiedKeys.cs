@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Serving;
@@ -11,6 +12,10 @@ namespace Hexad.OneServer;
 internal sealed class CopiedKeys(KeySlots slots)
 {
     private readonly List<CallKey> _all = [];
+
+    // What runs have lacked, and later ones have not used. Null once one of these was needed again: from then on all keys stay.
+    private Dictionary<string, LockedKey>? _dropped = [];
+    private int _firstAdditionOfRun = int.MaxValue;
 
     /// <summary>The keys that are locked, by their names.</summary>
     public Dictionary<string, LockedKey> Locked { get; } = [];
@@ -40,6 +45,20 @@ internal sealed class CopiedKeys(KeySlots slots)
         foreach (byte[] name in names) Declare(new CallKey(0, name, slots.Of(name).Value, database, KeyFlags.None), isWritable);
     }
 
+    /// <summary>The same for a run on these copies. Keys that earlier runs have added go, unless this one has used them.</summary>
+    public void Revise(byte[][] names, int database, bool isWritable)
+    {
+        HashSet<string> needed = [.. names.Select(static name => Encoding.Latin1.GetString(name))];
+        if (_dropped is { } dropped)
+        {
+            if (needed.Any(dropped.ContainsKey)) Restore(dropped);
+            else DropUnused(needed, dropped);
+        }
+
+        Add(names, database, isWritable);
+        _firstAdditionOfRun = Math.Min(_firstAdditionOfRun, AdditionCount);
+    }
+
     public void BeginRun()
     {
         foreach (LockedKey each in Locked.Values) each.IsUsed = false;
@@ -60,6 +79,31 @@ internal sealed class CopiedKeys(KeySlots slots)
         foreach (CallKey key in _all)
             if (key.Name.Length > 0) prefix = prefix[..prefix.CommonPrefixLength(key.Name)];
         return prefix;
+    }
+
+    private void DropUnused(HashSet<string> needed, Dictionary<string, LockedKey> dropped)
+    {
+        int countBefore = Locked.Count;
+        foreach ((string name, LockedKey each) in Locked)
+        {
+            if (each.IsUsed || each.Addition < _firstAdditionOfRun || needed.Contains(name)) continue;
+            dropped.Add(name, each);
+            Locked.Remove(name);
+        }
+
+        if (Locked.Count < countBefore) _all.RemoveAll(key => !Locked.ContainsKey(key.Identity.Name));
+    }
+
+    // The script takes turns among some keys, or has met a new one before those that it had found.
+    private void Restore(Dictionary<string, LockedKey> dropped)
+    {
+        foreach ((string name, LockedKey each) in dropped)
+        {
+            Locked.Add(name, each);
+            _all.Add(each.Key);
+        }
+
+        _dropped = null;
     }
 }
 

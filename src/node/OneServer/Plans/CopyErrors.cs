@@ -21,9 +21,9 @@ internal static class CopyErrors
     private const string Subject = "A script or transaction that runs on copies of keys in several slots";
     private const string Hint = ". Nothing has run. Give the keys the same hash tag, as in {user1}:a and {user1}:b";
 
-    public static string TooManyRuns(ReadOnlySpan<byte> key) =>
-        $"CROSSSLOT A script can start again {ScriptRedirect.MaxRuns} times for keys that it has not declared, and this one still lacks "
-        + $"'{Shown(key)}'. Nothing has run. Pass its keys in KEYS, or give them the same hash tag";
+    public static string TooMuchWork(ReadOnlySpan<byte> key) =>
+        $"CROSSSLOT A script may copy {ScriptRedirect.MaxRuns} times cluster-transaction-max-bytes to find keys that it has not declared, "
+        + $"and this one still lacks '{Shown(key)}'. Nothing has run. Pass its keys in KEYS, or give them the same hash tag";
 
     public static string Unavailable(CommandRow row) => row.Keys.Length > 0
         ? Unavailable(PortErrors.NameOf(row))

@@ -4,7 +4,7 @@
 //                 ▲                                      │
 //                 └── it has reached another database ───┘   locks hold in all databases
 //
-// A run that lacks a key gives up all locks. The plan then begins again with that key, or leaves the script to the slot of its keys.
+// A run that lacks a key ends its attempt. The plan then begins again with that key, or leaves the script to the slot of its keys.
 // A transaction that is tried again begins with new copies, so a run has no effect before the commit.
 //
 // Each copy has the time at which its shard runs the transaction. That is the same for all, unless their clocks are far apart. Then the
@@ -47,16 +47,16 @@ internal sealed class CopyPlan
     // Larger values are read in a step of their own, whose timeout follows from their size.
     private const long MaxFirstReadBytes = 512 << 10;
 
-    // While other clients change the data from which a script computes its keys, most runs find keys that the next one does not use.
-    private const int MaxAdditions = 16 * ScriptRedirect.MaxRuns;
-
     private readonly ScriptsOnCopies _module;
     private readonly ScratchKeyspace _scratch;
     private readonly Func<byte[][], byte[][]> _reply;
+    private readonly RestartBudget _budget = new();
+    private readonly ulong _seed;
 
     public CopyPlan(ScriptsOnCopies module, Session client, ClientCall[] calls, Func<byte[][], byte[][]> reply)
     {
         (_module, _scratch, Client, Calls, _reply) = (module, module.Scratch, client, calls, reply);
+        _seed = module.Node.SeededRandom.Next();
         Keys = new CopiedKeys(Slots);
         foreach (ClientCall call in calls)
         {
@@ -171,11 +171,10 @@ internal sealed class CopyPlan
         return Plan.Refusal(CopyErrors.TooLarge(bytes, MaxBytes) + GroupedCalls.Advice(group, _module.Node));
     }
 
-    private Plan BeginAgainWith(MissingKeys missing)
+    private Plan BeginAgainWith(MissingKeys missing, long copiedBytes)
     {
-        string? excess = Keys.UsedAdditionCount >= ScriptRedirect.MaxRuns ? CopyErrors.TooManyRuns(missing.First)
-            : Keys.AdditionCount >= MaxAdditions ? CopyErrors.KeysKeepChanging : null;
-        Keys.Add(missing.Names, missing.Database, _module.MayWrite(missing.Script));
+        string? excess = _budget.Spend(Keys, copiedBytes, MaxBytes, missing.First);
+        Keys.Revise(missing.Names, missing.Database, _module.MayWrite(missing.Script));
         return excess is null ? Plan.Release(Begin(hasOlderNodes: false))
             : Plan.Refusal(excess + GroupedCalls.Advice(SuggestGroup(), _module.Node));
     }
@@ -220,10 +219,11 @@ internal sealed class CopyPlan
     {
         Keys.BeginRun();
         Random.Rewind();
+        _scratch.Reseed(_seed);
         CopyRun run = _module.Run(this, progress.Known, new CopyTimes(TimeOf(progress), progress.TimeBySlot), progress.CpuNs);
         WasKilled = run.WasKilled;
         if (run.NextSlot is { } slot) return LeaveTo(slot);
-        if (run.Missing is { } missing) return BeginAgainWith(missing);
+        if (run.Missing is { } missing) return BeginAgainWith(missing, progress.Bytes);
         if (run.MissingDatabase is { } database)
         {
             progress.CpuNs = run.CpuNs;

@@ -110,6 +110,9 @@ internal sealed class ScratchKeyspace(NodeState node, Databases databases) : Com
         return (entry.TryGetExpiry(out UnixMs expiry) ? expiry.Value : 0, payload);
     }
 
+    /// <summary>After the same seed, commands such as SPOP choose the same on the same copies.</summary>
+    public void Reseed(ulong seed) => SeededRandom = new SeededRandom(seed);
+
     /// <summary>Counts a key as changed.</summary>
     public KeyChanges ChangesOf(int database, ReadOnlySpan<byte> key) => ChangesOf((database, Encoding.Latin1.GetString(key)));
 
