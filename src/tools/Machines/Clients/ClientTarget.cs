@@ -24,7 +24,8 @@ internal sealed record ClientTarget(ClientView View, string User, string Authori
     /// <summary>A string literal that has this value in Python, JavaScript, Ruby, Go and C# alike.</summary>
     public static string Literal(string text)
     {
-        static bool IsInert(char c) => char.IsLetterOrDigit(c) || char.IsSurrogate(c) || " ./:_-+=@[]".Contains(c, StringComparison.Ordinal);
+        static bool IsInert(char c) =>
+            char.IsLetterOrDigit(c) || char.IsSurrogate(c) || " ./:_-+=@[]".Contains(c, StringComparison.Ordinal);
         return $"\"{string.Concat(text.Select(static c => IsInert(c) ? $"{c}" : $"\\u{(int)c:x4}"))}\"";
     }
 

@@ -38,7 +38,8 @@ internal sealed class ClientsCommand(CommandLine line)
         foreach (string name in (string[])[ClientPorts.Sentinel, ClientPorts.CloseIsolated, ClientPorts.Plain])
         {
             if (line.Value($"--{name}") is not { } value) continue;
-            choices[name] = value is "on" or "off" ? value == "on" : throw new MachineException($"--{name} needs on or off, not '{value}'.");
+            if (value is not ("on" or "off")) throw new MachineException($"--{name} needs on or off, not '{value}'.");
+            choices[name] = value == "on";
         }
 
         return choices;

@@ -1,6 +1,8 @@
 // Only a timeout frees a client that waits for a silent machine. Each text has two: a short one for connecting and for sentinels, so that
 // the next is tried soon, and one for replies, which exceeds the longest blocking call that the library makes by itself.
 // tests/tools/Applications/connect runs these texts.
+using System;
+
 using static Hexad.Machines.ClientTarget;
 
 namespace Hexad.Machines;
@@ -15,10 +17,18 @@ internal static class LibrarySettings
         """;
 
     public static string Rq(ClientTarget target) => $"""
+        from redis.sentinel import SentinelManaged{target.IfTls("SSL")}Connection
         from rq import Worker
         {PythonSentinel(target, "ConstantBackoff, NoBackoff")}
-        # Without retries, a worker quits at the first timeout.
-        connection = sentinel.master_for({Literal(target.View.MasterName)}, socket_timeout=15, retry=Retry(ConstantBackoff(1), 30), **login)
+
+        # Without retries, a worker quits at the first timeout. Without this class, each retry goes to the same machine.
+        class RediscoveringConnection(SentinelManaged{target.IfTls("SSL")}Connection):
+            def send_packed_command(self, *args, **kwargs):
+                self.connect()
+                super().send_packed_command(*args, **kwargs)
+
+        connection = sentinel.master_for({Literal(target.View.MasterName)}, socket_timeout=15, retry=Retry(ConstantBackoff(1), 30),
+                                         connection_class=RediscoveringConnection, **login)
 
         # With this worker_ttl, a worker blocks for 5 s, not 405. With a second queue, it takes jobs in a way that a failover redelivers.
         def make_worker(worker_class=Worker):
@@ -28,6 +38,7 @@ internal static class LibrarySettings
     public static string Celery(ClientTarget target) => $$"""
         # celeryconfig.py, for app.config_from_object("celeryconfig")
         import os
+        import socket
         import ssl
         from urllib.parse import quote
         from redis.backoff import NoBackoff
@@ -43,6 +54,9 @@ internal static class LibrarySettings
             "sentinel_kwargs": dict(login, socket_timeout=1, retry=Retry(NoBackoff(), 0)),
             "socket_connect_timeout": 1,
             "socket_timeout": 5,  # A worker blocks for 1 s.
+            # A worker that waits for jobs ignores socket_timeout. These options of Linux have the same effect.
+            "socket_keepalive": True,
+            "socket_keepalive_options": {socket.TCP_KEEPIDLE: 2, socket.TCP_KEEPINTVL: 1, socket.TCP_USER_TIMEOUT: 5000},
         }
         broker_connection_max_retries = None
         """;
@@ -105,7 +119,8 @@ internal static class LibrarySettings
     public static string GoRedis(ClientTarget target) => $$"""
         package main
 
-        import ({{target.IfTls("\n    \"crypto/tls\"\n    \"crypto/x509\"")}}{{(GoNeedsOs(target) ? "\n    \"os\"" : "")}}
+        import ({{target.IfTls("\n    \"crypto/tls\"\n    \"crypto/x509\"")}}
+            "net"{{(GoNeedsOs(target) ? "\n    \"os\"" : "")}}
             "time"
 
             "github.com/redis/go-redis/v9"
@@ -113,6 +128,7 @@ internal static class LibrarySettings
 
         func connect() (*redis.Client, error) {
             username, password := {{Literal(target.User)}}, {{target.PasswordOr($"os.Getenv(\"{PasswordVariable}\")")}}
+            dialer := &net.Dialer{Timeout: time.Second}
             options := &redis.FailoverOptions{
                 MasterName:       {{Literal(target.View.MasterName)}},
                 SentinelAddrs:    []string{{{target.Sentinels(static at => Literal(HostAndPort(at)))}}},
@@ -120,13 +136,15 @@ internal static class LibrarySettings
                 SentinelPassword: password,
                 Username:         username,
                 Password:         password,
-                DialTimeout:      time.Second,
-                ReadTimeout:      3 * time.Second, // The library extends it for a blocking call.
-                MaxRetries:       -1,              // Retries would go to the same silent sentinel.
+                Dialer:           dialer.DialContext,
+                DialTimeout:      10 * time.Second, // It includes the search for a sentinel.
+                ReadTimeout:      3 * time.Second,  // The library extends it for a blocking call.
+                MaxRetries:       -1,               // Retries would go to the same silent sentinel.
+                DialerRetries:    1,
             }{{target.IfTls(GoTls(target))}}
             return redis.NewFailoverClient(options), nil
         }
-        """.Replace("\n        ", "\n\t\t", System.StringComparison.Ordinal).Replace("\n    ", "\n\t", System.StringComparison.Ordinal);
+        """.Replace("\n        ", "\n\t\t", StringComparison.Ordinal).Replace("\n    ", "\n\t", StringComparison.Ordinal);
 
     public static string StackExchange(ClientTarget target) => $$"""
         using StackExchange.Redis;
@@ -187,7 +205,8 @@ internal static class LibrarySettings
             if err != nil {
                 return nil, err
             }
-            options.TLSConfig = &tls.Config{RootCAs: x509.NewCertPool()}
-            options.TLSConfig.RootCAs.AppendCertsFromPEM(authority)
+            trust := &tls.Config{RootCAs: x509.NewCertPool()}
+            trust.RootCAs.AppendCertsFromPEM(authority)
+            options.Dialer = (&tls.Dialer{NetDialer: dialer, Config: trust}).DialContext
         """;
 }
