@@ -190,7 +190,7 @@ internal static class ClientCommands
     }
 
     [Command("CLIENT|CAPA", arity: -3, Flags.NoScript | Flags.Loading | Flags.Stale | Flags.AllowBusy, Group.Connection, since: "8.0.0",
-        syntax: "capability+",
+        syntax: "capability+", Traits = Traits.ServesRecovery,
         Summary = "Declares what the client supports. With `redirect`, a replica redirects it to its primary.", Complexity = "O(1)")]
     internal static void Capabilities(ref CommandContext call, Session session)
     {
