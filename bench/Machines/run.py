@@ -50,9 +50,12 @@ Case = Callable[[contextlib.ExitStack, Address], Run]
 
 def repeated(line: str, clients: int, depth: int = 1) -> Case:
     def run(at: Address, calls: int) -> float:
-        # Each client makes enough calls that its connection does not count.
-        result = commands(at.port, f"{at.flags} {line}", clients * depth * max(10, calls // clients // depth), depth, clients)()
-        return result.calls / result.seconds
+        def seconds_of(turns: int) -> float:
+            return commands(at.port, f"{at.flags} {line}", clients * depth * turns, depth, clients)().seconds
+
+        # redis-benchmark counts the time to connect, which a run with few calls measures.
+        turns = max(100, calls // clients // depth)
+        return clients * depth * turns / (seconds_of(2 + turns) - seconds_of(2))
     return lambda _, at: lambda calls: run(at, calls)
 
 
@@ -115,10 +118,10 @@ def prepare(at: Address, *words: object) -> None:
 
 
 def measure(case: Case, addresses: list[Address]) -> dict[Address, list[float]]:
-    """The rates of all rounds. Two runs before them find out how many calls fill the time."""
+    """The rates of all rounds. A run before them finds out how many calls fill the time."""
     with contextlib.ExitStack() as stack:
         runs = {at: case(stack, at) for at in addresses}
-        calls = {at: round(options.seconds * run(round(options.seconds / 2 * run(50)))) for at, run in runs.items()}
+        calls = {at: round(options.seconds * run(100)) for at, run in runs.items()}
         rounds = [{at: run(calls[at]) for at, run in runs.items()} for _ in range(options.rounds)]
     return {at: [rates[at] for rates in rounds] for at in addresses}
 
