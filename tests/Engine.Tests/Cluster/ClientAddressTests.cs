@@ -1,112 +1,213 @@
 using System;
 using System.Linq;
-using Hexad.Core;
+using System.Text;
+using System.Text.RegularExpressions;
+using Hexad.Engine.Tests.SingleShard;
+using Hexad.Engine.Tests.Standby;
+using Hexad.Options;
 using Xunit;
 
 namespace Hexad.Engine.Tests.Cluster;
 
-/// <summary>cluster-announce-client-ipv4 and -ipv6: what a client is told about nodes depends on its own connection.</summary>
+/// <summary>What tells clients whether to use a node's primary-port: its closing, the probe, the sentinels and INFO.</summary>
 public sealed class ClientAddressTests
 {
-    private const string V4 = "10.1.2.3", V6 = "cafe:1234::3";
-
-    /// <summary>Three nodes, of which the last announces addresses for clients.</summary>
-    private static NodeNet Net()
-    {
-        NodeNet net = NetScene.Three();
-        NetClient third = net.Hosts[2].Connect();
-        Assert.Equal("+OK\r\n", third.Run($"CONFIG SET cluster-announce-client-ipv4 {V4} cluster-announce-client-ipv6 {V6}"));
-        Assert.True(net.RunUntil(() => net.Hosts.TrueForAll(IsKnown), 20_000) >= 0);
-        return net;
-    }
-
-    private static bool IsKnown(NetHost host) => host.Connect().Run("CLUSTER NODES").Contains(V4, StringComparison.Ordinal);
+    private const int TlsPort = 6378, PlainPort = 6379, SentinelPort = 26379, MetricsOffset = 3000;
+    private const string Ok = "+OK\r\n", Where = "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster", Local = "127.0.0.1";
 
     [Theory]
-    [InlineData("127.0.0.1", V4)]
-    [InlineData("::1", V6)]
-    public void Clients_get_the_address_for_their_kind_of_connection(string from, string address)
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void An_isolated_node_closes_both_ports_with_its_option_and_opens_them_again(bool isShared, bool closes)
     {
-        NodeNet net = Net();
-        foreach (NetHost host in net.Hosts)
+        var cluster = new ShardedCluster(change: options =>
         {
-            NetClient client = host.Connect(from);
-            Assert.Equal(1, Count(client.Run("CLUSTER NODES"), $" {address}:7003@17003 "));
-            Assert.Equal(1, Count(client.Run("CLUSTER SLOTS"), $"\r\n{address}\r\n:7003\r\n"));
-            // Its ip and its endpoint.
-            Assert.Equal(2, Count(client.Run("CLUSTER SHARDS"), $"\r\n{address}\r\n"));
+            Ports(options);
+            (options.PrimaryPortShared, options.PrimaryPortCloseWhenIsolated) = (isShared, closes);
+        });
+        NetHost host = cluster[0];
+        NetClient[] clients = [host.ConnectTo(TlsPort, Local), host.ConnectTo(PlainPort, Local)];
+        NetClient tool = host.Connect();
+        for (int round = 0; round < 2; round++)
+        {
+            cluster[1].IsFrozen = cluster[2].IsFrozen = true;
+            cluster.Net.Run(3500);
+            Assert.True(host.ListensOn(TlsPort));
+            cluster.Net.Run(2000);
+            Assert.Equal((!closes, !closes), (host.ListensOn(TlsPort), host.ListensOn(PlainPort)));
+            Assert.All(clients, client => Assert.Equal(closes, client.IsClosed));
+            Assert.Equal(closes, tool.Run("INFO cluster").Contains("cluster_port_isolated:1", StringComparison.Ordinal));
+            Assert.Equal("503 isolated", Probe(cluster.Net, host));
+            Assert.Equal("*-1\r\n", host.ConnectTo(SentinelPort, Local).Run(Where));
+
+            cluster[1].IsFrozen = cluster[2].IsFrozen = false;
+            cluster.Until(() => cluster.Net.Hosts.All(static each => each.Node.Cluster!.IsServingPrimary && each.ListensOn(PlainPort)));
+            cluster.Net.Run(200);
+            Assert.Equal(Ok, cluster.Ask(host.ConnectTo(TlsPort, Local), "MSET a 1 b 2"));
+            Assert.Equal("200 serving", Probe(cluster.Net, host));
         }
-
-        NetClient first = net.Hosts[0].Connect(from);
-        Assert.Equal($"-MOVED 15495 {address}:7003\r\n", first.Run("GET a"));
-        Assert.Equal("-MOVED 3300 127.0.0.1:7001\r\n", net.Hosts[1].Connect(from).Run("GET b"));
-        first.Run("CONFIG SET cluster-preferred-endpoint-type unknown-endpoint");
-        Assert.Equal(1, Count(first.Run("CLUSTER SLOTS"), $"$2\r\nip\r\n${address.Length}\r\n{address}\r\n"));
     }
 
     [Fact]
-    public void Nodes_go_on_with_the_address_for_nodes()
+    public void One_stopped_shard_closes_nothing_and_the_sentinels_name_another_primary()
     {
-        NodeNet net = Net();
-        Assert.All(net.Hosts, host => Assert.Equal("127.0.0.1", NetScene.Machine(host).Nodes.All.Single(IsThird).Address));
-
-        bool IsThird(Hexad.Cluster.ClusterNode node) => node.Id.ToString() == NetScene.Id(net.Hosts[2]);
-    }
-
-    /// <summary>The replies are those of Valkey 9.1.</summary>
-    [Fact]
-    public void Clients_get_the_ports_for_clients_and_nodes_go_on_with_their_own()
-    {
-        NodeNet net = NetScene.Three();
-        NetHost first = net.Hosts[0], third = net.Hosts[2];
-        third.Connect().Run("CONFIG SET cluster-announce-client-port 30003 cluster-announce-client-tls-port 31003");
-        Assert.True(net.RunUntil(() => first.Connect().Run("GET a") == "-MOVED 15495 127.0.0.1:30003\r\n", 20_000) >= 0);
-        Assert.Contains(" 127.0.0.1:30003@17003 ", first.Connect().Run("CLUSTER NODES"), StringComparison.Ordinal);
-        Assert.Contains("\r\n127.0.0.1\r\n:30003\r\n", first.Connect().Run("CLUSTER SLOTS"), StringComparison.Ordinal);
-        Assert.Contains("$4\r\nport\r\n:30003\r\n$2\r\nip", first.Connect().Run("CLUSTER SHARDS"), StringComparison.Ordinal);
-        Assert.Equal(7003, NetScene.Machine(first).Nodes.All.Single(node => node.Id.ToString() == NetScene.Id(third)).Port);
-
-        net.Run(500);
-        first.Kill();
-        first.Boot();
-        net.Run(10);
-        Assert.Contains(":30003@17003 ", first.Connect().Run("CLUSTER NODES"), StringComparison.Ordinal);
-        third.Connect().Run("CONFIG SET cluster-announce-client-port 0");
-        Assert.True(net.RunUntil(() => first.Connect().Run("GET a") == "-MOVED 15495 127.0.0.1:7003\r\n", 20_000) >= 0);
-    }
-
-    [Fact]
-    public void A_node_that_restarts_still_knows_the_addresses_of_others_until_they_are_cleared()
-    {
-        NodeNet net = Net();
-        // Until it is in nodes.conf.
-        net.Run(500);
-        net.Hosts[2].Kill();
-        net.Hosts[0].Kill();
-        net.Hosts[0].Boot();
-        net.Run(100);
-        Assert.Contains($" {V4}:7003@17003 ", net.Hosts[0].Connect().Run("CLUSTER NODES"));
-        Assert.Contains($" {V6}:7003@17003 ", net.Hosts[0].Connect("::1").Run("CLUSTER NODES"));
-        net.Hosts[2].Boot();
-        Assert.True(net.RunUntil(() => !IsKnown(net.Hosts[0]) && !IsKnown(net.Hosts[1]), 20_000) >= 0);
+        var cluster = new ShardedCluster(change: Ports);
+        NetClient client = cluster[1].ConnectTo(TlsPort, Local);
+        cluster[0].Kill();
+        cluster.Net.Run(15_000);
+        Assert.False(client.IsClosed);
+        Assert.Equal("200 serving", Probe(cluster.Net, cluster[1]));
+        Assert.EndsWith($"{TlsPort}\r\n", cluster[1].ConnectTo(SentinelPort, Local).Run(Where));
     }
 
     [Theory]
-    [InlineData("ipv4", "banana")]
-    [InlineData("ipv4", "1.2.3")]
-    [InlineData("ipv4", "1.2.3.04")]
-    [InlineData("ipv4", "::1")]
-    [InlineData("ipv6", "banana")]
-    [InlineData("ipv6", "1.2.3.4")]
-    [InlineData("ipv6", "[::1]")]
-    [InlineData("ipv6", "fe80::1%lo")]
-    [InlineData("ipv6", "::1,x")]
-    public void What_is_no_such_address_is_refused(string kind, string address)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Clients_of_a_single_shard_wait_for_an_election_but_not_at_a_node_that_is_alone(bool isDurable)
     {
-        (_, _, NetClient client) = NetScene.Fresh();
-        Assert.EndsWith($" - Invalid IPv{kind[^1]} address\r\n", client.Run($"CONFIG SET cluster-announce-client-{kind} {address}"),
-            StringComparison.Ordinal);
+        var scene = new ShardScene(isDurable, static it => (it.PrimaryPortCloseWhenIsolated, it.ClusterNodeTimeoutMs) = (true, 5000));
+        scene.Net.Run(2000);
+        scene[0].IsFrozen = true;
+        scene.AwaitSuccessor();
+        scene.Net.Run(6000);
+        Assert.DoesNotContain(scene.Net.Hosts.SelectMany(static host => host.Lines), static line => line.Contains("closes primary-port"));
+
+        NetHost replica = scene.Net.Hosts.Skip(1).Single(host => host != scene.Primary);
+        NetClient relayed = ShardScene.Relayed(replica);
+        Assert.Equal(Ok, scene.Ask(relayed, "SET a 1"));
+        scene.Primary.IsFrozen = true;
+        scene.Net.Run(5500);
+        Assert.True(relayed.IsClosed);
+        Assert.False(replica.ListensOn(replica.Port + ShardScene.PrimaryOffset));
     }
 
-    private static int Count(string text, string part) => text.Split(part).Length - 1;
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_plain_port_and_the_sentinel_port_change_while_the_node_runs(bool isShared)
+    {
+        var cluster = new ShardedCluster(change: options =>
+        {
+            Ports(options);
+            options.PrimaryPortShared = isShared;
+        });
+        NetHost host = cluster[0];
+        NetClient secure = host.ConnectTo(TlsPort, Local), plain = host.ConnectTo(PlainPort, Local);
+        Assert.True(host.ConnectTo(SentinelPort, Local).UsesTls);
+        Assert.Equal(Ok, cluster.Ask(host, "CONFIG SET sentinel-port-target primary-port-plain"));
+        cluster.Net.Run(200);
+        NetClient sentinel = host.ConnectTo(SentinelPort, Local);
+        Assert.False(sentinel.UsesTls);
+        Assert.EndsWith($"{PlainPort}\r\n", sentinel.Run(Where));
+
+        Assert.Contains("which is 0", cluster.Ask(host, "CONFIG SET primary-port-plain 0"));
+        Assert.Equal(Ok, cluster.Ask(host, "CONFIG SET primary-port-plain 0 sentinel-port 0"));
+        cluster.Net.Run(200);
+        Assert.Equal((false, true, true), (secure.IsClosed, plain.IsClosed, sentinel.IsClosed));
+        Assert.Equal((false, false), (host.ListensOn(PlainPort), host.ListensOn(SentinelPort)));
+    }
+
+    [Fact]
+    public void A_shared_port_that_is_taken_is_reported_until_it_is_free()
+    {
+        var cluster = new ShardedCluster(change: Ports);
+        cluster.Net.TakenPorts.Add(26380);
+        Assert.Equal(Ok, cluster.Ask(cluster[0], "CONFIG SET sentinel-port 26380"));
+        cluster.Net.Run(200);
+        Assert.Equal("26380", Field(cluster.Ask(cluster[0], "INFO server"), "unavailable_ports"));
+        cluster.Net.TakenPorts.Clear();
+        cluster.Net.Run(1500);
+        Assert.True(cluster[0].ListensOn(26380));
+        Assert.Equal("", Field(cluster.Ask(cluster[0], "INFO server"), "unavailable_ports"));
+    }
+
+    [Fact]
+    public void The_sentinel_port_has_the_logins_of_the_port_that_it_names()
+    {
+        var cluster = new ShardedCluster(change: Ports);
+        NetClient admin = cluster[0].Connect();
+        Assert.Equal(Ok + Ok, admin.Run("ACL SETUSER default >secret") + admin.Run("ACL SETUSER app on >word"));
+        NetClient client = cluster[0].ConnectTo(SentinelPort, "10.0.0.9");
+        Assert.StartsWith("-NOAUTH", client.Run(Where));
+        Assert.StartsWith("-WRONGPASS", client.Run("AUTH word"));
+        Assert.Equal(Ok, client.Run("AUTH secret"));
+        Assert.StartsWith("-ERR This cluster is sharded", client.Run("SENTINEL FAILOVER mymaster"));
+        client.Run("RESET");
+        Assert.StartsWith("-NOAUTH", client.Run(Where));
+        Assert.Equal(Ok, client.Run("AUTH app word"));
+        Assert.StartsWith("*2", client.Run(Where));
+        admin.Run("ACL DELUSER app");
+        cluster.Net.Run(300);
+        Assert.True(client.IsClosed);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void A_standby_serves_but_is_neither_writable_nor_named_until_it_is_promoted(int shards)
+    {
+        TwoRegions scene = new TwoRegions(shards, shards, change: static it =>
+        {
+            (it.MetricsPort, it.PrimaryPortCloseWhenIsolated) = (it.Port + MetricsOffset, true);
+            (it.SentinelPort, it.SentinelPortTarget) = (SentinelPort, SentinelTarget.PrimaryPort);
+        }).Follow();
+        NetHost host = scene.Standby[0];
+        NetClient listener = host.ConnectTo(SentinelPort, Local);
+        Assert.Equal(("200 serving", "503 standby"), (Probe(scene.Net, host), Probe(scene.Net, host, "?writable")));
+        Assert.StartsWith("400", Probe(scene.Net, host, "?writeable"));
+        Assert.Equal("*-1\r\n", listener.Run(Where));
+        listener.Run("SUBSCRIBE +switch-master");
+        scene.Net.Run(200);
+        scene.Switch();
+        scene.Net.Run(200);
+        Assert.Equal("200 serving", Probe(scene.Net, host, "?writable"));
+        Assert.Contains("mymaster 127.0.0.1", listener.ReadAll());
+    }
+
+    [Fact]
+    public void Nodes_that_share_a_port_have_one_INFO_and_a_node_with_another_port_has_its_own()
+    {
+        var cluster = new ShardedCluster(change: static it =>
+            (it.PrimaryPort, it.PrimaryPortShared) = (it.Port < 7003 ? 6379 : 6380, true));
+        NetClient[] clients = [.. cluster.Net.Hosts.Select(static host => host.ConnectTo(host.Node.State.Options.PrimaryPort, Local))];
+        string[] own = [.. cluster.Net.Hosts.Select(host => cluster.Ask(host, "INFO"))];
+        string[] shown = [.. clients.Select(client => cluster.Ask(client, "INFO"))];
+        foreach (string name in (string[])["run_id", "tcp_port", "master_replid"])
+            Assert.Equal([Field(own[0], name), Field(own[0], name), Field(own[2], name)], shown.Select(info => Field(info, name)));
+        Assert.Equal(["20000", "20000", "10000"], shown.Select(static info => Field(info, "maxclients")));
+
+        cluster[0].IsFrozen = true;
+        Assert.Equal(Field(own[1], "run_id"), Field(cluster.Ask(clients[1], "INFO server"), "run_id"));
+    }
+
+    [Theory]
+    [InlineData(DamagedFiles.Exit, 4)]
+    [InlineData(DamagedFiles.Wait, 0)]
+    public void A_rewrite_saves_the_ports_unless_a_service_chooses_them(DamagedFiles damagedFiles, int lines)
+    {
+        var options = new NodeOptions { DamagedFiles = damagedFiles };
+        Ports(options);
+        Assert.Equal(lines, Regex.Count(ConfigRewriter.Rewrite("", options, null), "sentinel-port|port-plain|when-isolated"));
+    }
+
+    private static void Ports(NodeOptions options)
+    {
+        (options.TlsPort, options.TlsReplication, options.MetricsPort) = (options.Port + 100, true, options.Port + MetricsOffset);
+        (options.PrimaryPort, options.PrimaryPortPlain, options.PrimaryPortShared) = (TlsPort, PlainPort, true);
+        (options.SentinelPort, options.SentinelPortTarget) = (SentinelPort, SentinelTarget.PrimaryPort);
+        (options.PrimaryPortCloseWhenIsolated, options.ClusterRequireFullCoverage) = (true, false);
+    }
+
+    private static string Field(string info, string name) =>
+        info.Split("\r\n").Single(line => line.StartsWith($"{name}:", StringComparison.Ordinal))[(name.Length + 1)..];
+
+    private static string Probe(NodeNet net, NetHost host, string query = "")
+    {
+        NetClient probe = host.ConnectToWeb();
+        probe.Send(Encoding.ASCII.GetBytes($"GET /health/machine{query} HTTP/1.0\r\n\r\n"));
+        net.Run(20);
+        string response = probe.ReadAll();
+        return $"{response.Split(' ')[1]} {response.Split("\r\n\r\n")[1].Trim()}";
+    }
 }

@@ -443,7 +443,8 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
 
     private void LoseLater(Link link, LinkFault fault, Link from) => net.At(1, () =>
     {
-        if (_ends.Remove(link)) Step(() => Node.LinkClosed(Time, link, fault));
+        // A node that was frozen has not been told of the connections that came meanwhile.
+        if (_ends.Remove(link) && link.Owner is not null) Step(() => Node.LinkClosed(Time, link, fault));
         _ = from;
     });
 

@@ -77,7 +77,7 @@ internal static class ServerFaults
 
     private static void ServerHang(ServerStrike at) => at.Hold(at.Server.Hang());
 
-    private static void ServerIsolation(ServerStrike at) => at.Hold(at.Server.Isolate());
+    private static void ServerIsolation(ServerStrike at) => IsolationChecks.IsolateAndCheck(at);
 
     private static void ServerDiskFull(ServerStrike at) => at.Hold(at.Server.FillDisk());
 

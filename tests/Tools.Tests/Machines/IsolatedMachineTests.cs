@@ -1,0 +1,93 @@
+using System;
+using System.Linq;
+using System.Text;
+using Hexad.Client;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>How clients and the operator see whole machines while one of them is cut off.</summary>
+[Trait("length", "long")]
+public sealed class IsolatedMachineTests
+{
+    private const string Where = "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster";
+
+    [Theory]
+    [InlineData("init")]
+    [InlineData("init --single-shard")]
+    public void Clients_are_sent_elsewhere_and_the_tools_say_why(string init) => Play(machines =>
+    {
+        machines.Type(1, init);
+        machines.Join(2);
+        machines.Join(3);
+        machines.Type(1, "status --wait");
+        machines.Type(1, "clients --sentinel on --close-isolated on");
+        string named = AskSentinel(machines, 1, Where);
+        Assert.Matches("^10.1.0.[123]\n6379$", named);
+        int lost = named["10.1.0.".Length] - '0', other = (lost % 3) + 1;
+        Assert.Equal(2, AskSentinel(machines, other, "SENTINEL SENTINELS mymaster").Split('\n').Count(static line => line == "26379"));
+        Assert.Equal("", AskSentinel(machines, other, "SENTINEL REPLICAS mymaster"));
+        Assert.Single(Enumerable.Range(0, 6).Select(_ => AskSentinel(machines, other, "SENTINEL MYID")).Distinct());
+        Assert.StartsWith("master", machines.Type(lost, "cli ROLE"));
+        VirtualTool listener = machines.Begin(other, SentinelCommand(machines, other, "SUBSCRIBE +switch-master"));
+        Ambient.Sleep(500);
+
+        Cut(machines, lost, 1);
+        Ambient.Sleep(7000);
+        Assert.Equal(("503", "200"), (Probe(lost), Probe(other)));
+        Assert.Equal("", AskSentinel(machines, lost, Where));
+        Assert.Contains("reaches no shard that serves", machines.Type(lost, "cli PING", 1));
+        Assert.Equal("PONG", machines.Type(lost, "cli -p 6380 PING"));
+        string successor = AskSentinel(machines, other, Where).Replace('\n', ' ');
+        Assert.Equal($"mymaster 10.1.0.{lost} 6379 {successor}",
+            Assert.Single(listener.Output.Split('\n'), static line => line.StartsWith("mymaster", StringComparison.Ordinal)));
+        string status = machines.Type(lost, "status", 1);
+        Assert.True(status.Contains($"The port for clients is closed on 10.1.0.{lost}", StringComparison.Ordinal), status);
+        Assert.Contains("stays closed", machines.Type(lost, "service start"));
+
+        Cut(machines, lost, -1);
+        machines.Type(other, "status --wait");
+        Assert.Equal("OK", machines.Type(lost, "cli SET a 1"));
+        Assert.Equal("200", Probe(lost));
+    });
+
+    [Fact]
+    public void A_node_that_loads_answers_the_probe_for_its_neighbours() => Play(static machines =>
+    {
+        machines.Form();
+        machines.Reboot(3);
+        machines[3].Disk.Ailments[$"{Root}/node-1/appendonlydir/"] = Simulator.Virtual.Ailment.Stalled;
+        machines.Begin(3, "service start");
+        Ambient.Sleep(10_000);
+        Assert.Equal(("503", "200"), (Probe(3, "ready"), Probe(3)));
+    });
+
+    private static void Cut(SimulatedMachines machines, int lost, int change)
+    {
+        foreach (int other in Enumerable.Range(1, 3).Except([lost]))
+        {
+            machines.World.World.Network.Cut(machines[lost], machines[other], change);
+            machines.World.World.Network.Cut(machines[other], machines[lost], change);
+        }
+    }
+
+    private static string AskSentinel(SimulatedMachines machines, int number, string command) =>
+        machines.Type(number, SentinelCommand(machines, number, command));
+
+    private static string SentinelCommand(SimulatedMachines machines, int number, string command)
+    {
+        var directory = new MachineDirectory(Root);
+        string password = Encoding.UTF8.GetString(machines[number].Disk.Peek(directory.SecretFile(MachineSecrets.Password))!).Trim();
+        return $"cli -h 10.1.0.{number} -p 26379 --tls --cacert {directory.TrustFile} --no-auth-warning -a {password} {command}";
+    }
+
+    private static string Probe(int number, string name = "machine")
+    {
+        using var web = Connection.Open(new Endpoint($"10.1.0.{number}", 9121));
+        web.Raw(Encoding.ASCII.GetBytes($"GET /health/{name} HTTP/1.0\r\n\r\n"));
+        web.Flush();
+        return Encoding.ASCII.GetString(web.ReadRaw("HTTP/1.1 200".Length)[^3..]);
+    }
+}
