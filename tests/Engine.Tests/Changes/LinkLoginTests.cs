@@ -104,6 +104,14 @@ public sealed class LinkLoginTests
         Assert.Equal(fault, ProblemWith(reply, new Follower(_source.Net, _source[0].Port)).Fault);
 
     [Fact]
+    public void A_source_that_requires_TLS_is_not_said_to_refuse_the_login()
+    {
+        Follower standby = Standby();
+        standby.Host.Disk[File] = Encoding.UTF8.GetBytes(Secret);
+        Assert.Contains("Set standby-tls yes", ProblemWith("-ERR This port requires TLS\r\n", standby).Text);
+    }
+
+    [Fact]
     public void A_server_that_repeats_the_password_is_not_quoted()
     {
         Follower standby = Standby();
