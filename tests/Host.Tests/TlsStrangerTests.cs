@@ -56,6 +56,20 @@ public sealed class TlsStrangerTests : TlsScene
     }
 
     [Theory]
+    [MemberData(nameof(TlsScene.Grounds), MemberType = typeof(TlsScene))]
+    public void A_client_that_sends_plain_text_gets_the_cause_however_much_it_sends(string ground)
+    {
+        using ScriptedNode node = Start(ground);
+        foreach (byte[] request in (byte[][])["ping\r\n"u8.ToArray(), [.. "*1\r\n$8000000\r\n"u8, .. new byte[8_000_000]]])
+        {
+            using Socket client = ScriptedNode.Client("127.0.0.1", Port);
+            client.Send(request);
+            using var reader = new StreamReader(new NetworkStream(client));
+            Assert.Matches("^-ERR This port requires TLS[^\n]*\r\n$", reader.ReadToEnd());
+        }
+    }
+
+    [Theory]
     [MemberData(nameof(Grounds))]
     public void Peers_that_leave_while_a_worker_has_their_handshake_do_no_harm(string ground)
     {

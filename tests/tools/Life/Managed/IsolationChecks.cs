@@ -47,8 +47,23 @@ internal static class IsolationChecks
         }
     }
 
-    // Null if it names none, or has no sentinel port with TLS.
-    private static string? MasterNamedBy(ManagedLife life, Server server) =>
-        life.Call(new Endpoint(server.Address, SentinelPort), "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")
-            is { IsError: false, Elements: [var host, _] } ? host.Text : null;
+    // Null if it names none, or does not take the connection: its sentinel port may be off, and the operation may restart it.
+    private static string? MasterNamedBy(ManagedLife life, Server server)
+    {
+        var sentinel = new Endpoint(server.Address, SentinelPort);
+        ClientTls? tls = life.LoginFor(Role.Operator, sentinel).Tls;
+        var options = new ConnectOptions { ConnectTimeoutMs = 1000, ReplyTimeoutMs = 1000, Tls = tls };
+        try
+        {
+            using var connection = Connection.Open(sentinel, options);
+            Reply login = connection.Call("AUTH", life.Password);
+            if (login.IsError) life.Tell($"! {sentinel} refuses the login: {login.Text}");
+            return connection.Call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster") is { Elements: [var host, _] } ? host.Text : null;
+        }
+        catch (ConnectionException failure)
+        {
+            life.Tell($"! {sentinel} does not answer: {failure.Message}");
+            return null;
+        }
+    }
 }
