@@ -54,7 +54,9 @@ public sealed class ClientPortTests
         Assert.Contains("now names port 6378", machines.Type(1, "clients --plain off"));
         Assert.Throws<ConnectionException>(() => client.Call("PING"));
         Assert.Contains("ssl=True", machines.Type(1, "connect redis-py"));
-        machines.Type(2, "service restart");
+        machines.Type(2, "service stop");
+        machines.Type(2, "service start");
+        machines.Join(4);
         AssertOpen(6379, false, 1, 2, 3);
     });
 

@@ -93,8 +93,10 @@ internal sealed class ServiceControl(MachineDirectory machine)
         {
             long start = Ambient.NowMs;
             MembershipState state = State();
+            // The cluster may have closed its port without TLS.
+            int port = state.Phase == MembershipPhase.Member ? machine.Settings.TlsPort : machine.Settings.Port;
             if (state.Phase is MembershipPhase.Waiting or MembershipPhase.Member
-                && MachinePorts.IsOpen(new Endpoint(machine.Settings.Address, machine.Settings.Port))
+                && MachinePorts.IsOpen(new Endpoint(machine.Settings.Address, port))
                 && (waitedMs > NodesMs || nodes.HaveAllStarted))
                 return state;
             if (state.Phase == MembershipPhase.Member && nodes.AreIsolated && !machine.Nodes.Any(nodes.IsLoading))
