@@ -94,7 +94,7 @@ internal static class LibrarySettings
           sentinelRootNodes: [{{HostsAndPorts(target)}}],
           sentinelClientOptions: options(3000),
           nodeClientOptions: options(10000), // Keep blocking calls, such as BLPOP, shorter.
-          scanInterval: 2000,
+          scanInterval: 10000, // Commands wait during a scan, which a silent machine prolongs.
         });
         client.on("error", console.error);
         const connected = client.connect(); // Await it before the first command.
