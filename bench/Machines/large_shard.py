@@ -99,11 +99,8 @@ class Shard:
         self.exchange(number, range(self.batches), *READ)
 
     def kill(self, number: int) -> None:
-        """Kills the service of a machine, which is the parent of its node, with all that it has started."""
-        with self.machines.address(number, tls=True)._replace(port=self.machines.port + 1).connect() as link:
-            link.sendall(encode("INFO", "server"))
-            service = status_of(int(re.search(rb"process_id:(\d+)", link.recv(1 << 16))[1]), "PPid")
-        assert str(self.machines.directory(number)) in pathlib.Path(f"/proc/{service}/cmdline").read_text()
+        """Kills the service of a machine, with all that it has started."""
+        service = int((self.machines.directory(number) / "pid").read_text())
         for process in family(service):
             os.kill(process, signal.SIGKILL)
 
