@@ -16,6 +16,7 @@ internal static class BalancerSettings
 
     public static string HaProxy(ClientTarget target) => $"""
         # TLS passes through. Clients that verify the balancer's name need it among the host-names of each machine.conf.
+        # The checks need port {target.Ports.Settings.MetricsPort} of each machine: open it for the balancer.
         global
             maxconn 4000
 
