@@ -1,9 +1,10 @@
 // A script that runs in place cannot be undone, so it fails halfway if it needs another slot after a write. The next call would most likely
-// do the same. So the node remembers the script with the prefix of its first declared key, and such calls run on copies from then on.
+// do the same. So the node remembers the script with the prefix of its first declared key, and such calls try copies first.
 //
 // Calls whose declared keys have a group or a hash tag always run in place: their values may be too large to copy.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Text;
 using Hexad.Core;
 using Hexad.Serving;
@@ -17,39 +18,55 @@ public sealed class CrossSlotScripts(NodeState node)
 
     private const int MaxTextLength = 64, MaxEntryLength = 2 * MaxTextLength + 1;
 
-    private readonly HashSet<string> _entries = [];
-    private readonly Queue<string> _byAge = new();
+    // A busy script is reported to the other nodes only this often.
+    private const int RenewalsPerLifetime = 60;
+
+    private readonly Dictionary<string, long> _renewedAtMs = [];
+    private long _lastRenewalMs;
     private KeyGroups? _groups;
 
-    /// <summary>Raised with the entry of each call that fails on this node.</summary>
-    public event Action<string>? Failed;
+    /// <summary>Raised with an entry that a call on this node has added or renewed.</summary>
+    public event Action<string>? Renewed;
 
-    public bool IsEmpty => _entries.Count == 0 || !ReferenceEquals(_groups, node.KeySlots.Groups);
+    /// <summary>How long an entry lasts unless a run confirms it.</summary>
+    public long LifetimeMs { get; set; } = 3_600_000;
 
-    /// <summary>Whether a call is to run on copies, by its SHA-1 or function name and its first declared key.</summary>
-    public bool Contains(string name, ReadOnlySpan<byte> key) => !IsEmpty && EntryOf(name, key) is { } entry && _entries.Contains(entry);
+    public bool IsEmpty =>
+        _renewedAtMs.Count == 0 || !ReferenceEquals(_groups, node.KeySlots.Groups) || NowMs - _lastRenewalMs >= LifetimeMs;
 
-    /// <summary>Takes an entry that <see cref="Failed"/> has reported on any node.</summary>
+    private long NowMs => node.Now.Monotonic.Value;
+
+    /// <summary>Whether a call is to try copies, by its SHA-1 or function name and its first declared key.</summary>
+    public bool Contains(string name, ReadOnlySpan<byte> key) => !IsEmpty && EntryOf(name, key) is { } entry && IsNewer(entry, LifetimeMs);
+
+    /// <summary>Takes an entry that <see cref="Renewed"/> has reported on any node.</summary>
     public void Add(string entry)
     {
-        if (!ReferenceEquals(_groups, node.KeySlots.Groups))
-        {
-            _entries.Clear();
-            _byAge.Clear();
-            _groups = node.KeySlots.Groups;
-        }
+        if (entry.Length > MaxEntryLength) return;
+        if (IsEmpty) _renewedAtMs.Clear();
+        _groups = node.KeySlots.Groups;
+        _renewedAtMs[entry] = _lastRenewalMs = NowMs;
+        if (_renewedAtMs.Count > MaxEntries) _renewedAtMs.Remove(_renewedAtMs.MinBy(static each => each.Value).Key);
+    }
 
-        if (entry.Length > MaxEntryLength || !_entries.Add(entry)) return;
-        _byAge.Enqueue(entry);
-        if (_byAge.Count > MaxEntries) _entries.Remove(_byAge.Dequeue());
+    /// <summary>A run on copies has needed another slot, as predicted.</summary>
+    public void Confirm(string name, ReadOnlySpan<byte> key)
+    {
+        if (EntryOf(name, key) is { } entry && !IsNewer(entry, LifetimeMs / RenewalsPerLifetime)) Renew(entry);
     }
 
     internal void NoteFailure(string name, ReadOnlySpan<byte> key)
     {
-        if (EntryOf(name, key) is not { } entry) return;
-        Add(entry);
-        Failed?.Invoke(entry);
+        if (EntryOf(name, key) is { } entry) Renew(entry);
     }
+
+    private void Renew(string entry)
+    {
+        Add(entry);
+        Renewed?.Invoke(entry);
+    }
+
+    private bool IsNewer(string entry, long ageMs) => _renewedAtMs.TryGetValue(entry, out long atMs) && NowMs - atMs < ageMs;
 
     // What precedes the first colon, but no digit, so that keys which differ in an id have the same.
     private static ReadOnlySpan<byte> PrefixOf(ReadOnlySpan<byte> key)

@@ -97,6 +97,9 @@ public class ScriptRun(
     /// <summary>Its first declared key, if it runs in the slot of that. The script can change its own table of keys.</summary>
     internal LuaString? HomeKey { get; init; }
 
+    /// <summary>Whether it has got an error for a key of another slot, which it may have caught.</summary>
+    internal bool HasMissedOtherSlot { get; private set; }
+
     /// <summary>Where its commands run, and the queue for their replies.</summary>
     protected virtual (ServingModule Serving, OutputQueue Output) Data => (serving, scripts.Output);
 
@@ -375,7 +378,7 @@ public class ScriptRun(
     {
         if (!ScriptSlots.Leaves(_slot, row, call, node.KeySlots))
         {
-            if (MayRestart && Placement.MayRedirect && HasEffect(row)) RedirectIfKnownToFail();
+            if (MayRestart && Placement.AvoidsLocks && HasEffect(row)) RedirectIfKnownToFail();
             return null;
         }
 
@@ -393,14 +396,15 @@ public class ScriptRun(
 
     private void NoteIfCopiesWouldHelp(CommandRow row, in Arguments call)
     {
-        if (row.Keys.Length > 0 && HomeKey is { } key && ScriptSlots.Leaves(_slot, row, call, node.KeySlots))
-            scripts.CrossSlot.NoteFailure(Name, key.Span);
+        if (row.Keys.Length > 0 && ScriptSlots.Leaves(_slot, row, call, node.KeySlots))
+            HasMissedOtherSlot = true;
     }
 
+    // After this kind of redirect, each release sends a call that copies cannot serve again, without AvoidsLocks.
     private void RedirectIfKnownToFail()
     {
         if (HomeKey is not { } key || !scripts.CrossSlot.Contains(Name, key.Span)) return;
-        StartAgain(new RedirectedRestart(caller, node.Now.Monotonic, new ScriptRedirect(RedirectKind.ToCopies, 0, [key.Span.ToArray()])));
+        StartAgain(new RedirectedRestart(caller, node.Now.Monotonic, new ScriptRedirect(RedirectKind.AroundLock, _slot, [])));
     }
 
     private void CountUnshardable(string advice)

@@ -329,6 +329,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         };
         if (_node.Options.ClusterSingleShard) run.CountIfUnshardable(call.Arguments);
         TryRun(run, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
+        if (error is not null && run is { HasMissedOtherSlot: true, HomeKey: { } key }) CrossSlot.NoteFailure(run.Name, key.Span);
         call.Propagation.Nothing();
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(session);
         if (run.Restart is not null && !isAlone) _serving.Atomic.SkipRest();

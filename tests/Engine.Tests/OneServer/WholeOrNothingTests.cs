@@ -73,12 +73,21 @@ public sealed class WholeOrNothingTests
     }
 
     [Fact]
-    public void A_known_script_that_cannot_be_copied_is_refused_without_an_effect()
+    public void A_queue_of_a_megabyte_loses_no_second_job()
     {
-        ShardedCluster cluster = PortScene.Start(change: static o => o.ClusterTransactionMaxBytes = 100_000);
-        cluster.Talk($"{Fill} {new string('x', 50_000)}; RPUSH job:queue {new string('x', 60_000)}; {Take}");
-        string reply = cluster.Talk($"{Take}; LLEN job:queue");
-        Assert.Matches("^-ERR .*Nothing has run.* :10$", reply);
+        ShardedCluster cluster = PortScene.Start();
+        cluster.Talk(Fill);
+        for (int i = 0; i < 20; i++) cluster.Talk($"RPUSH job:queue {new string('x', 50_000)}");
+        Assert.Matches("^-CROSSSLOT .* :7 :7$", cluster.Talk($"{Take}; {Take}; {Take}"));
+    }
+
+    [Fact]
+    public void Transactions_that_are_under_way_at_the_first_failure_run_whole()
+    {
+        ShardedCluster cluster = PortScene.Start();
+        cluster.Talk(Fill);
+        NetClient[] workers = [.. Enumerable.Range(0, 3).Select(node => cluster.Port(node).Post($"MULTI; {Take}; EXEC"))];
+        Assert.Equal(2, workers.Sum(worker => Regex.Count(cluster.Hear(worker, 3), @" :7$")));
     }
 
     [Fact]

@@ -18,6 +18,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
 
     // PUBLISH and SPUBLISH before the last script, and calls that prolong the transaction. One that gets no plan here runs later.
     private readonly List<(int Index, ClientCall Request)> _messages = [], _prolonging = [];
+    private bool _hasTriedCopies;
 
     /// <inheritdoc cref="RestartableExec.SlotOf"/>
     public int? RestartableSlot { get; init; }
@@ -45,12 +46,50 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         UseCommonSettings();
         if (NeedsCopies())
         {
-            Take(_messages, static message => message.Whole.Slot < 0 ? Plan.Of(message.Whole) : null);
-            foreach ((int index, ClientCall request, _) in _keyed) request.User = exec.SettingsAt(index).User;
+            PrepareForCopies();
             Submit(OnCopies(redirect: null), exec.Transacted);
+        }
+        else if (HasFailingScript()) TryOnCopies();
+        else RunInPlace();
+    }
+
+    private void PrepareForCopies()
+    {
+        Take(_messages, static message => message.Whole.Slot < 0 ? Plan.Of(message.Whole) : null);
+        foreach ((int index, ClientCall request, _) in _keyed) request.User = exec.SettingsAt(index).User;
+    }
+
+    private void TryOnCopies()
+    {
+        Invariant.That(!_hasTriedCopies);
+        _hasTriedCopies = true;
+        if (_keyed.Exists(call => LacksSource(call.Request)))
+        {
+            FallBack();
             return;
         }
 
+        PrepareForCopies();
+        var plan = new CopyPlan(port.Copies, _session, Requests(), TakeReplies) { Prediction = new Prediction(port) };
+        Submit(plan.Begin(hasOlderNodes: false), outcome =>
+        {
+            if (plan.FallsBackAfter(outcome)) FallBack();
+            else exec.Transacted(outcome);
+        });
+    }
+
+    private bool LacksSource(ClientCall call) =>
+        call.Row.Has(Traits.NamesScript) && port.Scripts.Use(_session, call.Row, call.Whole.Arguments) is null;
+
+    private void FallBack()
+    {
+        _keyed.RemoveAll(static call => call.Request.Row.Has(Traits.NamesChannel));
+        UseCommonSettings();
+        RunInPlace();
+    }
+
+    private void RunInPlace()
+    {
         bool hasExceptions = MarkExceptions();
         Plan plan = Together();
         bool isOneCall = !hasExceptions && plan is { Next: null, Calls: [{ Slot: >= 0 }, ..] } && watched.Count == 0
@@ -131,7 +170,6 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     private string? FirstDenial() => _keyed.Select(call => exec.Denial(call.Index)).FirstOrDefault(static denial => denial is not null);
 
     private bool NeedsCopies() => _keyed.Exists(static call => call.Request.RunsOnCopies)
-        || HasFailingScript()
         || (_keyed.Exists(static call => call.Plan.Next is not null) && ReadsAfterWrite());
 
     private bool HasFailingScript()
@@ -197,17 +235,22 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         if (calls.Count > 0) _keyed.Sort(static (a, b) => a.Index - b.Index);
     }
 
-    private Plan OnCopies(ScriptRedirect? redirect) =>
-        port.Copies.PlanOf(_session, [.. _keyed.Select(static call => call.Request)], redirect, replies =>
-        {
-            for (int i = 0; i < replies.Length; i++) exec.Replies[_keyed[i].Index] = [replies[i]];
-            return [];
-        });
+    private Plan OnCopies(ScriptRedirect? redirect) => port.Copies.PlanOf(_session, Requests(), redirect, TakeReplies);
 
+    private ClientCall[] Requests() => [.. _keyed.Select(static call => call.Request)];
+
+    private byte[][] TakeReplies(byte[][] replies)
+    {
+        for (int i = 0; i < replies.Length; i++) exec.Replies[_keyed[i].Index] = [replies[i]];
+        return [];
+    }
+
+    // A script in MULTI waits for no lock, so only a prediction redirects it around one.
     private void Redirected(ScriptRedirect redirect)
     {
         pipeline.Calls.EndRedirected();
-        Submit(OnCopies(redirect), exec.Transacted);
+        if (redirect.Kind == RedirectKind.AroundLock && !_hasTriedCopies) TryOnCopies();
+        else Submit(OnCopies(redirect), exec.Transacted);
     }
 
     // One slot needs no locks, and is served also while it moves key by key.
@@ -227,6 +270,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         };
         CallTraits traits = writes ? CallTraits.Writes : CallTraits.None;
         if (RestartableSlot is not null) traits |= CallTraits.FollowsRedirect;
+        if (RestartableSlot is not null && !_hasTriedCopies) traits |= CallTraits.AvoidsLocks;
         var tag = new CallTag(ended) { Redirected = RestartableSlot is null ? null : Redirected };
         pipeline.Calls.Send(slot, port.EncodeTransaction(plan.Calls), traits, tag);
         exec.UseWaitingSettings();

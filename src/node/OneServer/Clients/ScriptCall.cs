@@ -60,7 +60,8 @@ internal sealed class ScriptCall
         if (redirect.Kind == RedirectKind.AroundLock)
         {
             bool hasSource = !_request.Row.Has(Traits.NamesScript) || Source() is not null;
-            if (hasKeys && hasSource) RunOnCopies(CopyPurpose.AroundLock, redirect);
+            if (hasSource && _port.ScriptFailures.IsPrediction(redirect, _request)) TryOnCopies();
+            else if (hasKeys && hasSource) RunOnCopies(CopyPurpose.AroundLock, redirect);
             else RunInSlot(redirect.Slot, CallTraits.None);
         }
         else if (redirect.Kind == RedirectKind.ToSlot && _runCount < ScriptRedirect.MaxRuns)
@@ -79,6 +80,20 @@ internal sealed class ScriptCall
             else if (plan.NextSlot is { } slot) RunInSlot(slot, CallTraits.AvoidsLocks);
             else if (purpose == CopyPurpose.AroundLock && outcome.Kind == OutcomeKind.Refused && !plan.WasKilled)
                 RunInSlot(redirect!.Slot, CallTraits.None);
+            else End(outcome);
+        });
+    }
+
+    private void TryOnCopies()
+    {
+        var plan = new CopyPlan(_port.Copies, _pipeline.Session, [_request], static replies => replies)
+        {
+            Purpose = CopyPurpose.AnyKeys,
+            Prediction = new Prediction(_port),
+        };
+        _pipeline.Submit(_request, plan.Begin(hasOlderNodes: false), outcome =>
+        {
+            if (plan.FallsBackAfter(outcome)) RunInSlot(_request.Whole.Slot, CallTraits.None);
             else End(outcome);
         });
     }

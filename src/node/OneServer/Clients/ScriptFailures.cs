@@ -24,7 +24,7 @@ internal sealed class ScriptFailures
     public ScriptFailures(CrossSlotScripts known, CallsModule calls)
     {
         (_known, _calls) = (known, calls);
-        known.Failed += entry => calls.Soon(() => Report(entry));
+        known.Renewed += entry => calls.Soon(() => Report(entry));
         calls.Handle(Topic, Take);
     }
 
@@ -33,10 +33,21 @@ internal sealed class ScriptFailures
     {
         if ((row.Flags & Flags.RunsScript) == 0 || _known.IsEmpty) return false;
         var keys = new CallKeys(row, call);
-        if (!keys.MoveNext()) return false;
-        bool isNamed = row.Has(Traits.NamesScript | Traits.NamesFunction);
-        return _known.Contains(isNamed ? Encoding.Latin1.GetString(call[1]) : ScriptId.Of(call[1]).ToString(), call[keys.Position]);
+        return keys.MoveNext() && _known.Contains(NameOf(row, call), call[keys.Position]);
     }
+
+    /// <summary>
+    /// Whether a redirect around a lock stands for its owner's prediction, of which this node may not have heard yet. That names no keys.
+    /// Neither does a PUBLISH that meets a lock, whose script then merely may copy more.
+    /// </summary>
+    public bool IsPrediction(ScriptRedirect redirect, ClientCall script) => redirect.Keys is [] && redirect.Slot == script.Whole.Slot
+        && script.Keys is [var first, ..] && !ScriptSlots.HasGroupOrTag(first.Name, _calls.KeySlots);
+
+    /// <inheritdoc cref="CrossSlotScripts.Confirm"/>
+    public void Confirm(ClientCall script) => _known.Confirm(NameOf(script.Row, script.Whole.Arguments), script.Keys[0].Name);
+
+    private static string NameOf(CommandRow row, in Arguments call) =>
+        row.Has(Traits.NamesScript | Traits.NamesFunction) ? Encoding.Latin1.GetString(call[1]) : ScriptId.Of(call[1]).ToString();
 
     private void Report(string entry)
     {

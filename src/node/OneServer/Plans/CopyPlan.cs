@@ -53,6 +53,9 @@ internal sealed class CopyPlan
     private readonly RestartBudget _budget = new();
     private readonly ulong _seed;
 
+    // Whether its calls have met a limit of copies, as opposed to a fault of a shard.
+    private bool _isUnfit;
+
     public CopyPlan(ScriptsOnCopies module, Session client, ClientCall[] calls, Func<byte[][], byte[][]> reply)
     {
         (_module, _scratch, Client, Calls, _reply) = (module, module.Scratch, client, calls, reply);
@@ -74,6 +77,9 @@ internal sealed class CopyPlan
     public RecordedRandom Random { get; } = new();
 
     public CopyPurpose Purpose { get; init; }
+
+    /// <summary>Null unless its calls could run in place, and are on copies only since an earlier one has failed there.</summary>
+    public Prediction? Prediction { get; init; }
 
     /// <summary>If the transaction has ended without running its script: the slot in which that starts again.</summary>
     public int? NextSlot { get; private set; }
@@ -99,6 +105,10 @@ internal sealed class CopyPlan
         return Plan.Read(locks, ReadsOf(keys, hasOlderNodes), seen => Measured(new Progress(hasOlderNodes), keys, seen),
             forOlderNodes: hasOlderNodes ? null : () => Begin(hasOlderNodes: true));
     }
+
+    /// <summary>Whether predicted calls run in place after all. A fault of another shard that they really need is no reason.</summary>
+    public bool FallsBackAfter(Outcome outcome) => outcome.Kind is OutcomeKind.Refused or OutcomeKind.TimedOut
+        && !WasKilled && !Client.IsClosing && Prediction is { } prediction && (_isUnfit || !prediction.IsConfirmed);
 
     /// <summary>The group with which its calls would copy nothing, or null.</summary>
     public KeyGroup? SuggestGroup() => !CanReachGroup ? null
@@ -168,7 +178,7 @@ internal sealed class CopyPlan
         KeyGroup? group = Purpose == CopyPurpose.DeclaredKeys && Keys.AdditionCount == 0
             ? SuggestGroup() ?? Slots.Groups.Suggest(Array.FindAll(Keys.ForGroup(isRedirected: false), static key => !IsNumber(key)))
             : SuggestGroup();
-        return Plan.Refusal(CopyErrors.TooLarge(bytes, MaxBytes) + GroupedCalls.Advice(group, _module.Node));
+        return Unfit(CopyErrors.TooLarge(bytes, MaxBytes) + GroupedCalls.Advice(group, _module.Node));
     }
 
     private Plan BeginAgainWith(MissingKeys missing, long copiedBytes)
@@ -176,7 +186,7 @@ internal sealed class CopyPlan
         string? excess = _budget.Spend(Keys, copiedBytes, MaxBytes, missing.First);
         Keys.Revise(missing.Names, missing.Database, _module.MayWrite(missing.Script));
         return excess is null ? Plan.Release(Begin(hasOlderNodes: false))
-            : Plan.Refusal(excess + GroupedCalls.Advice(SuggestGroup(), _module.Node));
+            : Unfit(excess + GroupedCalls.Advice(SuggestGroup(), _module.Node));
     }
 
     private Plan Fetched(Progress progress, List<KeyCopy> large, byte[][] values)
@@ -192,11 +202,17 @@ internal sealed class CopyPlan
         return Run(progress);
     }
 
+    private Plan Unfit(string error)
+    {
+        _isUnfit = true;
+        return Plan.Refusal(error);
+    }
+
     private static Plan Refusal(byte[] error) => Plan.Refusal(LosslessUtf8.GetString(RawReply.TextOf(error)));
 
     private Plan Run(Progress progress)
     {
-        Plan next = Load(progress.Copies) is { } refusal ? Plan.Refusal(refusal) : RunOnLoaded(progress);
+        Plan next = Load(progress.Copies) is { } refusal ? Unfit(refusal) : RunOnLoaded(progress);
         _scratch.Clear(progress.Known);
         return next;
     }
@@ -232,13 +248,13 @@ internal sealed class CopyPlan
             return Plan.ReadMore(ReadsOf(more, progress.HasOlderNodes), seen => Measured(progress, more, seen));
         }
 
-        if (run.Refusal is { } refusal) return Plan.Refusal(refusal);
-        if (run.UnpropagatedKeys is { } names && !AreTemporary(names, progress)) return Plan.Refusal(CopyErrors.RestrictsPropagation);
+        if (run.Refusal is { } refusal) return Unfit(refusal);
+        if (run.UnpropagatedKeys is { } names && !AreTemporary(names, progress)) return Unfit(CopyErrors.RestrictsPropagation);
         List<TransactionCall> stores = [];
         foreach (((int index, string name), KeyChanges changes) in _scratch.Changed)
         {
             // A new time series can bring others. A read can remove expired fields, which is left to the owner.
-            if (!progress.Known.Contains((index, name))) return Plan.Refusal(CopyErrors.Unavailable("a time series with rules"));
+            if (!progress.Known.Contains((index, name))) return Unfit(CopyErrors.Unavailable("a time series with rules"));
             if (Keys.Locked[name] is { Key: var key, IsWritable: true })
                 stores.Add(_module.StoreOf(key with { Database = index }, changes, run.NeedsMemory, progress.HasOlderNodes));
         }

@@ -153,9 +153,11 @@ internal sealed class CopyRun(
     {
         _commonSlot = ScriptSlots.CommonSlot(_commonSlot, row, call, serving.State.KeySlots);
         if (row.Has(Traits.NamesChannel)) return Publish(call[1], call[2], isSharded: row.Keys.Length > 0);
+        plan.Prediction?.Observe(_running!, row, call);
+        bool couldRunInPlace = plan.Purpose == CopyPurpose.AroundLock || plan.Prediction is { IsConfirmed: false };
         if (IsUnavailable(row)) Refuse(CopyErrors.Unavailable(row) + (row.UsesAllKeys ? plan.AdviceFor(row, call) : ""));
         else if (SortPatterns.NameKeys(row, call, serving.State.KeySlots)) Refuse(CopyErrors.Unavailable("SORT with patterns"));
-        else if (plan.Purpose == CopyPurpose.AroundLock && HasCursor(row)) Refuse(CopyErrors.Unavailable(row));
+        else if (couldRunInPlace && HasCursor(row)) Refuse(CopyErrors.Unavailable(row));
         else CheckKeys(row, call, database);
         if (Refusal is not null && MissingDatabase is null && _commonSlot >= 0 && ScriptSlots.UsesKeys(row)) NextSlot = _commonSlot;
         if (Refusal is not null) return default;

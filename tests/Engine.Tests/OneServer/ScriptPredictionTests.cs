@@ -1,0 +1,73 @@
+using System;
+using Hexad.Engine.Tests.Cluster;
+using Xunit;
+
+namespace Hexad.Engine.Tests.OneServer;
+
+/// <summary>A script has left its slot in one rare call. Its ordinary calls are still served.</summary>
+public sealed class ScriptPredictionTests
+{
+    // It counts in its key, and then makes the call that its arguments name.
+    private const string Count = "EVAL return({redis.call('HINCRBY',KEYS[1],'n',1),redis[ARGV[1]](unpack(ARGV,2))})[1] 1";
+    private const string Rare = $"{Count} stats:tiny call INCR audit", OnLargeKey = $"{Count} stats:big call PING";
+
+    private readonly ShardedCluster _cluster = PortScene.Start(change: static o => o.ClusterTransactionMaxBytes = 100_000);
+
+    [Theory]
+    [InlineData(OnLargeKey)]
+    [InlineData($"{Count} stats:a call OBJECT IDLETIME stats:a")]
+    [InlineData($"{Count} stats:a call SETRANGE {{stats:a}}b 900000 x")]
+    [InlineData($"{Count} stats:a pcall HLEN stats:big")]
+    [InlineData($"MULTI; {OnLargeKey}; EXEC")]
+    [InlineData($"MULTI; PUBLISH news 1; {OnLargeKey}; EXEC")]
+    [InlineData($"MULTI; MSET a 1 b 1; {OnLargeKey}; EXEC")]
+    [InlineData($"WATCH a; MULTI; {OnLargeKey}; EXEC")]
+    public void A_call_that_copies_cannot_serve_runs_once_in_place(string calls)
+    {
+        FailHalfway();
+        for (int node = 0; node < 3; node++)
+            Assert.EndsWith($":{node + 1}", _cluster.Talk(_cluster.Port(node), calls), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_watch_holds_for_the_run_in_place()
+    {
+        FailHalfway();
+        for (int node = 0; node < 3; node++)
+        {
+            string replies = _cluster.Talk(_cluster.Port(node), $"WATCH a; INCR a; MULTI; {OnLargeKey}; EXEC; HEXISTS stats:big n");
+            Assert.EndsWith("*-1 :0", replies, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void An_error_that_the_script_catches_predicts_nothing()
+    {
+        Assert.Equal(":1 :2", _cluster.Talk($"{Count} stats:tiny pcall INCR audit; {Count} stats:tiny call PING"));
+        Assert.All(_cluster.Net.Hosts, static host => Assert.True(host.Node.Scripts.CrossSlot.IsEmpty));
+    }
+
+    [Theory]
+    [InlineData(Rare, false)]
+    [InlineData($"MULTI; GET audit; {Rare}; EXEC", false)]
+    [InlineData($"{Count} stats:tiny call PING", true)]
+    public void An_entry_expires_on_all_nodes_unless_runs_confirm_it(string calls, bool expires)
+    {
+        foreach (var host in _cluster.Net.Hosts) host.Node.Scripts.CrossSlot.LifetimeMs = 1000;
+        FailHalfway();
+        for (int count = 2; count < 8; count++)
+        {
+            Assert.EndsWith($":{count}", _cluster.Talk(calls), StringComparison.Ordinal);
+            _cluster.Net.Run(400);
+        }
+
+        Assert.All(_cluster.Net.Hosts, host => Assert.Equal(expires, host.Node.Scripts.CrossSlot.IsEmpty));
+    }
+
+    private void FailHalfway()
+    {
+        for (int field = 0; field < 3; field++) _cluster.Talk($"HSET stats:big {field} {new string('x', 50_000)}");
+        Assert.StartsWith("-CROSSSLOT", _cluster.Talk(Rare), StringComparison.Ordinal);
+        _cluster.Net.Run(50);
+    }
+}
