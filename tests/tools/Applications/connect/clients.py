@@ -1,0 +1,109 @@
+"""Makes programs of the printed settings, and drives them.
+
+In the role "write", a program stores each number that it reads, and replies "ok" or an error. To "list" it replies "ok" and all stored
+numbers. A job queue gets two jobs: one stays in the queue "kept", and the program in the role "work" runs the other and prints "done NUMBER".
+"""
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+import threading
+import time
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+WRITE_EVERY_SECONDS = 0.25
+
+# Seconds after which the printed settings give up a reply. HAProxy takes two checks.
+TIMEOUTS = {"redis-cli": 6, "redis-py": 10, "celery": 5, "rq": 15, "ioredis": 10, "bullmq": 15, "node-redis": 10, "sidekiq": 5,
+            "stackexchange.redis": 5, "go-redis": 3}
+QUEUES = {"celery", "rq", "bullmq", "sidekiq"}
+PYTHON_FILES = {"redis-cli": "redis-cli.sh", "redis-py": "redis-py.py", "celery": "celeryconfig.py", "rq": "rq_settings.py"}
+PROJECT = """<Project Sdk="Microsoft.NET.Sdk">
+  <PropertyGroup>
+    <OutputType>Exe</OutputType>
+    <TargetFramework>net10.0</TargetFramework>
+    <ImplicitUsings>enable</ImplicitUsings>
+    <UseAppHost>false</UseAppHost>
+    <GenerateDependencyFile>false</GenerateDependencyFile>
+  </PropertyGroup>
+  <ItemGroup><Reference Include="$(Library)" /></ItemGroup>
+</Project>"""
+
+
+def build(name: str, settings: str, dotnet_library: str, go_module: str) -> list[str]:
+    """Writes the program into the current directory, and returns its command."""
+    def with_driver(file: str, driver: str) -> str:
+        Path(file).write_text(settings + (HERE / driver).read_text())
+        return file
+
+    if name in PYTHON_FILES:
+        Path(PYTHON_FILES[name]).write_text(settings)
+        return [sys.executable, str(HERE / "driver.py")]
+    if name == "sidekiq":
+        return ["ruby", with_driver("./jobs.rb", "driver.rb")]
+    if name == "stackexchange.redis":
+        os.mkdir("dotnet")
+        with_driver("dotnet/Program.cs", "driver.csx")
+        Path("dotnet/driver.csproj").write_text(PROJECT)
+        subprocess.run(["dotnet", "build", "dotnet", "-o", "dotnet/out", "-v", "quiet", "--disable-build-servers", "--source", "dotnet",
+                        f"-p:Library={dotnet_library}", "-p:NuGetAudit=false", "-p:RunAnalyzers=false"], check=True)
+        return ["dotnet", "dotnet/out/driver.dll"]
+    if name == "go-redis":
+        Path("settings.go").write_text(settings)
+        files = [os.path.abspath(file) for file in ("go-driver", "settings.go", shutil.copy(HERE / "driver.go", "."))]
+        subprocess.run(["go", "build", "-o", *files], cwd=go_module, check=True)
+        return files[:1]
+    return ["node", with_driver(f"{name}.js", "driver.js")]
+
+
+class Program:
+    """A process, and a thread that records the numbers with which it has succeeded, each with its timestamp."""
+
+    def __init__(self, name: str, role: str, command: list[str]):
+        self.name, self.title = name, f"{name} ({role})"
+        self.successes: list[tuple[int, float]] = []
+        self.log = open(f"{name}-{role}.log", "a", buffering=1, encoding="utf-8")
+        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.log, text=True, bufsize=1)
+        threading.Thread(target=self.follow, daemon=True).start()
+
+    def follow(self) -> None:
+        raise NotImplementedError
+
+
+class Writer(Program):
+    def __init__(self, name: str, command: list[str]):
+        self.number = 0
+        self.ending = threading.Event()
+        self.stored: set[int] | None = None
+        super().__init__(name, "write", [*command, name, "write"])
+
+    def follow(self) -> None:
+        while not self.ending.wait(WRITE_EVERY_SECONDS):
+            self.number += 1
+            if self.call(self.number) is not None:
+                self.successes.append((self.number, time.monotonic()))
+        while self.stored is None:
+            self.stored = self.call("list")
+
+    def call(self, line: object) -> set[int] | None:
+        print(line, file=self.process.stdin)
+        reply = self.process.stdout.readline()
+        if reply.startswith("ok"):
+            return set(map(int, reply.split()[1:]))
+        self.log.write(f"{time.strftime('%X')} {line}: {reply}")
+        return None
+
+
+class Worker(Program):
+    def __init__(self, name: str, command: list[str]):
+        super().__init__(name, "work", ["sidekiq", "-c", "2", "-r", command[1]] if name == "sidekiq" else [*command, name, "work"])
+
+    def follow(self) -> None:
+        for line in self.process.stdout:
+            if line.startswith("done "):
+                self.successes.append((int(line.split()[1]), time.monotonic()))
+            else:
+                self.log.write(line)

@@ -1,0 +1,74 @@
+"""Uses the settings of redis-cli, redis-py, Celery or RQ. clients.py describes the roles."""
+import base64
+import json
+import os
+import runpy
+import subprocess
+import sys
+
+NAME, ROLE = sys.argv[1:]
+
+
+def note(number):
+    print("done", number, flush=True)
+
+
+def use_redis_py():
+    client = runpy.run_path("redis-py.py")["client"]
+    return lambda number: client.rpush(NAME, number), lambda: client.lrange(NAME, 0, -1)
+
+
+def use_redis_cli():
+    with open("redis-cli.sh", encoding="utf-8") as printed:
+        command = printed.read().strip()
+
+    def call(arguments):
+        return subprocess.check_output(f"{command} -e {arguments}", shell=True, stdin=subprocess.DEVNULL)
+
+    return lambda number: int(call(f"rpush {NAME} {number}")), lambda: call(f"lrange {NAME} 0 -1").split()
+
+
+def use_celery():
+    from celery import Celery
+
+    sys.path.append(os.getcwd())
+    app = Celery("notes")
+    app.config_from_object("celeryconfig")
+    app.conf.worker_redirect_stdouts = False
+    task = app.task(name="note")(note)
+    if ROLE == "work":
+        app.worker_main(["--quiet", "worker", "--concurrency", "1", "--hostname", "notes@localhost"])
+
+    def stored():
+        messages = app.connection().default_channel.client.lrange("kept", 0, -1)
+        return [json.loads(base64.b64decode(json.loads(message)["body"]))[0][0] for message in messages]
+
+    return lambda number: (task.apply_async([number], queue="kept"), task.delay(number)), stored
+
+
+def use_rq():
+    from rq import Queue, SimpleWorker
+
+    settings = runpy.run_path("rq_settings.py")
+    if ROLE == "work":
+        settings["make_worker"](SimpleWorker).work(logging_level="ERROR")
+        sys.exit("The worker has quit.")
+    queues = [Queue(name, connection=settings["connection"]) for name in ("kept", "default")]
+    return lambda number: [queue.enqueue("driver.note", number) for queue in queues], lambda: [job.args[0] for job in queues[0].jobs]
+
+
+def main():
+    write, stored = {"redis-py": use_redis_py, "redis-cli": use_redis_cli, "celery": use_celery, "rq": use_rq}[NAME]()
+    for line in sys.stdin:
+        try:
+            if line.strip() == "list":
+                print("ok", *map(int, stored()), flush=True)
+            else:
+                write(int(line))
+                print("ok", flush=True)
+        except Exception as fault:  # Each library has other classes.
+            print(repr(fault), flush=True)
+
+
+if __name__ == "__main__":
+    main()
