@@ -83,6 +83,8 @@ public sealed class ClientPortTests
             static _ => Reply.Scalar(ReplyKind.Error, $"10.1.0.3 runs Hexad 0.6.0, {ServiceRequests.UnknownRequest}")));
         foreach (string command in (string[])["clients --plain on", "connect haproxy", "connect rq"])
             Assert.Matches("10.1.0.3 runs Hexad 0.6.0.* Upgrade all", machines.Type(1, command, exitCode: 1));
+        Assert.Contains("keeps its ports", machines.Type(1, "clients --sentinel off"));
+        AssertOpen(SentinelPort, false, 1, 2);
     });
 
     [Fact]

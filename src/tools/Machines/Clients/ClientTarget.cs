@@ -35,8 +35,10 @@ internal sealed record ClientTarget(ClientView View, string User, string Authori
     public string IfTls(string text) => Ports.PrefersTls ? text : "";
 
     /// <summary>An expression for each sentinel, separated by commas.</summary>
-    public string Sentinels(Func<Endpoint, string> write) =>
-        string.Join(", ", View.Addresses.Select(address => write(new Endpoint(address, Ports.SentinelPort))));
+    public string Sentinels(Func<Endpoint, string> write) => Machines(Ports.SentinelPort, write);
+
+    public string Machines(int port, Func<Endpoint, string> write) =>
+        string.Join(", ", View.Addresses.Select(address => write(new Endpoint(address, port))));
 
     /// <summary>Host and port as in a URL, which has an IPv6 address in brackets.</summary>
     public static string HostAndPort(Endpoint endpoint) =>

@@ -19,7 +19,7 @@ internal sealed class ConnectCommand(CommandLine line)
         new("node-redis", Route.Sentinel, LibrarySettings.NodeRedis),
         new("sidekiq", Route.Sentinel, LibrarySettings.Sidekiq),
         new("go-redis", Route.Sentinel, LibrarySettings.GoRedis),
-        new("stackexchange.redis", Route.Sentinel, LibrarySettings.StackExchange),
+        new("stackexchange.redis", Route.AllAddresses, LibrarySettings.StackExchange),
         new("haproxy", Route.Balancer, BalancerSettings.HaProxy),
     ];
 
@@ -35,6 +35,7 @@ internal sealed class ConnectCommand(CommandLine line)
     private enum Route
     {
         OneAddress,
+        AllAddresses,
         Sentinel,
         Balancer,
     }
@@ -91,9 +92,11 @@ internal sealed class ConnectCommand(CommandLine line)
     private void PrintSettings(ClientKind kind, ClientTarget target)
     {
         // Release 0.6.0 has neither a sentinel port nor the balancer's probe.
-        if (kind.Route != Route.OneAddress) _ = PortCheck.Require(Machine, target.View.Addresses, []);
+        if (kind.Route != Route.OneAddress) _ = PortCheck.Require(Machine, target.View.Addresses, [], needsUpgrade: true);
         if (kind.Route == Route.Sentinel && !target.Ports.HasSentinel)
             throw new MachineException($"These settings need the sentinel port. To open it: {FailoverCommand}");
+        if (kind.Route == Route.AllAddresses && !target.Ports.ClosesWhenIsolated)
+            throw new MachineException($"These settings need machines that disconnect their clients when cut off. Run: {FailoverCommand}");
         if (kind.Route != Route.Balancer && !target.Ports.PrefersTls && target.View.IsTlsOnly)
             throw new MachineException($"The port without TLS refuses new clients. Close it first: {line.Typed("clients --plain off")}");
 

@@ -7,7 +7,7 @@ using static Hexad.Machines.ClientTarget;
 
 namespace Hexad.Machines;
 
-/// <summary>Source code that connects a library through the sentinel port.</summary>
+/// <summary>Source code that connects a library, and lets it find another machine.</summary>
 internal static class LibrarySettings
 {
     public static string RedisPy(ClientTarget target) => $"""
@@ -51,7 +51,8 @@ internal static class LibrarySettings
         broker_use_ssl = {{(target.Ports.PrefersTls ? CeleryTls : "False")}}
         broker_transport_options = {
             "master_name": {{Literal(target.View.MasterName)}},
-            "sentinel_kwargs": dict(login, socket_timeout=1, retry=Retry(NoBackoff(), 0)),
+            # A worker makes many connections, and each tries the first sentinel first. Raise this timeout for a distant cluster.
+            "sentinel_kwargs": dict(login, socket_connect_timeout=0.25, socket_timeout=1, retry=Retry(NoBackoff(), 0)),
             "socket_connect_timeout": 1,
             "socket_timeout": 5,  # A worker blocks for 1 s.
             # A worker that waits for jobs ignores socket_timeout. These options of Linux have the same effect.
@@ -151,16 +152,17 @@ internal static class LibrarySettings
 
         var options = new ConfigurationOptions
         {
-            ServiceName = {{Literal(target.View.MasterName)}},
-            EndPoints = { {{target.Sentinels(static at => Literal(HostAndPort(at)))}} },
+            // The library chooses one machine, and changes it sooner than it does with sentinels.
+            EndPoints = { {{target.Machines(target.Ports.PreferredPort, static at => Literal(HostAndPort(at)))}} },
+            TieBreaker = "",
             User = {{Literal(target.User)}},
             Password = {{target.PasswordOr($"Environment.GetEnvironmentVariable(\"{PasswordVariable}\")")}},
             Ssl = {{(target.Ports.PrefersTls ? "true" : "false")}},
             AbortOnConnectFail = false,
             ConnectTimeout = 2000,
             KeepAlive = 2,
-            SyncTimeout = 5000, // The library makes no blocking calls.
-            AsyncTimeout = 5000,
+            SyncTimeout = 2000, // The library makes no blocking calls, and leaves a silent machine after four times this.
+            AsyncTimeout = 2000,
         };{{target.IfTls($"\noptions.TrustIssuer({Literal(target.AuthorityFile)});")}}
         var connection = await ConnectionMultiplexer.ConnectAsync(options);
         """;

@@ -16,11 +16,11 @@ internal static class PortCheck
 
     private const int NodeTimeoutMs = 3000;
 
-    /// <summary>Throws if a machine refuses. Returns those that do not answer.</summary>
-    public static string[] Require(MachineDirectory machine, string[] addresses, IEnumerable<int> ports)
+    /// <summary>Throws if a machine refuses. Returns those that do not answer, and older ones unless all must be upgraded.</summary>
+    public static string[] Require(MachineDirectory machine, string[] addresses, IEnumerable<int> ports, bool needsUpgrade)
     {
         string[] request = [Request, machine.Secret(MachineSecrets.ServiceKey), .. ports.Select(static port => $"{port}")];
-        Task<bool>[] answers = Array.ConvertAll(addresses, address => Ambient.Start(() => Ask(machine, address, request)));
+        Task<bool>[] answers = Array.ConvertAll(addresses, address => Ambient.Start(() => Ask(machine, address, request, needsUpgrade)));
         return [.. addresses.Where((_, index) => !Ambient.ResultOf(answers[index]))];
     }
 
@@ -46,7 +46,7 @@ internal static class PortCheck
         return [];
     }
 
-    private static bool Ask(MachineDirectory machine, string address, string[] request)
+    private static bool Ask(MachineDirectory machine, string address, string[] request, bool needsUpgrade)
     {
         try
         {
@@ -59,6 +59,7 @@ internal static class PortCheck
         }
         catch (MachineException e) when (e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal))
         {
+            if (!needsUpgrade) return false;
             throw new MachineException($"{e.Message} Upgrade all machines first.");
         }
     }

@@ -1,7 +1,7 @@
 """Makes programs of the printed settings, and drives them.
 
 In the role "write", a program stores each number that it reads, and replies "ok" or an error. To "list" it replies "ok" and all stored
-numbers. A job queue gets two jobs: one stays in the queue "kept", and the program in the role "work" runs the other and prints "done NUMBER".
+numbers. A job queue gets two jobs: one stays in the queue "kept", and the role "work" runs the other and prints "done NUMBER".
 """
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ WRITE_EVERY_SECONDS = 0.25
 
 # Seconds after which the printed settings give up a reply. HAProxy takes two checks.
 TIMEOUTS = {"redis-cli": 6, "redis-py": 10, "celery": 5, "rq": 15, "ioredis": 10, "bullmq": 15, "node-redis": 10, "sidekiq": 5,
-            "stackexchange.redis": 5, "go-redis": 3}
+            "stackexchange.redis": 2, "go-redis": 3}
 QUEUES = {"celery", "rq", "bullmq", "sidekiq"}
 PYTHON_FILES = {"redis-cli": "redis-cli.sh", "redis-py": "redis-py.py", "celery": "celeryconfig.py", "rq": "rq_settings.py"}
 PROJECT = """<Project Sdk="Microsoft.NET.Sdk">

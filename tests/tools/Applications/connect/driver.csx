@@ -7,7 +7,7 @@ while (Console.ReadLine() is { } line)
         if (line != "list") await database.ListRightPushAsync("dotnet", line);
         Console.WriteLine(line == "list" ? $"ok {string.Join(' ', await database.ListRangeAsync("dotnet"))}" : "ok");
     }
-    catch (Exception e) when (e is RedisException or TimeoutException or RedisCommandException)
+    catch (Exception e) when (e is RedisException or TimeoutException or RedisCommandException or ObjectDisposedException)
     {
         Console.WriteLine(e.Message.ReplaceLineEndings(" "));
     }
