@@ -141,6 +141,19 @@ public sealed class SingleShardMachineTests
         Assert.Equal("2", machines.Type(3, "cli -e incr kept"));
     });
 
+    [Fact]
+    public void The_tools_see_the_cluster_of_a_node_that_has_yet_to_compare_its_users() => Play(static machines =>
+    {
+        Form(machines);
+        machines.Type(1, "cli -e set kept 1");
+        for (int number = 1; number <= 3; number++) machines.Reboot(number);
+        machines.Begin(3, "service start");
+        Ambient.Sleep(20_000);
+        Assert.Contains("has yet to compare its users", machines.Type(3, "cli -p 6380 get kept"));
+        machines.Type(3, "cli --cluster recover --cluster-yes");
+        Assert.Equal("1", machines.Type(3, "cli -e --wait 30 get kept"));
+    });
+
     [Theory]
     [InlineData(3, "")]
     [InlineData(4, "\nio-threads 3")]
