@@ -86,6 +86,18 @@ public sealed class RestoreInPartsTests
     });
 
     [Fact]
+    public void A_dump_is_not_divided_on_a_disk_with_little_room() => Play(isSingleShard: true, static shard =>
+    {
+        shard.BeginBackup();
+        shard.Fill();
+        string[] expected = shard.EndBackup();
+        shard.Write("FLUSHALL");
+        Ambient.SetVariable(PartBytes, $"{Shard.FilledBytes / 10}");
+        Assert.Matches("is loaded whole.*Less than", shard.RestoreWithRoom(Shard.FilledBytes * 5 / 2));
+        Assert.Equal(expected, shard.Contents());
+    });
+
+    [Fact]
     public void Joined_keys_that_do_not_fit_are_refused_first_with_a_command_that_works() => Play(isSingleShard: true, static shard =>
     {
         shard.Fill();
@@ -190,6 +202,12 @@ public sealed class RestoreInPartsTests
 
         public string Restore(string options = "", int exitCode = 0) =>
             Run($"restore {scene.Nodes[0]} {_history.Root} --cluster-until latest {options}".Trim(), exitCode);
+
+        public string RestoreWithRoom(long freeBytes)
+        {
+            scene.World.Desk.Disk.CapacityBytes = scene.World.Desk.Disk.UsedBytes + freeBytes;
+            return ImportScene.Finish(scene.Start($"restore {scene.Nodes[0]} {_history.Root} --cluster-until latest"));
+        }
 
         public string Run(string command, int exitCode = 0)
         {

@@ -66,6 +66,9 @@ public interface IScratchFolder : IDisposable
     /// <summary>Its path.</summary>
     string Root { get; }
 
+    /// <summary>The room on its disk.</summary>
+    long FreeBytes { get; }
+
     /// <summary>Starts the server, whose output is dropped.</summary>
     void StartServer(string[] options);
 

@@ -41,6 +41,9 @@ public sealed class ScratchFolder : IScratchFolder
     /// <summary>Its path.</summary>
     public string Root { get; }
 
+    /// <inheritdoc/>
+    public long FreeBytes => new DriveInfo(Root).AvailableFreeSpace;
+
     /// <summary>Creates the directory, or lets the simulator do that.</summary>
     public static IScratchFolder Create() => Ambient.Host?.CreateScratchFolder() ?? new ScratchFolder();
 

@@ -32,6 +32,9 @@ internal sealed class DumpParts : IDisposable
             IsSmall = FileBytesOf(dump) <= partBytes / SmallShare;
             if (IsSmall || Files.FolderExists(dump.Fetch())) return;
             _folder = ScratchFolder.Create();
+            // The disk may be that of a node, which needs room for the restored keys.
+            if (2 * FileBytesOf(dump) is var neededBytes && _folder.FreeBytes < neededBytes)
+                throw new IOException($"Less than {HistoryListing.SizeText(neededBytes)} are free there.");
             using var changes = new ChangeDivision(log);
             _parts = new DumpDivision(_folder.Root, partBytes, changes).Run(dump);
         }

@@ -24,6 +24,8 @@ internal sealed class VirtualScratchFolder : IScratchFolder
 
     public string Root { get; }
 
+    public long FreeBytes => _tool.MachineSystem.SpaceOf(Root).FreeBytes;
+
     public Endpoint Endpoint { get; }
 
     public string? SocketPath { get; private set; }
