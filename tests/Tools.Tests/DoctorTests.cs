@@ -84,7 +84,7 @@ public sealed class DoctorTests : IDisposable
         _a.Replies["EXEC"] = $"*2\r\n{Bulk($"{_a.Id} {_a.Address}@1 myself,master - 0 0 1 connected {slotsByThen}\n")}:1\r\n";
         if (advice is null) Assert.Empty(Lines(Examine(), "GETKEYSINSLOT"));
         else Assert.EndsWith(advice, Assert.Single(Lines(Examine(), "GETKEYSINSLOT")), StringComparison.Ordinal);
-        Assert.Equal(advice is not null && server == "hexad_version:0.6.0", Lines(Examine(), "wait until no slot moves").Any());
+        Assert.Equal(advice is not null && server == "hexad_version:0.6.0", Lines(Examine(), "wait until no slot moves").Length > 0);
     }
 
     [Fact]

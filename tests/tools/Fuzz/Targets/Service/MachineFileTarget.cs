@@ -37,7 +37,7 @@ internal sealed class MachineFileTarget : ServiceTarget
             Accepts(() => machine.Certificates.Renew(Ambient.Time.GetUtcNow()));
         }
 
-        Accepts(new NodeConfigs(machine).Write);
+        Accepts(() => new NodeConfigs(machine).Write());
         Accepts(() => sample.Answer("JOIN", $"{sample.Token}"));
         Accepts(() => BackupTarget.FirstOf(machine));
         Accepts(() => KeyRing.Read(BackupTarget.StoredOptions(machine)!.KeyFile!));
