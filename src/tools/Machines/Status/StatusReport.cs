@@ -33,6 +33,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
     private bool IsStandby => StandbyStatus.Of(Cluster) is { IsStandby: true };
 
+    private bool HasStoppedShard => Findings.Any(static found => found.Remedy.Commands.Any(static command => command.Verb == "recover"));
+
     private bool ManagerFails => Findings.Any(static found => found.Code == FindingCode.ManagerFails);
 
     private IEnumerable<NodeView> Primaries => Cluster.Nodes[0].Views.Where(static view => view.Slots.Count > 0)
@@ -148,9 +150,11 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         else if (machine.State != MachineState.Lost && IsDown(machine))
         {
             bool needsOther = State.Goal.Machines.Count(other => other.Stays && other != machine) < ClusterGoal.FewestMachines;
+            // A join and a drain wait for a shard that has stopped.
+            string before = (HasStoppedShard ? ", recover the stopped shards" : "") + (needsOther ? ", let another machine join" : "");
             AdvisedCommand start = CommandText.Plain.ForMachine("service", "start") with { Machine = machine.Name };
             yield return Finding.Risk(FindingCode.MachineAbsent, machine.Name, $"The machine {machine.Name} does not respond.", "",
-                "Run '" + start + $"' there. If it is gone for good{(needsOther ? ", let another machine join, and then" : "")}: "
+                "Run '" + start + $"' there. If it is gone for good{(before.Length > 0 ? $"{before}, and then" : "")}: "
                 + Commands.ForMachine("drain", machine.Name, "--lost").If(Precondition.GoneForGood, machine.Name));
         }
         else if (machine.State is not (MachineState.Active or MachineState.Unknown))
