@@ -20,6 +20,7 @@ namespace Hexad.SingleShard;
 /// <summary>The node's part in a single shard; there is one with <c>cluster-single-shard yes</c> only.</summary>
 public sealed class SingleShardModule : IModule, IRelayEnd
 {
+    private const string KeepsShape = "A single shard with primary-port-shared, as of hexad init, keeps its shape";
     private const string NotPrimary = "Only the primary of the shard accepts this command";
 
     // Client libraries look for the text before it.
@@ -117,6 +118,7 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     internal string[] Warnings() => [.. ConversionCheck.Warnings(_node, _serving, _cluster)];
 
     internal string? WhyNoConversion(bool isForced) => !IsServing ? NotPrimary
+        : _node.Options.PrimaryPortShared ? KeepsShape
         : _node.IsStandby ? "The standby of a single shard must be a single shard. Promote it first"
         : !isForced && Warnings() is [_, ..] warnings ? $"{string.Join(". ", warnings)}. To convert all the same, add FORCE" : null;
 
@@ -124,6 +126,7 @@ public sealed class SingleShardModule : IModule, IRelayEnd
     internal string? WhyNoEnd()
     {
         if (!IsServing) return NotPrimary;
+        if (_node.Options.PrimaryPortShared) return KeepsShape;
         return OtherDatabaseWithKeys() is { } index ? $"Database {index} has keys. END keeps only database 0, and CONVERT all" : null;
     }
 

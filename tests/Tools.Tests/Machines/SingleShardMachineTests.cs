@@ -129,6 +129,14 @@ public sealed class SingleShardMachineTests
     });
 
     [Fact]
+    public void It_cannot_be_converted_by_hand() => Play(static machines =>
+    {
+        Form(machines);
+        Assert.Contains("keeps its shape", machines.Type(1, "cli cluster single-shard convert force"));
+        Assert.Contains("keeps its shape", machines.Type(1, "cli cluster single-shard end"));
+    });
+
+    [Fact]
     public void Doctor_and_recover_take_the_client_port_of_a_stopped_shard() => Play(static machines =>
     {
         Form(machines);
@@ -136,6 +144,7 @@ public sealed class SingleShardMachineTests
         machines[1].PowerFailure();
         machines[2].PowerFailure();
         Ambient.Sleep(20_000);
+        Assert.Contains("gone for good, recover the stopped shards, let another", machines.Type(3, "status", exitCode: 1));
         Assert.Contains("To mend it", machines.Type(3, "cli --cluster doctor 10.1.0.3:6379", exitCode: 1));
         machines.Type(3, "cli --cluster recover 10.1.0.3:6379 --cluster-yes");
         Assert.Equal("2", machines.Type(3, "cli -e incr kept"));
