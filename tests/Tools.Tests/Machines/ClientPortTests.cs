@@ -107,6 +107,25 @@ public sealed class ClientPortTests
         Assert.Contains("on or off", machines.Type(1, "clients --plain maybe", exitCode: 1));
     });
 
+    [Fact]
+    public void A_cache_warns_job_queues() => Play(static machines =>
+    {
+        FormSingleShard(machines, " --cache");
+        Assert.Contains("evict jobs", machines.Type(1, "connect rq"));
+        Assert.DoesNotContain("Warning", machines.Type(1, "connect redis-py"));
+    });
+
+    [Fact]
+    public void Each_region_warns_that_the_settings_lack_the_other() => Play(static machines =>
+    {
+        FormSingleShard(machines, "");
+        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
+        machines.Type(4, "status --wait");
+        Assert.Contains("add 10.1.0.4, 10.1.0.5, 10.1.0.6", machines.Type(1, "connect haproxy"));
+        Assert.Matches("(?s)takes no writes.*add 10.1.0.1", machines.Type(4, "connect ioredis"));
+    });
+
     private static void FormSingleShard(SimulatedMachines machines, string flags)
     {
         Assert.Contains("hexad connect", machines.Type(1, $"init --single-shard{flags}"));

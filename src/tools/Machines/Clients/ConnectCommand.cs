@@ -12,12 +12,12 @@ internal sealed class ConnectCommand(CommandLine line)
     [
         new("redis-cli", Route.OneAddress, BalancerSettings.RedisCli),
         new("redis-py", Route.Sentinel, LibrarySettings.RedisPy),
-        new("celery", Route.Sentinel, LibrarySettings.Celery),
-        new("rq", Route.Sentinel, LibrarySettings.Rq),
+        new("celery", Route.Sentinel, LibrarySettings.Celery, IsJobQueue: true),
+        new("rq", Route.Sentinel, LibrarySettings.Rq, IsJobQueue: true),
         new("ioredis", Route.Sentinel, LibrarySettings.Ioredis),
-        new("bullmq", Route.Sentinel, LibrarySettings.BullMq),
+        new("bullmq", Route.Sentinel, LibrarySettings.BullMq, IsJobQueue: true),
         new("node-redis", Route.Sentinel, LibrarySettings.NodeRedis),
-        new("sidekiq", Route.Sentinel, LibrarySettings.Sidekiq),
+        new("sidekiq", Route.Sentinel, LibrarySettings.Sidekiq, IsJobQueue: true),
         new("go-redis", Route.Sentinel, LibrarySettings.GoRedis),
         new("stackexchange.redis", Route.AllAddresses, LibrarySettings.StackExchange),
         new("haproxy", Route.Balancer, BalancerSettings.HaProxy),
@@ -50,13 +50,17 @@ internal sealed class ConnectCommand(CommandLine line)
     {
         ClientKind? kind = Array.Find(Kinds, kind => kind.Name.Equals(line.Argument, StringComparison.OrdinalIgnoreCase));
         if (kind is null && line.Argument is not null) throw new MachineException($"Unknown client. There are settings for {Names}.");
-        ClientTarget target = ReadTarget();
+        using NodeSession node = NodeSession.ToCluster(Machine);
+        ClientTarget target = ReadTarget(node);
         if (kind is null) PrintOverview(target);
         else PrintSettings(kind, target);
+        WarnAboutRegions(node);
+        if (kind is { IsJobQueue: true } && Machine.Settings.IsCache)
+            Remark("Warning: This cluster was set up with --cache. It can evict jobs, and a failover can lose a job or end a worker.");
         return 0;
     }
 
-    private ClientTarget ReadTarget()
+    private ClientTarget ReadTarget(NodeSession node)
     {
         string user = line.Value("--user") ?? "default";
         if (line.Has("--show-password") && user != "default")
@@ -67,7 +71,6 @@ internal sealed class ConnectCommand(CommandLine line)
         if (balancer is not null && Uri.CheckHostName(balancer) == UriHostNameType.Unknown)
             throw new MachineException($"--balancer needs a host without a port, not '{balancer}'.");
 
-        using NodeSession node = NodeSession.ToCluster(Machine);
         return new ClientTarget(ClientView.Read(Machine, node), user, line.Value("--cacert") ?? "ca.crt")
         {
             Password = line.Has("--show-password") ? Machine.Secret(MachineSecrets.Password) : null,
@@ -110,7 +113,15 @@ internal sealed class ConnectCommand(CommandLine line)
             Remark($"This depends on one machine. To fail over, see '{line.Typed("connect haproxy")}', and add --balancer HOST here.");
     }
 
+    private void WarnAboutRegions(NodeSession node)
+    {
+        if (node.IsStandby()) Remark("Warning: This region is a standby, and takes no writes.");
+        if (Regions.OtherAddresses(node.Facts) is not [_, ..] others) return;
+        Remark("Warning: The settings name only this region, so their clients do not follow a switch of regions.\n"
+            + $"For that, add {string.Join(", ", others)}: as sentinels, or to a balancer that checks /health/machine?writable.");
+    }
+
     private void Remark(string text) => line.Console.WriteError($"{text}\n");
 
-    private sealed record ClientKind(string Name, Route Route, Func<ClientTarget, string> Write);
+    private sealed record ClientKind(string Name, Route Route, Func<ClientTarget, string> Write, bool IsJobQueue = false);
 }

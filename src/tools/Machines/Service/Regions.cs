@@ -91,6 +91,10 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         return all;
     }
 
+    /// <summary>The addresses of the other regions' machines, from a node's copy of the facts.</summary>
+    public static string[] OtherAddresses(ClusterFacts facts) =>
+        [.. Others(facts.ReadCopy(Prefix)).Values.SelectMany(static services => services).Select(static service => service.Host)];
+
     /// <summary>Removes the other regions, and the registrations of standbys. A standby that still runs registers again.</summary>
     public static void Forget(Func<string[], Reply> call)
     {
