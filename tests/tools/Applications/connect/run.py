@@ -54,6 +54,8 @@ def start_clients(machine: Machine, options: argparse.Namespace) -> tuple[dict[s
     def settings(name: str) -> str:
         return machine.hexad("connect", name, "--user", USER, "--cacert", AUTHORITY, "--balancer", "127.0.0.1")
 
+    # Celery refuses the value that the test runner gives this variable.
+    os.environ.pop("NO_COLOR", None)
     os.environ.update(HEXAD_PASSWORD=PASSWORD, NODE_PATH=str(HERE.parent / "node_modules"), LC_ALL="C.UTF-8")
     Path("haproxy.cfg").write_text(settings("haproxy"))
     subprocess.run(["/usr/sbin/haproxy", "-D", "-f", "haproxy.cfg"], check=True)
