@@ -58,13 +58,15 @@ public sealed class TransactionToolTests : IDisposable
             _nodes[2].Freeze();
             port.Write("MSET", "a", "new", "b", "new", "c", "new");
             port.Flush();
-            Patience.Until(() => Intents() == "1" || _nodes[0].Field("txn_retries", "INFO", "transactions") != "0", "it has begun");
+            // The intent lasts only for one step. If this misses it, the next round makes another.
+            int looks = 0;
+            Patience.Until(() => Intents() == "1" || ++looks == 20, "it has begun");
             _nodes[0].Freeze();
             _nodes[2].Thaw();
             if (Intents() == "1") return true;
             _nodes[0].Thaw();
             port.Read();
-            return _nodes[0].Ask("CONFIG", "RESETSTAT") != "OK";
+            return false;
         }, "an intent is open");
         _nodes[0].Kill();
         string address = _nodes[1].Address;
