@@ -11,8 +11,7 @@ namespace Hexad.Guide;
 public sealed class ConnectTests(ITestOutputHelper output) : MachinesScene
 {
     // The libraries of the system's Python are years older.
-    private static string Python =>
-        SourceTree.PathTo(".servers/python-queues/bin/python") is var own && File.Exists(own) ? own : "/usr/bin/python3";
+    private static string Python => SourceTree.PathTo(".servers/python-queues/bin/python");
 
     [Fact]
     public void The_page_opens_and_closes_the_ports() =>
@@ -21,8 +20,12 @@ public sealed class ConnectTests(ITestOutputHelper output) : MachinesScene
     [Fact]
     public void Each_client_writes_again_and_loses_nothing_when_its_machine_is_silent_cut_off_or_killed()
     {
-        Assert.SkipUnless(Environment.IsPrivilegedProcess, "Network namespaces need root");
-        Assert.SkipUnless(File.Exists("/usr/sbin/haproxy") && Directory.Exists(SourceTree.PathTo("tests/tools/Applications/node_modules")),
+        Outcome probe = Shell.Run("/bin/sh",
+            ["-c", "unshare --net --pid --fork --mount-proc sh -c 'ip link add name hub type bridge && iptables -A INPUT -j DROP'"]);
+        Assert.SkipUnless(probe.Code == 0, $"Network namespaces with a bridge and a firewall need root: {probe}");
+        Assert.SkipUnless(
+            File.Exists(Python) && File.Exists("/usr/sbin/haproxy")
+                && Directory.Exists(SourceTree.PathTo("tests/tools/Applications/node_modules")),
             "The clients are not installed (run scripts/prepare test)");
         string[] arguments =
         [

@@ -4,7 +4,7 @@ from __future__ import annotations
 import os
 import signal
 import subprocess
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import Iterator
 
 CLIENTS = "10.92.0.100"
@@ -46,8 +46,10 @@ class Machine:
 
     @contextmanager
     def killed(self) -> Iterator[None]:
-        for process in reversed(ip(f"netns pids {self.name}").split()):
-            os.kill(int(process), signal.SIGKILL)
+        while processes := ip(f"netns pids {self.name}").split():
+            for process in processes:
+                with suppress(ProcessLookupError):
+                    os.kill(int(process), signal.SIGKILL)
         yield
         self.hexad("service", "start")
 

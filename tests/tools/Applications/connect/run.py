@@ -61,7 +61,14 @@ def start_clients(machine: Machine, options: argparse.Namespace) -> tuple[dict[s
     subprocess.run(["/usr/sbin/haproxy", "-D", "-f", "haproxy.cfg"], check=True)
     names = options.only or [name for name in TIMEOUTS if name != "go-redis" or options.go_module]
     commands = {name: build(name, settings(name), options.stackexchange, options.go_module) for name in names}
-    return {name: Writer(name, commands[name]) for name in names}, [Worker(name, commands[name]) for name in names if name in QUEUES]
+    writers = {name: started(Writer(name, commands[name])) for name in names}
+    return writers, [started(Worker(name, commands[name])) for name in names if name in QUEUES]
+
+
+def started(program: Program) -> Program:
+    """Programs that start together can exceed their short timeouts for the first connection."""
+    await_all([program], lambda it: it.successes, "start")
+    return program
 
 
 def await_all(programs: list, is_done: Callable, what: str) -> None:
