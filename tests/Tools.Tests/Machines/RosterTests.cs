@@ -33,6 +33,7 @@ public sealed class RosterTests
         Roster roster = Three.Register(Machine(1) with { NodeIds = ["old"] }).Register(Machine(1) with { NodeIds = ["new"] });
         Roster stored = Roster.Parse(roster.Encode());
         Assert.Equal(["old", "new"], ((string[])["old", "new", "by-hand"]).Where(stored.Knows));
+        Assert.True(stored.Remove(stored.Find("m1")!).Knows("new"));
     }
 
     [Fact]

@@ -101,7 +101,11 @@ public sealed record Roster(IReadOnlyList<KnownMachine> Machines)
     {
         Invariant.That(member.State != RosterState.Removed);
         Roster next = Without(member).With(member with { State = RosterState.Removed, NodeIds = [] });
-        return next with { Machines = [.. next.Members, .. next.Removed.TakeLast(MaxRemoved)] };
+        return next with
+        {
+            Machines = [.. next.Members, .. next.Removed.TakeLast(MaxRemoved)],
+            FormerNodeIds = [.. FormerNodeIds.Union(member.NodeIds).TakeLast(MaxFormerNodes)],
+        };
     }
 
     /// <summary>
