@@ -33,7 +33,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
     private bool IsStandby => StandbyStatus.Of(Cluster) is { IsStandby: true };
 
-    private bool HasStoppedShard => Findings.Any(static found => found.Remedy.Commands.Any(static command => command.Verb == "recover"));
+    private bool HasStoppedShard =>
+        Findings.Any(static found => found.Code is FindingCode.ShardStopped or FindingCode.ShardLost or FindingCode.NoMajority);
 
     private bool ManagerFails => Findings.Any(static found => found.Code == FindingCode.ManagerFails);
 
