@@ -57,8 +57,9 @@ public sealed partial class AdviceTests
         // The second is played by When_both_copies_have_damaged_records.
         ["protocols/Control/Recovery/SlotIncidents.cs"] = (2, "The_keys_of_a_lost_shard_come_back"),
         ["tools/ClusterTool/ReshardCommands.cs"] = (1, "The_file_of_an_interrupted_plan_is_named"),
-        // The fourth is no advice, but a question before an overwrite that the operator has asked for.
-        ["tools/Backup/Restore/RestoreCommand.cs"] = (4, "The_missing_keys_of_a_lost_shard_come_back"),
+        // A question before an overwrite that the operator has asked for.
+        ["tools/Backup/Restore/DumpLoader.cs"] = (1, NoAdvice),
+        ["tools/Backup/Restore/RestoreCommand.cs"] = (3, "The_missing_keys_of_a_lost_shard_come_back"),
         ["tools/Backup/Restore/RestoredDefinitions.cs"] = (2, "A_restore_prints_the_commands_that_take_an_alias"),
         // The second is no advice, but the title of a step.
         ["protocols/Control/Steps/Reconciler.cs"] = (2, "At_the_limit_of_memory_keys_can_be_deleted"),
@@ -73,7 +74,9 @@ public sealed partial class AdviceTests
         ["tools/Machines/Backups/BackupAssignment.cs"] = (1, "Machines_and_secrets_are_replaced"),
         ["tools/Machines/Configuration/ConfigCheck.cs"] = (3, "A_bad_line_is_refused_with_its_place"),
         ["tools/Machines/Configuration/EditFindings.cs"] = (1, "An_edit_is_named_until_its_remedy"),
-        ["protocols/Control/Health/MachineRemedies.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
+        ["tools/Machines/Configuration/ConfigLayout.cs"] = (1, "An_unreadable_file_of_one_node_keeps_only_that_one_down"),
+        ["tools/Machines/Status/CapacityFindings.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
+        ["protocols/Control/Health/MachineRemedies.cs"] = (2, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["tools/Machines/Draining/RetirementDuty.cs"] = (1, "Two_lost_machines_stop_when_they_are_reached"),
         ["tools/Machines/Identity/AddressCommand.cs"] = (1, "A_new_address_needs_a_new_certificate_of_the_operator"),
         ["tools/Machines/Repair/AsideFolder.cs"] = (1, "Discard_deletes_only_what_is_set_aside"),
