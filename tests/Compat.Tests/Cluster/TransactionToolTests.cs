@@ -58,7 +58,7 @@ public sealed class TransactionToolTests : IDisposable
             _nodes[2].Freeze();
             port.Write("MSET", "a", "new", "b", "new", "c", "new");
             port.Flush();
-            // The intent lasts only for one step. If this misses it, the next round makes another.
+            // The intent may be gone already, or the node may have frozen too late. The next round then makes another.
             int looks = 0;
             Patience.Until(() => Intents() == "1" || ++looks == 20, "it has begun");
             _nodes[0].Freeze();
