@@ -41,7 +41,7 @@ public sealed record MachineSettings
 
     public long NodeMemoryBytes { get; init; }
 
-    /// <summary>The <c>repl-backlog-size</c> with which the cluster is formed.</summary>
+    /// <summary>The <c>repl-backlog-size</c> with which a single shard is formed.</summary>
     public long BacklogBytes => BacklogBytesFor(NodeMemoryBytes);
 
     /// <summary>The replicas of each shard when the cluster is formed. From then on, the cluster stores its goal.</summary>

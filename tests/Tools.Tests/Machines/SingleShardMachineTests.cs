@@ -44,7 +44,7 @@ public sealed class SingleShardMachineTests
     });
 
     [Fact]
-    public void It_holds_as_much_as_three_shards_and_both_have_a_backlog_that_follows_their_memory() => Play(static machines =>
+    public void It_holds_as_much_as_three_shards_and_has_a_backlog_that_follows_its_memory() => Play(static machines =>
     {
         Form(machines);
         Assert.Contains("with --single-shard", machines.Type(4, "init"));
@@ -54,7 +54,7 @@ public sealed class SingleShardMachineTests
 
         Assert.Equal(Capacity(4), Capacity(1));
         Assert.True(Option(2, "maxmemory") >= 3 * Option(5, "maxmemory"));
-        Assert.All([2, 5], number => Assert.Equal(Option(number, "maxmemory") / 32, Option(number, "repl-backlog-size")));
+        Assert.Equal((Option(2, "maxmemory") / 32, 1L << 20), (Option(2, "repl-backlog-size"), Option(5, "repl-backlog-size")));
         machines.Type(1, "cli -e config set maxmemory 64mb");
         Assert.Contains("repl-backlog-size 2097152", machines.Type(1, "status --strict", exitCode: 1));
     });

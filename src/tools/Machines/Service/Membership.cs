@@ -160,7 +160,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         if (new ManagedCluster(machine.Nodes[0], machine.Login, log).Form(goal, !settings.IsCache && source.Count == 0) is { } error)
             throw new MachineException(error);
         // The cluster stores it, so those of earlier releases keep their size, and their room for data.
-        _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "repl-backlog-size", $"{settings.BacklogBytes}");
+        if (settings.IsSingleShard) _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "repl-backlog-size", $"{settings.BacklogBytes}");
         Enter(Self.Host, nodes: null);
         if (source.Count > 0)
         {

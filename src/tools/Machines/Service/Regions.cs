@@ -34,7 +34,8 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "maxmemory", $"{machine.Settings.NodeMemoryBytes}");
         // A standby must hold all that its source holds, so its backlog is never the larger one.
         Reply backlog = _nodes.Call(machine.Nodes[0], "CONFIG", "GET", "repl-backlog-size");
-        if (InfoFields.NumberIn(backlog.Find("repl-backlog-size")?.Text ?? "") > machine.Settings.BacklogBytes)
+        if (machine.Settings.IsSingleShard
+            && InfoFields.NumberIn(backlog.Find("repl-backlog-size")?.Text ?? "") > machine.Settings.BacklogBytes)
             _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "repl-backlog-size", $"{machine.Settings.BacklogBytes}");
         StandbyCommand command = Standby(log);
         command.Copying += whileCopying;

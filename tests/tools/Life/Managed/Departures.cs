@@ -92,7 +92,7 @@ internal static class Departures
 
     private static void Fill(Func<string[], string> hexad)
     {
-        hexad(["cli", "-e", "config", "set", "maxmemory", "4mb", "repl-backlog-size", "1mb"]);
+        hexad(["cli", "-e", "config", "set", "maxmemory", "4mb"]);
         for (int tag = 0; tag < 60; tag++) hexad(["cli", "-e", "eval", FillScript, "1", $"{{{tag}}}"]);
     }
 }
