@@ -117,7 +117,8 @@ public sealed class UpAndDownTests : IDisposable
         static int NodesAt(Endpoint at) => Enumerable.Range(0, 80).Select(_ =>
         {
             using var connection = Connection.Open(at);
-            return InfoText.Field(connection.Call("INFO", "server").Text, "process_id");
+            connection.Call("CLIENT", "CAPA", "cluster");
+            return connection.Call("CLUSTER", "MYID").Text;
         }).Distinct().Count();
         try
         {
