@@ -41,6 +41,27 @@ public sealed class OldDataTests
         Assert.NotNull(disk.Find($"{Elsewhere}/notes.txt"));
     });
 
+    [Fact]
+    public void A_power_failure_repeats_no_move_whose_process_has_died_at_its_end() => Play(static machines =>
+    {
+        Disk disk = machines[1].Disk;
+        machines.Type(1, "init");
+        machines.Type(1, "service stop");
+        disk.Reorders = true;
+        for (int number = 0; number < 8; number++)
+        {
+            disk.MakeFolder($"{Root}/set-aside/{number}");
+            disk.Place($"{Root}/set-aside/{number}/ca.crt", "old"u8);
+            disk.Place($"{Root}/set-aside/{number}/moving", "ca.crt\n"u8);
+        }
+
+        for (int number = 0; number < 8; number++) disk.Delete($"{Root}/set-aside/{number}/moving");
+        machines.Type(1, "service start");
+        machines.Reboot(1);
+        for (int number = 0; number < 8; number++) Assert.Null(disk.Find($"{Root}/set-aside/{number}/moving"));
+        machines.Type(1, "service start");
+    });
+
     private static Disk Prepare(SimulatedMachines machines)
     {
         Disk disk = machines[1].Disk;

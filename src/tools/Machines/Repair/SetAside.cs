@@ -55,6 +55,8 @@ internal sealed class SetAside(MachineDirectory machine)
         {
             if (IsMoving(target)) MoveEntries(folder, target);
             else if (IsEmpty(target)) Files.DeleteFolder(target, recursive: true);
+            // A process may have died just after deleting the journal. If a power failure brought that back, it would move the new files.
+            else Files.SyncFolder(target);
         }
     }
 
