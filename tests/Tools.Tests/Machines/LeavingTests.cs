@@ -127,7 +127,7 @@ public sealed class LeavingTests
         Append(disk, "machine.conf", "hostnames db.example");
         Assert.Equal(2, Notes().Length);
         Append(disk, "machine.conf", "spares maybe");
-        Assert.Contains("machine.conf, line 15", machines.Type(2, "status", exitCode: 1));
+        Assert.Contains("machine.conf, line 16", machines.Type(2, "status", exitCode: 1));
     });
 
     private static void Append(Disk disk, string file, string line) =>
