@@ -41,7 +41,7 @@ public sealed class MachineAddressTests
         machines[2].Disk.Place($"{Root}/common.conf", []);
         Assert.Contains("has taken it over", machines.Type(2, "address 10.9.0.2"));
         machines.AssertOkWithThreeKeys(2);
-        Assert.Contains("written by 10.9.0.2", machines.Type(1, "status"));
+        Assert.Contains("written by 10.9.0.2", machines.Type(1, "status --wait"));
         Assert.DoesNotContain("10.1.0.2", machines.FileOn(1, "node-1/nodes.conf"));
         Assert.Equal(before, IdsOn(machines, 1));
     });
