@@ -41,7 +41,7 @@ internal sealed record AsideFolder(string Path, string Reason)
         AdvisedCommand discard = commands.ForMachine("discard", commands.Quoted(Path)).If(Precondition.DataUnneeded);
         string[] kept = [.. FoldersFrom(Path).SelectMany(NodeData.KeptIn)];
         string givenUp = kept.Length == 0 ? "" : $"Data that nodes had given up before is in {string.Join(", ", kept)}. ";
-        Remedy deletion = $"{givenUp}To delete {(kept.Length == 0 ? "them" : "all")}: " + discard;
+        Remedy deletion = givenUp + (kept.Length == 0 ? "To delete them: " : "To delete all: ") + discard;
         string[] folders = [.. FoldersFrom(Path).Where(static folder => Files.FolderExists($"{folder}/appendonlydir"))];
         if (folders.Length == 0) return deletion;
 
