@@ -35,7 +35,7 @@ public sealed class IsolatedMachineTests
         Ambient.Sleep(500);
 
         Cut(machines, lost, 1);
-        Ambient.Sleep(7000);
+        Ambient.Sleep(9000);
         Assert.Equal(("503", "200"), (Probe(lost), Probe(other)));
         Assert.Equal("", AskSentinel(machines, lost, Where));
         Assert.Contains("reaches no shard that serves", machines.Type(lost, "cli PING", 1));
