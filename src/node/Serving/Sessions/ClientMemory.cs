@@ -12,6 +12,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
 {
     // Among many idle clients, a tool that reads INFO is the largest.
     private const long ManagementReserveBytes = 1024 * 1024;
+    private const int LoginMs = 500, MaxLoginBytes = 1024;
 
     private long _limitedBytes;
     private bool _mayExceedLimit;
@@ -138,7 +139,7 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
         counted.Sort(static (a, b) => b.LimitedBytes.CompareTo(a.LimitedBytes));
         for (int i = 0; i < counted.Count && _limitedBytes > limit; i++)
         {
-            if (counted[i].LimitedBytes <= ManagementReserveBytes && serving.Sessions.IsManagement(counted[i])) continue;
+            if (counted[i].LimitedBytes <= ManagementReserveBytes && MayBeManagement(counted[i])) continue;
             node.Statistics.EvictedClients++;
             node.Host.Log(LogLevel.Notice, $"Evicting client: {SessionText.Of(counted[i])}");
             serving.Sessions.Close(counted[i], CloseMode.Now);
@@ -151,4 +152,9 @@ public sealed class ClientMemory(NodeState node, ServingModule serving)
         text.Line("client_recent_max_input_buffer", serving.Sessions.Sweep.LastPass.LongestInputBytes);
         text.Line("client_recent_max_output_buffer", serving.Sessions.Sweep.LastPass.LongestOutputBytes);
     }
+
+    // A tool is known only by its login, which follows its connection.
+    private bool MayBeManagement(Session session) => serving.Sessions.IsManagement(session)
+        || (serving.Sessions.ManagementUser is not null && session is { LastCommand: null, NeededBytes: <= MaxLoginBytes }
+            && node.Now.Monotonic - session.CreatedAt < LoginMs);
 }
