@@ -63,6 +63,9 @@ public sealed class Plan
 
     internal Plan? Successor { get; private init; }
 
+    /// <summary>Replaces <see cref="Successor"/> in an attempt that takes over the locks without a gap.</summary>
+    internal Plan? SuccessorUnderLocks { get; private init; }
+
     // Makes the client's reply of those of the calls. Null if it is these.
     private Func<byte[][], byte[][]>? MakeReply { get; init; }
 
@@ -97,7 +100,8 @@ public sealed class Plan
     public static Plan Refusal(string error) => new([]) { Error = error };
 
     /// <summary>After a read: another plan begins, with its own locks. Without one, the transaction is done, and has no reply.</summary>
-    public static Plan Release(Plan? successor) => new([]) { Releases = true, Successor = successor };
+    public static Plan Release(Plan? successor, Plan? underLocks = null) =>
+        new([]) { Releases = true, Successor = successor, SuccessorUnderLocks = underLocks };
 
     /// <summary>Several plans as one: first all their reads, then all their calls. <paramref name="replied"/> gets each reply.</summary>
     public static Plan Together(Plan[] plans, Action<int, byte[][]> replied)
@@ -149,6 +153,7 @@ public sealed class Plan
         Error = Error,
         Releases = Releases,
         Successor = Successor?.WithEach(change),
+        SuccessorUnderLocks = SuccessorUnderLocks?.WithEach(change),
         MakeReply = MakeReply,
     };
 

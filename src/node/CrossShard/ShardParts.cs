@@ -71,6 +71,9 @@ internal sealed class ShardParts
     /// <summary>Whether the key groups have changed, so that a key may have a slot that no part has locked.</summary>
     public bool IsOutdated => !ReferenceEquals(_groups, _node.KeySlots.Groups);
 
+    /// <summary>Whether a locked slot has got another owner since.</summary>
+    public bool HasNewOwner => _shards.Exists(shard => shard.Locks.HasSlot(slot => _calls.OwnerOf(slot) != shard.Owner));
+
     /// <summary>The number of keys and slots that all parts lock.</summary>
     public int LockCount { get; }
 

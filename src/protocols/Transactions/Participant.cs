@@ -170,7 +170,11 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         OpenPart part = parts.Add(request.Id, Stage.Waiting);
         (part.Request, part.Part, part.Due) = (request, request.Part, data.Now.Monotonic + request.WaitMs);
         Claim claim = parts.NewClaim(part);
-        if (request.Predecessor is { } predecessor && TryTakeOver(predecessor, claim)) Proceed(part, request);
+        if (request.Predecessor is { } predecessor)
+        {
+            if (TryTakeOver(predecessor, claim)) Proceed(part, request);
+            else End(part, Conflict);
+        }
         else if (parts.Locks.IsFree(claim))
         {
             parts.Locks.Take(claim, data.Now.Wall);
@@ -181,7 +185,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         else parts.Locks.Enqueue(claim);
     }
 
-    // The predecessor ends in any case. Its successor relies on nothing that it has read, so only the order of the queues changes.
+    // The predecessor ends in any case. Its successor relies on what it has read, so locks that are merely free again do not do.
     private bool TryTakeOver(PartId predecessor, Claim claim)
     {
         if (parts.Find(predecessor) is not { Stage: Stage.Locked } former) return false;

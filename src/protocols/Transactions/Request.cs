@@ -60,7 +60,7 @@ public sealed record Request(Verb Verb, PartId Id, Part[] Parts) : IMessage
     /// <summary>With <see cref="SkipsBusyLocks"/>: the response waits for the commit point, to show that the shard can commit.</summary>
     public bool AwaitsCommit { get; init; }
 
-    /// <summary>With <see cref="Verb.Lock"/>: a part that its sender gives up, whose locks it may take over. It needs 0.7.0.</summary>
+    /// <summary>With <see cref="Verb.Lock"/>: a part that its sender gives up, whose locks it must take over. It needs 0.7.0.</summary>
     public PartId? Predecessor { get; init; }
 
     /// <summary>How long it may wait for its locks; 0: not at all.</summary>

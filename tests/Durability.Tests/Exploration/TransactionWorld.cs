@@ -437,17 +437,20 @@ internal sealed class TransactionWorld : IWorld<TransactionWorld>
         public void Send(Request request) => world.Send(request with
         {
             AwaitsCommit = request.SkipsBusyLocks && Plan.Contains('$') && request.Id.Slot == Used[^1],
-            Predecessor = request.Verb == Verb.Lock && !_isPredecessor ? Predecessor : null,
+            Predecessor = request.Verb == Verb.Lock && !_isPredecessor && request.Id.Slot == Predecessor?.Slot ? Predecessor : null,
         }, Clients + index);
 
         public void HasRead(byte[][] results)
         {
             if (_isPredecessor)
             {
+                _read = results;
                 TakeOver(Attempt);
                 return;
             }
 
+            // A successor uses what its predecessor has read.
+            if (Predecessor is not null) results = Plan.Contains('[') ? [_read[0], .. results[1..]] : [.. results[..^1], _read[0]];
             _read = results;
             if (Plan.Contains('~')) FinishGranted();
             else Finish();
