@@ -328,8 +328,16 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
             RestartBeforeEffect = mayWait ? _serving.Locks?.RestartBeforeEffect(session, call.Row, call.Arguments) : null,
         };
         if (_node.Options.ClusterSingleShard) run.CountIfUnshardable(call.Arguments);
+        if (NeedsDryRun(run, function) && RefusalByDryRun(run, function, call.Arguments, request) is { } refusal)
+        {
+            call.Propagation.Nothing();
+            _serving.Dispatcher.ReplyTo(session).Error(refusal);
+            return;
+        }
+
         TryRun(run, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
-        if (error is not null && run is { HasMissedOtherSlot: true, HomeKey: { } key }) CrossSlot.NoteFailure(run.Name, key.Span);
+        if (run is { HasMissedOtherSlot: true, HomeKey: { } key } && HasFailed(sandbox, results, error))
+            CrossSlot.NoteFailure(run.Name, key.Span);
         call.Propagation.Nothing();
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(session);
         if (run.Restart is not null && !isAlone) _serving.Atomic.SkipRest();
@@ -337,6 +345,42 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         else if (run.Restart is { } restart) call.Yield(restart);
         else Reply(reply, run, results, error);
         sandbox.State.ForgetResults();
+    }
+
+    private static bool HasFailed(Sandbox sandbox, ReadOnlySpan<Value> results, LuaException? error) =>
+        error is not null || (results is [{ AsTable: { } result }, ..] && result[sandbox.Fields.Error].IsString);
+
+    private bool NeedsDryRun(ScriptRun run, Closure function)
+    {
+        if (run.HomeKey is not { } key || !CrossSlot.Contains(run.Name, key.Span)) return false;
+        bool isOfPort = run.Caller.Port is not null || run.Caller.IsForwarded || run.Caller == _serving.Part.Session;
+        bool triesCopiesFirst = run is { MayRestart: true, Placement.AvoidsLocks: true };
+        return isOfPort && !triesCopiesFirst && !function.MayKeepState();
+    }
+
+    // A script can change its tables of arguments and its session, so the real run must not get those of the dry one.
+    private string? RefusalByDryRun(ScriptRun real, Closure function, in Arguments call, in ScriptRun.Request request)
+    {
+        Sandbox sandbox = real.Sandbox;
+        (Table keys, Table others) = sandbox.NewArguments(call, real.Arguments.Keys.Length);
+        var dry = new DryRun(_node, _serving, _permissions, this, sandbox, real.Caller, real.Session, request)
+        {
+            Arguments = (keys, others),
+            HomeKey = real.HomeKey,
+        };
+        Value[] values = request.IsFunction ? [keys, others] : [];
+        Func<string?>? usualInterrupt = sandbox.State.Interrupt;
+        sandbox.State.Interrupt = dry.Interrupted;
+        if (!request.IsFunction) sandbox.ShowArguments(keys, others);
+        TryRun(dry, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
+        string? refusal = HasFailed(sandbox, results, error) ? dry.SlotError : null;
+
+        sandbox.State.ForgetResults();
+        sandbox.State.Interrupt = usualInterrupt;
+        if (!request.IsFunction) sandbox.ShowArguments(real.Arguments.Keys, real.Arguments.Others);
+        Inherit(real.Session, real.Caller, real.Caller.Db);
+        if (refusal is not null) CrossSlot.Confirm(real.Name, real.HomeKey!.Span);
+        return refusal;
     }
 
     // The commands of the script reply through the same writer, each in the protocol that the script has chosen.

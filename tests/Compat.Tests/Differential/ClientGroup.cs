@@ -26,7 +26,7 @@ internal sealed class ClientGroup : IDisposable
 
     private ClientGroup(Server[] servers, int[] ports) => (_servers, _ports) = (servers, ports);
 
-    public RawClient this[int index] => _clients[index] ??= new RawClient(_ports[index % _ports.Length]);
+    public RawClient this[int index] => _clients[index] ??= Connect(index);
 
     public static ClientGroup OfRedis()
     {
@@ -45,6 +45,9 @@ internal sealed class ClientGroup : IDisposable
         Server.Until(() => servers.All(server => server.Call("CLUSTER", "INFO").Contains("cluster_state:ok")), "the cluster is up");
         return new ClientGroup(servers, ports);
     }
+
+    /// <summary>A further client, which the caller disposes of.</summary>
+    public RawClient Connect(int index) => new(_ports[index % _ports.Length]);
 
     /// <summary>Sends steps as one pipeline, and returns the replies of each.</summary>
     public List<string>[] Run(int client, IReadOnlyList<Call[]> steps)

@@ -5,6 +5,7 @@
 //                 └── it has reached another database ───┘   locks hold in all databases
 //
 // A run that lacks a key ends its attempt. The plan then begins again with that key, or leaves the script to the slot of its keys.
+// If the next attempt takes over the locks, it asks for the sizes and times of all keys, but only for the values that it lacks.
 // A transaction that is tried again begins with new copies, so a run has no effect before the commit.
 //
 // Each copy has the time at which its shard runs the transaction. That is the same for all, unless their clocks are far apart. Then the
@@ -53,8 +54,11 @@ internal sealed class CopyPlan
     private readonly RestartBudget _budget = new();
     private readonly ulong _seed;
 
-    // Whether its calls have met a limit of copies, as opposed to a fault of a shard.
-    private bool _isUnfit;
+    // Whether its calls have met a limit of copies, as opposed to a fault of a shard, and might work in place.
+    private bool _mayWorkInPlace;
+
+    // The copies on which a predicted script has first needed another slot.
+    private Progress? _confirming;
 
     public CopyPlan(ScriptsOnCopies module, Session client, ClientCall[] calls, Func<byte[][], byte[][]> reply)
     {
@@ -97,18 +101,16 @@ internal sealed class CopyPlan
         Math.Min(_scratch.Options.ClusterTransactionMaxBytes, Purpose == CopyPurpose.AroundLock ? MaxFirstReadBytes : long.MaxValue);
 
     /// <summary>The first phase. Only an attempt finds out about an older node that is a replica, or has not been heard yet.</summary>
-    public Plan Begin(bool hasOlderNodes)
-    {
-        CallKey[] keys = Keys.ToRead();
-        _module.TrackUndeclared(Client, Keys);
-        KeyLock[] locks = [.. Keys.Locked.Values.Select(each => _module.LockOf(each.Key, each.IsWritable))];
-        return Plan.Read(locks, ReadsOf(keys, hasOlderNodes), seen => Measured(new Progress(hasOlderNodes), keys, seen),
-            forOlderNodes: hasOlderNodes ? null : () => Begin(hasOlderNodes: true));
-    }
+    public Plan Begin(bool hasOlderNodes) => Begin(hasOlderNodes, HeldCopies.None);
 
-    /// <summary>Whether predicted calls run in place after all. A fault of another shard that they really need is no reason.</summary>
-    public bool FallsBackAfter(Outcome outcome) => outcome.Kind is OutcomeKind.Refused or OutcomeKind.TimedOut
-        && !WasKilled && !Client.IsClosing && Prediction is { } prediction && (_isUnfit || !prediction.IsConfirmed);
+    /// <summary>Whether predicted calls run in place after all. An outage is no reason: they might fail halfway after it.</summary>
+    public bool FallsBackAfter(Outcome outcome)
+    {
+        if (WasKilled || Client.IsClosing || Prediction is null) return false;
+        // The time may have gone into finding keys within its own slot.
+        if (outcome.Kind == OutcomeKind.TimedOut) return _confirming is null && Keys.AdditionCount > 0;
+        return outcome.Kind == OutcomeKind.Refused && (_confirming is null || _mayWorkInPlace);
+    }
 
     /// <summary>The group with which its calls would copy nothing, or null.</summary>
     public KeyGroup? SuggestGroup() => !CanReachGroup ? null
@@ -120,14 +122,23 @@ internal sealed class CopyPlan
 
     private static bool IsNumber(byte[] name) => !name.AsSpan().ContainsAnyExceptInRange((byte)'0', (byte)'9');
 
-    private TransactionCall[] ReadsOf(CallKey[] keys, bool hasOlderNodes)
+    private Plan Begin(bool hasOlderNodes, HeldCopies held)
+    {
+        CallKey[] keys = Keys.ToRead();
+        _module.TrackUndeclared(Client, Keys);
+        KeyLock[] locks = [.. Keys.Locked.Values.Select(each => _module.LockOf(each.Key, each.IsWritable))];
+        return Plan.Read(locks, ReadsOf(keys, hasOlderNodes, held), seen => Measured(new Progress(hasOlderNodes), keys, seen, held),
+            forOlderNodes: hasOlderNodes ? null : () => Begin(hasOlderNodes: true));
+    }
+
+    private TransactionCall[] ReadsOf(CallKey[] keys, bool hasOlderNodes, HeldCopies? held = null)
     {
         if (hasOlderNodes) return Array.ConvertAll(keys, static key => key.Call("MEMORY USAGE"));
         byte[] share = ClientCall.Word(Math.Min(MaxFirstReadBytes, MaxBytes) / keys.Length);
-        return Array.ConvertAll(keys, key => key.Call("DUMP-SOURCE", share));
+        return Array.ConvertAll(keys, key => key.Call("DUMP-SOURCE", held?.Has(key) == true ? ClientCall.Word(0) : share));
     }
 
-    private Plan Measured(Progress progress, CallKey[] keys, byte[][] seen)
+    private Plan Measured(Progress progress, CallKey[] keys, byte[][] seen, HeldCopies? held = null)
     {
         if (RawReply.FirstError(seen) is { } error) return Refusal(error);
         List<KeyCopy> large = [];
@@ -135,6 +146,7 @@ internal sealed class CopyPlan
         for (int i = 0; i < keys.Length; i++)
         {
             KeyCopy copy = SourceCommand.Read(keys[i], seen[i], out long time);
+            copy = held?.Find(copy) ?? copy;
             (progress.Time, progress.Bytes) = (Math.Max(progress.Time, time), progress.Bytes + copy.Bytes);
             earliest = Math.Min(earliest, time);
             progress.TimeBySlot?.TryAdd(keys[i].Slot, time);
@@ -181,11 +193,12 @@ internal sealed class CopyPlan
         return Unfit(CopyErrors.TooLarge(bytes, MaxBytes) + GroupedCalls.Advice(group, _module.Node));
     }
 
-    private Plan BeginAgainWith(MissingKeys missing, long copiedBytes)
+    private Plan BeginAgainWith(MissingKeys missing, Progress progress)
     {
-        string? excess = _budget.Spend(Keys, copiedBytes, MaxBytes, missing.First);
+        string? excess = _budget.Spend(Keys, progress.Bytes, MaxBytes, missing.First);
         Keys.Revise(missing.Names, missing.Database, _module.MayWrite(missing.Script));
-        return excess is null ? Plan.Release(Begin(hasOlderNodes: false))
+        return excess is null
+            ? Plan.Release(Begin(hasOlderNodes: false), Begin(hasOlderNodes: false, new HeldCopies(progress.Copies)))
             : Unfit(excess + GroupedCalls.Advice(SuggestGroup(), _module.Node));
     }
 
@@ -204,8 +217,17 @@ internal sealed class CopyPlan
 
     private Plan Unfit(string error)
     {
-        _isUnfit = true;
+        _mayWorkInPlace = WasKilled || _confirming is null || !FailsInPlace(_confirming);
         return Plan.Refusal(error);
+    }
+
+    // Only a run shows whether the script catches the error that it would get.
+    private bool FailsInPlace(Progress progress)
+    {
+        _scratch.Clear();
+        bool fails = Load(progress.Copies) is null && RunCalls(progress, isAsInPlace: true).HasFailedHalfway;
+        _scratch.Clear();
+        return fails;
     }
 
     private static Plan Refusal(byte[] error) => Plan.Refusal(LosslessUtf8.GetString(RawReply.TextOf(error)));
@@ -231,15 +253,22 @@ internal sealed class CopyPlan
         return null;
     }
 
-    private Plan RunOnLoaded(Progress progress)
+    private CopyRun RunCalls(Progress progress, bool isAsInPlace)
     {
         Keys.BeginRun();
         Random.Rewind();
         _scratch.Reseed(_seed);
-        CopyRun run = _module.Run(this, progress.Known, new CopyTimes(TimeOf(progress), progress.TimeBySlot), progress.CpuNs);
+        CopyRun run = _module.Run(this, progress.Known, new CopyTimes(TimeOf(progress), progress.TimeBySlot), progress.CpuNs, isAsInPlace);
         WasKilled = run.WasKilled;
+        return run;
+    }
+
+    private Plan RunOnLoaded(Progress progress)
+    {
+        CopyRun run = RunCalls(progress, isAsInPlace: false);
+        if (Prediction is { IsConfirmed: true }) _confirming ??= progress;
         if (run.NextSlot is { } slot) return LeaveTo(slot);
-        if (run.Missing is { } missing) return BeginAgainWith(missing, progress.Bytes);
+        if (run.Missing is { } missing) return BeginAgainWith(missing, progress);
         if (run.MissingDatabase is { } database)
         {
             progress.CpuNs = run.CpuNs;

@@ -32,11 +32,17 @@ internal sealed class CopyRun(
 
     private readonly long _baseBytes = scratch.EmptyBytes;
     private long _keptBytes, _beganNs, _cpuBeganNs;
-    private ClientCall? _running;
+    private ClientCall? _running, _leftSlot;
     private int? _commonSlot = plan.Purpose == CopyPurpose.DeclaredKeys ? null : ScriptSlots.None;
 
     /// <inheritdoc/>
     public string? Refusal { get; private set; }
+
+    /// <summary>Whether a script gets an error for the keys of other slots, as it would in place. Such a run is never stored.</summary>
+    public bool IsAsInPlace { get; init; }
+
+    /// <summary>Whether a script has got that error where it could not start again, and has ended with an error.</summary>
+    public bool HasFailedHalfway { get; private set; }
 
     /// <summary>A database in which a declared key is needed, and has not been copied.</summary>
     public int? MissingDatabase { get; private set; }
@@ -90,6 +96,7 @@ internal sealed class CopyRun(
             _running = call;
             if (call.IsScript) Replies[i] = RunScript(scripts, call);
             else Replies[i] = Run(plan.Client, call.Database, call.IsResp3, call.Row, call.Whole.Arguments).ToArray();
+            HasFailedHalfway |= ReferenceEquals(call, _leftSlot) && Refusal is null && RawReply.IsError(Replies[i]);
             NeedsMemory |= (call.Row.Flags & Flags.DenyOom) != 0;
             clock.Skip();
             DurationsNs[i] = clock.LastReading - beganNs;
@@ -153,6 +160,7 @@ internal sealed class CopyRun(
     {
         _commonSlot = ScriptSlots.CommonSlot(_commonSlot, row, call, serving.State.KeySlots);
         if (row.Has(Traits.NamesChannel)) return Publish(call[1], call[2], isSharded: row.Keys.Length > 0);
+        if (IsAsInPlace && plan.Prediction!.LeavesSlot(_running!, row, call)) return LeaveSlot();
         plan.Prediction?.Observe(_running!, row, call);
         bool couldRunInPlace = plan.Purpose == CopyPurpose.AroundLock || plan.Prediction is { IsConfirmed: false };
         if (IsUnavailable(row)) Refuse(CopyErrors.Unavailable(row) + (row.UsesAllKeys ? plan.AdviceFor(row, call) : ""));
@@ -176,6 +184,13 @@ internal sealed class CopyRun(
             NoteQuietChanges(row, call, database);
         Keep(0);
         return TakeReply();
+    }
+
+    private ReadOnlySpan<byte> LeaveSlot()
+    {
+        _leftSlot = _running;
+        if (scratch.Changed.Count == 0 && plan.Purpose != CopyPurpose.Transaction) Refuse("in place, the script could still start again");
+        return "-CROSSSLOT A script may use only keys of one slot after a write\r\n"u8;
     }
 
     // A command runs at the earliest time of its keys, at which all exist that their shards have sent.

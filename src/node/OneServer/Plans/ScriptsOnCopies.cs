@@ -71,10 +71,10 @@ internal sealed class ScriptsOnCopies
     public KeyLock LockOf(CallKey key, bool isExclusive) => new(_source, key.Slot, key.Name, isExclusive);
 
     /// <summary>Runs the calls of a plan on the copies that are in the scratch keyspace.</summary>
-    public CopyRun Run(CopyPlan plan, HashSet<(int Database, string Name)> known, CopyTimes times, long earlierCpuNs)
+    public CopyRun Run(CopyPlan plan, HashSet<(int Database, string Name)> known, CopyTimes times, long earlierCpuNs, bool isAsInPlace)
     {
         Invariant.That(_running is null);
-        CopyRun run = _running = new CopyRun(_serving, _pubSub, Scratch, plan, known, times);
+        CopyRun run = _running = new CopyRun(_serving, _pubSub, Scratch, plan, known, times) { IsAsInPlace = isAsInPlace };
         Scratch.Databases.Now = times.Latest;
         _serving.OnCopies.Begin(plan.Client, times.Latest, Scratch.Output, run.MaxBytes);
         run.RunAll(_scripts, earlierCpuNs);
