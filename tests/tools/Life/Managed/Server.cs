@@ -52,7 +52,8 @@ internal sealed class Server(VirtualWorld world, Region region, string address)
 
     /// <summary>Whether a load balancer sends clients here.</summary>
     public bool TakesClients => Standing == Standing.Member && IsUp && _failedHealthChecks == 0
-        && Service?.Nodes.Exists(static node => node.Listeners.Exists(static listener => listener.LeadsToPrimary)) == true;
+        && Service?.Nodes.Exists(static node => node.State != ProcessState.Ended
+            && node.Listeners.Exists(static listener => listener.LeadsToPrimary)) == true;
 
     /// <summary>The text of a file in its directory; null if there is none.</summary>
     public string? Read(string name) => Hardware.Disk.Peek($"{Root}/{name}") is { } bytes ? Encoding.UTF8.GetString(bytes) : null;
