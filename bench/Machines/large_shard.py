@@ -184,7 +184,7 @@ def main() -> None:
             shard.command("backup", "off")
         print(f"its snapshots have {sum(dump.stat().st_size for dump in history.rglob('*.rdb')) / MEGABYTE:.0f} MB", flush=True)
         survive(shard)
-        assert (reply := shard.ask(1, "FLUSHALL", "ASYNC")) == "+OK", reply
+        assert (reply := shard.ask(1, "FLUSHALL")) == "+OK", reply
         restore(shard, "whole restore", data_bytes, history)
         shard.exchange(1, range(0, shard.batches, 10), *DELETE)
         restore(shard, "restore by pattern", data_bytes, history, "--pattern", options.pattern)

@@ -167,6 +167,9 @@ public sealed class Databases : IDisposable
     /// <summary>How many keys wait to be freed (INFO <c>lazyfree_pending_objects</c>).</summary>
     public long PendingFreeCount => _freeQueue.PendingCount;
 
+    /// <summary>A flush of more than this is freed in slices, whatever its <see cref="FreeMode"/>.</summary>
+    public long MaxBytesFreedAtOnce { get; set; } = long.MaxValue;
+
     /// <summary>Exchanges the contents of two databases (SWAPDB). Running snapshots keep the old numbers.</summary>
     public void Swap(int first, int second)
     {
@@ -343,6 +346,7 @@ public sealed class Databases : IDisposable
     public void Dispose()
     {
         while (_walks.Count > 0) _walks[^1].Cancel();
+        MaxBytesFreedAtOnce = long.MaxValue;
         Flush(FreeMode.Now);
         foreach (Database database in _databases) Discard(database.Set, FreeMode.Now);
         if (_emptyTables is { } shared) Tables.FreeArray(shared, SlotIndex.Count);
@@ -584,6 +588,7 @@ public sealed class Databases : IDisposable
 
     private void FreeAll()
     {
+        if (_freeQueue.WaitingBytes > MaxBytesFreedAtOnce) return;
         SliceBudget budget = SliceBudget.Unlimited;
         _freeQueue.FreeSlice(ref budget);
     }

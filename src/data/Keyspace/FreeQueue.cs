@@ -49,6 +49,9 @@ internal sealed class FreeQueue(BucketTables<Entry> tables, Databases all)
     /// <summary>How many keys wait.</summary>
     public long PendingCount { get; private set; }
 
+    /// <summary>About how much memory they take.</summary>
+    public long WaitingBytes => _waitingBytes;
+
     /// <summary>Frees a collection, at once if it is small for how it was asked for.</summary>
     public void FreeCollection(ObjectType type, nint root, FreeMode mode = FreeMode.Now)
     {

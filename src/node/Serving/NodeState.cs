@@ -87,7 +87,16 @@ public sealed class NodeState
     public bool IsLoading => (Conditions & (uint)(NodeConditions.Loading | NodeConditions.LoadingStaging)) != 0;
 
     /// <summary>Whether the node is a member of a durable shard: then nothing but the stream may change its data.</summary>
-    public bool IsDurableMember { get; set; }
+    public bool IsDurableMember
+    {
+        get;
+        set
+        {
+            // Freeing gigabytes takes seconds, and the shard replaces a member that is silent for so long.
+            const long MaxBytesFreedAtOnce = 64L << 20;
+            (field, Databases.MaxBytesFreedAtOnce) = (value, value ? MaxBytesFreedAtOnce : long.MaxValue);
+        }
+    }
 
     /// <summary>Whether the cluster keeps the users and the shared options of this node.</summary>
     public bool SharesSettings { get; set; }
