@@ -62,6 +62,7 @@ public sealed partial class AdviceTests
         ["tools/Backup/Restore/RestoreCommand.cs"] = (3, "The_missing_keys_of_a_lost_shard_come_back"),
         ["tools/Backup/Restore/RestoredDefinitions.cs"] = (2, "A_restore_prints_the_commands_that_take_an_alias"),
         // The second is no advice, but the title of a step.
+        ["protocols/Control/Model/GroupLoad.cs"] = (1, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["protocols/Control/Steps/Reconciler.cs"] = (2, "At_the_limit_of_memory_keys_can_be_deleted"),
         ["protocols/Control/Health/ShardHealth.cs"] = (1, "A_replica_of_another_server_is_removed"),
         ["tools/ClusterTool/SlotImport.cs"] = (2, "After_CLUSTER_FORGET_the_slots_move"),

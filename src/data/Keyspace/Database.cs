@@ -568,7 +568,7 @@ public sealed class Database
     internal int RandomSlot() => Set.TableCount == 1 ? 0 : Set.SlotOfRank(_all.SeededRandom.Below(Set.KeyCount));
 
     /// <summary>Any key with equal chance for each, expired or not; there must be one.</summary>
-    internal EntryRef RandomRaw()
+    public EntryRef RandomRaw()
     {
         int slot = RandomSlot();
         return new EntryRef(_all.Tables.Random(Set.Table(slot), _all.SeededRandom), slot);

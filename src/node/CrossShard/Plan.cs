@@ -40,7 +40,7 @@ public sealed class Plan
     internal bool IsPipelined { get; private init; }
 
     /// <summary>The length of its calls, as limits count it.</summary>
-    internal long Bytes
+    public long Bytes
     {
         get
         {

@@ -100,7 +100,10 @@ public sealed class InfoReport(Node node) : IInfoSections
             case "latencystats": LatencyStats(text); break;
             case "cluster": Cluster(text); break;
             case "durability": node.Durable?.AddSection(text); break;
-            case "transactions": node.CrossShard?.AddSection(text); break;
+            case "transactions":
+                node.CrossShard?.AddSection(text);
+                node.State.Statistics.RelatedKeys.AddInfo(text, node.State.KeySlots.Groups, node.State.Now.Monotonic);
+                break;
             case "changes": node.Changes?.AddSection(text); break;
             case "standby": node.Standby?.AddSection(text); break;
             case "facts": node.Facts?.AddSection(text); break;

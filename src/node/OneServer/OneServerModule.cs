@@ -32,6 +32,7 @@ public sealed class OneServerModule : IModule, IDisposable
     private readonly StorageModule _storage;
     private readonly ClusterModule _cluster;
     private readonly CommandEncoder _encoder = new();
+    private readonly PrefixSizes _prefixSizes;
     private ScratchKeyspace? _scratch;
 
     public OneServerModule(
@@ -41,6 +42,8 @@ public sealed class OneServerModule : IModule, IDisposable
         (_node, _serving, _storage, _cluster, Calls, CrossShard) = (serving.State, serving, storage, cluster, calls, crossShard);
         Scripts = new KnownScripts(serving, scripts, crossShard);
         ScriptFailures = new ScriptFailures(scripts.CrossSlot, calls);
+        Strains = new CallStrains(_node);
+        _prefixSizes = new PrefixSizes(_node, calls);
         Copies = new ScriptsOnCopies(this, serving, scripts, pubSub, storage.Persistence);
         Broadcasts = new BroadcastRouting(serving, calls, scripts.Functions, pubSub, tracking);
         Messages = new MessageOrder(_node, cluster, calls, pubSub, Broadcasts.Subscribers);
@@ -72,6 +75,8 @@ public sealed class OneServerModule : IModule, IDisposable
     internal KnownScripts Scripts { get; }
 
     internal ScriptFailures ScriptFailures { get; }
+
+    internal CallStrains Strains { get; }
 
     internal ScriptsOnCopies Copies { get; }
 
@@ -106,6 +111,7 @@ public sealed class OneServerModule : IModule, IDisposable
         Broadcasts.Tick();
         Messages.Tick();
         Redelivery.Tick();
+        _prefixSizes.Tick();
     }
 
     /// <summary>All inputs of an iteration have been taken: follows the node's role, and puts jobs back.</summary>

@@ -55,10 +55,20 @@ public sealed class CrossSlotScripts(NodeState node)
         if (EntryOf(name, key) is { } entry && !IsNewer(entry, LifetimeMs / RenewalsPerLifetime)) Renew(entry);
     }
 
-    internal void NoteFailure(string name, ReadOnlySpan<byte> key)
+    internal void NoteFailure(ScriptRun run)
     {
-        if (EntryOf(name, key) is { } entry) Renew(entry);
+        ReportKeys(run);
+        if (run.HomeKey is { } key && EntryOf(run.Name, key.Span) is { } entry) Renew(entry);
     }
+
+    internal void NoteRefusal(DryRun run)
+    {
+        ReportKeys(run);
+        Confirm(run.Name, run.HomeKey!.Span);
+    }
+
+    private void ReportKeys(ScriptRun run) => node.Statistics.RelatedKeys.Add(
+        new StrainedCall(run.Name, run.KeysOfMiss!, Strain.Undeclared) { IsRefused = true }, node.KeySlots.Groups, node.Now.Monotonic);
 
     private void Renew(string entry)
     {

@@ -67,6 +67,7 @@ internal sealed class DryRun(
     {
         Invariant.That(_state is State.HasTaken or State.HasLeftSlot);
         _state = State.HasLeftSlot;
+        KeysOfMiss = [HomeKey!.Span.ToArray(), .. ScriptSlots.KeysOf(row, call)];
         SlotError ??= NeedsCopies + GroupedCalls.Advice([HomeKey!.Span.ToArray()], row, call, _node);
         return Encoding.Latin1.GetBytes($"-{SlotError}\r\n");
     }

@@ -97,8 +97,8 @@ public class ScriptRun(
     /// <summary>Its first declared key, if it runs in the slot of that. The script can change its own table of keys.</summary>
     internal LuaString? HomeKey { get; init; }
 
-    /// <summary>Whether it has got an error for a key of another slot, which it may have caught.</summary>
-    internal bool HasMissedOtherSlot { get; private set; }
+    /// <summary>If it has got an error for keys of another slot, which it may have caught: these, after keys of its own slot.</summary>
+    internal byte[][]? KeysOfMiss { get; private protected set; }
 
     /// <summary>Where its commands run, and the queue for their replies.</summary>
     protected virtual (ServingModule Serving, OutputQueue Output) Data => (serving, scripts.Output);
@@ -396,8 +396,9 @@ public class ScriptRun(
 
     private void NoteIfCopiesWouldHelp(CommandRow row, in Arguments call)
     {
-        if (row.Keys.Length > 0 && ScriptSlots.Leaves(_slot, row, call, node.KeySlots))
-            HasMissedOtherSlot = true;
+        if (row.Keys.Length == 0 || !ScriptSlots.Leaves(_slot, row, call, node.KeySlots)) return;
+        byte[][] own = HomeKey is { } home ? [home.Span.ToArray()] : _firstKeys ?? [];
+        KeysOfMiss = [.. own, .. ScriptSlots.KeysOf(row, call)];
     }
 
     // After this kind of redirect, each release sends a call that copies cannot serve again, without AvoidsLocks.

@@ -336,8 +336,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         }
 
         TryRun(run, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
-        if (run is { HasMissedOtherSlot: true, HomeKey: { } key } && HasFailed(sandbox, results, error))
-            CrossSlot.NoteFailure(run.Name, key.Span);
+        if (run.KeysOfMiss is not null && HasFailed(sandbox, results, error)) CrossSlot.NoteFailure(run);
         call.Propagation.Nothing();
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(session);
         if (run.Restart is not null && !isAlone) _serving.Atomic.SkipRest();
@@ -379,7 +378,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         sandbox.State.Interrupt = usualInterrupt;
         if (!request.IsFunction) sandbox.ShowArguments(real.Arguments.Keys, real.Arguments.Others);
         Inherit(real.Session, real.Caller, real.Caller.Db);
-        if (refusal is not null) CrossSlot.Confirm(real.Name, real.HomeKey!.Span);
+        if (refusal is not null) CrossSlot.NoteRefusal(dry);
         return refusal;
     }
 

@@ -50,6 +50,7 @@ public sealed class Statistics(int commandCount)
     public long UncommittedReplies;
     public TransactionCounts Transactions;
     public readonly CopyingScripts CopyingScripts = new();
+    public readonly RelatedKeys RelatedKeys = new();
     public long CallsSent, CallsReceived, CallsRefused, CallsFailed;
     public long ErrorReplies;
     public long UnexpectedErrorReplies;

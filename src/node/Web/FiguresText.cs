@@ -21,7 +21,8 @@ internal sealed class FiguresText : InfoText
         "cluster_enabled", "cluster_key_groups", "cluster_key_groups_version", "cluster_key_groups_changing",
     ];
 
-    private static readonly string[] ShownPrefixes = ["durability_", "copying_script_", "changes_", "standby_", "tls_", "facts_"];
+    private static readonly string[] ShownPrefixes =
+        ["durability_", "copying_script_", "related_keys", "key_group_", "changes_", "standby_", "tls_", "facts_"];
 
     private readonly Dictionary<string, string> _lines = [];
     private readonly List<string> _databases = [];

@@ -36,9 +36,9 @@ public sealed class WholeOrNothingTests
         const string Copy = "COPY page:1 page:2 REPLACE";
         ShardedCluster cluster = PortScene.Start(change: static o => o.ClusterTransactionMaxBytes = 100_000);
         cluster.Talk($"SETRANGE page:1 1000 x; {Copy}");
-        Assert.DoesNotContain("copying_", cluster.Ask(cluster[0], "INFO transactions"), StringComparison.Ordinal);
+        Assert.DoesNotContain("related_keys", cluster.Ask(cluster[0], "INFO transactions"), StringComparison.Ordinal);
         cluster.Talk($"SETRANGE page:1 30000 x; {Copy}");
-        Assert.Contains("copying_advice_COPY:page page:", cluster.Ask(cluster[0], "INFO transactions"), StringComparison.Ordinal);
+        Assert.Contains("related_keys0:prefixes=page:,", cluster.Ask(cluster[0], "INFO transactions"), StringComparison.Ordinal);
         Assert.Contains("add page=page:", cluster.Talk($"SETRANGE page:1 200000 x; {Copy}; FLUSHALL"), StringComparison.Ordinal);
         cluster.Change("ADD page=page:");
         Assert.Equal(":200001 :1", cluster.Talk($"SETRANGE page:1 200000 x; {Copy}"));

@@ -101,8 +101,11 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
             Take(_messages, call => call.Whole.Slot < 0 || call.Whole.Slot == slot ? Plan.Of(call.Whole with { Slot = slot }) : null);
             Take(_prolonging, call => Plan.Of(call.Whole with { Slot = slot }));
             Forward(_messages.Count + _prolonging.Count > 0 ? Together() : plan);
+            return;
         }
-        else if (_keyed.Exists(static call => call.Request.IsScript)) SubmitWithScripts(plan);
+
+        port.Strains.NoteTransaction(_keyed.Select(static call => call.Request), plan);
+        if (_keyed.Exists(static call => call.Request.IsScript)) SubmitWithScripts(plan);
         else Submit(plan, exec.Transacted);
     }
 

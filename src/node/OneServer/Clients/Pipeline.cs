@@ -252,7 +252,11 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     }
 
     /// <summary>Begins the plan of one call.</summary>
-    public void Submit(ClientCall request, Plan plan, Action<Outcome> done) => Submit(plan, [], () => DenialOf(request), done);
+    public void Submit(ClientCall request, Plan plan, Action<Outcome> done)
+    {
+        if (!request.IsScript) _port.Strains.NoteCommand(request, plan);
+        Submit(plan, [], () => DenialOf(request), done);
+    }
 
     /// <summary>
     /// Begins a plan as a transaction. The owners check the user's rights to the client's own calls, but trust the steps of a plan that

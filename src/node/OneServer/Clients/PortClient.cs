@@ -191,8 +191,17 @@ internal sealed class PortClient : IPortClient
     {
         long bytes = _serving.Dispatcher.RunningBytes + CommandRouting.RepeatedBytes(row, route, call, out int keyCount);
         long maxBytes = _serving.State.Options.ClusterTransactionMaxBytes;
+        if (CallStrains.IsNear(bytes, maxBytes)) NoteSize(row, call, bytes, maxBytes);
+        if (CallStrains.IsNear(keyCount, BlockedCall.MaxKeys) && MayBlock(row, call)) NoteSize(row, call, keyCount, BlockedCall.MaxKeys);
         if (keyCount > BlockedCall.MaxKeys && MayBlock(row, call)) return PortErrors.TooManyKeys(row);
         return bytes > maxBytes ? PortErrors.TooLarge(row, maxBytes) : null;
+    }
+
+    // A call that waits for earlier ones is routed again. One that its client may not make must raise no finding.
+    private void NoteSize(CommandRow row, in Arguments call, long used, long limit)
+    {
+        bool isLoggedIn = (_session.Flags & (SessionFlags.Unauthenticated | SessionFlags.Unconfirmed)) == 0;
+        if (Pipeline.IsIdle && isLoggedIn && HasPermission(row, call)) _port.Strains.NoteSize(row, call, used, limit);
     }
 
     private static bool MayBlock(CommandRow row, in Arguments call) =>
@@ -203,8 +212,11 @@ internal sealed class PortClient : IPortClient
     {
         const SessionFlags Special = SessionFlags.Unauthenticated | SessionFlags.Unconfirmed | SessionFlags.Multi | SessionFlags.PubSub;
         if ((_session.Flags & Special) != 0 || (row.Flags & Flags.Protected) != 0 || _serving.LongScripts.IsServing) return false;
-        return (_session.Flags & SessionFlags.Restricted) == 0 || _serving.AccessControl.AllowsAtOnce(_session.User!, row, call);
+        return HasPermission(row, call);
     }
+
+    private bool HasPermission(CommandRow row, in Arguments call) =>
+        (_session.Flags & SessionFlags.Restricted) == 0 || _serving.AccessControl.AllowsAtOnce(_session.User!, row, call);
 
     private void Queue(CommandRow row, in Arguments call)
     {

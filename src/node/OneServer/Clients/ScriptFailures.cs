@@ -46,7 +46,8 @@ internal sealed class ScriptFailures
     /// <inheritdoc cref="CrossSlotScripts.Confirm"/>
     public void Confirm(ClientCall script) => _known.Confirm(NameOf(script.Row, script.Whole.Arguments), script.Keys[0].Name);
 
-    private static string NameOf(CommandRow row, in Arguments call) =>
+    /// <summary>The SHA-1 of a script, or the name of a function.</summary>
+    public static string NameOf(CommandRow row, in Arguments call) =>
         row.Has(Traits.NamesScript | Traits.NamesFunction) ? Encoding.Latin1.GetString(call[1]) : ScriptId.Of(call[1]).ToString();
 
     private void Report(string entry)

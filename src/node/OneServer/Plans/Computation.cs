@@ -80,8 +80,8 @@ internal sealed class Computation
     private Plan Fetch(CallKey[] sources, byte[][] sizes, byte[][] targetTypes)
     {
         long bytes = sizes.Sum(RawReply.NumberOf), maxBytes = _scratch.Options.ClusterTransactionMaxBytes;
+        _copies.Strains.NoteSize(_request.Row, _request.Whole.Arguments, bytes, maxBytes);
         if (bytes > maxBytes) return Plan.Refusal(PortErrors.TooLarge(_request.Row, maxBytes) + _copies.AdviceFor(_request));
-        if (bytes >= maxBytes / 4) _copies.WarnOfLimit(_request, bytes);
         CallKey[] existing = [.. sources.Where((_, i) => !RawReply.IsNull(sizes[i]))];
         TransactionCall[] reads = [.. existing.SelectMany(static key => new[] { key.Call("DUMP"), key.Call("PEXPIRETIME") })];
         return reads.Length == 0 ? WithValues([]) : Plan.ReadMore(reads, WithValues, replyBytes: bytes);

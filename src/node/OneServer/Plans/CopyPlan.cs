@@ -93,8 +93,8 @@ internal sealed class CopyPlan
 
     private KeySlots Slots => Client.Db.KeySlots;
 
-    // In MULTI, a script runs in place only by its declared keys.
-    private bool CanReachGroup =>
+    /// <summary>Whether a group can save its copies. In MULTI, a script runs in place only by its declared keys.</summary>
+    public bool CanReachGroup =>
         Purpose != CopyPurpose.Transaction || !Array.Exists(Calls, static call => call is { IsScript: true, Keys: [] });
 
     private long MaxBytes =>
@@ -115,6 +115,15 @@ internal sealed class CopyPlan
     /// <summary>The group with which its calls would copy nothing, or null.</summary>
     public KeyGroup? SuggestGroup() => !CanReachGroup ? null
         : Slots.Groups.Suggest(Keys.ForGroup(isRedirected: Purpose != CopyPurpose.Transaction && Keys.AdditionCount > 0));
+
+    /// <summary>The keys that have to share a slot. A single script may also declare plain numbers, which no prefix can have.</summary>
+    public byte[][] KeysForGroup()
+    {
+        if (Purpose == CopyPurpose.Transaction) return Keys.ForGroup(isRedirected: false);
+        if (Keys.UsedAdditionCount > 0) return Keys.ForGroup(isRedirected: true);
+        byte[][] all = Keys.ForGroup(isRedirected: false), named = Array.FindAll(all, static key => key is [] || !IsNumber(key));
+        return named.Length > 1 ? named : all;
+    }
 
     /// <summary>A sentence that names the group in which a script could make this call; empty if there is none.</summary>
     public string AdviceFor(CommandRow row, in Arguments call) => !CanReachGroup ? ""
@@ -190,16 +199,18 @@ internal sealed class CopyPlan
         KeyGroup? group = Purpose == CopyPurpose.DeclaredKeys && Keys.AdditionCount == 0
             ? SuggestGroup() ?? Slots.Groups.Suggest(Array.FindAll(Keys.ForGroup(isRedirected: false), static key => !IsNumber(key)))
             : SuggestGroup();
-        return Unfit(CopyErrors.TooLarge(bytes, MaxBytes) + GroupedCalls.Advice(group, _module.Node));
+        return Unfit(CopyErrors.TooLarge(bytes, MaxBytes) + GroupedCalls.Advice(group, _module.Node), Strain.Size);
     }
 
     private Plan BeginAgainWith(MissingKeys missing, Progress progress)
     {
         string? excess = _budget.Spend(Keys, progress.Bytes, MaxBytes, missing.First);
         Keys.Revise(missing.Names, missing.Database, _module.MayWrite(missing.Script));
+        // An early report, since the call may time out before it has all its keys.
+        if (Keys.AdditionCount == ScriptRedirect.MaxRuns) _module.Strains.NoteCopies(this, Strain.Restarts, isRefused: false);
         return excess is null
             ? Plan.Release(Begin(hasOlderNodes: false), Begin(hasOlderNodes: false, new HeldCopies(progress.Copies)))
-            : Unfit(excess + GroupedCalls.Advice(SuggestGroup(), _module.Node));
+            : Unfit(excess + GroupedCalls.Advice(SuggestGroup(), _module.Node), Strain.Restarts);
     }
 
     private Plan Fetched(Progress progress, List<KeyCopy> large, byte[][] values)
@@ -215,9 +226,10 @@ internal sealed class CopyPlan
         return Run(progress);
     }
 
-    private Plan Unfit(string error)
+    private Plan Unfit(string error, Strain exceeded = Strain.None)
     {
         _mayWorkInPlace = WasKilled || _confirming is null || !FailsInPlace(_confirming);
+        if (exceeded != Strain.None) _module.Strains.NoteCopies(this, exceeded, isRefused: Prediction is null || !_mayWorkInPlace);
         return Plan.Refusal(error);
     }
 
@@ -277,7 +289,7 @@ internal sealed class CopyPlan
             return Plan.ReadMore(ReadsOf(more, progress.HasOlderNodes), seen => Measured(progress, more, seen));
         }
 
-        if (run.Refusal is { } refusal) return Unfit(refusal);
+        if (run.Refusal is { } refusal) return Unfit(refusal, run.ExceededLimit);
         if (run.UnpropagatedKeys is { } names && !AreTemporary(names, progress)) return Unfit(CopyErrors.RestrictsPropagation);
         List<TransactionCall> stores = [];
         foreach (((int index, string name), KeyChanges changes) in _scratch.Changed)
@@ -288,11 +300,14 @@ internal sealed class CopyPlan
                 stores.Add(_module.StoreOf(key with { Database = index }, changes, run.NeedsMemory, progress.HasOlderNodes));
         }
 
-        return Plan.Of(stores, stored =>
+        Plan last = Plan.Of(stores, stored =>
         {
             _module.Committed(this, run, progress.Bytes);
             return _reply(RawReply.FirstError(stored) is { } error ? Array.ConvertAll(Calls, _ => error) : run.Replies);
         });
+        bool isLarge = CopyingScripts.IsLarge(Math.Max(progress.Bytes, last.Bytes), MaxBytes);
+        _module.Strains.NoteCopies(this, run.Strain | (isLarge ? Strain.Size : Strain.None), isRefused: last.Bytes > MaxBytes);
+        return last;
     }
 
     // Keys are stored whole, so replicas get all writes. That makes no difference for a key that exists neither before nor after the run.

@@ -28,6 +28,8 @@ internal sealed class CopyRun(
     /// <summary>Its keys are locked meanwhile, and its node serves no client.</summary>
     public const int MaxMs = 500;
 
+    private const long MaxNs = MaxMs * 1_000_000L;
+
     private const int ItemOverheadBytes = 64;
 
     private readonly long _baseBytes = scratch.EmptyBytes;
@@ -83,6 +85,12 @@ internal sealed class CopyRun(
     /// <summary>The copies may grow, but their node does not count them for <c>maxmemory</c>.</summary>
     public long MaxBytes => 2 * scratch.Options.ClusterTransactionMaxBytes;
 
+    /// <summary>The limits of which it has used much.</summary>
+    public Strain Strain { get; private set; }
+
+    /// <summary>The one that has ended it, if any.</summary>
+    public Strain ExceededLimit { get; private set; }
+
     double IScriptCopies.RepeatRandom(double fresh) => plan.Random.Next(fresh);
 
     /// <summary>Runs all calls, unless one of them ends the run.</summary>
@@ -103,13 +111,14 @@ internal sealed class CopyRun(
             Keep(Replies[i].Length);
             if (i + 1 < Replies.Length) CheckTime();
         }
+
+        if (CallStrains.IsNear(clock.LastReading - _beganNs, MaxNs) && CallStrains.IsNear(CpuNs, MaxNs)) Strain |= Strain.Duration;
     }
 
     /// <summary>Ends the run if it has taken too long.</summary>
     public void CheckTime()
     {
-        const long MaxNs = MaxMs * 1_000_000L;
-        if (serving.State.Host.Ticks() - _beganNs > MaxNs && CpuNs > MaxNs) Refuse(CopyErrors.TooLong(MaxMs));
+        if (serving.State.Host.Ticks() - _beganNs > MaxNs && CpuNs > MaxNs) RefuseAtLimit(Strain.Duration, CopyErrors.TooLong(MaxMs));
     }
 
     void IScriptCopies.Begin(string name) => ScriptName ??= name;
@@ -217,7 +226,7 @@ internal sealed class CopyRun(
 
     private ReadOnlySpan<byte> TakeReply()
     {
-        if (!scratch.TryGetReply(out ReadOnlySpan<byte> reply)) Refuse(CopyErrors.TooMuchMemory(MaxBytes));
+        if (!scratch.TryGetReply(out ReadOnlySpan<byte> reply)) RefuseAtLimit(Strain.Size, CopyErrors.TooMuchMemory(MaxBytes));
         return reply;
     }
 
@@ -265,7 +274,9 @@ internal sealed class CopyRun(
     private void Keep(long bytes)
     {
         _keptBytes += bytes > 0 ? bytes + ItemOverheadBytes : 0;
-        if (_keptBytes + scratch.UsedBytes - _baseBytes > MaxBytes) Refuse(CopyErrors.TooMuchMemory(MaxBytes));
+        long usedBytes = _keptBytes + scratch.UsedBytes - _baseBytes;
+        if (CallStrains.IsNear(usedBytes, scratch.Options.ClusterTransactionMaxBytes)) Strain |= Strain.Size;
+        if (usedBytes > MaxBytes) RefuseAtLimit(Strain.Size, CopyErrors.TooMuchMemory(MaxBytes));
     }
 
     private void Miss(MissingKeys missing)
@@ -280,6 +291,12 @@ internal sealed class CopyRun(
     {
         MissingDatabase = database;
         Refuse("the keys of another database have to be copied");
+    }
+
+    private void RefuseAtLimit(Strain limit, string error)
+    {
+        if (Refusal is null) ExceededLimit = limit;
+        Refuse(error);
     }
 
     private void Refuse(string error) => Refusal ??= error;

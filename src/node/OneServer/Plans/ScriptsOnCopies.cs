@@ -33,6 +33,8 @@ internal sealed class ScriptsOnCopies
 
     public ScratchKeyspace Scratch => _port.Scratch;
 
+    public CallStrains Strains => _port.Strains;
+
     public NodeState Node => _node;
 
     public UnixMs Now => _node.Now.Wall;
@@ -108,16 +110,6 @@ internal sealed class ScriptsOnCopies
             _node.Host.Log(LogLevel.Notice, line);
         if (CopyingScripts.IsLarge(copiedBytes, _node.Options.ClusterTransactionMaxBytes))
             statistics.CopyingScripts.Advise(name, plan.SuggestGroup(), _node.KeySlots.Groups);
-    }
-
-    /// <summary>Lists a command among the scripts that copy much, so that an operator gets a group before it is refused.</summary>
-    public void WarnOfLimit(ClientCall command, long copiedBytes)
-    {
-        (CopyingScripts copying, string name) = (_node.Statistics.CopyingScripts, PortErrors.NameOf(command.Row));
-        var keys = new CopiedKeys(_node.KeySlots);
-        foreach (CallKey key in command.Keys) keys.Declare(key, isWritable: false);
-        if (copying.Add(name, copiedBytes, keys.CommonPrefix(), _node.Now.Monotonic) is { } line) _node.Host.Log(LogLevel.Notice, line);
-        copying.Advise(name, GroupFor(command), _node.KeySlots.Groups);
     }
 
     /// <summary>A sentence that names the group in which a command would copy nothing; empty if there is none.</summary>

@@ -36,6 +36,7 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
             .. OldKeys(), .. risks.Where(risk => !absences.Explains(risk)), .. Load(), .. SideFindings.OfFence(cluster, commands),
             .. new ResourceFindings(cluster, commands).Of(isCluster: true), .. new DifferenceFindings(cluster, commands).All(),
             .. ChangeFindings.Of([.. cluster.Reported], commands), .. FactFindings.Of([.. cluster.Reported], commands),
+            .. new RelatedKeyFinding(cluster, commands).All(),
         ]));
     }
 
@@ -174,9 +175,11 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         ObservedNode heaviest = masters.MaxBy(static node => node.Keys)!;
         double share = total / masters.Count;
         if (heaviest.Keys <= share * (1 + LoadTolerance)) yield break;
+        Remedy rebalance = commands.ForCluster("rebalance", cluster.Any, Option("by"), "keys");
+        GroupLoad? filling = GroupLoad.WithMoreKeysThan(share * (1 + LoadTolerance), heaviest);
         yield return Finding.Risk(FindingCode.UnevenKeys, heaviest.Address,
             $"Master {heaviest.Address} has {heaviest.Keys} of {total} keys, {heaviest.Keys / share:F1} times its share.",
-            "It runs out of memory or CPU time before the others.", commands.ForCluster("rebalance", cluster.Any, Option("by"), "keys"));
+            "It runs out of memory or CPU time before the others.", filling is null ? rebalance : filling.Advice);
     }
 
     internal static string Addresses(IEnumerable<ObservedNode> some) => string.Join(", ", some.Select(static node => node.Address));

@@ -25,7 +25,7 @@ public enum FindingCode
     SwitchUnfinished, ThreadSaturated, TooManyThreads, UncoveredSlots, UnevenKeys, UnevenMemory, UnevenPrimaries, UserDiffers,
     AwaitsFacts, ReaderSilent,
     ManagerAbsent, ManagerPaused, ManagerWaits, ManagerWorks,
-    TwoSidesWrite, Importing,
+    TwoSidesWrite, Importing, KeysApart,
     NodeRemoved, ManagerFails,
 
     // Only "hexad status" has these.

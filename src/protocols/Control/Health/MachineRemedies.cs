@@ -18,6 +18,8 @@ internal sealed class MachineRemedies(ObservedCluster cluster, CommandText comma
         FindingCode.OutageRisk or FindingCode.FewVoters when found.Remedy.Advises("add-node") => Join,
         FindingCode.MemoryFull when cluster.IsSingleShard =>
             "Delete keys. Or give each machine more memory, one at a time, and then: " + RaiseLimit,
+        FindingCode.MemoryFull when GroupLoad.FillingMemoryOf(cluster.Nodes.First(node => node.Address == found.Subject)) is { } filling =>
+            $"{filling.Advice} Or, if the machines have this much for each of their nodes: " + RaiseLimit,
         FindingCode.MemoryFull => Join + ". Or delete keys. Or, if the machines have this much for each of their nodes: " + RaiseLimit,
         FindingCode.NoBackup => commands.ForMachine("backup", Placeholder.Bucket).If(Precondition.Chosen),
         FindingCode.ManagerAbsent => "Run this on each machine: " + commands.ForMachine("service", "start").If(Precondition.Persists),

@@ -22,6 +22,7 @@ internal sealed class ManagerFindings(ObservedCluster cluster, CommandText comma
             + "and then run " + CommandText.Plain.ForMachine("drain", Placeholder.Ip, "--lost").If(Precondition.GoneForGood, found.Subject)
             + " on a machine. If 'hexad init' has not made this cluster: "
             + Manage("drain", Placeholder.Machine, "lost").If(Precondition.GoneForGood, found.Subject),
+        FindingCode.UnevenKeys or FindingCode.UnevenMemory when !found.Remedy.Advises("rebalance") => found.Remedy,
         FindingCode.OutageRisk or FindingCode.UnevenKeys or FindingCode.UnevenMemory =>
             Manage("pause", "1h") + ". Then: " + found.Remedy.WithoutFullStop() + ". Then: " + Manage("resume"),
         // The nodes are asked one after the other, so slots that move meanwhile seem to have no owner.

@@ -58,20 +58,22 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
         {
             string policy = master.Info["maxmemory_policy"] ?? "noeviction";
             string use = $"Master {master.Address} uses {Fill(master) * 100:F0}% of maxmemory";
+            GroupLoad? filling = GroupLoad.FillingMemoryOf(master);
             if (policy == "noeviction" || (policy.StartsWith("volatile", StringComparison.Ordinal) && !master.Info.HasExpiringKeys))
             {
                 AdvisedCommand raise = isCluster ? commands.ForCluster("call", cluster.Any, "CONFIG", "SET", "maxmemory", Placeholder.Bytes)
                     : commands.ForNode(master.Host, master.Port, "CONFIG", "SET", "maxmemory", Placeholder.Bytes);
                 yield return new Finding(Fill(master) >= 1 ? Severity.Fault : Severity.Risk, FindingCode.MemoryFull, master.Address,
                     $"{use}, and can evict no keys ({policy}).", "At the limit, it refuses writes with the error OOM.",
-                    "Delete keys, add a shard, or raise the limit: " + raise.If(Precondition.Chosen)
+                    (filling is null ? "Delete keys, add a shard, or raise the limit: " : $"{filling.Advice} Or raise the limit: ")
+                    + raise.If(Precondition.Chosen)
                     + ". For a cache, set maxmemory-policy to allkeys-lru, which deletes keys to make room."
-                    + (average < Roomy ? " Or move slots to the shards that have room: " + rebalance : ""));
+                    + (average < Roomy && filling is null ? " Or move slots to the shards that have room: " + rebalance : ""));
             }
             else if (average < Roomy)
             {
                 yield return Finding.Note(FindingCode.UnevenMemory, master.Address, $"{use}, and the average is {average * 100:F0}%.",
-                    "It evicts keys while other shards have room.", rebalance);
+                    "It evicts keys while other shards have room.", filling is null ? (Remedy)rebalance : filling.Advice);
             }
         }
     }

@@ -41,6 +41,7 @@ internal static class ManagedOperations
         new(4, DeleteUser),
         new(2, ClientFloods.LeakConnections),
         new(3, ClientPortChanges.SwitchClientPorts),
+        new(2, GrowingCalls.GroupAsAdvised),
         new(2, SetLogLimits),
         new(2, MoveKeyGroup),
         new(8, SwitchRegions, Features.Standby),

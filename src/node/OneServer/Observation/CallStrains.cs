@@ -1,0 +1,71 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Commands;
+using Hexad.CrossShard;
+using Hexad.Serving;
+using Hexad.Wire.Resp;
+
+namespace Hexad.OneServer;
+
+/// <summary>Reports the calls of this node's clients to <see cref="RelatedKeys"/>, from a quarter of a limit on at the latest.</summary>
+internal sealed class CallStrains(NodeState node)
+{
+    public const string Transaction = "MULTI";
+
+    private readonly FrequentKeys _frequent = new();
+
+    private long MaxBytes => node.Options.ClusterTransactionMaxBytes;
+
+    public static bool IsNear(long used, long limit) => used >= limit / 4;
+
+    /// <summary>A command that needs this much of a limit, beyond which it is refused.</summary>
+    public void NoteSize(CommandRow row, in Arguments call, long used, long limit)
+    {
+        if (!IsNear(used, limit)) return;
+        Report(new StrainedCall(PortErrors.NameOf(row), ScriptSlots.KeysOf(row, call), Strain.Size) { IsRefused = used > limit });
+    }
+
+    /// <summary>A command that becomes a transaction.</summary>
+    public void NoteCommand(ClientCall command, Plan plan)
+    {
+        NoteSize(command.Row, command.Whole.Arguments, plan.Bytes, MaxBytes);
+        if (command.Row.MayWrite && _frequent.DrawSample())
+            ReportSample(new StrainedCall(PortErrors.NameOf(command.Row), KeysOf([command]), Strain.None));
+    }
+
+    /// <summary>The calls of a MULTI that runs in place.</summary>
+    public void NoteTransaction(IEnumerable<ClientCall> calls, Plan plan)
+    {
+        long bytes = plan.Bytes;
+        if (IsNear(bytes, MaxBytes))
+            Report(new StrainedCall(Transaction, KeysOf(calls), Strain.Size) { IsRefused = bytes > MaxBytes });
+        else if (_frequent.DrawSample() && calls.Any(static call => call.Row.MayWrite))
+            ReportSample(new StrainedCall(Transaction, KeysOf(calls), Strain.None));
+    }
+
+    /// <summary>Calls that have run on copies to their end, or to a limit.</summary>
+    public void NoteCopies(CopyPlan plan, Strain strain, bool isRefused)
+    {
+        // Such a script has one slot, and waits for it if copies fail.
+        if (plan.Purpose == CopyPurpose.AroundLock) return;
+        if (IsNear(plan.Keys.AdditionCount, ScriptRedirect.MaxRuns)) strain |= Strain.Restarts;
+        if (plan.Prediction is { IsConfirmed: true }) strain |= Strain.Undeclared;
+        bool isSample = _frequent.DrawSample() && plan.Keys.Locked.Values.Any(static key => key.IsWritable);
+        if (strain == Strain.None && !isSample) return;
+        string name = plan.Calls is [{ IsScript: true } script] ? ScriptFailures.NameOf(script.Row, script.Whole.Arguments) : Transaction;
+        var call = new StrainedCall(name, plan.KeysForGroup(), strain) { IsRefused = isRefused, IgnoresGroups = !plan.CanReachGroup };
+        if (isSample) ReportSample(call);
+        else Report(call);
+    }
+
+    private static byte[][] KeysOf(IEnumerable<ClientCall> calls) =>
+        [.. calls.SelectMany(static call => call.Keys).Select(static key => key.Name)];
+
+    private void ReportSample(StrainedCall call) =>
+        Report(_frequent.Count(call.Keys, node.Now.Monotonic) ? call with { Strain = call.Strain | Strain.Contention } : call);
+
+    private void Report(StrainedCall call)
+    {
+        if (call.Strain != Strain.None) node.Statistics.RelatedKeys.Add(call, node.KeySlots.Groups, node.Now.Monotonic);
+    }
+}

@@ -1,0 +1,108 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Core;
+
+namespace Hexad.Serving;
+
+/// <summary>An entry of <see cref="RelatedKeys"/>: some prefixes, and what has happened to the calls that use them together.</summary>
+public sealed class KeyRelation
+{
+    private const int MaxCalls = 4, MaxNameLength = 64, MaxExamples = 16, MaxExampleBytes = 256, ShownExamples = 2, ShownBytes = 64;
+
+    // Two tell whether refusals recur.
+    private const int KeptRefusals = 2;
+
+    private readonly KeyGroups _asGroup;
+    private string[] _calls = [];
+    private MonotonicMs[] _refusedAt = [];
+    private Strain _strains;
+
+    // The groups under which its examples are known to have several slots.
+    private KeyGroups? _apartUnder;
+
+    internal KeyRelation(KeyGroup? group) => (_asGroup, Prefixes) = (KeyGroups.Parse($"{group}"), group?.Prefixes ?? []);
+
+    /// <summary>Empty if no key group would mend its calls.</summary>
+    public IReadOnlyList<byte[]> Prefixes { get; }
+
+    /// <summary>Keys of its first calls, among them one for each prefix. Long ones are cut.</summary>
+    public IReadOnlyList<byte[]> Examples { get; private set; } = [];
+
+    internal MonotonicMs SeenAt { get; private set; }
+
+    /// <summary>Refused calls rank above those that may be refused, and these above slow ones.</summary>
+    internal int Urgency => _refusedAt.Length > 0 ? 2 : _strains != Strain.Contention ? 1 : 0;
+
+    internal static bool ShareSlot(IReadOnlyList<byte[]> keys, KeyGroups groups) =>
+        !keys.Select(key => groups.SlotOf(key).Value).Distinct().Skip(1).Any();
+
+    internal bool Covers(IReadOnlyList<byte[]> keys) => keys.All(key => _asGroup.GroupOf(key) is not null);
+
+    internal bool HasCall(string name) => _calls.Contains(Shortened(name));
+
+    /// <summary>It goes by the examples, since an operator may choose longer prefixes. A call that these miss makes a new entry.</summary>
+    internal bool IsMendedBy(KeyGroups present) => !present.Equals(_apartUnder) && ShareSlot(Examples, present);
+
+    internal void Add(StrainedCall call, KeyGroups present, MonotonicMs now)
+    {
+        if (Examples.Count < MaxExamples) AddExamples(call.Keys, present);
+        Add([Shortened(call.Name)], call.Strain, call.IsRefused ? [now] : []);
+        (SeenAt, _apartUnder) = (now, present);
+    }
+
+    internal void Absorb(KeyRelation narrower)
+    {
+        Add(narrower._calls, narrower._strains, narrower._refusedAt);
+        Examples = [.. Examples.Concat(narrower.Examples).Take(MaxExamples / 2)];
+    }
+
+    /// <summary>Whole keys are shown only to a user who may read them, and so not on the dashboard.</summary>
+    internal string Describe(SessionUser? reader, IReadOnlyDictionary<string, long> bytesByPrefix, MonotonicMs now)
+    {
+        List<string> fields = [];
+        string[] prefixes = [.. Prefixes.Select(static prefix => KeyGroup.Escape(prefix))];
+        if (Prefixes.Any(prefix => reader?.MayReadKey(prefix) == false))
+        {
+            fields.Add("hidden=1");
+        }
+        else
+        {
+            AddList("prefixes", prefixes);
+            if (prefixes.All(bytesByPrefix.ContainsKey)) AddList("bytes", prefixes.Select(prefix => $"{bytesByPrefix[prefix]}"));
+        }
+
+        AddList("strains", _strains.ToString().ToLowerInvariant().Split(", "));
+        AddList("calls", _calls.Select(static name => KeyGroup.Escape(Encoding.Latin1.GetBytes(name))));
+        AddList("refused_ms_ago", _refusedAt.Select(at => $"{now - at}"));
+        AddList("keys", Examples.Where(key => reader?.MayReadKey(key) == true).Take(ShownExamples).Select(Shown));
+        return string.Join(',', fields);
+
+        void AddList(string name, IEnumerable<string> items)
+        {
+            if (items.ToArray() is [_, ..] all) fields.Add($"{name}={string.Join('|', all)}");
+        }
+    }
+
+    private static string Shortened(string name) => name[..Math.Min(name.Length, MaxNameLength)];
+
+    private static string Shown(byte[] key) =>
+        key.Length <= ShownBytes ? KeyGroup.Escape(key) : KeyGroup.Escape(key.AsSpan(0, ShownBytes)) + "...";
+
+    private void Add(string[] calls, Strain strains, MonotonicMs[] refusedAt)
+    {
+        _calls = [.. _calls.Union(calls).Take(MaxCalls)];
+        _strains |= strains;
+        _refusedAt = [.. _refusedAt.Concat(refusedAt).OrderByDescending(static at => at.Value).Take(KeptRefusals)];
+    }
+
+    private void AddExamples(IReadOnlyList<byte[]> keys, KeyGroups present)
+    {
+        IEnumerable<byte[]> ofPrefixes = Prefixes.SelectMany(prefix => keys.Where(key => key.AsSpan().StartsWith(prefix)).Take(1));
+        IEnumerable<byte[]> ofSlots = keys.DistinctBy(key => present.SlotOf(key).Value);
+        Examples = [.. Examples.Concat(ofPrefixes).Concat(ofSlots)
+            .Select(static key => key.Length <= MaxExampleBytes ? key : key[..MaxExampleBytes])
+            .DistinctBy(static key => Encoding.Latin1.GetString(key)).Take(MaxExamples)];
+    }
+}

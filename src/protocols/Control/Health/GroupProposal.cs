@@ -1,0 +1,60 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Core;
+
+namespace Hexad.Control;
+
+/// <summary>
+/// The key groups that give related keys one slot. Prefixes that meet in a call, or overlap, get one group; unrelated ones get their own,
+/// and so may be on different shards. A present group is extended, and keeps its name. All prefixes are escaped.
+/// </summary>
+internal sealed class GroupProposal(KeyGroups present)
+{
+    private const int MaxNameLength = 32;
+
+    private readonly KeyGroups _present = present;
+    private KeyGroups _target = present;
+
+    /// <summary>The groups that are new or extended.</summary>
+    public KeyGroup[] Changes => [.. _target.All.Where(group => $"{group}" != $"{_present.Find(group.Name)}")];
+
+    public static string[] PrefixesOf(KeyGroup group) => group.PrefixText.Split(',');
+
+    /// <summary>False if that would join two present groups, exceed a limit of groups, or change nothing for these keys.</summary>
+    public bool TryJoin(string[] prefixes)
+    {
+        if (prefixes.Length == 0 || _present.All.Any(group => HasAll(group, prefixes))) return false;
+        if (_target.All.Any(group => HasAll(group, prefixes))) return true;
+        KeyGroup[] joined = [.. _target.All.Where(group => Overlaps(group, prefixes)).OrderByDescending(IsPresent)];
+        if (joined.Count(IsPresent) > 1) return false;
+        // The first prefix determines the slot, so the keys of a present group stay where they are.
+        string[] all = [.. joined.SelectMany(PrefixesOf), .. prefixes];
+        IEnumerable<string> shortest = all.Select(prefix => all.Where(other => Covers(other, prefix)).MinBy(static it => it.Length)!);
+        string union = $"{joined.FirstOrDefault()?.Name ?? NewName(prefixes)}={string.Join(',', shortest.Distinct())}";
+        if (!KeyGroups.TryParse($"{string.Join(';', _target.All.Except(joined))};{union}", out KeyGroups? changed, out _)) return false;
+        _target = changed;
+        return true;
+    }
+
+    private static bool Covers(string prefix, string other) =>
+        prefix.Length == 0 ? other.Length == 0 : other.StartsWith(prefix, StringComparison.Ordinal);
+
+    private static bool HasAll(KeyGroup group, string[] prefixes) =>
+        prefixes.All(prefix => PrefixesOf(group).Any(own => Covers(own, prefix)));
+
+    private static bool Overlaps(KeyGroup group, string[] prefixes) =>
+        PrefixesOf(group).Any(own => prefixes.Any(prefix => Covers(own, prefix) || Covers(prefix, own)));
+
+    private bool IsPresent(KeyGroup group) => _present.Find(group.Name) is not null;
+
+    private string NewName(string[] prefixes)
+    {
+        string word = KeyGroups.Known.All.FirstOrDefault(known => HasAll(known, prefixes))?.Name
+            ?? string.Concat(prefixes[0].TrimStart('_', ':').TakeWhile(char.IsAsciiLetterOrDigit).Take(MaxNameLength));
+        if (word is "" or KeyGroups.KnownWord) word = "group";
+        string name = word;
+        for (int number = 2; _target.Find(name) is not null; number++) name = $"{word}{number}";
+        return name;
+    }
+}

@@ -1,0 +1,124 @@
+using System.Globalization;
+using System.Linq;
+using System.Text;
+using System.Text.RegularExpressions;
+using Hexad.Core;
+using Hexad.Engine.Tests.Cluster;
+using Hexad.Engine.Tests.Groups;
+using Hexad.Serving;
+using Xunit;
+
+namespace Hexad.Engine.Tests.OneServer;
+
+/// <summary>What a node reports about calls that are near a limit because their keys are in several slots.</summary>
+public sealed class RelatedKeyTests
+{
+    private const int Limit = 100_000;
+
+    private readonly ShardedCluster _cluster = PortScene.Start(change: static o => o.ClusterTransactionMaxBytes = Limit);
+
+    // # stands for a size, and @ for a value of that size.
+    [Theory]
+    [InlineData("SETRANGE q:1 # x; COPY q:1 q:2 REPLACE")]
+    [InlineData("SETRANGE q:1 # x; MULTI; APPEND q:1 x; RENAME q:1 q:2; EXEC")]
+    [InlineData("SETRANGE q:1 # x; EVAL return(redis.call('STRLEN',KEYS[1])+redis.call('STRLEN',KEYS[2])) 2 q:1 q:2")]
+    [InlineData("DEL q:1; EVAL return(redis.call('SETRANGE',KEYS[1],#,'x')) 2 q:1 q:2")]
+    [InlineData("SETRANGE q:1 # x; EVAL return(redis.call('STRLEN',KEYS[1])+redis.call('STRLEN','q:2')) 1 q:1")]
+    [InlineData("MSET q:1 @ q:2 x")]
+    [InlineData("MULTI; SET q:1 @; SET q:2 x; EXEC")]
+    public void A_growing_call_is_listed_at_a_quarter_of_the_limit_and_its_group_mends_it(string calls)
+    {
+        string Run(int size) => _cluster.Talk(calls.Replace("#", $"{size}").Replace("@", new string('v', size)));
+        Run(100);
+        Assert.Empty(Lines());
+        Assert.DoesNotContain("-E", Run(Limit / 4));
+        Assert.Matches("^prefixes=q:,.*strains=size[^,]*,calls=\\w+,keys=q:1[|]q:2$", Assert.Single(Lines()));
+        Assert.Contains("cluster-transaction-max-bytes", Run(3 * Limit));
+        Assert.Matches(",refused_ms_ago=\\d+,", Assert.Single(Lines()));
+        _cluster.Talk("FLUSHALL");
+        _cluster.Change("ADD other=other:");
+        Assert.Single(Lines());
+        _cluster.Change("ADD q=q:");
+        Assert.DoesNotContain("-E", Run(3 * Limit));
+        Assert.Empty(Lines());
+    }
+
+    [Fact]
+    public void A_script_that_finds_its_keys_is_listed_long_before_it_is_refused()
+    {
+        string Run(int count) => _cluster.Call(_cluster.Port(), "EVAL",
+            "for i = 1, tonumber(ARGV[1]) do redis.call('INCR', 'job:' .. i) end return 1", "2", "due:a", "due:b", $"{count}");
+        Assert.Equal(":1\r\n", Run(4));
+        Assert.Matches("^prefixes=due:[|]job:,.*restarts[^_]*$", Assert.Single(Lines()));
+        Assert.StartsWith("-CROSSSLOT", Run(100));
+        Assert.Contains("refused_ms_ago", Assert.Single(Lines()));
+    }
+
+    [Fact]
+    public void A_script_that_fails_halfway_is_listed_by_its_owner()
+    {
+        Assert.Contains("CROSSSLOT", _cluster.Talk("EVAL return(redis.call('GET','job:'..redis.call('INCR',KEYS[1]))) 1 c"));
+        Assert.Matches("^prefixes=c[|]job:,.*undeclared.*refused_ms_ago=\\d+,", Assert.Single(Lines(node: 1)));
+    }
+
+    [Fact]
+    public void A_script_that_is_refused_instead_of_failing_again_counts_as_a_second_refusal()
+    {
+        const string Take = "EVAL return(redis.call('GET','job:'..redis.call('LPOP',KEYS[1]))) 1 c";
+        _cluster.Talk($"RPUSH c 1 2 {new string('v', 2 * Limit)}; {Take}");
+        Assert.Contains("has written nothing", _cluster.Talk(Take));
+        Assert.Matches("refused_ms_ago=\\d+[|]\\d+,", Assert.Single(Lines(node: 1)));
+    }
+
+    [Theory]
+    [InlineData("MULTI; ZADD unacked_index 1 #; HSET unacked # x; EXEC", "unacked")]
+    [InlineData("EVAL return(redis.call('INCR',KEYS[1])) 2 total item:#", "total|item:")]
+    [InlineData("MSET left:# x right:# x", null)]
+    [InlineData("MULTI; GET a; GET b; EXEC", null)]
+    public void Only_frequent_writes_of_one_key_count_as_contention(string calls, string? prefixes)
+    {
+        _cluster.Talk(string.Join("; ", Enumerable.Range(0, 250).Select(i => calls.Replace("#", $"{i}"))));
+        Assert.Equal(prefixes, Lines().SingleOrDefault(static line => line.Contains("contention"))?.Split('=', ',')[1]);
+    }
+
+    [Fact]
+    public void The_size_covers_the_keys_of_all_shards_that_no_call_has_named()
+    {
+        _cluster.Talk(string.Join("; ", Enumerable.Range(10, 100).Select(static i => $"SETRANGE q:{i} 10000 x; SETRANGE r:{i} 50000 x")));
+        _cluster.Talk("SETRANGE q:1 30000 x; COPY q:1 q:2");
+        _cluster.Until(() => _cluster[0].Node.State.Statistics.RelatedKeys.BytesByPrefix.Count > 0);
+        Assert.InRange(long.Parse(Lines()[0].Split('=', ',')[3], CultureInfo.InvariantCulture), 900_000, 1_500_000);
+    }
+
+    [Fact]
+    public void Names_are_escaped_and_a_user_without_rights_neither_sees_nor_adds_any()
+    {
+        string large = new('v', 2 * Limit);
+        _cluster.Talk($"ACL SETUSER guest on nopass +@all ~guest:*; MSET \u00ff'<,|\r\n:1 {large} \u00ff'<,|\r\n:2 x");
+        string seen = _cluster.Talk($"AUTH guest x; MSET q:1 {large} q:2 x; INFO transactions");
+        Assert.Contains("related_keys0:hidden=1,", seen);
+        Assert.DoesNotContain("%", seen);
+        Assert.StartsWith("prefixes=%FF%27%3C%2C%7C%0D%0A:,", Assert.Single(Lines()));
+    }
+
+    [Fact]
+    public void The_list_is_bounded_keeps_refusals_widens_ids_and_expires()
+    {
+        var related = new RelatedKeys();
+        void Add(string prefix, bool isRefused) => related.Add(
+            new StrainedCall("MULTI", [Encoding.ASCII.GetBytes($"{prefix}a"), Encoding.ASCII.GetBytes($"{prefix}b")], Strain.Size)
+            {
+                IsRefused = isRefused,
+            }, KeyGroups.None, default);
+        string[] At(long ms) =>
+            [.. related.Current(KeyGroups.None, new MonotonicMs(ms)).Select(static entry => KeyGroup.Escape(entry.Prefixes[0]))];
+        foreach (char id in "abcdefg") Add($"user:{id}:", isRefused: id == 'a');
+        Assert.Equal(["user:"], At(0));
+        for (int i = 0; i < 200; i++) Add($"p{i}:", isRefused: false);
+        Assert.Equal((RelatedKeys.MaxEntries, "user:"), (At(0).Length, At(0)[0]));
+        Assert.Empty(At(RelatedKeys.LifetimeMs));
+    }
+
+    private string[] Lines(int node = 0) => [.. Regex.Matches(_cluster.Ask(_cluster[node], "INFO transactions"), "related_keys\\d+:(.*)\r")
+        .Select(static match => match.Groups[1].Value)];
+}
