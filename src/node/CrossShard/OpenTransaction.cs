@@ -12,7 +12,8 @@
 // its shards, and gives up when one has been silent for a step. Those ahead in a queue thus leave it together, and not one step each.
 //
 // A plan that lacks a key has a successor. The attempt for that one takes over the locks of the last, so that the data from which it has
-// its keys stays the same. It is optimistic, and so cannot deadlock.
+// its keys stays the same. It is optimistic, and so cannot deadlock. It fails if one of those locks has ended, so it may rely on what the
+// last one has read.
 using System;
 using System.Collections.Generic;
 using Hexad.Calls;
@@ -198,10 +199,10 @@ public sealed class OpenTransaction : IClientNode
     private void BeginSuccessor(Attempt former)
     {
         MonotonicMs since = _predecessor?.Since ?? _node.Now.Monotonic;
-        if (_node.Now.Monotonic - since < MaxTakeOverMs)
+        if (_node.Now.Monotonic - since < MaxTakeOverMs && !_parts.HasNewOwner)
         {
             // The releases follow the new locks, and free what has not been taken over.
-            BeginAttempt(new Predecessor(_id, _parts, since));
+            BeginAttempt(new Predecessor(_id, _parts, since, _phase.SuccessorUnderLocks));
             former.Cancel();
         }
         else
@@ -228,7 +229,7 @@ public sealed class OpenTransaction : IClientNode
         }
 
         PartFormat format = Transport.AllKnowKeyLocks ? _newestFormat : PartFormat.SlotLocks;
-        _phase = format == PartFormat.SlotLocks && _first.ForOlderNodes is { } older ? older() : _first;
+        _phase = format == PartFormat.SlotLocks && _first.ForOlderNodes is { } older ? older() : predecessor?.Successor ?? _first;
         if (_reads == ReadMode.Isolated && _phase.Next is not null) _phase = _phase.AfterLocking();
         (_parts, _attemptedAt) = (new ShardParts(_node, _calls, format, _phase, Watched, _reads), _node.Now.Monotonic);
         Invariant.That(_parts.Count > 0);
@@ -399,8 +400,8 @@ public sealed class OpenTransaction : IClientNode
         _done(new Outcome(kind, reply ?? [], error) { WrittenSlots = isWrite ? _parts.WrittenSlots() : [] });
     }
 
-    /// <summary>The attempt whose locks the present one takes over, and when they were first passed on.</summary>
-    private sealed record Predecessor(TransactionId Id, ShardParts Parts, MonotonicMs Since)
+    /// <summary>The attempt whose locks the present one takes over, when they were first passed on, and what relies on them.</summary>
+    private sealed record Predecessor(TransactionId Id, ShardParts Parts, MonotonicMs Since, Plan? Successor)
     {
         public PartId? PartAt(ClusterNode? owner) => Parts.IndexOf(owner) is >= 0 and int part ? new PartId(Id, Parts.SlotOf(part)) : null;
     }
