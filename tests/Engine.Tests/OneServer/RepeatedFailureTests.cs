@@ -1,0 +1,118 @@
+using System;
+using System.Linq;
+using Hexad.Engine.Tests.Cluster;
+using Xunit;
+
+namespace Hexad.Engine.Tests.OneServer;
+
+/// <summary>A worker's script has failed halfway once, and loses no further job. Its queue is c, on the second shard.</summary>
+public sealed class RepeatedFailureTests
+{
+    // It makes the call that its arguments name, and then uses another shard.
+    private const string Source = "return({redis.call(unpack(ARGV)),redis.call('STRLEN','a')})", Take = $"EVAL {Source} 1 c";
+    private const string List = "RPUSH c 1 2 3 @ 4 5", SortedSet = "ZADD c 1 x 2 y 3 @ 4 z";
+
+    private static readonly string Large = new('x', 20_000);
+
+    private readonly ShardedCluster _cluster =
+        PortScene.Start(change: static o => (o.ClusterTransactionMaxBytes, o.ClusterCallTimeoutMs) = (10_000, 500));
+
+    [Theory]
+    [InlineData(List, $"{Take} LPOP c")]
+    [InlineData(List, "FCALL take 1 c RPOP c")]
+    [InlineData(List, $"MULTI; {Take} LPOP c; EXEC")]
+    [InlineData(List, $"WATCH b; MULTI; {Take} LPOP c; EXEC")]
+    [InlineData("SADD c x y @", $"{Take} SPOP c 2")]
+    public void A_queue_beyond_the_copy_limit_keeps_its_jobs(string fill, string calls)
+    {
+        _cluster.Call(_cluster.Port(), "FUNCTION", "LOAD", $"#!lua name=l\nredis.register_function('take',function(KEYS,ARGV){Source}end)");
+        FailHalfway(calls);
+        Fill(fill);
+        AssertRefused(calls, "has written nothing");
+    }
+
+    // The script leaves its slot only if the dry run has got the reply that the command really has.
+    [Theory]
+    [InlineData(List, "LPOP c,RPOP c,LPOP c 2,LTRIM c 1 -1")]
+    [InlineData(SortedSet, "ZPOPMIN c,ZPOPMAX c,ZPOPMIN c 2,ZREM c x x y q,ZREMRANGEBYSCORE c (1 3")]
+    [InlineData("SADD c x y @", "SREM c x x q")]
+    [InlineData("HSET c x 1 y @", "HDEL c x y q")]
+    public void A_dry_run_knows_the_reply_of_a_removal(string fill, string removals)
+    {
+        const string Reply = "cjson.encode(redis.call(unpack(ARGV,2)))";
+        const string LeavesIf = $"EVAL return({Reply}==ARGV[1]and(redis.call('GET','a'))or(7)) 1 c";
+        FailHalfway($"{LeavesIf} 0 DEL c");
+        foreach (string removal in removals.Split(','))
+        {
+            Fill(fill);
+            string real = _cluster.Talk($"EVAL return({Reply}) 1 c - {removal}").Split(' ')[1], rest = Contents();
+            Fill(fill);
+            AssertRefused($"{LeavesIf} {real} {removal}", "has written nothing");
+            Assert.Equal(":7", _cluster.Talk($"{LeavesIf} other {removal}"));
+            Assert.Equal(rest, Contents());
+        }
+    }
+
+    [Theory]
+    [InlineData("redis.pcall('GET','a')")]
+    [InlineData("pcall(redis.call,'GET','a')")]
+    [InlineData("if(redis.call('LLEN','c')==6)then\tredis.call('GET','a')end")]
+    [InlineData("for\ti=1,3e6\tdo\tend")]
+    public void A_call_that_works_in_place_runs_once_after_its_dry_run(string code)
+    {
+        string call = $"EVAL local\tid=redis.call('LPOP',table.remove(KEYS))or(redis.call('GET','a')){code}\treturn(id) 1 c";
+        FailHalfway(call);
+        Fill(List);
+        Assert.Equal("$1 1 :5", _cluster.Talk($"{call}; LLEN c"));
+    }
+
+    [Theory]
+    [InlineData($"{Take} INCR c")]
+    [InlineData($"MULTI; {Take} INCR c; DEL c; EXEC")]
+    public void A_call_whose_other_key_is_beyond_the_copy_limit_is_refused(string calls)
+    {
+        FailHalfway(calls);
+        Fill("SET c 1; SET a @");
+        AssertRefused(calls, "Nothing has run");
+    }
+
+    [Fact]
+    public void A_call_that_has_waited_in_vain_for_its_own_shard_does_not_run_after_the_outage()
+    {
+        const string Calls = $"MULTI; {Take} INCR c; EXEC";
+        FailHalfway(Calls);
+        _cluster.Ask(_cluster[1], "CLIENT PAUSE 800 ALL");
+        Assert.Contains("TRYAGAIN", _cluster.Talk(Calls), StringComparison.Ordinal);
+        _cluster.Net.Run(500);
+        Assert.Equal("$1 1", _cluster.Talk("GET c"));
+    }
+
+    [Theory]
+    [InlineData("redis.pcall('INCR','a')")]
+    [InlineData("(function(ok,result)return(ok)and(result)or(redis.error_reply(result))end)(pcall(redis.call,'INCR','a'))")]
+    public void A_script_that_returns_the_error_has_failed(string result)
+    {
+        string call = $"EVAL redis.call('INCR','c')return({result}) 1 c";
+        FailHalfway(call);
+        Assert.Equal(":1", _cluster.Talk(call));
+    }
+
+    private void FailHalfway(string calls)
+    {
+        Assert.Contains("-CROSSSLOT", _cluster.Talk(calls), StringComparison.Ordinal);
+        _cluster.Net.Run(50);
+    }
+
+    private void Fill(string calls) => _cluster.Talk($"DEL c; {calls.Replace("@", Large, StringComparison.Ordinal)}");
+
+    // The members of a set have no order.
+    private string Contents() => _cluster.Talk("GET c; LRANGE c 0 -1; ZRANGE c 0 -1; SCARD c; HLEN c");
+
+    private void AssertRefused(string calls, string error)
+    {
+        string before = Contents();
+        foreach (NetClient client in Enumerable.Range(0, 3).Select(_cluster.Port))
+            Assert.Contains(error, _cluster.Talk(client, calls), StringComparison.Ordinal);
+        Assert.Equal(before, Contents());
+    }
+}
