@@ -41,6 +41,10 @@ public sealed class RelatedKeyFindingTests
         Find($"1 related_keys0:prefixes=a:,refused_ms_ago={one}", $"5 related_keys0:prefixes=a:,refused_ms_ago={other}").Severity);
 
     [Fact]
+    public void A_list_that_has_overflowed_is_not_passed_off_as_complete() =>
+        Assert.Contains("more prefixes", Find("2 related_keys0:prefixes=a:", "2 related_keys_incomplete:1").Reason);
+
+    [Fact]
     public void The_data_of_a_group_counts_each_key_once() => Assert.Contains("rq would have about 30 MB, so raise maxmemory first",
         Find("123 cluster_key_groups:rq=rq:", "2 key_group_rq:slot=1,keys=1,bytes=10485760", "123 maxmemory:25000000",
             "13 related_keys0:prefixes=rq:|log:,bytes=0|20971520", "1 related_keys1:prefixes=log:a:,bytes=9000000").Remedy.Text);

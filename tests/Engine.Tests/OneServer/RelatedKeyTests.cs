@@ -116,6 +116,9 @@ public sealed class RelatedKeyTests
         Assert.Equal(["user:"], At(0));
         for (int i = 0; i < 200; i++) Add($"p{i}:", isRefused: false);
         Assert.Equal((RelatedKeys.MaxEntries, "user:"), (At(0).Length, At(0)[0]));
+        var info = new InfoText();
+        related.AddInfo(info, KeyGroups.None, default);
+        Assert.Contains("related_keys_incomplete:1", info.ToString());
         Assert.Empty(At(RelatedKeys.LifetimeMs));
     }
 

@@ -54,6 +54,7 @@ public sealed class RelatedKeys
     private const int MaxSiblings = 4;
 
     private readonly List<KeyRelation> _entries = [];
+    private (MonotonicMs At, KeyGroups Groups)? _overflow;
 
     /// <summary>Grows when prefixes are added.</summary>
     public long Version { get; private set; }
@@ -68,6 +69,9 @@ public sealed class RelatedKeys
         DropOutdated(present, now);
         KeyRelation? covering = call.IgnoresGroups ? null : _entries.Find(entry => entry.Covers(call.Keys));
         (covering ?? EntryFor(call)).Add(call, present, now);
+        if (_entries.Count <= MaxEntries) return;
+        _entries.Remove(_entries.MinBy(static entry => (entry.Urgency, entry.SeenAt.Value))!);
+        _overflow = (now, present);
     }
 
     /// <summary>The entries that have neither expired nor been mended by a group.</summary>
@@ -83,6 +87,7 @@ public sealed class RelatedKeys
         if (text.IsForMetrics) return;
         foreach ((int index, KeyRelation entry) in Current(present, now).Index())
             text.Line($"related_keys{index}", entry.Describe(text.Reader, BytesByPrefix, now));
+        if (_overflow is var (at, groups) && now - at < LifetimeMs && groups.Equals(present)) text.Line("related_keys_incomplete", true);
     }
 
     private void DropOutdated(KeyGroups present, MonotonicMs now) =>
@@ -100,7 +105,6 @@ public sealed class RelatedKeys
             _entries.Remove(narrower);
         }
 
-        if (_entries.Count == MaxEntries) _entries.Remove(_entries.MinBy(static entry => (entry.Urgency, entry.SeenAt.Value))!);
         _entries.Add(added);
         Version++;
         return added;

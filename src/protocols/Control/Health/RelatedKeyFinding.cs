@@ -32,6 +32,8 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
         string state = recurs ? "keep being refused" : _relations[0].RefusedMsAgo.Any() ? "have been refused" : "will not scale";
         string reason = string.Join(' ', Reasons.Where(each => _relations.Any(relation => relation.Strains.Contains(each.Strain)))
             .Select(static each => each.Text));
+        if (cluster.Reported.Any(static node => node.Info["related_keys_incomplete"] == "1"))
+            reason += " They have more prefixes than a node can list. If the keys begin with ids, only hash tags help.";
         return
         [
             new Finding(recurs ? Severity.Fault : Severity.Note, FindingCode.KeysApart, "",
