@@ -1,6 +1,7 @@
 // Transactions across slots and shards. The rules are in the project Transactions, and this module gives them a node:
 //
 //   the client's node   Plan ─▶ TransactionCombiner ─▶ OpenTransaction or TransactionBatch ─▶ ShardParts ─▶ Attempt ─▶ TransactionTransport
+//                               or HotKeys
 //   each primary        LocalShard ─▶ Participant, Coordinator ─▶ ShardData: PartChecks, PartRunner
 //                       LockWaits: the other calls that meet a lock
 //
@@ -38,6 +39,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
     private readonly CallsModule _calls;
     private readonly PartRunner _runner;
     private readonly TransactionCombiner _combiner;
+    private readonly HotKeys _hotKeys;
     private readonly PriorityQueue<Action, long> _delayed = new();
     private TransactionId _lastId;
 
@@ -49,6 +51,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         _runner = new PartRunner(node, serving, users, scripts, calls);
         var data = new ShardData(node, serving, replication, cluster, calls, new PartChecks(node, serving, scripts, _runner), _runner);
         _combiner = new TransactionCombiner(node, calls, this);
+        _hotKeys = new HotKeys(node, calls, this);
         Transport = new TransactionTransport(node, calls);
         serving.OpenTransactions = Shard = new LocalShard(node, serving, calls, Transport, data, _runner);
         serving.MemoryUsers.Add(this);
@@ -114,7 +117,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
         Retries retries = Retries.UntilTimeout, int roomBytes = int.MaxValue)
     {
         var submission = new Submission(CallerOf(client, roomBytes), plan, retries, done, veto);
-        if (watched.Count > 0 || !_combiner.TryAdd(submission)) Begin(submission, watched);
+        if (watched.Count > 0 || !(_combiner.TryAdd(submission) || _hotKeys.TryAdd(submission))) Begin(submission, watched);
     }
 
     /// <inheritdoc/>
@@ -173,6 +176,7 @@ public sealed class CrossShardModule : IModule, IMemoryUser
             Watched = watched,
             Veto = submission.Veto,
             Retries = submission.Retries,
+            Deadline = submission.Deadline ?? _node.Now.Monotonic + _calls.TimeoutMs,
         }.Begin();
 
     /// <summary>How long a step usually has that carries this many bytes to the shards of these parts, and back.</summary>

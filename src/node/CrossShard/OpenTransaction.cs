@@ -52,7 +52,6 @@ public sealed class OpenTransaction : IClientNode
     private readonly CrossShardModule _module;
     private readonly Caller _caller;
     private readonly Action<Outcome> _done;
-    private readonly MonotonicMs _deadline;
     private Plan _first;
     private State _state = State.Pausing;
     private PartFormat _newestFormat = PartFormat.KeyLocks;
@@ -75,7 +74,6 @@ public sealed class OpenTransaction : IClientNode
     internal OpenTransaction(NodeState node, CallsModule calls, CrossShardModule module, Caller caller, Plan plan, Action<Outcome> done)
     {
         (_node, _calls, _module, _caller, _first, _phase, _done) = (node, calls, module, caller, plan, plan, done);
-        _deadline = node.Now.Monotonic + calls.TimeoutMs;
         module.OpenCount++;
     }
 
@@ -93,6 +91,8 @@ public sealed class OpenTransaction : IClientNode
     internal IReadOnlyList<KeyName> Watched { get; init; } = [];
 
     internal Retries Retries { get; init; }
+
+    internal MonotonicMs Deadline { get; init; }
 
     /// <summary>Is asked before each attempt, and when its locks are granted. If it returns an error, nothing runs.</summary>
     internal Func<string?>? Veto { get; init; }
@@ -188,7 +188,7 @@ public sealed class OpenTransaction : IClientNode
     {
         if (successor is null) End(OutcomeKind.Done, null);
         else if (Excess(successor) is { } excess) End(OutcomeKind.Refused, excess);
-        else if (_node.Now.Monotonic >= _deadline) EndTimedOut("it has not found all its keys");
+        else if (_node.Now.Monotonic >= Deadline) EndTimedOut("it has not found all its keys");
         else
         {
             _first = successor;
@@ -238,7 +238,7 @@ public sealed class OpenTransaction : IClientNode
             ? Locking.InOrder
             : Locking.Optimistic;
         int stepTimeoutMs = StepTimeoutMs(), waitMs = _locking == Locking.Optimistic ? 0
-            : Retries == Retries.UntilTimeout ? (int)Math.Max(1, _deadline - _attemptedAt) : stepTimeoutMs;
+            : Retries == Retries.UntilTimeout ? (int)Math.Max(1, Deadline - _attemptedAt) : stepTimeoutMs;
         Attempt attempt = _attempt = new Attempt(this, _id, waitMs) { StepTimeoutMs = stepTimeoutMs };
         // A watched key must not expire before the time of the transaction, which is known only when all locks are granted.
         bool coordinatorLocks = _parts.Count == 1 || (_locking == Locking.Optimistic && _parts.AllWrite && Watched.Count == 0);
@@ -277,8 +277,8 @@ public sealed class OpenTransaction : IClientNode
     private Response? Obstacle(PartFormat format, int stepTimeoutMs)
     {
         // The format of 0.4.0 can neither name the clients of a combined write nor mark a run. These have another way.
-        if (format == PartFormat.SlotLocks && _parts.Writes && Retries != Retries.UntilTimeout)
-            return Response.Later("a node has an older release");
+        if (format == PartFormat.SlotLocks && _parts.Writes && (Retries != Retries.UntilTimeout || _caller.FurtherClientIds is not null))
+            return Response.Refused("a node has an older release");
         for (int i = 0; i < _parts.Count; i++)
         {
             int slot = _parts.SlotOf(i);
@@ -322,8 +322,8 @@ public sealed class OpenTransaction : IClientNode
     {
         bool isRetried = Retries == Retries.UntilTimeout || failure.Verdict == Verdict.Unsupported
             || (Retries == Retries.AfterConflict && failure.Verdict == Verdict.Busy);
-        if (!isRetried) End(OutcomeKind.Refused, $"TRYAGAIN {failure.Reason}");
-        else if (_node.Now.Monotonic >= _deadline) EndTimedOut(failure.Reason);
+        if (!isRetried || failure.Verdict == Verdict.Refused) End(OutcomeKind.Refused, $"TRYAGAIN {failure.Reason}");
+        else if (_node.Now.Monotonic >= Deadline) EndTimedOut(failure.Reason);
         return _state == State.Ended;
     }
 
@@ -341,14 +341,14 @@ public sealed class OpenTransaction : IClientNode
     private void Probe()
     {
         MoveTo(State.Probing);
-        (int open, int timeoutMs) = (_parts.Count, (int)Math.Max(MaxPauseMs, _deadline - _node.Now.Monotonic));
+        (int open, int timeoutMs) = (_parts.Count, (int)Math.Max(MaxPauseMs, Deadline - _node.Now.Monotonic));
         _probes = [];
         for (int i = 0; i < _parts.Count; i++) _probes.Add(Transport.Probe(_parts.SlotOf(i), timeoutMs, Answered));
 
         void Answered(Response response)
         {
             if (response.Verdict == Verdict.Refused) End(OutcomeKind.Refused, response.Reason);
-            else if (response.Verdict != Verdict.No && _node.Now.Monotonic >= _deadline) EndTimedOut(response.Reason);
+            else if (response.Verdict != Verdict.No && _node.Now.Monotonic >= Deadline) EndTimedOut(response.Reason);
             else if (--open == 0 && MayHaveBeenKilled()) EndTimedOut("its script has run long, and may have been killed");
             else if (open == 0) BeginAttempt();
         }

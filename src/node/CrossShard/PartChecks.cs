@@ -47,6 +47,8 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         work.Rows = rows;
         if (part is { IsPipelined: true, Writes: true } && serving.KeyWaits.Any && FollowsAwaitedKey(work))
             return Response.Later("a blocked client has to be served between two of its commands");
+        if (!part.IsPipelined && work.Caller.FurtherClientIds is not null && serving.KeyWaits.Any && HasAwaitedKey(work))
+            return Response.Refused("TRYAGAIN A blocked client has to be served between two of the combined transactions");
         return ByConditions(does) ?? ((does & Flags.RunsScript) == 0 ? null : AddScripts(ref part, work));
     }
 
@@ -94,11 +96,24 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
         for (int i = 0; i < work.Calls.Length; i++)
         {
             if (awaited?.Contains(work.Calls[i].Slot) == true) return true;
-            Arguments call = work.Calls[i].Arguments;
-            for (var keys = new CallKeys(work.Rows![i], call); keys.MoveNext();)
-                if (serving.KeyWaits.HasWaiters(work.Calls[i].Database, call[keys.Position])) (awaited ??= []).Add(work.Calls[i].Slot);
+            if (HasAwaitedKey(work.Rows![i], work.Calls[i])) (awaited ??= []).Add(work.Calls[i].Slot);
         }
 
+        return false;
+    }
+
+    private bool HasAwaitedKey(PartWork work)
+    {
+        for (int i = 0; i < work.Calls.Length; i++)
+            if (HasAwaitedKey(work.Rows![i], work.Calls[i])) return true;
+        return false;
+    }
+
+    private bool HasAwaitedKey(CommandRow row, in TransactionCall call)
+    {
+        Arguments arguments = call.Arguments;
+        for (var keys = new CallKeys(row, arguments); keys.MoveNext();)
+            if (serving.KeyWaits.HasWaiters(call.Database, arguments[keys.Position])) return true;
         return false;
     }
 

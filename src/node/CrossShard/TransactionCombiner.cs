@@ -12,13 +12,15 @@ using System.Linq;
 using Hexad.Calls;
 using Hexad.Cluster;
 using Hexad.Commands;
+using Hexad.Core;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
 
 namespace Hexad.CrossShard;
 
-/// <summary>A transaction of a client that has not begun.</summary>
-internal readonly record struct Submission(Caller Caller, Plan Plan, Retries Retries, Action<Outcome> Done, Func<string?>? Veto = null);
+/// <summary>A transaction of a client that has not begun. Without a deadline, its time counts from its beginning.</summary>
+internal readonly record struct Submission(
+    Caller Caller, Plan Plan, Retries Retries, Action<Outcome> Done, Func<string?>? Veto = null, MonotonicMs? Deadline = null);
 
 /// <summary>Combines the runs of pipelines, and the commands that are split by their keys, of several clients.</summary>
 internal sealed class TransactionCombiner(NodeState node, CallsModule calls, CrossShardModule module)
@@ -200,42 +202,9 @@ internal sealed class TransactionCombiner(NodeState node, CallsModule calls, Cro
     {
         List<Member> members = combination.Members;
         if (members is [var only]) Begin(only);
-        else module.Begin(new Submission(Member.CallerOf(members), Member.PlanOf(members), Retries.AfterConflict, Done, Veto), []);
+        else new CombinedTransaction(node, module, members).Begin(Retries.AfterConflict, Ended);
 
-        void Done(Outcome outcome) => Ended(combination.Kind, members, outcome);
-
-        string? Veto()
-        {
-            foreach (Member member in members)
-                if (member.Submission.Veto?.Invoke() is { } error) return error;
-            return null;
-        }
-    }
-
-    // The counts of INFO are those of the clients' transactions.
-    private void Ended(MemberKind kind, List<Member> members, Outcome outcome)
-    {
-        ref TransactionCounts counts = ref node.Statistics.Transactions;
-        _backoff.Note(hasSucceeded: outcome.Kind == OutcomeKind.Done);
-        if (outcome.Kind == OutcomeKind.Unknown)
-        {
-            counts.Unknown += members.Count - 1;
-            members.ForEach(member => member.Submission.Done(outcome));
-        }
-        else if (outcome.Kind != OutcomeKind.Done)
-        {
-            (counts.Refused, counts.Retries) = (counts.Refused - 1, counts.Retries + 1);
-            members.ForEach(Begin);
-        }
-        else
-        {
-            if (kind.Writes) counts.Committed += members.Count - 1;
-            else counts.Reads += members.Count - 1;
-            counts.Combined += members.Count;
-            int at = 0;
-            foreach ((Submission member, _, _, _) in members)
-                member.Done(outcome with { Reply = member.Plan.ReplyOf(outcome.Reply[at..(at += member.Plan.Calls.Count)]) });
-        }
+        void Ended(Outcome outcome) => _backoff.Note(hasSucceeded: outcome.Kind == OutcomeKind.Done);
     }
 
     private sealed record Combination(MemberKind Kind, ClusterNode?[] Owners, int[] Slots)

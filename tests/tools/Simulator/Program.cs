@@ -12,6 +12,7 @@ namespace Hexad.Simulator;
 ///     with any:     [--faults 1,4] [--variant V] [--load A,B] [--under A,B] [--verbose] [--log] [--key NAME] [--twice]
 ///     scale NODES   [--seed N] [--log]
 ///     traffic SHARDS,SHARDS… [--seed N]
+///     writes
 ///
 /// <c>run</c> plays the scenarios of consecutive seeds, and <c>scenario</c> a named one. They end with 0 when nothing was found, and when
 /// 1,000 or more drawn scenarios have reached everything that is counted. A failing one is shrunk and printed with the arguments that play
@@ -24,6 +25,7 @@ namespace Hexad.Simulator;
 /// <c>--twice</c> plays each schedule twice and compares. A node that never ends a step is found too, and ends the program with 1.
 /// <c>scale</c> prints the traffic of a large cluster, and how long it takes to form and to replace a third of its primaries.
 /// <c>traffic</c> prints the messages and bytes between nodes for a call on primary-port.
+/// <c>writes</c> prints the syncs and round trips of durable writes.
 /// </summary>
 public static class Program
 {
@@ -31,6 +33,12 @@ public static class Program
 
     public static int Run(string[] arguments)
     {
+        if (arguments is ["writes"])
+        {
+            WritePath.Print(Console.Out);
+            return 0;
+        }
+
         Choices choices;
         try
         {

@@ -5,7 +5,6 @@
 // would have got alone, and a sick shard holds up only the calls from its own on. An unknown outcome closes the connection.
 using System;
 using System.Collections.Generic;
-using System.Text;
 using Hexad.Cluster;
 using Hexad.Commands;
 using Hexad.Core;
@@ -106,25 +105,14 @@ internal sealed class RunCollector(OneServerModule port, ServingModule serving, 
 
     private bool IsFull => _calls.Count >= (_kind == Kind.Reads ? MaxReads : MaxWrites) || _bytes >= MaxRunBytes;
 
-    // After the decision, nothing can be refused for the length of its reply, or for memory.
-    private static bool IsBounded(CommandRow row, in Arguments call)
-    {
-        if (row.Has(Traits.RepliesBriefly)) return true;
-        if (row.Has(Traits.RevealsValue | Traits.GrowsByOffset) || (row.Flags & Flags.Module) != 0) return false;
-        if (!row.Has(Traits.ReadsByOption)) return Array.TrueForAll(row.Keys, static key => (key.Flags & KeyFlags.Access) == 0);
-        for (int i = 3; i < call.Count; i++)
-            if (Ascii.EqualsIgnoreCase(call[i], "GET"u8)) return false;
-        return true;
-    }
-
     private Kind KindOf(CommandRow row, in Arguments call, int bytes)
     {
         const SessionFlags NeedsOwnSession = SessionFlags.ReplyOff | SessionFlags.ReplySkip | SessionFlags.ImportSource;
         if (pipeline.IsRelaxed || (Session.Flags & NeedsOwnSession) != 0 || Session.Tracking is not null) return Kind.None;
         if (row is not { IsDataCommand: true, FirstKey: 1 } || call.Count < 2) return Kind.None;
         if ((row.Flags & (Flags.ReadOnly | Flags.MayReplicate)) == Flags.ReadOnly) return bytes <= MaxReadBytes ? Kind.Reads : Kind.None;
-        bool isPlainWrite = (row.Flags & (Flags.Write | Flags.Asking)) == Flags.Write && (Session.Flags & SessionFlags.SkipsCommit) == 0;
-        return isPlainWrite && bytes <= MaxWriteBytes && IsBounded(row, call) ? Kind.Writes : Kind.None;
+        bool awaitsCommit = (Session.Flags & SessionFlags.SkipsCommit) == 0;
+        return awaitsCommit && bytes <= MaxWriteBytes && BoundedWrites.Include(row, call) ? Kind.Writes : Kind.None;
     }
 
     private void ForwardEach(List<TransactionCall> calls, bool writes)

@@ -41,6 +41,9 @@ internal sealed class Lists(Func<string, string> newKey, SeededRandom random, in
         return attempt;
     }
 
+    /// <summary>A transaction that appends to the same lists for all clients, so that a node may combine those that wait.</summary>
+    public Attempt HotMulti() => Of(AppendAt(0), AppendAt(1), AppendAt(2)) with { IsMulti = true };
+
     /// <summary>A script with several steps: alone, or in a transaction with one more.</summary>
     public Attempt Scripted()
     {

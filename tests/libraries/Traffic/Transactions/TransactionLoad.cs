@@ -113,6 +113,7 @@ public sealed class TransactionLoad
     }
 
     private List<Attempt> DrawBurst(long number) => number % 4 == 0 ? [_bank.ReadAccounts()]
+        : number % 8 == 3 ? [_lists.HotMulti(), _lists.HotMulti()]
         : VariesBursts ? _lists.RunOnSome(writes: number % 4 != 2) : _lists.Run(writes: number % 4 != 2);
 
     private List<Attempt> Draw() => Random.Below(12) switch

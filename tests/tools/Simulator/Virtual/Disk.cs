@@ -38,6 +38,12 @@ public sealed class Disk
     /// <summary>How many times slower than usual it is.</summary>
     public int Slowness { get; set; } = 1;
 
+    /// <summary>How long each sync takes; null if that is random.</summary>
+    public long? FixedSyncUs { get; set; }
+
+    /// <summary>How often a file has been synced.</summary>
+    public long SyncCount { get; private set; }
+
     /// <summary>How many of a thousand syncs fail.</summary>
     public int SyncErrorPermille { get; set; }
 
@@ -208,6 +214,7 @@ public sealed class Disk
     /// <summary>A file has been synced. A file system with one journal commits all names with it.</summary>
     public void FileSynced()
     {
+        SyncCount++;
         if (!Reorders) _names.SyncAll();
     }
 
@@ -256,7 +263,7 @@ public sealed class Disk
     {
         SeededRandom dice = _world.ChanceOfDisks;
         long us = 15 + dice.Below(60) + bytes / 500;
-        if (sync) us += dice.Below(32) == 0 ? dice.Below(150_000) : 300 + dice.Below(4_000);
+        if (sync) us += FixedSyncUs ?? (dice.Below(32) == 0 ? dice.Below(150_000) : 300 + dice.Below(4_000));
         return Math.Min(us * Slowness, SlowestUs);
     }
 
