@@ -3,6 +3,7 @@ import os
 import signal
 import sys
 import time
+import zlib
 
 import redis
 from celery import Celery
@@ -12,7 +13,7 @@ WORKERS = 6
 app = Celery("load", broker=sys.argv[1])
 server = redis.Redis.from_url(sys.argv[1])
 # The benchmark's sides can share a cluster.
-queue = app.conf.task_default_queue = f"celery{os.getpid()}"
+queue = app.conf.task_default_queue = f"celery{zlib.crc32(sys.argv[1].encode())}"
 done_reader, done_writer = os.pipe()
 
 

@@ -1,5 +1,7 @@
 """Starts three machines of hexad init and join, each on a loopback address of its own."""
 import contextlib
+import json
+import os
 import pathlib
 import socket
 import ssl
@@ -61,6 +63,15 @@ class Machines:
     def run(self, number: int, *words: object) -> str:
         """Types a command of hexad on a machine."""
         return output_of(self.program, *words, "--dir", self.directory(number))
+
+    def follow_advice(self, code: str) -> None:
+        """Runs the one command that status prints for a finding."""
+        findings = json.loads(self.run(1, "status", "--json"))["findings"]
+        commands = [command["text"] for found in findings if found["code"] == code for command in found["commands"]]
+        assert len(commands) == 1, findings
+        print(commands[0], file=sys.stderr)
+        path = f"{pathlib.Path(self.program).resolve().parent}:{os.environ['PATH']}"
+        subprocess.run(commands[0], shell=True, input=b"yes\n", stdout=sys.stderr, env=os.environ | {"PATH": path}, timeout=120, check=True)
 
     def address(self, number: int, tls: bool = False) -> Address:
         plain = Address(f"127.0.0.{number}", self.port, (self.directory(number) / "secrets/password").read_text().strip())

@@ -42,6 +42,7 @@ parser.add_argument("--rounds", type=int, default=5)
 parser.add_argument("--seconds", type=float, default=0.4, help="of one side in a round")
 parser.add_argument("--cases", default="", help="only those whose name contains this")
 options = parser.parse_args()
+sharded: dict[Address, Machines] = {}
 
 Run = Callable[[int], float]
 """Makes about that many calls, and returns their rate."""
@@ -79,6 +80,15 @@ def celery(stack: contextlib.ExitStack, at: Address) -> Run:
     return run
 
 
+def celery_with_group(stack: contextlib.ExitStack, at: Address) -> Run:
+    """It changes the cluster, so it is the last case."""
+    if at in sharded:
+        with contextlib.ExitStack() as before:
+            celery(before, at)(500)
+        sharded[at].follow_advice("keys-apart")
+    return celery(stack, at)
+
+
 CASES: dict[str, Case] = {
     "48 clients: GET": repeated(f"GET {KEY}", 48),
     **{f"{who}: {what}": repeated(line, clients, depth) for who, clients in (("48 clients", 48), ("one client", 1))
@@ -87,6 +97,7 @@ CASES: dict[str, Case] = {
     "one client: scripts by 16": repeated(f"EVALSHA {hashlib.sha1(SCRIPT.encode()).hexdigest()} 1 count__rand_int__", 1, 16),
     "24 clients: MULTI on the same two keys": hot_transactions,
     "Celery, six workers": celery,
+    "Celery, after the advice of `status`": celery_with_group,
 }
 
 
@@ -108,6 +119,7 @@ def start_servers(stack: contextlib.ExitStack) -> dict[str, tuple[Address, Addre
     if "shards" in options.columns:
         shards = Machines(stack, options.hexad, options.port + 100)
         columns["shards"] = shards.address(shards.first_primary()), peer
+        sharded[columns["shards"][0]] = shards
     return {name: columns[name] for name in options.columns}
 
 
