@@ -38,7 +38,7 @@ public sealed class TransactionLoad
     /// <summary>Whether a third of its transactions are scripts with keys in several slots, or run on copies for another reason.</summary>
     public bool UsesCopies { get; init; }
 
-    /// <summary>Whether the runs of a burst have different keys, and so different shards.</summary>
+    /// <summary>Whether the runs of a burst have different keys and shards, and some bursts are MULTIs on the same keys.</summary>
     public bool VariesBursts { get; init; }
 
     public bool IsAuditing => _isHeld && (_readingsLeft > 0 || _unread.Count > 0 || _open.Count > 0);
@@ -113,7 +113,7 @@ public sealed class TransactionLoad
     }
 
     private List<Attempt> DrawBurst(long number) => number % 4 == 0 ? [_bank.ReadAccounts()]
-        : number % 8 == 3 ? [_lists.HotMulti(), _lists.HotMulti()]
+        : VariesBursts && number % 8 == 3 ? [_lists.HotMulti(), _lists.HotMulti()]
         : VariesBursts ? _lists.RunOnSome(writes: number % 4 != 2) : _lists.Run(writes: number % 4 != 2);
 
     private List<Attempt> Draw() => Random.Below(12) switch
