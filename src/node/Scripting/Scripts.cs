@@ -331,7 +331,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         if (NeedsDryRun(run, function) && RefusalByDryRun(run, function, call.Arguments, request) is { } refusal)
         {
             call.Propagation.Nothing();
-            _serving.Dispatcher.ReplyTo(session).Error(refusal);
+            Refuse(run, refusal, isAlone);
             return;
         }
 
@@ -344,6 +344,18 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         else if (run.Restart is { } restart) call.Yield(restart);
         else Reply(reply, run, results, error);
         sandbox.State.ForgetResults();
+    }
+
+    // The other commands of a MULTI must not run without it. On copies, all of them run or none.
+    private void Refuse(ScriptRun run, string error, bool isAlone)
+    {
+        ReplyWriter reply = _serving.Dispatcher.ReplyTo(run.Caller);
+        if (!isAlone && run is { MayRestart: true, Caller.Link.Carrier: { } carrier })
+        {
+            _serving.Atomic.SkipRest();
+            carrier.Redirected(new ScriptRedirect(RedirectKind.ToCopies, 0, [run.HomeKey!.Span.ToArray()]));
+        }
+        else reply.Error(error);
     }
 
     private static bool HasFailed(Sandbox sandbox, ReadOnlySpan<Value> results, LuaException? error) =>

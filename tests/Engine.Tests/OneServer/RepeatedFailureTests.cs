@@ -20,15 +20,15 @@ public sealed class RepeatedFailureTests
     [Theory]
     [InlineData(List, $"{Take} LPOP c")]
     [InlineData(List, "FCALL take 1 c RPOP c")]
-    [InlineData(List, $"MULTI; {Take} LPOP c; EXEC")]
+    [InlineData(List, $"MULTI; {Take} LPOP c; DEL c; EXEC", "-EXECABORT")]
     [InlineData(List, $"WATCH b; MULTI; {Take} LPOP c; EXEC")]
     [InlineData("SADD c x y @", $"{Take} SPOP c 2")]
-    public void A_queue_beyond_the_copy_limit_keeps_its_jobs(string fill, string calls)
+    public void A_queue_beyond_the_copy_limit_keeps_its_jobs(string fill, string calls, string error = "has written nothing")
     {
         _cluster.Call(_cluster.Port(), "FUNCTION", "LOAD", $"#!lua name=l\nredis.register_function('take',function(KEYS,ARGV){Source}end)");
         FailHalfway(calls);
         Fill(fill);
-        AssertRefused(calls, "has written nothing");
+        AssertRefused(calls, error);
     }
 
     // The script leaves its slot only if the dry run has got the reply that the command really has.
