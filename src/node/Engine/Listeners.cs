@@ -29,14 +29,14 @@ internal sealed class Listeners(NodeState node) : IModule
     /// <summary>Whether the ports have been opened, and none is being moved.</summary>
     public bool IsSettled => node.IsListening && _waiting == 0;
 
-    /// <summary>Whether <c>primary-port</c> is left to <see cref="ClientPorts"/>.</summary>
+    /// <summary>Whether <c>primary-port</c> is left to <see cref="TransientListeners"/>.</summary>
     public bool HasTransient { get; private set; } = node.Options.PrimaryPortShared;
 
     private bool IsSentinelPortShared => node.Options is { PrimaryPortShared: true, SentinelPortTarget: not SentinelTarget.Port };
 
     private bool UsesTlsOnOtherPorts => node.Options.TlsPort != 0 && (node.Options.TlsReplication || node.Options.Port == 0);
 
-    /// <summary>New listeners for the ports that are left to <see cref="ClientPorts"/>.</summary>
+    /// <summary>New listeners for the ports that are left to <see cref="TransientListeners"/>.</summary>
     public IEnumerable<Listener> Transient() => AllPlaces().Where(IsTransient).Select(ListenerAt);
 
     /// <summary>Leaves <c>primary-port</c> to the caller from now on, and returns its open listeners.</summary>

@@ -103,7 +103,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         if (Cluster is not null && options.PrimaryPort > 0)
         {
             Action<Predicate<Link>> endRelays = SingleShard is null ? _converted!.EndRelays : SingleShard.EndRelays;
-            cluster = [.. cluster, ClientPorts = new ClientPorts(Serving, Cluster, Listeners, endRelays)];
+            cluster = [.. cluster, ClientPorts = new TransientListeners(Serving, Cluster, Listeners, endRelays)];
         }
 
         _modules =
@@ -201,7 +201,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     internal Listeners Listeners { get; }
 
     /// <summary>Those that come and go with its state; null without <c>primary-port</c>.</summary>
-    internal ClientPorts? ClientPorts { get; }
+    internal TransientListeners? ClientPorts { get; }
 
     /// <summary>SHUTDOWN and the signals that stop the node.</summary>
     public Shutdown Shutdown { get; }

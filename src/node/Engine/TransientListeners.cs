@@ -14,8 +14,8 @@ namespace Hexad.Engine;
 /// node listens there only while it can serve: not while it loads its files or shuts down, nor outside a cluster. An isolated node can
 /// close <c>primary-port</c>, shared or not. A port that is taken is tried again, and never ends the node.
 /// </summary>
-internal sealed class ClientPorts(ServingModule serving, ClusterModule cluster, Listeners listeners, Action<Predicate<Link>> endRelays)
-    : IModule
+internal sealed class TransientListeners(
+    ServingModule serving, ClusterModule cluster, Listeners listeners, Action<Predicate<Link>> endRelays) : IModule
 {
     private const int LookEveryMs = 1000;
     private readonly NodeState _node = serving.State;
