@@ -10,7 +10,7 @@ public static class SharedOptions
     [
         "databases", "port", "tls-port", "cluster-port", "bind", "dir", "dbfilename", "appendfilename", "appenddirname", "logfile",
         "pidfile", "unixsocket", "aclfile", "metrics-port", "daemonize", "supervised", "syslog-", "always-show-logo", "set-proc-title",
-        "socket-mark-id", "disable-thp", "rdma-", "io-threads", "hide-secrets-from-config-get", "damaged-files",
+        "socket-mark-id", "disable-thp", "rdma-", "io-threads", "hide-secrets-from-config-get", "damaged-files", "client-ports-managed",
         "cluster-config-file", "cluster-machine", "cluster-announce-", "cluster-replica-no-failover", "replicaof", "replica-priority",
         "replica-announce", "proc-title-template", "tls-cert", "tls-key", "tls-client-", "server_cpulist", "server-cpulist", "bio_cpulist",
         "bio-cpulist", "aof_rewrite_cpulist", "aof-rewrite-cpulist", "bgsave_cpulist", "bgsave-cpulist", "availability-zone",

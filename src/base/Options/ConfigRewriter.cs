@@ -47,13 +47,12 @@ public static class ConfigRewriter
         return page.ToString();
     }
 
-    // An argument for one start must not become the rule for all later ones. The service of a machine, which gives its nodes damaged-files,
-    // also decides at each start which ports clients have.
+    // An argument for one start must not become the rule for all later ones.
     private static bool IsForOneStart(OptionRow row, NodeOptions options) => row.Id switch
     {
-        OptionId.DamagedFiles => true,
+        OptionId.DamagedFiles or OptionId.ClientPortsManaged => true,
         OptionId.PrimaryPortPlain or OptionId.PrimaryPortCloseWhenIsolated or OptionId.SentinelPort or OptionId.SentinelPortTarget =>
-            options is { PrimaryPortShared: true, DamagedFiles: not DamagedFiles.Exit },
+            options.ClientPortsManaged,
         _ => false,
     };
 

@@ -47,6 +47,10 @@ public sealed partial class NodeOptions
             + "TLS one by one. 0 means none.")]
     public partial int PrimaryPortPlain { get; set; }
 
+    /// <summary>Whether the service of a machine chooses the ports for clients at each start, so CONFIG REWRITE leaves them out.</summary>
+    [Option("client-ports-managed", false, Hidden = true)]
+    public partial bool ClientPortsManaged { get; set; }
+
     [Option("primary-port-tls-only", false, Live = true,
         Help = "Hexad only. Whether primary-port-plain refuses new connections, with an error that names primary-port.")]
     public partial bool PrimaryPortTlsOnly { get; set; }

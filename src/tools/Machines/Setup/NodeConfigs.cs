@@ -21,6 +21,7 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     public string[] ServerArguments =>
     [
         .. ClientPorts.Of(machine).NodeOptions().SelectMany(static option => new[] { $"--{option.Name}", option.Value }),
+        "--client-ports-managed", "yes",
         "--primary-port-closed", Membership.IsPending(machine) ? "yes" : "no", "--include", SecretsFile,
     ];
 
