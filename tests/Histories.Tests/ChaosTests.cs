@@ -97,12 +97,7 @@ public sealed class ChaosTests : IDisposable
 
     private static void SkipWithoutNamespaces()
     {
-        Finished probe = Shell.Run("/bin/sh",
-        [
-            "-c", "unshare $([ $(id -u) = 0 ] || echo --user --map-root-user) --net --pid --fork --mount-proc sh -c " +
-                "'ip link add name hub type bridge && ip link add name one type veth peer name two && iptables -A INPUT -j DROP'",
-        ]);
-        Assert.SkipUnless(probe.Code == 0, "Network namespaces with a bridge and a firewall cannot be made here: " + probe.Error.Trim());
+        if (NetworkNamespaces.WhyUnavailable(NetworkNamespaces.Bridged, mapsRoot: true) is { } reason) Assert.Skip(reason);
     }
 
     private static int Cell(Finished run, string row) =>

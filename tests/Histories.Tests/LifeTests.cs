@@ -33,12 +33,8 @@ public sealed class LifeTests
     [Fact, Trait("length", "long")]
     public void A_life_of_real_processes_breaks_no_rule()
     {
-        Finished probe = Shell.Run("/bin/sh",
-        [
-            "-c", "unshare $([ $(id -u) = 0 ] || echo --user --map-root-user) --net --pid --fork --mount-proc "
-                + "iptables -t nat -A OUTPUT -d 10.0.0.1 -j DNAT --to 10.0.0.2",
-        ]);
-        Assert.SkipUnless(probe.Code == 0, "A network namespace with a firewall cannot be made here: " + probe.Error.Trim());
+        const string Translation = "iptables -t nat -A OUTPUT -d 10.0.0.1 -j DNAT --to 10.0.0.2";
+        if (NetworkNamespaces.WhyUnavailable(Translation, mapsRoot: true) is { } reason) Assert.Skip(reason);
         AssertClean("--operations", "Switch", "--with", "All", "--faults", "none");
     }
 

@@ -20,9 +20,7 @@ public sealed class ConnectTests(ITestOutputHelper output) : MachinesScene
     [Fact]
     public void Each_client_writes_again_and_loses_nothing_when_its_machine_is_silent_cut_off_or_killed()
     {
-        Outcome probe = Shell.Run("/bin/sh",
-            ["-c", "unshare --net --pid --fork --mount-proc sh -c 'ip link add name hub type bridge && iptables -A INPUT -j DROP'"]);
-        Assert.SkipUnless(probe.Code == 0, $"Network namespaces with a bridge and a firewall need root: {probe}");
+        if (NetworkNamespaces.WhyUnavailable(NetworkNamespaces.Bridged, mapsRoot: false) is { } reason) Assert.Skip(reason);
         Assert.SkipUnless(
             File.Exists(Python) && File.Exists("/usr/sbin/haproxy")
                 && Directory.Exists(SourceTree.PathTo("tests/tools/Applications/node_modules")),
