@@ -48,7 +48,7 @@ public sealed class RotationTests : SetupScene
         Listeners[service.Port] = new RequestListener(service, Machine(1).Certificates.Files, static request => request[0] == "STORE"
             ? Reply.Scalar(ReplyKind.Error, "ERR Nothing was changed. A node refuses") : Reply.Aggregate(ReplyKind.Array, []));
         var failure = Assert.Throws<MachineException>(() => Peers.Share(Machine(1), [service], new Dictionary<string, string>()));
-        Assert.StartsWith("ERR A node refuses\n", failure.Message, StringComparison.Ordinal);
+        Assert.Matches("^The change has begun.*not undone.*step alone:\n  ERR Nothing was changed. A node refuses\n", failure.Message);
     }
 
     private static void Rotate(MachineDirectory from, MachineDirectory[] machines, int writeCount)

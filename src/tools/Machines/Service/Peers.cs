@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -29,10 +28,9 @@ internal static class Peers
         }
         catch (MachineException e)
         {
-            // A node says that of its own command, but the service has stored the secrets before.
-            string cause = e.Message.Replace("Nothing was changed. ", "", StringComparison.Ordinal)
-                .Replace("Nothing was changed", "It was refused", StringComparison.Ordinal);
-            throw new MachineException($"{cause}\nWhat machines have stored so far is not undone. Mend that, and repeat the command.");
+            // A node's error may say that nothing was changed, but its service has stored the secrets before.
+            throw new MachineException("The change has begun, and what machines have stored so far is not undone. "
+                + $"This is about the failed step alone:\n  {e.Message}\nMend that, and repeat the command.");
         }
     }
 
