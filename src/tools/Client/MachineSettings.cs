@@ -15,6 +15,7 @@ public sealed record MachineSettings
     public const int BusOffset = 10_000;
 
     private const int DefaultMetricsPort = 9121;
+    private const int BacklogDivisor = 32;
 
     // The other machines and the stored data rely on these.
     private static readonly string[] FixedLines = ["cluster", "port", "nodes", "single-shard"];
@@ -64,7 +65,10 @@ public sealed record MachineSettings
     /// <summary>The metrics port of the first node.</summary>
     public int MetricsPort => Port - DefaultPort + DefaultMetricsPort;
 
-    public static long BacklogBytesFor(long maxMemoryBytes) => Math.Max(1 << 20, maxMemoryBytes / 32);
+    public static long BacklogBytesFor(long maxMemoryBytes) => Math.Max(1 << 20, maxMemoryBytes / BacklogDivisor);
+
+    /// <summary>The megabytes of <c>maxmemory</c> that leave this many beside their backlog.</summary>
+    public static long MegabytesWithBacklog(long dataMegabytes) => dataMegabytes + (dataMegabytes / (BacklogDivisor - 1)) + 1;
 
     /// <summary>The ordinary ports of a machine's nodes.</summary>
     public IReadOnlyList<Endpoint> NodesAt(string address) =>

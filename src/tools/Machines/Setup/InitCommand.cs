@@ -28,7 +28,7 @@ internal sealed class InitCommand(CommandLine line)
         new("--backup", "DIRECTORY|URL", "Keeps a continuous backup there, or in s3://BUCKET/PREFIX"),
         new("--standby-of", "TOKEN|FILE", "Makes this cluster the standby of the one that has printed the token"),
         new("--nodes", "COUNT", "Nodes on each machine (default: 3)"),
-        new("--node-memory", "SIZE", "maxmemory of each node (default: together 75 % of this machine's memory)"),
+        new("--node-memory", "SIZE", "maxmemory of each node (default: together 75 % of this machine's memory; a single shard: 77 %)"),
         new("--replicas", "1|2", "Replicas of each shard (default: 1)"),
         new("--no-spares", "", "Uses all nodes for data, so that lost copies wait for a new machine"),
         new("--lost-after", "DURATION", "Silence after which a machine's copies are rebuilt (default: 10m)"),
@@ -125,6 +125,8 @@ internal sealed class InitCommand(CommandLine line)
         var settings = new MachineSettings { Cluster = cluster, Address = address };
         if (line.Has("--single-shard")) settings = settings with { NodeCount = 1, ReplicaCount = ClusterGoal.FewestMachines - 1 };
         long megabytes = (NewMachine.MemoryBytes >> 20) * 3 / 4 / (line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount);
+        // The backlog counts against maxmemory, and several shards have only a small one.
+        if (line.Has("--single-shard")) megabytes = MachineSettings.MegabytesWithBacklog(megabytes);
         return settings with { NodeMemoryBytes = Math.Max(MinNodeBytes, megabytes << 20) };
     }
 

@@ -15,7 +15,7 @@ internal sealed class NewMachine(CommandLine line)
     /// <summary>A directory with this file and without settings may be set up anew. If its service has run, it may have data.</summary>
     public const string IncompleteMark = "machine.incomplete";
 
-    // The default takes 75 %. The difference admits machines whose kernels keep more for themselves.
+    // The default takes 75 to 78 %. The difference admits machines whose kernels keep more for themselves.
     private const int MaxMemoryPercent = 85;
 
     public static readonly Flag[] Flags =
