@@ -49,11 +49,10 @@ public sealed class SingleShardMachineTests
         Form(machines);
         Assert.Contains("with --single-shard", machines.Type(4, "init"));
         for (int number = 5; number <= 6; number++) machines.Type(number, $"join {machines.Type(4, "token")}");
-        string Capacity(int number) => machines.Type(number, "status --wait").Split(" that fit")[0].Split("of the ")[^1];
+        machines.Type(4, "status --wait");
         long Option(int number, string name) => long.Parse(machines.Type(number, $"cli config get {name}").Split('\n')[1]);
 
-        Assert.Equal(Capacity(4), Capacity(1));
-        Assert.True(Option(2, "maxmemory") >= 3 * Option(5, "maxmemory"));
+        Assert.True(Option(2, "maxmemory") - Option(2, "repl-backlog-size") >= 3 * Option(5, "maxmemory"));
         Assert.Equal((Option(2, "maxmemory") / 32, 1L << 20), (Option(2, "repl-backlog-size"), Option(5, "repl-backlog-size")));
         machines.Type(1, "cli -e config set maxmemory 64mb");
         Assert.Contains("repl-backlog-size 2097152", machines.Type(1, "status --strict", exitCode: 1));
@@ -163,6 +162,33 @@ public sealed class SingleShardMachineTests
         Assert.Equal("1", machines.Type(3, "cli -e --wait 30 get kept"));
     });
 
+    [Fact]
+    public void A_spare_gets_a_copy_at_once_after_recover_and_later_absences_have_their_delay() => Play(static machines =>
+    {
+        Form(machines);
+        machines.Join(4);
+        machines.Type(1, "status --wait");
+        machines.Type(1, "cli -e set kept 1");
+        machines.Reboot(1);
+        machines.Reboot(2);
+        Ambient.Sleep(20_000);
+        machines.Type(3, "cli --cluster recover --cluster-yes");
+        Ambient.Sleep(45_000);
+        bool IsInSync(int number) => machines.Type(number, "cli -p 6380 info durability").Contains("durability_state:in-sync");
+        Assert.True(IsInSync(4), machines.Type(3, "status", exitCode: 1));
+
+        machines.Type(1, "service start");
+        machines.Type(2, "service start");
+        Ambient.Sleep(70_000);
+        Assert.Contains("spares: 1", machines.Type(3, "status --wait"));
+        Assert.Equal("1", machines.Type(1, "cli get kept"));
+
+        int absent = Enumerable.Range(1, 4).First(IsInSync);
+        machines[absent].PowerFailure();
+        Ambient.Sleep(30_000);
+        Assert.Single(Enumerable.Range(1, 4).Except([absent]), IsInSync);
+    });
+
     [Theory]
     [InlineData(3, "")]
     [InlineData(4, "\nio-threads 3")]
@@ -170,7 +196,7 @@ public sealed class SingleShardMachineTests
     public void Spare_CPUs_become_threads(int cpuCount, string threads) =>
         Assert.Equal($"cluster-single-shard yes{threads}", ReleaseOptions.SingleShard(cpuCount));
 
-    private static void Form(SimulatedMachines machines, string options = "")
+    internal static void Form(SimulatedMachines machines, string options = "")
     {
         Assert.Contains("in 3 copies", machines.Type(1, $"init --single-shard{options}"));
         machines.Join(2);

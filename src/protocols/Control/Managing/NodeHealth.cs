@@ -5,6 +5,7 @@
 //   Lost    ─ well again ─▶ Returned ─ for the delay ─▶ Healthy
 //
 // A restart counts as a short failure. A machine that is joining does not wait that minute.
+// With a takeover of a single shard, the operator gives up the nodes that are silent, so they count as no copy of it, like spares.
 //
 // The delay runs from the first failure since the node was last in sync. So a node in a crash loop becomes Lost, although it answers while
 // it loads. Only its first return counts before it is in sync again.
@@ -56,18 +57,21 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
         long delayMs = survey.Goal.DelayMs;
         _nodes = cluster.Nodes.Select(static node => node.Id).Concat(survey.Silent.Select(static view => view.Id))
             .ToDictionary(static id => id, id => _nodes.GetValueOrDefault(id) ?? new History());
+        long takeoverTime = RecentTakeoverTime(cluster, delayMs);
         foreach (NodeView view in survey.Silent)
         {
             // A node that only refuses the manager is a copy like any other.
             ObservedNode? peer = cluster.Nodes.FirstOrDefault(node => node.Durability?.InSync.Contains(view.Id) == true
                 && node.Hears(view.Id));
             if (peer is not null) _nodes[view.Id].Shard = ShardOf(peer);
+            else if (_nodes[view.Id].SeenAfterTakeover < takeoverTime) _nodes[view.Id].Shard = view.Id;
             _nodes[view.Id].Fail(nowMs, survey.IsGone(view) ? 0 : peer is not null ? long.MaxValue : delayMs);
         }
 
         foreach (ObservedNode node in cluster.Nodes)
         {
             History history = _nodes[node.Id];
+            history.SeenAfterTakeover = Math.Max(history.SeenAfterTakeover, takeoverTime);
             history.Shard = ShardOf(node.IsMember ? node : cluster.Find(node.Self.MasterId) ?? node);
             bool isCutOff = 2 * cluster.Nodes.Count(other => other.ViewOf(node.Id) is { } view && (view.IsGone || view.Has("fail?")))
                 > cluster.Nodes.Count;
@@ -76,6 +80,16 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
             if (node.Storage.CannotStore || isCutOff || nowMs - history.ProgressMs > StallMs) history.Fail(nowMs, delayMs);
             else history.Recover(nowMs, delayMs, probationMs, IsBehind(node, cluster));
         }
+    }
+
+    // In Unix seconds, or 0. An older takeover says nothing about a node that a new manager finds silent.
+    private static long RecentTakeoverTime(ObservedCluster cluster, long delayMs)
+    {
+        ObservedNode? primary = cluster.Nodes.FirstOrDefault(static node => node is { IsSingleShard: true, Durability.State: "primary" });
+        if (primary is null) return 0;
+        long time = primary.Durability!.Term.TakeoverTime;
+        long? ageMs = (primary.Info.Number("server_time_usec") / 1000) - (time * 1000);
+        return ageMs < delayMs ? time : 0;
     }
 
     // A replaced primary starts without knowing its successor.
@@ -99,6 +113,9 @@ internal sealed class NodeHealth(IEnumerable<string> lostIds)
         public bool WasLost => Condition == Condition.Lost || _probationMs == long.MaxValue;
 
         public string? Shard { get; set; }
+
+        /// <summary>The time of the last takeover after which it has responded.</summary>
+        public long SeenAfterTakeover { get; set; }
 
         /// <summary>When it was last in sync, or had more data than ever on the way there.</summary>
         public long ProgressMs { get; private set; }
