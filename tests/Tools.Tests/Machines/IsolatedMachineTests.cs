@@ -35,7 +35,8 @@ public sealed class IsolatedMachineTests
         Ambient.Sleep(500);
 
         Cut(machines, lost, 1);
-        Ambient.Sleep(9000);
+        // The primary on that machine resigns after up to 7 seconds, and its neighbours have to learn that.
+        Ambient.Sleep(7250);
         Assert.Equal(("503", "200"), (Probe(lost), Probe(other)));
         Assert.Equal("", AskSentinel(machines, lost, Where));
         Assert.Contains("reaches no shard that serves", machines.Type(lost, "cli PING", 1));
@@ -62,6 +63,25 @@ public sealed class IsolatedMachineTests
         machines.Begin(3, "service start");
         Ambient.Sleep(10_000);
         Assert.Equal(("503", "200"), (Probe(3, "ready"), Probe(3)));
+    });
+
+    [Fact]
+    public void The_probe_of_a_machine_is_answered_while_its_first_node_is_down() => Play(static machines =>
+    {
+        machines.Form();
+        machines.Type(3, "cli -p 6380 shutdown");
+        Ambient.Sleep(3000);
+        using var idle = Connection.Open(new Endpoint("10.1.0.3", 9121));
+        Assert.Equal(("200", "200", "400"), (Probe(3), Probe(3, "machine?writable"), Probe(3, "machine?other")));
+        Assert.Equal(("503", "503"), (Probe(3, "live"), Probe(3, "ready")));
+        Cut(machines, 3, 1);
+        Ambient.Sleep(12_000);
+        Assert.Equal("503", Probe(3));
+        Cut(machines, 3, -1);
+
+        machines.Type(3, "service start");
+        machines.Type(3, "status --wait");
+        Assert.Equal(("200", "200"), (Probe(3), Probe(3, "ready")));
     });
 
     private static void Cut(SimulatedMachines machines, int lost, int change)

@@ -10,6 +10,7 @@
 // While its node serves, the thread sleeps, and allocates nothing.
 using System;
 using System.IO;
+using System.Net.Sockets;
 using System.Threading;
 
 using Hexad.Client;
@@ -28,6 +29,9 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
     private volatile bool _isFirstStartOver;
     private bool _isTroubleStored, _hasFailedWhileServing;
     private int _failureCount;
+
+    // Only between two runs of the first node.
+    private ProbeRelay? _probeRelay;
 
     // What the operator has chosen for the next run.
     private DamagedFiles _damagedFiles = DamagedFiles.Wait;
@@ -53,8 +57,12 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
             }
             catch (Exception e) when (MachineException.IsExpected(e))
             {
+                RelayProbes();
                 PauseAfterFailure(e.Message);
             }
+
+            _probeRelay?.Dispose();
+            _probeRelay = null;
         }
     }
 
@@ -75,6 +83,8 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         else if (node.HasBeenReady) Accompany(node, isClientPortClosed);
         NodeExit exit = node.WaitForExit(Timeout.Infinite)!;
         _hasFailedWhileServing = node.HasBeenReady && exit.Code != 0;
+        // The operator may have moved or closed that port.
+        if (!node.HasBeenReady || exit.Options.MetricsPort == machine.Settings.MetricsPort) RelayProbes();
 
         if (launcher.WaitForStop(0)) End(exit);
         else if (mending is { } chosen) Mend(chosen, exit);
@@ -82,6 +92,19 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         else if (exit.Code == ExitCodes.DamagedIdentity) AwaitNewIdentity(exit);
         else if (exit.Code == ExitCodes.UnfitData) PauseWithUnfitData(exit);
         else PauseAfterFailure(exit.Error);
+    }
+
+    private void RelayProbes()
+    {
+        if (index != 0 || machine.Nodes.Count == 1 || launcher.WaitForStop(0)) return;
+        try
+        {
+            _probeRelay ??= new ProbeRelay(machine.Settings);
+        }
+        catch (SocketException e)
+        {
+            Log($"is down, and the other nodes cannot answer at its port {machine.Settings.MetricsPort}: {e.Message}");
+        }
     }
 
     // Null when the node is ready or has ended.
