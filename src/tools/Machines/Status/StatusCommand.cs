@@ -12,7 +12,7 @@ namespace Hexad.Machines;
 /// <summary><c>hexad status</c> gathers what a <see cref="StatusReport"/> needs. What it cannot find out is a fault.</summary>
 internal static class StatusCommand
 {
-    private const int FirstPauseMs = 250, LongestPauseMs = 2000;
+    private const int FirstPauseMs = 250, LongestPauseMs = 2000, HandoverMs = 2000;
 
     public static readonly MachineCommand Command = new("status", "",
         "Shows the machines, the shards, the backup and what is wrong. It ends with OK and exit code 0 only if all is well.",
@@ -27,15 +27,17 @@ internal static class StatusCommand
     {
         MachineDirectory machine = line.Machine;
         long deadline = Ambient.NowMs + ((line.Number("--wait", 0, int.MaxValue) ?? 0) * 1000L);
+        // A handover that takes longer holds clients up, and is reported.
+        long handoverDeadline = Math.Max(deadline, Ambient.NowMs + HandoverMs);
         for (int pauseMs = FirstPauseMs; ; Ambient.Sleep(pauseMs), pauseMs = Math.Min(LongestPauseMs, pauseMs * 5 / 4))
         {
-            (IEnumerable<string> overview, List<Finding> seen) = Look(line, machine);
+            (IEnumerable<string> overview, List<Finding> seen, bool mayShowHandover) = Look(line, machine);
             // Without the service or the cluster, no report has these.
             IEnumerable<Finding> unreported = OwnFindings.Of(machine, line.Commands)
                 .Where(own => !seen.Exists(found => (found.Code, found.Subject) == (own.Code, own.Subject)));
             List<Problem> problems = Causes.Fold([.. unreported, .. seen]);
             int count = problems.Count(static problem => problem.Severity > Severity.Note);
-            if (count > 0 && Ambient.NowMs < deadline) continue;
+            if (count > 0 && Ambient.NowMs < (mayShowHandover ? handoverDeadline : deadline)) continue;
             ToolConsole console = line.Has("--json") ? line.Console.OnStandardError() : line.Console;
             List<Finding> findings = [.. problems.SelectMany(static problem => problem.Findings)];
             IEnumerable<string> texts = line.Has("--all") ? findings.Select(Problem.TextOf) : problems.SelectMany(static it => it.Lines());
@@ -48,30 +50,32 @@ internal static class StatusCommand
         }
     }
 
-    private static (IEnumerable<string>, List<Finding>) Look(CommandLine line, MachineDirectory machine)
+    private static Observation Look(CommandLine line, MachineDirectory machine)
     {
         CommandText commands = line.Commands;
         string address = machine.Settings.Address;
-        if (IdentityFindings.OfAddress(machine, commands) is { } unsettled) return ([], [unsettled]);
+        if (IdentityFindings.OfAddress(machine, commands) is { } unsettled) return new([], [unsettled]);
         bool runs = ServiceHealth.Of(machine, address).Answers;
         try
         {
             if (runs && MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state)
-                return ([], [SetupFinding(state, address, commands)]);
+                return new([], [SetupFinding(state, address, commands)]);
             using NodeSession node = NodeSession.ToCluster(machine);
             if (node.KnownGoal() is not { } goal)
             {
-                return ([], [Unexamined(FindingCode.NotManaged,
+                return new([], [Unexamined(FindingCode.NotManaged,
                     $"{node.Node} is in no managed cluster. If the manager was switched off: {commands.Tool($"manage {node.Node} on")}")]);
             }
 
             StatusReport report = Observe(line, machine, node, goal);
             IEnumerable<Finding> losses = LostKeys.Findings(node.Known(KeyLoss.Entry), report.IsCache, commands);
-            return ([.. report.Overview(), ""], [.. losses, .. report.Problems(), .. OpenRotations(commands, machine)]);
+            return new([.. report.Overview(), ""], [.. losses, .. report.Problems(), .. OpenRotations(commands, machine)],
+                report.MayShowHandover);
         }
         catch (MachineException e)
         {
-            return ([], [Unexamined(FindingCode.ClusterNotExamined, e.Message)]);
+            // The primary of a single shard closes its connections when it hands over.
+            return new([], [Unexamined(FindingCode.ClusterNotExamined, e.Message)], runs && machine.Settings.IsSingleShard);
         }
 
         Finding Unexamined(FindingCode code, string reason)
@@ -128,4 +132,6 @@ internal static class StatusCommand
             return "Its rotation has yet to print the new one. To go on: " + commands.ForMachine("rotate", name).If(Precondition.Chosen);
         return "When all clients have the new one: " + commands.ForMachine("rotate", name, "--finish").If(Precondition.ClientsUpdated);
     }
+
+    private sealed record Observation(IEnumerable<string> Overview, List<Finding> Findings, bool MayShowHandover = false);
 }

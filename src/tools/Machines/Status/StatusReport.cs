@@ -24,6 +24,12 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     /// <summary>The address of the machine on which the command runs.</summary>
     public string? OwnAddress { get; init; }
 
+    /// <summary>
+    /// Whether the nodes may have been observed while a primary handed its shard over. They are asked one after the other, so their
+    /// answers can also be from both sides of that moment.
+    /// </summary>
+    public bool MayShowHandover => Cluster.Missing.Any() ? Cluster.Missing.All(MayHaveHandedOver) : Cluster.Nodes.Any(IsChangingRole);
+
     private ObservedCluster Cluster => State.Cluster;
 
     private RegisteredReader[] Readers => [.. RegisteredReader.AllOf(Cluster.Nodes[0].Info)];
@@ -71,6 +77,23 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         int[] widths = [.. rows[0].Select((_, column) => rows.Max(row => row[column].Length))];
         return rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
     }
+
+    // The primary of a single shard closes its connections then, also the one on which it is observed.
+    private bool MayHaveHandedOver(NodeView missing) =>
+        Cluster.IsSingleShard && Services.GetValueOrDefault(missing.Host) is { Answers: true };
+
+    private bool IsChangingRole(ObservedNode node) => node.Info["paused_reason"] == "failover_in_progress"
+        || node.WriteError.Split(' ')[0] is "READONLY" or "CLUSTERDOWN" or "TRYAGAIN"
+        || (Cluster.IsSingleShard && node.MissingAnswer is not null) || (node.IsMember && !HasSettledRole(node));
+
+    private bool HasSettledRole(ObservedNode member) => member.Durability!.State switch
+    {
+        "primary" => !member.Self.IsSlave && Cluster.Nodes.All(other => other.ViewOf(member.Id) is not { IsSlave: true }),
+        "in-sync" => member.IsLinkUp == true && Cluster.Find(member.Self.MasterId) is { Durability.State: "primary" },
+        // The former primary may have to catch up with its successor.
+        "electing" or "syncing" => false,
+        _ => true,
+    };
 
     private Finding WithStrictness(Finding found) =>
         IsStrict && found.Code is FindingCode.WeakSetting or FindingCode.NoBackup ? found with { Severity = Severity.Risk } : found;
@@ -198,7 +221,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     {
         if (Backup is not { IsOn: true } backup)
         {
-            bool isExpected = IsStrict || (!IsStandby && Cluster.Nodes.Any(static node => node.LogsChanges));
+            bool isExpected = (IsStrict && !IsCache) || (!IsStandby && Cluster.Nodes.Any(static node => node.LogsChanges));
             if (isExpected && !HasSeparateBackup)
             {
                 yield return Finding.Note(FindingCode.NoBackup, "", "There is no backup.", "",
