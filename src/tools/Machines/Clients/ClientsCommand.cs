@@ -29,6 +29,7 @@ internal sealed class ClientsCommand(CommandLine line)
         ClientView view = ClientView.Read(Machine, node);
         if (choices.Count > 0) view = Change(node, view, choices);
         line.Print(view.Describe());
+        foreach (string warning in StrayPorts.Warnings(line, view)) line.Print(warning);
         return 0;
     }
 

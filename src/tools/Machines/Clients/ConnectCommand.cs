@@ -65,6 +65,8 @@ internal sealed class ConnectCommand(CommandLine line)
         string user = line.Value("--user") ?? "default";
         if (line.Has("--show-password") && user != "default")
             throw new MachineException("Only the password of the user 'default' can be shown. The cluster stores hashes of the others.");
+        if (user != "default" && !node.Call("ACL", "USERS").Elements.Any(known => known.Text == user))
+            throw new MachineException($"The cluster has no user '{user}'. Create it first, with ACL SETUSER.");
         string? balancer = line.Value("--balancer");
         if (balancer?.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or ':') == false)
             throw new MachineException($"--balancer needs a host name or an IP address, not '{balancer}'.");
@@ -89,6 +91,7 @@ internal sealed class ConnectCommand(CommandLine line)
             '{line.Typed("connect CLIENT")}' prints settings that survive the loss of a machine, for:
               {Names}
             """);
+        foreach (string warning in StrayPorts.Warnings(line, target.View)) Remark(warning);
         if (!target.Ports.HasSentinel) line.Print($"The libraries need the sentinel port. To open it: {FailoverCommand}");
     }
 
