@@ -82,7 +82,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             Facts = [("from", source.Address)],
         };
         int exitCode = _run.Run(new Plan(SearchDefinitions.AreOn(source) ? [definitions, step] : [step]) { Unit = "keys" });
-        if (!request.DryRun && !AcceptsEvictions(evictions.Count(), hasFailed: exitCode != 0)) return 1;
+        if (!request.DryRun && !AcceptsEvictions(import, evictions.Count(), hasFailed: exitCode != 0)) return 1;
         if (exitCode != 0) return exitCode;
         WarnOfTheRest(info.Text);
         if (request.DryRun) return 0;
@@ -135,7 +135,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }.CopyFrom(source);
 
     // Prints them, as an error or as a warning. A move that has come to its end has seen none on the nodes that got its keys.
-    private bool AcceptsEvictions(long count, bool hasFailed)
+    private bool AcceptsEvictions(KeyImport import, long count, bool hasFailed)
     {
         if (count == 0) return true;
         string fact = $"The cluster has evicted {count} keys during the import.";
@@ -145,7 +145,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             return true;
         }
 
-        log.Bad($"[ERR] {fact} Raise maxmemory or add shards, and run this command again. If keys may be lost, add "
+        log.Bad($"[ERR] {fact} {import.MemoryAdvice}, and run this command again. If keys may be lost, add "
             + $"{log.Option("allow-eviction")}.");
         return false;
     }
@@ -346,7 +346,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
     {
         if (import.Run(source, [0], state)) return true;
         if (import.IsOutOfMemory)
-            log.Bad($"[ERR] The import is partial: {import.KeyCount} keys have arrived. Raise maxmemory or add shards, and run it again.");
+            log.Bad($"[ERR] The import is partial: {import.KeyCount} keys have arrived. {import.MemoryAdvice}, and run it again.");
         if (!import.FoundExisting) return false;
         log.Bad($"The cluster has this key already. With {log.Option("replace")}, the values of {source.Address} overwrite those of the "
             + "cluster, also newer ones.");

@@ -44,7 +44,7 @@ public sealed class Doctor(ClusterRequest request, ClusterLog log)
         }
 
         cluster = new ObservedCluster(nodes) { Absences = map.Absences };
-        if (!GroupState.Show(map, log)) return null;
+        if (!cluster.IsSingleShard && !GroupState.Show(map, log)) return null;
         List<Finding> ofStandby = new StandbyFindings(StandbyGuard.Witness(map), request, log).Show(compares: true);
         return (cluster, new Diagnosis(cluster, log.Commands) { OfStandby = ofStandby }.Findings());
     }

@@ -101,7 +101,7 @@ public static class StandbyText
             "other-shard" => ("one of its shards does not advance", "bring the nodes of that shard back"),
             "paused" => ("it moves slots", "wait"),
             "stopped" => ("a promotion was begun, and not finished", "run promote again, or let it follow again: " + follow),
-            "out-of-memory" => ("it has no memory left", "raise its maxmemory, or add a shard. It goes on by itself"),
+            "out-of-memory" => ("it has no memory left", "raise its maxmemory, or add a shard if it is sharded. It goes on by itself"),
             "disk" => ("it cannot store what it receives", "free or enlarge its disks. It goes on by itself"),
             "unsupported" => ("its source has a later release", "upgrade the standby. It goes on by itself"),
             "changes-lost" => ("the source no longer has the changes that it needs", anew),
@@ -109,7 +109,7 @@ public static class StandbyText
             "other-source" => ("another cluster answers at the address of its source", "name the right address. If that is it, " + anew),
             "diverged" => ("a change does not fit its data", anew),
             _ => ("it gets or applies changes more slowly than the source makes them",
-                "wait. If the lag keeps growing, give it more bandwidth or more shards"),
+                "wait. If the lag keeps growing, give it more bandwidth, or more shards if it is sharded"),
         };
     }
 }

@@ -177,7 +177,8 @@ internal sealed class ImportTarget(ClusterNode entrance, ClusterRequest request)
             if (Array.Find(reports, static it => it.Outcome == ImportOutcome.Failed) is { } failed)
                 throw new ImportException($"{failed.Reason}.", failed.IsImporting ? ImportFault.FailedWrite : ImportFault.Fatal);
             if (Array.TrueForAll(reports, static it => it.Outcome == ImportOutcome.Done)) return reports;
-            Pause("A shard is above its maxmemory, and evicts nothing. Raise that, or cancel the import and add shards", beganMs);
+            Pause("A shard is above its maxmemory, and evicts nothing. Raise that"
+                + (IsSingleShard ? "" : ", or cancel the import and add shards"), beganMs);
         }
     }
 

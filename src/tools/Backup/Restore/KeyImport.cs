@@ -49,6 +49,9 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// <summary>Whether the import failed because a node is at its maxmemory.</summary>
     public bool IsOutOfMemory { get; private set; }
 
+    /// <summary>How the operator makes room in the cluster.</summary>
+    internal string MemoryAdvice => map.Nodes[0].IsSingleShard ? "Raise maxmemory" : "Raise maxmemory or add shards";
+
     /// <summary>Whether the import failed because the cluster has a key already.</summary>
     public bool FoundExisting { get; private set; }
 

@@ -322,7 +322,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         log.Report.Results.Add([("keys", count)]);
         log.Bad($"[ERR] The restore is partial: {count} keys have arrived"
             + (evicted > 0 ? $", and the cluster has evicted {evicted} keys meanwhile. " : ". ")
-            + (import.IsOutOfMemory ? "Raise maxmemory or add shards." : "Mend the error above.")
+            + (import.IsOutOfMemory ? $"{import.MemoryAdvice}." : "Mend the error above.")
             + $" Then this copies the rest:\n{Repetition(address, path, request.Replace ? "replace" : "only-missing")}"
             + (request.WithSettings ? $" {log.Option("with-settings")}" : ""));
     }
