@@ -35,8 +35,8 @@ public sealed class IsolatedMachineTests
         Ambient.Sleep(500);
 
         Cut(machines, lost, 1);
-        // The primary on that machine resigns after up to 7 seconds, and its neighbours have to learn that.
-        Ambient.Sleep(7250);
+        // The primary on that machine resigns after up to 7 seconds, and its neighbours ask it twice a second.
+        Ambient.Sleep(7750);
         Assert.Equal(("503", "200"), (Probe(lost), Probe(other)));
         Assert.Equal("", AskSentinel(machines, lost, Where));
         Assert.Contains("reaches no shard that serves", machines.Type(lost, "cli PING", 1));
