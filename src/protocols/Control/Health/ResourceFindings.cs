@@ -65,7 +65,8 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
                     : commands.ForNode(master.Host, master.Port, "CONFIG", "SET", "maxmemory", Placeholder.Bytes);
                 yield return new Finding(Fill(master) >= 1 ? Severity.Fault : Severity.Risk, FindingCode.MemoryFull, master.Address,
                     $"{use}, and can evict no keys ({policy}).", "At the limit, it refuses writes with the error OOM.",
-                    (filling is null ? $"Delete keys, {(cluster.IsSingleShard ? "" : "add a shard, ")}or raise the limit: " : $"{filling.Advice} Or raise the limit: ")
+                    (filling is null ? $"Delete keys, {(cluster.IsSingleShard ? "" : "add a shard, ")}or raise the limit: "
+                        : $"{filling.Advice} Or raise the limit: ")
                     + raise.If(Precondition.Chosen)
                     + ". For a cache, set maxmemory-policy to allkeys-lru, which deletes keys to make room."
                     + (average < Roomy && filling is null ? " Or move slots to the shards that have room: " + rebalance : ""));
