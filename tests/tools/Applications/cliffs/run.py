@@ -14,7 +14,6 @@ import contextlib
 import json
 import os
 import select
-import shlex
 import signal
 import subprocess
 import sys
@@ -36,7 +35,7 @@ DRIVERS = {
     "laravel": ["php", "driver.php"],
 }
 # A finding at a quarter of a limit comes at least one step before that limit.
-GROWTH, FIRST_BACKLOG, JOBS_PER_CLIENT = 3, 300, 4
+GROWTH, FIRST_BACKLOG, JOBS_PER_CLIENT = 3, 300, 12
 PATIENCE_SECONDS = 300
 
 
@@ -97,8 +96,7 @@ class Trial:
     def mend(self) -> None:
         self.stop_driver()
         (command,) = self.finding()["commands"]
-        words = shlex.split(command["text"])
-        result = subprocess.run([self.options.hexad, *words[1:]], input="yes\n", capture_output=True, text=True)
+        result = subprocess.run(command["text"], shell=True, input="yes\n", capture_output=True, text=True)
         if result.returncode:
             raise Failure(f"{command['text']} fails: {result.stdout}{result.stderr}")
         self.is_mended = True
