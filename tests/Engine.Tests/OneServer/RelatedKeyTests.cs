@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using Hexad.Core;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Groups;
+using Hexad.Engine.Tests.Web;
 using Hexad.Serving;
 using Xunit;
 
@@ -55,6 +56,17 @@ public sealed class RelatedKeyTests
     }
 
     [Fact]
+    public void The_group_also_has_the_undeclared_keys_of_a_small_script_that_it_would_break()
+    {
+        const string Small = "EVAL return(redis.call('INCR','log:'..redis.call('INCR',KEYS[1]))) 2 q:a q:b";
+        Assert.EndsWith(":1 :1", _cluster.Talk($"SETRANGE q:1 30000 x; COPY q:1 q:2; {Small}"));
+        string prefixes = Assert.Single(Lines()).Split('=', ',')[1].Replace('|', ',');
+        _cluster.Talk("FLUSHALL");
+        _cluster.Change($"ADD q={prefixes}");
+        Assert.Equal(":1", _cluster.Talk(Small));
+    }
+
+    [Fact]
     public void A_script_that_fails_halfway_is_listed_by_its_owner()
     {
         Assert.Contains("CROSSSLOT", _cluster.Talk("EVAL return(redis.call('GET','job:'..redis.call('INCR',KEYS[1]))) 1 c"));
@@ -99,6 +111,20 @@ public sealed class RelatedKeyTests
         Assert.Contains("related_keys0:hidden=1,", seen);
         Assert.DoesNotContain("%", seen);
         Assert.StartsWith("prefixes=%FF%27%3C%2C%7C%0D%0A:,", Assert.Single(Lines()));
+    }
+
+    [Fact]
+    public void The_dashboard_of_another_node_has_the_command_and_the_metrics_have_no_key()
+    {
+        ShardedCluster cluster = PortScene.Start(change: static o => (o.MetricsPort, o.ClusterTransactionMaxBytes) = (9121, Limit));
+        cluster.Talk("SETRANGE <cart>:private 30000 x; COPY <cart>:private <cart>:copy");
+        var page = new WebScene(cluster.Net, cluster[1]);
+        page.Watch(3);
+        string shown = page.Get("/status.json"), metrics = cluster[0].Node.Web.Metrics();
+        Assert.Contains("add group=%3Ccart%3E: --cluster-move-keys", shown);
+        Assert.DoesNotContain(":private", shown);
+        Assert.Contains("hexad_finding{code=\"keys-apart\",severity=\"note\",subject=\"\"} 1", metrics);
+        Assert.DoesNotContain("cart", metrics);
     }
 
     [Fact]

@@ -50,6 +50,8 @@ internal sealed class CallStrains(NodeState node)
         if (plan.Purpose == CopyPurpose.AroundLock) return;
         if (IsNear(plan.Keys.AdditionCount, ScriptRedirect.MaxRuns)) strain |= Strain.Restarts;
         if (plan.Prediction is { IsConfirmed: true }) strain |= Strain.Undeclared;
+        // In a group, this script would begin in place, and could fail halfway at a key that the group lacks.
+        if (plan.Keys.AdditionCount > 0 && node.Statistics.RelatedKeys.WouldDivide(plan.KeysForGroup())) strain |= Strain.Restarts;
         bool isSample = _frequent.DrawSample() && plan.Keys.Locked.Values.Any(static key => key.IsWritable);
         if (strain == Strain.None && !isSample) return;
         string name = plan.Calls is [{ IsScript: true } script] ? ScriptFailures.NameOf(script.Row, script.Whole.Arguments) : Transaction;

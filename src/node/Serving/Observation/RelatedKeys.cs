@@ -74,6 +74,10 @@ public sealed class RelatedKeys
         _overflow = (now, present);
     }
 
+    /// <summary>Whether a group for the listed prefixes would have some of these keys, but not all.</summary>
+    public bool WouldDivide(IReadOnlyList<byte[]> keys) =>
+        !_entries.Exists(entry => entry.Covers(keys)) && _entries.Exists(entry => keys.Any(key => entry.Covers([key])));
+
     /// <summary>The entries that have neither expired nor been mended by a group.</summary>
     public IReadOnlyList<KeyRelation> Current(KeyGroups present, MonotonicMs now)
     {
