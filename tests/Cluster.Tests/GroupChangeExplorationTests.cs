@@ -20,6 +20,9 @@ public sealed class GroupChangeExplorationTests
 
         /// <summary>The other primary is lost for good, and forgotten node by node.</summary>
         Loss,
+
+        /// <summary>The other primary and the rest may take each other for lost at any step. Later it may be lost and forgotten.</summary>
+        Suspicion,
     }
 
     private enum Hearing
@@ -43,11 +46,12 @@ public sealed class GroupChangeExplorationTests
 
     [Theory, Trait("length", "long")]
     [InlineData(nameof(GroupRule.ReplicaChecksAfterPrimary), Story.Keys, "a stored key changes its slot")]
-    [InlineData(nameof(GroupRule.SwitchWhenAllAreClean), Story.Keys, "a change never ends")]
+    [InlineData(nameof(GroupRule.SwitchWhenAllAreClean), Story.Suspicion, "two nodes serve a key by different groups")]
     [InlineData(nameof(GroupRule.OpenWhenAllHaveSwitched), Story.Keys, "a replica gives a key another slot than its primary")]
-    [InlineData(nameof(GroupRule.CleanNodeKeepsItsWord), Story.Loss, "a change never ends")]
-    [InlineData(nameof(GroupRule.SwitchWithSameMembers), Story.Loss, "a change never ends")]
+    [InlineData(nameof(GroupRule.CleanNodeKeepsItsWord), Story.Loss, "two nodes serve a key by different groups")]
+    [InlineData(nameof(GroupRule.SwitchWithSameMembers), Story.Loss, "two nodes serve a key by different groups")]
     [InlineData(nameof(GroupRule.RivalChangeIsCalledOff), Story.Rivals, "a change never ends")]
+    [InlineData(nameof(GroupRule.OnlyMajorityEnds), Story.Suspicion, "two nodes serve a key by different groups")]
     public void Each_rule_is_needed(string rule, Story story, string fault) =>
         Assert.Equal(fault, new Exploration(story, Enum.Parse<GroupRule>(rule), Hearing.OneByOne).Run());
 
@@ -137,11 +141,12 @@ public sealed class GroupChangeExplorationTests
                     yield return With(world, node, node, GroupChange.Begin(own, Functions[world.Asked + 1]))
                         with
                     { Asked = world.Asked + 1 };
-                if (story == Story.Loss && !world.HasTimedOut && own.Stage != GroupStage.Open)
+                if (story == Story.Suspicion) yield return StepWithoutLost(world, node);
+                if (story >= Story.Loss && !world.HasTimedOut && own.Stage != GroupStage.Open)
                     yield return Step(world, node, GroupFinding.Obstacle) with { HasTimedOut = true };
             }
 
-            if (story == Story.Loss) yield return world with { IsLost = true };
+            if (story >= Story.Loss) yield return world with { IsLost = true };
             if (story == Story.Keys && world.Key == Write.NotYet && Known(world, 0, 0).Stage == GroupStage.Open)
                 yield return world with { Key = Write.Prepared };
             if (world.Key == Write.Stored) yield return world with { Key = Write.Expired };
@@ -163,6 +168,14 @@ public sealed class GroupChangeExplorationTests
             GroupStatus next = _rules.Next(own, others, members: (ulong)others.Length, finding);
             if (HasKey(world, node) && !next.InUse.Equals(own.InUse)) _fault ??= "a stored key changes its slot";
             return With(world, node, node, next);
+        }
+
+        private World StepWithoutLost(World world, int node)
+        {
+            int knownCount = Others(world, node).Length;
+            GroupStatus[] awaited = node == Other ? [] : [Known(world, node, 1 - node)];
+            return With(world, node, node, _rules.Next(
+                Known(world, node, node), awaited, (ulong)knownCount, FindingOf(world, node), lostCount: knownCount - awaited.Length));
         }
 
         private GroupStatus[] Others(World world, int node) =>

@@ -127,6 +127,12 @@ public sealed class CallsModule : IModule
     /// <summary>Whether this node has a slot, which is not moving, and may serve it.</summary>
     public bool Serves(int slot) => Map.IsMine(new SlotIndex((ushort)slot)) && IsServing;
 
+    /// <summary>The same while no key is closed. Otherwise this node forwards calls to itself, so that they wait for their keys.</summary>
+    public bool ServesAtOnce(int slot) => Serves(slot) && _node.KeySlots.ClosedFor is null;
+
+    /// <summary>Begins the time for which a call may wait for closed keys.</summary>
+    public KeyMoveWait NewMoveWait() => new(_node, this);
+
     /// <summary>Whether a node has refused the last connection of this one, for its login or for the lack of one.</summary>
     public bool IsDeniedBy(ClusterNode peer) => Peers.IsDeniedBy(peer);
 

@@ -55,7 +55,7 @@ public sealed class ClusterModule : IModule, IClusterNeighbours, IClusterChannel
         Members = new MemberCommands(node, this);
         View = new RoutingView(node, serving, this);
         Router = new SlotRouter(node, serving, this, View);
-        KeyGroups = new KeyGroupsModule(node, serving, storage, this);
+        KeyGroups = new KeyGroupsModule(node, serving, storage, replication, this);
         Machine.Slots.Released = pubSub.DropSlot;
         node.AddressForTool = () => IsStarted ? Machine.Myself.AddressForTool : "HOST:PORT";
     }

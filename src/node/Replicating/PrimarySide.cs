@@ -215,7 +215,7 @@ public sealed class PrimarySide : IReplicaSessions
     }
 
     /// <summary>Disconnects all replicas, so that they synchronize again: the replication history has changed.</summary>
-    internal void DropAll()
+    public void DropAll()
     {
         foreach (Replica replica in new List<Replica>(Table.All))
             if (_bySession.TryGetValue(replica.Number, out (Replica Replica, Session Session) known))

@@ -363,6 +363,8 @@ public class ScriptRun(
         bool isShortOfMemory = _isShortOfMemory && !HasWritten && (request.Flags & ScriptFlags.AllowOom) == 0;
         if (serving.Dispatcher.RefusalInScript(session, row, call, isShortOfMemory, out int slot) is { } refusal)
         {
+            // The client's node waits for a closed key when it is to copy it.
+            if (refusal == GroupedCalls.Closed && MayRestart && Placement.MayRedirect) Redirect(RedirectKind.ToCopies, 0, row, call);
             if (caller == serving.Part.Session) NoteIfCopiesWouldHelp(row, call);
             return refusal;
         }

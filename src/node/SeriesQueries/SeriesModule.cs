@@ -61,7 +61,12 @@ public sealed class SeriesModule
         encoded.Add(call.Arguments);
         List<byte[]> parts = [];
         (var merged, bool yields) = (new LabelReply(query, parts), call.MayBlock);
-        var question = new RpcRequest(Topic, [(byte)kind, .. encoded.Bytes]) { Client = session, IsRepeatable = true };
+        var question = new RpcRequest(Topic, [(byte)kind, .. encoded.Bytes])
+        {
+            Client = session,
+            IsRepeatable = true,
+            WaitsForKeyMove = true,
+        };
         PendingRpc open = _calls!.RequestFromAllSlots(question, answers =>
         {
             query.Work.Error = answers.Error;

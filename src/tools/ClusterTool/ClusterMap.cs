@@ -43,8 +43,12 @@ public sealed class ClusterMap : IDisposable
     public static ClusterMap? Load(Endpoint endpoint, ClusterLog log, Credentials credentials) =>
         From(ClusterNode.LoadAny(endpoint, log, credentials), log, credentials);
 
+    /// <summary>The same without waiting for the nodes that count as failed, so <see cref="Absences"/> lacks them.</summary>
+    public static ClusterMap? LoadLiving(Endpoint endpoint, ClusterLog log, Credentials credentials) =>
+        From(ClusterNode.LoadAny(endpoint, log, credentials), log, credentials, dialsFailed: false);
+
     /// <summary>The same from a loaded node, which the map then owns; null without one.</summary>
-    public static ClusterMap? From(ClusterNode? start, ClusterLog log, Credentials credentials)
+    public static ClusterMap? From(ClusterNode? start, ClusterLog log, Credentials credentials, bool dialsFailed = true)
     {
         if (start is null) return null;
         var map = new ClusterMap(credentials);
@@ -64,8 +68,8 @@ public sealed class ClusterMap : IDisposable
         map.CountReplicas(log);
         return map;
 
-        ClusterNode? Dial(NodeView view) =>
-            view.Host.Length == 0 || view.Port == 0 ? null : ClusterNode.Dial(new Endpoint(view.Host, view.Port), log, credentials);
+        ClusterNode? Dial(NodeView view) => view.Host.Length == 0 || view.Port == 0 || (view.IsGone && !dialsFailed)
+            ? null : ClusterNode.Dial(new Endpoint(view.Host, view.Port), log, credentials);
     }
 
     /// <summary>The node with this id, or with this address, which users have at hand more often; null if there is none.</summary>

@@ -20,6 +20,15 @@ public sealed class GroupState(InfoFields info)
     /// <summary>The move for which this node has closed keys, or null.</summary>
     public GroupMove? Move => GroupMove.Parse(Encoding.ASCII.GetString(KeyGroup.Unescape(info["cluster_key_groups_move"] ?? "") ?? []));
 
+    /// <summary>The id of the client that may use the closed keys, or null.</summary>
+    public string? MoverId => info["cluster_key_groups_mover"];
+
+    /// <summary>The time since its last request; null without such a client.</summary>
+    public long? MoverIdleMs => info.Number("cluster_key_groups_mover_idle_ms");
+
+    /// <summary>Whether the node is in a change, and its release can end that without a lost node.</summary>
+    public bool CanSettle => info["cluster_key_groups_settling"] is not null;
+
     /// <summary>Why this node has called the last change off, or null.</summary>
     public string? CalledOff => info["cluster_key_groups_called_off"];
 

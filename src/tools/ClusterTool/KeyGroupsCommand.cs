@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
@@ -17,6 +18,9 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
 
     private bool _hasResumed;
 
+    // The move that this command has left open, or null.
+    private GroupMove? _interrupted;
+
     /// <summary>How long a node is asked again while it refuses: replicas may have yet to connect.</summary>
     public int PatienceMs { get; init; } = 5000;
 
@@ -32,6 +36,26 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
             return log.Fail($"Choose {log.Option("move-keys")} or {log.Option("delete-keys")}.");
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null) return 1;
+        int exitCode = Run(map, words);
+        return _interrupted is { } move ? LeaveToManager(map, move, words) : exitCode;
+    }
+
+    private int LeaveToManager(ClusterMap map, GroupMove move, IReadOnlyList<string> words)
+    {
+        // The nodes let another client move the keys once these connections are closed.
+        map.Dispose();
+        using ClusterMap? after = KeyMoveTakeover.Await(map, request.Credentials, log);
+        if (after is null) return log.Fail(OpenKeyMove.Advice(map, log));
+        if (GroupState.Of(after.Nodes[0]) is not { } state) return 1;
+        if (!state.Groups.Equals(move.Target)) return log.Fail($"{KeyMove.CalledOff} Repeat this command when all nodes are up.");
+        log.Report.Errors.Clear();
+        (_hasResumed, _interrupted) = (true, null);
+        int exitCode = Run(after, words);
+        return _interrupted is null ? exitCode : log.Fail(OpenKeyMove.Advice(after, log));
+    }
+
+    private int Run(ClusterMap map, IReadOnlyList<string> words)
+    {
         if (words.Count > 0 || request.MoveKeys)
         {
             if (FinishMove(map) is { } finished && (finished != 0 || request.DryRun)) return finished;
@@ -56,26 +80,39 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
     /// <summary>Gives a cluster exactly these groups; false after an error, which is printed.</summary>
     internal bool Set(ClusterMap map, KeyGroups target) => Agree(map, "set", $"{target}", target);
 
-    // Null if no move is open.
-    private int? FinishMove(ClusterMap map)
+    /// <summary>Finishes or undoes an open move, and returns the exit code; null if none is open.</summary>
+    internal int? FinishMove(ClusterMap map)
     {
-        if (OpenKeyMove.Find(map) is not { } open) return null;
+        if (OpenKeyMove.Find(map) is null) return null;
         // A promotion has closed the keys, and has been given up. The source finishes the move.
         if (request is { MoveKeys: true, DryRun: false } && StandbyGuard.StateOf(StandbyGuard.Witness(map)) == StandbyState.Following)
             return OpenKeyMove.OpenKeys(map) ? 0 : 1;
-        if (!IsReady(map)) return 1;
+        // The missing replica of an asynchronous shard could take over without the last steps.
+        bool areDurable = map.Masters.Where(static node => node.Slots.Count > 0).All(KeyMove.IsDurable);
+        if (!StandbyGuard.IsWritable(map, log) || !(areDurable || HasAllNodes(map))) return 1;
         if (!request.MoveKeys) return log.Fail(OpenKeyMove.Advice(map, log));
-        if (AwaitEnd(map, leastVersion: 0) is not [var state, ..]) return 1;
+        if (!(request.DryRun || OpenKeyMove.Settle(map)) || AwaitEnd(map, leastVersion: 0) is not [var state, ..]) return 1;
         _hasResumed = true;
+        // Another run may have ended it during the wait.
+        if (OpenKeyMove.Find(map) is not { } open) return null;
+        if (!request.DryRun && OpenKeyMove.IsLeftOver(map, open, log)) return OpenKeyMove.OpenKeys(map) ? 0 : 1;
         if (state.Groups.Equals(open.Target) || state.Groups.Equals(open.Former))
-            return new KeyMove(map, open, this, request, log).Resume(question: null);
+            return Move(map, open, state, static run => run.Resume(question: null));
         // The move has come from the backup of another cluster or time.
-        return new KeyMove(map, open with { Former = state.Groups }, this, request, log)
-            .Resume($"These replace the present key groups '{state.Groups}'. Go on? (type 'yes' to accept): ");
+        return Move(map, open with { Former = state.Groups }, state,
+            run => run.Resume($"These replace the present key groups '{state.Groups}'. Go on? (type 'yes' to accept): "));
     }
 
-    private bool IsReady(ClusterMap map) => StandbyGuard.IsWritable(map, log) && (map.Missing.FirstOrDefault() is not { } silent
-        || log.Fail($"Key groups change only while all nodes are up. {map.WhyMissing(silent, log.Commands)}") == 0);
+    private int Move(ClusterMap map, GroupMove move, GroupState state, Func<KeyMove, int> start)
+    {
+        var run = new KeyMove(map, move, this, request, log) { Version = state.Version };
+        int exitCode = start(run);
+        if (run.IsInterrupted) _interrupted = move;
+        return exitCode;
+    }
+
+    internal bool HasAllNodes(ClusterMap map) => map.Missing.FirstOrDefault() is not { } silent
+        || log.Fail($"Key groups change only while all nodes are up. {map.WhyMissing(silent, log.Commands)}") == 0;
 
     private int Change(ClusterMap map, string verb, string argument)
     {
@@ -90,7 +127,7 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
                 : log.Fail($"The cluster has no key group {Invocation.Word(argument)}. It has: {names}.");
         }
 
-        if (!IsReady(map)) return 1;
+        if (!StandbyGuard.IsWritable(map, log) || !HasAllNodes(map)) return 1;
         if (map.Nodes.FirstOrDefault(static node => !node.Knows("CLUSTER|KEY-GROUPS")) is { } older)
             return log.Fail($"{older.Address} knows no key groups. All nodes need Hexad 0.5.0 or later.");
         PlanStep change = Step(map, verb, argument, target);
@@ -102,7 +139,8 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         {
             if (!keys.CanCarryOver(request)) return 1;
             if (keys.KeyCount == 0 && run.Run(new Plan([change])) is var unused && !HasFoundKeys) return unused;
-            return new KeyMove(map, new GroupMove(state.Groups, target), this, request, log).Begin(keys);
+            if (GroupState.Of(map.Nodes[0]) is not { } present) return 1;
+            return Move(map, new GroupMove(state.Groups, target), present, move => move.Begin(keys));
         }
 
         if (!request.DeleteKeys && !request.DryRun && run.Run(new Plan([change])) is var exitCode && !HasFoundKeys) return exitCode;
@@ -176,9 +214,16 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
     private List<GroupState>? AwaitEnd(ClusterMap map, long leastVersion)
     {
         List<GroupState?> states = [];
-        bool hasEnded = Polling.Until(() => (states = [.. map.Nodes.Select(GroupState.Of)]).Contains(null)
-            || states.TrueForAll(state => !state!.IsChanging && state.Version >= leastVersion), ChangeTimeoutMs);
-        if (hasEnded && !states.Contains(null)) return [.. states.OfType<GroupState>()];
+        bool HasEnded() => states.TrueForAll(state => state is { IsChanging: false } && state.Version >= leastVersion);
+        // Closed keys must not wait for a node that only this tool reaches.
+        bool HasLostNode() => states.Contains(null)
+            || (request.MoveKeys && map.Nodes[0].RequestViews()?.Any(view => view.IsGone && map.Find(view.Id) is not null) == true);
+        Polling.Until(() =>
+        {
+            states = [.. map.Nodes.Select(GroupState.Of)];
+            return HasEnded() || HasLostNode();
+        }, ChangeTimeoutMs);
+        if (HasEnded()) return [.. states.OfType<GroupState>()];
         log.Bad("[ERR] The change of the key groups has not ended. The nodes finish it when all are up; then run this command again.");
         return null;
     }

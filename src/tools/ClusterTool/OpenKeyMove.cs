@@ -1,3 +1,5 @@
+using System;
+using System.Collections.Generic;
 using System.Linq;
 using Hexad.Client;
 using Hexad.Core;
@@ -16,7 +18,7 @@ public static class OpenKeyMove
     public static void CloseKeys(ClusterMap map, ClusterLog log)
     {
         if (Stored(map) is not { } move) return;
-        foreach (ClusterNode node in map.Nodes)
+        foreach (ClusterNode node in InClosingOrder(map))
         {
             if (!node.TryRequest(out _, out string fault, "CLUSTER", "KEY-GROUPS", "CLOSE", $"{move}"))
                 log.Warn($"[WARNING] At {node.Address}, clients may miss keys that are being moved: {fault}");
@@ -44,8 +46,34 @@ public static class OpenKeyMove
 
     internal static bool Delete(ClusterMap map) => map.Owners()[Slot]!.Do("DEL", Key);
 
-    internal static bool OpenKeys(ClusterMap map) => map.Nodes.All(static node =>
-        GroupState.Of(node) is { } state && (state.Move is null || node.Do("CLUSTER", "KEY-GROUPS", "OPEN")));
+    /// <summary>The primary of slot 0 closes first and opens last. Two runs meet there, and the manager watches it.</summary>
+    internal static IEnumerable<ClusterNode> InClosingOrder(ClusterMap map) =>
+        map.Nodes.OrderByDescending(static node => node.Slots.Has(0)).ThenBy(static node => node.Id, StringComparer.Ordinal);
+
+    /// <summary>A node that fails keeps no other closed.</summary>
+    internal static bool OpenKeys(ClusterMap map)
+    {
+        bool areAllOpen = true;
+        foreach (ClusterNode node in InClosingOrder(map).Reverse())
+            areAllOpen &= GroupState.Of(node) is { } state && (state.Move is null || node.Do("CLUSTER", "KEY-GROUPS", "OPEN"));
+        return areAllOpen;
+    }
+
+    /// <summary>Whether a move has ended, and only nodes that have missed its end keep the keys closed.</summary>
+    internal static bool IsLeftOver(ClusterMap map, GroupMove move, ClusterLog log) => !map.Owners().Contains(null)
+        && GroupState.Of(map.Owners()[0]!) is { Move: null }
+        && map.Owners()[Slot]!.Ask(out Reply records, "EXISTS", Key) && records.Integer == 0
+        && new ParkedKeys(map, move, log).AreAllGone();
+
+    /// <summary>Lets an open change of the groups end without the nodes that are down, unless a node is too old for that.</summary>
+    internal static bool Settle(ClusterMap map)
+    {
+        if (!map.Missing.Any()) return true;
+        (ClusterNode Node, GroupState? State)[] all = [.. map.Nodes.Select(static node => (node, GroupState.Of(node)))];
+        if (all.Any(static it => it.State is null)) return false;
+        return all.Any(static it => it.State is { IsChanging: true, CanSettle: false })
+            || all.All(static it => !it.State!.IsChanging || it.Node.Do("CLUSTER", "KEY-GROUPS", "SETTLE"));
+    }
 
     private static GroupMove? Stored(ClusterMap map) =>
         map.Owners()[Slot] is { } owner && owner.TryRequest(out Reply record, out _, "GET", Key) ? GroupMove.Parse(record.Text) : null;

@@ -24,25 +24,30 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
     /// <summary>Copies all originals. None is deleted before, since that would end the compaction rules of others.</summary>
     public bool Copy() => ForOriginals((source, database, keys) =>
     {
-        if (SlotLoads.SizesOf(source, keys) is not { } sizes) return false;
         _copied.Add((source, database, keys));
-        long bytes = 0;
-        return keys.Zip(sizes).GroupBy(it => (bytes += it.Second) / BatchBytes, static it => it.First)
-            .All(batch => Copy(source, database, [.. batch]));
+        return InBatches(source, keys, batch => Copy(source, database, batch));
     });
 
     /// <summary>Deletes those that this run has copied.</summary>
     public bool DeleteOriginals() => _copied.TrueForAll(static it => it.Source.InDatabase(it.Database, () => Delete(it.Source, it.Keys)));
 
-    /// <summary>Deletes the copies whose originals exist. Also false if others are left.</summary>
+    /// <summary>Deletes the copies whose originals exist.</summary>
     public bool DeleteCopies() => ForOriginals((source, database, keys) => keys.GroupBy(TargetOf)
-        .All(some => At(some.Key, source, database, () => Delete(some.Key, some.Select(ParkedName))))) && AreAllGone();
+        .All(some => At(some.Key, source, database, () => Delete(some.Key, some.Select(ParkedName)))));
+
+    /// <summary>Creates the originals of all parked keys again, where these groups place them.</summary>
+    public bool CopyBack(KeyGroups present) => ForParked((source, database, names) => InBatches(source, names, batch =>
+        Dump(source, batch, OriginalName) is { } commands && commands.GroupBy(command => _owners[present.SlotOf(command[1]).Value]!)
+            .All(some => At(some.Key, source, database, () => Restore(some.Key, some)))));
+
+    /// <summary>Deletes all parked keys, after <see cref="CopyBack"/>.</summary>
+    public bool DeleteParked() => ForParked(static (node, _, names) => Delete(node, names));
 
     /// <summary>Whether no key has a parked name.</summary>
-    public bool AreAllGone() => ForParked(static (_, _) => false);
+    public bool AreAllGone() => ForParked(static (_, _, _) => false);
 
     /// <summary>A key can exist again if the keys were not closed, as after a restore into a running cluster. Then it is newer.</summary>
-    public bool PutBack() => ForParked((node, all) =>
+    public bool PutBack() => ForParked((node, _, all) =>
     {
         if (node.CallAll(Array.ConvertAll(all, static name => Command("TYPE", name))) is not { } types) return false;
         ILookup<bool, byte[]> isSeries = all.Zip(types).ToLookup(static it => it.Second.Text == "TSDB-TYPE", static it => it.First);
@@ -65,6 +70,13 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
 
     private static bool Delete(ClusterNode node, IEnumerable<byte[]> keys) =>
         node.CallAll([.. keys.Select(static key => Command("UNLINK", key))]) is not null;
+
+    private static bool InBatches(ClusterNode source, byte[][] keys, Func<byte[][], bool> take)
+    {
+        if (SlotLoads.SizesOf(source, keys) is not { } sizes) return false;
+        long bytes = 0;
+        return keys.Zip(sizes).GroupBy(it => (bytes += it.Second) / BatchBytes, static it => it.First).All(batch => take([.. batch]));
+    }
 
     // The source has the database selected already, and must keep it.
     private static bool At(ClusterNode target, ClusterNode source, int database, Func<bool> action) =>
@@ -116,8 +128,8 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
         return Scan(prefixes is [{ Length: > 0 } only] && !only.Contains('%') ? $"*{only}*" : "*", key => move.Moves(key), take);
     }
 
-    private bool ForParked(Func<ClusterNode, byte[][], bool> take) =>
-        Scan($"{{{{*{Infix}*", name => name.AsSpan().SequenceEqual(ParkedName(OriginalName(name))), (node, _, names) => take(node, names));
+    private bool ForParked(Func<ClusterNode, int, byte[][], bool> take) =>
+        Scan($"{{{{*{Infix}*", name => name.AsSpan().SequenceEqual(ParkedName(OriginalName(name))), take);
 
     // Full batches, since each write of a durable shard waits for its replicas.
     private bool Scan(string pattern, Func<byte[], bool> isWanted, Func<ClusterNode, int, byte[][], bool> take) =>

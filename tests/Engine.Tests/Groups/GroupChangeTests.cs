@@ -62,7 +62,7 @@ public sealed class GroupChangeTests
     [Fact]
     public void While_a_clean_node_is_lost_only_the_prefix_is_closed_until_it_is_forgotten()
     {
-        ShardedCluster cluster = PortScene.Start(replicas: 1);
+        ShardedCluster cluster = PortScene.Start(replicas: 1, change: static options => options.ClusterCallTimeoutMs = 200);
         NetClient watcher = cluster[ShardOf(ShardedCluster.SlotOf(Stray))].Connect();
         Assert.Equal("+OK", cluster.Talk(watcher, $"WATCH {Stray}"));
         NetClient waiter = cluster[ShardOf(ShardedCluster.SlotOf(Stray))].Connect().Post($"BLPOP {Stray} 0");
@@ -83,6 +83,22 @@ public sealed class GroupChangeTests
         cluster.AssertAllHave(Rq);
     }
 
+    [Theory]
+    [InlineData(GroupStage.Clean)]
+    [InlineData(GroupStage.Switched)]
+    public void A_majority_settles_a_change_without_a_lost_node_which_follows_when_it_returns(GroupStage stage)
+    {
+        ShardedCluster cluster = PortScene.Start(replicas: 1, isDurable: true, static options => options.AppendOnly = true);
+        NetHost lost = Interrupt(cluster, stage, 3 + ShardOf(Slot));
+        lost.Kill();
+        cluster.Net.Run(5000);
+        foreach (NetHost host in cluster.Net.Hosts.Except([lost])) Assert.Equal(Ok, cluster.Ask(host, "CLUSTER KEY-GROUPS SETTLE"));
+        Assert.Equal("+OK", cluster.Talk($"SET {Stray} 1"));
+        cluster.Restart(lost);
+        cluster.Settle();
+        Assert.Equal(2, cluster.Net.Hosts.Count(static host => host.Node.State.Databases[0].PeekRaw(Encoding.ASCII.GetBytes(Stray)).Found));
+    }
+
     [Fact]
     public void Calls_on_the_port_that_wait_during_a_change_follow_their_key_to_its_new_shard()
     {
@@ -95,14 +111,14 @@ public sealed class GroupChangeTests
     }
 
     [Fact]
-    public void A_wait_for_keys_of_several_slots_ends_only_if_one_of_them_changes_its_slot()
+    public void A_wait_for_keys_of_several_slots_goes_on_if_one_of_them_changes_its_slot()
     {
         ShardedCluster cluster = PortScene.Start();
         NetClient[] waiters = [.. Enumerable.Range(0, 3).Select(node => cluster.Blocked($"BLPOP a {Stray} 0", node))];
         NetClient other = cluster.Blocked("BLPOP b c 0");
         cluster.Change($"ADD {Rq}");
-        Assert.Equal(":1 :1", cluster.Talk($"RPUSH {Stray} x; RPUSH c y"));
-        Assert.All(waiters, client => Assert.StartsWith("-TRYAGAIN The key groups", cluster.Hear(client), StringComparison.Ordinal));
+        Assert.Equal(":3 :1", cluster.Talk($"RPUSH {Stray} x x x; RPUSH c y"));
+        Assert.All(waiters, client => Assert.Equal($"*2 ${Stray.Length} {Stray} $1 x", cluster.Hear(client)));
         Assert.Equal("*2 $1 c $1 y", cluster.Hear(other));
     }
 

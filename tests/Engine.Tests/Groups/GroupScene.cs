@@ -42,6 +42,16 @@ internal static class GroupScene
         cluster.Net.Run(500);
     }
 
+    public static NetClient[] Close(ShardedCluster cluster, string move)
+    {
+        NetClient[] movers = [.. cluster.Net.Hosts.Select(static host => host.Connect())];
+        Assert.All(movers, mover => Assert.Equal("+OK", cluster.Talk(mover, $"CLUSTER KEY-GROUPS CLOSE {move}")));
+        return movers;
+    }
+
+    public static void Open(ShardedCluster cluster, NetClient[] movers) =>
+        Assert.All(movers, mover => Assert.Equal("+OK", cluster.Talk(mover, "CLUSTER KEY-GROUPS OPEN")));
+
     public static GroupStatus StatusOf(NetHost host) => NetScene.Machine(host).KeyGroups.Active;
 
     public static void AssertAllHave(this ShardedCluster cluster, string groups) =>

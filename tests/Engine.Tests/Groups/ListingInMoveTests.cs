@@ -7,6 +7,8 @@ using Hexad.Engine.Tests.OneServer;
 
 using Xunit;
 
+using static Hexad.Engine.Tests.Groups.GroupScene;
+
 namespace Hexad.Engine.Tests.Groups;
 
 /// <summary>KEYS and SCAN while the tool moves keys to another key group.</summary>
@@ -64,14 +66,4 @@ public sealed class ListingInMoveTests
             return reply[2];
         }
     }
-
-    private static NetClient[] Close(ShardedCluster cluster, string move)
-    {
-        NetClient[] movers = [.. cluster.Net.Hosts.Select(static host => host.Connect())];
-        Assert.All(movers, mover => Assert.Equal("+OK", cluster.Talk(mover, $"CLUSTER KEY-GROUPS CLOSE {move}")));
-        return movers;
-    }
-
-    private static void Open(ShardedCluster cluster, NetClient[] movers) =>
-        Assert.All(movers, mover => Assert.Equal("+OK", cluster.Talk(mover, "CLUSTER KEY-GROUPS OPEN")));
 }

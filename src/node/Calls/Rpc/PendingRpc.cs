@@ -37,6 +37,9 @@ public sealed class PendingRpc : ScheduledTask
     private long _chargedBytes;
     private MonotonicMs? _failingSince;
 
+    // The number of key moves that had ended when its first slots were sent.
+    private int _endedMoveCount;
+
     internal PendingRpc(NodeState node, CallsModule calls, RpcRequest request, Action<RpcResponse> done)
         : this(node, calls, request) => _doneOne = done;
 
@@ -137,6 +140,16 @@ public sealed class PendingRpc : ScheduledTask
     private void SendSlots(SlotSet unsent)
     {
         int owned = 0, count = unsent.Count;
+        if (_request.WaitsForKeyMove && count == SlotIndex.Count)
+        {
+            _endedMoveCount = _node.KeySlots.EndedMoveCount;
+            if (_node.KeySlots.Move is not null)
+            {
+                Refused(KeyMoveWait.Incomplete);
+                return;
+            }
+        }
+
         foreach (ClusterNode owner in _calls.Nodes)
         {
             if (_state != State.Open || owner.Slots.Count == 0 || !owner.Slots.Overlaps(unsent.Bits)) continue;
@@ -194,9 +207,19 @@ public sealed class PendingRpc : ScheduledTask
     private void ScheduleNextStep()
     {
         if (_state != State.Open) return;
+        if (_request is { WaitsForKeyMove: true, IsRepeatable: true } && !HasUnsent && _attempts.Count == 0) RepeatAfterKeyMove();
         MonotonicMs retryAt = HasUnsent ? _calls.Scheduler.NextAttempt(_began) : Scheduler.Never;
         if (!HasUnsent && _attempts.Count == 0) End(CallFault.None, null);
         else _calls.Scheduler.At(this, retryAt < _deadline ? retryAt : _deadline, HasUnsent);
+    }
+
+    // All nodes close before the first key moves, and none opens before the last has arrived. So this node sees each move.
+    private void RepeatAfterKeyMove()
+    {
+        if (_node.KeySlots.Move is null && _node.KeySlots.EndedMoveCount == _endedMoveCount) return;
+        foreach (RpcResponse response in _responses!) SlotSets.Toggle(Unsent!, response.Slots!);
+        _responses.Clear();
+        Charge(-_chargedBytes);
     }
 
     private void Ended(Attempt attempt, Frame frame, byte[] body, string error)

@@ -27,6 +27,11 @@ public sealed record RpcRequest(string Topic, byte[] Body)
     /// <summary>Whether the owner of a slot also takes it while the slot moves key by key.</summary>
     public bool AllowsMoving { get; init; }
 
+    /// <summary>
+    /// For all slots: whether it waits while keys move to other key groups. A repeatable one begins again if a move has overlapped it.
+    /// </summary>
+    public bool WaitsForKeyMove { get; init; }
+
     /// <summary>The time for all attempts and the response; 0: <c>cluster-call-timeout</c>; <see cref="int.MaxValue"/>: no limit.</summary>
     public int TimeoutMs { get; init; }
 

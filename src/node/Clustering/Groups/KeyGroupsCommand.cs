@@ -11,9 +11,9 @@ namespace Hexad.Clustering;
 public static class KeyGroupsCommand
 {
     /// <summary>Replies when the change has begun. INFO cluster shows its end. CHECK only returns why none could begin now.</summary>
-    /// <remarks>CLOSE, OPEN and SYNC serve the tool that moves keys (decision 180).</remarks>
+    /// <remarks>CLOSE, OPEN, SYNC and SETTLE serve the tool that moves keys (decisions 180 and 209).</remarks>
     [Command("CLUSTER|KEY-GROUPS", arity: -3, Flags.Admin | Flags.Stale | Flags.NoScript | Flags.NoMulti | Flags.NoAsyncLoading,
-        Group.Cluster, since: "8.4.0", syntax: "action:(ADD groups | REMOVE name | CHECK | SET all | CLOSE move | OPEN | SYNC)",
+        Group.Cluster, since: "8.4.0", syntax: "action:(ADD groups | REMOVE name | CHECK | SET all | CLOSE move | OPEN | SYNC | SETTLE)",
         Summary = "Begins to add key groups, which keep all keys with certain prefixes in one hash slot, or to remove one.",
         Complexity = "O(1). Afterwards each node looks at all its keys and rewrites its files, in the background.")]
     public static void Run(ref CommandContext call, Session session, ClusterModule? cluster)
@@ -24,6 +24,7 @@ public static class KeyGroupsCommand
         if (call.Count == 3 && call.IsKeyword(2, "CHECK"u8)) Check(ref call, part);
         else if (call.Count == 3 && call.IsKeyword(2, "OPEN"u8)) SetMove(ref call, session, part, move: null);
         else if (call.Count == 3 && call.IsKeyword(2, "SYNC"u8)) Sync(session, part);
+        else if (call.Count == 3 && call.IsKeyword(2, "SETTLE"u8)) Settle(ref call, part);
         else if (call.Count != 4) call.Reply.Error(ErrorReplies.Syntax);
         else if (call.IsKeyword(2, "CLOSE"u8)) Close(ref call, session, part);
         else if (call[3].Length > KeyGroups.MaxTextLength) call.Reply.Error($"ERR {KeyGroups.TooLong}");
@@ -52,6 +53,12 @@ public static class KeyGroupsCommand
             if (error is null) reply.Ok();
             else reply.Error(error);
         }));
+    }
+
+    private static void Settle(ref CommandContext call, ClusterModule cluster)
+    {
+        cluster.KeyGroups.Settle();
+        call.Reply.Ok();
     }
 
     private static void Check(ref CommandContext call, ClusterModule cluster)

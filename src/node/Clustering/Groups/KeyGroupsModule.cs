@@ -8,6 +8,7 @@ using System.Linq;
 using System.Text;
 using Hexad.Cluster;
 using Hexad.Core;
+using Hexad.Replicating;
 using Hexad.Serving;
 using Hexad.Storage;
 
@@ -21,6 +22,7 @@ public sealed class KeyGroupsModule : IModule
     private readonly NodeState _node;
     private readonly ServingModule _serving;
     private readonly StorageModule _storage;
+    private readonly ReplicationModule _replication;
     private readonly ClusterModule _cluster;
     private readonly GroupChange _rules = new();
     private GroupCheck? _check;
@@ -30,9 +32,13 @@ public sealed class KeyGroupsModule : IModule
     private long _seenNews;
     private Session? _mover;
 
-    internal KeyGroupsModule(NodeState node, ServingModule serving, StorageModule storage, ClusterModule cluster)
+    // The version whose change may end without the nodes that are down.
+    private long _settledVersion = -1;
+
+    internal KeyGroupsModule(
+        NodeState node, ServingModule serving, StorageModule storage, ReplicationModule replication, ClusterModule cluster)
     {
-        (_node, _serving, _storage, _cluster) = (node, serving, storage, cluster);
+        (_node, _serving, _storage, _replication, _cluster) = (node, serving, storage, replication, cluster);
         storage.PlacesFreely = PlacesFreely;
     }
 
@@ -58,8 +64,7 @@ public sealed class KeyGroupsModule : IModule
         if (!_cluster.IsStarted) return;
         RenewFiles();
         if (!Membership.IsOnDisk || (!IsChanging && Membership.NewsCount == _seenNews)) return;
-        if (!ReferenceEquals(Membership.Stored, Membership.Active))
-            _cluster.Machine.Operate(_node.Now, static op => op.ActivateKeyGroups());
+        if (!ReferenceEquals(Membership.Stored, Membership.Active)) Activate();
         _seenNews = Membership.NewsCount;
         GroupStatus own = Membership.Active;
         ClusterNode[] members = [.. _cluster.Machine.Nodes.All.Where(static member => !member.InHandshake)];
@@ -67,8 +72,10 @@ public sealed class KeyGroupsModule : IModule
         _check = own.Stage == GroupStage.Closed ? _check ?? new GroupCheck(_node, _serving, _storage, _cluster) : null;
         _check?.Tick(_rules.MayCheck(own, others, primary: null),
             _rules.MayCheck(own, others, _cluster.Machine.Myself.Primary is { } primary ? StatusOf(primary) : null));
-        long? barrier = _rules.MayEnd(own, others) ? BarrierOf(own) : null;
-        GroupStatus next = _rules.Next(own, others, DigestOf(members), _check?.Finding ?? GroupFinding.Pending, barrier);
+        GroupStatus[] awaited = [.. members.Where(member => !member.IsMyself && !IsLost(member)).Select(StatusOf)];
+        int lostCount = others.Length - awaited.Length;
+        long? barrier = _rules.MayEnd(own, awaited, lostCount) ? BarrierOf(own) : null;
+        GroupStatus next = _rules.Next(own, awaited, DigestOf(members), _check?.Finding ?? GroupFinding.Pending, barrier, lostCount);
         if (next == own) LookForNewer(own, others);
         else Step(own, next, _check?.Obstacle ?? (_rules.HasRival(own, others) ? "another change was begun at the same time" : null));
     }
@@ -78,6 +85,12 @@ public sealed class KeyGroupsModule : IModule
     {
         GroupStatus own = Membership.Active;
         if (Membership.Move is { } move) text.Line("cluster_key_groups_move", KeyGroup.Escape(Encoding.ASCII.GetBytes($"{move}")));
+        if (_mover is { IsClosing: false } mover)
+        {
+            text.Line("cluster_key_groups_mover", mover.Id);
+            text.Line("cluster_key_groups_mover_idle_ms", _node.Now.Monotonic - mover.LastActive);
+        }
+
         if (own == GroupStatus.Initial && !IsChanging) return;
         // The tools of 0.5.0 read only the usual text, from INFO cluster. Its commas can break a client's parser of plain INFO.
         string usual = own.InUse.ToString();
@@ -86,6 +99,7 @@ public sealed class KeyGroupsModule : IModule
         text.Line("cluster_key_groups_version", own.Version);
         text.Line("cluster_key_groups_changing", IsChanging);
         if (IsChanging) text.Line("cluster_key_groups_stage", own.Stage.ToString().ToLowerInvariant());
+        if (IsChanging) text.Line("cluster_key_groups_settling", _settledVersion == own.Version);
         if (_calledOff.Version == own.Version) text.Line("cluster_key_groups_called_off", _calledOff.Why);
         foreach (GroupUse use in Uses())
             text.Line($"key_group_{use.Group.Name}", $"slot={use.Group.Slot.Value},keys={use.Keys},bytes={use.Bytes},calls={use.Calls}");
@@ -114,6 +128,12 @@ public sealed class KeyGroupsModule : IModule
             return FaultCode.Add($"Another client is moving keys. If it hangs, send CLIENT KILL ID {other.Id} here", FaultCode.NotNow);
         _mover = move is null ? null : session;
         return op.SetKeyMove(move);
+    }
+
+    /// <summary>Lets the open change end without the nodes that are down. All others must know this command.</summary>
+    internal void Settle()
+    {
+        if (IsChanging) _settledVersion = Membership.Active.Version;
     }
 
     /// <summary>Whether a client may use closed keys.</summary>
@@ -146,6 +166,20 @@ public sealed class KeyGroupsModule : IModule
         if (isNew && _storage.Persistence.IsReady) (_renewal, _storage.GroupsOfFiles) = (null, null);
         (_node.KeySlots.History, _node.KeySlots.AwaitsBarrier) = (Membership.History, status.Stage == GroupStage.Switched);
         Close(status.Rival);
+    }
+
+    private bool IsLost(ClusterNode member) => _settledVersion == Membership.Active.Version && (member.IsSuspected || member.IsFailed);
+
+    // A replica that the change has not waited for would put keys into wrong slots. Its handshake fails until it has followed.
+    private void Activate()
+    {
+        (GroupStatus former, GroupStatus next) = (Membership.Active, Membership.Stored);
+        _cluster.Machine.Operate(_node.Now, static op => op.ActivateKeyGroups());
+        if (former.Stage < GroupStage.Clean || next.Stage != GroupStage.Open || !_node.Options.IsSharded) return;
+        if (!_cluster.Machine.Myself.Replicas.Select(StatusOf).All(PlacesAlike)) _replication.Primary.DropAll();
+
+        bool PlacesAlike(GroupStatus replica) => replica.Version >= next.Version
+            || (replica.HasReached(GroupStage.Withdrawn, former) && replica.InUse.Equals(next.Groups));
     }
 
     // The owner of slot 0 ends a change, and the others follow its version: a node without slots may not know that the log is on.

@@ -45,7 +45,7 @@ public sealed class PubSubModule : IModule, IMessages, IDisposable
         _behind = serving.BehindReply;
         _writer = new ReplyWriter(_behind, node.Segments);
         serving.Sessions.Ended += Forget;
-        _notifier = new KeyspaceNotifier(serving.Services, this);
+        _notifier = new KeyspaceNotifier(serving.Services, serving.State.KeySlots, this);
     }
 
     /// <summary>The other nodes; null outside cluster mode.</summary>

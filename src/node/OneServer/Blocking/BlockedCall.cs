@@ -31,6 +31,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
     private readonly List<IncomingRpc> _usedSigns = [];
     private int _openCount, _timedOutCount;
     private bool _isTrying, _hasLostPlace, _hasTriedAll;
+    private KeyMoveWait? _moveWait;
 
     // The reply if the try that is under way finds nothing.
     private byte[]? _ending;
@@ -90,7 +91,13 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
 
     private void Tried(Outcome outcome)
     {
-        _isTrying = false;
+        if (ClosedKeys.HaveRefused(outcome) && ClosedKeys.TryWait(port, ref _moveWait, GoOnAfterKeyMove))
+        {
+            ReturnUsedSigns(stays: false);
+            return;
+        }
+
+        (_isTrying, _moveWait) = (false, null);
         // What a lost pop may have taken is put back, so it can be repeated.
         bool isRepeated = outcome.Kind == OutcomeKind.Unknown && port.Redelivery.Covers(request.Row);
         if (isRepeated || (outcome.Kind == OutcomeKind.Done && RawReply.IsNull(outcome.Reply[0].Span)))
@@ -105,6 +112,13 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
         if (_kind == AcrossSlots.PopFirst && outcome is { Kind: OutcomeKind.Done, Reply: [{ Span: [(byte)'*', ..] reply }] })
             Popped(reply);
         pipeline.End(outcome);
+    }
+
+    private void GoOnAfterKeyMove()
+    {
+        request = ClosedKeys.Regrouped(port, request);
+        (_isTrying, _hasLostPlace) = (false, true);
+        GoOn();
     }
 
     private void ReturnUsedSigns(bool stays)

@@ -94,7 +94,7 @@ internal sealed class KeyQueues
         {
             if (!_asked.TryGetValue(id, out Asked asked) || !_node.KeySlots.IsClosed(asked.Key)) continue;
             asked.Rpc.Cancel();
-            asked.Ended(new RpcResponse(CallFault.Error, GroupedCalls.Closed, [], null, null));
+            asked.Ended(new RpcResponse(CallFault.Refused, GroupedCalls.Closed, [], null, null));
         }
     }
 

@@ -74,11 +74,14 @@ internal sealed class AllKeys
 
     private static ReadOnlySpan<byte> KeysOf(RpcResponse part) => part.Body.AsSpan(Array.IndexOf(part.Body, (byte)'\n') + 1);
 
-    private void Ask(BroadcastCommand broadcast, string topic, Func<RpcResponses, long, byte[]> merge) =>
-        _calls.RequestFromAllSlots(broadcast.For(topic, isRepeatable: true), responses =>
+    private void Ask(BroadcastCommand broadcast, string topic, Func<RpcResponses, long, byte[]> merge)
+    {
+        bool mayMissKeys = topic == CountTopic || _node.KeySlots.Move?.MayMove(Glob.Unquote(broadcast.Words[1])) != false;
+        _calls.RequestFromAllSlots(broadcast.For(topic, isRepeatable: true) with { WaitsForKeyMove = mayMissKeys }, responses =>
         {
             if (!broadcast.FailsWith(responses)) broadcast.Done(merge(responses, responses.Parts.Sum(CountOf)));
         });
+    }
 
     private byte[] Counted(byte[] reply, IncomingRpc call)
     {

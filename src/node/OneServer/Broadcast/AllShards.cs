@@ -32,8 +32,8 @@ internal sealed class AllShards
     }
 
     /// <summary>A node that gets a slot meanwhile runs the command again, for the keys of that slot.</summary>
-    public void Write(BroadcastCommand broadcast) =>
-        _calls.RequestFromAllSlots(broadcast.For(BroadcastRunner.OnData, isRepeatable: false), responses =>
+    public void Write(BroadcastCommand broadcast) => _calls.RequestFromAllSlots(
+        broadcast.For(BroadcastRunner.OnData, isRepeatable: false) with { WaitsForKeyMove = true }, responses =>
         {
             if (!broadcast.FailsWith(responses)) broadcast.Done(responses.Parts[0].Body);
         });
@@ -49,7 +49,7 @@ internal sealed class AllShards
 
         // Swapping a database with itself passes the same checks, and changes nothing.
         BroadcastCommand trial = broadcast with { Words = [broadcast.Words[0], broadcast.Words[1], broadcast.Words[1]] };
-        _calls.RequestFromAllSlots(trial.For(SwapTopic, isRepeatable: true), ready =>
+        _calls.RequestFromAllSlots(trial.For(SwapTopic, isRepeatable: true) with { WaitsForKeyMove = true }, ready =>
         {
             if (broadcast.FailsWith(ready)) return;
             RpcRequest swap = broadcast.For(SwapTopic, isRepeatable: false);

@@ -52,7 +52,7 @@ internal sealed class ClientWatches
             if (keys.Count == 0) continue;
             Keys.AddRange(keys.ConvertAll(static key => key.FullName));
             int slot = keys[0].Slot;
-            bool isOwn = _port.Calls.Serves(slot) && !_serving.LongScripts.IsServing;
+            bool isOwn = _port.Calls.ServesAtOnce(slot) && !_serving.LongScripts.IsServing;
             OwnSlot = isOwn && (OwnSlot == CommandRouting.NoSlot || OwnSlot == slot) ? slot : CommandRouting.SeveralSlots;
             if (isOwn) keys.ForEach(key => _serving.Watches.Add(_pipeline.Session, key.Name));
             else _pipeline.Calls.Send(slot, _port.Encode(request.With(keys)), CallTraits.Unordered, new CallTag(ended));

@@ -19,9 +19,10 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     // PUBLISH and SPUBLISH before the last script, and calls that prolong the transaction. One that gets no plan here runs later.
     private readonly List<(int Index, ClientCall Request)> _messages = [], _prolonging = [];
     private bool _hasTriedCopies;
+    private KeyMoveWait? _moveWait;
 
     /// <inheritdoc cref="RestartableExec.SlotOf"/>
-    public int? RestartableSlot { get; init; }
+    public int? RestartableSlot { get; set; }
 
     /// <summary>Whether a node may know only one user and one setting of NO-TOUCH for a whole transaction.</summary>
     public static bool HasOlderNodes(OneServerModule port) => !port.Calls.Nodes.All(static node =>
@@ -95,6 +96,13 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         bool isOneCall = !hasExceptions && plan is { Next: null, Calls: [{ Slot: >= 0 }, ..] } && watched.Count == 0
             && plan.Calls.All(call => call.Slot == plan.Calls[0].Slot && call.Database == _session.Db.Index)
             && (_session.User!.IsUnrestricted || MayForward());
+        // Closed keys may leave their common slot, which a forwarded transaction could not follow.
+        if (isOneCall && HasClosedKey())
+        {
+            AwaitClosedKeys();
+            return;
+        }
+
         if (isOneCall)
         {
             int slot = plan.Calls[0].Slot;
@@ -165,9 +173,58 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         void Begin()
         {
             common.Apply();
-            pipeline.Submit(plan, watched, FirstDenial, done, trustsCalls: plan.Calls.Any(static call => call.IsTrusted));
+            pipeline.Submit(plan, watched, FirstDenial, Ended, trustsCalls: plan.Calls.Any(static call => call.IsTrusted));
             exec.UseWaitingSettings();
         }
+
+        void Ended(Outcome outcome)
+        {
+            if (!ClosedKeys.HaveRefused(outcome)) done(outcome);
+            else if (!WaitsForKeyMove()) EndTimedOut();
+        }
+    }
+
+    private bool HasClosedKey() => port.Calls.KeySlots.ClosedFor is not null
+        && _keyed.Exists(call => call.Request.Keys.Exists(key => port.Calls.KeySlots.IsClosed(key.Name)));
+
+    private void AwaitClosedKeys()
+    {
+        exec.UseWaitingSettings();
+        if (!WaitsForKeyMove()) EndTimedOut();
+    }
+
+    private void EndTimedOut() => exec.Transacted(new Outcome(OutcomeKind.TimedOut, [], GroupedCalls.Closed)
+    {
+        WrittenSlots = [.. _keyed.Where(static call => call.Request.Row.MayWrite).SelectMany(static call => call.Request.Keys)
+            .Select(static key => key.Slot)],
+    });
+
+    private bool WaitsForKeyMove() => ClosedKeys.TryWait(port, ref _moveWait, RunAfterKeyMove);
+
+    private void RunAfterKeyMove()
+    {
+        if (_session.IsClosing) return;
+        (int Index, ClientCall Request)[] calls =
+            [.. _keyed.Select(static call => (call.Index, call.Request)).Except(_messages).Except(_prolonging)];
+        _keyed.Clear();
+        _hasTriedCopies = false;
+        if (RestartableSlot is { } former)
+            RestartableSlot = RestartableExec.SlotOf(port, serving.ScriptFlags, _session.Transaction!) ?? former;
+        int listedSlot = GroupedCalls.SlotOfListing(_session.Transaction!, port.Calls.KeySlots);
+        foreach ((int index, ClientCall refused) in calls)
+        {
+            ClientCall request = ClosedKeys.Regrouped(port, refused);
+            bool hasLostGroup = request.Row.Has(Traits.ListsKeys) && listedSlot < 0;
+            if ((hasLostGroup ? GroupedCalls.Closed : ClosedKeys.RefusalOf(port, request)) is { } error)
+            {
+                exec.Transacted(new Outcome(OutcomeKind.Refused, [], error));
+                return;
+            }
+
+            Add(index, request, listedSlot);
+        }
+
+        Run();
     }
 
     private string? FirstDenial() => _keyed.Select(call => exec.Denial(call.Index)).FirstOrDefault(static denial => denial is not null);

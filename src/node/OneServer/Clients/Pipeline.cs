@@ -76,7 +76,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     public bool WantsReply => (Session.Flags & (SessionFlags.ReplyOff | SessionFlags.ReplySkip)) == 0;
 
     /// <summary>Whether a call with this slot runs at once on this node, as on the ordinary port.</summary>
-    public bool RunsHere(int slot) => IsIdle && !_runs.ExpectsRun && _port.Calls.Serves(slot);
+    public bool RunsHere(int slot) => IsIdle && !_runs.ExpectsRun && _port.Calls.ServesAtOnce(slot);
 
     /// <summary>The next request waits until the earlier ones have their replies.</summary>
     public PortVerdict Hold()
@@ -172,7 +172,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     public void RunAlone(ClientCall request, Plan plan)
     {
         BeginAlone();
-        Submit(request, plan, End);
+        Submit(request, plan, outcome => ClosedKeys.EndOrRepeat(_port, this, request, outcome));
     }
 
     /// <summary>The present request runs alone, until <see cref="End(ReadOnlySpan{ReadOnlyMemory{byte}})"/>.</summary>

@@ -91,6 +91,7 @@ internal sealed class PortClient : IPortClient
     {
         bool mayListen = route is Route.Here or Route.Channels || _session.Tracking is not null;
         if (mayListen && !_port.Broadcasts.Admits(Pipeline, row, call)) return Pipeline.Hold();
+        if (_session.Db.KeySlots.Move is { } move && ClosedKeys.AreSplitBy(move, row, call)) slot = CommandRouting.SeveralSlots;
         string? refusal = RefusalOf(row, route, call, slot);
         Handling handling = refusal is null ? HandlingOf(row, route, call, slot) : Handling.Refused;
         if (handling == Handling.OneSlot && Pipeline.RunsHere(slot)) return RunHere(row);

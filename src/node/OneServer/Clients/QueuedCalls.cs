@@ -125,7 +125,7 @@ internal sealed class QueuedCalls(
             if (next != CommandRouting.NoSlot) slot = next;
         }
 
-        return slot == CommandRouting.NoSlot ? port.IsServingPrimary : slot >= 0 && port.Calls.Serves(slot);
+        return slot == CommandRouting.NoSlot ? port.IsServingPrimary : slot >= 0 && port.Calls.ServesAtOnce(slot);
     }
 
     private void Begin()

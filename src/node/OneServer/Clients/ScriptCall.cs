@@ -14,8 +14,9 @@ internal sealed class ScriptCall
 {
     private readonly OneServerModule _port;
     private readonly Pipeline _pipeline;
-    private readonly ClientCall _request;
     private readonly CallTag _tag;
+    private ClientCall _request;
+    private KeyMoveWait? _moveWait;
     private State _state;
     private int _runCount;
 
@@ -76,6 +77,7 @@ internal sealed class ScriptCall
         if (redirect is not null) plan.Keys.Add(redirect.Keys, _request.Database, _port.Copies.MayWrite(_request));
         _pipeline.Submit(_request, plan.Begin(hasOlderNodes: false), outcome =>
         {
+            if (HandlesClosedKey(outcome)) return;
             if (_pipeline.Session.IsClosing) End(outcome);
             else if (plan.NextSlot is { } slot) RunInSlot(slot, CallTraits.AvoidsLocks);
             else if (purpose == CopyPurpose.AroundLock && outcome.Kind == OutcomeKind.Refused && !plan.WasKilled)
@@ -93,9 +95,27 @@ internal sealed class ScriptCall
         };
         _pipeline.Submit(_request, plan.Begin(hasOlderNodes: false), outcome =>
         {
+            if (HandlesClosedKey(outcome)) return;
             if (plan.FallsBackAfter(outcome)) RunInSlot(_request.Whole.Slot, CallTraits.None);
             else End(outcome);
         });
+    }
+
+    private bool HandlesClosedKey(Outcome outcome)
+    {
+        if (!ClosedKeys.HaveRefused(outcome)) return false;
+        if (ClosedKeys.TryWait(_port, ref _moveWait, BeginAfterKeyMove)) return true;
+        // What the client has sent behind a write must not run without it.
+        End(new Outcome(OutcomeKind.TimedOut, [], outcome.Error) { WrittenSlots = _tag.Writes ? [_port.Calls.AnySlot] : [] });
+        return true;
+    }
+
+    private void BeginAfterKeyMove()
+    {
+        if (_pipeline.Session.IsClosing) return;
+        (_request, _runCount) = (ClosedKeys.Regrouped(_port, _request), 0);
+        if (_request.RunsOnCopies) RunOnCopies(CopyPurpose.DeclaredKeys, redirect: null);
+        else RunInSlot(_request.Whole.Slot >= 0 ? _request.Whole.Slot : _port.Calls.AnySlot, CallTraits.AvoidsLocks);
     }
 
     private void RunInSlot(int slot, CallTraits traits)

@@ -6,6 +6,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Calls;
 using Hexad.Core;
 using Hexad.Search;
 using Hexad.Serving;
@@ -28,6 +29,7 @@ internal sealed class Coordination(SearchModule module, Caller caller, SearchCal
     private TimeLimit? _limit;
     private long _fingerprint;
     private int _levellings;
+    private KeyMoveWait? _moveWait;
 
     private IndexQuery Query => _query!;
 
@@ -84,14 +86,39 @@ internal sealed class Coordination(SearchModule module, Caller caller, SearchCal
 
     private void Ask(bool countsTerms, TextStatistics? statistics, Action<List<byte[]>> then)
     {
+        int endedMoveCount = _node.KeySlots.EndedMoveCount;
+        if (MayMissMovedKeys(endedMoveCount))
+        {
+            BeginAfterKeyMove();
+            return;
+        }
+
         var request = new ShardRequest(call, _fingerprint, _settings, _limit!, countsTerms, statistics);
         _shards!.Ask(caller.Session, request, MayLackSlots, results =>
         {
             Query.Warnings.AddRange([.. results.Warnings.Except(Query.Warnings)]);
             if (results.Error is { } error) Fail(error);
             else if (results.DefinitionsDiffer) Level();
+            else if (MayMissMovedKeys(endedMoveCount)) BeginAfterKeyMove();
             else then(results.Parts);
         });
+    }
+
+    // A hash tag can put a key with any prefix into a group, so a move concerns every index.
+    private bool MayMissMovedKeys(int endedMoveCount) =>
+        Query is not InfoQuery && (_node.KeySlots.Move is not null || _node.KeySlots.EndedMoveCount != endedMoveCount);
+
+    // The query gets its whole time again, since it may return a part when that is over.
+    private void BeginAfterKeyMove()
+    {
+        _limit = null;
+        _moveWait ??= _shards!.NewMoveWait();
+        bool isWaiting = _moveWait.TryWait(() =>
+        {
+            if (caller.IsGone) Fail(SearchErrors.Abandoned);
+            else Begin(module.Definitions.Current);
+        });
+        if (!isWaiting) Fail(KeyMoveWait.Incomplete);
     }
 
     private void AddStatistics(List<byte[]> parts)

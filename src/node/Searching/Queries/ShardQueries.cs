@@ -51,6 +51,8 @@ internal sealed class ShardQueries
         };
     }
 
+    public KeyMoveWait NewMoveWait() => _calls.NewMoveWait();
+
     /// <summary>With <paramref name="mayLackSlots"/>, shards that do not answer cause a warning instead of an error.</summary>
     public void Ask(Session? client, ShardRequest request, bool mayLackSlots, Action<ShardResults> done)
     {

@@ -6,6 +6,9 @@
 //
 // Both ends raise the version, and a node that sees a higher version follows it. Every condition is about a stage that another node
 // has reached, so a status that arrives late delays a step and never causes a wrong one.
+//
+// Without a lost node, a majority ends the change (decision 209). Clean nodes that know of no switch withdraw, and then the stages are
+// votes: more than half switched make the change, and half withdrawn call it off. The lost node follows when it returns.
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Core;
@@ -34,6 +37,7 @@ internal enum GroupRule
     SwitchWithSameMembers,
     OpenWhenAllHaveSwitched,
     RivalChangeIsCalledOff,
+    OnlyMajorityEnds,
 }
 
 /// <summary>The rules of a change, without any state.</summary>
@@ -58,11 +62,13 @@ public sealed class GroupChange
 
     /// <summary>The next status of a node, which may be the same. It must be on disk before the node acts on it or announces it.</summary>
     /// <param name="own">Its status.</param>
-    /// <param name="others">What it has last heard from each node that it knows.</param>
-    /// <param name="members">A digest of these nodes and itself.</param>
+    /// <param name="others">What it has last heard from each node that it knows, except the lost ones.</param>
+    /// <param name="members">A digest of all nodes that it knows, and itself.</param>
     /// <param name="finding">The result of its check.</param>
     /// <param name="barrier">The stamp with which it may end the change; 0 without a log, and null while it has to wait.</param>
-    public GroupStatus Next(GroupStatus own, IReadOnlyList<GroupStatus> others, ulong members, GroupFinding finding, long? barrier = 0)
+    /// <param name="lostCount">The number of nodes that it does not wait for. They may be alive.</param>
+    public GroupStatus Next(
+        GroupStatus own, IReadOnlyList<GroupStatus> others, ulong members, GroupFinding finding, long? barrier = 0, int lostCount = 0)
     {
         if (others.FirstOrDefault(other => other.Version > own.Version && MayFollow(own, other.Groups)) is { } newer)
             return GroupStatus.Settled(newer.Version, newer.Groups, newer.Barrier);
@@ -77,14 +83,22 @@ public sealed class GroupChange
             case GroupStage.Closed:
                 return finding == GroupFinding.NoKey ? own with { Stage = GroupStage.Clean, Members = members } : own;
             case GroupStage.Clean:
-                return own with { Stage = MaySwitch(own, others, members) ? GroupStage.Switched : GroupStage.Clean, Members = members };
+                return own with { Stage = AfterClean(own with { Members = members }, others, lostCount), Members = members };
+            case GroupStage.Withdrawn when own.Members == members && HasQuorum(own, others, lostCount):
+                int nodeCount = 1 + others.Count + lostCount;
+                if (2 * (1 + others.Count(static other => other.Stage == GroupStage.Withdrawn)) >= nodeCount) return calledOff;
+                bool isOutvoted = 2 * others.Count(static other => other.Stage == GroupStage.Switched) > nodeCount;
+                return isOutvoted ? own with { Stage = GroupStage.Switched } : own;
+            case GroupStage.Switched when MayEnd(own, others, lostCount):
+                return barrier is { } stamp ? GroupStatus.Settled(own.Version + 1, own.Target, stamp) : own;
             default:
-                return MayEnd(own, others) && barrier is { } stamp ? GroupStatus.Settled(own.Version + 1, own.Target, stamp) : own;
+                return own with { Members = members };
         }
     }
 
-    /// <summary>Whether all nodes have switched, so that the barrier may be written.</summary>
-    public bool MayEnd(GroupStatus own, IReadOnlyList<GroupStatus> others) => own.Stage == GroupStage.Switched
+    /// <summary>Whether all nodes but a lost minority have switched, so that the barrier may be written.</summary>
+    public bool MayEnd(GroupStatus own, IReadOnlyList<GroupStatus> others, int lostCount = 0) => own.Stage == GroupStage.Switched
+        && (lostCount == 0 || HasQuorum(own, others, lostCount))
         && (others.All(other => other.HasReached(GroupStage.Switched, own)) || Broken == GroupRule.OpenWhenAllHaveSwitched);
 
     /// <summary>Whether another node has closed for another change of the same version.</summary>
@@ -92,15 +106,24 @@ public sealed class GroupChange
         && others.Any(other => IsChanging(other, own) && !other.Target.Equals(own.Target));
 
     private static bool MayFollow(GroupStatus own, KeyGroups groups) =>
-        groups.Equals(own.InUse) || (own.Stage == GroupStage.Clean && groups.Equals(own.Target));
+        groups.Equals(own.Groups) || (own.Stage >= GroupStage.Clean && groups.Equals(own.Target));
 
     private static bool IsChanging(GroupStatus other, GroupStatus own) =>
         other.Stage != GroupStage.Open && other.Version == own.Version && other.Groups.Equals(own.Groups);
 
+    private GroupStage AfterClean(GroupStatus own, IReadOnlyList<GroupStatus> others, int lostCount)
+    {
+        if (Broken == GroupRule.SwitchWhenAllAreClean || others.Any(other => other.HasReached(GroupStage.Switched, own)))
+            return GroupStage.Switched;
+        if (others.Any(other => other.HasReached(GroupStage.Withdrawn, own))) return GroupStage.Withdrawn;
+        if (!HasQuorum(own, others, lostCount)) return GroupStage.Clean;
+        return lostCount == 0 ? GroupStage.Switched : GroupStage.Withdrawn;
+    }
+
     // A node that has been forgotten here may have called the change off, and another may still hear that. Not so if that one was clean
     // after it had forgotten the same nodes.
-    private bool MaySwitch(GroupStatus own, IReadOnlyList<GroupStatus> others, ulong members) =>
-        Broken == GroupRule.SwitchWhenAllAreClean || others.Any(other => other.HasReached(GroupStage.Switched, own))
-        || others.All(other => other.HasReached(GroupStage.Clean, own)
-            && (other.Members == members || Broken == GroupRule.SwitchWithSameMembers));
+    private bool HasQuorum(GroupStatus own, IReadOnlyList<GroupStatus> others, int lostCount) =>
+        (1 + others.Count > lostCount || Broken == GroupRule.OnlyMajorityEnds)
+        && others.All(other => other.HasReached(GroupStage.Clean, own)
+            && (other.Members == own.Members || Broken == GroupRule.SwitchWithSameMembers));
 }

@@ -48,7 +48,10 @@ public sealed class GroupMembership
     /// <summary>Why keys must not come to this node from another shard now, or null.</summary>
     public string? WhyFrozen => Move is not null
         ? "Keys are being moved for a change of the key groups. To finish: hexad cli --cluster key-groups HOST:PORT --cluster-move-keys"
-        : Stored.Stage == GroupStage.Open && Active.Stage == GroupStage.Open ? null
+        : WhyNoOtherPrimary;
+
+    /// <summary>Why this node must not follow another primary now, or null. Closed keys keep no shard from getting a new copy.</summary>
+    internal string? WhyNoOtherPrimary => Stored.Stage == GroupStage.Open && Active.Stage == GroupStage.Open ? null
         : "The key groups of the cluster are being changed. Try again later; if a node is lost for good, forget it first";
 
     /// <summary>Why slots cannot pass between this node and another, or null.</summary>

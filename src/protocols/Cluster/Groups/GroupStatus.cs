@@ -13,8 +13,11 @@ public enum GroupStage
     /// <summary>It refuses the keys that would get another slot, and looks for such keys. It may still call the change off.</summary>
     Closed,
 
-    /// <summary>Its memory and its files have no such key. It can no longer call the change off.</summary>
+    /// <summary>Its memory and its files have no such key. It can no longer call the change off by itself.</summary>
     Clean,
+
+    /// <summary>It is clean, and votes to call the change off, since a node is lost.</summary>
+    Withdrawn,
 
     /// <summary>It places keys by the new groups, and refuses the same keys until all nodes do.</summary>
     Switched,

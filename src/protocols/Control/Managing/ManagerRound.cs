@@ -113,6 +113,8 @@ internal sealed class ManagerRound(
         ObservedNode[] living = [.. _cluster.Nodes.Where(node => node.Serves || (health[node.Id] != Condition.Lost && !IsLeftOver(node)))];
         if (living.DistinctBy(static node => node.Version).ToArray() is [var one, var other, ..])
             return new Wait(WaitReason.Update, $"{one.Address} has version {one.Version}, and {other.Address} has {other.Version}");
+        if (living.Any(static node => node.Serves && node.Info["cluster_key_groups_move"] is not null))
+            return new Wait(WaitReason.Transfer, "keys are being moved to other key groups");
         var members = new Membership([.. living.Select(static node => node.Address)], living);
         if (members.Lag() is { } lag) return new Wait(WaitReason.NotInSync, lag);
         if (living.Except(_placed.Intersect(members.Members)).FirstOrDefault() is { } unsettled)

@@ -1,6 +1,6 @@
 // The manager of a cluster. It can run on every machine, and acts only beside the primary of slot 0:
 //
-//   each second      CLUSTER NODES of one local node, and the goal
+//   each second      CLUSTER NODES and the key groups of one local node, and the goal
 //   each round       read the goal ─▶ observe all nodes ─▶ decide ─▶ commit the decision, if nothing has changed ─▶ take the step
 //
 // A round follows each change and each step at once. Otherwise the rounds become rarer, down to one a minute while the goal holds.
@@ -26,6 +26,8 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
 
     /// <summary>Whether one of the local nodes takes itself for the primary of slot 0.</summary>
     public bool IsActive { get; private set; }
+
+    private KeyMoveTakeover KeyMoves => field ??= new KeyMoveTakeover(credentials, Print);
 
     /// <summary>Returns when the token is canceled.</summary>
     public void Run(CancellationToken token)
@@ -99,6 +101,7 @@ public sealed class ManageLoop(IReadOnlyList<Endpoint> localNodes, Func<Credenti
             return;
         }
 
+        if (KeyMoves.Glance(leader, _term is { HasSeenKeyMove: true })) _roundMs = Ambient.NowMs;
         string seen = text + string.Concat(leader.Others.Select(static view =>
             $"\n{view.Id} {string.Join(',', view.Flags)} {view.MasterId} {view.Connected} {view.Slots.Count}"));
         if (seen != _seen) (_seen, _changedMs) = (seen, Ambient.NowMs);

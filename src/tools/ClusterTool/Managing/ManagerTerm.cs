@@ -18,6 +18,9 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
     private long _measuredMs;
     private ManagedReconciler? _manager;
 
+    /// <summary>Whether the last round has seen a node that keeps keys closed for a move.</summary>
+    public bool HasSeenKeyMove { get; private set; }
+
     /// <summary>Decides and acts once. Null if the decision was outdated before it was committed.</summary>
     /// <exception cref="FactsException">The shard of slot 0 commits nothing.</exception>
     public Decision? Round(ClusterFacts facts, ClusterClock clock, string leaderId, CancellationToken token)
@@ -50,6 +53,7 @@ internal sealed class ManagerTerm(Func<Credentials> credentials, CommandText com
     private Decision Decide(ClusterGoal goal, Roster roster, string leaderId, Fence fence)
     {
         Membership survey = _watch.Survey(goal.Addresses);
+        HasSeenKeyMove = survey.Cluster.Nodes.Any(static node => new GroupState(node.Info).Move is not null);
         if (!survey.Cluster.Responds(leaderId))
             return new Wait(WaitReason.MissingAnswer, "the manager does not reach its own node at the address that the goal has");
         if (roster.OpenMove(goal, survey) is { } move) return move;

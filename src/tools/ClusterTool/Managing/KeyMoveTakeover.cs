@@ -1,0 +1,102 @@
+// The manager ends a move of keys whose command has gone (decision 209). Each node has stored the move, so the goal needs no line for it.
+//
+//   the groups are changing      lets the nodes end that without the lost ones
+//   a client is moving keys      waits; disconnects it if it is silent on all nodes, which also stops a former manager
+//   otherwise                    finishes or undoes the move, as the command does
+using System;
+using System.Linq;
+using System.Threading.Tasks;
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.ClusterTool;
+
+/// <summary>Its attempts run on a thread of their own, so that repairs go on.</summary>
+internal sealed class KeyMoveTakeover(Func<Credentials> credentials, Action<string> print)
+{
+    private const int SilenceMs = 10_000, LookEveryMs = 1000, PatienceMs = 120_000;
+
+    // A lost machine holds an attempt up for its timeout, and a large value needs a long one.
+    private const int FirstTimeoutMs = 5000, LongestTimeoutMs = 60_000;
+
+    private Task<ClusterReport?>? _attempt;
+    private int _timeoutMs = FirstTimeoutMs;
+    private long _nextAttemptMs;
+
+    /// <summary>Waits for the manager to end a move. Returns the cluster after that; null if no manager works on it.</summary>
+    public static ClusterMap? Await(ClusterMap before, Credentials credentials, ClusterLog log)
+    {
+        Endpoint[] members = [.. before.Nodes.OrderBy(static node => node.IsLost).Select(static node => node.Endpoint)];
+        if (ManagerGuard.ManagedMember(members.Select(static member => $"{member}"), credentials) is not { } managed) return null;
+        var quiet = ClusterLog.Quiet();
+        if (new ManagedCluster(managed, credentials, quiet).Peek(out _, readsCopy: true) is { Status.Phase: ManagerPhase.Paused })
+            return null;
+        log.Step(">>> Waiting for the manager, which finishes the move or calls it off");
+        for (long idleMs = 0; idleMs < PatienceMs; Ambient.Sleep(LookEveryMs))
+        {
+            long startMs = Ambient.NowMs;
+            using ClusterMap? map = members.Prepend(managed).Select(member => ClusterMap.LoadLiving(member, quiet, credentials))
+                .FirstOrDefault(static loaded => loaded is not null);
+            GroupState?[] states = [.. map?.Nodes.Select(GroupState.Of) ?? []];
+            if (map is not null && states.All(static state => state is { Move: null }))
+                return ClusterMap.LoadLiving(map.Nodes[0].Endpoint, log, credentials);
+            if (!states.Any(HasLiveMover)) idleMs += LookEveryMs + Ambient.NowMs - startMs;
+        }
+
+        return null;
+    }
+
+    /// <summary>Begins an attempt if one is due.</summary>
+    /// <param name="leader">The primary of slot 0.</param>
+    /// <param name="isOtherNodeClosed">Whether the manager's last round has seen closed keys, as on a node that has returned.</param>
+    /// <returns>Whether an attempt has ended since the last call.</returns>
+    public bool Glance(ClusterNode leader, bool isOtherNodeClosed)
+    {
+        if (_attempt is { } attempt)
+        {
+            if (!attempt.IsCompleted) return false;
+            _attempt = null;
+            Conclude(Ambient.ResultOf(attempt));
+            return true;
+        }
+
+        if (GroupState.Of(leader) is not { } state || HasLiveMover(state)) return false;
+        bool waitsForLostNode = state.IsChanging && leader.Others.Any(static view => view.IsGone);
+        if (state.Move is null && !waitsForLostNode && !isOtherNodeClosed) _timeoutMs = FirstTimeoutMs;
+        else if (Ambient.NowMs >= _nextAttemptMs) _attempt = Ambient.Start(() => Attempt(leader.Endpoint));
+        return false;
+    }
+
+    private static bool HasLiveMover(GroupState? state) => state?.MoverIdleMs < SilenceMs;
+
+    private void Conclude(ClusterReport? report)
+    {
+        if (report is null) return;
+        print($"Took over a move of keys to other key groups. {report.Errors.LastOrDefault() ?? "It has ended."}");
+        _nextAttemptMs = Ambient.NowMs + (_timeoutMs / 10);
+        _timeoutMs = Math.Min(2 * _timeoutMs, LongestTimeoutMs);
+    }
+
+    // Null if there is nothing to take over yet.
+    private ClusterReport? Attempt(Endpoint leader)
+    {
+        var quiet = ClusterLog.Quiet();
+        var request = new ClusterRequest { Command = "key-groups", Credentials = credentials(), MoveKeys = true, TimeoutMs = _timeoutMs };
+        using ClusterMap? map = ClusterMap.LoadLiving(leader, quiet, request.Credentials);
+        if (map is null) return quiet.Report;
+        GroupState?[] states = [.. map.Nodes.Select(GroupState.Of)];
+        if (states.Any(HasLiveMover)) return null;
+        if (states.Any(static state => state is { IsChanging: true })) return OpenKeyMove.Settle(map) ? null : quiet.Report;
+        // A promotion closes the keys before the standby takes writes.
+        if (states.All(static state => state?.Move is null) || StandbyGuard.RefusesWrites(map.Nodes[0])) return null;
+        foreach ((ClusterNode node, GroupState? state) in map.Nodes.Zip(states))
+        {
+            if (state?.MoverId is { } id && !node.Do("CLIENT", "KILL", "ID", id)) return quiet.Report;
+        }
+
+        // Nobody answers a question here, so a move from the backup of another cluster is left to the operator.
+        int? exitCode = new KeyGroupsCommand(request, quiet).FinishMove(map);
+        if (exitCode == 0) quiet.Report.Errors.Clear();
+        return exitCode is null ? null : quiet.Report;
+    }
+}
