@@ -84,7 +84,7 @@ def celery_with_group(stack: contextlib.ExitStack, at: Address) -> Run:
     """It changes the cluster, so it is the last case."""
     if at in sharded:
         with contextlib.ExitStack() as before:
-            celery(before, at)(500)
+            celery(before, at)(1000)
         sharded[at].follow_advice("keys-apart")
     return celery(stack, at)
 
