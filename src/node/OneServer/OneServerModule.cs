@@ -41,6 +41,7 @@ public sealed class OneServerModule : IModule, IDisposable
     {
         (_node, _serving, _storage, _cluster, Calls, CrossShard) = (serving.State, serving, storage, cluster, calls, crossShard);
         Scripts = new KnownScripts(serving, scripts, crossShard);
+        MissingSources = new MissingSources(scripts, Scripts, calls);
         ScriptFailures = new ScriptFailures(scripts.CrossSlot, calls);
         Strains = new CallStrains(_node);
         _prefixSizes = new PrefixSizes(_node, calls);
@@ -75,6 +76,8 @@ public sealed class OneServerModule : IModule, IDisposable
     internal KnownScripts Scripts { get; }
 
     internal ScriptFailures ScriptFailures { get; }
+
+    internal MissingSources MissingSources { get; }
 
     internal CallStrains Strains { get; }
 

@@ -23,13 +23,15 @@ internal sealed class DryRun(
     ScriptRun.Request request)
     : ScriptRun(node, serving, permissions, scripts, sandbox, caller, session, request)
 {
-    // The node serves nothing else meanwhile, not even the cluster bus.
-    private const int MaxInterrupts = 100;
+    // The node serves nothing else meanwhile, not even the cluster bus. It gives up when both are exceeded: one large read can take long,
+    // and a process that has stood still is interrupted at each command.
+    private const int MaxInterrupts = 100, MaxCpuNs = 100_000_000;
 
     private const string NeedsCopies = "CROSSSLOT A script needs a key of another slot after a write, and cannot run on copies of its "
         + "keys (see cluster-transaction-max-bytes). The script has written nothing";
 
     private readonly NodeState _node = node;
+    private readonly long _cpuBeganNs = node.Host.CpuTicks();
     private readonly CommandBuffer _read = new();
     private readonly HashSet<string> _changedKeys = [];
     private State _state;
@@ -45,7 +47,7 @@ internal sealed class DryRun(
     /// <summary>For the interrupts of the Lua state. Returns why the script ends, or null.</summary>
     public string? Interrupted()
     {
-        if (++_interruptCount > MaxInterrupts) _state = State.Abandoned;
+        if (++_interruptCount > MaxInterrupts && _node.Host.CpuTicks() - _cpuBeganNs > MaxCpuNs) _state = State.Abandoned;
         if (_state != State.Abandoned) return null;
         SlotError = null;
         return "The dry run is abandoned";

@@ -1,6 +1,8 @@
 using System;
 using System.Linq;
+using System.Text;
 using Hexad.Engine.Tests.Cluster;
+using Hexad.Scripting;
 using Xunit;
 
 namespace Hexad.Engine.Tests.OneServer;
@@ -96,6 +98,53 @@ public sealed class RepeatedFailureTests
         FailHalfway(call);
         Assert.Equal(":1", _cluster.Talk(call));
     }
+
+    // Libraries send EVAL only after NOSCRIPT, which the owner has no reason for.
+    [Theory]
+    [InlineData("EVALSHA # 1 c LPOP c", "*2 $1 1 :0")]
+    [InlineData("EVALSHA # 1 c RPOP c 1", "*2 *1 $1 3 :0")]
+    [InlineData("MULTI; EVALSHA # 1 c LPOP c; EXEC", "*1 *2 $1 1 :0")]
+    [InlineData("MULTI; INCR b; EVALSHA # 1 c LPOP c; EVALSHA # 1 c LPOP c; EXEC", "*3 :1 *2 $1 1 :0 *2 $1 2 :0")]
+    public void A_worker_whose_node_has_never_seen_the_source_gets_its_job(string calls, string reply)
+    {
+        FailHalfway($"{Take} LPOP c");
+        Fill("RPUSH c 1 2 3");
+        Assert.EndsWith(reply, _cluster.Talk(_cluster.Port(2), WithSha(calls)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_remembered_script_that_no_node_has_any_more_is_unknown()
+    {
+        FailHalfway($"{Take} LPOP c");
+        string replies = _cluster.Talk(WithSha("SCRIPT FLUSH; MULTI; INCR b; EVALSHA # 1 c LPOP c; EXEC"));
+        Assert.Contains("*2 :1 -NOSCRIPT", replies, StringComparison.Ordinal);
+    }
+
+    // A node that has stood still for some milliseconds interrupts a script at each command.
+    [Fact]
+    public void A_dry_run_that_is_often_interrupted_still_saves_the_job()
+    {
+        const string Call = $"EVAL for\ti=1,100\tdo\tredis.call('LLEN','c')end\t{Source} 1 c LPOP c";
+        FailHalfway(Call);
+        Fill(List);
+        _cluster[1].InterruptsAtEachChance = true;
+        AssertRefused(Call, "has written nothing");
+    }
+
+    [Fact]
+    public void A_dry_run_that_takes_long_gives_way_to_the_script()
+    {
+        const string Call = $"EVAL for\ti=1,200\tdo\tredis.call('LLEN','c')end\t{Source} 1 c LPOP c";
+        FailHalfway(Call);
+        Fill(List);
+        _cluster[1].TickNs = 400_000;
+        _cluster.Talk(Call);
+        _cluster[1].TickNs = 0;
+        Assert.Equal(":5", _cluster.Talk("LLEN c"));
+    }
+
+    private static string WithSha(string calls) =>
+        calls.Replace("#", ScriptId.Of(Encoding.ASCII.GetBytes(Source)).ToString(), StringComparison.Ordinal);
 
     private void FailHalfway(string calls)
     {

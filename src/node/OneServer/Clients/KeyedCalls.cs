@@ -64,12 +64,18 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     {
         Invariant.That(!_hasTriedCopies);
         _hasTriedCopies = true;
-        if (_keyed.Exists(call => LacksSource(call.Request)))
+        exec.UseWaitingSettings();
+        port.MissingSources.Fetch(Requests(), hasAll =>
         {
-            FallBack();
-            return;
-        }
+            if (_session.IsClosing) return;
+            if (hasAll) SubmitPredicted();
+            else FallBack();
+        });
+    }
 
+    private void SubmitPredicted()
+    {
+        UseCommonSettings();
         PrepareForCopies();
         var plan = new CopyPlan(port.Copies, _session, Requests(), TakeReplies) { Prediction = new Prediction(port) };
         Submit(plan.Begin(hasOlderNodes: false), outcome =>
@@ -78,9 +84,6 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
             else exec.Transacted(outcome);
         });
     }
-
-    private bool LacksSource(ClientCall call) =>
-        call.Row.Has(Traits.NamesScript) && port.Scripts.Use(_session, call.Row, call.Whole.Arguments) is null;
 
     private void FallBack()
     {

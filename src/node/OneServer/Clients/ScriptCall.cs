@@ -61,7 +61,7 @@ internal sealed class ScriptCall
         if (redirect.Kind == RedirectKind.AroundLock)
         {
             bool hasSource = !_request.Row.Has(Traits.NamesScript) || Source() is not null;
-            if (hasSource && _port.ScriptFailures.IsPrediction(redirect, _request)) TryOnCopies();
+            if (_port.ScriptFailures.IsPrediction(redirect, _request)) _port.MissingSources.Fetch([_request], TryOnCopies);
             else if (hasKeys && hasSource) RunOnCopies(CopyPurpose.AroundLock, redirect);
             else RunInSlot(redirect.Slot, CallTraits.None);
         }
@@ -86,8 +86,15 @@ internal sealed class ScriptCall
         });
     }
 
-    private void TryOnCopies()
+    private void TryOnCopies(bool hasSource)
     {
+        if (_pipeline.Session.IsClosing) return;
+        if (!hasSource)
+        {
+            RunInSlot(_request.Whole.Slot, CallTraits.None);
+            return;
+        }
+
         var plan = new CopyPlan(_port.Copies, _pipeline.Session, [_request], static replies => replies)
         {
             Purpose = CopyPurpose.AnyKeys,
