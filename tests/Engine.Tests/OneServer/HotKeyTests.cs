@@ -1,6 +1,10 @@
 using System;
+using System.Collections;
 using System.Linq;
+using System.Reflection;
+using Hexad.Calls;
 using Hexad.Commands;
+using Hexad.CrossShard;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.CrossShard;
 using Hexad.Serving;
@@ -130,6 +134,15 @@ public sealed class HotKeyTests
         replica.Run("PSYNC ? -1");
         Assert.Equal(["*2 :1 :1", "*2 :2 :2", "*2 :3 :3"], Exec(Queued(Count, Count, Count)).Order());
         Assert.Equal(0, Counts.Combined);
+    }
+
+    [Fact]
+    public void A_primary_that_would_overlook_blocked_clients_gets_transactions_one_by_one()
+    {
+        FieldInfo handlers = typeof(CallsModule).GetField("_handlers", BindingFlags.Instance | BindingFlags.NonPublic)!;
+        ((IDictionary)handlers.GetValue(Cluster[2].Node.Calls)!).Remove(TurnSupport.Topic);
+        Assert.Equal(["*2 :1 :1", "*2 :2 :2", "*2 :3 :3"], Exec(Queued(Count, Count, Count)).Order());
+        Assert.Equal((0, 0), (Counts.Combined, Counts.Refused));
     }
 
     // Node 2 coordinates, and node 1 takes part.
