@@ -25,7 +25,7 @@ public sealed class Plan
     public IReadOnlyList<TransactionCall> Calls { get; }
 
     /// <summary>For a read phase: what follows from its replies.</summary>
-    public Func<byte[][], Plan>? Next { get; private init; }
+    public Func<byte[][], Plan>? Next { get; private set; }
 
     /// <summary>What the first phase locks for later ones, besides the keys of its own calls.</summary>
     internal IReadOnlyList<KeyLock> Locks { get; private init; } = [];
@@ -139,6 +139,19 @@ public sealed class Plan
 
             return [];
         }
+    }
+
+    /// <summary>Shows each later phase to an observer before that phase begins.</summary>
+    public void ObserveLaterPhases(Action<Plan> observe)
+    {
+        if (Next is not { } next) return;
+        Next = replies =>
+        {
+            Plan phase = next(replies);
+            observe(phase);
+            phase.ObserveLaterPhases(observe);
+            return phase;
+        };
     }
 
     /// <summary>The same plan with a change to the calls of all phases.</summary>

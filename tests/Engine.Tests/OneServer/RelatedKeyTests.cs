@@ -26,6 +26,9 @@ public sealed class RelatedKeyTests
     [InlineData("DEL q:1; EVAL return(redis.call('SETRANGE',KEYS[1],#,'x')) 2 q:1 q:2")]
     [InlineData("SETRANGE q:1 # x; EVAL return(redis.call('STRLEN',KEYS[1])+redis.call('STRLEN','q:2')) 1 q:1")]
     [InlineData("MSET q:1 @ q:2 x")]
+    [InlineData("RPUSH q:1 @; LMOVE q:1 q:2 LEFT LEFT")]
+    [InlineData("RPUSH q:1 @; BLMOVE q:1 q:2 LEFT LEFT 0")]
+    [InlineData("RPUSH q:1 @; MULTI; RPOPLPUSH q:1 q:2; EXEC")]
     [InlineData("MULTI; SET q:1 @; SET q:2 x; EXEC")]
     public void A_growing_call_is_listed_at_a_quarter_of_the_limit_and_its_group_mends_it(string calls)
     {
@@ -42,6 +45,27 @@ public sealed class RelatedKeyTests
         _cluster.Change("ADD q=q:");
         Assert.DoesNotContain("-E", Run(3 * Limit));
         Assert.Empty(Lines());
+    }
+
+    [Fact]
+    public void A_transaction_that_copies_the_keys_of_one_slot_is_listed_without_prefixes()
+    {
+        Assert.Contains("cluster-transaction-max-bytes",
+            _cluster.Talk("SETRANGE q:1 200000 x; MULTI; EVAL return(redis.call('STRLEN','q:1')) 0; STRLEN q:1; EXEC"));
+        Assert.Matches("^strains=size,calls=MULTI,refused_ms_ago=\\d+,", Assert.Single(Lines()));
+    }
+
+    [Theory]
+    [InlineData("app:jobs:1", "app:log:1", "app:jobs:|app:log:")]
+    [InlineData("app:rates", "app:rates:old", "app:rates")]
+    [InlineData("app:log:1", "old:1", "app:log:|old:")]
+    [InlineData("app:17:a", "app:18:a", "app:")]
+    public void Prefixes_leave_out_the_other_groups_of_their_namespace(string source, string target, string prefixes)
+    {
+        _cluster.Change("ADD jobs=app:jobs:");
+        _cluster.Change("ADD rank=app:rank:");
+        _cluster.Talk($"SETRANGE {source} 30000 x; COPY {source} {target}");
+        Assert.StartsWith($"prefixes={prefixes},", Assert.Single(Lines()));
     }
 
     [Fact]

@@ -29,6 +29,7 @@ internal sealed class CallStrains(NodeState node)
     public void NoteCommand(ClientCall command, Plan plan)
     {
         NoteSize(command.Row, command.Whole.Arguments, plan.Bytes, MaxBytes);
+        if (plan.Next is not null) ObserveLaterPhases(command, plan);
         if (command.Row.MayWrite && _frequent.DrawSample())
             ReportSample(new StrainedCall(PortErrors.NameOf(command.Row), KeysOf([command]), Strain.None));
     }
@@ -36,10 +37,9 @@ internal sealed class CallStrains(NodeState node)
     /// <summary>The calls of a MULTI that runs in place.</summary>
     public void NoteTransaction(IEnumerable<ClientCall> calls, Plan plan)
     {
-        long bytes = plan.Bytes;
-        if (IsNear(bytes, MaxBytes))
-            Report(new StrainedCall(Transaction, KeysOf(calls), Strain.Size) { IsRefused = bytes > MaxBytes });
-        else if (_frequent.DrawSample() && calls.Any(static call => call.Row.MayWrite))
+        NotePhase(calls, plan.Bytes);
+        if (plan.Next is not null) ObserveLaterPhases(calls, plan);
+        if (_frequent.DrawSample() && calls.Any(static call => call.Row.MayWrite))
             ReportSample(new StrainedCall(Transaction, KeysOf(calls), Strain.None));
     }
 
@@ -62,6 +62,18 @@ internal sealed class CallStrains(NodeState node)
 
     private static byte[][] KeysOf(IEnumerable<ClientCall> calls) =>
         [.. calls.SelectMany(static call => call.Keys).Select(static key => key.Name)];
+
+    // They carry what earlier phases have read, such as the element of LMOVE.
+    private void ObserveLaterPhases(ClientCall command, Plan plan) =>
+        plan.ObserveLaterPhases(phase => NoteSize(command.Row, command.Whole.Arguments, phase.Bytes, MaxBytes));
+
+    private void ObserveLaterPhases(IEnumerable<ClientCall> calls, Plan plan) =>
+        plan.ObserveLaterPhases(phase => NotePhase(calls, phase.Bytes));
+
+    private void NotePhase(IEnumerable<ClientCall> calls, long bytes)
+    {
+        if (IsNear(bytes, MaxBytes)) Report(new StrainedCall(Transaction, KeysOf(calls), Strain.Size) { IsRefused = bytes > MaxBytes });
+    }
 
     private void ReportSample(StrainedCall call) =>
         Report(_frequent.Count(call.Keys, node.Now.Monotonic) ? call with { Strain = call.Strain | Strain.Contention } : call);

@@ -1,6 +1,6 @@
 // The prefixes of keys that calls use together although their slots differ, as far as that strains these calls.
 //
-// The prefixes follow from the names of the keys alone, and not from the present groups or shards. A reader of INFO joins those of all
+// The prefixes follow from the names of the keys and groups, and not from the present shards. A reader of INFO joins those of all
 // nodes into key groups. Each entry is one line, whose lists have "|" between items that are escaped like a prefix:
 //
 //   related_keys0:prefixes=queue:|job:,bytes=81920|4096,strains=size|restarts,calls=MULTI,refused_ms_ago=12|950,keys=queue:mail|job:7
@@ -62,13 +62,13 @@ public sealed class RelatedKeys
     /// <summary>The estimated memory of each prefix's keys on all shards, without those in groups. The prefixes are escaped.</summary>
     public IReadOnlyDictionary<string, long> BytesByPrefix { get; set; } = new Dictionary<string, long>();
 
-    /// <summary>A call whose keys have one slot is ignored.</summary>
+    /// <summary>A call whose keys have one slot is ignored, if that is all it needs.</summary>
     public void Add(StrainedCall call, KeyGroups present, MonotonicMs now)
     {
-        if (KeyRelation.ShareSlot(call.Keys, present)) return;
+        if (!call.IgnoresGroups && KeyRelation.ShareSlot(call.Keys, present)) return;
         DropOutdated(present, now);
         KeyRelation? covering = call.IgnoresGroups ? null : _entries.Find(entry => entry.Covers(call.Keys));
-        (covering ?? EntryFor(call)).Add(call, present, now);
+        (covering ?? EntryFor(call, present)).Add(call, present, now);
         if (_entries.Count <= MaxEntries) return;
         _entries.Remove(_entries.MinBy(static entry => (entry.Urgency, entry.SeenAt.Value))!);
         _overflow = (now, present);
@@ -98,10 +98,11 @@ public sealed class RelatedKeys
         _entries.RemoveAll(entry => now - entry.SeenAt >= LifetimeMs || entry.IsMendedBy(present));
 
     // All calls that no group would mend share one entry.
-    private KeyRelation EntryFor(StrainedCall call)
+    private KeyRelation EntryFor(StrainedCall call, KeyGroups present)
     {
         KeyGroup? group = call.IgnoresGroups ? null : KeyGroups.None.Suggest(call.Keys);
         if (group is null && _entries.Find(static entry => entry.Prefixes.Count == 0) is { } shared) return shared;
+        if (group is not null) group = NarrowerGroup.Find(group, call.Keys, present) ?? group;
         var added = new KeyRelation(ParentOfSiblings(group, call) ?? group);
         foreach (KeyRelation narrower in _entries.FindAll(entry => entry.Prefixes.Count > 0 && added.Covers(entry.Prefixes)))
         {
