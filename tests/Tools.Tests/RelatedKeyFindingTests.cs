@@ -38,7 +38,19 @@ public sealed class RelatedKeyFindingTests
     [InlineData("290000|590000", "", Severity.Fault)]
     [InlineData("5|7200000", "", Severity.Note)]
     public void Only_refusals_that_recur_change_the_exit_code(string one, string other, Severity severity) => Assert.Equal(severity,
-        Find($"1 related_keys0:prefixes=a:,refused_ms_ago={one}", $"5 related_keys0:prefixes=a:,refused_ms_ago={other}").Severity);
+        Find($"1 related_keys0:calls=COPY,refused_ms_ago={one}", $"5 related_keys0:calls=COPY,refused_ms_ago={other}").Severity);
+
+    [Fact]
+    public void The_first_failures_of_two_scripts_are_no_recurrence() => Assert.Equal(Severity.Note,
+        Find("1 related_keys0:calls=take,refused_ms_ago=5", "1 related_keys1:calls=send,refused_ms_ago=900").Severity);
+
+    [Fact]
+    public void No_group_is_advised_for_ids_of_which_there_are_ever_more()
+    {
+        string[] lines = ["2 related_keys0:prefixes=total|01c68cf6-", "2 related_keys1:prefixes=v1:"];
+        Assert.Contains("add total=total,01c68cf6- v1=v1: --", Find(lines).Remedy.Text);
+        Assert.Contains("add v1=v1: --", Find([.. lines, "2 related_keys_incomplete:1"]).Remedy.Text);
+    }
 
     [Fact]
     public void A_list_that_has_overflowed_is_not_passed_off_as_complete() =>

@@ -8,7 +8,7 @@ namespace Hexad.Control;
 /// <summary>The one finding about all calls that are slow, near a limit or refused because their keys are in several slots.</summary>
 internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText commands)
 {
-    private const int MaxListed = 6, MaxRelations = 256;
+    private const int MaxListed = 6, MaxRelations = 256, ShortestId = 3;
     private const long ShortestAlarmMs = TimeSpan.MillisecondsPerMinute, LongestIntervalMs = 15 * TimeSpan.MillisecondsPerMinute;
 
     private static readonly (string Strain, string Text)[] Reasons =
@@ -25,15 +25,16 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
         .OrderByDescending(static relation => relation.RefusedMsAgo.Any())
         .ThenBy(PrefixText, StringComparer.Ordinal)];
 
+    private bool IsIncomplete => cluster.Reported.Any(static node => node.Info["related_keys_incomplete"] == "1");
+
     public Finding[] All()
     {
         if (_relations.Length == 0) return [];
-        bool recurs = RefusalsRecur();
+        bool recurs = (from relation in _relations from call in relation.Calls group relation by call).Any(RefusalsRecur);
         string state = recurs ? "keep being refused" : _relations[0].RefusedMsAgo.Any() ? "have been refused" : "will not scale";
         string reason = string.Join(' ', Reasons.Where(each => _relations.Any(relation => relation.Strains.Contains(each.Strain)))
             .Select(static each => each.Text));
-        if (cluster.Reported.Any(static node => node.Info["related_keys_incomplete"] == "1"))
-            reason += " They have more prefixes than a node can list. If the keys begin with ids, only hash tags help.";
+        if (IsIncomplete) reason += " They have more prefixes than a node can list. If the keys begin with ids, only hash tags help.";
         return
         [
             new Finding(recurs ? Severity.Fault : Severity.Note, FindingCode.KeysApart, "",
@@ -61,13 +62,16 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
         bytes < 1 << 20 ? "less than 1 MB" : bytes < 10L << 30 ? $"about {bytes / (1 << 20):F0} MB" : $"about {bytes / (1 << 30):F0} GB";
 
     // They count as ended when twice the interval between the last two has passed, so a job of every few minutes raises a steady alarm.
-    private bool RefusalsRecur()
+    private static bool RefusalsRecur(IEnumerable<ReportedRelation> ofOneCall)
     {
-        long[] agesMs = [.. _relations.SelectMany(static relation => relation.RefusedMsAgo).Order()];
+        long[] agesMs = [.. ofOneCall.SelectMany(static relation => relation.RefusedMsAgo).Order()];
         if (agesMs.Length < 2) return false;
         long intervalMs = agesMs[1] - agesMs[0];
         return intervalMs <= LongestIntervalMs && agesMs[0] < Math.Max(ShortestAlarmMs, 2 * intervalMs);
     }
+
+    private static bool IsId(string prefix) => prefix.Trim(':', '_', '-', '.', '/') is { Length: >= ShortestId } word
+        && word.All(char.IsAsciiHexDigit) && word.Any(char.IsAsciiDigit);
 
     private Remedy Advise()
     {
@@ -76,11 +80,18 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
         var proposal = new GroupProposal(present);
         List<ReportedRelation> unmended = [];
         foreach ((int index, IGrouping<string, ReportedRelation> alike) in _relations.GroupBy(PrefixText).Index())
-            if (index >= MaxRelations || !proposal.TryJoin(alike.First().Prefixes)) unmended.AddRange(alike);
+        {
+            string[] prefixes = alike.First().Prefixes;
+            // The next call has another id, and a cluster can have only so many prefixes.
+            bool isFutile = prefixes.Any(IsId) && IsIncomplete;
+            if (index >= MaxRelations || isFutile || !proposal.TryJoin(prefixes)) unmended.AddRange(alike);
+        }
+
         const string ByApplication = "Give the keys of each call one hash tag or one group, and let scripts declare them.";
         if (proposal.Changes is not [_, ..] groups) return $"No further key group helps. {ByApplication}";
         Argument[] arguments = [cluster.Any, "add", .. groups.Select(group => commands.Quoted($"{group}")), commands.Option("move-keys")];
         return (unmended.Count > 0 ? $"No further key group helps {Describe(unmended)}. {ByApplication} For the other calls: " : "")
+            + "Cluster clients know no groups, so use these keys through primary-port. "
             + $"A key group keeps its keys on one shard ({string.Join("; ", groups.Select(group => DataOf(group, present)))}): "
             + commands.ForCluster("key-groups", arguments).If(Precondition.Chosen);
     }
