@@ -47,11 +47,13 @@ public sealed class RelatedKeyTests
         Assert.Empty(Lines());
     }
 
-    [Fact]
-    public void A_transaction_that_copies_the_keys_of_one_slot_is_listed_without_prefixes()
+    [Theory]
+    [InlineData("WATCH w; MULTI; SET c @; EXEC")]
+    [InlineData("WATCH w; MULTI; SET q:1 @; SET q:2 x; EXEC")]
+    [InlineData("SET q:1 @; MULTI; EVAL return(redis.call('STRLEN','q:1')) 0; STRLEN q:1; EXEC")]
+    public void A_refusal_that_no_group_would_prevent_is_listed_without_prefixes(string calls)
     {
-        Assert.Contains("cluster-transaction-max-bytes",
-            _cluster.Talk("SETRANGE q:1 200000 x; MULTI; EVAL return(redis.call('STRLEN','q:1')) 0; STRLEN q:1; EXEC"));
+        Assert.Contains("cluster-transaction-max-bytes", _cluster.Talk(calls.Replace("@", new string('v', 2 * Limit))));
         Assert.Matches("^strains=size,calls=MULTI,refused_ms_ago=\\d+,", Assert.Single(Lines()));
     }
 

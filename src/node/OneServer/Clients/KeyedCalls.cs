@@ -115,7 +115,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
             return;
         }
 
-        port.Strains.NoteTransaction(_keyed.Select(static call => call.Request), plan);
+        port.Strains.NoteTransaction(_keyed.Select(static call => call.Request), plan, hasWatches: watched.Count > 0);
         if (_keyed.Exists(static call => call.Request.IsScript)) SubmitWithScripts(plan);
         else Submit(plan, exec.Transacted);
     }

@@ -35,9 +35,10 @@ internal sealed class CallStrains(NodeState node)
     }
 
     /// <summary>The calls of a MULTI that runs in place.</summary>
-    public void NoteTransaction(IEnumerable<ClientCall> calls, Plan plan)
+    public void NoteTransaction(IEnumerable<ClientCall> calls, Plan plan, bool hasWatches)
     {
-        NotePhase(calls, plan.Bytes);
+        // After WATCH, the calls are not forwarded, and so have this limit also within one slot.
+        NotePhase(calls, plan.Bytes, ignoresGroups: hasWatches);
         if (plan.Next is not null) ObserveLaterPhases(calls, plan);
         if (_frequent.DrawSample() && calls.Any(static call => call.Row.MayWrite))
             ReportSample(new StrainedCall(Transaction, KeysOf(calls), Strain.None));
@@ -68,11 +69,12 @@ internal sealed class CallStrains(NodeState node)
         plan.ObserveLaterPhases(phase => NoteSize(command.Row, command.Whole.Arguments, phase.Bytes, MaxBytes));
 
     private void ObserveLaterPhases(IEnumerable<ClientCall> calls, Plan plan) =>
-        plan.ObserveLaterPhases(phase => NotePhase(calls, phase.Bytes));
+        plan.ObserveLaterPhases(phase => NotePhase(calls, phase.Bytes, ignoresGroups: false));
 
-    private void NotePhase(IEnumerable<ClientCall> calls, long bytes)
+    private void NotePhase(IEnumerable<ClientCall> calls, long bytes, bool ignoresGroups)
     {
-        if (IsNear(bytes, MaxBytes)) Report(new StrainedCall(Transaction, KeysOf(calls), Strain.Size) { IsRefused = bytes > MaxBytes });
+        if (!IsNear(bytes, MaxBytes)) return;
+        Report(new StrainedCall(Transaction, KeysOf(calls), Strain.Size) { IsRefused = bytes > MaxBytes, IgnoresGroups = ignoresGroups });
     }
 
     private void ReportSample(StrainedCall call) =>

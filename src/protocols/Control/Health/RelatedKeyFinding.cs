@@ -87,7 +87,8 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
             if (index >= MaxRelations || isFutile || !proposal.TryJoin(prefixes)) unmended.AddRange(alike);
         }
 
-        const string ByApplication = "Give the keys of each call one hash tag or one group, and let scripts declare them.";
+        const string ByApplication = "Give the keys of each call one hash tag or one group, and let scripts declare them. "
+            + "A large MULTI after WATCH needs a higher cluster-transaction-max-bytes instead.";
         if (proposal.Changes is not [_, ..] groups) return $"No further key group helps. {ByApplication}";
         Argument[] arguments = [cluster.Any, "add", .. groups.Select(group => commands.Quoted($"{group}")), commands.Option("move-keys")];
         return (unmended.Count > 0 ? $"No further key group helps {Describe(unmended)}. {ByApplication} For the other calls: " : "")
