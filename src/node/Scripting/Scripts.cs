@@ -328,7 +328,8 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
             RestartBeforeEffect = mayWait ? _serving.Locks?.RestartBeforeEffect(session, call.Row, call.Arguments) : null,
         };
         if (_node.Options.ClusterSingleShard) run.CountIfUnshardable(call.Arguments);
-        if (NeedsDryRun(run, function) && RefusalByDryRun(run, function, call.Arguments, request) is { } refusal)
+        bool mayFail = MayFailHalfwayAgain(run);
+        if (mayFail && (Streaks.Refuse(run) ?? RefusalByDryRun(run, function, call.Arguments, request)) is { } refusal)
         {
             call.Propagation.Nothing();
             Refuse(run, refusal, isAlone);
@@ -336,7 +337,13 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         }
 
         TryRun(run, function, values, out ReadOnlySpan<Value> results, out LuaException? error);
-        if (run.KeysOfMiss is not null && HasFailed(sandbox, results, error)) CrossSlot.NoteFailure(run);
+        if (run.KeysOfMiss is not null && HasFailed(sandbox, results, error))
+        {
+            CrossSlot.NoteFailure(run);
+            if (mayFail) Streaks.NoteFailure(run);
+        }
+        else if (mayFail && run.Restart is null) Streaks.NoteSuccess(run);
+
         call.Propagation.Nothing();
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(session);
         if (run.Restart is not null && !isAlone) _serving.Atomic.SkipRest();
@@ -361,17 +368,20 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     private static bool HasFailed(Sandbox sandbox, ReadOnlySpan<Value> results, LuaException? error) =>
         error is not null || (results is [{ AsTable: { } result }, ..] && result[sandbox.Fields.Error].IsString);
 
-    private bool NeedsDryRun(ScriptRun run, Closure function)
+    private FailureStreaks Streaks => field ??= new FailureStreaks(_node, CrossSlot);
+
+    private bool MayFailHalfwayAgain(ScriptRun run)
     {
         if (run.HomeKey is not { } key || !CrossSlot.Contains(run.Name, key.Span)) return false;
         bool isOfPort = run.Caller.Port is not null || run.Caller.IsForwarded || run.Caller == _serving.Part.Session;
         bool triesCopiesFirst = run is { MayRestart: true, Placement.AvoidsLocks: true };
-        return isOfPort && !triesCopiesFirst && !function.MayKeepState();
+        return isOfPort && !triesCopiesFirst;
     }
 
     // A script can change its tables of arguments and its session, so the real run must not get those of the dry one.
     private string? RefusalByDryRun(ScriptRun real, Closure function, in Arguments call, in ScriptRun.Request request)
     {
+        if (function.MayKeepState()) return null;
         Sandbox sandbox = real.Sandbox;
         (Table keys, Table others) = sandbox.NewArguments(call, real.Arguments.Keys.Length);
         var dry = new DryRun(_node, _serving, _permissions, this, sandbox, real.Caller, real.Session, request)

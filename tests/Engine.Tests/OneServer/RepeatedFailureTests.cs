@@ -143,6 +143,25 @@ public sealed class RepeatedFailureTests
         Assert.Equal(":5", _cluster.Talk("LLEN c"));
     }
 
+    [Fact]
+    public void A_script_that_no_dry_run_can_follow_is_refused_only_after_failures_in_a_row()
+    {
+        const string Call = "EVAL redis.call('LPOP','c')redis.call('LLEN','c')return(redis.call('EXISTS',ARGV[1])) 1 c";
+        FailHalfway($"{Call} a");
+        Fill("RPUSH c 1 2 3 4 5 6 7 8 @");
+        for (int round = 0; round < 2; round++)
+        {
+            FailHalfway($"{Call} a");
+            Assert.Equal(":1", _cluster.Talk($"{Call} c"));
+        }
+
+        FailHalfway($"{Call} a");
+        FailHalfway($"{Call} a");
+        AssertRefused($"{Call} a", "has written nothing");
+        Fill("RPUSH c 1");
+        Assert.Equal(":0", _cluster.Talk($"{Call} a"));
+    }
+
     private static string WithSha(string calls) =>
         calls.Replace("#", ScriptId.Of(Encoding.ASCII.GetBytes(Source)).ToString(), StringComparison.Ordinal);
 

@@ -1,0 +1,49 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Hexad.Core;
+using Hexad.Serving;
+
+namespace Hexad.Scripting;
+
+/// <summary>
+/// A circuit breaker for remembered scripts that run in place, because their keys are too large to copy and a <see cref="DryRun"/> cannot
+/// follow them. A worker whose every call fails halfway would empty its queue. A rare failure stops nothing.
+/// </summary>
+internal sealed class FailureStreaks(NodeState node, CrossSlotScripts remembered)
+{
+    private const int FailuresInARow = 2, MaxKeyBytes = 256, MaxKeys = 16;
+
+    private const string Refusal = "CROSSSLOT This script keeps failing at a key of another slot after a write, and cannot run on copies "
+        + "of its keys (see cluster-transaction-max-bytes). The script has written nothing. Its keys need one key group";
+
+    private readonly Dictionary<(string Script, string Key), Streak> _streaks = [];
+
+    public void NoteSuccess(ScriptRun run) => _streaks.Remove(NameOf(run));
+
+    public void NoteFailure(ScriptRun run)
+    {
+        byte[][] keys = [.. run.KeysOfMiss!.Take(MaxKeys).Select(static key => key.Length <= MaxKeyBytes ? key : key[..MaxKeyBytes])];
+        _streaks[NameOf(run)] = new Streak((StreakOf(run)?.Count ?? 0) + 1, keys, node.KeySlots.Groups, node.Now.Monotonic);
+        if (_streaks.Count > CrossSlotScripts.MaxEntries) _streaks.Remove(_streaks.MinBy(static each => each.Value.LastAt.Value).Key);
+    }
+
+    /// <summary>The error of a call that must not run, which is counted for the finding; otherwise null.</summary>
+    public string? Refuse(ScriptRun run)
+    {
+        if (StreakOf(run) is not { Count: >= FailuresInARow } streak) return null;
+        var call = new StrainedCall(run.Name, streak.Keys, Strain.Undeclared) { IsRefused = true };
+        node.Statistics.RelatedKeys.Add(call, node.KeySlots.Groups, node.Now.Monotonic);
+        return Refusal;
+    }
+
+    private static (string, string) NameOf(ScriptRun run) =>
+        (run.Name, Encoding.Latin1.GetString(run.HomeKey!.Span[..int.Min(run.HomeKey.Span.Length, MaxKeyBytes)]));
+
+    private Streak? StreakOf(ScriptRun run) => _streaks.TryGetValue(NameOf(run), out Streak? streak)
+        && ReferenceEquals(streak.Groups, node.KeySlots.Groups) && node.Now.Monotonic - streak.LastAt < remembered.LifetimeMs
+            ? streak
+            : null;
+
+    private sealed record Streak(int Count, byte[][] Keys, KeyGroups Groups, MonotonicMs LastAt);
+}
