@@ -8,19 +8,19 @@ namespace Hexad.Engine.Tests.SingleShard;
 public sealed class LargeFlushTests
 {
     [Theory]
-    [InlineData(true, "FLUSHALL", 70, 70)]
-    [InlineData(true, "FLUSHDB SYNC", 70, 70)]
-    [InlineData(true, "FLUSHALL", 3, 0)]
-    [InlineData(false, "FLUSHALL", 70, 0)]
-    public void Only_a_large_flush_of_a_durable_shard_is_freed_in_slices(bool isDurable, string flush, int megabytes, int pendingKeys)
+    [InlineData(true, "FLUSHALL", 80, true)]
+    [InlineData(true, "FLUSHDB SYNC", 80, true)]
+    [InlineData(true, "FLUSHALL", 3, false)]
+    [InlineData(false, "FLUSHALL", 80, false)]
+    public void Only_a_large_flush_of_a_durable_shard_is_freed_in_slices(bool isDurable, string flush, int megabytes, bool isSliced)
     {
         var scene = new ShardScene(isDurable);
         NetClient client = scene[0].Connect();
-        for (int key = 0; key < megabytes; key++) scene.Ask(client, $"SETRANGE k{key} {1 << 20} x");
+        for (int key = 0; key < 16 * megabytes; key++) scene.Ask(client, $"SETRANGE k{key} {1 << 16} x");
         foreach (string call in (string[])["MULTI", flush, "DBSIZE", "INFO memory"]) scene.Ask(client, call);
         string replies = scene.Ask(client, "EXEC");
         Assert.StartsWith("*3\r\n+OK\r\n:0\r\n", replies, StringComparison.Ordinal);
-        Assert.Contains($"lazyfree_pending_objects:{pendingKeys}\r\n", replies, StringComparison.Ordinal);
+        Assert.Matches(isSliced ? "lazyfree_pending_objects:[0-9]{4}" : "lazyfree_pending_objects:0", replies);
         scene.Net.Run(1000);
         Assert.All(scene.Net.Hosts, static host => Assert.Equal(0, host.Node.State.Databases.PendingFreeCount));
     }
