@@ -64,6 +64,7 @@ public sealed class Connection : IDisposable
 {
     private const int PartBytes = 64 * 1024;
     private const int MaxArrivingDepth = 8;
+    private const int AskEveryMs = 2000;
     private readonly IByteTransport _transport;
     private readonly ReplyReader _reader = new();
     private byte[] _output = new byte[4096];
@@ -81,6 +82,9 @@ public sealed class Connection : IDisposable
 
     /// <summary>Handles RESP3 pushes. Null: <see cref="Read"/> returns them.</summary>
     public Action<Reply>? OnPush { get; set; }
+
+    /// <summary>Is asked at intervals while the server is silent. True ends the wait for a reply before its timeout.</summary>
+    public Func<bool>? IsServerGone { get; set; }
 
     /// <summary>Whether <see cref="Abort"/> was called.</summary>
     public bool IsAborted => _aborted;
@@ -305,6 +309,7 @@ public sealed class Connection : IDisposable
         int count;
         try
         {
+            if (IsServerGone is { } isGone) AwaitData(isGone);
             Span<byte> target = _reader.Free(16 * 1024).Span;
             count = _transport.Receive(target);
         }
@@ -428,6 +433,16 @@ public sealed class Connection : IDisposable
         }
 
         socket.Blocking = true;
+    }
+
+    private void AwaitData(Func<bool> isServerGone)
+    {
+        long startMs = Ambient.NowMs;
+        while (!WaitReadable(AskEveryMs))
+        {
+            if ((ReplyTimeoutMs > 0 && Ambient.NowMs - startMs >= ReplyTimeoutMs) || isServerGone())
+                throw new ConnectionException(ConnectionFault.TimedOut, "Connection timed out");
+        }
     }
 
     private ConnectionException Broken(Exception e)

@@ -26,7 +26,7 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
 
     // Null unless this run has closed the keys.
     private long? _closedAt;
-    private bool _hasTarget;
+    private bool _hasTarget, _isResumed;
 
     /// <summary>The version of the groups for which this run was planned.</summary>
     public required long Version { get; init; }
@@ -50,6 +50,7 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
     public int Resume(string? question)
     {
         log.Note($"*** The move of keys to the key groups '{move.Target}' has not ended. This run finishes or undoes it.");
+        _isResumed = true;
         return new ClusterCheck(map, log, request).CanTakeKeys(quiet: true) ? Run(question) : 1;
     }
 
@@ -58,10 +59,15 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
 
     private int Run(string? question)
     {
-        foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
+        foreach (ClusterNode node in map.Nodes)
+        {
+            node.SetTimeout(2 * request.TimeoutMs);
+            node.Connection.IsServerGone = () => CountsAsFailed(node);
+        }
+
         return new PlanRun(request, log).Run(new Plan(
         [
-            Step("close-keys", "Close the keys that get another slot", Close),
+            Step("close-keys", "Close the keys that get another slot", () => Close() && (!_isResumed || _keys.DeleteDiscarded())),
             Step("park-keys", "Copy them to other names in their new slots", () => _hasTarget || map.Nodes[0].IsSingleShard || Park()),
             Step("delete-keys", "Delete the originals", () => Sync() && _keys.DeleteOriginals()),
             new PlanStep("key-groups", $"Change the key groups to '{move.Target}'", Change),
@@ -69,6 +75,15 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
             Step("open-keys", "Open them", Open),
         ])
         { Question = question });
+    }
+
+    // A machine without power closes no connection. Other machines are asked first.
+    private bool CountsAsFailed(ClusterNode silent)
+    {
+        using ClusterNode? witness = map.Nodes.Where(node => node != silent).OrderBy(node => node.Endpoint.Host == silent.Endpoint.Host)
+            .Select(node => ClusterNode.Load(node.Endpoint, ClusterLog.Quiet(), request.Credentials))
+            .FirstOrDefault(static loaded => loaded is not null);
+        return witness?.Others.Any(view => view.Id == silent.Id && view.IsGone) == true;
     }
 
     private PlanStep Step(string action, string text, Func<bool> run) => new(action, text, () =>

@@ -13,7 +13,7 @@ namespace Hexad.ClusterTool;
 /// </summary>
 internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
 {
-    private const string Infix = "}moving:";
+    private const string Infix = "}moving:", DiscardedSuffix = "}moved";
     private const int BatchBytes = 8 << 20, SeriesAtOnce = 64;
 
     private readonly ClusterNode?[] _owners = map.Owners();
@@ -29,7 +29,11 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
     });
 
     /// <summary>Deletes those that this run has copied.</summary>
-    public bool DeleteOriginals() => _copied.TrueForAll(static it => it.Source.InDatabase(it.Database, () => Delete(it.Source, it.Keys)));
+    public bool DeleteOriginals() => _copied.TrueForAll(it => it.Source.InDatabase(it.Database, () => Discard(it.Source, it.Keys)));
+
+    /// <summary>Deletes an original that an interrupted run has only renamed.</summary>
+    public bool DeleteDiscarded() => Scan($"{{{{*{DiscardedSuffix}", name => name.AsSpan().SequenceEqual(DiscardedName(SlotIndex.Of(name))),
+        static (node, _, names) => Delete(node, names));
 
     /// <summary>Deletes the copies whose originals exist.</summary>
     public bool DeleteCopies() => ForOriginals((source, database, keys) => keys.GroupBy(TargetOf)
@@ -55,12 +59,14 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
         byte[][] names = [.. isSeries[false]];
         // A key may have expired since the scan.
         byte[][][] renames = Array.ConvertAll(names, static name => Command("RENAMENX", name, OriginalName(name)));
-        if (node.CallAll(renames, static error => error.StartsWith("ERR no such key"u8)) is not { } replies) return false;
+        if (node.CallAll(renames, IsNoSuchKey) is not { } replies) return false;
         byte[][] outdated = [.. names.Where((_, i) => replies[i] is { IsError: false, Integer: 0 })];
         if (outdated is [var first, ..])
             log.Warn($"*** {outdated.Length} keys exist again and keep their values, such as {QuotedText.Quote(OriginalName(first))}.");
         return Delete(node, outdated);
     });
+
+    private static bool IsNoSuchKey(Reply error) => error.StartsWith("ERR no such key"u8);
 
     private static byte[] Bytes(string text) => Encoding.ASCII.GetBytes(text);
 
@@ -107,16 +113,33 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
 
     private ClusterNode TargetOf(byte[] key) => _owners[move.Target.SlotOf(key).Value]!;
 
-    private byte[] ParkedName(byte[] key)
+    // A standby knows of no move, and would tell its listeners of a deletion under the key's own name.
+    private bool Discard(ClusterNode source, byte[][] keys)
     {
-        int slot = move.Target.SlotOf(key).Value;
+        List<byte[][]> commands = [];
+        foreach (byte[] key in keys)
+        {
+            byte[] discarded = DiscardedName(move.Former.SlotOf(key));
+            commands.Add(Command("RENAMENX", key, discarded));
+            commands.Add(Command("UNLINK", discarded));
+        }
+
+        return source.CallAll(commands, IsNoSuchKey) is not null;
+    }
+
+    private byte[] DiscardedName(SlotIndex slot) => [.. PrefixOf(slot.Value).AsSpan(..^Infix.Length), .. Bytes(DiscardedSuffix)];
+
+    private byte[] ParkedName(byte[] key) => [.. PrefixOf(move.Target.SlotOf(key).Value), .. key];
+
+    private byte[] PrefixOf(int slot)
+    {
         while (_prefixOfSlot[slot] is null)
         {
             byte[] prefix = Bytes($"{{{{{_nextNumber++}{Infix}");
             _prefixOfSlot[SlotIndex.Of(prefix).Value] ??= prefix;
         }
 
-        return [.. _prefixOfSlot[slot]!, .. key];
+        return _prefixOfSlot[slot]!;
     }
 
     private bool ForOriginals(Func<ClusterNode, int, byte[][], bool> take)

@@ -211,8 +211,8 @@ internal static class KeyCommands
         call.Created(call[2], call.Db);
         call.Changed(call[1]);
         call.Services.KeyChanged(call.Db, call[2]);
-        call.Notify(EventClass.Generic, "rename_from", call[1]);
-        call.Notify(EventClass.Generic, "rename_to", call[2]);
+        if (!MovingKeyNames.IsTemporary(call[2])) call.Notify(EventClass.Generic, "rename_from", call[1]);
+        if (!MovingKeyNames.IsTemporary(call[1])) call.Notify(EventClass.Generic, "rename_to", call[2]);
         replacement.Notify(call, call[2], call.Db, type);
         if (onlyIfFree) call.Reply.Integer(1);
         else call.Reply.Ok();

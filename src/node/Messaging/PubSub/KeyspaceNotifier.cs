@@ -1,6 +1,7 @@
 using System;
 using System.Buffers.Text;
 using System.Text;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Options;
 using Hexad.Serving;
@@ -18,27 +19,19 @@ internal sealed class KeyspaceNotifier(EngineServices services, KeySlots slots, 
     /// <summary>Publishes an event of an enabled class.</summary>
     public void Notify(string what, ReadOnlySpan<byte> key, int database)
     {
-        if (key.SequenceEqual("{{}key-groups-move"u8)) return;
-        if (slots.Move is { } move && move.Moves(UnparkedName(key)))
+        if (slots.Move is { } move && move.Moves(MovingKeyNames.Unparked(key)))
         {
             // Clients cannot use such a key, so these events come from its move.
             if (what is "del" or "restore" or "rename_from" or "rename_to" or "new" or "overwritten" or "keymiss") return;
-            key = UnparkedName(key);
+            key = MovingKeyNames.Unparked(key);
         }
 
+        if (MovingKeyNames.IsTemporary(key)) return;
         EventClass wanted = services.NotifiedClasses;
         Span<byte> argument = stackalloc byte[64];
         argument = argument[..Encoding.ASCII.GetBytes(what, argument)];
         if ((wanted & EventClass.Keyspace) != 0) pubSub.Notify(Channel("__keyspace@"u8, database, key), argument);
         if ((wanted & EventClass.Keyevent) != 0) pubSub.Notify(Channel("__keyevent@"u8, database, argument), key);
-    }
-
-    // While a key moves to another group, it is named {{NUMBER}moving:KEY.
-    private static ReadOnlySpan<byte> UnparkedName(ReadOnlySpan<byte> key)
-    {
-        ReadOnlySpan<byte> infix = "}moving:"u8;
-        ReadOnlySpan<byte> afterNumber = key.StartsWith("{{"u8) ? key[2..].TrimStart("0123456789"u8) : default;
-        return afterNumber.StartsWith(infix) ? afterNumber[infix.Length..] : key;
     }
 
     private ReadOnlySpan<byte> Channel(ReadOnlySpan<byte> prefix, int database, ReadOnlySpan<byte> rest)

@@ -46,7 +46,7 @@ internal static class InterruptedKeyMoves
         life.Tell($"The move is interrupted after the start of the step {step}");
         life.Source.IsDisturbed = true;
         strike(command);
-        // It can wait two minutes for the reply of a lost machine.
+        // On a machine that is cut off, it can wait two minutes for a reply.
         life.Operator.Await(command, killAfterMs: 15_000);
     }
 
