@@ -154,6 +154,7 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
     // For a script that starts again in a slot, whatever keys it has declared.
     private string? LookAtSlot(Session session, in FoundKeys found) => view.Slots.Owner(found.Slot) is null ? NotServed
         : view.Slots.IsWithheld(found.Slot) ? Undecided
+        : GroupedCalls.IsClosedForScripts(found.Slot, node.KeySlots) ? GroupedCalls.Closed
         : Unhealthy(found) ?? (IsMoving(found) ? SlotIsSplit(found.Slot) : Elsewhere(session, found));
 
     /// <summary>Adds the keys of a call to what was found; an error when they cannot be served together, or by anybody.</summary>
@@ -183,7 +184,8 @@ public sealed class SlotRouter(NodeState node, ServingModule serving, ClusterMod
             }
         }
 
-        return null;
+        bool isScriptOfPort = (row.Flags & Flags.RunsScript) != 0 && session.IsForwarded;
+        return isScriptOfPort && GroupedCalls.IsClosedForScripts(found.Slot, node.KeySlots) ? GroupedCalls.Closed : null;
     }
 
     /// <summary>The error that writes to slots of this primary get now; null if they pass.</summary>

@@ -363,8 +363,7 @@ public class ScriptRun(
         bool isShortOfMemory = _isShortOfMemory && !HasWritten && (request.Flags & ScriptFlags.AllowOom) == 0;
         if (serving.Dispatcher.RefusalInScript(session, row, call, isShortOfMemory, out int slot) is { } refusal)
         {
-            // The client's node waits for a closed key when it is to copy it.
-            if (refusal == GroupedCalls.Closed && MayRestart && Placement.MayRedirect) Redirect(RedirectKind.ToCopies, 0, row, call);
+            if (node.KeySlots.ClosedFor is not null && MayRestart && Placement.MayRedirect) RedirectIfClosed(FirstKeysOf(row, call));
             if (caller == serving.Part.Session) NoteIfCopiesWouldHelp(row, call);
             return refusal;
         }
@@ -373,6 +372,13 @@ public class ScriptRun(
         if (slot < 0 || (request.Flags & (ScriptFlags.Undeclared | ScriptFlags.AllowCrossSlotKeys)) != 0) return null;
         if (_slot < 0) _slot = slot;
         return _slot == slot ? null : "ERR Script attempted to access keys that do not hash to the same slot";
+    }
+
+    // The client's node waits for a closed key when it is to copy it.
+    private void RedirectIfClosed(byte[][] keys)
+    {
+        if (Array.Find(keys, key => node.KeySlots.IsClosed(key)) is not { } closed) return;
+        StartAgain(new RedirectedRestart(caller, node.Now.Monotonic, new ScriptRedirect(RedirectKind.ToCopies, 0, [closed])));
     }
 
     // Also if this node has the other slot: the script must not work only until the next reshard.

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
@@ -19,6 +20,17 @@ public static class GroupedCalls
         for (var keys = new CallKeys(row, call); keys.MoveNext();)
             if ((keys.Flags & KeyFlags.NotKey) == 0 && slots.IsClosed(call[keys.Position])) return Closed;
         return RefusalOfListing(row, call, slots);
+    }
+
+    /// <summary>Whether the group of a slot is gaining or losing keys. A script there could reach a closed one after a write.</summary>
+    public static bool IsClosedForScripts(int slot, KeySlots slots)
+    {
+        if (slots.ClosedFor is not { } other) return false;
+        GroupMove change = slots.Move ?? new GroupMove(slots.Groups, other);
+        return !PrefixesIn(change.Former, slot).SequenceEqual(PrefixesIn(change.Target, slot));
+
+        static IEnumerable<string> PrefixesIn(KeyGroups groups, int slot) =>
+            groups.All.Where(group => group.Slot.Value == slot).Select(static group => group.PrefixText);
     }
 
     /// <summary>The error for KEYS or SCAN if it could miss keys, which have other names while they move; or null.</summary>
