@@ -68,6 +68,9 @@ public sealed class ClientCalls : ScheduledTask
         Awaited,
     }
 
+    /// <summary>The redirect of a call that has not run, and whose keys no longer have one slot.</summary>
+    public static ScriptRedirect KeysSplit { get; } = new(RedirectKind.ToCopies, 0, []);
+
     /// <summary>The number of calls whose outcome has not been delivered.</summary>
     public int Count { get; private set; }
 
@@ -312,6 +315,7 @@ public sealed class ClientCalls : ScheduledTask
         if (!_settings.Describes(Client)) _settings = ClientSettings.Of(Client);
         ClientSettings settings = (traits & CallTraits.NeedsNoRights) == 0 ? _settings : _settings with { User = null };
         (call.Slot, call.Traits, call.Tag, call.Settings, call.Number) = (slot, traits, tag, settings, ++_lastNumber);
+        call.Groups = _node.KeySlots.Groups;
         if (_newest is null) _oldest = call;
         else _newest.Next = call;
         _newest = call;
@@ -336,6 +340,7 @@ public sealed class ClientCalls : ScheduledTask
             return;
         }
 
+        if (!ReferenceEquals(call.Groups, _node.KeySlots.Groups) && !TryRegroup(call)) return;
         if (ChannelFor(call) is not { } channel) return;
         if (channel.Count < _sentCount && (isOrdered || _orderedCount > 0)) return;
         if ((call.Traits & CallTraits.IgnoresDeclaredKeys) != 0 && !channel.Node.HasVersion06Features)
@@ -353,6 +358,22 @@ public sealed class ClientCalls : ScheduledTask
         if (call.Script is not null && !channel.Node.HasVersion06Features) IncludeScript(call);
         channel.Begin(call, isAsking);
         if (!channel.TryWrite(call)) _partlySent = call;
+    }
+
+    // False if its keys have been split. The receiver gets it back when the calls before it have ended.
+    private bool TryRegroup(ForwardedCall call)
+    {
+        if ((call.Traits & CallTraits.FollowsSplit) == 0 || call.Unblocks is not null || !RequestSlot.IsSplit(call.Request.Bytes, _node))
+        {
+            call.Groups = _node.KeySlots.Groups;
+            return true;
+        }
+
+        if (call != _oldest) return false;
+        call.Enter(CallStage.Redirected);
+        (call.Redirect, call.Groups) = (KeysSplit, _node.KeySlots.Groups);
+        _calls.Scheduler.Soon(this);
+        return false;
     }
 
     private Channel? ChannelFor(ForwardedCall call)

@@ -29,6 +29,9 @@ public enum CallTraits
 
     /// <summary>It is a script that runs in the slot to which it is sent. That needs 0.6.0 at the owner.</summary>
     IgnoresDeclaredKeys = 32,
+
+    /// <summary>It is redirected with <see cref="ClientCalls.KeysSplit"/> if new key groups give its keys several slots.</summary>
+    FollowsSplit = 64,
 }
 
 /// <summary>The first two arguments of the EVAL that replaces an EVALSHA at a node without the script.</summary>
@@ -44,7 +47,7 @@ public interface ICallReceiver
     void Failed(object? tag, CallFault fault, string error);
 
     /// <summary>
-    /// The oldest call is a script that has to start again. Later calls wait for <see cref="ClientCalls.ResendRedirected"/> or
+    /// The oldest call has to start again. Later calls wait for <see cref="ClientCalls.ResendRedirected"/> or
     /// <see cref="ClientCalls.EndRedirected"/>.
     /// </summary>
     void Redirected(object? tag, ReadOnlySpan<byte> request, ScriptRedirect redirect) =>
@@ -79,6 +82,9 @@ internal sealed class ForwardedCall
     public object? Tag;
     public CallTraits Traits;
     public int Slot;
+
+    /// <summary>The key groups by which its keys have one slot.</summary>
+    public KeyGroups? Groups;
 
     /// <summary>Its place among all calls of its client.</summary>
     public long Number;

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Hexad.Commands;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
@@ -9,20 +10,31 @@ namespace Hexad.Calls;
 internal static class RequestSlot
 {
     /// <summary>The slot of the first key of encoded commands, or null if they have none.</summary>
-    public static int? Of(ReadOnlySpan<byte> commands, NodeState node)
+    public static int? Of(ReadOnlySpan<byte> commands, NodeState node) => SlotsOf(commands, node) is [var first, ..] ? first : null;
+
+    /// <summary>Whether their keys have several slots.</summary>
+    public static bool IsSplit(ReadOnlySpan<byte> commands, NodeState node) => SlotsOf(commands, node).Count > 1;
+
+    // The first two at most.
+    private static List<int> SlotsOf(ReadOnlySpan<byte> commands, NodeState node)
     {
+        List<int> slots = [];
         var parser = new RequestParser();
         while (true)
         {
             parser.Reset();
             parser.Parse(commands, new RequestLimits { MaxBulkLength = int.MaxValue });
-            if (parser.Count == 0) return null;
+            if (parser.Count == 0) return slots;
             for (int i = 0; i < parser.Count; i++)
             {
                 Arguments call = parser.Request(i, commands);
                 if (node.Names.Find(call) is not { } row) continue;
-                var keys = new CallKeys(row, call);
-                if (keys.MoveNext()) return keys.SlotBy(node.KeySlots);
+                for (var keys = new CallKeys(row, call); keys.MoveNext();)
+                {
+                    int slot = keys.SlotBy(node.KeySlots);
+                    if (!slots.Contains(slot)) slots.Add(slot);
+                    if (slots.Count > 1) return slots;
+                }
             }
 
             commands = commands[parser.EndOf(parser.Count - 1)..];

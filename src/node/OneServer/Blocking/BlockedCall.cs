@@ -38,9 +38,7 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
 
     public static void Begin(OneServerModule port, Pipeline pipeline, ClientCall request)
     {
-        BlockedCall? call = request.Row.AcrossSlots == AcrossSlots.ReadStreams ? OfStreams(port, pipeline, request)
-            : port.Scratch.WaitOf(request) is { } wait ? new BlockedCall(port, pipeline, request, wait, null) : null;
-        if (call is null)
+        if (Of(port, pipeline, request) is not { } call)
         {
             pipeline.RunAlone(request, port.PlanOf(request));
             return;
@@ -48,6 +46,16 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
 
         pipeline.BeginAlone(call);
         call.Try(pipeline.PopsFromLaterKeys ? request.Keys.Count : 1);
+    }
+
+    /// <summary>Continues a forwarded call whose keys have been split; false if that cannot wait in several slots.</summary>
+    public static bool TryTakeOver(OneServerModule port, Pipeline pipeline, ClientCall request)
+    {
+        if (ClosedKeys.RefusalOf(port, request) is not null || Of(port, pipeline, request) is not { } call) return false;
+        pipeline.Calls.EndRedirected();
+        pipeline.Session.Wait(call, replaced: pipeline);
+        call.Try(request.Keys.Count);
+        return true;
     }
 
     public void Unblock(Session session, bool withError)
@@ -63,6 +71,10 @@ internal sealed class BlockedCall(OneServerModule port, Pipeline pipeline, Clien
         ReturnUsedSigns(stays: false);
         while (_signs.TryDequeue(out IncomingRpc? sign, out _)) KeyQueues.Return(sign, stays: false);
     }
+
+    private static BlockedCall? Of(OneServerModule port, Pipeline pipeline, ClientCall request) =>
+        request.Row.AcrossSlots == AcrossSlots.ReadStreams ? OfStreams(port, pipeline, request)
+        : port.Scratch.WaitOf(request) is { } wait ? new BlockedCall(port, pipeline, request, wait, null) : null;
 
     private static BlockedCall OfStreams(OneServerModule port, Pipeline pipeline, ClientCall request)
     {

@@ -36,15 +36,16 @@ internal static class ClosedKeys
     /// <summary>Ends a call that runs alone with its outcome, or runs it again when its keys are open.</summary>
     public static void EndOrRepeat(OneServerModule port, Pipeline pipeline, ClientCall call, Outcome outcome)
     {
-        if (HaveRefused(outcome)) Repeat(port, pipeline, call, port.Calls.NewMoveWait());
+        if (HaveRefused(outcome)) Repeat(port, pipeline, call, port.Calls.NewMoveWait(), pipeline.End);
         else pipeline.End(outcome);
     }
 
-    private static void Repeat(OneServerModule port, Pipeline pipeline, ClientCall refused, KeyMoveWait wait)
+    /// <summary>Runs a call as a plan when its keys are open.</summary>
+    public static void Repeat(OneServerModule port, Pipeline pipeline, ClientCall refused, KeyMoveWait wait, Action<Outcome> done)
     {
         if (wait.TryWait(Submit)) return;
-        pipeline.End(RawReply.Error(GroupedCalls.Closed));
-        if (refused.Row.MayWrite) pipeline.WriteTimedOut();
+        int[] written = refused.Row.MayWrite ? [port.Calls.AnySlot] : [];
+        done(new Outcome(OutcomeKind.TimedOut, [], GroupedCalls.Closed) { WrittenSlots = written });
 
         void Submit()
         {
@@ -53,8 +54,8 @@ internal static class ClosedKeys
             Plan plan = RefusalOf(port, call) is { } error ? Plan.Answer(RawReply.Error(error)) : port.PlanOf(call);
             pipeline.Submit(call, plan, outcome =>
             {
-                if (HaveRefused(outcome)) Repeat(port, pipeline, call, wait);
-                else pipeline.End(outcome);
+                if (HaveRefused(outcome)) Repeat(port, pipeline, call, wait, done);
+                else done(outcome);
             });
         }
     }

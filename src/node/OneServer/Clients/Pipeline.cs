@@ -91,7 +91,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         ClusterNode? owner = _port.Calls.OwnerOf(slot);
         if (_runs.TryCollect(row, call, slot, owner)) return PortVerdict.Taken;
         if (_runs.HasCalls || Calls.IsFull) return Hold();
-        CallTraits traits = TraitsOf(row.MayWrite);
+        CallTraits traits = TraitsOf(row.MayWrite) | CallTraits.FollowsSplit;
         if ((row.Flags & Flags.RunsScript) != 0) traits |= CallTraits.FollowsRedirect | CallTraits.AvoidsLocks;
         Calls.Send(slot, call, traits, CallTag.Of(WantsReply, row.MayWrite), _port.Scripts.Use(Session, row, call));
         return PortVerdict.Taken;
@@ -99,7 +99,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
 
     /// <summary>The same for a call that has been collected.</summary>
     public void Forward(TransactionCall call, bool writes) =>
-        Calls.Send(call.Slot, _port.Encode(call), TraitsOf(writes), CallTag.Of(wantsReply: true, writes));
+        Calls.Send(call.Slot, _port.Encode(call), TraitsOf(writes) | CallTraits.FollowsSplit, CallTag.Of(wantsReply: true, writes));
 
     /// <summary>With the relaxed order: runs a call that is split by its keys slot by slot, without locks.</summary>
     public PortVerdict ForwardBySlot(ClientCall request)
@@ -126,7 +126,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         BeginAlone(this);
         // What a lost pop may have taken is put back, so it can be repeated.
         CallTraits traits = row.MayWrite && !_port.Redelivery.Covers(row) ? CallTraits.Writes : CallTraits.None;
-        Calls.Send(slot, call, traits, CallTag.Of(_alone.WantsReply, row.MayWrite));
+        Calls.Send(slot, call, traits | CallTraits.FollowsSplit, CallTag.Of(_alone.WantsReply, row.MayWrite));
     }
 
     /// <summary>The same for a read whose arguments follow from the reply to another read. An error of that one is the reply.</summary>
@@ -241,7 +241,7 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
         if (outcome is { Kind: OutcomeKind.TimedOut, WrittenSlots.Length: > 0 }) WriteTimedOut();
     }
 
-    /// <summary>Replies to a forwarded script that has been redirected to copies.</summary>
+    /// <summary>Replies to a forwarded call that has been redirected to a plan.</summary>
     public void EndRedirected(CallTag tag, Outcome outcome)
     {
         Calls.EndRedirected();
@@ -368,7 +368,16 @@ internal sealed class Pipeline : ICallReceiver, ISessionWait
     void ICallReceiver.Redirected(object? tag, ReadOnlySpan<byte> request, ScriptRedirect redirect)
     {
         var call = (CallTag)tag!;
-        (call.Redirected ?? ScriptCall.OfForwarded(_port, this, Decode(request), call).Redirected)(redirect);
+        if (call.Redirected is { } redirected)
+        {
+            redirected(redirect);
+            return;
+        }
+
+        ClientCall decoded = Decode(request);
+        if (decoded.IsScript) ScriptCall.OfForwarded(_port, this, decoded, call).Redirected(redirect);
+        else if (!ReferenceEquals(Session.WaitsFor, this) || !BlockedCall.TryTakeOver(_port, this, decoded))
+            ClosedKeys.Repeat(_port, this, decoded, _port.Calls.NewMoveWait(), outcome => EndRedirected(call, outcome));
     }
 
     void ICallReceiver.Blocked() => NoteBlocked();

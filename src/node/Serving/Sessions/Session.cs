@@ -426,9 +426,9 @@ public sealed class Session : ILinkOwner
     /// Blocks the session: it executes nothing until the wait ends, with a reply or without. CLIENT UNBLOCK can end the wait if
     /// <paramref name="wait"/> says how.
     /// </summary>
-    public void Wait(ISessionWait? wait = null)
+    public void Wait(ISessionWait? wait = null, ISessionWait? replaced = null)
     {
-        Invariant.That(WaitsFor is null);
+        Invariant.That(WaitsFor == replaced);
         Flags |= SessionFlags.Blocked;
         WaitsFor = wait;
     }
