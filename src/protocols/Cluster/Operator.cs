@@ -231,7 +231,7 @@ public sealed class Operator
         ClusterNode me = _state.Myself;
         if (primary == me) return "Can't replicate myself";
         if (primary.IsReplica) return "I can only replicate a master, not a replica.";
-        if (me.Primary != primary && _state.KeyGroups.WhyNoOtherPrimary is { } frozen) return frozen;
+        if (me.Primary != primary && _state.KeyGroups.WhyNotFollow(primary) is { } frozen) return frozen;
         return me.IsPrimary && (me.Slots.Count > 0 || !_state.Neighbours.HasNoKeys)
             ? "To set a master the node must be empty and without assigned slots." : null;
     }

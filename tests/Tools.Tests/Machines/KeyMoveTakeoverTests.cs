@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Text;
+using System.Text.RegularExpressions;
 using Hexad.Client;
 using Hexad.Life;
 using Xunit;
@@ -50,6 +51,53 @@ public sealed class KeyMoveTakeoverTests
         keys.RequireAll(KnownKeys.PortOf(machines[lost]));
         machines.Type(lost, Move);
         keys.RequireAll(survivor);
+    });
+
+    [Fact]
+    public void A_running_move_is_no_problem_and_its_terminal_gives_up_a_machine_without_power() => Play(static machines =>
+    {
+        (KnownKeys keys, VirtualTool move) = Begin(machines);
+        Ambient.Host!.Wait(() => move.Output.Contains(">>> Delete", StringComparison.Ordinal), -1);
+        move.SetPaused(true);
+        Ambient.Sleep(3000);
+        VirtualTool status = machines.Begin(1, "status");
+        status.WaitForExit(5000);
+        machines[3].PowerFailure();
+        move.SetPaused(false);
+        move.WaitForExit(60_000);
+        Assert.Equal((0, 1), (status.ExitCode, move.ExitCode));
+        Assert.Contains("Keys are being moved", status.Output);
+        Assert.Contains("called off", move.Output);
+        keys.RequireAll(KnownKeys.PortOf(machines[1]));
+    });
+
+    [Fact]
+    public void Status_prints_the_commands_that_end_a_split_vote() => Play(static machines =>
+    {
+        (KnownKeys keys, VirtualTool move) = Begin(machines);
+        string PathOf(int node) => $"{Root}/node-{node}/nodes.conf";
+        string TextOf(int machine, int node) => Encoding.ASCII.GetString(machines[machine].Disk.Peek(PathOf(node))!);
+        while (move.ExitCode is null && !TextOf(1, 1).Contains("|Switched|", StringComparison.Ordinal)) Ambient.Sleep(1);
+        for (int machine = 1; machine <= 3; machine++) machines[machine].PowerFailure();
+        foreach ((int machine, string vote) in new[] { (1, "|Switched|"), (2, "|Withdrawn|") })
+        {
+            for (int node = 1; node <= 3; node++)
+            {
+                string voted = Regex.Replace(TextOf(machine, node), @"\|(Clean|Switched)\|", vote);
+                machines[machine].Disk.Place(PathOf(node), Encoding.ASCII.GetBytes(voted));
+            }
+
+            machines[machine].SwitchOn();
+            machines.Begin(machine, "service start");
+        }
+
+        Ambient.Sleep(40_000);
+        string status = machines.Type(1, "status", exitCode: 1);
+        MatchCollection commands = Regex.Matches(status, "cli .* CLUSTER FORGET [0-9a-f]+");
+        Assert.True(commands.Count == 3, status);
+        foreach (Match command in commands) machines.Type(1, command.Value);
+        keys.RequireAll(KnownKeys.PortOf(machines[1]));
+        keys.Write(KnownKeys.PortOf(machines[2]), 40);
     });
 
     private static (KnownKeys, VirtualTool) Begin(SimulatedMachines machines)

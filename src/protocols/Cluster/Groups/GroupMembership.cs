@@ -48,11 +48,14 @@ public sealed class GroupMembership
     /// <summary>Why keys must not come to this node from another shard now, or null.</summary>
     public string? WhyFrozen => Move is not null
         ? "Keys are being moved for a change of the key groups. To finish: hexad cli --cluster key-groups HOST:PORT --cluster-move-keys"
-        : WhyNoOtherPrimary;
+        : WhyChanging;
 
-    /// <summary>Why this node must not follow another primary now, or null. Closed keys keep no shard from getting a new copy.</summary>
-    internal string? WhyNoOtherPrimary => Stored.Stage == GroupStage.Open && Active.Stage == GroupStage.Open ? null
+    private string? WhyChanging => Stored.Stage == GroupStage.Open && Active.Stage == GroupStage.Open ? null
         : "The key groups of the cluster are being changed. Try again later; if a node is lost for good, forget it first";
+
+    /// <summary>Why this node must not follow another primary now, or null. A clean one has no key that a change concerns.</summary>
+    internal string? WhyNotFollow(ClusterNode primary) => Active.Stage >= GroupStage.Clean && primary.KeyGroups is { } other
+        && other.HasReached(GroupStage.Clean, Active) && other.InUse.Equals(Active.InUse) ? null : WhyChanging;
 
     /// <summary>Why slots cannot pass between this node and another, or null.</summary>
     internal string? WhyNoMove(ClusterNode other) => WhyFrozen

@@ -77,20 +77,9 @@ internal sealed class DifferenceFindings(ObservedCluster cluster, CommandText co
 
     private IEnumerable<Finding> Groups()
     {
-        if (Nodes.FirstOrDefault(static node => node.Info["cluster_key_groups_move"] is not null) is { } closed)
+        if (GroupChangeFinding.Of(cluster, commands) is { } open)
         {
-            yield return Finding.Fault(FindingCode.GroupsChanging, "", "A move of keys to other key groups has not ended.",
-                "These keys get TRYAGAIN, and no slot moves.",
-                "Unless it is still running, finish it: "
-                + commands.ForCluster("key-groups", closed.Address, commands.Option("move-keys")).If(Precondition.Persists));
-            yield break;
-        }
-
-        if (Nodes.Any(static node => node.Info["cluster_key_groups_changing"] == "1"))
-        {
-            yield return Finding.Risk(FindingCode.GroupsChanging, "", "A change of the key groups has not ended.",
-                "The keys that it concerns get TRYAGAIN, and no slot moves.",
-                "It ends by itself when all nodes are up. Remove a node that is lost for good.");
+            yield return open;
             yield break;
         }
 

@@ -14,7 +14,7 @@ namespace Hexad.ClusterTool;
 /// <summary>Its attempts run on a thread of their own, so that repairs go on.</summary>
 internal sealed class KeyMoveTakeover(Func<Credentials> credentials, Action<string> print)
 {
-    private const int SilenceMs = 10_000, LookEveryMs = 1000, PatienceMs = 120_000;
+    private const int LookEveryMs = 1000, PatienceMs = 120_000;
 
     // A lost machine holds an attempt up for its timeout, and a large value needs a long one.
     private const int FirstTimeoutMs = 5000, LongestTimeoutMs = 60_000;
@@ -67,7 +67,7 @@ internal sealed class KeyMoveTakeover(Func<Credentials> credentials, Action<stri
         return false;
     }
 
-    private static bool HasLiveMover(GroupState? state) => state?.MoverIdleMs < SilenceMs;
+    private static bool HasLiveMover(GroupState? state) => state?.MoverIdleMs < GroupChangeFinding.MoverSilenceMs;
 
     private void Conclude(ClusterReport? report)
     {

@@ -104,6 +104,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     {
         // These follow each restart, and each step of an upgrade. Missing copies and open joins are problems of their own.
         FindingCode.ManagerWaits when State.Status.Reason is WaitReason.Returned or WaitReason.Update => Severity.Note,
+        FindingCode.ManagerWaits when State.Status.Reason is WaitReason.Transfer && GroupChangeFinding.IsMoving(Cluster) => Severity.Note,
         // OK also means that the manager has nothing left to do.
         FindingCode.ManagerWorks or FindingCode.ManagerWaits or FindingCode.ManagerPaused => Severity.Risk,
         // That is usual with key groups. A shard that fills up has a finding of its own.
