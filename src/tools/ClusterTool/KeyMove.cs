@@ -67,7 +67,7 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
 
         return new PlanRun(request, log).Run(new Plan(
         [
-            Step("close-keys", "Close the keys that get another slot", () => Close() && (!_isResumed || _keys.DeleteDiscarded())),
+            Step("close-keys", "Close the keys that get another slot", Close),
             Step("park-keys", "Copy them to other names in their new slots", () => _hasTarget || map.Nodes[0].IsSingleShard || Park()),
             Step("delete-keys", "Delete the originals", () => Sync() && _keys.DeleteOriginals()),
             new PlanStep("key-groups", $"Change the key groups to '{move.Target}'", Change),
@@ -106,6 +106,7 @@ internal sealed class KeyMove(ClusterMap map, GroupMove move, KeyGroupsCommand g
             _closedAt ??= Ambient.Timestamp;
         }
 
+        if (_isResumed && !_keys.DeleteDiscarded()) return false;
         if (GroupState.Of(map.Nodes[0]) is not { } state) return false;
         _hasTarget = state.Groups.Equals(move.Target);
         if (_hasTarget || (state.Groups.Equals(move.Former) && state.Version == Version)) return true;

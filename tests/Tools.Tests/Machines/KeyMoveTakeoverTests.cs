@@ -84,7 +84,7 @@ public sealed class KeyMoveTakeoverTests
             for (int node = 1; node <= 3; node++)
             {
                 string voted = Regex.Replace(TextOf(machine, node), @"\|(Clean|Switched)\|", vote);
-                machines[machine].Disk.Place(PathOf(node), Encoding.ASCII.GetBytes(voted));
+                machines[machine].Disk.Place(PathOf(node), Encoding.ASCII.GetBytes(Regex.Replace(voted, " hexad-sum .*", "")));
             }
 
             machines[machine].SwitchOn();
@@ -98,6 +98,20 @@ public sealed class KeyMoveTakeoverTests
         foreach (Match command in commands) machines.Type(1, command.Value);
         keys.RequireAll(KnownKeys.PortOf(machines[1]));
         keys.Write(KnownKeys.PortOf(machines[2]), 40);
+    });
+
+    [Fact]
+    public void A_move_that_a_restore_has_brought_back_is_undone_and_keeps_later_groups() => Play(static machines =>
+    {
+        static string TagOf(string key) => Enumerable.Range(0, int.MaxValue).Select(static i => $"{{{{{i}}}")
+            .First(tag => Core.SlotIndex.Of(Encoding.ASCII.GetBytes(tag)) == Core.SlotIndex.Of(Encoding.ASCII.GetBytes(key)));
+        machines.Form();
+        machines.Type(1, "cli --cluster key-groups 10.1.0.1:6380 add later=later: --cluster-yes");
+        machines.Type(1, $"cli MSET {TagOf("key:")}moving:key:1 kept {TagOf("key:1")}moved kept {{{{}}key-groups-move |all=key:");
+        machines.Type(1, "cli --cluster call 10.1.0.1:6380 CLUSTER KEY-GROUPS CLOSE |all=key:");
+        Assert.Equal("kept", machines.Type(1, "cli GET key:1"));
+        Assert.Equal("key:1", machines.Type(1, "cli KEYS *"));
+        Assert.Contains("later=later:", machines.Type(1, "cli --cluster key-groups 10.1.0.1:6380"));
     });
 
     private static (KnownKeys, VirtualTool) Begin(SimulatedMachines machines)

@@ -131,7 +131,7 @@ internal sealed class ScriptCall
         bool wasAlone = _state == State.Alone;
         (_state, _runCount) = (State.Forwarded, _runCount + 1);
         traits |= _pipeline.TraitsOf(_request.Row.MayWrite) | CallTraits.FollowsRedirect;
-        if (slot != _request.Whole.Slot) traits |= CallTraits.IgnoresDeclaredKeys;
+        traits |= slot == _request.Whole.Slot ? CallTraits.FollowsSplit : CallTraits.IgnoresDeclaredKeys;
         if (wasAlone)
         {
             _pipeline.Calls.Send(slot, _port.Encode(_request.Whole), traits, _tag, Source());

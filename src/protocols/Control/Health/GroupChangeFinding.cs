@@ -30,9 +30,10 @@ public static class GroupChangeFinding
                 "Calls on these keys wait, and no slot moves.", "Wait for its end.");
         }
 
+        string unless = cluster.Manager is null ? "Unless it is still running, finish it: " : "The manager ends it. If it does not: ";
         return Finding.Fault(FindingCode.GroupsChanging, "", "A move of keys to other key groups has not ended.",
-            "These keys get TRYAGAIN, and no slot moves.",
-            WayOut(cluster, changing, commands) ?? "Unless it is still running, finish it: "
+            "Calls on these keys wait or get TRYAGAIN, and no slot moves.",
+            WayOut(cluster, changing, commands) ?? unless
             + commands.ForCluster("key-groups", closed.Address, commands.Option("move-keys")).If(Precondition.Persists));
     }
 
@@ -46,10 +47,11 @@ public static class GroupChangeFinding
         bool mayForget = cluster.CoveredSlots == Layout.SlotCount && !cluster.Nodes.Any(static node => node.HasStopped);
         NodeView[] lost = [.. cluster.Missing.Where(static view => view.IsGone)];
         if (!mayForget || lost.Length == 0 || changing.Length < cluster.Nodes.Count || cluster.Manager is null) return null;
+        ObservedNode asked = cluster.Nodes[0];
         // No machine can join meanwhile, which a drain may need.
         return "If it stays so, it needs the nodes that are down. Start them. If they are gone for good, begin with: "
             + Remedy.Join("\n", lost.Select(view =>
-                commands.ForCluster("call", cluster.Any, "CLUSTER", "FORGET", view.Id).If(Precondition.GoneForGood, view.Id)));
+                commands.ForNode(asked.Host, asked.Port, "CLUSTER", "FORGET", view.Id).If(Precondition.GoneForGood, view.Id)));
     }
 
     // Releases up to 0.6.0 lack the field about settling.

@@ -94,8 +94,11 @@ internal sealed class KeyMoveTakeover(Func<Credentials> credentials, Action<stri
             if (state?.MoverId is { } id && !node.Do("CLIENT", "KILL", "ID", id)) return quiet.Report;
         }
 
-        // Nobody answers a question here, so a move from the backup of another cluster is left to the operator.
-        int? exitCode = new KeyGroupsCommand(request, quiet).FinishMove(map);
+        // A move from the backup of another cluster or time must not replace the present groups. A run of it calls itself off.
+        var command = new KeyGroupsCommand(request, quiet);
+        int? exitCode = states[0] is { Move: { } move } own && !own.Groups.Equals(move.Former) && !own.Groups.Equals(move.Target)
+            ? new KeyMove(map, move, command, request, quiet) { Version = own.Version }.Resume(question: null)
+            : command.FinishMove(map);
         if (exitCode == 0) quiet.Report.Errors.Clear();
         return exitCode is null ? null : quiet.Report;
     }
