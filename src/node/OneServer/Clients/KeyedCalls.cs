@@ -99,7 +99,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
         bool isOneCall = !hasExceptions && plan is { Next: null, Calls: [{ Slot: >= 0 }, ..] } && watched.Count == 0
             && plan.Calls.All(call => call.Slot == plan.Calls[0].Slot && call.Database == _session.Db.Index)
             && (_session.User!.IsUnrestricted || MayForward());
-        // Closed keys may leave their common slot, which a forwarded transaction could not follow.
+        // Closed keys may leave their common slot, and then need another plan.
         if (isOneCall && HasClosedKey())
         {
             AwaitClosedKeys();
@@ -312,7 +312,8 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     private void Redirected(ScriptRedirect redirect)
     {
         pipeline.Calls.EndRedirected();
-        if (redirect.Kind == RedirectKind.AroundLock && !_hasTriedCopies) TryOnCopies();
+        if (ReferenceEquals(redirect, ClientCalls.KeysSplit)) RunAfterKeyMove();
+        else if (redirect.Kind == RedirectKind.AroundLock && !_hasTriedCopies) TryOnCopies();
         else Submit(OnCopies(redirect), exec.Transacted);
     }
 
@@ -331,10 +332,10 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
                 : results.Length != plan.Calls.Count ? new Outcome(OutcomeKind.WatchedKeyChanged, [])
                 : new Outcome(OutcomeKind.Done, plan.ReplyOf(RawReply.Pieces(results))));
         };
-        CallTraits traits = writes ? CallTraits.Writes : CallTraits.None;
+        CallTraits traits = CallTraits.FollowsSplit | (writes ? CallTraits.Writes : CallTraits.None);
         if (RestartableSlot is not null) traits |= CallTraits.FollowsRedirect;
         if (RestartableSlot is not null && !_hasTriedCopies) traits |= CallTraits.AvoidsLocks;
-        var tag = new CallTag(ended) { Redirected = RestartableSlot is null ? null : Redirected };
+        var tag = new CallTag(ended) { Redirected = Redirected };
         pipeline.Calls.Send(slot, port.EncodeTransaction(plan.Calls), traits, tag);
         exec.UseWaitingSettings();
     }
