@@ -65,6 +65,12 @@ public sealed class ClusterMap : IDisposable
             map.UnreachableMasters++;
         }
 
+        if (!map.ReloadPromoted())
+        {
+            map.Dispose();
+            return null;
+        }
+
         map.CountReplicas(log);
         return map;
 
@@ -147,6 +153,14 @@ public sealed class ClusterMap : IDisposable
         Absences.TryAdd(view.Address, NodeFindings.IsBusy(node.MissingAnswer) ? Absence.LongScript : Absence.LeftOut);
         node.Dispose();
         return false;
+    }
+
+    // A node that was read before its promotion, beside its former primary that was read afterwards, would leave their shard out of all
+    // that a tool does with each primary.
+    private bool ReloadPromoted()
+    {
+        HashSet<string?> followed = [.. _nodes.Where(static node => node.IsReplica).Select(static node => node.View.MasterId)];
+        return _nodes.Where(node => node.IsReplica && followed.Contains(node.Id)).All(static node => node.LoadView());
     }
 
     private void CountReplicas(ClusterLog log)
