@@ -1,5 +1,6 @@
 using System.Linq;
 using Hexad.Control;
+using Hexad.Life;
 using Xunit;
 
 namespace Hexad.Tools.Tests;
@@ -13,7 +14,11 @@ public sealed class RelatedKeyFindingTests
     [InlineData("", "app:jobs: app:rank:", "app=app:jobs: app2=app:rank:")]
     [InlineData("", "%FF%27:| known:", "group=%FF%27:, group2=known:")]
     [InlineData("rq=rq:", "log:|rq:", "rq=rq:,log:")]
-    [InlineData("a=a:;b=b:", "a:|b: c:", "c=c:")]
+    [InlineData("a=a:;b=b:", "a:|b: c:", "a=a:,b: c=c:")]
+    [InlineData("a=a:;b=b:,x:", "a:|b: b_", "a=a:,b:,x: b2=b_")]
+    [InlineData("", "total|01c68cf6- v1:", "v1=v1:")]
+    [InlineData("", "total|329: total|7: total|41: total|8: :1:", "1=:1:")]
+    [InlineData("", "total|7:", "total=total,7:")]
     public void One_command_has_the_groups_for_the_calls_of_all_nodes(string present, string reported, string groups)
     {
         Finding found = Find([$"123456 cluster_key_groups:{present}",
@@ -23,7 +28,7 @@ public sealed class RelatedKeyFindingTests
 
     [Theory]
     [InlineData("strains=size,calls=COPY,keys=%7Ba%7D|%7Bb%7D")]
-    [InlineData("prefixes=a:|b:")]
+    [InlineData("prefixes=total|01c68cf6-")]
     [InlineData("prefixes=a:")]
     [InlineData("hidden=1")]
     [InlineData("prefixes=%,bytes=x,refused_ms_ago=|,,=")]
@@ -33,24 +38,61 @@ public sealed class RelatedKeyFindingTests
     [Theory]
     [InlineData("", "", Severity.Note)]
     [InlineData("5", "", Severity.Note)]
-    [InlineData("5", "900", Severity.Fault)]
+    [InlineData("5", "900", Severity.Note)]
+    [InlineData("5", "900|950", Severity.Fault)]
     [InlineData("61000|62000", "", Severity.Note)]
     [InlineData("290000|590000", "", Severity.Fault)]
     [InlineData("5|7200000", "", Severity.Note)]
     public void Only_refusals_that_recur_change_the_exit_code(string one, string other, Severity severity) => Assert.Equal(severity,
-        Find($"1 related_keys0:calls=COPY,refused_ms_ago={one}", $"5 related_keys0:calls=COPY,refused_ms_ago={other}").Severity);
+        Find($"1 related_keys0:refused_calls=COPY|COPY,refused_ms_ago={one}",
+            $"5 related_keys0:refused_calls=COPY|COPY,refused_ms_ago={other}").Severity);
 
-    [Fact]
-    public void The_first_failures_of_two_scripts_are_no_recurrence() => Assert.Equal(Severity.Note,
-        Find("1 related_keys0:calls=take,refused_ms_ago=5", "1 related_keys1:calls=send,refused_ms_ago=900").Severity);
-
-    [Fact]
-    public void No_group_is_advised_for_ids_of_which_there_are_ever_more()
+    [Theory]
+    [InlineData("take|send", Severity.Note, "have been refused: take, send. Others will not scale: BRPOP, on keys")]
+    [InlineData("take|take|send", Severity.Fault, "keep being refused: take. Others will not scale: BRPOP, on keys")]
+    public void Refusals_count_and_are_named_by_call(string refused, Severity severity, string text)
     {
-        string[] lines = ["2 related_keys0:prefixes=total|01c68cf6-", "2 related_keys1:prefixes=v1:"];
-        Assert.Contains("add total=total,01c68cf6- v1=v1: --", Find(lines).Remedy.Text);
-        Assert.Contains("add v1=v1: --", Find([.. lines, "2 related_keys_incomplete:1"]).Remedy.Text);
+        Finding found = Find($"1 related_keys0:calls=MULTI|take|send,refused_ms_ago=5|9|12,refused_calls={refused}",
+            "1 related_keys1:prefixes=q:,calls=BRPOP", "2 related_keys0:calls=take");
+        Assert.Equal(severity, found.Severity);
+        Assert.Contains(text, found.Problem);
     }
+
+    [Fact]
+    public void A_merge_is_named_with_the_data_of_both_groups() => Assert.Contains("a, merged with b, would have about 3 MB",
+        Find("123 cluster_key_groups:a=a:;b=b:", "1 key_group_a:keys=1,bytes=1048576", "2 key_group_b:keys=1,bytes=2097152",
+            "1 related_keys0:prefixes=a:|b:").Remedy.Text);
+
+    [Fact]
+    [Trait("length", "long")]
+    public void One_command_merges_two_groups_with_their_keys() => SimulatedMachines.Play(static machines =>
+    {
+        const string Add = "cli --cluster key-groups 10.1.0.2:6380 add";
+        machines.Form();
+        machines.Type(2, $"{Add} a=a: b=b: key=key:");
+        var keys = new KnownKeys(machines[1]);
+        keys.Write(KnownKeys.PortOf(machines[1]), 20);
+        Assert.Contains("To merge groups", SimulatedMachines.AssertExit(1, machines.Begin(2, $"{Add} other=a:,b:")));
+        Assert.Contains("a=a:,b: -> slot", machines.Type(2, $"{Add} a=a:,b:"));
+        Assert.Contains("a=a:,b:,key: -> slot", machines.Type(2, $"{Add} a=a:,b:,key: --cluster-move-keys --cluster-yes"));
+        keys.RequireAll(KnownKeys.PortOf(machines[1]));
+    });
+
+    [Fact]
+    public void A_small_group_with_most_keys_needs_nothing()
+    {
+        Finding found = new ClusterState(["3 db0:keys=9900", "123 cluster_key_groups:rq=rq:", "3 key_group_rq:keys=9000,bytes=82000"])
+            .Findings(1, 2, 3, 4, 5, 6).Single(static each => each.Code == FindingCode.UnevenKeys);
+        Assert.Equal(Severity.Note, found.Severity);
+        Assert.StartsWith("Nothing is needed", found.Remedy.Text);
+    }
+
+    [Theory]
+    [InlineData(9900, Severity.Risk)]
+    [InlineData(9990, Severity.Fault)]
+    public void A_shard_is_full_a_little_below_its_limit(int usedBytes, Severity severity) => Assert.Equal(severity,
+        new ClusterState(["123 maxmemory:10000", $"3 used_memory:{usedBytes}", "3 maxmemory_policy:noeviction"])
+            .Findings(1, 2, 3, 4, 5, 6).Single(static found => found.Code == FindingCode.MemoryFull).Severity);
 
     [Fact]
     public void A_list_that_has_overflowed_is_not_passed_off_as_complete() =>

@@ -43,6 +43,7 @@ public sealed class OneServerModule : IModule, IDisposable
         Scripts = new KnownScripts(serving, scripts, crossShard);
         MissingSources = new MissingSources(scripts, Scripts, calls);
         ScriptFailures = new ScriptFailures(scripts.CrossSlot, calls);
+        ScriptSampling = new ScriptSampling(_node, scripts.CrossSlot.Samples, calls);
         Strains = new CallStrains(_node);
         _prefixSizes = new PrefixSizes(_node, calls);
         Copies = new ScriptsOnCopies(this, serving, scripts, pubSub, storage.Persistence);
@@ -79,6 +80,8 @@ public sealed class OneServerModule : IModule, IDisposable
 
     internal MissingSources MissingSources { get; }
 
+    internal ScriptSampling ScriptSampling { get; }
+
     internal CallStrains Strains { get; }
 
     internal ScriptsOnCopies Copies { get; }
@@ -114,6 +117,7 @@ public sealed class OneServerModule : IModule, IDisposable
         Broadcasts.Tick();
         Messages.Tick();
         Redelivery.Tick();
+        ScriptSampling.Tick();
         _prefixSizes.Tick();
     }
 

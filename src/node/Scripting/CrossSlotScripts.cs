@@ -1,7 +1,8 @@
 // A script that runs in place cannot be undone, so it fails halfway if it needs another slot after a write. The next call would most likely
 // do the same. So the node remembers the script with the prefix of its first declared key, and such calls try copies first.
 //
-// Calls whose declared keys have a group or a hash tag always run in place: their values may be too large to copy.
+// Keys with a group or a hash tag have entries of their own, so a failure on other keys does not slow their calls. A script that has come
+// to its slot by a redirect, and not by its declared keys, is remembered by its name alone.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -11,7 +12,7 @@ using Hexad.Serving;
 
 namespace Hexad.Scripting;
 
-/// <summary>The scripts that have failed at a key of another slot since the key groups last changed. The oldest entries give way.</summary>
+/// <summary>The scripts that are expected to fail at a key of another slot under the present groups. The oldest entries give way.</summary>
 public sealed class CrossSlotScripts(NodeState node)
 {
     public const int MaxEntries = 1024;
@@ -31,34 +32,45 @@ public sealed class CrossSlotScripts(NodeState node)
     /// <summary>How long an entry lasts unless a run confirms it.</summary>
     public long LifetimeMs { get; set; } = 3_600_000;
 
-    public bool IsEmpty =>
-        _renewedAtMs.Count == 0 || !ReferenceEquals(_groups, node.KeySlots.Groups) || NowMs - _lastRenewalMs >= LifetimeMs;
+    /// <summary>A change of the groups replaces all entries by those of these scripts whose keys it divides.</summary>
+    public ScriptKeySamples Samples { get; } = new();
+
+    public bool IsEmpty
+    {
+        get
+        {
+            if (!ReferenceEquals(_groups, node.KeySlots.Groups)) AdoptGroups(node.KeySlots.Groups);
+            return _renewedAtMs.Count == 0 || NowMs - _lastRenewalMs >= LifetimeMs;
+        }
+    }
 
     private long NowMs => node.Now.Monotonic.Value;
 
     /// <summary>Whether a call is to try copies, by its SHA-1 or function name and its first declared key.</summary>
-    public bool Contains(string name, ReadOnlySpan<byte> key) => !IsEmpty && EntryOf(name, key) is { } entry && IsNewer(entry, LifetimeMs);
+    public bool Contains(string name, ReadOnlySpan<byte> key) => !IsEmpty && IsNewer(EntryOf(name, key), LifetimeMs);
+
+    /// <summary>Whether a script is to try copies before it follows a redirect to a slot.</summary>
+    public bool ContainsRedirected(string name) => !IsEmpty && IsNewer(EntryOf(name), LifetimeMs);
 
     /// <summary>Takes an entry that <see cref="Renewed"/> has reported on any node.</summary>
     public void Add(string entry)
     {
         if (entry.Length > MaxEntryLength) return;
         if (IsEmpty) _renewedAtMs.Clear();
-        _groups = node.KeySlots.Groups;
         _renewedAtMs[entry] = _lastRenewalMs = NowMs;
         if (_renewedAtMs.Count > MaxEntries) _renewedAtMs.Remove(_renewedAtMs.MinBy(static each => each.Value).Key);
     }
 
     /// <summary>A run on copies has needed another slot, as predicted.</summary>
-    public void Confirm(string name, ReadOnlySpan<byte> key)
-    {
-        if (EntryOf(name, key) is { } entry && !IsNewer(entry, LifetimeMs / RenewalsPerLifetime)) Renew(entry);
-    }
+    public void Confirm(string name, ReadOnlySpan<byte> key) => RenewIfDue(EntryOf(name, key));
+
+    /// <inheritdoc cref="Confirm"/>
+    public void ConfirmRedirected(string name) => RenewIfDue(EntryOf(name));
 
     internal void NoteFailure(ScriptRun run)
     {
         ReportKeys(run);
-        if (run.HomeKey is { } key && EntryOf(run.Name, key.Span) is { } entry) Renew(entry);
+        Renew(run.HomeKey is { } key ? EntryOf(run.Name, key.Span) : EntryOf(run.Name));
     }
 
     internal void NoteRefusal(DryRun run)
@@ -70,6 +82,26 @@ public sealed class CrossSlotScripts(NodeState node)
     private void ReportKeys(ScriptRun run) => node.Statistics.RelatedKeys.Add(
         new StrainedCall(run.Name, run.KeysOfMiss!, Strain.Undeclared) { IsRefused = true }, node.KeySlots.Groups, node.Now.Monotonic);
 
+    private void AdoptGroups(KeyGroups groups)
+    {
+        _groups = groups;
+        _renewedAtMs.Clear();
+        foreach (ScriptKeySample sample in Samples.Current(node.Now.Monotonic))
+        {
+            if (KeyRelation.ShareSlot(sample.Keys, groups)) continue;
+            foreach (byte[] key in sample.Keys.Where(key => ScriptSlots.HasGroupOrTag(key, node.KeySlots)))
+            {
+                Add(EntryOf(sample.Name, key));
+                Add(EntryOf(sample.Name));
+            }
+        }
+    }
+
+    private void RenewIfDue(string entry)
+    {
+        if (IsEmpty || !IsNewer(entry, LifetimeMs / RenewalsPerLifetime)) Renew(entry);
+    }
+
     private void Renew(string entry)
     {
         Add(entry);
@@ -78,14 +110,16 @@ public sealed class CrossSlotScripts(NodeState node)
 
     private bool IsNewer(string entry, long ageMs) => _renewedAtMs.TryGetValue(entry, out long atMs) && NowMs - atMs < ageMs;
 
-    // What precedes the first colon, but no digit, so that keys which differ in an id have the same.
+    // What precedes the first colon or brace, but no digit, so that keys which differ in an id have the same.
     private static ReadOnlySpan<byte> PrefixOf(ReadOnlySpan<byte> key)
     {
-        ReadOnlySpan<byte> prefix = key[..Math.Clamp(key.IndexOf((byte)':'), 0, MaxTextLength)];
+        ReadOnlySpan<byte> prefix = key[..Math.Clamp(key.IndexOfAny(":{"u8), 0, MaxTextLength)];
         int digit = prefix.IndexOfAnyInRange((byte)'0', (byte)'9');
         return digit < 0 ? prefix : prefix[..digit];
     }
 
-    private string? EntryOf(string name, ReadOnlySpan<byte> key) => ScriptSlots.HasGroupOrTag(key, node.KeySlots) ? null
-        : $"{name[..Math.Min(name.Length, MaxTextLength)].ToUpperInvariant()} {Encoding.Latin1.GetString(PrefixOf(key))}";
+    private static string EntryOf(string name) => name[..Math.Min(name.Length, MaxTextLength)].ToUpperInvariant();
+
+    private string EntryOf(string name, ReadOnlySpan<byte> key) =>
+        EntryOf(name) + (ScriptSlots.HasGroupOrTag(key, node.KeySlots) ? "{" : " ") + Encoding.Latin1.GetString(PrefixOf(key));
 }

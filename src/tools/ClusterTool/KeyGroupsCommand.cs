@@ -119,7 +119,13 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         bool wasChanging = _hasResumed || GroupState.Of(map.Nodes[0]) is { IsChanging: true };
         if (AwaitEnd(map, leastVersion: 0) is not [var state, ..]) return 1;
         KeyGroups? target = state.Groups.Without(argument);
-        if (verb == "add" && !state.Groups.TryAdd(argument, out target, out string? error)) return log.Fail($"{error}.");
+        KeyGroups kept = verb == "add" ? WithoutMerged(state.Groups, argument) : state.Groups;
+        if (verb == "add" && !kept.TryAdd(argument, out target, out string? error))
+        {
+            bool overlapsPresent = error.Contains(" overlaps ", StringComparison.Ordinal) && KeyGroups.TryParse(argument, out _, out _);
+            return log.Fail($"{error}." + (overlapsPresent ? " To merge groups, add one of them again with the prefixes of all." : ""));
+        }
+
         if (target.Equals(state.Groups))
         {
             string names = state.Groups.IsEmpty ? "none" : string.Join(", ", state.Groups.All.Select(static group => group.Name));
@@ -130,7 +136,7 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         if (!StandbyGuard.IsWritable(map, log) || !HasAllNodes(map)) return 1;
         if (map.Nodes.FirstOrDefault(static node => !node.Knows("CLUSTER|KEY-GROUPS")) is { } older)
             return log.Fail($"{older.Address} knows no key groups. All nodes need Hexad 0.5.0 or later.");
-        PlanStep change = Step(map, verb, argument, target);
+        PlanStep change = kept.Equals(state.Groups) ? Step(map, verb, argument, target) : Step(map, "set", $"{target}", target);
         var run = new PlanRun(request, log);
         if ((request.DeleteKeys || request.MoveKeys || request.DryRun) && !map.Nodes.All(node => Send(node, "check"))) return 1;
         if (map.Nodes[0].IsSingleShard || map.IsUnformed) return run.Run(new Plan([change]));
@@ -150,6 +156,15 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
         if (request.DryRun) log.Fail($"{keys.KeyCount} keys would get another slot.");
         AdviseMove($"key-groups {map.Nodes[0].Address} {verb} {Invocation.Word(argument)}");
         return 1;
+    }
+
+    // A present group that gets all prefixes of another takes its place.
+    private static KeyGroups WithoutMerged(KeyGroups present, string addedText)
+    {
+        if (!KeyGroups.TryParse(addedText, out KeyGroups? added, out _)) return present;
+        IEnumerable<KeyGroup> merged = added.All.Where(group => present.Find(group.Name) is not null)
+            .SelectMany(group => GroupProposal.PartsOf(group, present)).Where(part => added.Find(part.Name) is null);
+        return merged.Aggregate(present, static (groups, part) => groups.Without(part.Name));
     }
 
     private int DeleteAndChange(ClusterMap map, Regrouping keys, PlanStep change, KeyGroups target)

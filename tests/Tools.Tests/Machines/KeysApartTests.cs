@@ -14,6 +14,8 @@ public sealed class KeysApartTests
     {
         string[] calls = ["cli COPY it's:1 page:1 REPLACE", "cli COPY page:1 draft:1 REPLACE"];
         string[] CallAll() => [.. calls.Select((call, i) => machines.Type(i + 1, call))];
+        // Of four calls, two reach the same of a machine's three nodes.
+        string[] RepeatAll() => [.. Enumerable.Range(0, 4).SelectMany(_ => CallAll())];
         machines.Form();
         machines.Type(1, "cli CONFIG SET cluster-transaction-max-bytes 100000");
         machines.Type(1, "cli SETRANGE it's:1 30000 x");
@@ -23,12 +25,12 @@ public sealed class KeysApartTests
 
         machines.Type(1, "cli SETRANGE it's:1 200000 x");
         machines.Type(1, "cli SETRANGE page:1 200000 x");
-        Assert.All(CallAll(), static reply => Assert.Contains("cluster-transaction-max-bytes", reply));
+        Assert.All(RepeatAll(), static reply => Assert.Contains("cluster-transaction-max-bytes", reply));
         Assert.Contains("keep being refused", machines.Type(3, "cli --cluster doctor", exitCode: 1));
         Ambient.Sleep(61_000);
         Assert.Contains("have been refused", machines.Type(3, "status"));
 
-        CallAll();
+        RepeatAll();
         Match advised = Assert.Single(Regex.Matches(machines.Type(3, "status", exitCode: 1), "cli .*key-groups .*--cluster-move-keys"));
         machines.Type(3, $"{advised.Value} --cluster-yes");
         Assert.Equal(["1", "1"], CallAll());

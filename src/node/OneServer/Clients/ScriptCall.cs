@@ -1,6 +1,7 @@
 // A client's script that runs on copies, or has to start again (see ScriptRedirect). It keeps its place in the pipeline:
 //
 //   Alone ─▶ Forwarded ◀─▶ Redirected, and from each to its end
+using System.Linq;
 using Hexad.Calls;
 using Hexad.Commands;
 using Hexad.Core;
@@ -61,12 +62,12 @@ internal sealed class ScriptCall
         if (redirect.Kind == RedirectKind.AroundLock)
         {
             bool hasSource = !_request.Row.Has(Traits.NamesScript) || Source() is not null;
-            if (_port.ScriptFailures.IsPrediction(redirect, _request)) _port.MissingSources.Fetch([_request], TryOnCopies);
+            if (ScriptFailures.IsPrediction(redirect, _request)) _port.MissingSources.Fetch([_request], TryOnCopies);
             else if (hasKeys && hasSource) RunOnCopies(CopyPurpose.AroundLock, redirect);
             else RunInSlot(redirect.Slot, CallTraits.None);
         }
         else if (redirect.Kind == RedirectKind.ToSlot && _runCount < ScriptRedirect.MaxRuns)
-            RunInSlot(redirect.Slot, CallTraits.AvoidsLocks);
+            MoveToSlot(redirect.Slot, redirect.Keys);
         else if (hasKeys) RunOnCopies(CopyPurpose.AnyKeys, redirect);
         else End(new Outcome(OutcomeKind.Refused, [], CopyErrors.KeysKeepChanging));
     }
@@ -79,9 +80,39 @@ internal sealed class ScriptCall
         {
             if (HandlesClosedKey(outcome)) return;
             if (_pipeline.Session.IsClosing) End(outcome);
-            else if (plan.NextSlot is { } slot) RunInSlot(slot, CallTraits.AvoidsLocks);
+            else if (plan.NextSlot is { } slot) MoveToSlot(slot, []);
             else if (purpose == CopyPurpose.AroundLock && outcome.Kind == OutcomeKind.Refused && !plan.WasKilled)
                 RunInSlot(redirect!.Slot, CallTraits.None);
+            else End(outcome);
+        });
+    }
+
+    // The slot is not that of its declared keys, so its owner predicts nothing.
+    private void MoveToSlot(int slot, byte[][] foundKeys)
+    {
+        if (_request.Keys.Count + foundKeys.Length > 0 && _port.ScriptFailures.PredictsRedirected(_request))
+            _port.MissingSources.Fetch([_request], hasSource => TryOnCopiesBefore(slot, foundKeys, hasSource));
+        else RunInSlot(slot, CallTraits.AvoidsLocks);
+    }
+
+    private void TryOnCopiesBefore(int slot, byte[][] foundKeys, bool hasSource)
+    {
+        if (_pipeline.Session.IsClosing) return;
+        if (!hasSource)
+        {
+            RunInSlot(slot, CallTraits.AvoidsLocks);
+            return;
+        }
+
+        var plan = new CopyPlan(_port.Copies, _pipeline.Session, [_request], static replies => replies) { Purpose = CopyPurpose.AnyKeys };
+        if (foundKeys.Length > 0) plan.Keys.Add(foundKeys, _request.Database, _port.Copies.MayWrite(_request));
+        _pipeline.Submit(_request, plan.Begin(hasOlderNodes: false), outcome =>
+        {
+            if (HandlesClosedKey(outcome)) return;
+            bool hasLeftSlot = plan.Keys.Locked.Values.Any(each => each.Key.Slot != slot && (each.IsUsed || each.Addition > 0));
+            if (hasLeftSlot) _port.ScriptFailures.ConfirmRedirected(_request);
+            bool fallsBack = outcome.Kind == OutcomeKind.Refused && !hasLeftSlot && !plan.WasKilled && !_pipeline.Session.IsClosing;
+            if (fallsBack) RunInSlot(slot, CallTraits.AvoidsLocks);
             else End(outcome);
         });
     }

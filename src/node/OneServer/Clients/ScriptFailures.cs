@@ -40,8 +40,15 @@ internal sealed class ScriptFailures
     /// Whether a redirect around a lock stands for its owner's prediction, of which this node may not have heard yet. That names no keys.
     /// Neither does a PUBLISH that meets a lock, whose script then merely may copy more.
     /// </summary>
-    public bool IsPrediction(ScriptRedirect redirect, ClientCall script) => redirect.Keys is [] && redirect.Slot == script.Whole.Slot
-        && script.Keys is [var first, ..] && !ScriptSlots.HasGroupOrTag(first.Name, _calls.KeySlots);
+    public static bool IsPrediction(ScriptRedirect redirect, ClientCall script) =>
+        redirect.Keys is [] && redirect.Slot == script.Whole.Slot && script.Keys.Count > 0;
+
+    /// <inheritdoc cref="CrossSlotScripts.ContainsRedirected"/>
+    public bool PredictsRedirected(ClientCall script) =>
+        !_known.IsEmpty && _known.ContainsRedirected(NameOf(script.Row, script.Whole.Arguments));
+
+    /// <inheritdoc cref="CrossSlotScripts.Confirm"/>
+    public void ConfirmRedirected(ClientCall script) => _known.ConfirmRedirected(NameOf(script.Row, script.Whole.Arguments));
 
     /// <inheritdoc cref="CrossSlotScripts.Confirm"/>
     public void Confirm(ClientCall script) => _known.Confirm(NameOf(script.Row, script.Whole.Arguments), script.Keys[0].Name);

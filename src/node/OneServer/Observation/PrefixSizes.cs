@@ -51,7 +51,7 @@ internal sealed class PrefixSizes
 
     private void Ask(RelatedKeys related, IReadOnlyList<KeyRelation> entries)
     {
-        string[] prefixes = Escaped(entries.SelectMany(static entry => entry.Prefixes));
+        string[] prefixes = Escaped(entries.SelectMany(static entry => entry.PrefixesToMeasure));
         string[] examples = Escaped(entries.SelectMany(static entry => entry.Examples));
         ClusterNode[] primaries = [.. _calls.Nodes.Where(static node => node.ServesSlots)];
         if (prefixes.Length == 0 || primaries.Any(static node => node.IsMissing || !node.HasVersion06Features)) return;

@@ -106,6 +106,7 @@ internal sealed class ScriptsOnCopies
         for (int i = 0; i < plan.Calls.Length; i++) Count(plan.Client, plan.Calls[i], run.Replies[i], run.DurationsNs[i]);
         if ((run.ScriptName ?? (plan.Calls.Length > 1 ? "MULTI" : null)) is not { } name) return;
         if (plan.Purpose == CopyPurpose.AroundLock) return;
+        _port.ScriptSampling.NoteCommitted(plan);
         if (statistics.CopyingScripts.Add(name, copiedBytes, plan.Keys.CommonPrefix(), _node.Now.Monotonic) is { } line)
             _node.Host.Log(LogLevel.Notice, line);
         if (CopyingScripts.IsLarge(copiedBytes, _node.Options.ClusterTransactionMaxBytes))

@@ -11,12 +11,15 @@ public sealed class KeyRelation
 {
     private const int MaxCalls = 4, MaxNameLength = 64, MaxExamples = 16, MaxExampleBytes = 256, ShownExamples = 2, ShownBytes = 64;
 
-    // Two tell whether refusals recur.
+    // Two tell whether the refusals of a call recur.
     private const int KeptRefusals = 2;
+
+    // Longer prefixes may miss the keys of a later call, so they must spare a shard at least this much, and most of the data.
+    private const long LeastSavedBytes = 4 << 20;
 
     private readonly KeyGroups _asGroup;
     private string[] _calls = [];
-    private MonotonicMs[] _refusedAt = [];
+    private (string Call, MonotonicMs At)[] _refusals = [];
     private Strain _strains;
 
     // The groups under which its examples are known to have several slots.
@@ -30,12 +33,16 @@ public sealed class KeyRelation
     /// <summary>Keys of its first calls, among them one for each prefix. Long ones are cut.</summary>
     public IReadOnlyList<byte[]> Examples { get; private set; } = [];
 
+    public IEnumerable<byte[]> PrefixesToMeasure => Prefixes.Concat(Used.All);
+
+    internal UsedPrefixes Used => field ??= new UsedPrefixes(Prefixes);
+
     internal MonotonicMs SeenAt { get; private set; }
 
     /// <summary>Refused calls rank above those that may be refused, and these above slow ones.</summary>
-    internal int Urgency => _refusedAt.Length > 0 ? 2 : _strains != Strain.Contention ? 1 : 0;
+    internal int Urgency => _refusals.Length > 0 ? 2 : _strains != Strain.Contention ? 1 : 0;
 
-    internal static bool ShareSlot(IReadOnlyList<byte[]> keys, KeyGroups groups) =>
+    public static bool ShareSlot(IReadOnlyList<byte[]> keys, KeyGroups groups) =>
         !keys.Select(key => groups.SlotOf(key).Value).Distinct().Skip(1).Any();
 
     internal bool Covers(IReadOnlyList<byte[]> keys) => keys.All(key => _asGroup.GroupOf(key) is not null);
@@ -48,13 +55,14 @@ public sealed class KeyRelation
     internal void Add(StrainedCall call, KeyGroups present, MonotonicMs now)
     {
         if (Examples.Count < MaxExamples) AddExamples(call.Keys, present);
-        Add([Shortened(call.Name)], call.Strain, call.IsRefused ? [now] : []);
+        Add([Shortened(call.Name)], call.Strain, call.IsRefused ? [(Shortened(call.Name), now)] : []);
         (SeenAt, _apartUnder) = (now, present);
     }
 
     internal void Absorb(KeyRelation narrower)
     {
-        Add(narrower._calls, narrower._strains, narrower._refusedAt);
+        Add(narrower._calls, narrower._strains, narrower._refusals);
+        Used.Cover(narrower.Used.All);
         Examples = [.. Examples.Concat(narrower.Examples).Take(MaxExamples / 2)];
     }
 
@@ -62,8 +70,9 @@ public sealed class KeyRelation
     internal string Describe(SessionUser? reader, IReadOnlyDictionary<string, long> bytesByPrefix, MonotonicMs now)
     {
         List<string> fields = [];
-        string[] prefixes = [.. Prefixes.Select(static prefix => KeyGroup.Escape(prefix))];
-        if (Prefixes.Any(prefix => reader?.MayReadKey(prefix) == false))
+        IReadOnlyList<byte[]> advised = HasMuchOtherData(bytesByPrefix) ? Used.All : Prefixes;
+        string[] prefixes = [.. advised.Select(static prefix => KeyGroup.Escape(prefix))];
+        if (advised.Any(prefix => reader?.MayReadKey(prefix) == false))
         {
             fields.Add("hidden=1");
         }
@@ -74,8 +83,9 @@ public sealed class KeyRelation
         }
 
         AddList("strains", _strains.ToString().ToLowerInvariant().Split(", "));
-        AddList("calls", _calls.Select(static name => KeyGroup.Escape(Encoding.Latin1.GetBytes(name))));
-        AddList("refused_ms_ago", _refusedAt.Select(at => $"{now - at}"));
+        AddList("calls", _calls.Select(Escaped));
+        AddList("refused_ms_ago", _refusals.Select(refusal => $"{now - refusal.At}"));
+        AddList("refused_calls", _refusals.Select(static refusal => Escaped(refusal.Call)));
         AddList("keys", Examples.Where(key => reader?.MayReadKey(key) == true).Take(ShownExamples).Select(Shown));
         return string.Join(',', fields);
 
@@ -85,16 +95,26 @@ public sealed class KeyRelation
         }
     }
 
+    private static string Escaped(string name) => KeyGroup.Escape(Encoding.Latin1.GetBytes(name));
+
     private static string Shortened(string name) => name[..Math.Min(name.Length, MaxNameLength)];
 
     private static string Shown(byte[] key) =>
         key.Length <= ShownBytes ? KeyGroup.Escape(key) : KeyGroup.Escape(key.AsSpan(0, ShownBytes)) + "...";
 
-    private void Add(string[] calls, Strain strains, MonotonicMs[] refusedAt)
+    private bool HasMuchOtherData(IReadOnlyDictionary<string, long> bytesByPrefix)
+    {
+        if (!PrefixesToMeasure.All(prefix => bytesByPrefix.ContainsKey(KeyGroup.Escape(prefix)))) return false;
+        double BytesOf(IEnumerable<byte[]> prefixes) => prefixes.Sum(prefix => (double)bytesByPrefix[KeyGroup.Escape(prefix)]);
+        return BytesOf(Prefixes) - BytesOf(Used.All) > Math.Max(LeastSavedBytes, BytesOf(Used.All));
+    }
+
+    private void Add(string[] calls, Strain strains, (string Call, MonotonicMs At)[] refusals)
     {
         _calls = [.. _calls.Union(calls).Take(MaxCalls)];
         _strains |= strains;
-        _refusedAt = [.. _refusedAt.Concat(refusedAt).OrderByDescending(static at => at.Value).Take(KeptRefusals)];
+        _refusals = [.. _refusals.Concat(refusals).OrderByDescending(static refusal => refusal.At.Value)
+            .GroupBy(static refusal => refusal.Call).Take(MaxCalls).SelectMany(static ofCall => ofCall.Take(KeptRefusals))];
     }
 
     private void AddExamples(IReadOnlyList<byte[]> keys, KeyGroups present)

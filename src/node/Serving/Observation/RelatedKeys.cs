@@ -3,7 +3,7 @@
 // The prefixes follow from the names of the keys and groups, and not from the present shards. A reader of INFO joins those of all
 // nodes into key groups. Each entry is one line, whose lists have "|" between items that are escaped like a prefix:
 //
-//   related_keys0:prefixes=queue:|job:,bytes=81920|4096,strains=size|restarts,calls=MULTI,refused_ms_ago=12|950,keys=queue:mail|job:7
+//   related_keys0:prefixes=queue:|job:,bytes=81920|4096,strains=size,calls=MULTI,refused_ms_ago=12,refused_calls=MULTI,keys=queue:a|job:7
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -68,7 +68,9 @@ public sealed class RelatedKeys
         if (!call.IgnoresGroups && KeyRelation.ShareSlot(call.Keys, present)) return;
         DropOutdated(present, now);
         KeyRelation? covering = call.IgnoresGroups ? null : _entries.Find(entry => entry.Covers(call.Keys));
-        (covering ?? EntryFor(call, present)).Add(call, present, now);
+        covering ??= EntryFor(call, present);
+        covering.Add(call, present, now);
+        if (covering.Used.Cover(call.Keys)) Version++;
         if (_entries.Count <= MaxEntries) return;
         _entries.Remove(_entries.MinBy(static entry => (entry.Urgency, entry.SeenAt.Value))!);
         _overflow = (now, present);
@@ -77,6 +79,15 @@ public sealed class RelatedKeys
     /// <summary>Whether a group for the listed prefixes would have some of these keys, but not all.</summary>
     public bool WouldDivide(IReadOnlyList<byte[]> keys) =>
         !_entries.Exists(entry => entry.Covers(keys)) && _entries.Exists(entry => keys.Any(key => entry.Covers([key])));
+
+    /// <summary>If the listed prefixes have some keys of this call, they get all, as far as the list has room.</summary>
+    public void KeepTogether(StrainedCall call, KeyGroups present, MonotonicMs now)
+    {
+        DropOutdated(present, now);
+        if (_entries.Count < MaxEntries && WouldDivide(call.Keys)) Add(call, present, now);
+        foreach (KeyRelation entry in _entries)
+            if (entry.Covers(call.Keys) && entry.Used.HasAny(call.Keys) && entry.Used.Cover(call.Keys)) Version++;
+    }
 
     /// <summary>The entries that have neither expired nor been mended by a group.</summary>
     public IReadOnlyList<KeyRelation> Current(KeyGroups present, MonotonicMs now)

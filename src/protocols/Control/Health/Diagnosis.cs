@@ -177,8 +177,15 @@ public sealed class Diagnosis(ObservedCluster cluster, CommandText commands)
         if (heaviest.Keys <= share * (1 + LoadTolerance)) yield break;
         Remedy rebalance = commands.ForCluster("rebalance", cluster.Any, Option("by"), "keys");
         GroupLoad? filling = GroupLoad.WithMoreKeysThan(share * (1 + LoadTolerance), heaviest);
-        yield return Finding.Risk(FindingCode.UnevenKeys, heaviest.Address,
-            $"Master {heaviest.Address} has {heaviest.Keys} of {total} keys, {heaviest.Keys / share:F1} times its share.",
+        string load = $"Master {heaviest.Address} has {heaviest.Keys} of {total} keys, {heaviest.Keys / share:F1} times its share.";
+        if (filling is not null && filling.IsSmallFor(heaviest))
+        {
+            yield return Finding.Note(FindingCode.UnevenKeys, heaviest.Address, load,
+                $"Most are in the key group {filling.Group}, which stays on one shard.", "Nothing is needed while that shard has room.");
+            yield break;
+        }
+
+        yield return Finding.Risk(FindingCode.UnevenKeys, heaviest.Address, load,
             "It runs out of memory or CPU time before the others.", filling is null ? rebalance : filling.Advice);
     }
 

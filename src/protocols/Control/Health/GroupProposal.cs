@@ -7,9 +7,10 @@ namespace Hexad.Control;
 
 /// <summary>
 /// The key groups that give related keys one slot. Prefixes that meet in a call, or overlap, get one group; unrelated ones get their own,
-/// and so may be on different shards. A present group is extended, and keeps its name. All prefixes are escaped.
+/// and so may be on different shards. A present group is extended, and keeps its name; several are merged into the first.
+/// All prefixes are escaped.
 /// </summary>
-internal sealed class GroupProposal(KeyGroups present)
+public sealed class GroupProposal(KeyGroups present)
 {
     private const int MaxNameLength = 32;
 
@@ -21,13 +22,15 @@ internal sealed class GroupProposal(KeyGroups present)
 
     public static string[] PrefixesOf(KeyGroup group) => group.PrefixText.Split(',');
 
-    /// <summary>False if that would join two present groups, exceed a limit of groups, or change nothing for these keys.</summary>
+    /// <summary>The groups whose prefixes this one has, or shorter ones.</summary>
+    public static KeyGroup[] PartsOf(KeyGroup group, KeyGroups others) => [.. others.All.Where(other => HasAll(group, PrefixesOf(other)))];
+
+    /// <summary>False if that would exceed a limit of groups, or change nothing for these keys.</summary>
     public bool TryJoin(string[] prefixes)
     {
         if (prefixes.Length == 0 || _present.All.Any(group => HasAll(group, prefixes))) return false;
         if (_target.All.Any(group => HasAll(group, prefixes))) return true;
         KeyGroup[] joined = [.. _target.All.Where(group => Overlaps(group, prefixes)).OrderByDescending(IsPresent)];
-        if (joined.Count(IsPresent) > 1) return false;
         // The first prefix determines the slot, so the keys of a present group stay where they are.
         string[] all = [.. joined.SelectMany(PrefixesOf), .. prefixes];
         IEnumerable<string> shortest = all.Select(prefix => all.Where(other => Covers(other, prefix)).MinBy(static it => it.Length)!);
@@ -54,7 +57,7 @@ internal sealed class GroupProposal(KeyGroups present)
             ?? string.Concat(prefixes[0].TrimStart('_', ':').TakeWhile(char.IsAsciiLetterOrDigit).Take(MaxNameLength));
         if (word is "" or KeyGroups.KnownWord) word = "group";
         string name = word;
-        for (int number = 2; _target.Find(name) is not null; number++) name = $"{word}{number}";
+        for (int number = 2; (_target.Find(name) ?? _present.Find(name)) is not null; number++) name = $"{word}{number}";
         return name;
     }
 }

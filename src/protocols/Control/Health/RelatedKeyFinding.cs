@@ -8,7 +8,7 @@ namespace Hexad.Control;
 /// <summary>The one finding about all calls that are slow, near a limit or refused because their keys are in several slots.</summary>
 internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText commands)
 {
-    private const int MaxListed = 6, MaxRelations = 256, ShortestId = 3;
+    private const int MaxListed = 6, MaxRelations = 256, LongIdLength = 8, MaxNumberedPrefixes = 3;
     private const long ShortestAlarmMs = TimeSpan.MillisecondsPerMinute, LongestIntervalMs = 15 * TimeSpan.MillisecondsPerMinute;
 
     private static readonly (string Strain, string Text)[] Reasons =
@@ -22,7 +22,7 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
 
     // Refused calls get their groups first. The order is the same for every observer.
     private readonly ReportedRelation[] _relations = [.. cluster.Reported.SelectMany(static node => ReportedRelation.AllOf(node.Info))
-        .OrderByDescending(static relation => relation.RefusedMsAgo.Any())
+        .OrderByDescending(static relation => relation.Refusals.Any())
         .ThenBy(PrefixText, StringComparer.Ordinal)];
 
     private bool IsIncomplete => cluster.Reported.Any(static node => node.Info["related_keys_incomplete"] == "1");
@@ -30,26 +30,29 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
     public Finding[] All()
     {
         if (_relations.Length == 0) return [];
-        bool recurs = (from relation in _relations from call in relation.Calls group relation by call).Any(RefusalsRecur);
-        string state = recurs ? "keep being refused" : _relations[0].RefusedMsAgo.Any() ? "have been refused" : "will not scale";
+        string[] recurring = [.. cluster.Reported.SelectMany(CallsRefusedAgainBy)];
         string reason = string.Join(' ', Reasons.Where(each => _relations.Any(relation => relation.Strains.Contains(each.Strain)))
             .Select(static each => each.Text));
         if (IsIncomplete) reason += " They have more prefixes than a node can list. If the keys begin with ids, only hash tags help.";
-        return
-        [
-            new Finding(recurs ? Severity.Fault : Severity.Note, FindingCode.KeysApart, "",
-                $"Calls with keys in several slots {state}: {Describe(_relations)}.", reason, Advise()),
-        ];
+        Severity severity = recurring.Length > 0 ? Severity.Fault : Severity.Note;
+        return [new Finding(severity, FindingCode.KeysApart, "", Summarize(recurring), reason, Advise())];
     }
+
+    // Each node counts by itself, as for its metrics.
+    private static IEnumerable<string> CallsRefusedAgainBy(ObservedNode node) =>
+        ReportedRelation.AllOf(node.Info).SelectMany(static relation => relation.Refusals)
+            .GroupBy(static refusal => refusal.Call, static refusal => refusal.MsAgo)
+            .Where(RefusalsRecur).Select(static ofCall => ofCall.Key);
 
     private static string PrefixText(ReportedRelation relation) => string.Join(',', relation.Prefixes);
 
-    private static string Describe(IReadOnlyList<ReportedRelation> relations)
+    private static string Describe(IReadOnlyList<ReportedRelation> relations, IEnumerable<string>? calls = null)
     {
         string keys = Listed(relations.SelectMany(static relation => relation.ExampleKeys is [_, ..] examples ? examples
             : relation.Prefixes.Where(static prefix => prefix.Length > 0).Select(static prefix => prefix + "*"))
             .Select(static key => $"'{key}'"));
-        return Listed(relations.SelectMany(static relation => relation.Calls)) + (keys.Length > 0 ? $", on keys such as {keys}" : "");
+        calls ??= relations.SelectMany(static relation => relation.Calls);
+        return Listed(calls) + (keys.Length > 0 ? $", on keys such as {keys}" : "");
     }
 
     private static string Listed(IEnumerable<string> items)
@@ -62,16 +65,39 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
         bytes < 1 << 20 ? "less than 1 MB" : bytes < 10L << 30 ? $"about {bytes / (1 << 20):F0} MB" : $"about {bytes / (1 << 30):F0} GB";
 
     // They count as ended when twice the interval between the last two has passed, so a job of every few minutes raises a steady alarm.
-    private static bool RefusalsRecur(IEnumerable<ReportedRelation> ofOneCall)
+    private static bool RefusalsRecur(IEnumerable<long> msAgo)
     {
-        long[] agesMs = [.. ofOneCall.SelectMany(static relation => relation.RefusedMsAgo).Order()];
+        long[] agesMs = [.. msAgo.Order()];
         if (agesMs.Length < 2) return false;
         long intervalMs = agesMs[1] - agesMs[0];
         return intervalMs <= LongestIntervalMs && agesMs[0] < Math.Max(ShortestAlarmMs, 2 * intervalMs);
     }
 
-    private static bool IsId(string prefix) => prefix.Trim(':', '_', '-', '.', '/') is { Length: >= ShortestId } word
-        && word.All(char.IsAsciiHexDigit) && word.Any(char.IsAsciiDigit);
+    private static string? HexWordOf(string prefix) =>
+        prefix.TrimEnd(':', '_', '-', '.', '/') is { Length: > 0 } word && word.All(char.IsAsciiHexDigit) ? word : null;
+
+    // A few short numbers may be versions or tenants, which stay.
+    private HashSet<string> IdPrefixes()
+    {
+        string[] all = [.. _relations.SelectMany(static relation => relation.Prefixes).Distinct()];
+        string[] numbered = Array.FindAll(all, static prefix => HexWordOf(prefix)?.Any(char.IsAsciiDigit) == true);
+        HashSet<string> ids = [.. all.Where(static prefix => HexWordOf(prefix)?.Length >= LongIdLength)];
+        if (numbered.Length > MaxNumberedPrefixes) ids.UnionWith(numbered);
+        return ids;
+    }
+
+    private string Summarize(string[] recurring)
+    {
+        const string Subject = "Calls with keys in several slots";
+        string[] calls = recurring.Length > 0 ? recurring
+            : [.. _relations.SelectMany(static relation => relation.Refusals).Select(static refusal => refusal.Call)];
+        if (calls.Length == 0) return $"{Subject} will not scale: {Describe(_relations)}.";
+        ReportedRelation[] refused = Array.FindAll(_relations, relation => relation.Refusals.Any(each => calls.Contains(each.Call)));
+        ReportedRelation[] others =
+            Array.FindAll(_relations, relation => !refused.Any(it => it.Prefixes.SequenceEqual(relation.Prefixes)));
+        return $"{Subject} {(recurring.Length > 0 ? "keep being" : "have been")} refused: {Describe(refused, calls)}."
+            + (others.Length > 0 ? $" Others will not scale: {Describe(others)}." : "");
+    }
 
     private Remedy Advise()
     {
@@ -79,11 +105,12 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
         KeyGroups present = KeyGroupsField.Read(cluster.Reported.First().Info["cluster_key_groups"]);
         var proposal = new GroupProposal(present);
         List<ReportedRelation> unmended = [];
+        HashSet<string> ids = IdPrefixes();
         foreach ((int index, IGrouping<string, ReportedRelation> alike) in _relations.GroupBy(PrefixText).Index())
         {
             string[] prefixes = alike.First().Prefixes;
             // The next call has another id, and a cluster can have only so many prefixes.
-            bool isFutile = prefixes.Any(IsId) && IsIncomplete;
+            bool isFutile = prefixes.Any(ids.Contains);
             if (index >= MaxRelations || isFutile || !proposal.TryJoin(prefixes)) unmended.AddRange(alike);
         }
 
@@ -99,14 +126,16 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
 
     private string DataOf(KeyGroup group, KeyGroups present)
     {
-        KeyGroup? extended = present.Find(group.Name);
-        List<long?> parts = [.. GroupProposal.PrefixesOf(group).Except(extended is null ? [] : GroupProposal.PrefixesOf(extended))
+        KeyGroup[] included = GroupProposal.PartsOf(group, present);
+        List<long?> parts = [.. GroupProposal.PrefixesOf(group).Except(included.SelectMany(GroupProposal.PrefixesOf))
             .Select(prefix => _relations.Max(relation => relation.BytesOf(prefix)))];
-        if (extended is not null)
-            parts.Add(cluster.Reported.SelectMany(GroupLoad.AllOf).FirstOrDefault(load => load.Group.Name == group.Name)?.Bytes);
-        if (parts.Contains(null)) return $"{group.Name} is not measured yet";
+        foreach (KeyGroup part in included)
+            parts.Add(cluster.Reported.SelectMany(GroupLoad.AllOf).FirstOrDefault(load => load.Group.Name == part.Name)?.Bytes);
+        string[] merged = [.. included.Select(static part => part.Name).Where(name => name != group.Name)];
+        string subject = merged.Length == 0 ? group.Name : $"{group.Name}, merged with {Listed(merged)},";
+        if (parts.Contains(null)) return $"{subject} is not measured yet";
         double bytes = parts.Sum(static part => (double)part!.Value);
         long? limit = cluster.Reported.Where(static node => node.Serves).Min(static node => node.Info.Number("maxmemory"));
-        return $"{group.Name} would have {Size(bytes)}" + (limit > 0 && bytes > limit ? ", so raise maxmemory first" : "");
+        return $"{subject} would have {Size(bytes)}" + (limit > 0 && bytes > limit ? ", so raise maxmemory first" : "");
     }
 }

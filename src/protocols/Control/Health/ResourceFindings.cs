@@ -7,7 +7,7 @@ namespace Hexad.Control;
 /// <summary>What single nodes run out of or wait for: memory, CPU time, certificates, their data, and transactions.</summary>
 internal sealed class ResourceFindings(ObservedCluster cluster, CommandText commands)
 {
-    private const double NearlyFull = 0.9, Roomy = 0.75;
+    private const double Full = 0.995, NearlyFull = 0.9, Roomy = 0.75;
     private const int SaturatedPercent = 90, StarvedPercent = 75;
 
     // Certificates that are renewed automatically may last only a day, so only their last hour is a risk.
@@ -63,7 +63,7 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
             {
                 AdvisedCommand raise = isCluster ? commands.ForCluster("call", cluster.Any, "CONFIG", "SET", "maxmemory", Placeholder.Bytes)
                     : commands.ForNode(master.Host, master.Port, "CONFIG", "SET", "maxmemory", Placeholder.Bytes);
-                yield return new Finding(Fill(master) >= 1 ? Severity.Fault : Severity.Risk, FindingCode.MemoryFull, master.Address,
+                yield return new Finding(Fill(master) >= Full ? Severity.Fault : Severity.Risk, FindingCode.MemoryFull, master.Address,
                     $"{use}, and can evict no keys ({policy}).", "At the limit, it refuses writes with the error OOM.",
                     (filling is null ? $"Delete keys, {(cluster.IsSingleShard ? "" : "add a shard, ")}or raise the limit: "
                         : $"{filling.Advice} Or raise the limit: ")

@@ -21,8 +21,9 @@ internal sealed class ReportedRelation(string line)
 
     public string[] ExampleKeys => List("keys");
 
-    /// <summary>The ages of the latest refusals.</summary>
-    public IEnumerable<long> RefusedMsAgo => List("refused_ms_ago").Select(InfoFields.NumberIn).OfType<long>();
+    /// <summary>The latest refusals of each call.</summary>
+    public IEnumerable<(string Call, long MsAgo)> Refusals =>
+        List("refused_calls").Zip(List("refused_ms_ago").Select(InfoFields.NumberIn).OfType<long>());
 
     public static IEnumerable<ReportedRelation> AllOf(InfoFields info)
     {
