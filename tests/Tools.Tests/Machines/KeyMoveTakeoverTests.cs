@@ -103,8 +103,6 @@ public sealed class KeyMoveTakeoverTests
     [Fact]
     public void A_move_that_a_restore_has_brought_back_is_undone_and_keeps_later_groups() => Play(static machines =>
     {
-        static string TagOf(string key) => Enumerable.Range(0, int.MaxValue).Select(static i => $"{{{{{i}}}")
-            .First(tag => Core.SlotIndex.Of(Encoding.ASCII.GetBytes(tag)) == Core.SlotIndex.Of(Encoding.ASCII.GetBytes(key)));
         machines.Form();
         machines.Type(1, "cli --cluster key-groups 10.1.0.1:6380 add later=later: --cluster-yes");
         machines.Type(1, $"cli MSET {TagOf("key:")}moving:key:1 kept {TagOf("key:1")}moved kept {{{{}}key-groups-move |all=key:");
@@ -113,6 +111,29 @@ public sealed class KeyMoveTakeoverTests
         Assert.Equal("key:1", machines.Type(1, "cli KEYS *"));
         Assert.Contains("later=later:", machines.Type(1, "cli --cluster key-groups 10.1.0.1:6380"));
     });
+
+    [Theory]
+    [InlineData("{key:t}raw")]
+    [InlineData("{key:t}sums")]
+    public void A_compaction_rule_survives_an_interruption_between_the_deletions_of_its_series(string deleted) => Play(machines =>
+    {
+        machines.Form();
+        machines.Type(1, "cli TS.CREATE {key:t}raw");
+        machines.Type(1, "cli TS.CREATE {key:t}sums");
+        machines.Type(1, "cli TS.CREATERULE {key:t}raw {key:t}sums AGGREGATION sum 10");
+        var options = new ConnectOptions { Tls = new ClientTls(new() { VerifiesServer = false }, null) };
+        using var client = Connection.Open(KnownKeys.PortOf(machines[1]), options);
+        client.Call("AUTH", machines.FileOn(1, "secrets/password")!.Trim());
+        byte[] parked = Encoding.ASCII.GetBytes($"{TagOf("key:")}moving:{deleted}");
+        Assert.Equal("OK", client.Call("RESTORE"u8.ToArray(), parked, "0"u8.ToArray(), client.Call("DUMP", deleted).Bytes).Text);
+        Assert.Equal(1, client.Call("RENAMENX", deleted, $"{TagOf("key:t")}moved").Integer);
+        machines.Type(1, "cli --cluster call 10.1.0.1:6380 CLUSTER KEY-GROUPS CLOSE |all=key:");
+        machines.Type(1, "cli TS.MADD {key:t}raw 1 3 {key:t}raw 2 4 {key:t}raw 10 1");
+        Assert.EndsWith("7", machines.Type(1, "cli TS.GET {key:t}sums"));
+    });
+
+    private static string TagOf(string key) => Enumerable.Range(0, int.MaxValue).Select(static i => $"{{{{{i}}}")
+        .First(tag => Core.SlotIndex.Of(Encoding.ASCII.GetBytes(tag)) == Core.SlotIndex.Of(Encoding.ASCII.GetBytes(key)));
 
     private static (KnownKeys, VirtualTool) Begin(SimulatedMachines machines)
     {

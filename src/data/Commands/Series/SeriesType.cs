@@ -32,8 +32,11 @@ internal sealed class SeriesType() : ModuleType(ObjectType.TimeSeries, name: "TS
 
     public override bool HasLinks(EntryRef entry) => new TimeSeries(entry.Root) is { HasSource: true } or { HasRules: true };
 
-    public override void Renamed(in CommandContext context, ReadOnlySpan<byte> oldKey, ReadOnlySpan<byte> key) =>
-        new SeriesLinks(context).Renamed(oldKey, key);
+    public override void Renamed(in CommandContext context, ReadOnlySpan<byte> oldKey, ReadOnlySpan<byte> key)
+    {
+        // A moving series gets its name back, and a resumed move copies its linked keys again as they are then.
+        if (!MovingKeyNames.IsTemporary(key)) new SeriesLinks(context).Renamed(oldKey, key);
+    }
 
     private sealed class Loader(SeriesStore store, int version) : ModuleLoader
     {
