@@ -95,7 +95,8 @@ public sealed class CrossShardModule : IModule, IMemoryUser
 
     internal TransactionTransport Transport { get; }
 
-    internal long RoomBytes => _runner.RoomBytes;
+    /// <summary>What the machine's memory allows for the commands of a transaction, and for its replies.</summary>
+    public long RoomBytes => _runner.RoomBytes;
 
     /// <summary>The number of transactions of this node's clients that have no outcome yet.</summary>
     internal int OpenCount { get; set; }

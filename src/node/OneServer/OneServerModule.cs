@@ -44,7 +44,7 @@ public sealed class OneServerModule : IModule, IDisposable
         MissingSources = new MissingSources(scripts, Scripts, calls);
         ScriptFailures = new ScriptFailures(scripts.CrossSlot, calls);
         ScriptSampling = new ScriptSampling(_node, scripts.CrossSlot.Samples, calls);
-        Strains = new CallStrains(_node);
+        Strains = new CallStrains(_node, crossShard);
         _prefixSizes = new PrefixSizes(_node, calls);
         Copies = new ScriptsOnCopies(this, serving, scripts, pubSub, storage.Persistence);
         Broadcasts = new BroadcastRouting(serving, calls, scripts.Functions, pubSub, tracking);

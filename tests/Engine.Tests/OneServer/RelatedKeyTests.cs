@@ -48,6 +48,23 @@ public sealed class RelatedKeyTests
     }
 
     [Theory]
+    [InlineData("MSET q:1 @ q:2 x")]
+    [InlineData("MULTI; SET q:1 @; SET q:2 x; EXEC")]
+    [InlineData("SET q:1 @; COPY q:1 q:2")]
+    [InlineData("SET q:1 @; EVAL return(redis.call('STRLEN',KEYS[1])+redis.call('STRLEN',KEYS[2])) 2 q:1 q:2")]
+    public void The_lower_limit_of_a_small_machine_counts(string calls)
+    {
+        for (int i = 0; i < 3; i++)
+        {
+            _cluster.Ask(_cluster[i], "CONFIG SET cluster-transaction-max-bytes 64mb");
+            _cluster[i].Node.Serving.Services.Propagation.AssuredBytes = 3 * Limit;
+        }
+
+        Assert.DoesNotContain("-E", _cluster.Talk(calls.Replace("@", new string('v', Limit / 4))));
+        Assert.Matches("^prefixes=q:,.*strains=size", Assert.Single(Lines()));
+    }
+
+    [Theory]
     [InlineData("WATCH w; MULTI; SET c @; EXEC")]
     [InlineData("WATCH w; MULTI; SET q:1 @; SET q:2 x; EXEC")]
     [InlineData("SET q:1 @; MULTI; EVAL return(redis.call('STRLEN','q:1')) 0; STRLEN q:1; EXEC")]

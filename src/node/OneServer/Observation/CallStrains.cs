@@ -8,13 +8,14 @@ using Hexad.Wire.Resp;
 namespace Hexad.OneServer;
 
 /// <summary>Reports the calls of this node's clients to <see cref="RelatedKeys"/>, from a quarter of a limit on at the latest.</summary>
-internal sealed class CallStrains(NodeState node)
+internal sealed class CallStrains(NodeState node, CrossShardModule crossShard)
 {
     public const string Transaction = "MULTI";
 
     private readonly FrequentKeys _frequent = new();
 
-    private long MaxBytes => node.Options.ClusterTransactionMaxBytes;
+    /// <summary>The limit on a phase of a transaction. On a small machine, it is lower than the option.</summary>
+    public long MaxBytes => long.Min(node.Options.ClusterTransactionMaxBytes, crossShard.RoomBytes);
 
     public static bool IsNear(long used, long limit) => used >= limit / 4;
 

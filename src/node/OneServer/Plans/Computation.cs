@@ -80,7 +80,9 @@ internal sealed class Computation
     private Plan Fetch(CallKey[] sources, byte[][] sizes, byte[][] targetTypes)
     {
         long bytes = sizes.Sum(RawReply.NumberOf), maxBytes = _scratch.Options.ClusterTransactionMaxBytes;
-        _copies.Strains.NoteSize(_request.Row, _request.Whole.Arguments, bytes, maxBytes);
+        // The machine's limit applies to each shard's replies, so their sum may exceed it without a refusal.
+        long limit = _copies.Strains.MaxBytes;
+        _copies.Strains.NoteSize(_request.Row, _request.Whole.Arguments, bytes > maxBytes ? bytes : long.Min(bytes, limit), limit);
         if (bytes > maxBytes) return Plan.Refusal(PortErrors.TooLarge(_request.Row, maxBytes) + _copies.AdviceFor(_request));
         CallKey[] existing = [.. sources.Where((_, i) => !RawReply.IsNull(sizes[i]))];
         TransactionCall[] reads = [.. existing.SelectMany(static key => new[] { key.Call("DUMP"), key.Call("PEXPIRETIME") })];

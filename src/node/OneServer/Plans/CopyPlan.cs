@@ -305,8 +305,9 @@ internal sealed class CopyPlan
             _module.Committed(this, run, progress.Bytes);
             return _reply(RawReply.FirstError(stored) is { } error ? Array.ConvertAll(Calls, _ => error) : run.Replies);
         });
-        bool isLarge = CopyingScripts.IsLarge(Math.Max(progress.Bytes, last.Bytes), MaxBytes);
-        _module.Strains.NoteCopies(this, run.Strain | (isLarge ? Strain.Size : Strain.None), isRefused: last.Bytes > MaxBytes);
+        long limit = _module.Strains.MaxBytes;
+        bool isLarge = CopyingScripts.IsLarge(Math.Max(progress.Bytes, last.Bytes), limit);
+        _module.Strains.NoteCopies(this, run.Strain | (isLarge ? Strain.Size : Strain.None), isRefused: last.Bytes > limit);
         return last;
     }
 
