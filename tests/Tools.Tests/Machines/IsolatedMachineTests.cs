@@ -84,6 +84,25 @@ public sealed class IsolatedMachineTests
         Assert.Equal(("200", "200"), (Probe(3), Probe(3, "ready")));
     });
 
+    [Fact]
+    public void A_port_that_the_operator_has_closed_stays_closed_while_the_first_node_cannot_start() => Play(static machines =>
+    {
+        const string Config = $"{Root}/node-1/node.conf";
+        void Restart(string line)
+        {
+            machines.Type(3, "cli -p 6380 shutdown");
+            Ambient.Sleep(3000);
+            machines[3].Disk.Place(Config, [.. machines[3].Disk.Peek(Config)!, .. Encoding.ASCII.GetBytes(line)]);
+            machines.Type(3, "service start");
+        }
+
+        machines.Form();
+        Restart("metrics-port 0\n");
+        Restart("no-such-option 1\n");
+        Ambient.Sleep(5000);
+        Assert.Throws<ConnectionException>(static () => Probe(3));
+    });
+
     private static void Cut(SimulatedMachines machines, int lost, int change)
     {
         foreach (int other in Enumerable.Range(1, 3).Except([lost]))

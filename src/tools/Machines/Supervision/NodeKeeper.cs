@@ -9,8 +9,8 @@
 // A damaged last copy waits for "hexad mend". Nothing else replaces intact files that the node cannot load.
 // While its node serves, the thread sleeps, and allocates nothing.
 using System;
+using System.Collections.Generic;
 using System.IO;
-using System.Net.Sockets;
 using System.Threading;
 
 using Hexad.Client;
@@ -83,7 +83,7 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         else if (node.HasBeenReady) Accompany(node, isClientPortClosed);
         NodeExit exit = node.WaitForExit(Timeout.Infinite)!;
         _hasFailedWhileServing = node.HasBeenReady && exit.Code != 0;
-        // The operator may have moved or closed that port.
+        // CONFIG SET may have moved or closed that port.
         if (!node.HasBeenReady || exit.Options.MetricsPort == machine.Settings.MetricsPort) RelayProbes();
 
         if (launcher.WaitForStop(0)) End(exit);
@@ -99,9 +99,11 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         if (index != 0 || machine.Nodes.Count == 1 || launcher.WaitForStop(0)) return;
         try
         {
-            _probeRelay ??= new ProbeRelay(machine.Settings);
+            // The configuration files may move or close that port.
+            string? chosenPort = machine.AcceptedOptions(index)?.GetValueOrDefault("metrics-port");
+            if (chosenPort is null || chosenPort == $"{machine.Settings.MetricsPort}") _probeRelay ??= new ProbeRelay(machine.Settings);
         }
-        catch (SocketException e)
+        catch (Exception e) when (MachineException.IsExpected(e))
         {
             Log($"is down, and the other nodes cannot answer at its port {machine.Settings.MetricsPort}: {e.Message}");
         }
