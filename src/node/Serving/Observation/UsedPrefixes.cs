@@ -1,4 +1,5 @@
 using System;
+using System.Buffers;
 using System.Collections.Generic;
 using System.Linq;
 using Hexad.Core;
@@ -10,6 +11,8 @@ internal sealed class UsedPrefixes(IReadOnlyList<byte[]> wide)
 {
     // More are probably ids.
     private const int MaxPerPrefix = 8;
+
+    private static readonly SearchValues<byte> HexDigits = SearchValues.Create("0123456789}"u8);
 
     private readonly List<byte[]> _all = [];
 
@@ -41,7 +44,7 @@ internal sealed class UsedPrefixes(IReadOnlyList<byte[]> wide)
         ReadOnlySpan<byte> segment = key.AsSpan(parent.Length);
         if (segment.IndexOfAny(":_-./"u8) is >= 0 and var separator) segment = segment[..(separator + 1)];
         int length = parent.Length + segment.Length;
-        bool isUnfit = length > KeyGroups.MaxPrefixBytes || segment.ContainsAny("0123456789}"u8);
+        bool isUnfit = length > KeyGroups.MaxPrefixBytes || segment.ContainsAny(HexDigits);
         return isUnfit || KeyGroups.Known.GroupOf(key) is not null ? parent : key[..length];
     }
 
