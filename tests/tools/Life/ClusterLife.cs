@@ -40,7 +40,7 @@ internal abstract class ClusterLife
 
     public Ledger Ledger { get; } = new(static () => Ambient.UnixMs);
 
-    public Outages Outages { get; } = new(static () => Ambient.NowMs);
+    public Outages Outages { get; } = Outages.On(Ambient.Time);
 
     public Episode Episode { get; private set; } = new(0, "Create");
 

@@ -33,6 +33,9 @@ internal sealed class Outages(Func<long> nowMs)
     private readonly List<Allowance> _allowances = [];
     private readonly List<Wait> _waits = [];
 
+    /// <summary>With the writers' clock, also for callers on a machine whose own clock began at its last boot.</summary>
+    public static Outages On(TimeProvider clock) => new(() => (long)clock.GetElapsedTime(0).TotalMilliseconds);
+
     /// <summary>Allows an impact on one cluster or on all, until the result is disposed or the episode's mending is over.</summary>
     public IDisposable Allow(Impact impact, ICluster? cluster = null, long agoMs = 0)
     {
