@@ -140,8 +140,9 @@ public sealed class ClusterNode : IDisposable
         behind = null;
         ClusterNode node = Dial(credentials.Machine?.NodeBehind(endpoint) ?? endpoint, log, credentials);
         isAbsent = node._dialFailure is { IsAbsent: true };
-        if (!node.CheckDial()) return null;
-        if (node.IsClusterNode(out behind) && node.LoadView()) return node.Direct();
+        if (node.CheckDial() && node.IsClusterNode(out behind) && node.LoadView()) return node.Direct();
+        if (node._connection is not null && node._dialFailure is { Fault: ConnectionFault.TimedOut })
+            log.Refuse("The primary-port of a single shard is silent while that has no primary. Then name a node by its ordinary port.");
         node.Dispose();
         return null;
     }

@@ -107,7 +107,12 @@ internal sealed class Operator(HandRunLife life)
         }
     }
 
-    private Result Doctor(Side side) => Type($"doctor {side.Any} --cluster-json");
+    private Result Doctor(Side side)
+    {
+        Result result = Type($"doctor {side.Any} --cluster-json");
+        bool needsOrdinaryPort = !result.IsOk && result.Output.Contains("name a node by its ordinary port", StringComparison.Ordinal);
+        return needsOrdinaryPort ? Type($"doctor {side.AnyOrdinaryPort} --cluster-json") : result;
+    }
 
     private void StartServices()
     {
