@@ -37,8 +37,9 @@ internal sealed class FailureStreaks(NodeState node, CrossSlotScripts remembered
         return Refusal;
     }
 
-    private static (string, string) NameOf(ScriptRun run) =>
-        (run.Name, Encoding.Latin1.GetString(run.HomeKey!.Span[..int.Min(run.HomeKey.Span.Length, MaxKeyBytes)]));
+    private static (string, string) NameOf(ScriptRun run) => (run.Name, run.HomeKey is { } key
+        ? Encoding.Latin1.GetString(key.Span[..int.Min(key.Span.Length, MaxKeyBytes)])
+        : $"slot {run.Placement.Slot}");
 
     private Streak? StreakOf(ScriptRun run) => _streaks.TryGetValue(NameOf(run), out Streak? streak)
         && ReferenceEquals(streak.Groups, node.KeySlots.Groups) && node.Now.Monotonic - streak.LastAt < remembered.LifetimeMs

@@ -357,10 +357,10 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
     private void Refuse(ScriptRun run, string error, bool isAlone)
     {
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(run.Caller);
-        if (!isAlone && run is { MayRestart: true, Caller.Link.Carrier: { } carrier })
+        if (!isAlone && run is { MayRestart: true, HomeKey: { } key, Caller.Link.Carrier: { } carrier })
         {
             _serving.Atomic.SkipRest();
-            carrier.Redirected(new ScriptRedirect(RedirectKind.ToCopies, 0, [run.HomeKey!.Span.ToArray()]));
+            carrier.Redirected(new ScriptRedirect(RedirectKind.ToCopies, 0, [key.Span.ToArray()]));
         }
         else reply.Error(error);
     }
@@ -372,16 +372,16 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
 
     private bool MayFailHalfwayAgain(ScriptRun run)
     {
-        if (run.HomeKey is not { } key || !CrossSlot.Contains(run.Name, key.Span)) return false;
+        if (!(run.HomeKey is { } key ? CrossSlot.Contains(run.Name, key.Span) : CrossSlot.ContainsRedirected(run.Name))) return false;
         bool isOfPort = run.Caller.Port is not null || run.Caller.IsForwarded || run.Caller == _serving.Part.Session;
-        bool triesCopiesFirst = run is { MayRestart: true, Placement.AvoidsLocks: true };
+        bool triesCopiesFirst = run is { MayRestart: true, Placement: { AvoidsLocks: true, Slot: null } };
         return isOfPort && !triesCopiesFirst;
     }
 
     // A script can change its tables of arguments and its session, so the real run must not get those of the dry one.
     private string? RefusalByDryRun(ScriptRun real, Closure function, in Arguments call, in ScriptRun.Request request)
     {
-        if (function.MayKeepState()) return null;
+        if (real.HomeKey is null || function.MayKeepState()) return null;
         Sandbox sandbox = real.Sandbox;
         (Table keys, Table others) = sandbox.NewArguments(call, real.Arguments.Keys.Length);
         var dry = new DryRun(_node, _serving, _permissions, this, sandbox, real.Caller, real.Session, request)

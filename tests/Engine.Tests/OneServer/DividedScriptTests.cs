@@ -54,6 +54,24 @@ public sealed class DividedScriptTests
         Assert.All(_cluster.Net.Hosts, host => Assert.Equal(runsInPlace, host.Node.Scripts.CrossSlot.IsEmpty));
     }
 
+    [Theory]
+    [InlineData("# 0")]
+    [InlineData("# 1 todo:other")]
+    [InlineData("# 1 7")]
+    [InlineData("MULTI; INCR todo:calls; # 0; EXEC")]
+    public void A_worker_does_not_empty_a_large_queue_that_it_has_not_declared(string calls)
+    {
+        _cluster.Change("ADD todo=todo:");
+        _cluster.Talk($"RPUSH todo:q 1 2 3 4 5 6 7 8 9 {new string('x', 200_000)}");
+        for (int call = 0; call < 8; call++)
+        {
+            _cluster.Talk(calls.Replace("#", "EVAL return(redis.call('INCR','task:'..redis.call('LPOP','todo:q')))"));
+            _cluster.Net.Run(50);
+        }
+
+        Assert.Matches("^:([789]|10)$", _cluster.Talk("LLEN todo:q"));
+    }
+
     [Fact]
     public void The_advice_covers_a_script_that_ran_earlier_on_another_node()
     {
