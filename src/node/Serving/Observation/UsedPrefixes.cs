@@ -12,7 +12,7 @@ internal sealed class UsedPrefixes(IReadOnlyList<byte[]> wide)
     // More are probably ids.
     private const int MaxPerPrefix = 8;
 
-    private static readonly SearchValues<byte> HexDigits = SearchValues.Create("0123456789}"u8);
+    private static readonly SearchValues<byte> DigitsAndBrace = SearchValues.Create("0123456789}"u8);
 
     private readonly List<byte[]> _all = [];
 
@@ -44,7 +44,7 @@ internal sealed class UsedPrefixes(IReadOnlyList<byte[]> wide)
         ReadOnlySpan<byte> segment = key.AsSpan(parent.Length);
         if (segment.IndexOfAny(":_-./"u8) is >= 0 and var separator) segment = segment[..(separator + 1)];
         int length = parent.Length + segment.Length;
-        bool isUnfit = length > KeyGroups.MaxPrefixBytes || segment.ContainsAny(HexDigits);
+        bool isUnfit = length > KeyGroups.MaxPrefixBytes || segment.ContainsAny(DigitsAndBrace);
         return isUnfit || KeyGroups.Known.GroupOf(key) is not null ? parent : key[..length];
     }
 
