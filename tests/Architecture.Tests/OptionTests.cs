@@ -29,7 +29,8 @@ public sealed partial class OptionTests
     {
         var words = new HashSet<string>(StringComparer.Ordinal);
         foreach (string file in Repository.Files("*.cs", "src"))
-            if (!file.StartsWith("src/base/Options/", StringComparison.Ordinal) || file == "src/base/Options/LocalAddresses.cs")
+            if (!file.StartsWith("src/base/Options/", StringComparison.Ordinal)
+                || file is "src/base/Options/LocalAddresses.cs" or "src/base/Options/ConfigRewriter.cs")
                 words.UnionWith(Reads().Matches(Repository.Read(file)).Select(match => match.Groups[1].Value));
         var wrong = new List<string>();
         int options = 0;

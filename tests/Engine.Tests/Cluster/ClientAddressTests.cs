@@ -182,11 +182,11 @@ public sealed class ClientAddressTests
     }
 
     [Theory]
-    [InlineData(DamagedFiles.Exit, 4)]
-    [InlineData(DamagedFiles.Wait, 0)]
-    public void A_rewrite_saves_the_ports_unless_a_service_chooses_them(DamagedFiles damagedFiles, int lines)
+    [InlineData(false, 4)]
+    [InlineData(true, 0)]
+    public void A_rewrite_saves_the_ports_unless_a_service_chooses_them(bool isManaged, int lines)
     {
-        var options = new NodeOptions { DamagedFiles = damagedFiles };
+        var options = new NodeOptions { ClientPortsManaged = isManaged };
         Ports(options);
         Assert.Equal(lines, Regex.Count(ConfigRewriter.Rewrite("", options, null), "sentinel-port|port-plain|when-isolated"));
     }

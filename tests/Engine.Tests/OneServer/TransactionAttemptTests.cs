@@ -49,13 +49,12 @@ public sealed class TransactionAttemptTests
             return cluster[0].Node.State.KeySlots.HasGroups;
         });
         List<string> replies = clients.ConvertAll(client => cluster.Hear(client, 4));
-        Assert.All(replies, static reply => Assert.Matches(@"QUEUED \*2 :0 |TRYAGAIN The key groups", reply));
-        Assert.Contains(replies, static reply => reply.Contains("QUEUED *2 :0 ", StringComparison.Ordinal));
-        Assert.Contains(replies, static reply => reply.Contains("TRYAGAIN", StringComparison.Ordinal));
+        Assert.NotEmpty(replies);
+        Assert.All(replies, static reply => Assert.EndsWith("QUEUED *2 :0 *2 $-1 $-1", reply, StringComparison.Ordinal));
     }
 
     [Fact]
-    public void One_that_has_waited_during_a_change_of_the_key_groups_can_be_sent_again()
+    public void One_that_has_waited_during_a_change_of_the_key_groups_runs_once()
     {
         const string Calls = "MULTI; INCR rq:1; INCR a; INCR c; EXEC";
         ShardedCluster cluster = PortScene.Start();
@@ -64,8 +63,8 @@ public sealed class TransactionAttemptTests
         NetClient client = cluster.Blocked(Calls);
         cluster.Change($"ADD {GroupScene.Rq}");
         foreach (NetClient backup in backups) cluster.Ask(backup, "CLUSTER TRANSACTIONS RELEASE");
-        Assert.Contains("TRYAGAIN The key groups", cluster.Hear(client, 5), StringComparison.Ordinal);
-        Assert.EndsWith("*3 :1 :1 :1", cluster.Talk(client, Calls), StringComparison.Ordinal);
+        Assert.EndsWith("*3 :1 :1 :1", cluster.Hear(client, 5), StringComparison.Ordinal);
+        Assert.EndsWith("*3 :2 :2 :2", cluster.Talk(client, Calls), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -77,7 +77,8 @@ public sealed class ConversionTests
         string many = string.Join(' ', Enumerable.Range(0, 22));
         string[] failing =
         [
-            $"{Set} 1 a a b", $"{Set} 0 {{a}} b", $"{Set} 2 a b {{c}} a", $"{Set} 0 {many} q",
+            // A script fails only once after a redirect, so the third has another source.
+            $"{Set} 1 a a b", $"{Set} 0 {{a}} b", $"{Set}\t 2 a b {{c}} a", $"{Set} 0 {many} q",
             "EVAL redis.call('keys','*') 1 a", "SORT l BY w* GET v*", "SORT_RO l GET v*",
             "MULTI; GET a; DBSIZE; GET b; EXEC",
             "WATCH a; MULTI; DBSIZE; GET b; EXEC", "SCRIPT DEBUG NO",

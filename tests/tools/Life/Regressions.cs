@@ -18,6 +18,7 @@ internal static class Regressions
         new("hand-run-repeats", "--by-hand --seed 2 --episodes 1 --with All --twice"),
         new("backup-without-settings", "--by-hand --seed 2 --episodes 1 --operations BackUpSettings --faults none"),
         new("stopped-single-shard", "--by-hand --seed 11 --episodes 2 --with None --operations ChangeLimits --faults ShardCrash"),
+        new("silent-primary-port", "--seed 820012 --only 12,12.1"),
         new("restore-of-a-lost-shard", "--by-hand --seed 80 --lives 30 --episodes 1 --with None --operations LoseShard --faults none")
         {
             Expects = KnownFault.AdvisedRestoreEndsEarly,
