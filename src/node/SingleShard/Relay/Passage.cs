@@ -44,7 +44,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
     private readonly MonotonicMs _acceptedAt = node.Now.Monotonic;
     private Stage _stage;
     private Link? _upstream;
-    private ClusterNode? _primary;
+    private string? _primaryRun;
     private MonotonicMs _attemptEnds;
 
     private enum Stage
@@ -130,9 +130,9 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
 
     public void PrimaryChanged()
     {
-        if (_stage == Stage.Connecting && port.Target != _primary) GiveUpAttempt();
+        if (_stage == Stage.Connecting && port.TargetRun != _primaryRun) GiveUpAttempt();
         if (_stage == Stage.Waiting) Continue();
-        if (_stage == Stage.Relaying && port.Target != _primary) Disconnect();
+        if (_stage == Stage.Relaying && port.TargetRun != _primaryRun) Disconnect();
     }
 
     public void Disconnect()
@@ -237,7 +237,7 @@ internal sealed class Passage(NodeState node, ServingModule serving, PrimaryPort
         }
 
         Invariant.That(_upstream is null);
-        (_stage, _primary, _attemptEnds) = (Stage.Connecting, primary, node.Now.Monotonic + AttemptMs);
+        (_stage, _primaryRun, _attemptEnds) = (Stage.Connecting, port.TargetRun, node.Now.Monotonic + AttemptMs);
         _upstream = new Link(LinkKind.AsClient, node.Segments)
         {
             Remote = new Endpoint(primary.Address, primary.Services.PrimaryPort),

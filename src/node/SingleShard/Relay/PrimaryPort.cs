@@ -19,7 +19,7 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
     private readonly SortedDictionary<long, Passage> _passages = [];
     private readonly SortedSet<long> _waiting = [];
     private readonly List<Passage> _surplus = [];
-    private (ClusterNode? Primary, bool IsServing) _seen;
+    private (string? PrimaryRun, bool IsServing) _seen;
     private MonotonicMs _nextLook;
     private long _lastId;
 
@@ -34,6 +34,9 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
         cluster.IsStarted && cluster.Machine.Slots.Owner(0) is { IsMyself: false, IsFailed: false, Services: not null } primary
             ? primary
             : null;
+
+    /// <summary>Identifies its process. After a power failure it can be the primary again, and has closed no connection.</summary>
+    internal string? TargetRun => Target?.Services!.RelayToken;
 
     /// <summary>Whether there is no election to wait for. A load balancer may send clients here for some seconds more.</summary>
     internal bool HasLeftShard => cluster.IsStarted && cluster.Machine.HasLeftShard;
@@ -83,8 +86,8 @@ internal sealed class PrimaryPort(NodeState node, ServingModule serving, Cluster
     /// <summary>If the primary has changed, ends the relayed connections and lets the waiting ones go on.</summary>
     internal void Look()
     {
-        if (_seen == (Target, IsServing)) return;
-        _seen = (Target, IsServing);
+        if (_seen == (TargetRun, IsServing)) return;
+        _seen = (TargetRun, IsServing);
         foreach (Passage passage in _passages.Values.ToList()) passage.PrimaryChanged();
     }
 
