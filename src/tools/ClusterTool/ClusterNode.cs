@@ -141,8 +141,6 @@ public sealed class ClusterNode : IDisposable
         ClusterNode node = Dial(credentials.Machine?.NodeBehind(endpoint) ?? endpoint, log, credentials);
         isAbsent = node._dialFailure is { IsAbsent: true };
         if (node.CheckDial() && node.IsClusterNode(out behind) && node.LoadView()) return node.Direct();
-        if (node._connection is not null && node._dialFailure is { Fault: ConnectionFault.TimedOut })
-            log.Refuse("The primary-port of a single shard is silent while that has no primary. Then name a node by its ordinary port.");
         node.Dispose();
         return null;
     }
@@ -568,7 +566,9 @@ public sealed class ClusterNode : IDisposable
     /// <summary>Whether <see cref="Dial"/> has succeeded. If not, it prints why, and disposes of the node.</summary>
     internal bool CheckDial()
     {
-        if (_dialFailure is not null) _log.Refuse($"Could not connect to Redis at {Address}: {_dialFailure.Message}");
+        string hint = _connection is not null && _dialFailure is { Fault: ConnectionFault.TimedOut }
+            ? ". If this is the primary-port of a single shard without a primary, name a node by its ordinary port." : "";
+        if (_dialFailure is not null) _log.Refuse($"Could not connect to Redis at {Address}: {_dialFailure.Message}{hint}");
         else if (_loginRefusal is not null) _log.Bad($"Node {Address} replied with error:\n{_loginRefusal}");
         else return true;
         Dispose();
