@@ -386,7 +386,7 @@ public class ScriptRun(
     {
         if (!ScriptSlots.Leaves(_slot, row, call, node.KeySlots))
         {
-            if (MayRestart && Placement.AvoidsLocks && HasEffect(row)) RedirectIfKnownToFail();
+            if (MayRestart && Placement.AvoidsLocks && HasEffect(row)) RedirectIfKnownToFail(row, call);
             return null;
         }
 
@@ -410,8 +410,9 @@ public class ScriptRun(
     }
 
     // After this kind of redirect, each release sends a call that copies cannot serve again, without AvoidsLocks.
-    private void RedirectIfKnownToFail()
+    private void RedirectIfKnownToFail(CommandRow row, in Arguments call)
     {
+        if (Placement.Slot is not null && scripts.CrossSlot.ContainsRedirected(Name)) Redirect(RedirectKind.AroundLock, _slot, row, call);
         if (HomeKey is not { } key || !scripts.CrossSlot.Contains(Name, key.Span)) return;
         StartAgain(new RedirectedRestart(caller, node.Now.Monotonic, new ScriptRedirect(RedirectKind.AroundLock, _slot, [])));
     }

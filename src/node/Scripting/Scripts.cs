@@ -372,9 +372,12 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
 
     private bool MayFailHalfwayAgain(ScriptRun run)
     {
-        if (!(run.HomeKey is { } key ? CrossSlot.Contains(run.Name, key.Span) : CrossSlot.ContainsRedirected(run.Name))) return false;
+        bool isRemembered = run.HomeKey is { } key
+            ? CrossSlot.Contains(run.Name, key.Span)
+            : run.Placement.Slot is not null && CrossSlot.ContainsRedirected(run.Name);
+        if (!isRemembered) return false;
         bool isOfPort = run.Caller.Port is not null || run.Caller.IsForwarded || run.Caller == _serving.Part.Session;
-        bool triesCopiesFirst = run is { MayRestart: true, Placement: { AvoidsLocks: true, Slot: null } };
+        bool triesCopiesFirst = run is { MayRestart: true, Placement.AvoidsLocks: true };
         return isOfPort && !triesCopiesFirst;
     }
 

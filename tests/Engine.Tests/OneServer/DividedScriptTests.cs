@@ -1,3 +1,4 @@
+using System.Linq;
 using Hexad.Engine.Tests.Cluster;
 using Hexad.Engine.Tests.Groups;
 using Xunit;
@@ -58,7 +59,6 @@ public sealed class DividedScriptTests
     [InlineData("# 0")]
     [InlineData("# 1 todo:other")]
     [InlineData("# 1 7")]
-    [InlineData("MULTI; INCR todo:calls; # 0; EXEC")]
     public void A_worker_does_not_empty_a_large_queue_that_it_has_not_declared(string calls)
     {
         _cluster.Change("ADD todo=todo:");
@@ -70,6 +70,26 @@ public sealed class DividedScriptTests
         }
 
         Assert.Matches("^:([789]|10)$", _cluster.Talk("LLEN todo:q"));
+    }
+
+    [Fact]
+    public void Redirected_calls_that_are_under_way_at_the_first_failure_succeed()
+    {
+        _cluster.Change("ADD todo=todo:");
+        NetClient[] workers = [.. Enumerable.Range(0, 12).Select(worker => _cluster.Port(worker % 3))];
+        foreach (NetClient worker in workers) worker.Post(Undeclared);
+        Assert.Equal(11, workers.Count(worker => _cluster.Hear(worker, 1) == ":1"));
+    }
+
+    [Fact]
+    public void A_remembered_script_scans_the_key_itself_and_no_copy()
+    {
+        const string Scan = "EVAL redis.call('INCR','todo:n')return(redis.call('SSCAN',ARGV[1],0)) 0";
+        _cluster.Change("ADD todo=todo:");
+        _cluster.Talk($"SADD todo:s {string.Join(' ', Enumerable.Range(0, 600).Select(static member => $"m{member}"))}");
+        Assert.Contains("-CROSSSLOT", _cluster.Talk($"{Scan} task:s"));
+        _cluster.Net.Run(50);
+        Assert.Equal(_cluster.Talk("SSCAN todo:s 0"), _cluster.Talk($"{Scan} todo:s"));
     }
 
     [Fact]

@@ -1,7 +1,6 @@
 // A client's script that runs on copies, or has to start again (see ScriptRedirect). It keeps its place in the pipeline:
 //
 //   Alone ─▶ Forwarded ◀─▶ Redirected, and from each to its end
-using System.Linq;
 using Hexad.Calls;
 using Hexad.Commands;
 using Hexad.Core;
@@ -87,7 +86,7 @@ internal sealed class ScriptCall
         });
     }
 
-    // The slot is not that of its declared keys, so its owner predicts nothing.
+    // The slot is not that of its declared keys, so only its name predicts a failure.
     private void MoveToSlot(int slot, byte[][] foundKeys)
     {
         if (_request.Keys.Count + foundKeys.Length > 0 && _port.ScriptFailures.PredictsRedirected(_request))
@@ -100,19 +99,23 @@ internal sealed class ScriptCall
         if (_pipeline.Session.IsClosing) return;
         if (!hasSource)
         {
-            RunInSlot(slot, CallTraits.AvoidsLocks);
+            RunInSlot(slot, CallTraits.None);
             return;
         }
 
-        var plan = new CopyPlan(_port.Copies, _pipeline.Session, [_request], static replies => replies) { Purpose = CopyPurpose.AnyKeys };
+        var plan = new CopyPlan(_port.Copies, _pipeline.Session, [_request], static replies => replies)
+        {
+            Purpose = CopyPurpose.AnyKeys,
+            FallbackSlot = slot,
+        };
         if (foundKeys.Length > 0) plan.Keys.Add(foundKeys, _request.Database, _port.Copies.MayWrite(_request));
         _pipeline.Submit(_request, plan.Begin(hasOlderNodes: false), outcome =>
         {
             if (HandlesClosedKey(outcome)) return;
-            bool hasLeftSlot = plan.Keys.Locked.Values.Any(each => each.Key.Slot != slot && (each.IsUsed || each.Addition > 0));
+            bool hasLeftSlot = plan.HasLeftFallbackSlot;
             if (hasLeftSlot) _port.ScriptFailures.ConfirmRedirected(_request);
             bool fallsBack = outcome.Kind == OutcomeKind.Refused && !hasLeftSlot && !plan.WasKilled && !_pipeline.Session.IsClosing;
-            if (fallsBack) RunInSlot(slot, CallTraits.AvoidsLocks);
+            if (fallsBack) RunInSlot(slot, CallTraits.None);
             else End(outcome);
         });
     }

@@ -85,6 +85,11 @@ internal sealed class CopyPlan
     /// <summary>Null unless its calls could run in place, and are on copies only since an earlier one has failed there.</summary>
     public Prediction? Prediction { get; init; }
 
+    /// <summary>The slot to which a script was redirected, and in which it runs if copies cannot serve it.</summary>
+    public int? FallbackSlot { get; init; }
+
+    public bool HasLeftFallbackSlot => Keys.Locked.Values.Any(each => each.Key.Slot != FallbackSlot && (each.IsUsed || each.Addition > 0));
+
     /// <summary>If the transaction has ended without running its script: the slot in which that starts again.</summary>
     public int? NextSlot { get; private set; }
 

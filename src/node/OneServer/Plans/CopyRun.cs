@@ -156,6 +156,9 @@ internal sealed class CopyRun(
     // A script that usually runs in place may keep a cursor from call to call, and a copy has others.
     private static bool HasCursor(CommandRow row) => row.Syntax.Contains(" cursor:", StringComparison.Ordinal);
 
+    private bool CouldRunInPlace() => plan.Purpose == CopyPurpose.AroundLock || plan.Prediction is { IsConfirmed: false }
+        || plan is { FallbackSlot: not null, HasLeftFallbackSlot: false };
+
     private byte[] RunScript(Scripts scripts, ClientCall call)
     {
         CommandContext context = scratch.ContextOf(call.Row, call.Whole.Arguments, call.Database, call.IsResp3);
@@ -171,10 +174,9 @@ internal sealed class CopyRun(
         if (row.Has(Traits.NamesChannel)) return Publish(call[1], call[2], isSharded: row.Keys.Length > 0);
         if (IsAsInPlace && plan.Prediction!.LeavesSlot(_running!, row, call)) return LeaveSlot();
         plan.Prediction?.Observe(_running!, row, call);
-        bool couldRunInPlace = plan.Purpose == CopyPurpose.AroundLock || plan.Prediction is { IsConfirmed: false };
         if (IsUnavailable(row)) Refuse(CopyErrors.Unavailable(row) + (row.UsesAllKeys ? plan.AdviceFor(row, call) : ""));
         else if (SortPatterns.NameKeys(row, call, serving.State.KeySlots)) Refuse(CopyErrors.Unavailable("SORT with patterns"));
-        else if (couldRunInPlace && HasCursor(row)) Refuse(CopyErrors.Unavailable(row));
+        else if (HasCursor(row) && CouldRunInPlace()) Refuse(CopyErrors.Unavailable(row));
         else CheckKeys(row, call, database);
         if (Refusal is not null && MissingDatabase is null && _commonSlot >= 0 && ScriptSlots.UsesKeys(row)) NextSlot = _commonSlot;
         if (Refusal is not null) return default;
