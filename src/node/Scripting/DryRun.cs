@@ -24,7 +24,7 @@ internal sealed class DryRun(
     : ScriptRun(node, serving, permissions, scripts, sandbox, caller, session, request)
 {
     // The node serves nothing else meanwhile, not even the cluster bus. It gives up when both are exceeded: one large read can take long,
-    // and a process that has stood still is interrupted at each command.
+    // and a process that was suspended is interrupted at each command.
     private const int MaxInterrupts = 100, MaxCpuNs = 100_000_000;
 
     private const string NeedsCopies = "CROSSSLOT A script needs a key of another slot after a write, and cannot run on copies of its "

@@ -92,7 +92,7 @@ public sealed class NodeState
         get;
         set
         {
-            // Freeing gigabytes takes seconds, and the shard replaces a member that is silent for so long.
+            // Freeing gigabytes takes seconds, and the shard replaces a member that is silent for that long.
             const long MaxBytesFreedAtOnce = 64L << 20;
             (field, Databases.MaxBytesFreedAtOnce) = (value, value ? MaxBytesFreedAtOnce : long.MaxValue);
         }

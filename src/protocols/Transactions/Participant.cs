@@ -185,7 +185,7 @@ public sealed class Participant(OpenParts parts, IShardData data, IShardLinks li
         else parts.Locks.Enqueue(claim);
     }
 
-    // The predecessor ends in any case. Its successor relies on what it has read, so locks that are merely free again do not do.
+    // The predecessor ends in any case. Its successor relies on what it has read, so locks that are merely free again are not enough.
     private bool TryTakeOver(PartId predecessor, Claim claim)
     {
         if (parts.Find(predecessor) is not { Stage: Stage.Locked } former) return false;

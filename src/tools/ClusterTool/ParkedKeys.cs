@@ -113,7 +113,7 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
 
     private ClusterNode TargetOf(byte[] key) => _owners[move.Target.SlotOf(key).Value]!;
 
-    // A standby knows of no move, and would tell its listeners of a deletion under the key's own name.
+    // A standby knows of no move, and would notify its listeners of a deletion under the key's own name.
     private bool Discard(ClusterNode source, byte[][] keys)
     {
         List<byte[][]> commands = [];

@@ -11,7 +11,7 @@ public sealed class KeyRelation
 {
     private const int MaxCalls = 4, MaxNameLength = 64, MaxExamples = 16, MaxExampleBytes = 256, ShownExamples = 2, ShownBytes = 64;
 
-    // Two tell whether the refusals of a call recur.
+    // Two timestamps show whether the refusals of a call recur.
     private const int KeptRefusals = 2;
 
     // Longer prefixes may miss the keys of a later call, so they must spare a shard at least this much, and most of the data.

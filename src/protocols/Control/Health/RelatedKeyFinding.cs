@@ -109,7 +109,7 @@ internal sealed class RelatedKeyFinding(ObservedCluster cluster, CommandText com
         foreach ((int index, IGrouping<string, ReportedRelation> alike) in _relations.GroupBy(PrefixText).Index())
         {
             string[] prefixes = alike.First().Prefixes;
-            // The next call has another id, and a cluster can have only so many prefixes.
+            // The next call has another id, and a cluster has a limit on prefixes.
             bool isFutile = prefixes.Any(ids.Contains);
             if (index >= MaxRelations || isFutile || !proposal.TryJoin(prefixes)) unmended.AddRange(alike);
         }

@@ -26,7 +26,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
 
     /// <summary>
     /// Whether the nodes may have been observed while a primary handed its shard over. They are asked one after the other, so their
-    /// answers can also be from both sides of that moment.
+    /// replies can be from before and after the handover.
     /// </summary>
     public bool MayShowHandover => Cluster.Missing.Any() ? Cluster.Missing.All(MayHaveHandedOver) : Cluster.Nodes.Any(IsChangingRole);
 
