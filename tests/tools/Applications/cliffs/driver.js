@@ -50,8 +50,7 @@ const libraries = {
 
   // It keeps waiting jobs in the client, so the server has no backlog.
   bottleneck(Bottleneck) {
-    // Since Redis 7 puts ERR before its error UNKNOWN_CLIENT, it cannot register a client again that it has forgotten.
-    const limiter = new Bottleneck({ id: 'api', maxConcurrent: 1000, clientTimeout: 3600000, datastore: 'ioredis', clientOptions: place });
+    const limiter = new Bottleneck({ id: 'api', maxConcurrent: 1000, datastore: 'ioredis', clientOptions: place });
     limiter.on('error', fault => { throw fault; });
     return { add: () => limiter.ready(), work: () => limiter.schedule(async () => {}) };
   },
