@@ -13,7 +13,7 @@ namespace Hexad.Simulator.Faults;
 /// <summary>
 /// All members of one shard hang, or its primary runs an endless script, while clients of primary-port repeat calls that include it. Other
 /// clients use the same keys and slots of the healthy shards. Each of their calls must succeed within <see cref="BoundUs"/>, not counting
-/// the time in which an intent has one of its keys.
+/// the time in which an intent has one of its keys, or in which a node of another shard is in a long script itself.
 /// </summary>
 public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : FaultSource(cluster, random)
 {
@@ -23,7 +23,7 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
 
     private readonly List<RepeatingClient> _clients = [];
     private readonly List<Probe> _probes = [];
-    private NodeSeat[] _healthy = [];
+    private NodeSeat[] _healthy = [], _spared = [];
     private string[][] _tags = [];
     private string[] _unrelated = [];
     private bool _isSick;
@@ -47,7 +47,8 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
         _healthy = [.. Cluster.Seats.Where(seat => seat != primary && IsPrimary(seat))];
         _tags = [TagsOf(primary), .. _healthy.Select(TagsOf)];
         _unrelated = [.. _tags[1..].Select(static tags => UnrelatedKeyIn(SlotOf(tags[0])))];
-        StartClients([.. Cluster.Seats.Except(sick)]);
+        _spared = [.. Cluster.Seats.Except(sick)];
+        StartClients(_spared);
         AddClient(Cluster.ClientMachines[0], primary, RunOfWrites, 10 * SickUs);
         if (await Until(() => _probes.TrueForAll(static probe => probe.Successes >= 10), Cluster.HealBoundUs))
         {
@@ -127,8 +128,12 @@ public sealed class SickShard(VirtualCluster cluster, SeededRandom random) : Fau
     {
         if (probe.Client.Pending is not [var call]) return;
         if (call.Any(argument => argument.StartsWith('{') && HasIntent(argument))) probe.HasMetIntent = true;
-        else if ((probe.WaitedUs += LookUs) > BoundUs) Blame(probe, $"has waited for {probe.WaitedUs / 1000} ms");
+        else if (!IsSparedNodeBusy() && (probe.WaitedUs += LookUs) > BoundUs) Blame(probe, $"has waited for {probe.WaitedUs / 1000} ms");
     }
+
+    // A long script of the paused load may still be under way. Also, all nodes share a thread: if the endless script begins while a short
+    // one on another node lets the world run, the short one cannot end first.
+    private bool IsSparedNodeBusy() => Array.Exists(_spared, static seat => seat.Process is { IsInLongScript: true });
 
     private bool HasIntent(string key) => Array.Exists(_healthy, seat => TransactionFaults.HasIntent(seat, SlotOf(key), key));
 

@@ -2,6 +2,7 @@
 //
 //   every node has the groups of the cluster, also one that has joined later
 //   a script finds each job that was acknowledged, unless a fault may have lost writes
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
@@ -40,15 +41,28 @@ public sealed class GroupLoad : ISideLoad
         if (_cluster.Server(Slot) is not { } owner) return;
         foreach (NodeSeat seat in _cluster.Seats.Where(static seat => seat.View is { Nodes.Count: > 1, KeyGroups.IsAlone: false }))
             if ($"{seat.View!.KeyGroups.Active.InUse.Find("jobs")}" != Groups) _cluster.Verdict.Violated($"{seat} lacks the key group");
-        (bool hasEnded, Reply? listed) = (false, null);
-        _cluster.Operator.Send(owner.Address, reply => (hasEnded, listed) = (true, reply), "EVAL", ListScript, "1", "jobs:queue");
-        await _cluster.World.Timeline.Until(() => hasEnded, _cluster.AuditBoundUs, VirtualCluster.LookEveryUs);
+        Reply? listed = await ListJobs(owner);
         bool mayHaveLost = _cluster.Inspector.Rulings.FirstLapseUs(_restUs) != long.MaxValue;
         if (listed is not { Sign: '$', Text: var text }) _cluster.Verdict.Violated($"A script cannot list its key group: {listed}");
         else if (mayHaveLost) _acknowledged.Clear();
         else if (expected.Except(text.Split(' ')).FirstOrDefault() is { } missing) _cluster.Verdict.Violated($"The group lacks {missing}");
         else if (expected.Length > 0) _cluster.World.Counters.Count(Counter.KeyGroupsCompared);
         _restUs = _cluster.World.NowUs;
+    }
+
+    // Clients send long scripts also at rest, and in the simulator one lasts until those that began during it on other nodes have ended.
+    private async Task<Reply?> ListJobs(NodeSeat owner)
+    {
+        long deadlineUs = _cluster.World.NowUs + _cluster.AuditBoundUs;
+        while (true)
+        {
+            (bool hasEnded, Reply? listed, long sentUs) = (false, null, _cluster.World.NowUs);
+            _cluster.Operator.Send(owner.Address, reply => (hasEnded, listed) = (true, reply), "EVAL", ListScript, "1", "jobs:queue");
+            await _cluster.World.Timeline.Until(() => hasEnded, _cluster.AuditBoundUs, VirtualCluster.LookEveryUs);
+            bool isBusy = listed is { Sign: '-', Text: var error } && error.StartsWith("BUSY ", StringComparison.Ordinal);
+            bool hasMetScript = isBusy && owner.Process?.StalledAtUs >= sentUs;
+            if (!hasMetScript || _cluster.World.NowUs >= deadlineUs) return listed;
+        }
     }
 
     // A reply from before the last rest says nothing: a fault of that time may have undone it.
