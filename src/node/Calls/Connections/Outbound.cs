@@ -62,9 +62,10 @@ internal sealed class Outbound(NodeState node, ServingModule serving, CallsModul
     public override bool IsInUse => _open.Count > 0 || (!IsReady && !IsClosed);
 
     /// <summary>
-    /// Whether it is idle, and its peer has restarted. After a power failure it still looks open, and its next call would be lost.
+    /// Whether it carries no call, and its peer has restarted. After a power failure it still looks open: its next call would be lost,
+    /// or wait for a greeting that never comes.
     /// </summary>
-    public bool IsStale => _peerIncarnation != Peer.Incarnation && IsReady && !IsInUse;
+    public bool IsStale => _peerIncarnation != Peer.Incarnation && !IsClosed && _open.Count == 0;
 
     public int Add(IExchange exchange)
     {
