@@ -22,4 +22,19 @@ public sealed class IdleCallConnectionTests
         scene.World.RunFor(10 * Second);
         Assert.Equal("OK", scene.Cluster.Operator.Ask(port, call.Split(' '))?.Text);
     }
+
+    [Fact]
+    public void So_does_a_call_whose_connection_still_waits_for_the_greeting()
+    {
+        using var scene = new DurableScene(
+            new ClusterPlan { ReplicasEach = 0, HasPrimaryPort = true, NodeTimeoutMs = 60_000 }, switchesOn: false);
+        var port = new Endpoint(scene[0].Machine.Address, scene[0].PrimaryPort);
+        scene[2].Process!.Pause();
+        scene.Cluster.Operator.Send(port, null, "CLIENT", "UNPAUSE");
+        scene.World.RunFor(Second);
+        scene[2].Machine.PowerFailure();
+        scene.Cluster.SwitchOnAll();
+        scene.World.RunFor(5 * Second);
+        Assert.Equal("OK", scene.Cluster.Operator.Ask(port, "CLIENT", "UNPAUSE")?.Text);
+    }
 }
