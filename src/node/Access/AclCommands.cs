@@ -9,6 +9,7 @@ using System.Text;
 using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Serving;
+using Hexad.Serving.Seam;
 using Hexad.Wire.Resp;
 
 namespace Hexad.Access;
@@ -44,6 +45,7 @@ public static class AclCommands
         else
         {
             call.Reply.Ok();
+            serving.State.Host.Log(LogLevel.Notice, AuditText.Of(AuditText.Set(name), session));
             users.Set(name, rights);
         }
     }
@@ -77,7 +79,11 @@ public static class AclCommands
 
         names.RemoveWhere(name => users.Find(name) is null);
         call.Reply.Integer(names.Count);
-        foreach (string name in names) users.Delete(name);
+        foreach (string name in names)
+        {
+            serving.State.Host.Log(LogLevel.Notice, AuditText.Of(AuditText.Deleted(name), session));
+            users.Delete(name);
+        }
     }
 
     [Command("ACL|GETUSER", arity: 3, Restricted, Group.Server, since: "6.0.0",

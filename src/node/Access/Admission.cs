@@ -1,4 +1,5 @@
 using System;
+using Hexad.Core;
 using Hexad.Options;
 using Hexad.Serving;
 using Hexad.Serving.Seam;
@@ -28,6 +29,7 @@ public sealed class Admission(NodeState node, ServingModule serving, UserTable u
     public void BeDefault(Session session)
     {
         session.User = users.Default;
+        session.Link?.Login = null;
         if (users.AreUnconfirmed && (session.Flags & SessionFlags.Unix) == 0) session.Flags |= SessionFlags.Unconfirmed;
         if (users.RequiresLogin) session.Flags |= SessionFlags.Unauthenticated;
     }
@@ -42,6 +44,8 @@ public sealed class Admission(NodeState node, ServingModule serving, UserTable u
         {
             session.User = user;
             session.Flags &= ~SessionFlags.Unauthenticated;
+            // A transaction that only tries a login repeats it when it takes effect.
+            if (users.Planned is null) session.Link?.Login = new PasswordLogin(user.Name, Sha256.Of(password));
             return true;
         }
 

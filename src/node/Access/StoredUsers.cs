@@ -70,6 +70,7 @@ public sealed class StoredUsers(NodeState node, UserTable users)
                 return;
             }
 
+            node.Host.Log(LogLevel.Notice, AuditText.Of("replaced all users by those of the ACL file", session));
             // The reply leaves first: the new file may close this connection.
             session.EndWait(static reply => reply.Ok());
             users.Replace(read);

@@ -41,6 +41,7 @@ namespace Hexad.Engine;
 public sealed class Node : INode, IEngineCommands, IDisposable
 {
     private readonly IModule[] _modules;
+    private readonly OpenLinks _links;
     private readonly ConvertedMember? _converted;
     private readonly SentinelModule? _sentinel;
     private readonly OverdueScripts? _overdueScripts;
@@ -62,6 +63,8 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         StoredUsers = new StoredUsers(State, Users);
         Tls = new TlsModule(State, Users, Permissions);
         Admission = new Admission(State, Serving, Users, Permissions, Tls);
+        _links = new OpenLinks(State, Serving.Sessions);
+        Revocation = new Revocation(State, Users, _links);
         Scripts = new Scripts(State, Serving, Permissions, () => new DataCopy(this));
         Storage = new StorageModule(State, Serving, Functions, Scripts);
         Replication = new ReplicationModule(State, Serving, Tls, Functions, Scripts, Storage);
@@ -109,7 +112,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
         _modules =
         [
             Tls, Listeners, Web, Serving.Cron, Serving.Background, Shutdown, .. cluster, Storage.Persistence, Storage.Aof, Replication,
-            Serving.KeyWaits, Migrations, PubSub, Tracking, Search,
+            Serving.KeyWaits, Migrations, PubSub, Tracking, Search, Revocation,
         ];
     }
 
@@ -139,6 +142,9 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     /// <summary>Authentication and protected mode.</summary>
     public Admission Admission { get; }
+
+    /// <summary>Ends the connections of old credentials.</summary>
+    public Revocation Revocation { get; }
 
     /// <summary>Libraries of functions.</summary>
     public Functions Functions => Scripts.Functions;
@@ -256,6 +262,7 @@ public sealed class Node : INode, IEngineCommands, IDisposable
 
     private void Opened(Link link)
     {
+        _links.Add(link);
         if (link.Owner is { } owner) owner.Opened(link);
         else if (ClientPorts?.Excludes(link) == true) link.Close(State.Host, CloseMode.Now);
         else if (link.Listener is { LeadsToPrimary: true } && SingleShard is not null) SingleShard.Connected(link);
@@ -302,7 +309,13 @@ public sealed class Node : INode, IEngineCommands, IDisposable
     public void LinkClosed(StepTime now, Link link, LinkFault fault)
     {
         Begin(now);
-        if (Serving.LongScripts.IsActive && Serving.LongScripts.Keeps(link, () => Owner(link).Closed(link, fault))) return;
+        if (Serving.LongScripts.IsActive && Serving.LongScripts.Keeps(link, () => Closed(link, fault))) return;
+        Closed(link, fault);
+    }
+
+    private static void Closed(Link link, LinkFault fault)
+    {
+        OpenLinks.Remove(link);
         Owner(link).Closed(link, fault);
     }
 

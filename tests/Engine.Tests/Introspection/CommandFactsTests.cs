@@ -17,7 +17,7 @@ public sealed partial class CommandFactsTests
         ["cluster|report", "cluster|calls", "client|durability", "cluster|durability", "cluster|single-shard", "restore-part",
             "cluster|key-groups", "dump-source", "restore-allow-oom",
             "restore-result", "cluster|synctxn", "cluster|transactions", "cluster|changes", "xchanges", "cluster|standby",
-            "cluster|readers", "cluster|settings", "cluster|facts", "cluster|step",
+            "cluster|readers", "cluster|settings", "cluster|facts", "cluster|step", "cluster|connections",
             "cluster|syncstandby", "cluster|fence"];
 
     /// <summary>Where a running node says something else than the recorded table, by command and column, with the reason.</summary>

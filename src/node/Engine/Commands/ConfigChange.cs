@@ -5,6 +5,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using Hexad.Access;
 using Hexad.Clustering;
 using Hexad.Options;
 using Hexad.Serving;
@@ -225,6 +226,8 @@ internal sealed class ConfigChange(Node node, Session session, List<(string Name
                 if (_node.State.Options.WarningAbout(row) is { } warning) _node.State.Host.Log(LogLevel.Warning, warning);
             }
 
+            if ((updates & OptionUpdates.Password) != 0)
+                _node.State.Host.Log(LogLevel.Notice, AuditText.Of(AuditText.Set(UserTable.DefaultName), session));
             OptionChanges.Apply(_node, updates);
             if (Changed(OptionId.Directory))
             {

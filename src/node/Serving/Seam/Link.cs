@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Hexad.Core;
 using Hexad.Wire;
 
@@ -41,6 +42,9 @@ public readonly record struct Endpoint(string Address, int Port)
     /// <summary><c>address:port</c>, as CLIENT LIST prints it.</summary>
     public override string ToString() => $"{Address}:{Port}";
 }
+
+/// <summary>The name of a user, and the SHA-256 digest of the password with which a peer has logged in as that user.</summary>
+public sealed record PasswordLogin(string User, byte[] PasswordDigest);
 
 /// <summary>
 /// A connection between the node and a client or peer. The node appends to <see cref="Output"/>, and its commit point releases that and
@@ -93,6 +97,9 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
 
     /// <summary>The names in the certificate of a client; null if there is none. Set before the link is opened.</summary>
     public PeerNames? PeerNames { get; set; }
+
+    /// <summary>The login that has given the peer its user; null if it has needed no password.</summary>
+    public PasswordLogin? Login { get; set; }
 
     /// <summary>The interval of TCP keepalive probes; 0: none.</summary>
     public int KeepAliveSeconds { get; set; }
@@ -153,6 +160,9 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     /// <summary>The file descriptor of the socket, for CLIENT LIST; -1 if there is none.</summary>
     public int Descriptor { get; set; } = -1;
 
+    /// <summary>Its place in <see cref="OpenLinks"/>, while it is open.</summary>
+    internal LinkedListNode<Link>? OpenEntry { get; set; }
+
     /// <summary>Whether the node has closed it.</summary>
     internal bool IsClosed { get; private set; }
 
@@ -160,6 +170,7 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     public void Close(IHost host, CloseMode mode)
     {
         IsClosed = true;
+        OpenLinks.Remove(this);
 #pragma warning disable RS0030 // The one call.
         host.Close(this, mode);
 #pragma warning restore RS0030

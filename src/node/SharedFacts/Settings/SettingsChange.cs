@@ -16,7 +16,8 @@ namespace Hexad.SharedFacts;
 internal delegate string? SettingsPlan(SharedDocument document, Dictionary<string, string?> values);
 
 /// <summary><paramref name="done"/> gets an error, or null when no node can start without the change any more.</summary>
-internal sealed class SettingsChange(CallsModule calls, Amendments amendments, NodeCopy copy, SettingsPlan plan, Action<string?> done)
+internal sealed class SettingsChange(
+    CallsModule calls, Amendments amendments, NodeCopy copy, SettingsPlan plan, UserAudit audit, Action<string?> done)
 {
     private const int MaxAttempts = 64, MaxNamedNodes = 8;
 
@@ -37,7 +38,7 @@ internal sealed class SettingsChange(CallsModule calls, Amendments amendments, N
         }
 
         SharedDocument planned = present.With(amendment.Values);
-        if (!SettingEntries.AreShared(planned)) Commit(amendment);
+        if (!SettingEntries.AreShared(planned)) Commit(present, amendment);
         else if (planned.Bytes > Math.Max(present.Bytes, SharedDocument.MaxBytes)) done(DocumentOwner.TooLarge);
         else
         {
@@ -46,16 +47,26 @@ internal sealed class SettingsChange(CallsModule calls, Amendments amendments, N
             calls.AskEach(Answering, new RpcRequest(NodeSettings.CheckTopic, planned.Encode()), checks =>
             {
                 if (WhyUnconfirmed(planned, checks) is { } reason) done($"ERR Nothing was changed. {reason}");
-                else Commit(amendment);
+                else Commit(present, amendment);
             });
         }
     }
 
-    private void Commit(Amendment amendment) => amendments.Send(amendment, result =>
+    private void Commit(SharedDocument present, Amendment amendment) => amendments.Send(amendment, result =>
     {
-        if (result.HasFitted) Spread(result.Document);
-        else Check(result.Document);
-    }, done);
+        if (!result.HasFitted)
+        {
+            Check(result.Document);
+            return;
+        }
+
+        audit.Committed(present, amendment.Values);
+        Spread(result.Document);
+    }, error =>
+    {
+        audit.InDoubt(present, amendment.Values);
+        done(error);
+    });
 
     // A node that returns meanwhile may have compared its version before the others had this one, so it gets a round of its own.
     private void Spread(SharedDocument document)

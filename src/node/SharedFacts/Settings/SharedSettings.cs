@@ -140,7 +140,8 @@ public sealed class SharedSettings : ISharedSettings
         }
 
         session.Wait();
-        _changes.Enqueue(new SettingsChange(_calls, _amendments, _copy, UnlessOvertaken(plan), error =>
+        var audit = new UserAudit(_serving.State, session);
+        _changes.Enqueue(new SettingsChange(_calls, _amendments, _copy, UnlessOvertaken(plan), audit, error =>
         {
             if (error is null) session.EndWait(success ?? (static reply => reply.Ok()));
             else session.EndWait(reply => reply.Error(Encoding.Latin1.GetBytes(error.Replace('\r', ' ').Replace('\n', ' '))));

@@ -44,7 +44,12 @@ internal sealed class SentinelAccess(NodeState node, UserTable users, Permission
         if (HasPassword && user is { Rights.HasNoPassword: true }) user = null;
         bool isOfPort = HasPassword && name.SequenceEqual("default"u8) && CryptographicOperations.FixedTimeEquals(
             Sha256.Of(password), Sha256.Of(LosslessUtf8.GetBytes(node.Options.SentinelPassword!)));
-        if (user is not null || isOfPort) return true;
+        if (user is not null || isOfPort)
+        {
+            link.Login = user is null ? null : new PasswordLogin(user.Name, Sha256.Of(password));
+            return true;
+        }
+
         permissions.Log.Add($"addr={link.Remote} laddr={link.Local}", Denial.Auth, CallOrigin.TopLevel, "AUTH"u8, name);
         return false;
     }
