@@ -30,6 +30,7 @@ internal static class Program
           init [option]…                     Sets up the first machine of a cluster
           join TOKEN [option]…               Sets up a further machine
           status [--wait SECONDS]            Shows machines, shards, the backup, and what is wrong
+          add-user NAME                      Creates a user for an application
           connect [CLIENT]                   Prints settings for a client library, or for HAProxy
           clients [option]…                  Opens or closes the sentinel port, or a port without TLS
           drain MACHINE [--lost]             Takes a machine out

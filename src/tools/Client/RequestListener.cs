@@ -19,7 +19,7 @@ public sealed class RequestListener : IDisposable
     private const int AcceptPauseMs = 100, ReadBytes = 4096;
 
     private readonly IListener _listener;
-    private readonly Func<string[], Reply> _answer;
+    private readonly Func<string[], string, Reply> _answer;
     private readonly Lock _lock = new();
 
     // The oldest first.
@@ -32,6 +32,12 @@ public sealed class RequestListener : IDisposable
     /// <exception cref="SocketException">It cannot listen there.</exception>
     /// <exception cref="TlsException">The certificate cannot be used.</exception>
     public RequestListener(Endpoint place, TlsFiles? tls, Func<string[], Reply> answer)
+        : this(place, tls, (request, _) => answer(request))
+    {
+    }
+
+    /// <summary>The same for an answer that also gets the IP address of the caller.</summary>
+    public RequestListener(Endpoint place, TlsFiles? tls, Func<string[], string, Reply> answer)
     {
         (_listener, _answer) = (Ambient.Listen(place, tls), answer);
         Ambient.Spawn(Accept);
@@ -152,7 +158,7 @@ public sealed class RequestListener : IDisposable
             while (reader.TryRead(out Reply request))
             {
                 if (!TryEnter(peer, PeerState.Answering)) return;
-                Reply reply = _answer([.. request.Elements.Select(static argument => argument.Text)]);
+                Reply reply = _answer([.. request.Elements.Select(static argument => argument.Text)], peer.Address);
                 if (!TryEnter(peer, PeerState.Waiting)) return;
                 peer.Transport.Send(Encode(reply));
             }

@@ -32,7 +32,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
             """, [StopCommands.Yes], ControlService),
         RotateCommand.Command, StatusCommand.Command, DrainCommand.Command, BackupCommands.Backup, BackupCommands.Restore,
         AddressCommand.Command, ClientsCommand.Command, ConnectCommand.Command,
-        MendCommand.Command, DiscardCommand.Command,
+        MendCommand.Command, DiscardCommand.Command, UserCommand.Command,
     ];
 
     /// <summary>Tells the checks of configuration files what only the server knows. The program calls it before any command.</summary>
@@ -45,8 +45,21 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
     private static int PrintToken(CommandLine line)
     {
         long expiration = Ambient.UnixMs + (line.DurationMs("--valid") ?? JoinToken.DefaultLifetimeMs);
-        line.Print($"{JoinToken.Issue(line.Machine, Peers.Of(line.Machine), expiration)}");
+        line.Print($"{AuditLog.Issued(line.Machine, JoinToken.Issue(line.Machine, Peers.Of(line.Machine), expiration))}");
         return 0;
+    }
+
+    // A container has the same command at each start, also after its token file has gone, or its certificate or settings have changed.
+    private static void NameIgnoredArguments(CommandLine line, Action compareWithDirectory)
+    {
+        try
+        {
+            compareWithDirectory();
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            line.Print($"Warning: The service runs as {line.Directory.Root} is set up, and ignores the other arguments. {e.Message}");
+        }
     }
 
     private int SetUp(CommandLine line, Action write, Action<MembershipState> report)
@@ -56,7 +69,8 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
         {
             if (line.Has("--foreground") && control.UsesSystemd)
                 throw new MachineException($"systemd runs the service of {line.Directory.Root}. With --foreground, add --dir.");
-            write();
+            if (line.Has("--foreground") && line.Directory.Exists) NameIgnoredArguments(line, write);
+            else write();
         });
         if (line.Has("--foreground")) return new MachineService(line.Machine, openLauncher).Run(whenStarted: ReportAside);
         control.Start();
@@ -101,6 +115,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
                 OwnAddress.Require(line.Machine, line.Commands);
                 control.AwaitMembership(line.Print);
                 checks.NameIgnoredEdits();
+                checks.RequireUsableFiles();
                 return 0;
             case "restart":
                 checks.StopForRestart();

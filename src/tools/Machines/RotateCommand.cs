@@ -17,6 +17,7 @@ internal static class RotateCommand
         """,
         [
             new("--finish", "", "Takes the old password or authority away, once all clients have the new one"),
+            OldClients.Option,
             new("--forget-other-regions", "", "Leaves out the other regions from now on, since they are gone for good"),
         ],
         Run);
@@ -25,6 +26,7 @@ internal static class RotateCommand
     {
         if (line.Argument is not ((MachineSecrets.Password or MachineSecrets.Authority or "secrets") and string name))
             throw new MachineException("Name what to replace: password, authority or secrets.");
+        OldClients.CheckOption(line);
         MachineDirectory machine = line.Machine;
         DamagedSecrets.RequireNone(machine);
         if (MembershipState.Of(machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
@@ -55,6 +57,7 @@ internal static class RotateCommand
             rotation.Finish(name);
             line.Print(hasBegun ? $"Only the new {name} is accepted now."
                 : $"There is only one {name}. To replace it, run '{line.Typed($"rotate {name}")}'.");
+            if (name == MachineSecrets.Password) OldClients.Report(line, regions.AllServices());
         }
         else if (name == MachineSecrets.Password)
         {

@@ -52,6 +52,7 @@ internal sealed class ConnectCommand(CommandLine line)
         if (kind is null && line.Argument is not null) throw new MachineException($"Unknown client. There are settings for {Names}.");
         using NodeSession node = NodeSession.ToCluster(Machine);
         ClientTarget target = ReadTarget(node);
+        if (target.User == "default" && kind is not { Route: Route.Balancer }) Remark(UserCommand.Advice(line));
         if (kind is null) PrintOverview(target);
         else PrintSettings(kind, target);
         WarnAboutRegions(node);
@@ -66,7 +67,7 @@ internal sealed class ConnectCommand(CommandLine line)
         if (line.Has("--show-password") && user != "default")
             throw new MachineException("Only the password of the user 'default' can be shown. The cluster stores hashes of the others.");
         if (user != "default" && !node.Call("ACL", "USERS").Elements.Any(known => known.Text == user))
-            throw new MachineException($"The cluster has no user '{user}'. Create it first, with ACL SETUSER.");
+            throw new MachineException($"The cluster has no user '{user}'. Create it first: {line.Typed("add-user NAME")}");
         string? balancer = line.Value("--balancer");
         if (balancer?.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or ':') == false)
             throw new MachineException($"--balancer needs a host name or an IP address, not '{balancer}'.");
@@ -86,7 +87,7 @@ internal sealed class ConnectCommand(CommandLine line)
             {target.View.Describe()}
             CA certificate  {Machine.TrustFile}
             User            {target.User}
-            Password        {target.Password ?? "shown with --show-password"}
+            Password        {target.Password ?? (target.User == "default" ? "shown with --show-password" : "stored only as a hash")}
 
             '{line.Typed("connect CLIENT")}' prints settings that survive the loss of a machine, for:
               {Names}

@@ -56,6 +56,13 @@ internal sealed class StopCommands(CommandLine line)
         foreach (Finding found in findings) line.Print($"{found.Problem} {found.Reason} {found.Remedy}");
     }
 
+    /// <summary>A start has not succeeded while a node cannot start. <see cref="NameIgnoredEdits"/> has said why.</summary>
+    public void RequireUsableFiles()
+    {
+        if (new ConfigCheck(Machine).Faults.Count > 0)
+            throw new MachineException("The service runs, but its files have an error. Correct it, and run this command again.");
+    }
+
     private static IEnumerable<string> Objections(StopCheck check) =>
         check.Obstacles.Select(static obstacle => $"This machine would not start again. {obstacle}").Prepend(check.WhyNeeded)
             .OfType<string>();

@@ -80,6 +80,8 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
 
         if (endsOldBusSecret && !AwaitOneBusSecret())
             throw new MachineException($"A node of {machine.Settings.Address} still has links with the old secret. Run the command again.");
+        if (Has(MachineSecrets.NodePassword) && machine.AcceptedSecrets(MachineSecrets.NodePassword).Length == 1)
+            new OldConnections(machine).CloseRevokedLinks();
     }
 
     /// <summary>Whether a node has the data of its shard and admits clients. Without a metrics port, having loaded is enough.</summary>
@@ -121,7 +123,7 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
     }
 
     // A node that is starting may have read the old secrets. It soon answers, or is down again.
-    private IEnumerable<Endpoint> Running() => machine.Nodes.Where((node, index) =>
+    public IEnumerable<Endpoint> Running() => machine.Nodes.Where((node, index) =>
     {
         for (long endMs = Ambient.NowMs + StartMs; NodeTrouble.Of(machine, index) is not { IsDown: true }; Ambient.Sleep(LinksPauseMs))
         {

@@ -17,6 +17,9 @@ namespace Hexad.Machines;
 /// <summary>The operating system. A program that cannot be started is a <see cref="MachineException"/>.</summary>
 internal sealed class MachineSystem : IMachineSystem
 {
+    // A console on a pipe that is left to the garbage collector keeps the process from ending.
+    private readonly Lazy<ToolConsole> _console = new(static () => ToolConsole.OfProcess());
+
     public static readonly MachineSystem Real = new();
 
     /// <summary>This one, unless the simulator has set <see cref="Ambient.Host"/>.</summary>
@@ -53,7 +56,7 @@ internal sealed class MachineSystem : IMachineSystem
             .SelectMany(static card => card.GetIPProperties().UnicastAddresses, static (_, unicast) => unicast.Address),
     ];
 
-    public ToolConsole OpenConsole() => ToolConsole.OfProcess();
+    public ToolConsole OpenConsole() => _console.Value;
 
     public int Execute(string program, string[] arguments, string input = "")
     {

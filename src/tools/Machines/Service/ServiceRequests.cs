@@ -27,17 +27,18 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
             ? KeyValuePair.Create(name, text) : throw new MachineException("A secret has no value, or an invalid name.")),
     ];
 
-    public Reply Answer(string[] request)
+    /// <summary><paramref name="origin"/> is the address of the caller, for the <see cref="AuditLog"/>.</summary>
+    public Reply Answer(string[] request, string origin = "an unknown address")
     {
         try
         {
             string[] reply = request switch
             {
                 ["HELLO", ..] => [Files.ReadAllText(machine.Certificates.Files.AuthorityFile), Versions.Hexad, $"{Ambient.UnixMs}"],
-                ["JOIN", var token] => Invite(JoinToken.Parse(token)),
+                ["JOIN", var token] => Invite(JoinToken.Parse(token), origin),
                 [RemovalNotice.Request, var id, var members, var removed, var signature] =>
                     RemovalNotice.Answer(machine, id, members, removed, signature),
-                [var name, var key, .. var arguments] when IsServiceKey(key) => AnswerMachine(name, arguments),
+                [var name, var key, .. var arguments] when IsServiceKey(key) => AnswerMachine(name, arguments, origin),
                 _ => throw new MachineException(
                     $"The service of {machine.Settings.Address} has other secrets than its caller. See 'hexad status' there."),
             };
@@ -53,9 +54,11 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     private bool IsServiceKey(string key) =>
         machine.AcceptedSecrets(MachineSecrets.ServiceKey).Any(own => JoinToken.AreSameSecret(own, key));
 
-    private string[] AnswerMachine(string name, string[] arguments) => (name, arguments) switch
+    private string[] AnswerMachine(string name, string[] arguments, string origin) => (name, arguments) switch
     {
         ("PING", []) => [],
+        (AuditLog.Request, [var action]) => AuditLog.Answer(machine, action, origin),
+        (OldClients.Request, [var action]) => OldClients.Answer(machine, action),
         ("CLUSTER", []) => [machine.Settings.Cluster],
         ("STATE", []) => membership.State.Encode(),
         ("MACHINES", []) => [.. membership.Services().Select(static service => $"{service}")],
@@ -91,11 +94,12 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         return [];
     }
 
-    private string[] Invite(JoinToken token)
+    private string[] Invite(JoinToken token, string origin)
     {
         token.Verify(machine, Ambient.UnixMs);
         DamagedSecrets.RequireNone(machine);
         string services = string.Join(' ', membership.Services());
+        AuditLog.Write(machine, $"gave the secrets for {AuditLog.NameOf(token)}, to a caller", origin);
         using (_secrets.Enter())
         {
             return [machine.Settings.Format(), services, .. machine.ReadSecrets().SelectMany(static it => new[] { it.Key, it.Value })];

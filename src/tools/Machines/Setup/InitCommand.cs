@@ -74,6 +74,7 @@ internal sealed class InitCommand(CommandLine line)
     {
         MachineSettings settings = Machine.Settings;
         line.Print($"{settings.Address} runs {NewMachine.Nodes(settings)}. {state.Text}");
+        if (line.Has("--foreground") && state.Phase == MembershipPhase.Member) return;
         if (state.Phase == MembershipPhase.Waiting)
         {
             ClusterGoal goal = Membership.GoalOf(settings, Enumerable.Repeat(settings.Address, ClusterGoal.FewestMachines));
@@ -87,14 +88,25 @@ internal sealed class InitCommand(CommandLine line)
         line.Print($"""
 
             Open the ports {MachinePorts.Ranges(settings)} between the machines, and {forClients} for clients.
-            Then run this on each other machine. It is valid for a day, and '{line.Typed("token")}' prints a new token.
-              hexad join {JoinToken.Issue(Machine, Peers.Of(Machine), Ambient.UnixMs + JoinToken.DefaultLifetimeMs)}
-
-            {ClientAccess.Describe(Machine)}
+            {(line.Has("--foreground") ? StepsWithoutSecrets() : StepsWithSecrets())}
             After the joins, '{line.Typed("connect")}' prints settings with which clients survive the loss of a machine.
             """);
         if (BackupTarget.FirstOf(Machine) is { IsBucket: true }) line.Print($"\n{BackupTarget.KeyNotice(Machine)}");
     }
+
+    private string StepsWithSecrets() => $"""
+        Then run this on each other machine. It is valid for a day, and '{line.Typed("token")}' prints a new token.
+          hexad join {AuditLog.Issued(Machine, JoinToken.Issue(Machine, Peers.Of(Machine), Ambient.UnixMs + JoinToken.DefaultLifetimeMs))}
+
+        {ClientAccess.Describe(Machine)}
+        """;
+
+    // The output of a service is a log, which many can read.
+    private string StepsWithoutSecrets() => $"""
+        Then run 'hexad join TOKEN' on each other machine. '{line.Typed("token")}' prints a token.
+
+        The password of the user default is in {Machine.SecretFile(MachineSecrets.Password)}, and clients need {Machine.TrustFile}.
+        """;
 
     private static void RequireSingleShardFits(MachineSettings settings, Invitation? source)
     {

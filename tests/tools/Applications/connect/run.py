@@ -45,7 +45,10 @@ def form(options: argparse.Namespace) -> list[Machine]:
     first.hexad("status", "--wait", "120")
     if advice := re.search(r"To open it: .* (clients .*)", first.hexad("connect")):
         first.hexad(*advice[1].split())
-    first.hexad("cli", "acl", "setuser", USER, "on", f">{PASSWORD}", "~*", "&*", "+@all")
+    # The rights of add-user, under a name and a password that need quotes in every language.
+    first.hexad("add-user", "shop")
+    rules = next(user.split()[2:] for user in first.hexad("cli", "acl", "list").splitlines() if user.startswith("user shop "))
+    first.hexad("cli", "-e", "acl", "setuser", USER, *rules, "resetpass", f">{PASSWORD}")
     shutil.copy(f"{first.name}/ca.crt", AUTHORITY)
     return machines
 

@@ -39,6 +39,7 @@ internal static class ManagedOperations
         new(1, Departures.StopTwoServers),
         new(1, Departures.ReplaceInFullCache),
         new(4, DeleteUser),
+        new(1, AccessChanges.AddApplicationUser),
         new(2, ClientFloods.LeakConnections),
         new(3, ClientPortChanges.SwitchClientPorts),
         new(2, GrowingCalls.GroupAsAdvised),

@@ -48,6 +48,7 @@ internal static class ServerFaults
         new Fault<ServerStrike>(2, NodeFailures.NodeShutdown, Impact.Failover, Harm.Absence),
         new Fault<ServerStrike>(1, ServerClockSkew, Harm: Harm.Clock),
         new Fault<ServerStrike>(1, BadConnections),
+        new Fault<ServerStrike>(2, AccessChanges.ClosedConnections, Impact.Failover, Harm.Absence),
         new Fault<ServerStrike>(1, ServerRewrite),
         new Fault<ServerStrike>(2, RegionsApart, Needs: Features.Standby),
         new Fault<ServerStrike>(4, BucketFailure, Needs: Features.Backup),

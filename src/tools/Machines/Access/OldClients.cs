@@ -1,0 +1,70 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary>The end of <c>rotate password --finish</c>: the clients that are still connected with the old password.</summary>
+internal static class OldClients
+{
+    public const string Request = "OLD-CLIENTS";
+
+    public static readonly Flag Option =
+        new("--close-old-clients", "", "With password --finish: closes the connections that the old password has opened");
+
+    private const string Count = "count", Close = "close";
+    private const int MaxNamedHosts = 5;
+
+    public static void CheckOption(CommandLine line)
+    {
+        if (line.Has(Option.Name) && !(line.Argument == MachineSecrets.Password && line.Has("--finish")))
+            throw new MachineException($"{Option.Name} is only for '{line.Typed("rotate password --finish")}'.");
+    }
+
+    /// <summary>Prints how many there are on these machines. With <see cref="Option"/>, it closes them, or fails.</summary>
+    public static void Report(CommandLine line, IEnumerable<Endpoint> services)
+    {
+        bool closes = line.Has(Option.Name);
+        List<string> hosts = [], failures = [];
+        foreach (Endpoint service in services)
+        {
+            try
+            {
+                hosts.AddRange(Peers.Call(line.Machine, service, Request, closes ? Close : Count));
+            }
+            catch (MachineException e)
+            {
+                bool isOlder = e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal);
+                failures.Add($"Clients with the old password may still be connected to {service.Host}. "
+                    + (isOlder ? "Its release cannot tell; they are disconnected when you upgrade it." : e.Message));
+            }
+        }
+
+        if (hosts.Count > 0) line.Print(Describe(line, hosts));
+        else if (failures.Count == 0) line.Print("No client is connected with the old password.");
+        if (closes && failures.Count > 0) throw new MachineException(string.Join('\n', failures));
+        foreach (string failure in failures) line.Console.WriteError($"Warning: {failure}\n");
+    }
+
+    /// <summary>Answers <see cref="Request"/> with the host of each such connection.</summary>
+    public static string[] Answer(MachineDirectory machine, string action)
+    {
+        var connections = new OldConnections(machine);
+        string[] peers = connections.Clients();
+        if (action == Close) connections.CloseClients();
+        return [.. peers.Select(static peer => peer[..peer.LastIndexOf(':')])];
+    }
+
+    private static string Describe(CommandLine line, List<string> hosts)
+    {
+        string[] distinct = [.. hosts.Distinct().Order(StringComparer.Ordinal)];
+        string origins = string.Join(", ", distinct.Take(MaxNamedHosts))
+            + (distinct.Length > MaxNamedHosts ? $" and {distinct.Length - MaxNamedHosts} more" : "");
+        string clients = hosts.Count == 1 ? "1 client" : $"{hosts.Count} clients";
+        if (line.Has(Option.Name)) return $"Disconnected {clients} with the old password, from {origins}.";
+        return $"{clients} {(hosts.Count == 1 ? "is" : "are")} still connected with the old password, from {origins}.\n"
+            + $"To disconnect them, run '{line.Typed($"rotate password --finish {Option.Name}")}'.";
+    }
+}

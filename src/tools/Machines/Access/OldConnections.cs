@@ -1,0 +1,41 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary>The connections to this machine's nodes that an earlier secret has opened. A node that is down has none.</summary>
+internal sealed class OldConnections(MachineDirectory machine)
+{
+    private const string ClientUser = "default";
+
+    /// <summary>The address and port of each client whose password the applications' user no longer has.</summary>
+    public string[] Clients() =>
+        [.. CallNodes("REVOKED", ClientUser).SelectMany(static peers => peers.Elements).Select(static peer => peer.Text)];
+
+    public void CloseClients() => CallNodes("CLOSE-REVOKED", ClientUser);
+
+    /// <summary>Ends the logins with an earlier password of the nodes. Replicas and readers of changes go on where they were.</summary>
+    public void CloseRevokedLinks()
+    {
+        try
+        {
+            CallNodes("CLOSE-REVOKED", MachineDirectory.User);
+        }
+        catch (MachineException e) when (e.Message.Contains("unknown subcommand", StringComparison.OrdinalIgnoreCase))
+        {
+            // Only the duties have been upgraded. The nodes of 0.6.0 lose all connections with the restart that completes the upgrade.
+        }
+    }
+
+    /// <summary>Ends every connection of the nodes, of every kind and in both directions.</summary>
+    public void CloseAll() => CallNodes("CLOSE-ALL");
+
+    private List<Reply> CallNodes(params string[] action)
+    {
+        using var nodes = new LocalNodes(machine);
+        return [.. nodes.Running().Select(node => nodes.Call(node, ["CLUSTER", "CONNECTIONS", .. action]))];
+    }
+}
