@@ -16,8 +16,8 @@ public static class FactsCommands
 {
     private const Flags Usual = Flags.Admin | Flags.Stale | Flags.Loading | Flags.NoScript | Flags.NoMulti;
 
-    [Command("CLUSTER|READERS", arity: -3, Usual, Group.Cluster, since: "8.4.0", syntax: "action:(CHECK | REMOVE id)",
-        Summary = "Checks that no backup or standby needs changes that only this node has, or removes the registration of one.",
+    [Command("CLUSTER|READERS", arity: -3, Usual, Group.Cluster, since: "8.4.0", syntax: "action:(CHECK | REMOVE id | USERS)",
+        Summary = "Checks that no backup or standby needs changes that only this node has, removes one, or compares their users.",
         Complexity = "O(N) where N is the number of nodes.")]
     public static void Readers(ref CommandContext call, Session session, ClusterModule? cluster, CallsModule? calls, FactsModule? facts)
     {
@@ -25,6 +25,7 @@ public static class FactsCommands
         string id = Encoding.Latin1.GetString(call[call.Count - 1]);
         if (call.Count == 3 && call.IsKeyword(2, "CHECK"u8)) Await(session, calls!, facts!.CheckReaders);
         else if (call.Count == 4 && call.IsKeyword(2, "REMOVE"u8)) Await(session, calls!, done => facts!.Registry.Remove(id, done));
+        else if (call.Count == 3 && call.IsKeyword(2, "USERS"u8)) ListSurplusUsers(ref call, facts!.Registry);
         else call.Reply.Error(ErrorReplies.Syntax);
     }
 
@@ -62,6 +63,17 @@ public static class FactsCommands
                 facts!.Gate.Open();
                 break;
             default: call.Reply.Error(ErrorReplies.Syntax); break;
+        }
+    }
+
+    private static void ListSurplusUsers(ref CommandContext call, Registry registry)
+    {
+        string[][] rows = [.. registry.SurplusUsers()];
+        call.Reply.Array(rows.Length);
+        foreach (string[] row in rows)
+        {
+            call.Reply.Array(row.Length);
+            foreach (string text in row) call.Reply.Bulk(Encoding.Latin1.GetBytes(text));
         }
     }
 

@@ -38,6 +38,7 @@ public sealed class FactsModule : IModule
     private readonly Amendments _amendments;
     private readonly Inheritance _inheritance;
     private readonly ManagerInfo _manager;
+    private readonly GrantReporter _reporter;
     private MonotonicMs _upkeepAt = new(long.MaxValue), _exchangeAt;
     private int _openExchanges;
     private bool _isActive;
@@ -53,7 +54,9 @@ public sealed class FactsModule : IModule
         _amendments = new Amendments(node, calls, _copy);
         _inheritance = new Inheritance(node, cluster, calls, changes, standby, _copy);
         _manager = new ManagerInfo(node, _copy);
-        Registry = new Registry(node, calls, _copy, _amendments);
+        var grants = new Grants(users);
+        _reporter = new GrantReporter(node, serving, calls, standby, grants);
+        Registry = new Registry(node, calls, _copy, _amendments, new ReportedGrants(calls, _copy, _amendments, grants));
         OwnSettings = new NodeSettings(node, users, calls, optionsChanged);
         Gate = new StartGate(users, cluster, calls, _amendments, _copy);
         users.Shared = Settings = new SharedSettings(serving, users, calls, _amendments, _copy);
@@ -142,6 +145,7 @@ public sealed class FactsModule : IModule
         _inheritance.Ask();
         _amendments.RetryRefused();
         _copy.Save();
+        _reporter.Upkeep();
         _cluster.Machine.NoteSharedSettings(_node.Now, _node.SharesSettings || _copy.IsDamaged);
         _cluster.Machine.KeepsFacts = _changes.Settings.Era > 0 || !_standby.Role.Role.AcceptsWrites() || !Document.Entries.IsEmpty;
         _isActive = _cluster.Machine.KeepsFacts || _copy.Facts.MustBeInherited || Gate.IsClosed || HasPeerWithFacts();

@@ -17,7 +17,7 @@ using Hexad.Serving;
 namespace Hexad.SharedFacts;
 
 /// <summary>What this node knows about the registered readers.</summary>
-internal sealed class Registry(NodeState node, CallsModule calls, NodeCopy copy, Amendments amendments) : IRegistry
+internal sealed class Registry(NodeState node, CallsModule calls, NodeCopy copy, Amendments amendments, ReportedGrants grants) : IRegistry
 {
     public const int MaxCount = 64;
 
@@ -47,6 +47,15 @@ internal sealed class Registry(NodeState node, CallsModule calls, NodeCopy copy,
         if (!isKnown) Added?.Invoke();
         return true;
     }
+
+    public bool NoteGrants(string id, string list) => copy.Document[Prefix + id] is not null && grants.Note(id, list);
+
+    /// <summary>CLUSTER READERS USERS.</summary>
+    public IEnumerable<string[]> SurplusUsers() =>
+        from reader in All
+        where reader.Kind == ReaderKind.Standby
+        from surplus in grants.Surplus(reader.Id)
+        select new[] { reader.Id, surplus.Kind, surplus.User };
 
     /// <summary>At the primary of slot 0. A node with an older document may not know that a reader has been removed.</summary>
     public void Collect(Report report, SharedDocument latest)
@@ -100,6 +109,8 @@ internal sealed class Registry(NodeState node, CallsModule calls, NodeCopy copy,
 
         foreach (Registration reader in All.Where(it => it.Kind == ReaderKind.Standby && role.IsStandby()))
             if (copy.Document[Prefix + reader.Id] is not null) values[Prefix + reader.Id] = null;
+        foreach ((string id, _) in copy.Document.Under(ReportedGrants.Prefix))
+            if (copy.Document[Prefix + id] is null) values[ReportedGrants.Prefix + id] = null;
         owner.Write(values);
     }
 

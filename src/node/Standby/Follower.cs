@@ -119,7 +119,7 @@ internal sealed class Follower(
     private SourceLink LinkTo(StandbySource source) => _link ??= new SourceLink(node, serving, new Endpoint(source.Host, source.Port), Log)
     {
         Pin = new SourcePin(source.Identity, source.Era),
-        Name = $"hexad-standby:{source.Reader:x}",
+        Name = SourceLink.NameOf(source),
     };
 
     private void Log(SourceProblem problem)

@@ -4,6 +4,7 @@
 //                         PULL era slots stamp number name      LinkPages
 //                         PART member ticket offset             the next bytes of a change that is too large for a page
 //                         COPY era slots id token               CopyPieces
+//                         GRANTS name list-in-base64            1 if what its users allow is stored, or else 0
 //                         WAIT                                  the reply to the last request, if that was +WAIT
 //
 // Each gets a reply within a second, so silence means a dead peer. The standby has one request open, which is all the flow control.

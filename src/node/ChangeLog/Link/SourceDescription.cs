@@ -45,6 +45,9 @@ public sealed record SourceDescription(
     /// <summary>Whether this node takes <see cref="Barriers"/>. This line may be absent.</summary>
     internal bool HasBarriers { get; init; } = true;
 
+    /// <summary>Whether this node takes GRANTS. This line may be absent.</summary>
+    internal bool TakesGrants { get; init; } = true;
+
     /// <summary>Whether its key groups are being changed. This line may be absent.</summary>
     public bool IsRegrouping { get; init; }
 
@@ -65,6 +68,7 @@ public sealed record SourceDescription(
         {
             Version = Number("version"),
             RegistersCopies = lines.ContainsKey("registers_copies"),
+            TakesGrants = lines.ContainsKey("takes_grants"),
             HasBarriers = lines.ContainsKey("regrouping"),
             IsRegrouping = lines.GetValueOrDefault("regrouping") == "1",
             IsStandby = lines.GetValueOrDefault("standby") == "1",
@@ -84,5 +88,6 @@ public sealed record SourceDescription(
         $"version:{Version}\r\nidentity:{Identity}\r\nera:{Era}\r\nsharded:{(IsSharded ? 1 : 0)}\r\nkey_groups:{KeyGroups}\r\n" +
         $"databases:{Databases}\r\nstamp:{Stamp}\r\nmax_age_ms:{MaxAgeMs}\r\nmax_bytes:{MaxBytes}\r\n" +
         $"keys:{KeyCount}\r\nbytes:{Bytes}\r\nstandby:{(IsStandby ? 1 : 0)}\r\nmaxmemory:{MaxMemoryBytes}\r\n")
+        + (TakesGrants ? "takes_grants:1\r\n" : "")
         + (HasBarriers ? $"regrouping:{(IsRegrouping ? 1 : 0)}\r\n" : "") + (RegistersCopies ? "registers_copies:1\r\n" : ""));
 }

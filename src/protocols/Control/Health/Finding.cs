@@ -25,7 +25,7 @@ public enum FindingCode
     SwitchUnfinished, ThreadSaturated, TooManyThreads, UncoveredSlots, UnevenKeys, UnevenMemory, UnevenPrimaries, UserDiffers,
     AwaitsFacts, ReaderSilent,
     ManagerAbsent, ManagerPaused, ManagerWaits, ManagerWorks,
-    TwoSidesWrite, Importing, KeysApart,
+    TwoSidesWrite, Importing, KeysApart, RevocationPending, StandbyOwnUsers, RegionAbsent, RegionForgotten,
     NodeRemoved, ManagerFails,
 
     // Only "hexad status" has these.

@@ -11,7 +11,7 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
     /// <summary>Prints role and lag, and returns what is wrong. <paramref name="compares"/>: also what differs at the source.</summary>
     public List<Finding> Show(bool compares)
     {
-        if (!StandbyGuard.RefusesWrites(node)) return compares ? [.. OfSource(), .. OfFormerSource()] : OfSource();
+        if (!StandbyGuard.RefusesWrites(node)) return compares ? [.. OfSource(), .. OfFormerSource(), .. OfUsers()] : OfSource();
         // One attempt: a shard that does not answer is reported by the other checks.
         if (!node.TryRequest(out Reply reply, out string fault, "CLUSTER", "STANDBY", "STATUS")
             || StandbyStatus.Of(name => reply.Find(name)?.Text) is not { } status)
@@ -33,6 +33,9 @@ internal sealed class StandbyFindings(ClusterNode node, ClusterRequest request, 
             + "On the standby, doctor compares the two sides.");
         return SourceFindings.Trouble(new InfoFields(info.Text), log.Commands) is { } trouble ? [trouble] : [];
     }
+
+    private IEnumerable<Finding> OfUsers() =>
+        RegisteredReader.AllOf(Info(node)).All(static reader => reader.IsBackup) ? [] : RevocationFindings.Of(node, log.Commands);
 
     private static InfoFields Info(ClusterNode of) =>
         new(of.TryRequest(out Reply info, out _, "INFO", "standby", "changes", "facts") ? info.Text : "");

@@ -69,6 +69,12 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
     private bool MaySend =>
         _request is not null && _request != _decoding && _connection?.Stage is null or ConnectionStage.Idle or ConnectionStage.Closed;
 
+    /// <summary>The <see cref="Name"/> of the standby of a source.</summary>
+    public static string NameOf(StandbySource source) => $"hexad-standby:{source.Reader:x}";
+
+    /// <summary>Reports what the users allow. <paramref name="done"/> gets false if the source has yet to store that.</summary>
+    public void ReportGrants(string name, string grants, Action<bool> done) => Begin(new GrantsRequest(name, grants, done), default);
+
     /// <summary>Asks what the source is, whatever the pin says, and what it has in some slots.</summary>
     public void Describe(SlotRanges slots, Action<SourceDescription> done) => Begin(new DescribeRequest(slots, done), default);
 
@@ -141,6 +147,8 @@ public sealed class SourceLink(NodeState node, ServingModule serving, Endpoint a
         {
             _sentAt = node.Now.Monotonic;
             if (_request is FenceRequest) _connection.Fence(_request.Words);
+            // An older node would reply with an error. Its upgrade ends this connection.
+            else if (_request is GrantsRequest && !source.TakesGrants) _connection.Ask(["DESCRIBE"], _request.MaxReplyBytes);
             else if (_request is PiecesRequest && source.RegistersCopies)
                 _connection.Ask([.. _request.Words, Name], _request.MaxReplyBytes);
             else if (FollowsBarriers && source.HasBarriers && _request.Words is ["PULL", ..] pull)

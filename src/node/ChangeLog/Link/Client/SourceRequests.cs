@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Text;
 using Hexad.ChangeRules;
 using Hexad.Durability;
 using Hexad.Wire;
@@ -70,6 +71,24 @@ internal sealed class FenceRequest(StandbySource successor, Action done) : Sourc
     public override ReplyOutcome Decode(ReadOnlySpan<byte> reply, SourceDescription source) => ReplyOutcome.Complete;
 
     public override void Deliver() => done();
+}
+
+/// <summary>What the users of a standby allow. Their names can have any bytes.</summary>
+internal sealed class GrantsRequest(string name, string grants, Action<bool> done) : SourceRequest
+{
+    private bool _isPending;
+
+    public override string[] Words => ["GRANTS", name, Convert.ToBase64String(Encoding.Latin1.GetBytes(grants))];
+
+    public override int MaxReplyBytes => SourceDescription.MaxTextBytes;
+
+    public override ReplyOutcome Decode(ReadOnlySpan<byte> reply, SourceDescription source)
+    {
+        _isPending = reply.SequenceEqual("0"u8);
+        return ReplyOutcome.Complete;
+    }
+
+    public override void Deliver() => done(!_isPending);
 }
 
 /// <summary>A page, and then the parts of its large change. Those that have come outlast a connection.</summary>

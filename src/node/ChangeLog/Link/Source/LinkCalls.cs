@@ -112,6 +112,7 @@ internal sealed class LinkCalls
             ["PART", var member, var ticket, var offset] => Part(call, member, NumberOf(ticket), NumberOf(offset)),
             ["COPY", var era, var slots, var id, var token, .. { Length: <= 1 } name] =>
                 Copy(call, NumberOf(era), SlotsOf(slots), NumberOf(id), NumberOf(token), name.FirstOrDefault("")),
+            ["GRANTS", var name, var list] => NoteGrants(call, name, list),
             _ => Syntax,
         };
         if (error is null) _open.Add(session, call);
@@ -171,6 +172,15 @@ internal sealed class LinkCalls
             TimeoutMs = _calls.TimeoutMs + 2 * CopyExport.PatienceMs,
         };
         call.Rpc = _calls.RequestFromSlot(slots.Ranges[0].First, request, response => Finish(call, response.Body, response.Error));
+        return null;
+    }
+
+    private string? NoteGrants(Call call, string name, string list)
+    {
+        byte[] bytes = new byte[list.Length];
+        if (!Convert.TryFromBase64String(list, bytes, out int length)) return Syntax;
+        bool isStored = _changes.Readers.Registry.NoteGrants(name, Encoding.Latin1.GetString(bytes, 0, length));
+        Finish(call, [isStored ? (byte)'1' : (byte)'0'], error: null);
         return null;
     }
 
