@@ -113,6 +113,9 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
     /// <summary>Whether waiting does not help.</summary>
     public bool NeedsOperator => NeedsNewCopy || Cause is "out-of-memory" or "unsupported";
 
+    /// <summary>The era that the promotion of this cluster has begun, unless that was forced; null without a source.</summary>
+    public long? EraOfPromotion => EraOf(SourceStream) is { } eraOfSource ? Math.Max(Stamp, eraOfSource + 1) : null;
+
     /// <summary>For <c>--json</c>.</summary>
     public IReadOnlyList<(string Name, object? Value)> Facts =>
     [
@@ -123,15 +126,16 @@ public sealed record StandbyStatus(StandbyState State, bool IsWritable)
     /// <summary>A stream is named after its era, which a promotion computes from its stamp. A forced one takes the next era.</summary>
     public StreamOrigin OriginOf(string? ownStream)
     {
-        static long? EraOf(string? stream) => InfoFields.NumberIn(stream?.Split(':')[^1]);
-        if (EraOf(ownStream) is not { } era || EraOf(SourceStream) is not { } eraOfSource) return StreamOrigin.Unknown;
-        return (era - Math.Max(Stamp, eraOfSource + 1)) switch
+        if (EraOf(ownStream) is not { } era || EraOfPromotion is not { } promoted) return StreamOrigin.Unknown;
+        return (era - promoted) switch
         {
             0 => StreamOrigin.Promotion,
             1 => StreamOrigin.ForcedPromotion,
             _ => StreamOrigin.LaterEvent,
         };
     }
+
+    public static long? EraOf(string? stream) => InfoFields.NumberIn(stream?.Split(':')[^1]);
 
     /// <summary>The same from INFO of the primaries, for an observer that sends no command. Null if none of them has reported.</summary>
     public static StandbyStatus? Of(ObservedCluster cluster)

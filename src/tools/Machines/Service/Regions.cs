@@ -14,15 +14,21 @@ namespace Hexad.Machines;
 /// </summary>
 internal sealed class Regions(MachineDirectory machine) : IDisposable
 {
-    private const string Prefix = "region:";
-    private const int LateMs = 10_000, ExchangeMs = 60_000;
+    // A standby asks for changes several times a second.
+    private const int SilentReaderMs = 10_000;
 
     private readonly LocalNodes _nodes = new(machine);
-    private long _nextExchangeMs;
-    private int _exchangeCount;
-    private string _exchangedServices = "";
+    private RegionUpkeep? _upkeep;
 
-    public void Dispose() => _nodes.Dispose();
+    /// <summary>The address at which another region follows this machine.</summary>
+    public Endpoint ClientPort =>
+        machine.ClientPort with { Host = machine.Certificates.AreOwn ? ClientAccess.HostOf(machine) : machine.Settings.Address };
+
+    public void Dispose()
+    {
+        _upkeep?.Dispose();
+        _nodes.Dispose();
+    }
 
     /// <summary>Makes the new cluster a standby, with the users and options of its source. False after an error, which is logged.</summary>
     public bool BecomeStandby(List<Endpoint> source, ClusterLog log, Action whileCopying)
@@ -31,6 +37,8 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         Endpoint[] firstNodes = [.. services.Select(static at => at with { Port = at.Port - MachineSettings.BusOffset + 1 })];
         Endpoint firstNode = firstNodes.FirstOrDefault(_nodes.HasLoaded, firstNodes[0]);
         _nodes.Call(machine.Nodes[0], "CLUSTER", "SETTINGS", "IMPORT", _nodes.Call(firstNode, "CLUSTER", "SETTINGS", "EXPORT").Text);
+        Dictionary<string, ListedUser> users = UserBaseline.UsersIn(_nodes.Call(machine.Nodes[0], "ACL", "LIST"));
+        _nodes.Facts.Update(UserBaseline.Entry, _ => new UserBaseline(machine.Settings.StandbyOf, Generation: 1, users).Encode());
         _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "maxmemory", $"{machine.Settings.NodeMemoryBytes}");
         // A standby must hold all that its source holds, so its backlog is never the larger one.
         Reply backlog = _nodes.Call(machine.Nodes[0], "CONFIG", "GET", "repl-backlog-size");
@@ -42,32 +50,15 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         return command.Ensure(machine.Nodes[0], clientPort) == 0;
     }
 
-    /// <summary>Keeps the lists of machines current, and lets a standby follow a machine that answers.</summary>
-    public void Maintain(NodeSession node, ClusterLog log)
-    {
-        Dictionary<string, List<Endpoint>> others = Others(node.Facts.ReadCopy(Prefix));
-        if (others.Count == 0) return;
-        Reply reply = node.Call("CLUSTER", "STANDBY", "STATUS");
-        List<Endpoint> own = Membership.ServicesIn(machine, node.Facts.ReadCopy(ClusterGoal.Entry));
-        // A machine of this region may have got the former address of the source.
-        bool lacksSource = StandbyStatus.Of(name => reply.Find(name)?.Text) is { IsStandby: true, LagMs: null or > LateMs } status
-            && Endpoint.TryParse(status.Source, out Endpoint source)
-            && (own.Exists(service => source == service with { Port = machine.Settings.TlsPort }) || !_nodes.Answers(source));
-        string services = string.Join(' ', own);
-        if (!lacksSource && Ambient.NowMs < _nextExchangeMs && services == _exchangedServices) return;
-        (_nextExchangeMs, _exchangedServices) = (Ambient.NowMs + ExchangeMs, services);
-        // One region at a time, so that a dead one does not hold the others up.
-        Endpoint clientPort = ExchangeOrAdvise(others.Values.ElementAt(_exchangeCount++ % others.Count), [],
-            "run 'hexad rotate secrets --forget-other-regions'").ClientPort;
-        if (lacksSource) _ = Standby(log).Run(node.Node, clientPort);
-    }
+    /// <summary>One round of the <see cref="RegionUpkeep"/>.</summary>
+    public void Maintain(NodeSession node, ClusterLog log) => (_upkeep ??= new RegionUpkeep(machine, this, _nodes)).Run(node, log);
 
     /// <summary>Exchanges the lists of machines with a region that has moved; false if none answers at this address yet.</summary>
     public bool TryMeet(string address)
     {
         try
         {
-            IEnumerable<Endpoint> known = Others(_nodes.Facts.ReadCopy(Prefix)).Values.SelectMany(static services => services);
+            IEnumerable<Endpoint> known = KnownRegion.AllIn(_nodes.Facts).SelectMany(static region => region.Services);
             Exchange([.. known.Select(service => service with { Host = address }).Distinct()], []);
             return true;
         }
@@ -80,13 +71,14 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
     /// <summary>The services of the machines of all regions. It fails unless each region answers.</summary>
     public List<Endpoint> AllServices()
     {
-        Dictionary<string, List<Endpoint>> known = Others(_nodes.Facts.Read(Prefix));
+        Dictionary<string, string> entries = _nodes.Facts.Read(KnownRegion.AllEntries);
+        Dictionary<string, KnownRegion> known = KnownRegion.AllIn(entries).ToDictionary(static region => region.Id);
         List<Endpoint> all = OwnServices();
-        List<string> asked = [machine.Settings.Cluster];
-        while (known.Keys.Except(asked).FirstOrDefault() is { } cluster)
+        List<string> done = [machine.Settings.Cluster, .. KnownRegion.IdsUnder(KnownRegion.ForgottenPrefix, entries)];
+        while (known.Keys.Except(done).FirstOrDefault() is { } cluster)
         {
-            asked.Add(cluster);
-            all.AddRange(ExchangeOrAdvise(known[cluster], known, "add --forget-other-regions").Services);
+            done.Add(cluster);
+            all.AddRange(ExchangeOrAdvise(known[cluster], known));
         }
 
         return all;
@@ -94,15 +86,36 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
 
     /// <summary>The addresses of the other regions' machines, from a node's copy of the facts.</summary>
     public static string[] OtherAddresses(ClusterFacts facts) =>
-        [.. Others(facts.ReadCopy(Prefix)).Values.SelectMany(static services => services).Select(static service => service.Host)];
+        [.. KnownRegion.AllIn(facts).SelectMany(static region => region.Services).Select(static service => service.Host)];
 
     /// <summary>Removes the other regions, and the registrations of standbys. A standby that still runs registers again.</summary>
     public static void Forget(Func<string[], Reply> call)
     {
         var facts = new ClusterFacts(call);
-        foreach (string entry in facts.Read(Prefix).Keys) facts.Update(entry, static _ => null);
+        foreach (string entry in facts.Read(KnownRegion.Prefix).Keys) facts.Update(entry, static _ => null);
         foreach (RegisteredReader reader in RegisteredReader.AllOf(new InfoFields(call(["INFO", "facts"]).Text)))
             if (!reader.IsBackup) call(["CLUSTER", "READERS", "REMOVE", reader.Id]);
+    }
+
+    /// <summary>Removes one region for good, with its registration as a standby. The other regions follow in their next round.</summary>
+    public static void Forget(Func<string[], Reply> call, KnownRegion region)
+    {
+        var facts = new ClusterFacts(call);
+        string[] claimed = [.. KnownRegion.AllIn(facts).Select(static other => other.Reader)];
+        foreach (RegisteredReader reader in RegisteredReader.AllOf(new InfoFields(call(["INFO", "facts"]).Text)))
+        {
+            // A region of 0.6.0 has not published which registration is its own.
+            bool isOrphan = region.Reader.Length == 0 && reader.IdleMs > SilentReaderMs && !claimed.Contains(reader.Id);
+            if (!reader.IsBackup && (reader.Id == region.Reader || isOrphan)) call(["CLUSTER", "READERS", "REMOVE", reader.Id]);
+        }
+
+        Dictionary<string, string?> values = new()
+        {
+            [KnownRegion.ForgottenPrefix + region.Id] = region.Name,
+            [KnownRegion.Prefix + region.Id] = null,
+            [RegionProfile.CopyPrefix + region.Id] = null,
+        };
+        facts.TryAmend(values, ifValues: new Dictionary<string, string?>());
     }
 
     /// <summary>Stores another region. Returns this one's name, machines and client port, and the regions that it knows.</summary>
@@ -110,45 +123,44 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
     {
         if (cluster == machine.Settings.Cluster) throw new MachineException($"{machine.Settings.Address} is in the caller's own region.");
         Store(cluster, services);
-        string host = machine.Certificates.AreOwn ? ClientAccess.HostOf(machine) : machine.Settings.Address;
-        return [machine.Settings.Cluster, string.Join(' ', OwnServices()), $"{machine.ClientPort with { Host = host }}",
-            .. _nodes.Facts.Read(Prefix).Select(static region => $"{region.Key[Prefix.Length..]} {region.Value}")];
+        return [machine.Settings.Cluster, string.Join(' ', OwnServices()), $"{ClientPort}",
+            .. KnownRegion.AllIn(_nodes.Facts).Select(static region => $"{region.Id} {string.Join(' ', region.Services)}")];
     }
 
-    private static Dictionary<string, List<Endpoint>> Others(Dictionary<string, string> facts) =>
-        facts.ToDictionary(static region => region.Key[Prefix.Length..], static region => Peers.Endpoints(region.Value.Split(' ')));
+    public StandbyCommand Standby(ClusterLog log) =>
+        new(new ClusterRequest { Command = "standby", Credentials = machine.Login, Yes = true }, log);
 
-    private (List<Endpoint> Services, Endpoint ClientPort) Exchange(List<Endpoint> region, Dictionary<string, List<Endpoint>> known)
+    /// <summary>Each of two regions stores the machines of the other. <paramref name="known"/> gets the further ones of that.</summary>
+    public (List<Endpoint> Services, Endpoint ClientPort) Exchange(List<Endpoint> region, Dictionary<string, KnownRegion> known)
     {
         if (Peers.CallAny(machine, region, "REGION", machine.Settings.Cluster, string.Join(' ', OwnServices())).Reply
             is not [var cluster, var services, var clientPort, .. var further])
             throw new MachineException("The other region has sent an unknown reply.");
         Store(cluster, services);
-        foreach (string[] words in further.Select(static text => text.Split(' '))) known.TryAdd(words[0], Peers.Endpoints(words[1..]));
+        foreach (string[] words in further.Select(static text => text.Split(' ')))
+            known.TryAdd(words[0], new KnownRegion(words[0], words[0], Peers.Endpoints(words[1..])));
         return (Peers.Endpoints(services.Split(' ')), Peers.Endpoints([clientPort])[0]);
     }
 
-    private (List<Endpoint> Services, Endpoint ClientPort) ExchangeOrAdvise(
-        List<Endpoint> region, Dictionary<string, List<Endpoint>> known, string advice)
+    private List<Endpoint> ExchangeOrAdvise(KnownRegion region, Dictionary<string, KnownRegion> known)
     {
         try
         {
-            return Exchange(region, known);
+            return Exchange(region.Services, known).Services;
         }
         catch (MachineException e)
         {
-            throw new MachineException($"{e.Message} If that whole region is gone for good, {advice}.");
+            throw new MachineException($"{e.Message} If that whole region is gone for good, run 'hexad regions --forget {region.Name}'.");
         }
     }
 
     private void Store(string cluster, string services)
     {
         string sorted = string.Join(' ', Peers.Endpoints(services.Split(' ').Order(StringComparer.Ordinal)));
-        if (_nodes.Facts.Get(Prefix + cluster) != sorted) _nodes.Facts.Update(Prefix + cluster, _ => sorted);
+        if (_nodes.Facts.Get(KnownRegion.ForgottenPrefix + cluster) is { } name)
+            throw new MachineException($"The region of {machine.Settings.Address} has forgotten the region {name}.");
+        _nodes.Facts.Update(KnownRegion.Prefix + cluster, _ => sorted);
     }
 
     private List<Endpoint> OwnServices() => Membership.ServicesIn(machine, _nodes.Facts.Read(ClusterGoal.Entry));
-
-    private StandbyCommand Standby(ClusterLog log) =>
-        new(new ClusterRequest { Command = "standby", Credentials = machine.Login, Yes = true }, log);
 }

@@ -37,7 +37,9 @@ internal static class StatusCommand
                 .Where(own => !seen.Exists(found => (found.Code, found.Subject) == (own.Code, own.Subject)));
             List<Problem> problems = Causes.Fold([.. unreported, .. seen]);
             int count = problems.Count(static problem => problem.Severity > Severity.Note);
-            if (count > 0 && Ambient.NowMs < (mayShowHandover ? handoverDeadline : deadline)) continue;
+            // A standby needs a moment to report a change that was made in both regions.
+            bool mayPass = mayShowHandover || seen.Exists(static found => found.Code == FindingCode.RevocationPending);
+            if (count > 0 && Ambient.NowMs < (mayPass ? handoverDeadline : deadline)) continue;
             ToolConsole console = line.Has("--json") ? line.Console.OnStandardError() : line.Console;
             List<Finding> findings = [.. problems.SelectMany(static problem => problem.Findings)];
             IEnumerable<string> texts = line.Has("--all") ? findings.Select(Problem.TextOf) : problems.SelectMany(static it => it.Lines());
@@ -69,7 +71,8 @@ internal static class StatusCommand
 
             StatusReport report = Observe(line, machine, node, goal);
             IEnumerable<Finding> losses = LostKeys.Findings(node.Known(KeyLoss.Entry), report.IsCache, commands);
-            return new([.. report.Overview(), ""], [.. losses, .. report.Problems(), .. OpenRotations(commands, machine)],
+            List<Finding> ofRegions = RegionSurvey.FindingsBeside(report, machine, node);
+            return new([.. report.Overview(), ""], [.. losses, .. report.Problems(), .. ofRegions, .. OpenRotations(commands, machine)],
                 report.MayShowHandover);
         }
         catch (MachineException e)

@@ -49,6 +49,8 @@ internal static class ManagedOperations
         new(2, InterruptedKeyMoves.LoseServerInKeyMove),
         new(1, InterruptedKeyMoves.CutPowerInKeyMove),
         new(8, SwitchRegions, Features.Standby),
+        new(3, RegionChanges.RevokeInBothRegions, Features.Standby),
+        new(2, RegionChanges.PromoteByMistake, Features.Standby),
         new(6, BackupChanges.MoveBackup, Features.Backup),
         new(2, BackupChanges.LoseBackupServer, Features.Backup),
         new(2, BackupChanges.LeaveFailingBucket, Features.Backup),

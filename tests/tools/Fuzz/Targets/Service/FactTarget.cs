@@ -23,7 +23,8 @@ internal sealed class FactTarget : ServiceTarget
         sample.Facts[Roster.Entry] = text;
         Accepts(() => sample.Run(Registration.DutyOf(sample.Machine)));
 
-        sample.Facts["region:west"] = text;
+        Accepts(() => UserBaseline.Parse(text)!.Settled([]).Encode());
+        sample.Facts["region:west"] = sample.Facts[RegionProfile.CopyPrefix + "west"] = text;
         using var regions = new Regions(sample.Machine);
         Accepts(() => regions.AllServices());
         sample.Facts[ClusterGoal.Entry] = text;
@@ -36,6 +37,7 @@ internal sealed class FactTarget : ServiceTarget
         ["replicas 2\npaused 4000000000000\nslots-held 1 2\nlater line\nmachine a%20b Draining a:1 ::1:2\nmachine c Later c:1"],
         [new ManagerStatus(ManagerPhase.Waiting, "joining", "A node is joining.", Ambient.UnixMs) { LostIds = ["a", "b"] }.Encode()],
         [SampleMachine.RosterText],
+        ["east 1\nuser report on #00 ~* +get\n+user guest off nopass -@all"],
         ["7\ncode\n1\n\nA number."],
         [new BackupAssignment(1, "127.0.0.1", "s3://backups/shop").Encode()],
         [new BackupAssignment(2, "::1", "/backups/a shop").Encode() + "\nlater line"],

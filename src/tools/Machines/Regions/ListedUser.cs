@@ -1,0 +1,60 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Machines;
+
+/// <summary>A line of ACL LIST, in the three parts that regions merge separately.</summary>
+/// <param name="Name">The user's name.</param>
+/// <param name="IsOn">Whether it may log in.</param>
+/// <param name="Logins">The sorted <c>#hash</c> of each password, or <c>nopass</c>.</param>
+/// <param name="Permissions">All other rules.</param>
+internal sealed record ListedUser(string Name, bool IsOn, string Logins, string Permissions)
+{
+    private const string NoPassword = "nopass";
+
+    public string Line => $"user {Name} {Switch} {Logins} {Permissions}";
+
+    private string Switch => IsOn ? "on" : "off";
+
+    public static ListedUser Parse(string line) => Split(line) is ["user", var name, ("on" or "off") and var state, .. var rules]
+        ? new(name, state == "on", Sorted(rules.Where(IsLogin)), string.Join(' ', rules.Where(static rule => !IsLogin(rule))))
+        : throw new MachineException("A list of users has an invalid line.");
+
+    /// <summary>
+    /// What a user of a standby becomes when that of its source has changed. Null is no user. What the standby has changed stays, and a
+    /// password that either side has removed is gone.
+    /// </summary>
+    public static ListedUser? Merge(ListedUser? before, ListedUser? source, ListedUser? own)
+    {
+        if (own == before) return source;
+        if (source == before || own is null || before is null) return own;
+        (string[] former, string[] present) = (Split(before.Logins), Split(source?.Logins ?? ""));
+        string[] kept = [.. Split(own.Logins).Except(former.Except(present))];
+        if (source is null) return kept.Length == 0 ? null : own with { Logins = Sorted(kept) };
+        // Without a common password, the two may only have the same name.
+        if (!Split(own.Logins).Intersect(former).Any()) return own;
+        // nopass would also admit a password that the standby has removed.
+        string logins = own.Logins == before.Logins ? source.Logins : Sorted(kept.Union(present.Except([.. former, NoPassword])));
+        return new ListedUser(own.Name, own.IsOn == before.IsOn ? source.IsOn : own.IsOn, logins,
+            own.Permissions == before.Permissions ? source.Permissions : own.Permissions);
+    }
+
+    /// <summary>The rules of ACL SETUSER that lead here. They name only what differs, so that a revocation meanwhile stays.</summary>
+    public List<string> RulesFrom(ListedUser? present)
+    {
+        (string[] had, string[] wanted) = (Split(present?.Logins ?? ""), Split(Logins));
+        List<string> rules = [.. had.Except(wanted).Select(static login => login == NoPassword ? "resetpass" : "!" + login[1..])];
+        rules.AddRange(wanted.Except(had));
+        if (IsOn != present?.IsOn) rules.Add(Switch);
+        if (Permissions != present?.Permissions)
+            rules.AddRange(["resetkeys", "resetchannels", "alldbs", "-@all", "clearselectors", .. Split(Permissions)]);
+        return rules;
+    }
+
+    private static bool IsLogin(string rule) => rule is NoPassword or ['#', ..];
+
+    private static string[] Split(string rules) => rules.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+    private static string Sorted(IEnumerable<string> logins) => string.Join(' ', logins.Order(StringComparer.Ordinal));
+}

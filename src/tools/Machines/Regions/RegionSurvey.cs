@@ -1,0 +1,100 @@
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>All regions at one time, as a node of each of their machines reports them. It needs no quorum in any.</summary>
+internal sealed class RegionSurvey
+{
+    private const int TimeoutMs = 3000;
+
+    private readonly ILookup<string, RegionView> _views;
+
+    public RegionSurvey(MachineDirectory machine, NodeSession node)
+    {
+        string id = machine.Settings.Cluster;
+        Dictionary<string, string> entries = node.Facts.ReadCopy(KnownRegion.AllEntries);
+        Own = new KnownRegion(id, RegionProfile.Parse(entries.GetValueOrDefault(RegionProfile.Entry), id).Name,
+            Membership.ServicesIn(machine, node.Facts.ReadCopy(ClusterGoal.Entry)));
+        Others = KnownRegion.AllIn(entries);
+        Dictionary<Endpoint, Reply[]> replies = QuickCalls.Ask(machine, All.SelectMany(static region => region.FirstNodes()), TimeoutMs,
+            ["CLUSTER", "FACTS", "COPY", KnownRegion.AllEntries], ["INFO", "facts"]);
+        _views = All.SelectMany(region => region.FirstNodes().Where(replies.ContainsKey).Select(at => ViewOf(region, at, replies[at])))
+            .Where(static view => view.IsOfRegion).ToLookup(static view => view.Region.Id);
+        Others = Others.ConvertAll(region => Answers(region) ? region with { Name = _views[region.Id].First().Profile.Name } : region);
+    }
+
+    public KnownRegion Own { get; }
+
+    public List<KnownRegion> Others { get; }
+
+    public IEnumerable<KnownRegion> All => Others.Prepend(Own);
+
+    /// <summary>What <c>hexad status</c> adds to the findings of <c>doctor</c>, which knows one address of a former source.</summary>
+    public static List<Finding> FindingsBeside(StatusReport report, MachineDirectory machine, NodeSession node)
+    {
+        if (KnownRegion.AllIn(node.Facts).Count == 0) return [];
+        return [.. new RegionSurvey(machine, node).Findings(report.Commands)
+            .Where(found => report.Findings.All(other => other.Code != found.Code))];
+    }
+
+    public bool Answers(KnownRegion region) => _views.Contains(region.Id);
+
+    /// <summary>A node that is behind may not know of a seal yet, and one that joins knows nothing.</summary>
+    public bool TakesWrites(KnownRegion region) =>
+        _views[region.Id].Any(static view => view.TakesWrites) && RefusingRole(region) is null;
+
+    public string StateOf(KnownRegion region) => !Answers(region) ? "silent" : RefusingRole(region) ?? "writable";
+
+    private static RegionView ViewOf(KnownRegion region, Endpoint node, Reply[] replies) =>
+        new(region, node, new ClusterFacts(_ => replies[0]).ReadCopy(), new InfoFields(replies[1].Text));
+
+    private string? RefusingRole(KnownRegion region) =>
+        _views[region.Id].Select(static view => view.Role).FirstOrDefault(static role => role is not ("none" or "promoted"));
+
+    private IEnumerable<Finding> Findings(CommandText commands)
+    {
+        foreach (KnownRegion other in Others)
+        {
+            string label = Others.Count(region => region.Name == other.Name) == 1 ? other.Name : other.Id;
+            if (!Answers(other))
+            {
+                // A missing source, a missing standby and a pending fence are risks of their own.
+                yield return Finding.Note(FindingCode.RegionAbsent, other.Name,
+                    $"The region {other.Name} does not answer at {other.Addresses}.", "Secrets cannot be replaced without it.",
+                    "If that whole region is gone for good: "
+                    + commands.ForMachine("regions", "--forget", label).If(Precondition.GoneForGood, other.Name));
+                continue;
+            }
+
+            AdvisedCommand part = commands.ForMachine("regions", "--forget", label, "--yes").If(Precondition.Chosen);
+            if (TakesWrites(Own) && TakesWrites(other))
+            {
+                yield return Finding.Risk(FindingCode.TwoSidesWrite, other.Name,
+                    $"Two regions take writes: this one, and {other.Name} at {other.Addresses}.", "Each gets writes that the other lacks.",
+                    "Keep clients away from the old one. " + Sealing(other, commands) + "If they are to stay apart: " + part);
+            }
+
+            if (_views[other.Id].Any(view => view.HasForgotten(Own.Id)))
+            {
+                yield return Finding.Risk(FindingCode.RegionForgotten, other.Name, $"The region {other.Name} has forgotten this one.",
+                    "Its next rotation locks this one out.",
+                    "For a standby, set up new directories with 'hexad init --standby-of'. If they are to stay apart: " + part);
+            }
+        }
+    }
+
+    // A stream is named after its era, and only the later promotion can seal the other region.
+    private Remedy Sealing(KnownRegion other, CommandText commands)
+    {
+        RegionView? promoted = _views[Own.Id].Concat(_views[other.Id]).Where(static view => view.Role == "promoted")
+            .MaxBy(static view => StandbyStatus.EraOf(view.Info["facts_stream"]) ?? 0);
+        if (promoted is null) return "";
+        string? elsewhere = promoted.Region.Id == Own.Id ? null : promoted.Node.Host;
+        AdvisedCommand fence = (elsewhere is null ? commands : CommandText.Plain)
+            .ForCluster("promote", $"{promoted.Node}", "--cluster-fence").If(Precondition.Chosen);
+        return "To seal it, run '" + (fence with { Machine = elsewhere }) + (elsewhere is null ? "'. " : $"' on {elsewhere}. ");
+    }
+}

@@ -1,0 +1,56 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>The users that the source had when a standby last took its changes. Users follow only in a pair that has this entry.</summary>
+/// <param name="SourceId">The region that had them.</param>
+/// <param name="Generation">It grows with each change of direction, so the region that has followed last has the higher one.</param>
+/// <param name="Users">By name.</param>
+internal sealed record UserBaseline(string SourceId, long Generation, Dictionary<string, ListedUser> Users)
+{
+    public const string Entry = "users-of-source";
+
+    private const char PendingMark = '+';
+
+    /// <summary>Later versions of users, which a round that has not ended may have applied.</summary>
+    public IReadOnlyList<ListedUser> Pending { get; init; } = [];
+
+    /// <summary>The reply to ACL LIST, without the user of the nodes, which only a rotation changes.</summary>
+    public static Dictionary<string, ListedUser> UsersIn(Reply list) => ByName(list.Elements.Select(static line => line.Text));
+
+    public static UserBaseline? Parse(string? text)
+    {
+        if (text?.Split('\n') is not { } lines) return null;
+        if (lines[0].Split(' ') is not [var id, var number, ..] || InfoFields.NumberIn(number) is not { } generation)
+            throw new MachineException($"The fact {Entry} is invalid. Run 'hexad regions' with '--users separate', then '--users follow'.");
+        ILookup<bool, string> byPending = lines[1..].ToLookup(static line => line.StartsWith(PendingMark));
+        return new UserBaseline(id, generation, ByName(byPending[false]))
+        {
+            Pending = [.. byPending[true].Select(static line => ListedUser.Parse(line[1..]))],
+        };
+    }
+
+    /// <summary>Counts the pending users that the region of this entry has, and drops the others.</summary>
+    public UserBaseline Settled(Dictionary<string, ListedUser> ofHolder)
+    {
+        var users = new Dictionary<string, ListedUser>(Users);
+        foreach (ListedUser pending in Pending)
+        {
+            if (ofHolder.TryGetValue(pending.Name, out ListedUser? held)
+                && held == ListedUser.Merge(Users.GetValueOrDefault(pending.Name), pending, held)) users[pending.Name] = pending;
+        }
+
+        return this with { Users = users, Pending = [] };
+    }
+
+    public string Encode() => string.Join('\n', Users.Values.Select(static user => user.Line).Order(StringComparer.Ordinal)
+        .Concat(Pending.Select(static user => PendingMark + user.Line)).Prepend($"{SourceId} {Generation}"));
+
+    private static Dictionary<string, ListedUser> ByName(IEnumerable<string> lines) => lines.Select(ListedUser.Parse)
+        .Where(static user => user.Name != MachineDirectory.User).DistinctBy(static user => user.Name)
+        .ToDictionary(static user => user.Name);
+}

@@ -1,0 +1,56 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Hexad.Machines;
+
+/// <summary>Repeats in this region how the users of its source have changed since the <see cref="UserBaseline"/>.</summary>
+internal sealed class UserFollower(string ownId, NodeSession node)
+{
+    /// <summary>Returns the names of the users that it has changed.</summary>
+    public List<string> Follow(string sourceId, NodeSession source)
+    {
+        // The entry is read before the users, so that a manager which has been replaced meanwhile fails to store its plan.
+        string? stored = node.Facts.Get(UserBaseline.Entry);
+        UserBaseline? ofSource = UserBaseline.Parse(source.Facts.Get(UserBaseline.Entry));
+        Dictionary<string, ListedUser> theirs = UserBaseline.UsersIn(source.Call("ACL", "LIST"));
+        Dictionary<string, ListedUser> ours = UserBaseline.UsersIn(node.Call("ACL", "LIST"));
+        UserBaseline? baseline = UserBaseline.Parse(stored)?.Settled(ours);
+        // After a switch, the new source knows best what the two had in common.
+        if (ofSource?.SourceId == ownId && ofSource.Generation > (baseline?.Generation ?? -1)) baseline = ofSource.Settled(theirs);
+        if (baseline is null) return [];
+        baseline = baseline with { SourceId = sourceId, Generation = Math.Max(baseline.Generation, (ofSource?.Generation ?? 0) + 1) };
+        if ((baseline with { Users = theirs }).Encode() == stored) return [];
+
+        // Without this, a user that an interrupted round has made would count as made here, and outlive its deletion in the source.
+        string plan = (baseline with { Pending = [.. theirs.Values.Except(baseline.Users.Values)] }).Encode();
+        if (!node.Facts.TrySet(UserBaseline.Entry, stored, plan)) return [];
+        List<string> changed = Apply(baseline.Users, theirs, ours);
+        node.Facts.TrySet(UserBaseline.Entry, plan, (baseline with { Users = theirs }).Encode());
+        return changed;
+    }
+
+    // A user that this region refuses must not hold up the revocation of another.
+    private List<string> Apply(
+        Dictionary<string, ListedUser> before, Dictionary<string, ListedUser> theirs, Dictionary<string, ListedUser> ours)
+    {
+        List<string> changed = [], failures = [];
+        foreach (string name in before.Keys.Union(theirs.Keys))
+        {
+            ListedUser? own = ours.GetValueOrDefault(name);
+            ListedUser? merged = ListedUser.Merge(before.GetValueOrDefault(name), theirs.GetValueOrDefault(name), own);
+            if (merged == own) continue;
+            try
+            {
+                node.Call(merged is null ? ["ACL", "DELUSER", name] : ["ACL", "SETUSER", name, .. merged.RulesFrom(own)]);
+                changed.Add(name);
+            }
+            catch (MachineException e)
+            {
+                failures.Add($"The user {name} cannot be changed as in the source. {e.Message}");
+            }
+        }
+
+        return failures.Count == 0 ? changed : throw new MachineException(failures[0]);
+    }
+}

@@ -1,0 +1,140 @@
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>The machines 1 to 3 are the region "east", and 4 to 6 its standby "west".</summary>
+[Trait("length", "long")]
+public sealed class SimulatedRegionTests
+{
+    private const int East = 1, West = 4, RoundMs = 7000;
+
+    [Fact]
+    public void Users_follow_the_region_that_takes_writes() => Play(static machines =>
+    {
+        FormPair(machines);
+        machines.Type(East, "cli acl setuser report on >one %R~é* &news db=0 +@read (~x* +set)");
+        machines.Type(East, "cli acl setuser guest on nopass ~* &* +@all");
+        AssertSameUsersSoon(machines);
+        machines.Type(East, "cli acl setuser report <one >two clearselectors alldbs resetkeys -get");
+        machines.Type(East, "cli acl setuser guest reset on >guest");
+        AssertSameUsersSoon(machines);
+
+        // Both changes come before the new standby has had a round.
+        machines.Type(East, "cli --cluster switch 10.1.0.1:6379 10.1.0.4:6379 --cluster-yes");
+        machines.Type(West, "cli acl deluser report");
+        machines.Type(East, "cli acl deluser guest");
+        machines.Type(East, "cli acl setuser local on >local");
+        machines.Type(West, "cli acl setuser guest +ping");
+        Ambient.Sleep(RoundMs);
+        Assert.Equal("default\nhexad\nlocal", machines.Type(East, "cli acl users"));
+        Assert.Equal("default\nguest\nhexad", machines.Type(West, "cli acl users"));
+        Assert.Contains("guest", Found(machines, East, FindingCode.SidesDiffer).Problem);
+        Assert.Contains("local", Found(machines, West, FindingCode.StandbyOwnUsers, exitCode: 0).Problem);
+    });
+
+    [Fact]
+    public void With_separate_users_a_revocation_is_a_finding_and_one_command_lets_later_ones_arrive() => Play(static machines =>
+    {
+        FormPair(machines);
+        foreach (string name in (string[])["first", "second", "third"]) machines.Type(East, $"cli acl setuser {name} on >secret");
+        AssertSameUsersSoon(machines);
+        machines.Type(West, "regions --users separate");
+        machines.Type(East, "cli acl deluser first");
+        machines.Type(West, "cli acl deluser third");
+        Ambient.Sleep(RoundMs);
+        Assert.Contains(": first.", Found(machines, East, FindingCode.RevocationPending).Problem);
+
+        Assert.Contains("first", machines.Type(East, "regions --users follow"));
+        machines.Type(East, "cli acl deluser second");
+        Ambient.Sleep(RoundMs);
+        Assert.Equal("default\nfirst\nhexad", machines.Type(West, "cli acl users"));
+        machines.Type(West, "cli acl deluser first");
+        machines.Type(East, "status");
+    });
+
+    [Theory]
+    [InlineData("--nodes 1")]
+    [InlineData("--single-shard")]
+    public void Both_regions_report_that_they_take_writes_and_the_fence_needs_no_particular_machine(string shape) => Play(machines =>
+    {
+        FormPair(machines, shape);
+        Assert.Contains("standby of 10.1.0.1:", machines.Type(West, "status"));
+        for (int number = 1; number <= 3; number++) machines.Reboot(number);
+        machines.Type(West, "cli --cluster promote 10.1.0.4:6379 --cluster-yes");
+        foreach (int number in (int[])[2, 3]) machines.Begin(number, "service start");
+        Ambient.Sleep(3 * RoundMs);
+        Assert.Equal("OK", machines.Type(2, "cli set key east"));
+        Assert.Contains("east", Found(machines, West, FindingCode.TwoSidesWrite).Problem);
+
+        PrintedCommand seal = Found(machines, 2, FindingCode.TwoSidesWrite).Commands.Single(static it => it.Verb == "promote");
+        Assert.Equal("10.1.0.4", seal.Machine);
+        machines.Type(West, $"{string.Join(' ', seal.Fill(static _ => null)!)} --cluster-yes");
+        machines.Type(West, "status --wait 30");
+        Assert.Contains("sealed", machines.Type(2, "cli cluster standby status"));
+        machines.Type(West, "cli acl setuser later on >later");
+        Ambient.Sleep(2 * RoundMs);
+        Assert.Contains("later", machines.Type(2, "cli acl users"));
+    });
+
+    [Fact]
+    public void A_forgotten_region_stays_forgotten_in_all_others_and_gets_no_secrets() => Play(static machines =>
+    {
+        FormPair(machines);
+        var north = Enumerable.Range(1, 3).Select(number => machines.World.AddHardware($"10.2.0.{number}")).ToArray();
+        string InNorth(int index, string command) =>
+            AssertExit(0, machines.World.StartHexad(north[index], command.Split(' '), Stream.Null));
+        InNorth(0, $"init --standby-of {machines.Type(East, "token")}");
+        foreach (int index in (int[])[1, 2]) InNorth(index, $"join {InNorth(0, "token")}");
+        Ambient.Sleep(RoundMs);
+        Assert.Matches("west .* following +follow +10.1.0.4, 10.1.0.5, 10.1.0.6", InNorth(0, "regions"));
+        foreach (string refused in (string[])["--forget west", "--forget east", "--forget south", "--name west", "--name a:b", "--users x"])
+            machines.Type(East, $"regions {refused}", exitCode: 1);
+
+        for (int number = 4; number <= 6; number++) machines.Reboot(number);
+        Assert.Contains("regions --forget west", machines.Type(East, "rotate password", exitCode: 1));
+        machines.Type(East, "regions --forget west");
+        Assert.Contains("already", machines.Type(East, "regions --forget west"));
+        Ambient.Sleep(2 * RoundMs);
+        Assert.DoesNotContain("west", InNorth(0, "regions") + machines.Type(East, "status"));
+
+        for (int number = 4; number <= 6; number++) machines.Begin(number, "service start");
+        Ambient.Sleep(2 * RoundMs);
+        Assert.Contains("east has forgotten this one", machines.Type(West, "status", exitCode: 1));
+        machines.Type(East, "rotate secrets");
+        Ambient.Sleep(2 * RoundMs);
+        const string Secret = $"{Root}/secrets/{MachineSecrets.NodePassword}";
+        Assert.Equal(machines[East].Disk.Peek(Secret), north[0].Disk.Peek(Secret));
+        Assert.NotEqual(machines[East].Disk.Peek(Secret), machines[West].Disk.Peek(Secret));
+        InNorth(0, "status --wait 30");
+    });
+
+    private static void FormPair(SimulatedMachines machines, string shape = "--nodes 1")
+    {
+        Form(East, $"init {shape}", "east");
+        Form(West, $"init --standby-of {machines.Type(East, "token")}", "west");
+        Ambient.Sleep(RoundMs);
+
+        void Form(int first, string init, string name)
+        {
+            machines.Type(first, init);
+            for (int number = first + 1; number < first + 3; number++) machines.Type(number, $"join {machines.Type(first, "token")}");
+            machines.Type(first, $"regions --name {name}");
+            machines.Type(first, "status --wait 60");
+        }
+    }
+
+    private static void AssertSameUsersSoon(SimulatedMachines machines)
+    {
+        Ambient.Sleep(RoundMs);
+        Assert.Equal(machines.Type(East, "cli acl list"), machines.Type(West, "cli acl list"));
+    }
+
+    private static PrintedFinding Found(SimulatedMachines machines, int number, FindingCode code, int exitCode = 1) =>
+        Assert.Single(PrintedFinding.AllIn(machines.Type(number, "status --json", exitCode)), found => found.Code == code);
+}
