@@ -50,7 +50,8 @@ public static class ConfigRewriter
     // An argument for one start must not become the rule for all later ones.
     private static bool IsForOneStart(OptionRow row, NodeOptions options) => row.Id switch
     {
-        OptionId.DamagedFiles or OptionId.ClientPortsManaged => true,
+        OptionId.DamagedFiles or OptionId.ClientPortsManaged or OptionId.TlsCertRefused => true,
+        OptionId.TlsSniCertFile => options.ClientPortsManaged,
         OptionId.PrimaryPortPlain or OptionId.PrimaryPortCloseWhenIsolated or OptionId.SentinelPort or OptionId.SentinelPortTarget =>
             options.ClientPortsManaged,
         _ => false,

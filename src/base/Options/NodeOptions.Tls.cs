@@ -32,6 +32,23 @@ public sealed partial class NodeOptions
         Help = "Passphrase of the private key in tls-client-key-file.")]
     public partial string? TlsClientKeyFilePass { get; set; }
 
+    [Option("tls-sni-cert-file", null, Live = true, Updates = OptionUpdates.Tls, Volatile = true,
+        Help = "Hexad only. File with a second certificate, for clients that ask for one of its host names (SNI).")]
+    public partial string? TlsSniCertFile { get; set; }
+
+    [Option("tls-sni-key-file", null, Live = true, Updates = OptionUpdates.Tls, Volatile = true,
+        Help = "Hexad only. File with the private key of the certificate in tls-sni-cert-file. Empty means that file.")]
+    public partial string? TlsSniKeyFile { get; set; }
+
+    // A machine's service has kept a new certificate from this node, whose metrics then have the finding.
+    [Option("tls-cert-refused", false, Live = true, Hidden = true)]
+    public partial bool TlsCertRefused { get; set; }
+
+    [Option("metrics-tls-only", false, Live = true,
+        Help = "Hexad only. Whether the dashboard and /metrics refuse requests without TLS. A node with TLS speaks both HTTPS and HTTP at "
+            + "metrics-port. The probes stay open to both.")]
+    public partial bool MetricsTlsOnly { get; set; }
+
     [Option("tls-dh-params-file", null, Live = true, Updates = OptionUpdates.Tls, Volatile = true,
         Help = "File with Diffie-Hellman parameters, which only old versions of OpenSSL need.")]
     public partial string? TlsDhParamsFile { get; set; }

@@ -12,6 +12,7 @@ namespace Hexad.Tls;
 internal static unsafe partial class OpenSsl
 {
     internal const int CtrlMode = 33, CtrlSessionCacheSize = 42, CtrlSessionCacheMode = 44, CtrlSetServerName = 55, CtrlDhAuto = 118;
+    internal const int CtrlServerNameCallback = 53, NameAccepted = 0, NameIgnored = 3;
     internal const int ModeReleaseBuffers = 0x10;
     internal const int CacheOff = 0, CacheServer = 2;
     internal const int VerifyNone = 0, VerifyPeer = 1, VerifyRequired = 3;
@@ -51,6 +52,24 @@ internal static unsafe partial class OpenSsl
 
     [LibraryImport(Tls, EntryPoint = "SSL_CTX_free")]
     internal static partial void FreeContext(nint context);
+
+    [LibraryImport(Tls, EntryPoint = "SSL_CTX_up_ref")]
+    internal static partial void KeepContext(nint context);
+
+    [LibraryImport(Tls, EntryPoint = "SSL_CTX_callback_ctrl")]
+    internal static partial void SetCallback(nint context, int command, delegate* unmanaged<nint, nint, nint, int> callback);
+
+    [LibraryImport(Tls, EntryPoint = "SSL_set_SSL_CTX")]
+    internal static partial nint ChangeContext(nint ssl, nint context);
+
+    [LibraryImport(Tls, EntryPoint = "SSL_get_servername")]
+    internal static partial byte* RequestedName(nint ssl, int type);
+
+    [LibraryImport(Tls, EntryPoint = "SSL_set_ex_data")]
+    internal static partial int Attach(nint ssl, int index, nint value);
+
+    [LibraryImport(Tls, EntryPoint = "SSL_get_ex_data")]
+    internal static partial nint Attached(nint ssl, int index);
 
     [LibraryImport(Tls, EntryPoint = "SSL_CTX_set_options")]
     internal static partial ulong SetOptions(nint context, ulong options);
@@ -206,6 +225,12 @@ internal static unsafe partial class OpenSsl
 
     [LibraryImport(Crypto, EntryPoint = "X509_cmp_current_time")]
     internal static partial int CompareToNow(nint time);
+
+    [LibraryImport(Crypto, EntryPoint = "X509_check_host")]
+    internal static partial int HasHost(nint certificate, byte* name, nuint length, uint flags, nint matched);
+
+    [LibraryImport(Crypto, EntryPoint = "X509_get0_notBefore")]
+    internal static partial nint StartOf(nint certificate);
 
     [LibraryImport(Crypto, EntryPoint = "X509_get0_notAfter")]
     internal static partial nint ExpiryOf(nint certificate);

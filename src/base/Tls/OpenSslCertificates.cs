@@ -10,6 +10,12 @@ internal static unsafe class OpenSslCertificates
     /// <summary>The certificates in a PEM file.</summary>
     internal static List<CertificateInfo> Read(string file)
     {
+        List<CertificateInfo> found = [];
+        return OpenSslFiles.TryLoad(file, path => (found = ReadStrictly(path)).Count > 0) ? found : [];
+    }
+
+    private static List<CertificateInfo> ReadStrictly(string file)
+    {
         var found = new List<CertificateInfo>();
         nint buffer = OpenSsl.OpenFile(file, "r");
         while (buffer != 0 && OpenSsl.ReadCertificate(buffer, 0, 0, 0) is var certificate and not 0)
@@ -27,11 +33,16 @@ internal static unsafe class OpenSslCertificates
     {
         nint serial = OpenSsl.SerialOf(certificate);
         string digits = Convert.ToHexString(new ReadOnlySpan<byte>(OpenSsl.BytesOf(serial), OpenSsl.LengthOfText(serial)));
+        return new CertificateInfo(digits, UnixSecondsOf(OpenSsl.StartOf(certificate)), UnixSecondsOf(OpenSsl.ExpiryOf(certificate)));
+    }
+
+    private static long UnixSecondsOf(nint time)
+    {
         nint epoch = OpenSsl.NewTime(0, 0);
         int days, seconds;
-        bool isKnown = OpenSsl.Difference(&days, &seconds, epoch, OpenSsl.ExpiryOf(certificate)) == 1;
+        bool isKnown = OpenSsl.Difference(&days, &seconds, epoch, time) == 1;
         OpenSsl.FreeTime(epoch);
-        return new CertificateInfo(digits, isKnown ? (days * 86_400L) + seconds : 0);
+        return isKnown ? (days * 86_400L) + seconds : 0;
     }
 
     internal static CertificateNames NamesOf(nint certificate)

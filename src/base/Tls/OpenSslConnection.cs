@@ -13,6 +13,7 @@ internal sealed unsafe class OpenSslConnection : TlsConnection
     private nint _ssl;
     private nint _input;
     private nint _output;
+    private nint _sniContext;
     private bool _hasBadName;
 
     private OpenSslConnection(OpenSslContext context, bool isServer)
@@ -37,7 +38,23 @@ internal sealed unsafe class OpenSslConnection : TlsConnection
         };
         OpenSsl.SetVerificationOf(connection._ssl, mode, 0);
         OpenSsl.BeServer(connection._ssl);
+        if (context.Sni is null) return connection;
+        // A reload may dispose of the context before the hello is read.
+        connection._sniContext = context.Sni.Handle;
+        OpenSsl.KeepContext(connection._sniContext);
+        int result = OpenSsl.Attach(connection._ssl, 0, connection._sniContext);
+        Invariant.That(result == 1);
         return connection;
+    }
+
+    /// <summary>OpenSSL calls it with a client's hello, if the server has a second certificate.</summary>
+    [UnmanagedCallersOnly]
+    internal static int ChooseCertificate(nint ssl, nint alert, nint argument)
+    {
+        nint second = OpenSsl.Attached(ssl, 0);
+        byte* name = OpenSsl.RequestedName(ssl, 0);
+        bool matches = name != null && OpenSsl.HasHost(OpenSsl.OwnCertificate(second), name, 0, 0, 0) == 1;
+        return matches && OpenSsl.ChangeContext(ssl, second) != 0 ? OpenSsl.NameAccepted : OpenSsl.NameIgnored;
     }
 
     internal static TlsConnection OfClient(OpenSslContext context, string? serverName)
@@ -119,7 +136,8 @@ internal sealed unsafe class OpenSslConnection : TlsConnection
     public override void Dispose()
     {
         if (_ssl != 0) OpenSsl.Free(_ssl);
-        _ssl = _input = _output = 0;
+        if (_sniContext != 0) OpenSsl.FreeContext(_sniContext);
+        _ssl = _input = _output = _sniContext = 0;
     }
 
     // A resumed session was verified when it began. Its certificate may have expired since.

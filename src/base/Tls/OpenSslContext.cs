@@ -13,7 +13,12 @@ internal sealed unsafe class OpenSslContext : TlsContext
 
     internal nint Handle { get; private set; }
 
-    internal static TlsContext Load(TlsContextOptions options)
+    /// <summary>The context with the second certificate, or null.</summary>
+    internal OpenSslContext? Sni { get; private set; }
+
+    public override CertificateInfo? SniCertificate => Sni?.Certificate;
+
+    internal static OpenSslContext Load(TlsContextOptions options)
     {
         if (OpenSsl.Missing is { } missing) throw new TlsException(missing);
         OpenSsl.ClearErrors();
@@ -48,6 +53,7 @@ internal sealed unsafe class OpenSslContext : TlsContext
     {
         if (Handle != 0) OpenSsl.FreeContext(Handle);
         Handle = 0;
+        Sni?.Dispose();
     }
 
     private void Configure(TlsContextOptions options)
@@ -58,7 +64,8 @@ internal sealed unsafe class OpenSslContext : TlsContext
         if (options.CertificateFile is { } certificate) Identify(certificate, options.KeyFile ?? certificate, options.KeyPassword);
         if (options.AuthorityFile is not null || options.AuthorityFolder is not null)
         {
-            if (OpenSsl.TrustFiles(Handle, options.AuthorityFile, options.AuthorityFolder) != 1)
+            bool Trust(string? path) => OpenSsl.TrustFiles(Handle, path, options.AuthorityFolder) == 1;
+            if (!(options.AuthorityFile is { } file ? OpenSslFiles.TryLoad(file, Trust) : Trust(null)))
                 throw OpenSslErrors.Of("Failed to configure CA certificate(s) file/directory");
         }
 
@@ -70,6 +77,10 @@ internal sealed unsafe class OpenSslContext : TlsContext
             throw new TlsException("Failed to configure ciphersuites: " + suites);
         OpenSsl.SetVerification(Handle, !options.IsServer && options.VerifiesServer ? OpenSsl.VerifyPeer : OpenSsl.VerifyNone, 0);
         if (options.IsServer) ConfigureServer(options);
+        if (options.ForSni() is not { } second) return;
+        Sni = Load(second);
+        if (Sni.Certificate is null) throw new TlsException("The private key does not match the certificate: " + second.CertificateFile);
+        OpenSsl.SetCallback(Handle, OpenSsl.CtrlServerNameCallback, &OpenSslConnection.ChooseCertificate);
     }
 
     private void Identify(string certificate, string key, string? password)
@@ -79,8 +90,15 @@ internal sealed unsafe class OpenSslContext : TlsContext
         {
             OpenSsl.SetPassword(Handle, text);
             OpenSsl.SetPasswordCallback(Handle, &CopyPassword);
-            if (OpenSsl.UseCertificates(Handle, certificate) != 1) throw OpenSslErrors.Of("Failed to load certificate: " + certificate);
-            if (OpenSsl.UseKey(Handle, key, OpenSsl.FileIsPem) != 1) throw OpenSslErrors.Of("Failed to load private key: " + key);
+            if (!OpenSslFiles.TryLoad(certificate, path => OpenSsl.UseCertificates(Handle, path) == 1))
+                throw OpenSslErrors.Of("Failed to load certificate: " + certificate);
+            if (OpenSsl.UseKey(Handle, key, OpenSsl.FileIsPem) == 1) return;
+            // OpenSSL may drop the certificate when it refuses a key, and would then accept any.
+            TlsException failure = OpenSslErrors.Of("Failed to load private key: " + key);
+            bool isLoaded = Certificate is not null
+                && OpenSslFiles.TryLoad(key, path => OpenSsl.UseKey(Handle, path, OpenSsl.FileIsPem) == 1);
+            OpenSsl.ClearErrors();
+            if (!isLoaded) throw failure;
         }
         finally
         {

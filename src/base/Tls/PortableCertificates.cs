@@ -25,7 +25,7 @@ internal static class PortableCertificates
         try
         {
             var found = new X509Certificate2Collection();
-            found.ImportFromPemFile(file);
+            found.ImportFromPem(TextOf(file));
             return found;
         }
         catch (Exception e) when (IsBadFile(e))
@@ -34,11 +34,16 @@ internal static class PortableCertificates
         }
     }
 
+#pragma warning disable RS0030 // Only the host and the tools call this.
+    internal static string TextOf(string file) => PemText.Read(File.ReadAllBytes(file));
+#pragma warning restore RS0030
+
     internal static List<CertificateInfo> Read(string file) => [.. Load(file, "Failed to load " + file).Select(InfoOf)];
 
     // A zero byte before the serial number only keeps it positive.
     internal static CertificateInfo InfoOf(X509Certificate2 certificate) => new(
         certificate.SerialNumber is ['0', '0', _, ..] padded ? padded[2..] : certificate.SerialNumber,
+        new DateTimeOffset(certificate.NotBefore).ToUnixTimeSeconds(),
         new DateTimeOffset(certificate.NotAfter).ToUnixTimeSeconds());
 
     internal static CertificateNames NamesOf(X509Certificate2 certificate)

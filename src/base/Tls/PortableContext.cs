@@ -4,6 +4,7 @@ using System.Linq;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using System.Threading.Tasks;
 
 namespace Hexad.Tls;
 
@@ -17,7 +18,7 @@ internal sealed class PortableContext : TlsContext
 
     private readonly TlsContextOptions _options;
     private readonly SslProtocols _protocols;
-    private readonly SslStreamCertificateContext? _identity;
+    private readonly SslStreamCertificateContext? _identity, _sniIdentity;
     private readonly X509Certificate2Collection _authorities = [];
 
     private PortableContext(TlsContextOptions options)
@@ -26,6 +27,8 @@ internal sealed class PortableContext : TlsContext
         _protocols = ProtocolsOf(options.Protocols);
         if (options.CertificateFile is { } certificate)
             _identity = Identity(certificate, options.KeyFile ?? certificate, options.KeyPassword);
+        if (options.ForSni() is { CertificateFile: { } second })
+            _sniIdentity = Identity(second, options.SniKeyFile ?? second, options.KeyPassword);
         if (options.AuthorityFile is { } file) _authorities.AddRange(PortableCertificates.Load(file, BadAuthority));
         if (options.AuthorityFile is not null && _authorities.Count == 0) throw new TlsException($"{BadAuthority}: no certificate found");
         if (options.AuthorityFolder is not { } folder) return;
@@ -33,6 +36,9 @@ internal sealed class PortableContext : TlsContext
     }
 
     public override CertificateInfo? Certificate => _identity is null ? null : PortableCertificates.InfoOf(_identity.TargetCertificate);
+
+    public override CertificateInfo? SniCertificate =>
+        _sniIdentity is null ? null : PortableCertificates.InfoOf(_sniIdentity.TargetCertificate);
 
     internal static TlsContext Load(TlsContextOptions options)
     {
@@ -56,16 +62,16 @@ internal sealed class PortableContext : TlsContext
     }
 
     internal override TlsConnection Accept(PeerCheck check) => new PortableConnection(check, namesPeer: true, (stream, verify) =>
-        stream.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+        stream.AuthenticateAsServerAsync((_, hello, _, _) => ValueTask.FromResult(new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = _identity,
+            ServerCertificateContext = IdentityFor(hello.ServerName),
             ClientCertificateRequired = check != PeerCheck.None,
             EnabledSslProtocols = _protocols,
             AllowTlsResume = false,
             AllowRenegotiation = false,
             CertificateChainPolicy = Policy(),
             RemoteCertificateValidationCallback = verify,
-        }));
+        }), state: null));
 
     internal override TlsConnection Connect(string? serverName) =>
         new PortableConnection(_options.VerifiesServer ? PeerCheck.Required : PeerCheck.None, namesPeer: false, (stream, verify) =>
@@ -79,6 +85,10 @@ internal sealed class PortableContext : TlsContext
                 CertificateChainPolicy = Policy(),
                 RemoteCertificateValidationCallback = verify,
             }));
+
+    private SslStreamCertificateContext? IdentityFor(string name) =>
+        Uri.CheckHostName(name) == UriHostNameType.Dns && _sniIdentity?.TargetCertificate.MatchesHostname(name) == true
+            ? _sniIdentity : _identity;
 
     private X509ChainPolicy Policy()
     {
@@ -108,12 +118,11 @@ internal sealed class PortableContext : TlsContext
         chain.RemoveAt(0);
         try
         {
-#pragma warning disable RS0030 // Only the host and the tools call this, and the library reads these files, too.
-            bool isEncrypted = File.ReadAllText(key).Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
-#pragma warning restore RS0030
+            string certificateText = PortableCertificates.TextOf(certificate), keyText = PortableCertificates.TextOf(key);
+            bool isEncrypted = keyText.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
             X509Certificate2 own = isEncrypted
-                ? X509Certificate2.CreateFromEncryptedPemFile(certificate, password, key)
-                : X509Certificate2.CreateFromPemFile(certificate, key);
+                ? X509Certificate2.CreateFromEncryptedPem(certificateText, keyText, password)
+                : X509Certificate2.CreateFromPem(certificateText, keyText);
             return SslStreamCertificateContext.Create(OperatingSystem.IsWindows() ? WithStoredKey(own) : own, chain, offline: true);
         }
         catch (Exception e) when (PortableCertificates.IsBadFile(e))

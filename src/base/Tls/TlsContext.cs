@@ -19,6 +19,11 @@ public sealed record TlsContextOptions
 
     public string? KeyPassword { get; init; }
 
+    /// <summary>A second certificate of a server, for clients that ask for one of its names (SNI).</summary>
+    public string? SniCertificateFile { get; init; }
+
+    public string? SniKeyFile { get; init; }
+
     /// <summary>The file with the certificates of trusted authorities.</summary>
     public string? AuthorityFile { get; init; }
 
@@ -49,6 +54,10 @@ public sealed record TlsContextOptions
     public int SessionCacheEntries { get; init; }
 
     public int SessionSeconds { get; init; }
+
+    /// <summary>The same with the second certificate in place of the first; null if there is none.</summary>
+    internal TlsContextOptions? ForSni() => !IsServer || SniCertificateFile is null ? null
+        : this with { CertificateFile = SniCertificateFile, KeyFile = SniKeyFile, SniCertificateFile = null };
 }
 
 /// <summary>
@@ -65,6 +74,9 @@ public abstract class TlsContext : IDisposable
 
     /// <summary>Its own certificate, or null.</summary>
     public abstract CertificateInfo? Certificate { get; }
+
+    /// <summary>That of <see cref="TlsContextOptions.SniCertificateFile"/>, or null.</summary>
+    public abstract CertificateInfo? SniCertificate { get; }
 
     /// <summary>Reads the files of <paramref name="options"/>.</summary>
     /// <exception cref="TlsException">That failed, an option is invalid, or OpenSSL is missing.</exception>
@@ -90,7 +102,7 @@ public abstract class TlsContext : IDisposable
 }
 
 /// <summary>What INFO shows of a certificate.</summary>
-public sealed record CertificateInfo(string Serial, long ExpiresAtSeconds)
+public sealed record CertificateInfo(string Serial, long StartsAtSeconds, long ExpiresAtSeconds)
 {
     /// <summary>The certificates in a PEM file.</summary>
     public static List<CertificateInfo> Read(string file)

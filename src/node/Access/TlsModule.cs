@@ -22,7 +22,10 @@ public sealed class TlsModule(NodeState node, UserTable users, Permissions permi
     private readonly List<Action> _waiting = [];
     private readonly RareWarnings _warnings = new();
     private TlsWork? _loaded;
-    private bool _isChecking;
+    private bool _isChecking, _hasReloadFailed;
+
+    // By kind: the certificate that the loaded one has replaced.
+    private readonly Dictionary<string, TlsCertificate> _replaced = [];
 
     /// <summary>Whether an option needs TLS.</summary>
     public bool IsUsed => node.Options.TlsPort != 0 || node.Options.TlsCluster || node.Options.TlsReplication || node.Options.StandbyTls;
@@ -69,6 +72,7 @@ public sealed class TlsModule(NodeState node, UserTable users, Permissions permi
         Load(onlyIfChanged: true, work =>
         {
             _isChecking = false;
+            _hasReloadFailed = work.Error is not null;
             if (work is { Error: null, IsUnchanged: false })
                 node.Host.Log(LogLevel.Notice, "TLS certificates have changed and are reloaded");
         });
@@ -80,6 +84,7 @@ public sealed class TlsModule(NodeState node, UserTable users, Permissions permi
         if (!IsUsed) return;
         Load(onlyIfChanged: false, work =>
         {
+            _hasReloadFailed = work.Error is not null;
             if (work.Error is null) node.Host.Log(LogLevel.Notice, "TLS certificates are reloaded");
         });
     }
@@ -130,6 +135,8 @@ public sealed class TlsModule(NodeState node, UserTable users, Permissions permi
         AddInfo(text, "server", _loaded?.Server);
         AddInfo(text, "client", _loaded?.Client);
         AddInfo(text, "ca", _loaded?.Authority);
+        if (_loaded?.Sni is { } second) AddInfo(text, "sni", second);
+        if (IsUsed && (_hasReloadFailed || node.Options.TlsCertRefused)) text.Line("tls_renewal_refused", 1);
         text.Line("tls_failed_handshakes", node.Statistics.FailedTlsHandshakes);
     }
 
@@ -139,6 +146,10 @@ public sealed class TlsModule(NodeState node, UserTable users, Permissions permi
         // As Valkey: 0 without a certificate. In metrics, that would set off alerts.
         if (certificate is not null || !text.IsForMetrics)
             text.Line($"tls_{which}_cert_expires_in_seconds", certificate is null ? 0 : SecondsLeft(certificate));
+        if (certificate is null) return;
+        // One short certificate does not show that renewals have become more frequent: an authority near its own end issues such.
+        long formerSeconds = _replaced.GetValueOrDefault(which)?.LifetimeSeconds ?? 0;
+        text.Line($"tls_{which}_cert_usual_lifetime_seconds", Math.Max(certificate.LifetimeSeconds, formerSeconds));
     }
 
     private long SecondsLeft(TlsCertificate certificate) => certificate.ExpiresAtSeconds - (node.Now.Wall.Value / 1000);
@@ -150,9 +161,18 @@ public sealed class TlsModule(NodeState node, UserTable users, Permissions permi
         node.Host.Log(LogLevel.Warning, $"{what} expired on {date}: TLS connections that depend on it fail");
     }
 
+    private void NoteReplacement(string which, TlsCertificate? former, TlsCertificate? next)
+    {
+        if (former is not null && former != next) _replaced[which] = former;
+    }
+
     private void Use(TlsWork loaded)
     {
-        _loaded = loaded;
+        NoteReplacement("server", _loaded?.Server, loaded.Server);
+        NoteReplacement("client", _loaded?.Client, loaded.Client);
+        NoteReplacement("sni", _loaded?.Sni, loaded.Sni);
+        (_loaded, _hasReloadFailed) = (loaded, false);
+        WarnIfExpired($"The certificate in {loaded.Settings.SniCertificateFile}", loaded.Sni);
         WarnIfExpired($"The certificate in {loaded.Settings.CertificateFile}", loaded.Server);
         WarnIfExpired($"The certificate in {loaded.Settings.ClientCertificateFile}", loaded.Client);
         WarnIfExpired("A certificate of a trusted authority", loaded.Authority);
@@ -173,6 +193,8 @@ public sealed class TlsModule(NodeState node, UserTable users, Permissions permi
                 ClientCertificateFile = options.TlsClientCertFile,
                 ClientKeyFile = options.TlsClientKeyFile,
                 ClientKeyPassword = options.TlsClientKeyFilePass,
+                SniCertificateFile = options.TlsSniCertFile,
+                SniKeyFile = options.TlsSniKeyFile,
                 DhParametersFile = options.TlsDhParamsFile,
                 AuthorityFile = options.TlsCaCertFile,
                 AuthorityFolder = options.TlsCaCertDirectory,

@@ -29,6 +29,8 @@ internal sealed class WebAccess(NodeState node, UserTable users, Permissions per
     public WebResponse? Refusal(HttpRequest request, Link link, string command, out Viewer? viewer)
     {
         viewer = null;
+        // Before the login, so that no browser asks for a password and sends it in plain text.
+        if (node.Options.MetricsTlsOnly && !link.UsesTls) return Forbidden("Use https:// at this port: metrics-tls-only is set.");
         if (request.IsCrossOrigin) return Forbidden("Requests of other web sites are refused.");
         if (users.AreUnconfirmed) return new WebResponse("503 Service Unavailable", Refusals.IsUnconfirmed + "\n");
         string credentials = request["Authorization"];

@@ -128,7 +128,7 @@ public sealed class TlsTests
         NetHost host = family.Add(7001, options => options.MetricsPort = 9121);
         Assert.Contains("tls_server_cert_expires_in_seconds:0\r\n", family.Run(host, "INFO tls"));
         Assert.DoesNotContain("cert_expires", host.Node.Web.Metrics());
-        host.TlsCertificate = new TlsCertificate("AB", (family.Net.Time.Wall.Value / 1000) - 86_400);
+        host.TlsCertificate = new TlsCertificate("AB", (family.Net.Time.Wall.Value / 1000) - 86_400, LifetimeSeconds: 86_400);
         Assert.Equal("+OK\r\n", family.Run(host, "CONFIG SET tls-cert-file old.crt tls-port 7501"));
         string date = DateTimeOffset.FromUnixTimeSeconds(host.TlsCertificate.ExpiresAtSeconds).ToString("yyyy-MM-dd");
         Assert.Contains(host.Lines, line => line.Contains($"The certificate in old.crt expired on {date}", StringComparison.Ordinal));

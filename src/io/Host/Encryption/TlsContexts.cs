@@ -52,6 +52,8 @@ internal sealed class TlsContexts(TlsContext server, TlsContext client, PeerChec
                 CertificateFile = At(settings.CertificateFile),
                 KeyFile = At(settings.KeyFile),
                 KeyPassword = settings.KeyPassword,
+                SniCertificateFile = At(settings.SniCertificateFile),
+                SniKeyFile = At(settings.SniKeyFile),
                 AuthorityFile = At(settings.AuthorityFile),
                 AuthorityFolder = At(settings.AuthorityFolder),
                 Protocols = settings.Protocols,
@@ -64,6 +66,9 @@ internal sealed class TlsContexts(TlsContext server, TlsContext client, PeerChec
                 SessionSeconds = settings.SessionSeconds,
             };
             server = TlsContext.Create(options);
+            // OpenSSL accepts a key of another algorithm than the certificate's, and then has nothing to present.
+            if (current?.Server.Certificate is not null && server.Certificate is null)
+                throw new TlsException($"The private key does not match the certificate: {options.CertificateFile}");
             bool hasOwn = settings.ClientCertificateFile is not null;
             TlsContextOptions ofClient = options with { IsServer = false };
             if (hasOwn)
@@ -78,15 +83,10 @@ internal sealed class TlsContexts(TlsContext server, TlsContext client, PeerChec
 
             TlsContext client = TlsContext.Create(ofClient);
             work.Server = FactOf(server.Certificate);
+            work.Sni = FactOf(server.SniCertificate);
             work.Client = hasOwn ? FactOf(client.Certificate) : null;
             work.Authority = FactOf(FirstToExpire(options));
-            PeerCheck check = settings.ClientAuthentication switch
-            {
-                TlsClientAuth.No => PeerCheck.None,
-                TlsClientAuth.Optional => PeerCheck.Optional,
-                _ => PeerCheck.Required,
-            };
-            work.HostState = new TlsContexts(server, client, check, digest);
+            work.HostState = new TlsContexts(server, client, CheckFor(settings.ClientAuthentication), digest);
         }
         catch (Exception e) when (e is TlsException or IOException or UnauthorizedAccessException)
         {
@@ -102,8 +102,15 @@ internal sealed class TlsContexts(TlsContext server, TlsContext client, PeerChec
         Client.Dispose();
     }
 
-    private static TlsCertificate? FactOf(CertificateInfo? certificate) =>
-        certificate is null ? null : new TlsCertificate(certificate.Serial, certificate.ExpiresAtSeconds);
+    private static PeerCheck CheckFor(TlsClientAuth authentication) => authentication switch
+    {
+        TlsClientAuth.No => PeerCheck.None,
+        TlsClientAuth.Optional => PeerCheck.Optional,
+        _ => PeerCheck.Required,
+    };
+
+    private static TlsCertificate? FactOf(CertificateInfo? certificate) => certificate is null ? null
+        : new TlsCertificate(certificate.Serial, certificate.ExpiresAtSeconds, certificate.ExpiresAtSeconds - certificate.StartsAtSeconds);
 
     private static CertificateInfo? FirstToExpire(TlsContextOptions options)
     {
@@ -123,7 +130,7 @@ internal sealed class TlsContexts(TlsContext server, TlsContext client, PeerChec
         using var all = new GrowableBuffer();
         all.Append(LosslessUtf8.GetBytes(settings.ToString()));
         foreach (string? file in (string?[])[settings.CertificateFile, settings.KeyFile, settings.ClientCertificateFile,
-            settings.ClientKeyFile, settings.DhParametersFile, settings.AuthorityFile])
+            settings.ClientKeyFile, settings.SniCertificateFile, settings.SniKeyFile, settings.DhParametersFile, settings.AuthorityFile])
             if (at(file) is { } path && Files.Read(path, out byte[] bytes) == SystemError.None) all.Append(Sha256.Of(bytes));
         if (at(settings.AuthorityFolder) is { } folder)
             foreach (string found in FilesIn(folder))

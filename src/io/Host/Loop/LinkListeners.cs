@@ -63,7 +63,7 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
         Listener listener = listening.Listener!;
         for (int i = 0; i < AcceptsAtOnce && listening.Phase == LinkPhase.Listening; i++)
         {
-            if (listener.UsesTls && links.Tls.IsFull(listener.Kind, now.Monotonic.Value))
+            if (links.Tls.IsOfferedAt(listener) && links.Tls.IsFull(listener.Kind, now.Monotonic.Value))
             {
                 PauseAccepting(listening, now.Monotonic.Value);
                 return;
@@ -98,7 +98,7 @@ internal sealed class LinkListeners(Links links, SocketLayer sockets, SegmentPoo
             link.HostState = state;
             state.InheritedKeepAlive = listening.InheritedKeepAlive;
             links.Place(state);
-            if (listener.UsesTls) links.Tls.Expect(state, now);
+            if (links.Tls.IsOfferedAt(listener)) links.Tls.Expect(state, now);
             else links.Opened(state, now);
         }
     }

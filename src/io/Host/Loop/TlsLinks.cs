@@ -41,6 +41,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     // Alerts and other messages that OpenSSL sends by itself, to a peer that asks for them and does not read.
     internal const int MaxUnreadBytes = 64 * 1024;
 
+    private const byte HandshakeRecord = 22;
     private const string GoneText = "the peer has closed the connection";
 
     private readonly Links _links = links;
@@ -54,6 +55,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     // Accepted connections with an unfinished handshake, in the order of their deadlines.
     private readonly LinkedList<LinkState> _clients = new();
     private readonly LinkedList<LinkState> _nodes = new();
+    private readonly LinkedList<LinkState> _viewers = new();
     private TlsContexts? _contexts;
     private readonly RareWarnings _failures = new();
 
@@ -72,7 +74,10 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     }
 
     /// <summary>When <see cref="Expire"/> must be called.</summary>
-    internal long NextDeadlineMs => Math.Min(DeadlineOf(_clients), DeadlineOf(_nodes));
+    internal long NextDeadlineMs => Math.Min(Math.Min(DeadlineOf(_clients), DeadlineOf(_nodes)), DeadlineOf(_viewers));
+
+    /// <summary>A node with certificates speaks both HTTPS and HTTP at its metrics port. The first byte of a connection decides.</summary>
+    internal bool IsOfferedAt(Listener listener) => listener.UsesTls || (listener.Kind == LinkKind.Web && _contexts is not null);
 
     /// <summary>Whether no further connection of a kind can be accepted at the moment.</summary>
     internal bool IsFull(LinkKind kind, long nowMs) =>
@@ -118,6 +123,17 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
         if (!ready.Input) return;
         int got = _sockets.Receive(state.Socket, buffer);
         if (got == SocketLayer.WouldBlock) return;
+        if (got > 0 && !state.Link!.UsesTls)
+        {
+            if (buffer[0] != HandshakeRecord)
+            {
+                OpenPlain(state, buffer.AsSpan(0, got), now);
+                return;
+            }
+
+            state.Link.UsesTls = true;
+        }
+
         if (got > 0 && state is { Tls: null, IsRefused: false } && PlainTextClients.BeginsRequest(state.Link!.Kind, buffer[0]))
             RefusePlainText(state, now);
         if (state.IsRefused)
@@ -135,7 +151,12 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
 
         if (state.Tls is null)
         {
-            PeerCheck check = state.Link!.Kind is LinkKind.Client or LinkKind.Sentinel ? _contexts!.ClientCheck : PeerCheck.Required;
+            PeerCheck check = state.Link!.Kind switch
+            {
+                LinkKind.Client or LinkKind.Sentinel => _contexts!.ClientCheck,
+                LinkKind.Web => PeerCheck.None,
+                _ => PeerCheck.Required,
+            };
             state.Tls = new TlsLink(TlsConnection.Accept(_contexts!.Server, check), _pool)
             {
                 WaitsSinceMs = state.DeadlineMs - HandshakeMs,
@@ -145,7 +166,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
 
         state.Tls.Connection.Feed(buffer.AsSpan(0, got));
         state.Tls.GivenToWorkerMs = now.Monotonic.Value;
-        _workers.Continue(state, state.Link!.Kind is LinkKind.Client or LinkKind.Sentinel);
+        _workers.Continue(state, state.Link!.Kind is LinkKind.Client or LinkKind.Sentinel or LinkKind.Web);
     }
 
     /// <summary>Delivers the results of the workers.</summary>
@@ -168,6 +189,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     {
         while (DeadlineOf(_clients) <= nowMs) _links.Drop(_clients.First!.Value);
         while (DeadlineOf(_nodes) <= nowMs) _links.Drop(_nodes.First!.Value);
+        while (DeadlineOf(_viewers) <= nowMs) _links.Drop(_viewers.First!.Value);
     }
 
     /// <summary>Decrypts received bytes and delivers them to the node.</summary>
@@ -301,7 +323,12 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
         return null;
     }
 
-    private LinkedList<LinkState> Unfinished(LinkKind kind) => kind == LinkKind.BusInbound ? _nodes : _clients;
+    private LinkedList<LinkState> Unfinished(LinkKind kind) => kind switch
+    {
+        LinkKind.BusInbound => _nodes,
+        LinkKind.Web => _viewers,
+        _ => _clients,
+    };
 
     private static long DeadlineOf(LinkedList<LinkState> unfinished) => unfinished.First?.Value.DeadlineMs ?? long.MaxValue;
 
@@ -313,6 +340,14 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
         // The first requests may have come with the end of the handshake.
         if (state.Phase != LinkPhase.Open || !Deliver(state, now, depth: 0)) return;
         _sockets.Watch(state.Socket, state.Reading, state.AwaitsRoom);
+    }
+
+    private void OpenPlain(LinkState state, Span<byte> received, StepTime now)
+    {
+        EndHandshake(state);
+        _links.Opened(state, now);
+        if (state.Phase == LinkPhase.Open) _node.Received(now, state.Link!, received);
+        if (state.Phase == LinkPhase.Open) _sockets.Watch(state.Socket, state.Reading, state.AwaitsRoom);
     }
 
     // Closing a socket with unread input resets it, which can destroy the error. So it stays an unfinished handshake, within their limits,
@@ -328,7 +363,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     private void Fail(LinkState state, StepTime now, string reason)
     {
         Link link = state.Link!;
-        if (!state.IsRefused) ReportFailure(link, now, reason);
+        if (link.UsesTls && !state.IsRefused) ReportFailure(link, now, reason);
         if (link.Listener is null) _links.EndNow(state, now, LinkFault.Tls);
         else _links.Drop(state);
     }
@@ -336,7 +371,7 @@ internal sealed class TlsLinks(Links links, SocketLayer sockets, INode node, Seg
     private void ReportFailure(Link link, StepTime now, string reason)
     {
         string what = link.Listener is null ? $"Error connecting to {link.Remote}"
-            : link.Kind is LinkKind.Client or LinkKind.Sentinel ? $"Error accepting a client connection from {link.Remote}"
+            : link.Kind is LinkKind.Client or LinkKind.Sentinel or LinkKind.Web ? $"Error accepting a client connection from {link.Remote}"
             : $"Error accepting cluster node {link.Remote}";
         string text = $"{what}: TLS handshake failed: {reason}";
         if (_failures.Take(now.Monotonic, text) is { } warning) _host.Log(LogLevel.Warning, warning);

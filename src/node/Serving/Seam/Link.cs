@@ -87,7 +87,7 @@ public sealed class Link(LinkKind kind, SegmentPool pool)
     public int FirstAddress { get; init; }
 
     /// <summary>Whether the connection is encrypted. The host does that: the node writes and receives plain text.</summary>
-    public bool UsesTls { get; init; }
+    public bool UsesTls { get; set; }
 
     /// <summary>Whether an outgoing connection is accepted, and only its TLS handshake is left. The host limits that time.</summary>
     public bool IsInHandshake { get; set; }

@@ -18,6 +18,11 @@ public sealed record TlsSettings
 
     public string? ClientKeyPassword { get; init; }
 
+    /// <summary>The certificate for clients that ask for one of its names.</summary>
+    public string? SniCertificateFile { get; init; }
+
+    public string? SniKeyFile { get; init; }
+
     public string? DhParametersFile { get; init; }
 
     public string? AuthorityFile { get; init; }
@@ -44,8 +49,8 @@ public sealed record TlsSettings
     public int SessionSeconds { get; init; }
 }
 
-/// <summary>What INFO shows of a certificate: its serial number in hexadecimal digits, and when it expires.</summary>
-public sealed record TlsCertificate(string Serial, long ExpiresAtSeconds);
+/// <summary>What INFO shows of a certificate: its serial number in hexadecimal digits, when it expires, and its whole lifetime.</summary>
+public sealed record TlsCertificate(string Serial, long ExpiresAtSeconds, long LifetimeSeconds);
 
 /// <summary>
 /// Loads certificates and keys. If that succeeds, new connections use them, and sessions of earlier ones cannot be resumed any more.
@@ -69,6 +74,9 @@ public sealed class TlsWork : Work
 
     /// <summary>Set by the host: that of <see cref="TlsSettings.ClientCertificateFile"/>, if there is one.</summary>
     public TlsCertificate? Client { get; set; }
+
+    /// <summary>Set by the host: that of <see cref="TlsSettings.SniCertificateFile"/>, if there is one.</summary>
+    public TlsCertificate? Sni { get; set; }
 
     /// <summary>Set by the host: that of the trusted authority which expires first.</summary>
     public TlsCertificate? Authority { get; set; }

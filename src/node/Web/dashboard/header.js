@@ -57,7 +57,7 @@ function showOtherDashboards() {
   const others = cluster.lostBecause === undefined ? [] : cluster.nodes.filter(node => !node.isMyself && node.webPort).slice(0, 6);
   byId('others').hidden = others.length === 0;
   fill(byId('other-links'), others, node => node.id, (link, node) => {
-    link.href = `http://${hostOf(node).includes(':') ? `[${hostOf(node)}]` : hostOf(node)}:${node.webPort}/`;
+    link.href = `${location.protocol}//${hostOf(node).includes(':') ? `[${hostOf(node)}]` : hostOf(node)}:${node.webPort}/`;
     show(link, node.title);
   }, 'a');
 }

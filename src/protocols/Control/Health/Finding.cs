@@ -26,7 +26,7 @@ public enum FindingCode
     AwaitsFacts, ReaderSilent,
     ManagerAbsent, ManagerPaused, ManagerWaits, ManagerWorks,
     TwoSidesWrite, Importing, KeysApart, RevocationPending, StandbyOwnUsers, RegionAbsent, RegionForgotten,
-    NodeRemoved, ManagerFails,
+    NodeRemoved, ManagerFails, RenewalRefused,
 
     // Only "hexad status" has these.
     AwaitsMachines, SetupUnfinished, SetupFailing, ServiceStopped, ClusterNotExamined, NotManaged, MachineJoining, MachineLeaving,

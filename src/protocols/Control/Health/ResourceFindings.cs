@@ -10,11 +10,12 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
     private const double Full = 0.995, NearlyFull = 0.9, Roomy = 0.75;
     private const int SaturatedPercent = 90, StarvedPercent = 75;
 
-    // Certificates that are renewed automatically may last only a day, so only their last hour is a risk.
+    // Automatic renewals come when a third of the lifetime is left, be that hours or months. At half of that, nobody renews.
+    private const int OverdueDivisor = 6;
     private const long CertificateNoteSeconds = 14 * TimeSpan.SecondsPerDay, CertificateRiskSeconds = TimeSpan.SecondsPerHour;
 
     private static readonly (string Kind, string Option)[] CertificateFiles =
-        [("server", "tls-cert-file"), ("client", "tls-client-cert-file"), ("ca", "tls-ca-cert-file")];
+        [("server", "tls-cert-file"), ("client", "tls-client-cert-file"), ("sni", "tls-sni-cert-file"), ("ca", "tls-ca-cert-file")];
 
     public IEnumerable<Finding> Of(bool isCluster) => [.. Memory(isCluster), .. Threads(), .. Certificates(), .. Waits()];
 
@@ -81,18 +82,36 @@ internal sealed class ResourceFindings(ObservedCluster cluster, CommandText comm
 
     private IEnumerable<Finding> Certificates()
     {
+        foreach (ObservedNode node in cluster.Reported.Where(static node => node.Info.Number("tls_renewal_refused") == 1))
+        {
+            yield return Finding.Risk(FindingCode.RenewalRefused, node.Address, $"{node.Address} cannot use its new TLS files.",
+                "It keeps the old certificate, which will expire.",
+                "Put good files there. The log of the node, or of its machine's service, has the reason.");
+        }
+
+        static bool HasSni(ObservedNode node) => node.Info["tls_sni_cert_serial"] is not null;
+        if (cluster.Reported.Any(HasSni) && Where(static node => !HasSni(node)) is [_, ..] lacking)
+        {
+            yield return Finding.Risk(FindingCode.OptionDiffers, "tls-sni-cert-file",
+                $"The certificate for clients that other nodes have is missing on {lacking}.",
+                "Clients that trust only its authority cannot connect there.",
+                "Set tls-sni-cert-file there. On a machine of 'hexad init', use 'hexad certificate'.");
+        }
+
         foreach ((string kind, string option) in CertificateFiles)
         {
             long? SecondsLeft(ObservedNode node) =>
                 node.Info[$"tls_{kind}_cert_serial"] is null or "none" ? null : node.Info.Number($"tls_{kind}_cert_expires_in_seconds");
+            bool IsOverdue(ObservedNode node) =>
+                SecondsLeft(node) < node.Info.Number($"tls_{kind}_cert_usual_lifetime_seconds") / OverdueDivisor;
             ObservedNode[] nodes = [.. cluster.Reported.Where(node => SecondsLeft(node) < CertificateNoteSeconds).OrderBy(SecondsLeft)];
             if (nodes.Min(SecondsLeft) is not { } seconds) continue;
             (Severity severity, string state) = seconds <= 0 ? (Severity.Fault, "has expired")
                 : seconds < CertificateRiskSeconds ? (Severity.Risk, $"expires in {seconds / TimeSpan.SecondsPerMinute} min")
-                : (Severity.Note, $"expires in {seconds / TimeSpan.SecondsPerHour} h");
+                : (nodes.Any(IsOverdue) ? Severity.Risk : Severity.Note, $"expires in {seconds / TimeSpan.SecondsPerHour} h");
             yield return new Finding(severity, FindingCode.CertificateExpires, option,
                 $"The certificate in {option} of {Diagnosis.Addresses(nodes)} {state}.", "After that, new TLS connections fail.",
-                "Renew that file, and send SIGHUP to these nodes. With tls-auto-reload-interval, they read it by themselves.");
+                "Renew it. Machines of 'hexad init' and nodes with tls-auto-reload-interval read it by themselves; send others SIGHUP.");
         }
     }
 

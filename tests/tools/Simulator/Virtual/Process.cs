@@ -33,6 +33,7 @@ public sealed class Process : IHost, IAcceptor, IScheduled
 
     // No script of the usual load reads the clock this often. From here on time passes faster, so that a minute costs little.
     private const int EndlessScriptReadings = 100, EndlessReadingNs = 250_000_000;
+    private TlsCertificate? _sniCertificate;
     private readonly World _world;
     private readonly Queue<Input> _inputs = new();
     private readonly List<Effect> _effects = [];
@@ -259,7 +260,15 @@ public sealed class Process : IHost, IAcceptor, IScheduled
         work.Error = loaded is null ? $"Failed to load {own} or {trusted}" : null;
         work.IsUnchanged = work.OnlyIfChanged && loaded == Tls;
         (work.Server, work.Authority) = (loaded?.Own?.Shown, loaded?.Authorities?[0].Shown);
-        Tls = loaded ?? Tls;
+        if (work.Settings.SniCertificateFile is { } second)
+        {
+            work.Sni = _world.Certificates.Load(Machine.Disk, Absolute(second), null)?.Own?.Shown;
+            work.Error ??= work.Sni is null ? $"Failed to load {second}" : null;
+            work.IsUnchanged &= work.Sni == _sniCertificate;
+        }
+
+        if (work.Error is not null) return;
+        (Tls, _sniCertificate) = (loaded, work.Sni);
     }
 
     private void Give(in Input input)

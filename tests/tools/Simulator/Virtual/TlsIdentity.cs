@@ -11,7 +11,7 @@ namespace Hexad.Simulator.Virtual;
 /// <summary>What the simulator knows of a certificate. It verifies no signature, so the name of an authority stands for its key.</summary>
 public sealed record Certificate(string Subject, string Issuer, string Serial, long FromSeconds, long UntilSeconds, string[] Names)
 {
-    public TlsCertificate Shown => new(Serial, UntilSeconds);
+    public TlsCertificate Shown => new(Serial, UntilSeconds, UntilSeconds - FromSeconds);
 
     public bool IsValidOn(Machine machine) =>
         machine.Clock.WallUs / 1_000_000 is var seconds && seconds >= FromSeconds && seconds <= UntilSeconds;
