@@ -20,7 +20,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
         new("join", "TOKEN", "Sets up a further machine, and starts its service. 'hexad init' and 'hexad token' print a token.",
             JoinCommand.Flags, line => SetUp(line, new JoinCommand(line).SetUp, new JoinCommand(line).Report)),
         new("token", "", "Prints a new token for 'hexad join'. It gives its holder all secrets of the cluster.",
-            [new("--valid", "DURATION", "How long it can be used (default: 1d)")], PrintToken),
+            [new("--valid", "DURATION", "How long it can be used (default: 1d)"), Readmission.For], PrintToken),
         new("service", "start|stop|restart|check|run|wait", """
             Controls the service of this machine: its nodes, and the duties that keep the cluster whole.
               start     Starts it, with systemd or in the background. If it runs, starts its nodes that are down.
@@ -44,6 +44,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
 
     private static int PrintToken(CommandLine line)
     {
+        if (line.Value(Readmission.For.Name) is { } returning) Readmission.Allow(line.Machine, returning);
         long expiration = Ambient.UnixMs + (line.DurationMs("--valid") ?? JoinToken.DefaultLifetimeMs);
         line.Print($"{AuditLog.Issued(line.Machine, JoinToken.Issue(line.Machine, Peers.Of(line.Machine), expiration))}");
         return 0;

@@ -1,5 +1,3 @@
-using System;
-using System.Collections.Generic;
 using System.Linq;
 
 using Hexad.Client;
@@ -11,6 +9,7 @@ internal static class RotateCommand
 {
     public static readonly MachineCommand Command = new("rotate", "password|authority|secrets", """
         Replaces a secret on all machines, also those of a second region. If it is interrupted, run it again.
+        Most machines of each region must run. The others catch up.
           password    The password of applications. The old one works until --finish.
           authority   The certificate authority. The old one signs until --finish.
           secrets     Those between nodes and between machines. All tokens become invalid.
@@ -37,8 +36,34 @@ internal static class RotateCommand
             Regions.Forget(node.Call);
         }
 
-        // The list is read for each round, since a machine may have joined.
-        var rotation = new Rotation(machine, secrets => Peers.Share(machine, InOrder(regions.AllServices()), secrets));
+        var change = new SecretChange(machine, regions.AllServices);
+        change.Begin();
+        AuditLog.Write(machine, $"began 'rotate {name}{(line.Has("--finish") ? " --finish" : "")}'");
+        var rotation = new Rotation(machine, change);
+        if (name == "secrets" || !line.Has("--finish")) NameEarlierRotation(line, rotation, name);
+        Rotate(line, rotation, regions, name);
+        change.WarnOfAbsent(line);
+        return 0;
+    }
+
+    private static void NameEarlierRotation(CommandLine line, Rotation rotation, string name)
+    {
+        if (!(name == "secrets" ? Rotation.Internal.Any(rotation.HasBegun) : rotation.HasBegun(name))) return;
+        using var node = new NodeSession(line.Machine, line.Machine.Nodes);
+        // The operator has revoked the password that the earlier rotation has printed.
+        if (name == MachineSecrets.Password && !Rotation.AwaitsNewPassword(line.Machine) && !UserPasswords.IsValid(line.Machine, node))
+        {
+            rotation.OfferFresh(name);
+            return;
+        }
+
+        line.Console.WriteError("Note: This continues an earlier rotation, and keeps the value that it has made. If that may have "
+            + "leaked, finish this rotation, and begin another.\n");
+    }
+
+    private static void Rotate(CommandLine line, Rotation rotation, Regions regions, string name)
+    {
+        MachineDirectory machine = line.Machine;
         string finish = line.Typed($"rotate {name} --finish");
         if (name == "secrets")
         {
@@ -76,8 +101,6 @@ internal static class RotateCommand
             rotation.Offer(name);
             line.Print($"{machine.TrustFile} now has the old and the new authority. Give it to all clients. Then run '{finish}'.");
         }
-
-        return 0;
     }
 
     // A script may have taken the new password from the files, so only an operator is asked.
@@ -91,6 +114,4 @@ internal static class RotateCommand
         if (line.Console.ReadLine()?.Trim() != "yes")
             throw new MachineException($"The old password still works. To get the new one, run '{line.Typed("rotate password")}' again.");
     }
-
-    private static List<Endpoint> InOrder(List<Endpoint> services) => [.. services.OrderBy(static at => $"{at}", StringComparer.Ordinal)];
 }

@@ -1,4 +1,4 @@
-// A secret is replaced in three rounds. Each reaches all machines before the next begins, so any two machines always accept each other.
+// A secret is replaced in three rounds. Each reaches all machines that answer before the next begins, so these always accept each other.
 //
 //   round   used   also accepted
 //   1       old    new, as "next"
@@ -16,11 +16,15 @@ namespace Hexad.Machines;
 
 /// <summary>Replaces secrets on running machines.</summary>
 /// <param name="machine">This machine.</param>
-/// <param name="share">Stores secrets on all machines, in the order of the dictionary.</param>
-internal sealed class Rotation(MachineDirectory machine, Action<OrderedDictionary<string, string>> share)
+/// <param name="share">Stores the files of one round of a secret on the machines, in the order of the dictionary.</param>
+internal sealed class Rotation(MachineDirectory machine, Action<string, Func<OrderedDictionary<string, string>>> share)
 {
     /// <summary>The secrets that no client knows. The service key is replaced first, since it gives access to the others.</summary>
     public static readonly string[] Internal = [MachineSecrets.ServiceKey, MachineSecrets.NodePassword, MachineSecrets.BusSecret];
+
+    public Rotation(MachineDirectory machine, SecretChange change) : this(machine, change.Share)
+    {
+    }
 
     public static string NewValue(string name) => name == MachineSecrets.Authority
         ? CertificateAuthority.Create(Ambient.Time.GetUtcNow()).Pem.TrimEnd('\n') : Convert.ToHexStringLower(Ambient.RandomBytes(20));
@@ -32,17 +36,17 @@ internal sealed class Rotation(MachineDirectory machine, Action<OrderedDictionar
         machine.FindSecret(MachineSecrets.Next(MachineSecrets.Password)) is { } next && next != machine.Secret(MachineSecrets.Password);
 
     /// <summary>Round 1.</summary>
-    public void Offer(string name)
-    {
-        if (HasBegun(name)) share(new() { [MachineSecrets.Next(name)] = NewOf(name) });
-        else share(new() { [MachineSecrets.Former(name)] = "", [MachineSecrets.Next(name)] = NewValue(name) });
-    }
+    public void Offer(string name) =>
+        share(name, () => HasBegun(name) ? new() { [MachineSecrets.Next(name)] = NewOf(name) } : FirstRound(name));
+
+    /// <summary>Round 1 of a new rotation, in place of any that has begun.</summary>
+    public void OfferFresh(string name) => share(name, () => FirstRound(name));
 
     /// <summary>Rounds 1 and 2.</summary>
     public void Switch(string name)
     {
         Offer(name);
-        share(new()
+        share(name, () => new()
         {
             [MachineSecrets.Former(name)] = machine.FindSecret(MachineSecrets.Former(name)) ?? machine.Secret(name),
             [name] = NewOf(name),
@@ -54,7 +58,7 @@ internal sealed class Rotation(MachineDirectory machine, Action<OrderedDictionar
     public void Finish(string name)
     {
         if (HasBegun(name)) Switch(name);
-        share(new() { [MachineSecrets.Former(name)] = "" });
+        share(name, () => new() { [MachineSecrets.Former(name)] = "" });
     }
 
     /// <summary>Refuses the first round of a second rotation. All go through the machines in one order, so the first decides.</summary>
@@ -64,6 +68,9 @@ internal sealed class Rotation(MachineDirectory machine, Action<OrderedDictionar
             && machine.FindSecret(secret.Key) is { } offered && offered != secret.Value.TrimEnd('\n')))
             throw new MachineException($"Another rotation has begun. To finish it, run this command on {machine.Settings.Address}.");
     }
+
+    private static OrderedDictionary<string, string> FirstRound(string name) =>
+        new() { [MachineSecrets.Former(name)] = "", [MachineSecrets.Next(name)] = NewValue(name) };
 
     private string NewOf(string name) => machine.FindSecret(MachineSecrets.Next(name)) ?? machine.Secret(name);
 }

@@ -54,8 +54,9 @@ public sealed class RotationTests : SetupScene
     private static void Rotate(MachineDirectory from, MachineDirectory[] machines, int writeCount)
     {
         machines[0].Settings = new MachineSettings { Cluster = "", Address = "first" };
-        var rotation = new Rotation(from, secrets =>
+        var rotation = new Rotation(from, (_, round) =>
         {
+            OrderedDictionary<string, string> secrets = round();
             foreach (MachineDirectory machine in machines)
             {
                 Rotation.RequireNoOther(machine, secrets);

@@ -13,7 +13,4 @@ internal enum KnownFault
 
     /// <summary>A backup that cannot upload stays on its machine while the service there answers.</summary>
     StuckBackupNotTakenOver,
-
-    /// <summary>With one machine down, no secret can change.</summary>
-    RotationNeedsAllMachines,
 }

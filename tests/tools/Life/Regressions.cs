@@ -36,7 +36,7 @@ internal static class Regressions
         new("late-steps", Alone("TwoManagers")),
         new("unsent-history", Alone("LeaveFailingBucket")),
         new("stuck-backup", Alone("CutOffFromBucket")) { Expects = KnownFault.StuckBackupNotTakenOver },
-        new("rotation-without-one", Alone("RotateWithoutOne")) { Expects = KnownFault.RotationNeedsAllMachines },
+        new("rotation-without-one", Alone("RotateWithoutOne")),
         new("unfenced-manager", $"{Alone("TwoManagers")} --plant UnfencedManager --lives 5") { Breaks = Rule.NoDestruction },
         new("unsynced-secret",
             "--shape Sharded --with None --operations RotateSecrets --faults PowerFailure --plant UnsyncedSecret --lives 5")

@@ -31,6 +31,7 @@ public enum FindingCode
     // Only "hexad status" has these.
     AwaitsMachines, SetupUnfinished, SetupFailing, ServiceStopped, ClusterNotExamined, NotManaged, MachineJoining, MachineLeaving,
     MachinePartlyUp, DutyFailing, FewCopies, FewSpares, BackupStopped, OldSecretAccepted, UnknownGoal,
+    SecretsUnconfirmed, MachineShutOut,
     BadConfiguration, EditIgnored, EditAwaitsRestart,
     AddressAbsent, AddressChanging, RemovalDisputed,
     FilesSetAside, NodeShutDown, NodeFailing, DamagedCopy, DamagedSecret, UnfitCertificate, KeysLost,

@@ -76,7 +76,11 @@ internal static class BackupCommands
             throw new MachineException($"A backup needs the log of changes: {line.Commands.Tool($"changes {node.Node} on")}");
         if (S3Store.IsAddress(target))
         {
-            Peers.Share(machine, BackupTarget.CheckBucket(machine, target, line.Value("--key-file"), line.Has(InstanceRole.Name)));
+            // The new keys include the stored ones, of which this machine may have missed the last.
+            var change = SecretChange.ForRegion(machine, node);
+            change.Begin();
+            change.Store(BackupTarget.CheckBucket(machine, target, line.Value("--key-file"), line.Has(InstanceRole.Name)));
+            change.WarnOfAbsent(line);
             return;
         }
 

@@ -101,8 +101,8 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
             ManagedMachine? listed = facts.Goal.Find(member.Address);
             if (listed is null && !node.Views().Any(view => view.Host == member.Address || member.NodeIds.Contains(view.Id)))
                 roster = roster.Remove(member);
-            // A rotation leaves lost machines out, so they keep the key that they can check.
-            else if (listed is { State: not MachineState.Lost })
+            // A machine may miss a rotation, so only it knows which key it can check. One with 0.6.0 misses none until it is lost.
+            else if (listed is { State: not MachineState.Lost } && (member.Id == _identity.Id || member.State == RosterState.Presumed))
                 roster = roster.With(member with { NoticeKey = RemovalNotice.KeyFor(machine, member.Id, member.NoticeKey) });
         }
 

@@ -18,7 +18,7 @@ internal static class MendCommand
         Goes on after damage that 'hexad status' names, and that the service cannot mend by itself.
           NODE      A node of this machine, such as node-1, whose damaged files are the last copy of their shard,
                     or whose intact files this release cannot load.
-          secrets   Replaces the damaged secrets of this machine with those of another, and restarts the service.
+          secrets   Replaces the damaged or outdated secrets of this machine with those of another, and restarts the service.
           slots     Ends the report of slots that serve without their keys since 'recover'.
         """,
         [
@@ -45,12 +45,22 @@ internal static class MendCommand
     {
         MachineDirectory machine = line.Machine;
         string[] damaged = DamagedSecrets.NamesOn(machine);
-        if (damaged.Length == 0) throw new MachineException("No secret of this machine is damaged.");
+        bool isRefused = Readmission.RefusalOf(machine) is not null;
+        if (damaged.Length == 0 && !isRefused && !line.Has("--token")) throw new MachineException("No secret of this machine is damaged.");
         string typed = line.Value("--token") ?? throw new MachineException($"Add --token. {JoinToken.Advice}");
         JoinToken token = JoinToken.Parse(typed == "-" ? line.Console.ReadLine() ?? "" : typed);
         if (token.Cluster != machine.Settings.Cluster) throw new MachineException("The token is that of another cluster.");
 
         Invitation invitation = Invitation.Fetch(token);
+        KeyStanding? standing = Readmission.StandingAt(invitation, machine);
+        if (isRefused || standing == KeyStanding.Revoked || (standing == KeyStanding.Unknown && damaged.Length == 0))
+            return Rejoin(line, token, invitation, standing ?? KeyStanding.Unknown);
+        if (damaged.Length == 0)
+        {
+            line.Print("No secret of this machine is damaged, and the cluster knows its key.");
+            return 0;
+        }
+
         var control = new ServiceControl(machine);
         if (ServiceUser.IsNeededFor(machine)) WriteAsService(machine, token);
         else Array.ForEach(damaged, name => machine.WriteSecret(name, invitation.Secrets.GetValueOrDefault(name, "")));
@@ -62,6 +72,25 @@ internal static class MendCommand
         }
 
         line.Print($"Replaced {string.Join(", ", damaged)}.");
+        return 0;
+    }
+
+    // A running service would write its old ledger again.
+    private static int Rejoin(CommandLine line, JoinToken token, Invitation invitation, KeyStanding standing)
+    {
+        MachineDirectory machine = line.Machine;
+        if (!line.Has("--no-restart")) new StopCommands(line).StopForRestart();
+        else if (MachineService.IsRunning(machine)) throw new MachineException($"First run '{line.Typed("service stop")}'.");
+        if (ServiceUser.IsNeededFor(machine)) WriteAsService(machine, token);
+        else Readmission.Rejoin(machine, invitation, standing);
+        if (!line.Has("--no-restart"))
+        {
+            var control = new ServiceControl(machine);
+            control.Start();
+            control.AwaitMembership(line.Print);
+        }
+
+        line.Print("This machine has the present secrets, and keeps its data.");
         return 0;
     }
 

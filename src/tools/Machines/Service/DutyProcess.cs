@@ -26,7 +26,10 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     private readonly Membership _membership = new(machine);
     private readonly Regions _regions = new(machine);
     private readonly ConcurrentDictionary<string, string> _failures = [];
-    private readonly TaskCompletionSource _machineStop = new();
+    private readonly SecretStore _secrets = new(machine);
+
+    // The exit code with which a duty asks the first process for something.
+    private readonly TaskCompletionSource<int> _exit = new();
 
     public int Run()
     {
@@ -36,8 +39,8 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             hangUp = Ambient.OnSignal(PosixSignal.SIGHUP, static () => { });
         Task[] duties = [.. Duties().Select(duty => Ambient.Spawn(() => Repeat(duty)))];
         Task inputEnd = Ambient.Spawn(() => output.Input.CopyTo(Stream.Null));
-        Ambient.Wait(Task.WhenAny(inputEnd, _machineStop.Task));
-        if (_machineStop.Task.IsCompleted) return MachineService.StopCode;
+        Ambient.Wait(Task.WhenAny(inputEnd, _exit.Task));
+        if (_exit.Task.IsCompleted) return Ambient.ResultOf(_exit.Task);
 
         _stopping.Cancel();
         Ambient.Wait(Task.WhenAll(duties), EndMs);
@@ -67,6 +70,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new BackupDuty(machine, ConsoleOf("backup")).Duty,
             new RetirementDuty(machine).Duty,
             RetirementDuty.Ending,
+            new SecretsDuty(machine, _secrets).DutyWith(restartNodes: () => _exit.TrySetResult(MachineService.RestartNodesCode)),
             Registration.DutyOf(machine),
             new PeerSearch(machine).Duty,
             new NoticeDuty(machine).Duty,
@@ -93,7 +97,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private void Repeat(Duty duty)
     {
-        var context = new DutyContext(machine, ConsoleOf(duty.Name), () => _machineStop.TrySetResult(), _stopping.Token);
+        var context = new DutyContext(machine, ConsoleOf(duty.Name), () => _exit.TrySetResult(MachineService.StopCode), _stopping.Token);
         using IDisposable? resources = duty.Resources;
         for (string? failure = null; !context.Stopping.IsCancellationRequested;)
         {
@@ -117,7 +121,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
 
     private void AnswerMachines(DutyContext context)
     {
-        var requests = new ServiceRequests(machine, _membership, _failures);
+        var requests = new ServiceRequests(machine, _membership, _failures) { Secrets = _secrets };
         Endpoint place = machine.Settings.ServiceAt(machine.Settings.Address);
         using var listener = new RequestListener(place, machine.Certificates.Files, requests.Answer) { ReportBug = LogBug };
         Ambient.SleepUnlessCanceled(Timeout.Infinite, context.Stopping);

@@ -2,8 +2,6 @@ using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
-using System.Security.Cryptography;
-using System.Text;
 
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -14,7 +12,7 @@ namespace Hexad.Machines;
 /// <summary>Calls the nodes of this machine from any thread, and keeps a connection to each.</summary>
 internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
 {
-    private const int ChangeMs = 30_000, RetryMs = 1000, LinksMs = 8000, LinksPauseMs = 250, StartMs = 5000;
+    private const int LinksMs = 8000, LinksPauseMs = 250, StartMs = 5000;
 
     private static readonly ConnectOptions Timeouts = new() { ConnectTimeoutMs = 3000, ReplyTimeoutMs = 10_000 };
 
@@ -64,15 +62,11 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
     {
         bool Has(string name) => changed.Intersect([name, MachineSecrets.Next(name), MachineSecrets.Former(name)]).Any();
         var configs = new NodeConfigs(machine);
-        configs.WriteSecrets();
-        machine.Certificates.Renew(Ambient.Time.GetUtcNow());
         bool endsOldBusSecret = Has(MachineSecrets.BusSecret) && machine.AcceptedSecrets(MachineSecrets.BusSecret).Length == 1;
         // Links change their secret while both are accepted. Those that cannot, as with 0.6.0, are closed below and opened again.
         if (endsOldBusSecret) _ = AwaitOneBusSecret();
         foreach (Endpoint node in Running())
         {
-            if (Has(MachineSecrets.Password)) SetPasswords(node, "default", MachineSecrets.Password);
-            if (Has(MachineSecrets.NodePassword)) SetPasswords(node, MachineDirectory.User, MachineSecrets.NodePassword);
             if (Has(MachineSecrets.NodePassword) || Has(MachineSecrets.BusSecret))
                 Call(node, ["CONFIG", "SET", .. configs.SecretOptions().SelectMany(static option => new[] { option.Name, option.Value })]);
             if (Has(MachineSecrets.Authority)) Call(node, "CONFIG", "SET", "tls-ca-cert-file", machine.TrustFile);
@@ -137,20 +131,6 @@ internal sealed class LocalNodes(MachineDirectory machine) : IDisposable
 
     private bool HasLinksWithOtherSecret(Endpoint node) =>
         InfoText.Number(Call(node, "INFO", "cluster").Text, "cluster_links_with_other_secret") > 0;
-
-    // Passwords that the operator has added stay until the rotation ends.
-    private void SetPasswords(Endpoint node, string user, string secret)
-    {
-        string[] passwords = machine.AcceptedSecrets(secret);
-        HashSet<string> wanted = [.. passwords.Select(static it => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(it))))];
-        IEnumerable<string> present = Call(node, "ACL", "GETUSER", user).Find("passwords")?.Elements.Select(static hash => hash.Text) ?? [];
-        // Users are shared, so the first node of a cluster changes them for all.
-        if (passwords.Length == 1 ? wanted.SetEquals(present) : wanted.IsSubsetOf(present)) return;
-        IEnumerable<string> rules = passwords.Select(static password => ">" + password);
-        string[] command = ["ACL", "SETUSER", user, .. passwords.Length == 1 ? rules.Prepend("resetpass") : rules];
-        // Right after the previous round, nodes may still be logging in to each other.
-        if (!Polling.Until(() => !Send(node, command).IsError, ChangeMs, RetryMs)) Call(node, command);
-    }
 
     private IEnumerable<string> ClusterInfos() => machine.Nodes.Select(node => Call(node, "CLUSTER", "INFO").Text);
 

@@ -19,6 +19,9 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
     /// <summary>The exit code with which the duties stop the whole service.</summary>
     public const int StopCode = 3;
 
+    /// <summary>The one with which they have all nodes restarted, for secrets that these cannot take while they run.</summary>
+    public const int RestartNodesCode = 4;
+
     private const int RestartPauseMs = 1000;
 
     // One for the whole run: a console on a pipe that is left to the garbage collector keeps the process from ending.
@@ -49,13 +52,15 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
         }
 
         CheckSecrets();
+        CatchUp();
         RenewCertificate();
         ConfigStart.Prepare(machine, Log);
         launcher.Notify("STATUS=Loading the data");
         using var stopping = new CancellationTokenSource();
-        Task duties = Ambient.Spawn(() => KeepDuties(stopping.Token));
+        var nodes = new NodeSupervisor(machine, launcher, Log);
+        Task duties = Ambient.Spawn(() => KeepDuties(nodes, stopping.Token));
         if (whenStarted is not null) Ambient.Spawn(whenStarted);
-        int code = new NodeSupervisor(machine, launcher, Log).Run();
+        int code = nodes.Run();
         stopping.Cancel();
         Ambient.Wait(duties);
         Files.Delete(machine.PidFile);
@@ -104,7 +109,31 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
         }
     }
 
-    private void KeepDuties(CancellationToken stopping)
+    // The nodes start regardless. They admit no client before they have the present users, and the duties ask again.
+    private void CatchUp()
+    {
+        try
+        {
+            using var duty = new SecretsDuty(machine, new SecretStore(machine));
+            duty.CatchUpAtStart();
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            Log($"Cannot bring the secrets up to date: {e.Message}");
+        }
+    }
+
+    // No duties run meanwhile, so this is the only process that changes the store.
+    private void RestartWithNewSecrets(NodeSupervisor nodes)
+    {
+        Log("This machine has missed a change of secrets, and restarts its nodes with the new ones.");
+        var store = new SecretStore(machine);
+        store.Refresh();
+        nodes.RestartAll();
+        store.NoteStartOfNodes();
+    }
+
+    private void KeepDuties(NodeSupervisor nodes, CancellationToken stopping)
     {
         IMachineSystem system = MachineSystem.Current;
         for (; !stopping.IsCancellationRequested; Ambient.SleepUnlessCanceled(RestartPauseMs, stopping))
@@ -114,9 +143,15 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
             {
                 int exitCode = system.RunChild(ArgumentsFor(machine, "duties"), stopping);
                 if (stopping.IsCancellationRequested || (exitCode == StopCode && system.Terminate(system.ProcessId))) return;
+                if (exitCode == RestartNodesCode)
+                {
+                    RestartWithNewSecrets(nodes);
+                    continue;
+                }
+
                 failure = $"exit code {exitCode}";
             }
-            catch (MachineException e)
+            catch (Exception e) when (MachineException.IsExpected(e))
             {
                 failure = e.Message;
             }

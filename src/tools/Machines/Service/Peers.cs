@@ -11,13 +11,9 @@ internal static class Peers
     private const int ConnectTimeoutMs = 3000, PromptReplyMs = 8000, LongestWorkMs = 300_000;
 
     /// <summary>
-    /// Stores secrets on all machines of the cluster, and applies them to their nodes. An empty text deletes a secret. It changes nothing
-    /// unless all machines answer at first, and can be repeated.
+    /// Sends an <see cref="UnsealedStore"/> to all these services. An empty text deletes a secret. It changes nothing unless all answer at
+    /// first, and can be repeated.
     /// </summary>
-    public static void Share(MachineDirectory machine, IReadOnlyDictionary<string, string> secrets) =>
-        Share(machine, Of(machine), secrets);
-
-    /// <summary>Like the other overload, for the services of <see cref="Of"/> or <see cref="Regions.AllServices"/>.</summary>
     public static void Share(MachineDirectory machine, IReadOnlyList<Endpoint> services, IReadOnlyDictionary<string, string> secrets)
     {
         foreach (Endpoint service in services) Call(machine, service, "PING");
@@ -28,11 +24,14 @@ internal static class Peers
         }
         catch (MachineException e)
         {
-            // A node's error may say that nothing was changed, but its service has stored the secrets before.
-            throw new MachineException("The change has begun, and what machines have stored so far is not undone. "
-                + $"This is about the failed step alone:\n  {e.Message}\nMend that, and repeat the command.");
+            throw Unfinished(e);
         }
     }
+
+    /// <summary>A node's error may say that nothing was changed, but its service has stored the secrets before.</summary>
+    public static MachineException Unfinished(MachineException step) => new(
+        "The change has begun, and what machines have stored so far is not undone. "
+        + $"This is about the failed step alone:\n  {step.Message}\nMend that, and repeat the command.");
 
     /// <summary>The services of this cluster's machines, with this machine's first.</summary>
     public static List<Endpoint> Of(MachineDirectory machine) => Endpoints(CallOwn(machine, "MACHINES"));

@@ -10,15 +10,20 @@ namespace Hexad.Machines;
 
 /// <summary>
 /// Answers other machines and the tools, over TLS. HELLO is for anybody, JOIN needs a token, and a <see cref="RemovalNotice"/> is signed.
-/// All other requests have the service key as their first argument. So the secrets never pass through a node, and no user of the database
-/// can get them.
+/// <see cref="SealedRequests"/> rest on the machines' own keys. All other requests have the service key as their first argument. So the
+/// secrets never pass through a node, and no user of the database can get them.
 /// </summary>
 internal sealed class ServiceRequests(MachineDirectory machine, Membership membership, IReadOnlyDictionary<string, string> failures)
 {
     /// <summary>Ends the refusal of a request that a later release has added. It is the same in all releases.</summary>
     public const string UnknownRequest = "which does not know this request.";
 
-    private readonly ToolLock _secrets = new(), _stopIntent = new();
+    private readonly ToolLock _unsealed = new(), _stopIntent = new();
+
+    /// <summary>The one of this process.</summary>
+    public SecretStore Secrets { get; init; } = new(machine);
+
+    private SealedRequests Sealed => new(machine, Secrets);
 
     /// <summary>Reads alternating names and values.</summary>
     public static List<KeyValuePair<string, string>> SecretsIn(string[] arguments) =>
@@ -34,6 +39,9 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         {
             string[] reply = request switch
             {
+                [SealedRequests.Key, var key] => Sealed.AnswerKey(key),
+                [SealedRequests.Introduce, var pin, var proof] => Sealed.AnswerIntroduction(Pin.Parse(pin), proof),
+                [SealedRequests.Sealed, var key, var message] => Sealed.AnswerSealed(key, message),
                 ["HELLO", ..] => [Files.ReadAllText(machine.Certificates.Files.AuthorityFile), Versions.Hexad, $"{Ambient.UnixMs}"],
                 ["JOIN", var token] => Invite(JoinToken.Parse(token), origin),
                 [RemovalNotice.Request, var id, var members, var removed, var signature] =>
@@ -100,7 +108,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         DamagedSecrets.RequireNone(machine);
         string services = string.Join(' ', membership.Services());
         AuditLog.Write(machine, $"gave the secrets for {AuditLog.NameOf(token)}, to a caller", origin);
-        using (_secrets.Enter())
+        using (Secrets.Writing.Enter())
         {
             return [machine.Settings.Format(), services, .. machine.ReadSecrets().SelectMany(static it => new[] { it.Key, it.Value })];
         }
@@ -108,13 +116,6 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
 
     private string[] Store(List<KeyValuePair<string, string>> secrets)
     {
-        using (_secrets.Enter())
-        {
-            Rotation.RequireNoOther(machine, secrets);
-            foreach ((string name, string text) in secrets) machine.WriteSecret(name, text);
-            using var nodes = new LocalNodes(machine);
-            nodes.Apply([.. secrets.Select(static secret => secret.Key)]);
-            return [];
-        }
+        using (_unsealed.Enter()) return UnsealedStore.Answer(machine, Secrets, secrets);
     }
 }

@@ -25,6 +25,7 @@ internal static class Causes
     private static readonly Rule[] Rules =
     [
         new(AddressAbsent, [ClusterNotExamined], [ServiceStopped, MachineAbsent]),
+        new(MachineShutOut, [ClusterNotExamined], [DutyFailing]),
         new(DamagedCopy, OfAbsentNodes, OfFailedNode),
         new(NodeFailing, OfAbsentNodes, OfFailedNode),
         new(NodeShutDown, OfAbsentNodes, OfFailedNode),

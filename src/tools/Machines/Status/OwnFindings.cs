@@ -14,6 +14,7 @@ internal static class OwnFindings
         IdentityFindings.Of,
         AsideFolder.Findings,
         DamagedSecrets.Findings,
+        SecretFindings.OfOwnKey,
         NodeTroubleFindings.Of,
         EditFindings.Of,
     ];

@@ -72,7 +72,8 @@ internal static class StatusCommand
             StatusReport report = Observe(line, machine, node, goal);
             IEnumerable<Finding> losses = LostKeys.Findings(node.Known(KeyLoss.Entry), report.IsCache, commands);
             List<Finding> ofRegions = RegionSurvey.FindingsBeside(report, machine, node);
-            return new([.. report.Overview(), ""], [.. losses, .. report.Problems(), .. ofRegions, .. OpenRotations(commands, machine)],
+            Finding[] ofSecrets = [.. SecretFindings.OfCluster(machine, node, commands), .. OpenRotations(commands, machine)];
+            return new([.. report.Overview(), ""], [.. losses, .. report.Problems(), .. ofRegions, .. ofSecrets],
                 report.MayShowHandover);
         }
         catch (MachineException e)

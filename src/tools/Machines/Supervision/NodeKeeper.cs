@@ -1,6 +1,7 @@
 // Keeps one node of a machine running, on a thread of the nodes' process. Each run ends in one of these ways:
 //
 //   the process stops                                                                 ─▶ the end
+//   it has missed a change of secrets                                                 ─▶ the next run
 //   Failed            ─ a pause that doubles, or "service start"                      ─▶ the next run
 //   ShutDown          ─ "service start"                                               ─▶ the next run
 //   DamagedData       ─ its shard serves without it: the data is set aside            ─▶ the next run, as an empty member
@@ -25,6 +26,8 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
     private const int LookEveryMs = 250, AskEveryMs = 1000, FirstPauseMs = 500, LongestPauseMs = 30_000, ProbationMs = 60_000;
 
     private readonly CopyRepair _copy = new(machine, index);
+    private readonly ToolLock _starting = new();
+    private volatile ILaunchedNode? _running, _outdated;
     private volatile NodeTrouble? _trouble;
     private volatile bool _isFirstStartOver;
     private bool _isTroubleStored, _hasFailedWhileServing;
@@ -66,6 +69,17 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         }
     }
 
+    /// <summary>Stops the present run, and returns it; null if there is none. It is for another thread.</summary>
+    public ILaunchedNode? RequestRestart()
+    {
+        using (_starting.Enter())
+        {
+            ILaunchedNode? node = _outdated = _running;
+            node?.RequestStop();
+            return node;
+        }
+    }
+
     private void RunOnce()
     {
         ConfigStart.PrepareNode(machine, index);
@@ -73,25 +87,32 @@ internal sealed class NodeKeeper(MachineDirectory machine, int index, INodeLaunc
         Publish(_trouble is { Kind: TroubleKind.Failed } failed && _failureCount > 0 ? failed with { Kind = TroubleKind.Restarted } : null);
         _copy.PrepareStart();
         bool isClientPortClosed = Membership.IsPending(machine);
-        var configs = new NodeConfigs(machine);
-        ILaunchedNode node =
-            launcher.Start([configs.FileOf(index), "--damaged-files", Codes.Of(_damagedFiles), .. configs.ServerArguments]);
+        ILaunchedNode node = Start();
         _damagedFiles = DamagedFiles.Wait;
 
         Mending? mending = AwaitLoad(node);
         if (mending is not null) node.RequestStop();
         else if (node.HasBeenReady) Accompany(node, isClientPortClosed);
         NodeExit exit = node.WaitForExit(Timeout.Infinite)!;
+        _running = null;
         _hasFailedWhileServing = node.HasBeenReady && exit.Code != 0;
         // CONFIG SET may have moved or closed that port.
         if (!node.HasBeenReady || exit.Options.MetricsPort == machine.Settings.MetricsPort) RelayProbes();
 
         if (launcher.WaitForStop(0)) End(exit);
         else if (mending is { } chosen) Mend(chosen, exit);
+        else if (exit.Code == 0 && node == _outdated) _outdated = null;
         else if (exit.Code == 0) RestAfterShutdown();
         else if (exit.Code == ExitCodes.DamagedIdentity) AwaitNewIdentity(exit);
         else if (exit.Code == ExitCodes.UnfitData) PauseWithUnfitData(exit);
         else PauseAfterFailure(exit.Error);
+    }
+
+    private ILaunchedNode Start()
+    {
+        var configs = new NodeConfigs(machine);
+        string[] arguments = [configs.FileOf(index), "--damaged-files", Codes.Of(_damagedFiles), .. configs.ServerArguments];
+        using (_starting.Enter()) return _running = launcher.Start(arguments);
     }
 
     private void RelayProbes()

@@ -25,6 +25,13 @@ internal sealed class NodeSupervisor(MachineDirectory machine, INodeLauncher lau
         return _keepers.Max(static keeper => keeper.ExitCode);
     }
 
+    /// <summary>Returns when the present run of each node has ended.</summary>
+    public void RestartAll()
+    {
+        ILaunchedNode?[] stopping = Array.ConvertAll(_keepers, static keeper => keeper.RequestRestart());
+        foreach (ILaunchedNode? node in stopping) node?.WaitForExit(Timeout.Infinite);
+    }
+
     private void Review()
     {
         if (Array.TrueForAll(_keepers, static keeper => keeper.IsShutDown)) launcher.StopAll();

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using Hexad.Client;
+using Hexad.Control;
 
 namespace Hexad.Life;
 
@@ -31,18 +32,58 @@ internal static class Rotations
         ClusterLife.Require(trusting is null, Rule.NoFalseOk, $"{trusting} still trusts the old authority");
     }
 
-    /// <summary>A server is down, which is when new secrets are needed most.</summary>
+    /// <summary>A server is away, which is when new secrets are needed most.</summary>
     public static void RotateWithoutOne(ManagedLife life)
     {
         life.ComeToRest();
-        Region region = life.Source;
+        Region region = life.AnyRegion;
         life.Outages.Allow(Impact.Failover, region);
         Server absent = life.Dice.Of(region.Members);
-        using IDisposable outage = absent.Kill();
-        life.Insist(region.Balancer, "DBSIZE");
-        Result result = life.Operator.Type(region.Any, "rotate secrets");
-        KnownFault known = result.Output.Contains($"{absent} does not answer") ? KnownFault.RotationNeedsAllMachines : KnownFault.None;
-        life.Check(() => ClusterLife.Require(result.IsOk, Rule.NoDeadEnd, $"with one machine down, {result.Output}", known));
+        Server[] present = [.. region.Members.Except([absent])];
+        string name = life.Dice.Of<string>([MachineSecrets.NodePassword, MachineSecrets.Password, MachineSecrets.Authority]);
+        string old = SecretOf(absent, name)!;
+        using (life.Dice.Of<Func<IDisposable>>([absent.Kill, absent.CutPower, absent.Hang])())
+        {
+            life.Tell($"{absent} is away");
+            life.Insist(region.Balancer, "DBSIZE");
+            string[] commands = name == MachineSecrets.NodePassword ? ["rotate secrets"] : [$"rotate {name}", $"rotate {name} --finish"];
+            foreach (string command in commands)
+            {
+                life.Operator.Achieve(() => life.Dice.Of(present), () => command);
+                life.UpdateClients(life.Dice.Of(present));
+            }
+
+            bool isNamed = life.Operator.Examine(region, followsAdvice: false)
+                .Any(found => found.Code == FindingCode.SecretsUnconfirmed && found.Problem.Contains(absent.Address));
+            ClusterLife.Require(isNamed, Rule.NoFalseOk, $"status does not say that {absent} lacks the new {name}");
+        }
+
+        life.ComeToRest();
+        RequireGone(life, old);
+        if (name != MachineSecrets.Authority)
+            life.RequireRefused(life.Members, name == MachineSecrets.Password ? "default" : MachineDirectory.User, old);
+    }
+
+    /// <summary>A server misses a rotation, and returns without its key. It then needs the commands that <c>status</c> prints.</summary>
+    public static void LoseMachineKey(ManagedLife life)
+    {
+        life.ComeToRest();
+        Region region = life.AnyRegion;
+        life.Outages.Allow(Impact.Failover, region);
+        Server absent = life.Dice.Of(region.Members), member = region.Members.First(server => server != absent);
+        using (absent.Kill())
+        {
+            life.Tell($"{absent} is away, and its key is damaged");
+            absent.Hardware.Disk.Place($"{Server.Root}/secrets/.machine-key", "damaged"u8);
+            life.Insist(region.Balancer, "DBSIZE");
+            life.Operator.Achieve(() => member, static () => "rotate secrets");
+        }
+
+        (string printToken, string mend) = ($"token --for {absent}", "mend secrets --token");
+        string status = life.Operator.Type(member, "status").Output;
+        ClusterLife.Require(status.Contains(printToken) && status.Contains(mend), Rule.NoDeadEnd, $"status has no way back for {absent}");
+        string token = life.Operator.Achieve(() => member, () => printToken).Output.Trim();
+        life.Operator.Achieve(() => absent, () => $"{mend} {token}");
     }
 
     /// <summary>All servers of both regions use the same secrets.</summary>
@@ -60,11 +101,13 @@ internal static class Rotations
     private static string InTwoSteps(ManagedLife life, string name)
     {
         string old = SecretOf(life.Members[0], name)!;
-        life.Operator.Achieve(life.AnyRegion, $"rotate {name}");
+        // Only the server of the command is sure to have what the clients need.
+        Server server = life.Members[0];
+        life.Operator.Achieve(() => server = life.AnyRegion.Any, () => $"rotate {name}");
         Ambient.Sleep(life.Dice.Between(10, 1500));
-        life.UpdateClients(life.Dice.Of(life.Members));
-        life.Operator.Achieve(life.AnyRegion, $"rotate {name} --finish");
-        life.UpdateClients(life.Dice.Of(life.Members));
+        life.UpdateClients(server);
+        life.Operator.Achieve(() => server = life.AnyRegion.Any, () => $"rotate {name} --finish");
+        life.UpdateClients(server);
         RequireGone(life, old);
         return old;
     }
@@ -81,6 +124,8 @@ internal static class Rotations
             life.Count(ManagedEvent.PowerCutAfterRotation);
         }
 
+        // A server that a fault has kept away catches up, and status does not say OK before.
+        life.ComeToRest();
         foreach (Server server in life.Members)
         {
             string? file = Array.Find(server.Hardware.Disk.List($"{Server.Root}/secrets"),

@@ -1,0 +1,184 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+
+using Hexad.Client;
+using Hexad.Control;
+using Hexad.Tls;
+
+namespace Hexad.Machines;
+
+internal enum ContactState
+{
+    /// <summary>It has proved its pinned key, and stored the ledger that it was sent.</summary>
+    Reached,
+    Silent,
+
+    /// <summary>It runs release 0.6.0, which has no key.</summary>
+    OldRelease,
+
+    /// <summary>This machine does not accept its key.</summary>
+    Stranger,
+
+    /// <summary>It does not accept the key of this machine.</summary>
+    Refused,
+
+    /// <summary>It answers with an error, as with a full disk.</summary>
+    Failing,
+}
+
+/// <summary>What an exchange with one service has shown.</summary>
+internal sealed record Contact(Endpoint Service, ContactState State, string Reason = "")
+{
+    /// <summary>Null unless it has proved its key.</summary>
+    public Pin? Pin { get; init; }
+
+    /// <summary>Its ledger after the exchange; null unless it has proved its key.</summary>
+    public Ledger? Ledger { get; init; }
+
+    public string Generation => Ledger?.Generation ?? "";
+}
+
+/// <summary>
+/// Merges a ledger in memory with those of services, under this machine's key. It writes no file: for a command, the service of its own
+/// machine is one of those. <see cref="SealedRequests"/> answers.
+/// </summary>
+internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key = null)
+{
+    private const int FirstTimeoutMs = 3000, SilentTimeoutMs = 700, ReplyTimeoutMs = 8000, MaxPasses = 4;
+
+    private readonly MachineKey _key = key ?? MachineKey.Of(machine);
+
+    // The keys prove who answers. A machine that was away may have its certificate from a former authority.
+    private readonly ClientTls _tls = new(new TlsContextOptions { VerifiesServer = false }, null);
+    private readonly ConcurrentDictionary<Endpoint, Contact> _last = new();
+
+    public Ledger Ledger { get; set; } = new SecretStore(machine).Read();
+
+    /// <summary>Whether it waits only briefly for the first sign of each machine.</summary>
+    public bool IsHurried { get; init; }
+
+    /// <summary>Release 0.6.0 takes the argument of a request that it does not know for a wrong service key.</summary>
+    public static bool IsOfOldRelease(string error) => error.Contains("other secrets", StringComparison.Ordinal);
+
+    /// <summary>Exchanges ledgers with all at once, and again while that brings news for some. Returns them in the same order.</summary>
+    public List<Contact> Spread(IEnumerable<Endpoint> services)
+    {
+        Endpoint[] all = [.. services.Distinct()], due = all;
+        for (int pass = 0; pass < MaxPasses && due.Length > 0; pass++)
+        {
+            Ledger sent = Ledger;
+            Task<Contact>[] calls = Array.ConvertAll(due, service => Ambient.Start(() => Exchange(service, sent)));
+            foreach (Contact contact in Array.ConvertAll(calls, Ambient.ResultOf)) _last[contact.Service] = Take(contact, sent);
+            due = Ledger.Encode() == sent.Encode() ? [] : Array.FindAll(all, service => NeedsAnotherPass(_last[service]));
+        }
+
+        return [.. all.Select(service => _last[service])];
+    }
+
+    /// <summary>Sends a sealed request to a service that <see cref="Spread"/> has reached, and waits while that works on it.</summary>
+    public string[] Call(Endpoint service, params string[] request)
+    {
+        Pin pin = _last.GetValueOrDefault(service)?.Pin ?? throw new MachineException($"{service.Host} has not proved its key.");
+        try
+        {
+            return CallSealed(words => Peers.Send(service, _tls, words), service, pin.Key, request);
+        }
+        catch (ConnectionException e)
+        {
+            throw new MachineException(SilenceOf(service, e));
+        }
+    }
+
+    private static string SilenceOf(Endpoint service, ConnectionException e) =>
+        $"The service of the machine {service.Host} does not answer at port {service.Port}: {e.Message}.";
+
+    private static string[] WordsOf(Reply reply) =>
+        reply.IsError ? throw new MachineException(reply.Text) : [.. reply.Elements.Select(static element => element.Text)];
+
+    private static MachineException Strange(Endpoint service) => new($"{service.Host} has sent an unknown reply.");
+
+    private bool NeedsAnotherPass(Contact contact) => contact is { Ledger: { } theirs, Pin: { } pin }
+        ? theirs.Encode() != Ledger.For(pin.Cluster).For(machine.Settings.Cluster).Encode()
+        : contact.State is ContactState.Stranger or ContactState.Refused;
+
+    private Contact Take(Contact contact, Ledger sent)
+    {
+        if (contact is not { Ledger: { } theirs, Pin: { } pin }) return contact;
+        // An earlier reply of this pass may have shut its sender out.
+        KeyStanding standing = Ledger.StandingOf(pin.Key);
+        if (standing == KeyStanding.Revoked || (standing == KeyStanding.Unknown && Ledger.Generation != sent.Generation))
+            return new Contact(contact.Service, ContactState.Stranger, $"The key of {contact.Service.Host} has been revoked.");
+        Ledger = Ledger.Merge(theirs);
+        return theirs.Generation == Ledger.Generation ? contact with { Pin = Ledger.PinOf(pin.Key) ?? pin }
+            : contact with { State = ContactState.Refused, Reason = $"{contact.Service.Host} has secrets from after another theft." };
+    }
+
+    private Contact Exchange(Endpoint service, Ledger ledger)
+    {
+        // A rotation has many exchanges, and must not wait long in each for a machine that is off.
+        int timeoutMs = IsHurried || _last.GetValueOrDefault(service)?.State == ContactState.Silent ? SilentTimeoutMs : FirstTimeoutMs;
+        try
+        {
+            using var connection =
+                Connection.Open(service, new ConnectOptions { ConnectTimeoutMs = timeoutMs, ReplyTimeoutMs = timeoutMs, Tls = _tls });
+            return Converse(connection, service, ledger);
+        }
+        catch (ConnectionException e)
+        {
+            return new Contact(service, ContactState.Silent, SilenceOf(service, e));
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            return new Contact(service, ContactState.Failing, $"The service of {service.Host} fails: {e.Message}");
+        }
+    }
+
+    private Contact Converse(Connection connection, Endpoint service, Ledger ledger)
+    {
+        string[] Ask(string[] request) => WordsOf(connection.Call(request));
+
+        Reply greeting = connection.Call(SealedRequests.Key, _key.Public);
+        if (greeting.IsError && IsOfOldRelease(greeting.Text))
+            return new Contact(service, ContactState.OldRelease, $"{service.Host} runs an earlier release.");
+        if (WordsOf(greeting) is not [var theirKey, var ownStanding, ..] || !MachineKey.IsPublicKey(theirKey)) throw Strange(service);
+
+        connection.ReplyTimeoutMs = ReplyTimeoutMs;
+        Pin? pin = ledger.PinOf(theirKey);
+        try
+        {
+            if (pin is null || ownStanding != Codes.Of(KeyStanding.Pinned)) pin = Introduce(Ask, service, ledger, theirKey);
+        }
+        catch (MachineException e)
+        {
+            return new Contact(service, pin is null ? ContactState.Stranger : ContactState.Refused, e.Message);
+        }
+
+        return CallSealed(Ask, service, theirKey, [SealedRequests.Merge, ledger.For(pin.Cluster).Encode()]) is [var theirs, ..]
+            ? new Contact(service, ContactState.Reached) { Pin = pin, Ledger = Ledger.ParseReceived(theirs) } : throw Strange(service);
+    }
+
+    private Pin Introduce(Func<string[], string[]> ask, Endpoint service, Ledger ledger, string theirKey)
+    {
+        Pin own = ledger.PinOf(_key.Public) ?? throw new MachineException("The key of this machine is not pinned.");
+        string proof = own.ProofFor(theirKey, machine.Secret(MachineSecrets.ServiceKey));
+        if (ask([SealedRequests.Introduce, own.Encode(), proof]) is not [var text, var theirProof, ..]) throw Strange(service);
+        var theirs = Pin.Parse(text);
+        theirs.RequireProof(machine, ledger, _key.Public, theirProof);
+        return ledger.Introduce(theirs).PinOf(theirKey) ?? throw Strange(service);
+    }
+
+    private string[] CallSealed(Func<string[], string[]> ask, Endpoint service, string theirKey, string[] request)
+    {
+        string message = _key.Seal(theirKey, [service.Host, .. request]);
+        if (ask([SealedRequests.Sealed, _key.Public, message]) is not [var reply, ..]) throw Strange(service);
+        return _key.Open(theirKey, reply, inReplyTo: message) switch
+        {
+            [SealedRequests.Success, .. var words] => words,
+            [SealedRequests.Failure, var error] => throw new MachineException(error),
+            _ => throw Strange(service),
+        };
+    }
+}

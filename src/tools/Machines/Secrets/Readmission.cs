@@ -1,0 +1,76 @@
+// The way back for a machine that cannot prove itself: its key is lost or revoked, or it was away when a theft was dealt with.
+//
+//   on a member   hexad token --for ADDRESS        revokes the key that the machine had, which no token alone can do
+//   there         hexad mend secrets --token ...   takes the present secrets, with which it introduces itself again
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+internal static class Readmission
+{
+    public static readonly Flag For = new("--for", "ADDRESS", "Lets this member return with a new key, and revokes its present one");
+
+    /// <summary>Keeps the reason why other machines refuse this one, for <c>status</c>.</summary>
+    public static void Note(MachineDirectory machine, List<Contact> contacts)
+    {
+        Contact[] refusing = [.. contacts.Where(static contact => contact.State is ContactState.Refused or ContactState.Stranger)];
+        int reachedCount = contacts.Count(static contact => contact.State == ContactState.Reached);
+        // A single stranger is itself the one that is shut out.
+        bool isShutOut = refusing.Length > reachedCount && refusing is not [{ State: ContactState.Stranger }];
+        if (isShutOut) GeneratedFile.Write(RefusalFile(machine), refusing[0].Reason);
+        else if (Files.Exists(RefusalFile(machine))) MachineDirectory.Delete(RefusalFile(machine));
+    }
+
+    /// <summary>Null unless the other machines refuse this one.</summary>
+    public static string? RefusalOf(MachineDirectory machine) => GeneratedFile.Read(RefusalFile(machine));
+
+    public static Remedy Advice(string address, CommandText commands) =>
+        $"run 'hexad token {For.Name} {address}' on another machine of its cluster, and then on {address}, which keeps its data: "
+        + (commands.ForMachine("mend", "secrets", "--token", Placeholder.Token) with { Machine = address });
+
+    /// <summary>Revokes the key of a member on all machines that answer. The others learn it from those.</summary>
+    public static void Allow(MachineDirectory machine, string address)
+    {
+        List<Endpoint> members = Peers.Of(machine);
+        Endpoint returning = machine.Settings.ServiceAt(address);
+        if (members.IndexOf(returning) < 1) throw new MachineException($"{For.Name} needs the address of another machine of this cluster.");
+        var exchange = new LedgerExchange(machine);
+        exchange.Ledger = exchange.Ledger.Revoke(pin => pin.Service == returning);
+        AuditLog.Write(machine, $"revoked the key of {address}");
+        Contact own = exchange.Spread(members.Except([returning]))[0];
+        if (own.State != ContactState.Reached) throw new MachineException(own.Reason);
+    }
+
+    /// <summary>How the machine that has answered a token knows this one's key; null if it runs release 0.6.0.</summary>
+    public static KeyStanding? StandingAt(Invitation invitation, MachineDirectory machine)
+    {
+        try
+        {
+            string[] reply = Peers.Send(invitation.Services[0], invitation.Tls, SealedRequests.Key, MachineKey.Find(machine)?.Public ?? "");
+            return Codes.Parse<KeyStanding>(reply.ElementAtOrDefault(1) ?? "");
+        }
+        catch (MachineException e) when (LedgerExchange.IsOfOldRelease(e.Message))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Forgets all keys and versions, and takes the secrets of the cluster. The service must restart afterwards.</summary>
+    public static void Rejoin(MachineDirectory machine, Invitation invitation, KeyStanding standing)
+    {
+        // Its old ledger may pin a stolen key, which must not get what comes next.
+        MachineDirectory.Delete(SecretStore.FileOf(machine));
+        if (standing == KeyStanding.Revoked) MachineDirectory.Delete(MachineKey.FileOf(machine));
+        // The service key comes last, so that an interrupted command leaves the machine shut out, and can be repeated.
+        IEnumerable<string> names = machine.ReadSecrets().Keys.Union(invitation.Secrets.Keys).Where(MachineSecrets.HasChecksum)
+            .OrderBy(static name => name == MachineSecrets.ServiceKey);
+        foreach (string name in names) machine.WriteSecret(name, invitation.Secrets.GetValueOrDefault(name, ""));
+        PeerSearch.Name(machine, PeerSearch.Named(machine).Union([invitation.Services[0].Host]));
+    }
+
+    private static string RefusalFile(MachineDirectory machine) => machine.PathOf("refused");
+}

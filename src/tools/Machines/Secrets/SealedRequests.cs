@@ -1,0 +1,85 @@
+// The requests that rest on the machines' own keys. They need neither the certificate authority nor, once pinned, the service key.
+//
+//   KEY caller's-key              ─▶ the machine's key, and how it knows the caller's
+//   INTRODUCE pin proof           ─▶ its own pin and proof
+//   SEALED caller's-key message   ─▶ a message with "+" and the reply, or "-" and an error
+using System;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>Answers a <see cref="LedgerExchange"/>.</summary>
+internal sealed class SealedRequests(MachineDirectory machine, SecretStore store)
+{
+    public const string Key = "KEY", Introduce = "INTRODUCE", Sealed = "SEALED";
+
+    /// <summary>The requests within a sealed message.</summary>
+    public const string Merge = "MERGE", Apply = "APPLY", Users = "USERS";
+
+    public const string Success = "+", Failure = "-";
+
+    private string Address => machine.Settings.Address;
+
+    public string[] AnswerKey(string callerKey) => [store.EnsureKey().Public, Codes.Of(store.Read().StandingOf(callerKey))];
+
+    public string[] AnswerIntroduction(Pin caller, string proof)
+    {
+        using (store.Writing.Enter())
+        {
+            string key = store.EnsureKey().Public;
+            Pin own = store.Refresh().PinOf(key) ?? throw new MachineException($"The key of {Address} has been revoked.");
+            caller.RequireProof(machine, store.Read(), key, proof);
+            store.Update(ledger => ledger.Introduce(caller));
+            return [own.Encode(), own.ProofFor(caller.Key, machine.Secret(MachineSecrets.ServiceKey))];
+        }
+    }
+
+    public string[] AnswerSealed(string callerKey, string message)
+    {
+        Pin caller = RequirePin(store.Read(), callerKey);
+        MachineKey key = store.EnsureKey();
+        string[] request = key.Open(callerKey, message), reply;
+        try
+        {
+            // The receiver is named, so a machine that passes the message on cannot count as the one that answers it.
+            reply = request[0] == Address ? [Success, .. Dispatch(caller, request[1..])] : [Failure, $"{Address} has answered instead."];
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            reply = [Failure, e.Message];
+        }
+
+        return [key.Seal(callerKey, reply, inReplyTo: message)];
+    }
+
+    private string[] Dispatch(Pin caller, string[] request) => request switch
+    {
+        [Merge, var ledger] => MergeFrom(caller, Ledger.ParseReceived(ledger)),
+        [Apply] => store.TryApply() ? [] : throw new MachineException($"The nodes of {Address} restart, since they have missed a change."),
+        [Users, var claim, var secret] => ChangeUsers(SecretVersion.Parse(claim), SecretEntry.Parse(secret)),
+        _ => throw new MachineException($"{Address} runs another release, {ServiceRequests.UnknownRequest}"),
+    };
+
+    private Pin RequirePin(Ledger ledger, string key) =>
+        ledger.PinOf(key) ?? throw new MachineException($"{Address} does not know the key of its caller.");
+
+    private string[] MergeFrom(Pin caller, Ledger received)
+    {
+        Ledger merged = store.Update(ledger =>
+        {
+            // It may have been revoked since the message was opened.
+            RequirePin(ledger, caller.Key);
+            return ledger.Merge(received);
+        });
+        return [merged.For(RequirePin(merged, caller.Key).Cluster).Encode()];
+    }
+
+    private string[] ChangeUsers(SecretVersion claim, SecretEntry coming)
+    {
+        using var nodes = new LocalNodes(machine);
+        new UserPasswords(nodes, mayGoOn: () => store.Read().Claim == claim).Prepare(SecretEntry.InFiles(machine, coming.Name), coming);
+        return [];
+    }
+}

@@ -1,0 +1,173 @@
+// One command's changes of the ledger. They need a majority of each region that they concern.
+//
+//   read a majority ─▶ store a claim on a majority ─▶ for each step: store it on a majority, and apply it on all that answer
+//
+// Any two majorities share a machine. So a claim is above all steps of earlier commands, also one that has reached only a machine which is
+// away now, and a command whose claim has been overtaken notices that before it reports success.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Core;
+
+namespace Hexad.Machines;
+
+/// <summary>Changes secrets on the machines that answer. The others catch up.</summary>
+/// <param name="machine">This machine.</param>
+/// <param name="services">Those that the change is for. It is asked for each step, since a machine may have joined.</param>
+/// <param name="region">See <see cref="SecretEntry.Region"/>.</param>
+internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>> services, string region = "")
+{
+    public const string Overtaken = "Another command changes the secrets too. Let it end, and run this one again.";
+
+    private const int PatienceMs = 10_000, RetryMs = 1000, NodeTimeoutMs = 700;
+
+    private List<Contact> _contacts = [];
+    private SecretVersion? _claim;
+
+    /// <summary>The machines that lack the last step.</summary>
+    public IEnumerable<Contact> Absent => IsUnsealed ? [] : _contacts.Where(static contact => contact.State != ContactState.Reached);
+
+    private LedgerExchange Exchange { get => field ??= new LedgerExchange(machine); set; }
+
+    private IEnumerable<Contact> Reached => _contacts.Where(static contact => contact.State == ContactState.Reached);
+
+    // Release 0.6.0 cannot catch up, so all machines are needed while one runs it, or might.
+    private bool IsUnsealed { get; set; }
+
+    /// <summary>For secrets that only this cluster has, such as the login of its bucket.</summary>
+    public static SecretChange ForRegion(MachineDirectory machine, NodeSession node) =>
+        new(machine, () => Membership.ServicesIn(machine, node.Facts.Read(MachineFacts.Prefix)), machine.Settings.Cluster);
+
+    /// <summary>Brings this machine's files up to date, and claims the next versions. It changes no secret.</summary>
+    public void Begin()
+    {
+        // Its own service may still be the one from before an upgrade.
+        IsUnsealed = !Files.Exists(MachineKey.FileOf(machine)) && !Files.Exists(SecretStore.FileOf(machine));
+        if (IsUnsealed) return;
+        List<Endpoint> listed = services();
+        _contacts = Exchange.Spread(listed);
+        IsUnsealed = UnsealedStore.IsNeeded(Exchange.Ledger, _contacts);
+        if (IsUnsealed) return;
+        if (region.Length == 0) AwaitServicesOfRunningNodes(listed);
+        RequireMajority();
+        if (Exchange.Ledger.Claim == _claim) return;
+        Publish(Exchange.Ledger.Claimed());
+        // An interrupted command may have left a round half done.
+        if (region.Length == 0) CallReached(SealedRequests.Apply);
+    }
+
+    /// <summary>One step with secrets that are not rotated. An empty text deletes one.</summary>
+    public void Store(IReadOnlyDictionary<string, string> secrets)
+    {
+        Begin();
+        if (IsUnsealed) ShareUnsealed(secrets);
+        else Commit([.. secrets.Select(secret => new SecretEntry(secret.Key, region, secret.Value))]);
+    }
+
+    /// <summary>One round of a <see cref="Rotation"/>, whose files are chosen once those of this machine are up to date.</summary>
+    public void Share(string name, Func<OrderedDictionary<string, string>> round)
+    {
+        Begin();
+        if (IsUnsealed) ShareUnsealed(round());
+        else Commit([SecretEntry.InFiles(machine, name, round())]);
+    }
+
+    /// <summary>Names the machines that lack the change, on standard error.</summary>
+    public void WarnOfAbsent(CommandLine line)
+    {
+        foreach (Contact absent in Absent)
+        {
+            string outlook = absent.State == ContactState.Silent ? "It catches up when it is back" : absent.Reason.TrimEnd('.');
+            line.Console.WriteError($"Warning: {absent.Service.Host} has not confirmed this. {outlook}. See '{line.Typed("status")}'.\n");
+        }
+    }
+
+    // All go through the machines in one order, for Rotation.RequireNoOther.
+    private void ShareUnsealed(IReadOnlyDictionary<string, string> secrets) =>
+        Peers.Share(machine, [.. services().OrderBy(static service => $"{service}", StringComparer.Ordinal)], secrets);
+
+    private void Commit(SecretEntry[] secrets)
+    {
+        Invariant.That(Exchange.Ledger.Claim == _claim);
+        try
+        {
+            foreach (SecretEntry password in secrets.Where(static secret => UserPasswords.Names.Contains(secret.Name)))
+                CallReached(SealedRequests.Users, $"{_claim}", password.Encode());
+            // The list is younger than all pins, so it has each machine that is joining.
+            List<Endpoint> listed = services();
+            Publish(Exchange.Ledger.Revoke(pin => IsLeftOut(pin, listed)).With(secrets));
+            CallReached(SealedRequests.Apply);
+            // That tells all who has confirmed.
+            Exchange.Spread(Reached.Select(static contact => contact.Service));
+        }
+        catch (MachineException e)
+        {
+            throw Peers.Unfinished(e);
+        }
+    }
+
+    private bool IsLeftOut(Pin pin, List<Endpoint> listed)
+    {
+        if ((region.Length > 0 && pin.Cluster != region) || Reached.Any(contact => contact.Pin!.Key == pin.Key)) return false;
+        return !listed.Contains(pin.Service) || Reached.Any(contact => contact.Service == pin.Service);
+    }
+
+    private void Publish(Ledger ledger)
+    {
+        (Exchange.Ledger, _claim) = (ledger, ledger.Claim);
+        _contacts = Exchange.Spread(_contacts.Select(static contact => contact.Service));
+        RequireMajority();
+        if (Exchange.Ledger.Claim != _claim || Exchange.Ledger.Generation != ledger.Generation) throw new MachineException(Overtaken);
+    }
+
+    private void CallReached(params string[] request)
+    {
+        foreach (Contact contact in Reached) Exchange.Call(contact.Service, request);
+    }
+
+    // A rotation would cut off nodes that serve while only their service is away.
+    private void AwaitServicesOfRunningNodes(List<Endpoint> listed)
+    {
+        for (long endMs = Ambient.NowMs + PatienceMs; Absent.FirstOrDefault(HasServingNode) is { } absent; Ambient.Sleep(RetryMs))
+        {
+            if (Ambient.NowMs >= endMs)
+            {
+                throw new MachineException($"{absent.Reason} Its nodes serve, and would be cut off. Mend that, as 'hexad status' says, "
+                    + "or stop that machine. Then run this command again.");
+            }
+
+            // A new exchange is patient again with a slow machine.
+            Exchange = new LedgerExchange(machine);
+            _contacts = Exchange.Spread(listed);
+        }
+    }
+
+    private bool HasServingNode(Contact contact)
+    {
+        IEnumerable<Endpoint> nodes = Enumerable.Range(1, machine.Settings.NodeCount)
+            .Select(number => contact.Service with { Port = contact.Service.Port - MachineSettings.BusOffset + number });
+        return QuickCalls.Ask(machine, nodes, NodeTimeoutMs, ["PING"]).Count > 0;
+    }
+
+    private void RequireMajority()
+    {
+        // Each round is made from the files of this machine.
+        if (Absent.FirstOrDefault(contact => contact.Service == machine.Settings.ServiceAt(machine.Settings.Address)) is { } own)
+            throw new MachineException(own.Reason);
+        foreach (string cluster in _contacts.Select(ClusterOf).OfType<string>().Distinct())
+        {
+            // A machine without a pin may be of any region.
+            Contact[] absent = [.. Absent.Where(contact => (ClusterOf(contact) ?? cluster) == cluster)];
+            int reachedCount = Reached.Where(contact => ClusterOf(contact) == cluster).DistinctBy(static it => it.Pin!.Key).Count();
+            if (reachedCount > absent.Length) continue;
+            throw new MachineException("A change of secrets needs most machines of each region. "
+                + string.Concat(absent.Select(static contact => $"{contact.Reason} "))
+                + "See 'hexad status' in that region, which also says what to do if they are gone for good.");
+        }
+    }
+
+    private string? ClusterOf(Contact contact) =>
+        (contact.Pin ?? Exchange.Ledger.Pins.FirstOrDefault(pin => pin.Service == contact.Service))?.Cluster;
+}
