@@ -42,6 +42,7 @@ internal static class Program
           address IP                         Gives this machine a new address
           rotate password|authority|secrets  Replaces a secret on all machines
           mend NODE|secrets|slots [option]…  Goes on after damage to a last copy or a secret, or a loss of keys
+          certificate                        Shows or replaces your own certificate on this machine
           discard DIRECTORY                  Deletes files that this machine has set aside
 
           server [CONF]… [--option value]…   Runs one node per configuration file (redis-server)

@@ -108,6 +108,22 @@ public sealed class FindingTests
         select found);
 
     [Theory]
+    [InlineData(90 * 24, 29 * 24, null)]
+    [InlineData(90 * 24, 13 * 24, Severity.Risk)]
+    [InlineData(24, 7, Severity.Note)]
+    [InlineData(24, 3, Severity.Risk)]
+    public void A_certificate_is_a_risk_once_its_renewal_is_overdue(int lifetimeHours, int hoursLeft, Severity? severity)
+    {
+        var state = new ClusterState(["12 tls_server_cert_serial:1F", $"12 tls_server_cert_expires_in_seconds:{hoursLeft * 3600}",
+            $"12 tls_server_cert_usual_lifetime_seconds:{lifetimeHours * 3600}"]);
+        Assert.Equal(severity, state.Findings(1, 2).SingleOrDefault()?.Severity);
+    }
+
+    [Fact]
+    public void A_refused_renewal_is_a_finding_of_the_node() =>
+        Assert.Equal(FindingCode.RenewalRefused, Assert.Single(new ClusterState(["1 tls_renewal_refused:1"]).Findings(1)).Code);
+
+    [Theory]
     [InlineData(15 * 86400, null)]
     [InlineData(86400, Severity.Note)]
     [InlineData(600, Severity.Risk)]

@@ -31,7 +31,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
               wait      Waits until its nodes have caught up.
             """, [StopCommands.Yes], ControlService),
         RotateCommand.Command, StatusCommand.Command, DrainCommand.Command, BackupCommands.Backup, BackupCommands.Restore,
-        AddressCommand.Command, ClientsCommand.Command, ConnectCommand.Command, RegionsCommand.Command,
+        AddressCommand.Command, CertificateCommand.Command, ClientsCommand.Command, ConnectCommand.Command, RegionsCommand.Command,
         MendCommand.Command, DiscardCommand.Command, UserCommand.Command,
     ];
 

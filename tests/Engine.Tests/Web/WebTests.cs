@@ -62,6 +62,15 @@ public sealed partial class WebTests
     }
 
     [Fact]
+    public void With_metrics_tls_only_plain_requests_reach_only_the_probes()
+    {
+        NetHost host = NetScene.Fresh(static options => (options.MetricsPort, options.MetricsTlsOnly) = (9121, true)).Host;
+        foreach (string path in (string[])["/", "/metrics", "/status.json", "/history.json"])
+            Assert.Equal("403", Status(Get(host, path, "127.0.0.1")));
+        Assert.Equal("200", Status(Get(host, "/health/live", "127.0.0.1")));
+    }
+
+    [Fact]
     public void Metrics_are_for_users_who_may_run_INFO()
     {
         (NodeNet net, NetHost host, NetClient client) = NetScene.Fresh(Monitored);

@@ -122,7 +122,7 @@ public sealed class SetupTests : SetupScene
     [InlineData("--zone --cache", "needs a value")]
     [InlineData("--cach", "--cache")]
     [InlineData("--cache --backup folder", "no log of changes")]
-    [InlineData("--cert c --key k", "--cacert")]
+    [InlineData("--cert c", "--key")]
     public void An_invalid_option_changes_nothing(string flags, string reason) => AssertRefused(reason, () => Init(1, flags.Split(' ')));
 
     [Fact]

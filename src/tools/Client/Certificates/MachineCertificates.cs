@@ -12,7 +12,7 @@ namespace Hexad.Client;
 /// <code>
 /// machine.pem        the machine's certificate with its key, so that one rename replaces both
 /// cluster-ca.crt     the cluster's authority: two while one replaces the other
-/// own.crt, own.key   the operator's own certificate, if there is one; the nodes then present it
+/// own.*              the operator's certificate, if there is one: see OwnCertificate
 /// ca.crt             what nodes and clients trust: the cluster's authority, and that of the operator
 /// </code>
 /// </summary>
@@ -29,7 +29,12 @@ public sealed class MachineCertificates(MachineDirectory machine)
 
     /// <summary>The files of the nodes.</summary>
     public TlsFiles NodeFiles => AreOwn
-        ? new(machine.PathOf("own.crt"), machine.PathOf("own.key"), machine.TrustFile) : Files with { AuthorityFile = machine.TrustFile };
+        ? new(Own.AcceptedFile, Own.AcceptedFile, machine.TrustFile) : Files with { AuthorityFile = machine.TrustFile };
+
+    public OwnCertificate Own => new(machine);
+
+    /// <summary>The name under which clients verify this machine.</summary>
+    public string ClientHost => machine.Settings.HostNames.FirstOrDefault(static name => !name.StartsWith('*')) ?? machine.Settings.Address;
 
     public CertificateAuthority Authority => CertificateAuthority.Parse(machine.Secret(MachineSecrets.Authority));
 
@@ -41,12 +46,14 @@ public sealed class MachineCertificates(MachineDirectory machine)
     {
         using (machine.Renewal.Enter())
         {
+            // First, since the nodes can start with it even if the rest fails. The service's duty reports a refusal.
+            _ = Own.Refresh();
             if (FileChecksum.IsDamaged(machine.SecretFile(MachineSecrets.Authority)))
                 throw new IOException($"{machine.SecretFile(MachineSecrets.Authority)} is damaged.");
             string trusted = string.Concat(
                 machine.AcceptedSecrets(MachineSecrets.Authority).Select(CertificateIn).Distinct().Order(StringComparer.Ordinal));
             MachineDirectory.Write(Files.AuthorityFile, trusted);
-            MachineDirectory.Write(machine.TrustFile, AreOwn ? $"{machine.Secret(MachineSecrets.OwnAuthority)}\n{trusted}" : trusted);
+            WriteTrust();
 
             CertificateAuthority authority = Authority;
             string[] names = [.. machine.Settings.HostNames.Prepend(machine.Settings.Address)
@@ -57,6 +64,20 @@ public sealed class MachineCertificates(MachineDirectory machine)
             return true;
         }
     }
+
+    /// <summary>Takes a renewal of the operator's certificate or authority. Returns why it is refused, or null.</summary>
+    public string? RefreshOwn()
+    {
+        using (machine.Renewal.Enter())
+        {
+            string? refusal = Own.Refresh();
+            if (AreOwn) WriteTrust();
+            return refusal;
+        }
+    }
+
+    private void WriteTrust() =>
+        MachineDirectory.Write(machine.TrustFile, (AreOwn ? Own.AcceptedAuthorities : "") + Client.Files.ReadAllText(Files.AuthorityFile));
 
     private static string CertificateIn(string pem)
     {

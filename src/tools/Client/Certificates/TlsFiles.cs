@@ -19,15 +19,11 @@ public sealed record TlsFiles(string CertificateFile, string KeyFile, string Aut
     {
         try
         {
-            using X509Certificate2 certificate = WithKey(Files.ReadAllText(CertificateFile), Files.ReadAllText(KeyFile));
-            DateTimeOffset from = certificate.NotBefore, until = certificate.NotAfter;
-            if (now < from || now > until) return $"{CertificateFile} is valid from {from:u} until {until:u}, but the clock shows {now:u}.";
-            if (!Allows(certificate, CertificateAuthority.ServerUsage) || !Allows(certificate, CertificateAuthority.ClientUsage))
-                return $"{CertificateFile} needs the extended key usages serverAuth and clientAuth, since nodes connect to each other.";
-            string[] own = NamesOf(certificate);
-            if (names.FirstOrDefault(name => !own.Contains(name) && !Matches(certificate, name)) is { } missing)
-                return $"{CertificateFile} lacks the alternative name {missing}. It has: {string.Join(", ", own.DefaultIfEmpty("none"))}.";
-            return WhyUntrusted(certificate, now);
+            string pem = new CertificateSource(RenewalWay.ByHand, CertificateFile, KeyFile).Read();
+            var check = new CertificateCheck(CertificateSource.CertificatesIn(AuthorityFile), AuthorityFile, names, now);
+            if (check.Of(pem, CertificateFile).Reason is { } reason) return reason;
+            return CertificateFacts.Of(pem) is { IsForClients: true } ? null
+                : $"{CertificateFile} needs the extended key usages serverAuth and clientAuth, since nodes connect to each other.";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
@@ -54,22 +50,4 @@ public sealed record TlsFiles(string CertificateFile, string KeyFile, string Aut
     }
 
     private static string Quoted(string path) => $"\"{path.Replace("\\", "\\\\").Replace("\"", "\\\"").Replace("\n", "\\n")}\"";
-
-    private static bool Matches(X509Certificate2 certificate, string name) =>
-        Uri.CheckHostName(name) != UriHostNameType.Unknown && certificate.MatchesHostname(name, allowCommonName: false);
-
-    private static bool Allows(X509Certificate2 certificate, string usage) =>
-        certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().All(usages => usages.EnhancedKeyUsages[usage] is not null);
-
-    private string? WhyUntrusted(X509Certificate2 certificate, DateTimeOffset now)
-    {
-        using var chain = new X509Chain();
-        X509ChainPolicy policy = chain.ChainPolicy;
-        (policy.TrustMode, policy.RevocationMode) = (X509ChainTrustMode.CustomRootTrust, X509RevocationMode.NoCheck);
-        (policy.DisableCertificateDownloads, policy.VerificationTime) = (true, now.UtcDateTime);
-        policy.CustomTrustStore.ImportFromPem(Files.ReadAllText(AuthorityFile));
-        policy.ExtraStore.ImportFromPem(Files.ReadAllText(CertificateFile));
-        return chain.Build(certificate) ? null : $"{CertificateFile} does not lead to a root certificate in {AuthorityFile}: "
-            + $"{string.Join("; ", chain.ChainStatus.Select(static status => status.StatusInformation.Trim()))}.";
-    }
 }

@@ -92,6 +92,7 @@ internal sealed class ConnectCommand(CommandLine line)
             '{line.Typed("connect CLIENT")}' prints settings that survive the loss of a machine, for:
               {Names}
             """);
+        if (CertificateCommand.NoticeForClients(Machine) is { } notice) line.Print(notice);
         foreach (string warning in StrayPorts.Warnings(line, target.View)) Remark(warning);
         if (!target.Ports.HasSentinel) line.Print($"The libraries need the sentinel port. To open it: {FailoverCommand}");
     }
@@ -110,6 +111,7 @@ internal sealed class ConnectCommand(CommandLine line)
         line.Print(kind.Write(target));
         if (kind.Route == Route.Balancer) return;
         if (target.Ports.PrefersTls) Remark($"Copy {Machine.TrustFile} to the client, as {target.AuthorityFile}.");
+        if (target.Balancer is not null && CertificateCommand.NoticeForClients(Machine) is { } notice) Remark(notice);
         if (target.Password is null) Remark($"Give the client the password of the user {target.User} in {ClientTarget.PasswordVariable}.");
         if (kind.Route == Route.Sentinel && !target.Ports.ClosesWhenIsolated)
             Remark($"Clients may stay with a machine that is cut off. To prevent that: {FailoverCommand}");

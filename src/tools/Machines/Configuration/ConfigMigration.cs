@@ -84,6 +84,7 @@ internal static class ConfigMigration
     {
         MachineSettings settings = machine.Settings;
         TlsFiles tls = machine.Certificates.NodeFiles;
+        if (machine.Certificates.AreOwn) tls = new TlsFiles(machine.PathOf("own.crt"), machine.PathOf("own.key"), tls.AuthorityFile);
         return $"""
             # The options of all nodes of this machine. After a change, run "hexad service restart".
             # The cluster itself stores the users and most options: change those with ACL SETUSER and CONFIG SET.

@@ -64,10 +64,11 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
         // CONFIG REWRITE saves passwords in the nodes' configuration files.
         string[] files =
         [
-            machine.Certificates.Files.KeyFile, machine.Certificates.NodeFiles.KeyFile, new MachineIdentity(machine).RosterFile,
+            machine.Certificates.Files.KeyFile, new MachineIdentity(machine).RosterFile,
             .. Enumerable.Range(0, machine.Settings.NodeCount).Select(new NodeConfigs(machine).FileOf),
         ];
         Mark(machine);
+        machine.Certificates.Own.Remove();
         foreach (string file in files.Where(Files.Exists)) MachineDirectory.Delete(file);
         if (Files.FolderExists(machine.SecretsFolder)) Files.DeleteFolder(machine.SecretsFolder, recursive: true);
         MachineDirectory.Delete(machine.SettingsFile);

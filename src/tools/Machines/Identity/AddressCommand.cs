@@ -77,8 +77,8 @@ internal static class AddressCommand
         }
 
         new MachinePorts(moved.Settings, inheritedPort: 0).Dispose();
-        TlsFiles files = moved.Certificates.NodeFiles;
-        if (moved.Certificates.AreOwn && files.WhyUnfit([ClientAccess.HostOf(moved)], Ambient.Time.GetUtcNow()) is { } fault)
+        CertificateSource files = moved.Certificates.Own.Source;
+        if (moved.Certificates.AreOwn && moved.Certificates.Own.CheckOffer().Reason is { } fault)
             throw new MachineException($"{fault} Overwrite {files.CertificateFile} and {files.KeyFile} first. Nothing was changed.");
     }
 

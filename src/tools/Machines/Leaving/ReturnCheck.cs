@@ -66,6 +66,8 @@ internal sealed class ReturnCheck(MachineDirectory machine, CommandText commands
     {
         if (!ServiceUser.IsNeededFor(machine) || !ServiceUser.CanRead(machine.Root)) return [];
         TlsFiles tls = machine.Certificates.NodeFiles;
+        if (machine.Certificates is { AreOwn: true, Own: { Accepted: "", Inbox: var inbox } })
+            tls = tls with { CertificateFile = inbox.CertificateFile, KeyFile = inbox.KeyFile };
         return check.Nodes.SelectMany(static node => node.Edits, static (_, line) => line.Path!)
             .Union([machine.SettingsFile, machine.CommonConfigFile, tls.CertificateFile, tls.KeyFile])
             .Where(static file => Files.Exists(file) && !ServiceUser.CanRead(file))
@@ -107,6 +109,14 @@ internal sealed class ReturnCheck(MachineDirectory machine, CommandText commands
         {
             return machine.Settings.HostNames.FirstOrDefault(static name => !CertificateAuthority.IsName(name)) is { } invalid
                 ? $"{machine.SettingsFile}: '{invalid}' in the line 'host-names' is no name for a certificate. Correct it." : null;
+        }
+
+        if (files == machine.Certificates.NodeFiles)
+        {
+            // The start takes the better of the two.
+            CertificateVerdict offer = machine.Certificates.Own.CheckOffer(), accepted = machine.Certificates.Own.CheckAccepted();
+            bool isUsable = offer.Fitness >= Fitness.LacksName || accepted.Fitness >= Fitness.LacksName;
+            return isUsable ? null : $"{offer.Reason} Replace the certificate.";
         }
 
         return files.WhyUnfit([], Ambient.Time.GetUtcNow()) is { } fault ? $"{fault} Replace the certificate." : null;

@@ -6,7 +6,7 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>Finds secrets and certificates that are damaged, and that the machine cannot make anew.</summary>
+/// <summary>Finds secrets that are damaged, and that the machine cannot make anew.</summary>
 internal static class DamagedSecrets
 {
     public static string[] NamesOn(MachineDirectory machine) => FileChecksum.DamagedIn(machine.SecretsFolder);
@@ -34,12 +34,6 @@ internal static class DamagedSecrets
                 "It does not have its checksum.",
                 $"If you have changed it yourself, remove {FileChecksum.ChecksumFileOf(file)}. Otherwise print a token on another machine, "
                 + "and run: " + commands.ForMachine("mend", "secrets", "--token", Placeholder.Token));
-        }
-
-        if (machine.Certificates.AreOwn && machine.Certificates.NodeFiles.WhyUnfit([], Ambient.Time.GetUtcNow()) is { } reason)
-        {
-            yield return Finding.Risk(FindingCode.UnfitCertificate, address, $"The nodes of {address} cannot use your certificate.", reason,
-                $"Put good files there. The authority comes from {machine.SecretFile(MachineSecrets.OwnAuthority)}.");
         }
     }
 }

@@ -82,6 +82,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             {
                 Resources = node,
             },
+            new CertificateDuty(machine).Duty,
             new("certificate", 60_000, static context =>
             {
                 if (context.Machine.Certificates.Renew(Ambient.Time.GetUtcNow())) context.Log("Renewed the machine's certificate.");

@@ -1,5 +1,3 @@
-using System.Linq;
-
 using Hexad.Client;
 
 namespace Hexad.Machines;
@@ -8,8 +6,7 @@ namespace Hexad.Machines;
 internal static class ClientAccess
 {
     /// <summary>The name under which clients verify this machine.</summary>
-    public static string HostOf(MachineDirectory machine) =>
-        machine.Settings.HostNames.FirstOrDefault(static name => !name.StartsWith('*')) ?? machine.Settings.Address;
+    public static string HostOf(MachineDirectory machine) => machine.Certificates.ClientHost;
 
     public static string Describe(MachineDirectory machine)
     {
@@ -19,6 +16,7 @@ internal static class ClientAccess
             $"{scheme}://default:{machine.Secret(MachineSecrets.Password)}@{new Endpoint(HostOf(machine), port)}";
         return "Clients connect to this or any other machine:\n"
             + (ports.HasPlain ? $"  without TLS     {Url("redis", ports.PlainPort)}\n" : "")
-            + $"  URL             {Url("rediss", settings.TlsPort)}\n  CA certificate  {machine.TrustFile}";
+            + $"  URL             {Url("rediss", settings.TlsPort)}\n  CA certificate  {machine.TrustFile}"
+            + (CertificateCommand.NoticeForClients(machine) is { } notice ? $"\n{notice}" : "");
     }
 }

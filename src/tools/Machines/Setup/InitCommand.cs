@@ -21,7 +21,7 @@ internal sealed class InitCommand(CommandLine line)
     [
         .. NewMachine.Flags,
         new("--single-shard", "", "One shard with three copies: faster, and any keys may meet in a script (advised up to 25 GB)"),
-        new("--cacert", "FILE", "The authority of your own certificates"),
+        new("--cacert", "FILE", "The private authority of your own certificates, which the nodes then trust too"),
         new("--no-client-tls", "", "Clients connect without TLS; with it, they use the port below"),
         new("--port", "PORT", "The port for clients, with which all others move (default: 6379)"),
         new("--cache", "", "Evicts keys when memory is full, and keeps no log of changes"),
@@ -169,7 +169,7 @@ internal sealed class InitCommand(CommandLine line)
 
         Dictionary<string, string> secrets = Rotation.Internal.Append(MachineSecrets.Password).Append(MachineSecrets.Authority)
             .ToDictionary(static name => name, Rotation.NewValue);
-        if (line.Value("--cacert") is { } file) secrets[MachineSecrets.OwnAuthority] = Files.ReadAllText(file) + "\n";
+        if (line.Value("--cacert") is { } file) secrets[MachineSecrets.OwnAuthority] = CertificateSource.CertificatesIn(file) + "\n";
         return secrets;
     }
 }

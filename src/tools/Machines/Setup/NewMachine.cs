@@ -23,8 +23,7 @@ internal sealed class NewMachine(CommandLine line)
         new("--address", "IP", "The address at which clients and other machines reach this one"),
         new("--host-name", "NAME", "A further name or address for the certificate; can be repeated"),
         new("--zone", "NAME", "The availability zone, over which copies are spread"),
-        new("--cert", "FILE", "Your own certificate for this machine"),
-        new("--key", "FILE", "Its private key"),
+        .. GivenCertificate.Flags,
         new("--foreground", "", "Runs the service in this process, until Ctrl-C"),
     ];
 
@@ -77,10 +76,13 @@ internal sealed class NewMachine(CommandLine line)
         if (Machine.Settings.Format().Split('\n').Except(wanted.Format().Split('\n')).FirstOrDefault() is { } present)
             throw new MachineException($"This machine is set up already, and {Machine.SettingsFile} has '{present.TrimEnd()}'.");
         if (line.Value("--cert") is not { } given) return;
-        TlsFiles files = Machine.Certificates.NodeFiles;
-        if (Files.ReadAllText(given) == Files.ReadAllText(files.CertificateFile)) return;
-        throw new MachineException("This machine is set up already, with another certificate."
-            + (Machine.Certificates.AreOwn ? $" To renew it, overwrite {files.CertificateFile} and {files.KeyFile}." : ""));
+        OwnCertificate own = Machine.Certificates.Own;
+        bool isFollowed = own.Source.CertificateFile == Path.GetFullPath(given);
+        bool isCopied = own.IsInUse && !isFollowed && !line.Has("--follow-cert")
+            && CertificateSource.CertificatesIn(given) == CertificateSource.CertificatesIn(own.Inbox.CertificateFile);
+        if (isFollowed || isCopied) return;
+        throw new MachineException("This machine is set up already, with another certificate. "
+            + $"To change it, run '{line.Typed("certificate --cert FILE --key FILE")}'.");
     }
 
     public void RequireUnusedDirectory()
@@ -178,18 +180,13 @@ internal sealed class NewMachine(CommandLine line)
 
     private void CopyOwnCertificate()
     {
-        bool areOwn = Machine.Certificates.AreOwn;
-        if (line.Has("--cert") != areOwn || line.Has("--key") != areOwn)
-        {
-            throw new MachineException(areOwn ? "This cluster uses your own certificates, so each machine needs --cert and --key."
-                : "--cert and --key are for a cluster whose 'hexad init' has got --cacert.");
-        }
-
-        if (!areOwn) return;
-        var given = new TlsFiles(line.Value("--cert")!, line.Value("--key")!, line.Value("--cacert") ?? Machine.TrustFile);
-        if (given.WhyUnfit([ClientAccess.HostOf(Machine)], Ambient.Time.GetUtcNow()) is { } fault) throw new MachineException(fault);
-        MachineDirectory.Write(Machine.Certificates.NodeFiles.CertificateFile, Files.ReadAllText(given.CertificateFile));
-        MachineDirectory.Write(Machine.Certificates.NodeFiles.KeyFile, Files.ReadAllText(given.KeyFile));
+        if (Machine.Certificates.AreOwn && !(line.Has("--cert") && line.Has("--key")))
+            throw new MachineException("This cluster uses your own certificates, so each machine needs --cert and --key.");
+        if (!GivenCertificate.IsIn(line)) return;
+        var given = GivenCertificate.Read(line);
+        given.InstallOn(Machine);
+        if (Machine.Certificates.RefreshOwn() is { } refusal) throw new MachineException(refusal);
+        CertbotHook.InstallIfNeeded(given.Source, line);
     }
 
     private string[] Entries() => Array.FindAll(Files.List(Machine.Root), static entry =>

@@ -20,7 +20,8 @@ internal sealed class NodeConfigs(MachineDirectory machine)
     /// <summary>The arguments of each node. The secrets come last, so that they win over old ones that CONFIG REWRITE has saved.</summary>
     public string[] ServerArguments =>
     [
-        .. ClientPorts.Of(machine).NodeOptions().SelectMany(static option => new[] { $"--{option.Name}", option.Value }),
+        .. ClientPorts.Of(machine).NodeOptions().Concat(CertificateDuty.NodeOptions(machine))
+            .SelectMany(static option => new[] { $"--{option.Name}", option.Value }),
         "--client-ports-managed", "yes",
         "--primary-port-closed", Membership.IsPending(machine) ? "yes" : "no", "--include", SecretsFile,
     ];

@@ -31,6 +31,7 @@ internal static class Causes
         new(NodeShutDown, OfAbsentNodes, OfFailedNode),
         new(MachineAbsent, [.. OfAbsentNodes, DutyFailing, ManagerFails, BackupBehind], [MachineAbsent, NodeAbsent]),
         new(DamagedSecret, [.. OfMissingCopies, ClusterNotExamined], [MachinePartlyUp, DutyFailing]),
+        new(UnfitCertificate, [], [RenewalRefused]),
         new(DiskFull, [], [CannotStore, DutyFailing]),
         new(CannotStore, OfAbsentNodes, []),
         new(MachinePartlyUp, OfAbsentNodes, [MachineAbsent, NodeAbsent, CountedAsFailed]),

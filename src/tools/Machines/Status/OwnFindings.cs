@@ -16,6 +16,7 @@ internal static class OwnFindings
         DamagedSecrets.Findings,
         SecretFindings.OfOwnKey,
         NodeTroubleFindings.Of,
+        static (machine, _) => CertificateDuty.Findings(machine),
         EditFindings.Of,
     ];
 
