@@ -1,0 +1,90 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Life;
+using Xunit;
+using static Hexad.Tools.Tests.OldConnectionTests;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>What logs and applications get to know.</summary>
+[Trait("length", "long")]
+public sealed class ExposureTests
+{
+    [Fact]
+    public void The_commands_of_a_container_print_no_secret_and_start_whatever_has_become_of_their_arguments() => Play(static machines =>
+    {
+        VirtualTool first = Run(machines, 1, "init --single-shard --foreground", until: "After the joins");
+        Run(machines, 2, $"join {machines.Type(1, "token")} --foreground", until: "has joined");
+        machines.Reboot(1);
+        machines.Reboot(2);
+
+        VirtualTool again = Run(machines, 1, "init --single-shard --foreground --zone other", until: "After the joins");
+        VirtualTool joined = Run(machines, 2, "join --token-file /gone --foreground", until: "has joined");
+        machines.Join(3);
+        machines.Type(1, "status --wait");
+        Assert.Contains("ignores the other arguments", again.Output);
+        Assert.DoesNotMatch($@"hexad:\w+:\d+:|{Secret(machines, "password")}", first.Output + again.Output + joined.Output);
+    });
+
+    [Fact]
+    public void An_added_user_works_with_data_and_manages_nothing() => Play(static machines =>
+    {
+        machines.Form();
+        Assert.Contains("add-user", machines.Type(1, "connect"));
+        Connection shop = LogIn(3, 6379, "shop", machines.Type(2, "add-user shop").Split('\n')[0]);
+        string[] allowed = ["MSET a 1 b 2", "KEYS *", "INFO", "ROLE", "CLIENT LIST", "EVAL return(1) 0", "PUBLISH a b", "FLUSHDB"];
+        foreach (string command in allowed) Assert.False(shop.Call(command.Split(' ')).IsError, command);
+        string[] denied =
+        [
+            "CLUSTER FACTS GET a", "CLUSTER CHANGES OFF", "CLUSTER READERS REMOVE a", "CLUSTER SETTINGS EXPORT", "CONFIG GET masterauth",
+            "ACL SETUSER a", "CLUSTER CONNECTIONS CLOSE-ALL", "MONITOR", "PSYNC ? -1", "FLUSHALL", "SHUTDOWN", "XCHANGES STREAMS a 0",
+        ];
+        foreach (string command in denied) Assert.StartsWith("NOPERM", shop.Call(command.Split(' ')).Text);
+
+        Assert.DoesNotContain("add-user", machines.Type(1, "connect --user shop"));
+        foreach (string command in (string[])["add-user shop", "add-user default", "add-user hexad", "add-user a'b", "add-user"])
+            machines.Type(1, command, exitCode: 1);
+    });
+
+    [Fact]
+    public void Tokens_and_joins_are_logged_with_their_origin_and_a_full_disk_prevents_no_token() => Play(static machines =>
+    {
+        machines.Type(1, "init");
+        string token = machines.Type(1, "token --valid 2h");
+        machines.Type(2, $"join {token}");
+        string log = machines.FileOn(1, "audit.log")!;
+        Assert.Matches(@"(?ms)^\d{4}-\S+ issued (a token that expires at \S+), by root from 10.1.0.1$.*\1, .* from 10.1.0.2$", log);
+        Assert.DoesNotContain(token.Split(':')[4], log, StringComparison.Ordinal);
+
+        machines[1].Disk.CapacityBytes = machines[1].Disk.UsedBytes;
+        Assert.StartsWith("hexad:", machines.Type(1, "token"));
+    });
+
+    [Theory]
+    [InlineData(6379, "PING")]
+    [InlineData(6380, "CLUSTER SETTINGS LOCAL")]
+    public void Each_change_of_a_user_is_logged_once_with_its_client_and_without_its_password(int port, string first) => Play(machines =>
+    {
+        machines.Form();
+        Connection admin = LogIn(2, port, "default", Secret(machines, "password"));
+        string origin = $", by 'default' from {admin.Call("CLIENT", "INFO").Text.Split(' ')[1]["addr=".Length..]}";
+        string[] calls = [first, "ACL SETUSER a\e on >secret", "ACL SETUSER b bad", "ACL DELUSER a\e b", "CONFIG SET requirepass secret"];
+        foreach (string command in calls) admin.Call(command.Split(' '));
+
+        string[] actions = [@"set the user 'a\x1b'", @"deleted the user 'a\x1b'", "set the user 'default'"];
+        IEnumerable<string> logged = Enumerable.Range(1, 3).SelectMany(number => machines[number].Processes)
+            .SelectMany(node => node.LastLog).Where(line => line.Contains("by 'default'")).Select(line => line.Split("Audit: ")[1]);
+        Assert.Equal(actions.Select(action => action + origin), logged);
+    });
+
+    private static VirtualTool Run(SimulatedMachines machines, int number, string command, string until)
+    {
+        VirtualTool tool = machines.Begin(number, command);
+        Assert.True(Polling.Until(() => tool.Output.Contains(until), 60_000, 100), tool.Output);
+        return tool;
+    }
+}
