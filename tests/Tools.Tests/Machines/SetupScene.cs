@@ -75,8 +75,9 @@ public abstract class SetupScene : IDisposable
         Assert.Equal(before, Files());
     }
 
-    /// <summary>The names and contents of all files and directories.</summary>
+    /// <summary>The names and contents of all files and directories, but for the log that also notes a join that fails.</summary>
     private protected string[] Files() => [.. Directory.GetFileSystemEntries(_folder, "*", SearchOption.AllDirectories)
+        .Where(static path => Path.GetFileName(path) != AuditLog.FileName)
         .Order(StringComparer.Ordinal).Select(static path => File.Exists(path) ? path + File.ReadAllText(path) : path)];
 
     private CommandLine Line(Flag[] flags, int machine, string[] arguments) => new(

@@ -8,7 +8,7 @@ using Hexad.Tls;
 
 namespace Hexad.Machines;
 
-/// <summary>What a cluster gives for a token. Fetching it changes nothing on either side.</summary>
+/// <summary>What a cluster gives for a token. Fetching it changes nothing on either side but the audit log.</summary>
 /// <param name="Settings">Those of the machine that has answered.</param>
 /// <param name="Services">The services of all machines, with that machine's first.</param>
 /// <param name="Secrets">The cluster's secrets.</param>
