@@ -54,6 +54,17 @@ const libraries = {
     limiter.on('error', fault => { throw fault; });
     return { add: () => limiter.ready(), work: () => limiter.schedule(async () => {}) };
   },
+
+  // Its adapter stores nothing, so there is no backlog. A server asks all others.
+  'socket.io'({ Server }) {
+    const [publisher, subscriber] = times(2, () => new (require('ioredis'))(place));
+    const server = new Server({ adapter: require('@socket.io/redis-adapter').createAdapter(publisher, subscriber) });
+    server.on('ask', answer => answer());
+    return {
+      add: () => subscriber.ping(),
+      work: async () => assert.strictEqual((await server.serverSideEmitWithAck('ask')).length, clientCount - 1),
+    };
+  },
 };
 
 async function main() {

@@ -47,6 +47,30 @@ class Rq:
         assert int(self.queue.connection.hget(worker.key, "successful_job_count")) == count
 
 
+class Django:
+    """The backlog is cached pages."""
+
+    def __init__(self) -> None:
+        from django.core.cache.backends.redis import RedisCache
+        self.cache = RedisCache(URL, {"TIMEOUT": 3600})
+
+    def store(self, count: int) -> dict[str, int]:
+        pages = {f"page:{uuid.uuid4()}": number for number in range(count)}
+        self.cache.set_many(pages)
+        return pages
+
+    def add(self, count: int) -> None:
+        for size in bulks(count):
+            self.store(size)
+
+    def work(self, count: int) -> None:
+        for _ in range(count):
+            pages = self.store(10)
+            assert self.cache.get_many(pages) == pages
+            self.cache.delete_many(pages)
+            assert not self.cache.get_many(pages)
+
+
 class Cacheops:
     """The backlog is cached results that depend on one row. Work caches a result for another row, and invalidates that."""
 
@@ -82,7 +106,7 @@ def perform(verb: str, count: int) -> None:
     getattr(library, verb)(count)
 
 
-library = {"celery": Celery, "rq": Rq, "cacheops": Cacheops}[LIBRARY]()
+library = {"celery": Celery, "rq": Rq, "django": Django, "cacheops": Cacheops}[LIBRARY]()
 with multiprocessing.get_context("fork").Pool(CLIENTS) as pool:
     for verb, total in map(str.split, sys.stdin):
         pool.starmap(perform, [(verb, -(-int(total) // CLIENTS))] * CLIENTS, chunksize=1)

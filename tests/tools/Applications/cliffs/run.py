@@ -3,7 +3,7 @@
 
 The backlog grows in steps. After each, the clients work, and hexad status is asked. A library passes if no call is refused, or if status
 has named a key group before that. Its command is run after the first refusal, when a step takes too long, or else at the end. From then
-on no call may be refused. The exit code is 1 if a library fails. It needs scripts/prepare test libraries.
+on no call may be refused. The exit code is 1 if a library fails. It needs scripts/prepare test libraries, and the build of make test.
 
 A driver is called as DRIVER LIBRARY URL CLIENTS. For each line "add N" or "work N", it adds or finishes that many jobs, and prints "done".
 """
@@ -30,7 +30,9 @@ from machines import Machines
 
 DRIVERS = {
     **dict.fromkeys(["celery", "rq", "cacheops"], [sys.executable, "-B", "-W", "ignore", "driver.py"]),
-    **dict.fromkeys(["bullmq", "bull", "bee-queue", "redlock", "bottleneck"], ["node", "driver.js"]),
+    **dict.fromkeys(["bullmq", "bull", "bee-queue", "redlock", "bottleneck", "socket.io"], ["node", "driver.js"]),
+    **dict.fromkeys(["hangfire", "distributed-lock", "redlock.net"], ["../../LibraryDriver/bin/Release/net10.0/Hexad.LibraryDriver"]),
+    "django": [str(HERE.parents[3] / ".servers/python-queues/bin/python"), "-B", "driver.py"],
     "sidekiq": ["ruby", "driver.rb"],
     "laravel": ["php", "driver.php"],
 }
