@@ -81,10 +81,25 @@ public sealed class SecretStoreTests
         Ambient.Sleep(10_000);
         machines.Type(1, "rotate secrets");
         machines.Join(4);
-        machines.Type(1, "drain 10.1.0.3 --lost --yes");
+        machines.Type(1, "drain 10.1.0.3 --lost");
         machines.AssertOkWithThreeKeys(1);
         machines.Begin(3, "service run");
         machines.AssertRetiresSoon(3);
+    });
+
+    [Fact]
+    public void The_login_of_the_bucket_changes_while_a_machine_is_down() => Play(static machines =>
+    {
+        Form(machines);
+        machines.Reboot(3);
+        Ambient.Sleep(10_000);
+        machines.World.Buckets.Create("bucket", "new-login");
+        Ambient.SetVariable("AWS_ACCESS_KEY_ID", "new-login");
+        Ambient.SetVariable("AWS_SECRET_ACCESS_KEY", "secret");
+        Assert.Contains("10.1.0.3 has not confirmed", machines.Type(1, "backup s3://bucket/shop"));
+        machines.Type(3, "service start");
+        Assert.Contains("new-login", machines.FileOn(3, "secrets/bucket-login"));
+        machines.AssertOkWithThreeKeys(2);
     });
 
     private static void Form(SimulatedMachines machines)

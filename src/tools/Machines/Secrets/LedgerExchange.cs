@@ -49,10 +49,10 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
 {
     private const int FirstTimeoutMs = 3000, SilentTimeoutMs = 700, ReplyTimeoutMs = 8000, MaxPasses = 4;
 
-    private readonly MachineKey _key = key ?? MachineKey.Of(machine);
-
     // The keys prove who answers. A machine that was away may have its certificate from a former authority.
-    private readonly ClientTls _tls = new(new TlsContextOptions { VerifiesServer = false }, null);
+    private static readonly ClientTls AnyCertificate = new(new TlsContextOptions { VerifiesServer = false }, null);
+
+    private readonly MachineKey _key = key ?? MachineKey.Of(machine);
     private readonly ConcurrentDictionary<Endpoint, Contact> _last = new();
 
     public Ledger Ledger { get; set; } = new SecretStore(machine).Read();
@@ -84,7 +84,7 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
         Pin pin = _last.GetValueOrDefault(service)?.Pin ?? throw new MachineException($"{service.Host} has not proved its key.");
         try
         {
-            return CallSealed(words => Peers.Send(service, _tls, words), service, pin.Key, request);
+            return CallSealed(words => Peers.Send(service, AnyCertificate, words), service, pin.Key, request);
         }
         catch (ConnectionException e)
         {
@@ -122,8 +122,8 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
         int timeoutMs = IsHurried || _last.GetValueOrDefault(service)?.State == ContactState.Silent ? SilentTimeoutMs : FirstTimeoutMs;
         try
         {
-            using var connection =
-                Connection.Open(service, new ConnectOptions { ConnectTimeoutMs = timeoutMs, ReplyTimeoutMs = timeoutMs, Tls = _tls });
+            var options = new ConnectOptions { ConnectTimeoutMs = timeoutMs, ReplyTimeoutMs = timeoutMs, Tls = AnyCertificate };
+            using var connection = Connection.Open(service, options);
             return Converse(connection, service, ledger);
         }
         catch (ConnectionException e)

@@ -52,10 +52,11 @@ internal sealed class SecretChange(MachineDirectory machine, Func<List<Endpoint>
         if (IsUnsealed) return;
         if (region.Length == 0) AwaitServicesOfRunningNodes(listed);
         RequireMajority();
-        if (Exchange.Ledger.Claim == _claim) return;
-        Publish(Exchange.Ledger.Claimed());
-        // An interrupted command may have left a round half done.
-        if (region.Length == 0) CallReached(SealedRequests.Apply);
+        if (Exchange.Ledger.Claim != _claim) Publish(Exchange.Ledger.Claimed());
+        if (region.Length > 0) return;
+        // The last round may have been interrupted, or have missed a machine that is back now.
+        foreach (Contact behind in Reached.Where(contact => contact.Pin!.SharedDigest != Exchange.Ledger.DigestOf("")))
+            Exchange.Call(behind.Service, SealedRequests.Apply);
     }
 
     /// <summary>One step with secrets that are not rotated. An empty text deletes one.</summary>

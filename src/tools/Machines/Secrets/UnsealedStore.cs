@@ -20,7 +20,7 @@ internal static class UnsealedStore
 
     public static string[] Answer(MachineDirectory machine, SecretStore store, List<KeyValuePair<string, string>> secrets)
     {
-        RequireNeeded(machine);
+        RequireNeeded(machine, store);
         string[] names = [.. secrets.Select(static secret => secret.Key)];
         if (names.Contains(MachineSecrets.OwnAuthority)) throw new MachineException("Only the operator changes that authority.");
         SecretEntry[] passwords =
@@ -40,12 +40,12 @@ internal static class UnsealedStore
         return [];
     }
 
-    private static void RequireNeeded(MachineDirectory machine)
+    private static void RequireNeeded(MachineDirectory machine, SecretStore store)
     {
         // A machine that is still joining has no list of the others.
-        if (Membership.IsPending(machine) && !new SecretStore(machine).Read().IsInUseEverywhere) return;
+        if (Membership.IsPending(machine) && !store.Read().IsInUseEverywhere) return;
         using var node = new NodeSession(machine, machine.Nodes);
-        var exchange = new LedgerExchange(machine);
+        var exchange = new LedgerExchange(machine, store.EnsureKey());
         List<Contact> contacts = exchange.Spread(SecretsDuty.Listed(machine, node));
         if (!IsNeeded(exchange.Ledger, contacts))
             throw new MachineException("All machines are upgraded, and take only sealed secrets. Run the command with their release.");

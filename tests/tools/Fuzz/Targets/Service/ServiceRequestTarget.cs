@@ -10,13 +10,17 @@ namespace Hexad.Fuzz.Targets;
 /// <summary>A request to the service: it gets nothing without a secret, and a reply or an error with the service key.</summary>
 internal sealed class ServiceRequestTarget : ServiceTarget
 {
+    // STORE is only taken while a peer runs release 0.6.0.
+    private const string OldRefusal = "-The service has other secrets than its caller.\r\n";
+
     public override string Name => "service-request";
 
     protected override void Read(SampleMachine sample, string[] texts)
     {
+        sample.PeerReply = static _ => OldRefusal;
         bool hasToken = texts is ["JOIN", var token]
             && string.Concat(token.Split()).Contains(sample.Token.Signature, StringComparison.Ordinal);
-        Must(sample.Answer(texts).IsError || texts[0] is "HELLO" or RemovalNotice.Request || hasToken,
+        Must(sample.Answer(texts).IsError || texts[0] is "HELLO" or SealedRequests.Key or RemovalNotice.Request || hasToken,
             "a request without a secret is refused");
         Must(RetirementDuty.HasRetired(sample.Machine) == texts.SequenceEqual(Notice(sample)), "only a signed notice retires a machine");
         Reply reply = sample.Answer([texts[0], sample.Key, .. texts.Skip(1)]);
@@ -25,6 +29,7 @@ internal sealed class ServiceRequestTarget : ServiceTarget
 
     protected override IEnumerable<string[]> Examples(SampleMachine sample)
     {
+        sample.PeerReply = static _ => OldRefusal;
         string[][] ofMachines =
         [
             ["PING"], ["CLUSTER"], ["STATE"], ["MACHINES"], ["FAILURES"], ["REPORT"], ["STOPPING"],
@@ -39,7 +44,9 @@ internal sealed class ServiceRequestTarget : ServiceTarget
             Must(!reply.IsError, $"the example of {request[0]} is valid: {reply.Text}");
         }
 
-        return [["HELLO"], ["JOIN", $"{sample.Token}"], Notice(sample), .. ofMachines];
+        string key = new('a', 128), pin = new Pin(key, "west", "id", SampleMachine.Peer, 0).Encode();
+        string[][] ofKeys = [[SealedRequests.Key, key], [SealedRequests.Introduce, pin, "proof"], [SealedRequests.Sealed, key, "AAAA"]];
+        return [["HELLO"], ["JOIN", $"{sample.Token}"], Notice(sample), .. ofKeys, .. ofMachines];
     }
 
     private static string[] Notice(SampleMachine sample)
