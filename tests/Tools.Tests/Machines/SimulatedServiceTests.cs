@@ -26,7 +26,7 @@ public sealed class SimulatedServiceTests
     });
 
     [Fact]
-    public void A_rotation_notices_that_a_machine_has_restarted_within_its_request() => Play(static machines =>
+    public void A_rotation_goes_on_when_a_machine_has_restarted_within_its_request() => Play(static machines =>
     {
         machines.Form();
         machines[2].Disk.Ailments[$"{Root}/secrets/"] = Ailment.Stalled;
@@ -35,8 +35,7 @@ public sealed class SimulatedServiceTests
         machines.Reboot(2);
         machines[2].Disk.Ailments.Clear();
         machines.Type(2, "service start");
-        Assert.Contains("runs, but has not finished the request", AssertExit(1, rotation));
-        machines.Type(1, "rotate secrets");
+        Assert.DoesNotContain("has not confirmed", AssertExit(0, rotation));
     });
 
     [Fact]

@@ -96,18 +96,22 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
     {
         facts = WithSelf(facts with { Roster = WithPresumed(facts) });
         Roster roster = facts.Roster;
+        Ledger ledger = new SecretStore(machine).Read();
         foreach (KnownMachine member in facts.Roster.Members)
         {
             ManagedMachine? listed = facts.Goal.Find(member.Address);
             if (listed is null && !node.Views().Any(view => view.Host == member.Address || member.NodeIds.Contains(view.Id)))
                 roster = roster.Remove(member);
-            // A machine may miss a rotation, so only it knows which key it can check. One with 0.6.0 misses none until it is lost.
-            else if (listed is { State: not MachineState.Lost } && (member.Id == _identity.Id || member.State == RosterState.Presumed))
+            // A rotation leaves lost and absent machines out, so they keep the key that they can check.
+            else if (listed is { State: not MachineState.Lost } && HasSameSecrets(member, ledger))
                 roster = roster.With(member with { NoticeKey = RemovalNotice.KeyFor(machine, member.Id, member.NoticeKey) });
         }
 
         return facts with { Roster = roster };
     }
+
+    private static bool HasSameSecrets(KnownMachine member, Ledger ledger) =>
+        !ledger.IsInUseEverywhere || ledger.Pins.Any(pin => pin.Id == member.Id && pin.SharedDigest == ledger.DigestOf(""));
 
     private Roster WithPresumed(MachineFacts facts)
     {

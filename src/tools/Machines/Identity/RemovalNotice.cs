@@ -50,10 +50,8 @@ internal static class RemovalNotice
     {
         var identity = new MachineIdentity(machine);
         if (id != identity.Id) return [Codes.Of(NoticeOutcome.OtherMachine)];
-        // It may have stopped between a rotation and the renewal of its key in the roster.
-        bool isSigned = machine.AcceptedSecrets(MachineSecrets.ServiceKey).Select(secret => Derive(secret, id))
-            .Append(identity.Roster.Find(id)?.NoticeKey).OfType<string>()
-            .Any(key => JoinToken.AreSameSecret(signature, Sign(key, $"{memberIds}\n{removedIds}")));
+        bool isSigned = machine.AcceptedSecrets(MachineSecrets.ServiceKey)
+            .Any(secret => JoinToken.AreSameSecret(signature, Sign(Derive(secret, id), $"{memberIds}\n{removedIds}")));
         if (!isSigned || !identity.Roster.IsContinuedBy(memberIds.Split(' '), removedIds.Split(' ')))
             return [Codes.Of(NoticeOutcome.Disputed)];
         RetirementDuty.Begin(machine);

@@ -29,6 +29,19 @@ internal enum ContactState
     Failing,
 }
 
+/// <summary>How long an exchange waits for a machine.</summary>
+internal enum Patience
+{
+    /// <summary>As long as its service works on the request.</summary>
+    OfCommand,
+
+    /// <summary>Some seconds, since the others must not wait for a slow one.</summary>
+    OfDuty,
+
+    /// <summary>Less than a second for its first sign.</summary>
+    OfStart,
+}
+
 /// <summary>What an exchange with one service has shown.</summary>
 internal sealed record Contact(Endpoint Service, ContactState State, string Reason = "")
 {
@@ -57,8 +70,7 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
 
     public Ledger Ledger { get; set; } = new SecretStore(machine).Read();
 
-    /// <summary>Whether it waits only briefly for the first sign of each machine.</summary>
-    public bool IsHurried { get; init; }
+    public Patience Patience { get; init; }
 
     /// <summary>Release 0.6.0 takes the argument of a request that it does not know for a wrong service key.</summary>
     public static bool IsOfOldRelease(string error) => error.Contains("other secrets", StringComparison.Ordinal);
@@ -119,7 +131,8 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
     private Contact Exchange(Endpoint service, Ledger ledger)
     {
         // A rotation has many exchanges, and must not wait long in each for a machine that is off.
-        int timeoutMs = IsHurried || _last.GetValueOrDefault(service)?.State == ContactState.Silent ? SilentTimeoutMs : FirstTimeoutMs;
+        bool isBrief = Patience == Patience.OfStart || _last.GetValueOrDefault(service)?.State == ContactState.Silent;
+        int timeoutMs = isBrief ? SilentTimeoutMs : FirstTimeoutMs;
         try
         {
             var options = new ConnectOptions { ConnectTimeoutMs = timeoutMs, ReplyTimeoutMs = timeoutMs, Tls = AnyCertificate };
@@ -138,7 +151,8 @@ internal sealed class LedgerExchange(MachineDirectory machine, MachineKey? key =
 
     private Contact Converse(Connection connection, Endpoint service, Ledger ledger)
     {
-        string[] Ask(string[] request) => WordsOf(connection.Call(request));
+        string[] Ask(string[] request) =>
+            WordsOf(Patience == Patience.OfCommand ? Peers.CallPatiently(connection, AnyCertificate, request) : connection.Call(request));
 
         Reply greeting = connection.Call(SealedRequests.Key, _key.Public);
         if (greeting.IsError && IsOfOldRelease(greeting.Text))

@@ -4,6 +4,7 @@
 //   INTRODUCE pin proof           ─▶ its own pin and proof
 //   SEALED caller's-key message   ─▶ a message with "+" and the reply, or "-" and an error
 using System;
+using System.Threading;
 
 using Hexad.Client;
 using Hexad.Control;
@@ -19,6 +20,11 @@ internal sealed class SealedRequests(MachineDirectory machine, SecretStore store
     public const string Merge = "MERGE", Apply = "APPLY", Users = "USERS";
 
     public const string Success = "+", Failure = "-";
+
+    // Peers keep asking while a disk hangs, and must leave connections for "hexad status".
+    private const int MaxWaitingMerges = RequestListener.MaxConnections / 2;
+
+    private int _waitingMergeCount;
 
     private string Address => machine.Settings.Address;
 
@@ -67,13 +73,22 @@ internal sealed class SealedRequests(MachineDirectory machine, SecretStore store
 
     private string[] MergeFrom(Pin caller, Ledger received)
     {
-        Ledger merged = store.Update(ledger =>
+        try
         {
-            // It may have been revoked since the message was opened.
-            RequirePin(ledger, caller.Key);
-            return ledger.Merge(received);
-        });
-        return [merged.For(RequirePin(merged, caller.Key).Cluster).Encode()];
+            if (Interlocked.Increment(ref _waitingMergeCount) > MaxWaitingMerges)
+                throw new MachineException($"{Address} is still storing earlier changes of its secrets.");
+            Ledger merged = store.Update(ledger =>
+            {
+                // It may have been revoked since the message was opened.
+                RequirePin(ledger, caller.Key);
+                return ledger.Merge(received);
+            });
+            return [merged.For(RequirePin(merged, caller.Key).Cluster).Encode()];
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waitingMergeCount);
+        }
     }
 
     private string[] ChangeUsers(SecretVersion claim, SecretEntry coming)

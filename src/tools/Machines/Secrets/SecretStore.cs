@@ -37,12 +37,9 @@ internal sealed class SecretStore(MachineDirectory machine)
     /// <summary>The machine's key, which is made if there is none.</summary>
     public MachineKey EnsureKey()
     {
-        using (Writing.Enter())
-        {
-            MachineKey stored = MachineKey.Find(machine) ?? MachineKey.Create(machine);
-            // An instance keeps what it has agreed with other machines.
-            return _key?.Public == stored.Public ? _key : _key = stored;
-        }
+        // An instance keeps what it has agreed with other machines. This takes no lock, so a machine answers while its disk is slow.
+        if (MachineKey.Find(machine) is { } stored) return _key is { } kept && kept.Public == stored.Public ? kept : _key = stored;
+        using (Writing.Enter()) return MachineKey.Find(machine) ?? MachineKey.Create(machine);
     }
 
     /// <summary>Stores a change durably, also in the plain files, and returns the result.</summary>

@@ -34,7 +34,7 @@ internal sealed class SecretsDuty(MachineDirectory machine, SecretStore store) :
         store.AdoptFiles();
         Ledger ledger = store.Refresh();
         IEnumerable<Pin> near = ledger.Pins.Where(pin => pin.Cluster == machine.Settings.Cluster);
-        Exchange(ledger, near.Select(static pin => pin.Service), isHurried: true);
+        Exchange(ledger, near.Select(static pin => pin.Service), Patience.OfStart);
         store.NoteStartOfNodes();
     }
 
@@ -50,7 +50,7 @@ internal sealed class SecretsDuty(MachineDirectory machine, SecretStore store) :
         {
             (IEnumerable<Endpoint> listed, string[] forgotten) = AskNodes();
             ledger = store.Update(present => present.Revoke(pin => forgotten.Contains(pin.Cluster)));
-            List<Contact> contacts = Exchange(ledger, listed.Union(ledger.Pins.Select(static pin => pin.Service)), isHurried: false);
+            List<Contact> contacts = Exchange(ledger, listed.Union(ledger.Pins.Select(static pin => pin.Service)), Patience.OfDuty);
             bool isSettled = contacts.TrueForAll(static it => it.State is ContactState.Reached or ContactState.OldRelease);
             _nextExchangeMs = Ambient.NowMs + (isSettled ? SettledMs : UnsettledMs);
         }
@@ -73,10 +73,10 @@ internal sealed class SecretsDuty(MachineDirectory machine, SecretStore store) :
         }
     }
 
-    private List<Contact> Exchange(Ledger ledger, IEnumerable<Endpoint> services, bool isHurried)
+    private List<Contact> Exchange(Ledger ledger, IEnumerable<Endpoint> services, Patience patience)
     {
         MachineSettings settings = machine.Settings;
-        var exchange = new LedgerExchange(machine, store.EnsureKey()) { Ledger = ledger, IsHurried = isHurried };
+        var exchange = new LedgerExchange(machine, store.EnsureKey()) { Ledger = ledger, Patience = patience };
         List<Contact> contacts = exchange.Spread(
             services.Union(PeerSearch.Named(machine).Select(settings.ServiceAt)).Except([settings.ServiceAt(settings.Address)]));
         // A sender may have been shut out meanwhile.

@@ -201,7 +201,8 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         }
 
         // From now on the others know its key, and can change secrets while it is away.
-        new LedgerExchange(machine) { IsHurried = true }.Spread(ServicesIn(machine, _nodes.Facts.ReadCopy(ClusterGoal.Entry)));
+        var exchange = new LedgerExchange(machine) { Patience = Patience.OfStart };
+        exchange.Spread(ServicesIn(machine, _nodes.Facts.ReadCopy(ClusterGoal.Entry)));
         OpenClientPort(machine.Nodes);
         MachineDirectory.Delete(machine.PathOf(JoiningFile));
         _state = MembershipState.Member;

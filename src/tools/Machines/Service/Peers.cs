@@ -96,7 +96,7 @@ internal static class Peers
     ];
 
     // A request may have to wait for nodes, a disk or another request. That is no silence while the service answers on other connections.
-    private static Reply CallPatiently(Connection connection, ClientTls tls, string[] request)
+    public static Reply CallPatiently(Connection connection, ClientTls tls, string[] request)
     {
         Endpoint service = connection.Endpoint;
         long endMs = Ambient.NowMs + LongestWorkMs;

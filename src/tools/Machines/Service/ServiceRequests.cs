@@ -23,7 +23,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     /// <summary>The one of this process.</summary>
     public SecretStore Secrets { get; init; } = new(machine);
 
-    private SealedRequests Sealed => new(machine, Secrets);
+    private SealedRequests Sealed => field ??= new(machine, Secrets);
 
     /// <summary>Reads alternating names and values.</summary>
     public static List<KeyValuePair<string, string>> SecretsIn(string[] arguments) =>
