@@ -18,8 +18,9 @@ internal static class RotateCommand
             new("--finish", "", "Takes the old password or authority away, once all clients have the new one"),
             OldClients.Option,
             new("--forget-other-regions", "", "Leaves out the other regions from now on, since they are gone for good"),
+            .. TheftCommand.Flags,
         ],
-        Run);
+        static line => TheftCommand.IsMeant(line) ? new TheftCommand(line).Run() : Run(line));
 
     private static int Run(CommandLine line)
     {

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Hexad.Client;
@@ -13,11 +14,18 @@ internal sealed class SimulatedMachines(VirtualWorld world)
 {
     public const string Root = MachineDirectory.PackagePath;
 
-    private readonly Hardware[] _machines = [.. Enumerable.Range(1, 6).Select(number => world.AddHardware($"10.1.0.{number}"))];
+    private readonly List<Hardware> _machines = [.. Enumerable.Range(1, 6).Select(number => world.AddHardware($"10.1.0.{number}"))];
 
     public VirtualWorld World => world;
 
-    public Hardware this[int number] => _machines[number - 1];
+    public Hardware this[int number]
+    {
+        get
+        {
+            while (_machines.Count < number) _machines.Add(world.AddHardware($"10.1.0.{_machines.Count + 1}"));
+            return _machines[number - 1];
+        }
+    }
 
     public static void Play(Action<SimulatedMachines> story, ulong seed = 1)
     {

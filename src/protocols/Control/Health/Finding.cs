@@ -33,7 +33,7 @@ public enum FindingCode
     MachinePartlyUp, DutyFailing, FewCopies, FewSpares, BackupStopped, OldSecretAccepted, UnknownGoal,
     SecretsUnconfirmed, MachineShutOut,
     BadConfiguration, EditIgnored, EditAwaitsRestart,
-    AddressAbsent, AddressChanging, RemovalDisputed,
+    AddressAbsent, AddressChanging, RemovalDisputed, TheftUnfinished,
     FilesSetAside, NodeShutDown, NodeFailing, DamagedCopy, DamagedSecret, UnfitCertificate, KeysLost,
     OfLaterRelease, NoReport, MemoryOvercommitted, DiskFull, WritesRefused, WritesWait, ClientsRefused, WeakSetting,
 }

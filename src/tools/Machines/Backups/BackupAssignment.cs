@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -48,6 +49,10 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
         present is null ? new(1, machine, target)
         : present.Machine == machine && present.Target == target ? present
         : present with { Number = present.Number + 1, Machine = machine, Target = target };
+
+    /// <summary>Whether a reader is that of any assignment.</summary>
+    public static bool IsOwn(RegisteredReader reader) =>
+        reader.Name.StartsWith(ContinuousBackup.NamePrefix + NameStart, StringComparison.Ordinal);
 
     public string Encode() => $"number {Number}\nmachine {Machine}\ntarget {Target}\nmax-age {MaxAge}{LaterLines}";
 

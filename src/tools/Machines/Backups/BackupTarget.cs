@@ -16,9 +16,10 @@ internal static class BackupTarget
     /// <summary>The name of the cluster and the assignment that <c>init</c> was asked for, until there is a shared document.</summary>
     public const string FirstSecret = "first-backup";
 
-    private const string KeySecret = "backup.key", LoginSecret = "bucket-login", AuthoritySecret = "bucket-ca.crt";
+    public const string KeySecret = "backup.key", LoginSecret = "bucket-login", AuthoritySecret = "bucket-ca.crt";
+    public const int KeyBytes = 32;
+
     private const string BundleVariable = "AWS_CA_BUNDLE", InstanceRole = "instance-role", PackageFolder = "/var/backups/hexad";
-    private const int KeyBytes = 32;
 
     // systemd gives the service its own /tmp, /var/tmp and /run/hexad, and deletes them whenever it stops.
     private static readonly string[] TemporaryFolders = ["/tmp", "/var/tmp", "/run", "/var/run", "/dev"];

@@ -54,7 +54,7 @@ internal static class DrainCommand
             throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");
         line.Print(isLost
             ? $"{name} is out of the cluster. {CutOffWarning}\n"
-                + $"If strangers may get its disk, replace all secrets: {line.Typed("rotate --help")}"
+                + $"If strangers may get its disk, replace all secrets: {line.Typed($"rotate --stolen {name}")}"
             : $"{name} is out of the cluster, and has stopped. Its directory can be deleted, or used for another 'hexad join'.");
         return 0;
     }

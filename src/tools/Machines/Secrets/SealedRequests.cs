@@ -65,6 +65,9 @@ internal sealed class SealedRequests(MachineDirectory machine, SecretStore store
         [Merge, var ledger] => MergeFrom(caller, Ledger.ParseReceived(ledger)),
         [Apply] => store.TryApply() ? [] : throw new MachineException($"The nodes of {Address} restart, since they have missed a change."),
         [Users, var claim, var secret] => ChangeUsers(SecretVersion.Parse(claim), SecretEntry.Parse(secret)),
+        [TheftRequests.Bucket] => TheftRequests.AnswerBucket(machine),
+        [TheftRequests.Nodes] => TheftRequests.AnswerNodes(machine),
+        [TheftRequests.Close] => TheftRequests.AnswerClose(machine),
         _ => throw new MachineException($"{Address} runs another release, {ServiceRequests.UnknownRequest}"),
     };
 

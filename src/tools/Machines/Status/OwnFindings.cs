@@ -11,6 +11,7 @@ internal static class OwnFindings
 {
     private static readonly Func<MachineDirectory, CommandText, IEnumerable<Finding>>[] Sources =
     [
+        TheftMark.Findings,
         IdentityFindings.Of,
         AsideFolder.Findings,
         DamagedSecrets.Findings,

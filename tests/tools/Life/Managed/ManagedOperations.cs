@@ -15,6 +15,7 @@ internal static class ManagedOperations
         new(1, IdentityChanges.ChangeAllAddresses),
         new(1, IdentityChanges.ReturnLostPair),
         new(1, IdentityChanges.JoinOverOldData),
+        new(2, Thefts.StealServer),
         new(3, Repairs.LongOutage),
         new(2, Repairs.CrashLoop),
         new(2, Repairs.LoseFiles),

@@ -1,0 +1,202 @@
+// Leaves access only to what the operator has confirmed. Decision 211 has the reasons for the order.
+//
+//   1. expel     the shards do without the other machines
+//   2. cut off   a new generation of the ledger, with all secrets that no user has; the nodes restart
+//   3. clean     new passwords; what differs from the list is put back, and all connections end, until nothing differs
+//   4. renew     all secrets once more, since an attacker was an administrator of the nodes until the end of step 3
+//
+// Each step works from any state that an interruption leaves, so the whole is simply repeated.
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Machines;
+
+internal sealed class Lockout(CommandLine line, AccessList confirmed, IReadOnlyCollection<string> stolen)
+{
+    private const int PatienceMs = 60_000, RetryMs = 500, MaxCleanings = 5;
+
+    private static readonly string[] OfLinks = [MachineSecrets.Authority, MachineSecrets.BusSecret];
+    private static readonly string[] OfUsers = [MachineSecrets.NodePassword, MachineSecrets.Password];
+
+    private readonly MachineDirectory _machine = line.Machine;
+    private readonly LedgerExchange _exchange = new(line.Machine);
+    private readonly HashSet<string> _differences = [];
+    private readonly ConfirmedRegion[] _regions =
+        [.. confirmed.Regions.Select(region => new ConfirmedRegion(line.Machine, confirmed.In(region.Region)))];
+
+    private IEnumerable<ListedMachine> Machines => _regions.SelectMany(static region => region.Machines);
+
+    /// <summary>Those that have proved their keys. Each step needs them all.</summary>
+    private List<Endpoint> Services => [.. _regions.SelectMany(ServicesOf)];
+
+    /// <summary>Changes nothing.</summary>
+    public void RequireMachines()
+    {
+        if (Array.Find(_regions, static region => 2 * ServicesOf(region).Count() <= region.Machines.Length) is { } silent)
+        {
+            throw new MachineException($"Most machines of {silent.List.Entries[0].Label} must answer. Start them, and run the command "
+                + "without --confirm. Strike machines and regions that are gone for good.");
+        }
+
+        List<Contact> keyless = _exchange.Spread(Machines.Select(static listed => listed.Service).Except(Services));
+        if (keyless.Find(static contact => contact.State != ContactState.Silent) is { } running)
+        {
+            throw new MachineException($"{running.Service.Host} runs, but the list has no key of it. Mend or upgrade it if "
+                + $"necessary, and run the command without --confirm. Or stop it, or strike it. {running.Reason}".TrimEnd());
+        }
+
+        Spread();
+    }
+
+    public void Run()
+    {
+        var log = new ClusterLog(line.Console, line.Commands with { IsOnMachine = true });
+        Expulsion[] expulsions = Array.ConvertAll(_regions, region => new Expulsion(_machine, region, log));
+        Persist(() => Publish(TheftMark.For(stolen)));
+        line.Print("1/4 Moving the shards to the confirmed machines.");
+        foreach (Expulsion expulsion in expulsions) Persist(expulsion.Prepare);
+
+        line.Print("2/4 Shutting all other machines out. The nodes restart.");
+        Persist(() => BeginGeneration(replaced: [MachineSecrets.ServiceKey, .. OfLinks]));
+        Persist(RequireNodes);
+
+        line.Print("3/4 Ending all logins, and removing what you have not confirmed.");
+        Persist(Restore);
+        foreach (string name in OfUsers) Persist(() => Rotate(name));
+        Clean();
+        foreach (Expulsion expulsion in expulsions) Persist(expulsion.Finish);
+        foreach (ConfirmedRegion region in _regions) Persist(region.RemoveOtherReaders);
+
+        line.Print("4/4 Replacing all secrets again, now that nobody else is connected.");
+        Persist(() => BeginGeneration(replaced: [MachineSecrets.ServiceKey]));
+        foreach (string name in OfLinks.Concat(OfUsers)) Persist(() => Rotate(name));
+        Clean();
+        Persist(() => Publish(new SecretEntry(TheftMark.Name, "", "")));
+        Persist(RequireNodes);
+    }
+
+    private static IEnumerable<Endpoint> ServicesOf(ConfirmedRegion region) =>
+        region.Machines.Where(static listed => listed.Key.Length > 0).Select(static listed => listed.Service);
+
+    // The steps themselves cause restarts and elections.
+    private void Persist(Action step)
+    {
+        using var nodes = new LocalNodes(_machine);
+        for (long endMs = Ambient.NowMs + PatienceMs; ; Ambient.Sleep(RetryMs))
+        {
+            try
+            {
+                step();
+                return;
+            }
+            catch (Exception e) when (MachineException.IsExpected(e) && Ambient.NowMs < endMs)
+            {
+                if (_regions.SelectMany(static region => region.Nodes).Any(nodes.IsLoading)) endMs = Ambient.NowMs + PatienceMs;
+            }
+        }
+    }
+
+    private List<Contact> Spread()
+    {
+        List<Contact> contacts = _exchange.Spread(Services);
+        foreach (Contact contact in contacts)
+        {
+            if (contact.State != ContactState.Reached)
+                throw new MachineException($"{contact.Reason} To go on without that machine, run the command without --confirm.");
+            if (!Machines.Any(listed => listed.Service == contact.Service && listed.Key == contact.Pin!.Key))
+                throw new MachineException($"{contact.Service.Host} has another key than in the list. Run the command without --confirm.");
+        }
+
+        return contacts;
+    }
+
+    private void Publish(SecretEntry secret)
+    {
+        Spread();
+        _exchange.Ledger = _exchange.Ledger.Claimed().With(secret);
+        Spread();
+    }
+
+    private void BeginGeneration(string[] replaced)
+    {
+        List<Contact> contacts = Spread();
+        List<SecretEntry> secrets =
+        [
+            TheftMark.For(stolen),
+            .. replaced.Select(static name => new SecretEntry(name, "", Rotation.NewValue(name))),
+            .. OfLinks.Concat(OfUsers).Except(replaced).Select(name => SecretEntry.InFiles(_machine, name)),
+        ];
+        List<Pin> pins = [];
+        foreach (ConfirmedRegion region in _regions)
+        {
+            Contact[] members = [.. contacts.Where(contact => ServicesOf(region).Contains(contact.Service))];
+            pins.AddRange(members.Select(contact => contact.Pin! with { Cluster = region.Id, Service = contact.Service }));
+            secrets.AddRange(BucketSecrets.Renewed(region,
+                members.Select(contact => TheftRequests.BucketSecretsOf(_exchange, contact.Service)[BackupTarget.KeySecret])));
+        }
+
+        _exchange.Ledger = _exchange.Ledger.NextGeneration(pins, contacts.Select(static contact => contact.Generation), secrets);
+        Spread();
+    }
+
+    private void RequireNodes()
+    {
+        foreach (Endpoint service in Services) _exchange.Call(service, SealedRequests.Apply);
+        foreach (ConfirmedRegion region in _regions)
+        {
+            region.Nodes = [.. ServicesOf(region).SelectMany(service => TheftRequests.NodesOf(_exchange, service))];
+            region.RequireQuorum();
+        }
+    }
+
+    private void Rotate(string name)
+    {
+        var change = new SecretChange(_machine, () => Services);
+        var rotation = new Rotation(_machine, change);
+        change.Begin();
+        // The value that an unfinished rotation has made is on the stolen disk too.
+        if (rotation.HasBegun(name)) rotation.Finish(name);
+        rotation.Offer(name);
+        rotation.Finish(name);
+    }
+
+    // An open connection can add a login for the next one, so the last look comes after the last connection has ended.
+    private void Clean()
+    {
+        for (int count = 0; count < MaxCleanings; count++)
+        {
+            _differences.Clear();
+            Persist(() =>
+            {
+                Spread();
+                RequireNodes();
+                foreach (Endpoint service in Services) _exchange.Call(service, TheftRequests.Close);
+            });
+            Persist(Restore);
+            if (_differences.Count == 0) return;
+        }
+
+        throw new MachineException("Somebody keeps changing the cluster. Strike the users that may do so, or keep all clients out with a "
+            + "firewall.");
+    }
+
+    private void Restore()
+    {
+        RequireNodes();
+        string[] ids = Array.ConvertAll(_regions, static region => region.Id);
+        foreach (ConfirmedRegion region in _regions)
+        {
+            region.RestoreNodes(NoteDifference);
+            region.RestoreFacts(ids, NoteDifference);
+        }
+    }
+
+    private void NoteDifference(string label)
+    {
+        if (_differences.Add(label)) line.Print($"    Undoing the changes of {label}");
+    }
+}

@@ -1,0 +1,60 @@
+using System.Collections.Generic;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>What only the operator can do after a <see cref="Lockout"/>.</summary>
+/// <param name="line">The command.</param>
+/// <param name="shown">The whole list.</param>
+/// <param name="confirmed">What the operator has not struck.</param>
+internal sealed class RemainingTasks(CommandLine line, AccessList shown, AccessList confirmed)
+{
+    public IEnumerable<string> All()
+    {
+        yield return "Give all applications this password and ca.crt. Take the machines that are shut out off your load balancers.";
+        string[] users = [.. confirmed.Of(AccessKind.Password).Select(static it => it.Label.Split(':', 2)[1])
+            .Select(static name => name[..name.LastIndexOf('/')]).Distinct()];
+        if (users.Length > 0)
+            yield return $"Give these users new passwords, since the stolen disk has their hashes: {string.Join(' ', users)}";
+        if (line.Machine.Certificates.Own.IsInUse)
+        {
+            yield return "The stolen disk has a key of your own certificates, and can pose as that machine. Revoke them, and get new ones "
+                + $"('{line.Typed("certificate --help")}'). If the nodes use them too, replace your authority, and run this command again.";
+        }
+
+        foreach (AccessEntry region in confirmed.Regions)
+        {
+            string place = region.Region == line.Machine.Settings.Cluster ? "" : $"In {region.Label}: ";
+            foreach (string task in TasksIn(new ConfirmedRegion(line.Machine, confirmed.In(region.Region)))) yield return place + task;
+        }
+    }
+
+    private IEnumerable<string> TasksIn(ConfirmedRegion region)
+    {
+        foreach (string address in region.Machines.Where(static it => it.Key.Length == 0).Select(static it => it.Service.Host))
+        {
+            yield return $"{address} has not answered, and still accepts the old secrets. To take it back, "
+                + $"{Readmission.Advice(address, line.Commands)}";
+        }
+
+        if (region.Machines.Length < ClusterGoal.FewestMachines)
+        {
+            yield return "Let another machine join, with a new 'hexad token' and an empty directory. Until then, one more failure can stop "
+                + "the cluster.";
+        }
+
+        if (BackupAssignment.Parse(region.List.Of(AccessKind.Backup).FirstOrDefault()?.Value) is { IsBucket: false } backup
+            && !region.HasMachine(backup.Machine))
+            yield return $"The backup was on a machine that is shut out. Begin another: hexad backup {Invocation.Word(backup.Target)}";
+        if (region.List.ValueOf(AccessKind.Secret, BackupTarget.KeySecret) is not null)
+            yield return $"Copy secrets/{BackupTarget.KeySecret} to a safe place again. It has a new key, and the old ones.";
+        if (shown.In(region.Id).ValueOf(AccessKind.Secret, BackupTarget.LoginSecret) is not null)
+        {
+            yield return "Revoke the bucket's login, and run 'hexad backup' with a new one. Until then, an attacker can read older "
+                + "backups, and delete all.";
+        }
+    }
+}

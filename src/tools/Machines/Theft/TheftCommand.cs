@@ -1,0 +1,145 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Net;
+
+using Hexad.Client;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad rotate --stolen</c> gets the <see cref="AccessList"/> confirmed, and runs the <see cref="Lockout"/>.</summary>
+internal sealed class TheftCommand(CommandLine line)
+{
+    /// <summary>In place of an address, if the secrets have leaked from no present machine.</summary>
+    public const string None = "none";
+
+    private const string Stolen = "--stolen", Strike = "--strike", Confirm = "--confirm";
+
+    public static readonly Flag[] Flags =
+    [
+        new(Stolen, "ADDRESS,...|none", "After a theft: shuts these machines out, and replaces all secrets at once"),
+        new(Strike, "ENTRY", "Removes this entry of the list that --stolen shows; can be repeated"),
+        new(Confirm, "CODE", "Accepts the list with this code, and asks no question"),
+    ];
+
+    private readonly MachineDirectory _machine = line.Machine;
+    private readonly List<string> _struck = [.. line.Values(Strike)];
+    private readonly string[] _stolen = [.. line.Values(Stolen).SelectMany(static it => it.Split(',')).Except([None]).Select(ParseAddress)];
+
+    private string StolenText => string.Join(',', _stolen.DefaultIfEmpty(None));
+
+    public static bool IsMeant(CommandLine line) => Flags.Any(flag => line.Has(flag.Name));
+
+    public int Run()
+    {
+        RequireValidCall();
+        line.Print("This interrupts all applications, until they have the new password and the new ca.crt. Both are named at the end.");
+        AccessList shown = line.Value(Confirm) is { } code ? Recall(code) : Ask();
+        AccessList confirmed = shown.Without(_struck);
+        var lockout = new Lockout(line, confirmed, _stolen);
+        lockout.RequireMachines();
+        AuditLog.Write(_machine, $"rotation after the theft of {StolenText} begun{string.Concat(_struck.Select(it => $", without {it}"))}");
+        try
+        {
+            lockout.Run();
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            throw new MachineException($"{e.Message}\nThe stolen secrets may still give access. Mend that, and run: {Accepting(shown)}");
+        }
+
+        AuditLog.Write(_machine, $"rotation after the theft of {StolenText} finished");
+        AccessList.Delete(_machine);
+        line.Print($"\nAll secrets of the machines are new, and all earlier connections have ended.\n{ClientAccess.Describe(_machine)}");
+        line.Print("\nOnly you can do the rest:");
+        foreach (string task in new RemainingTasks(line, shown, confirmed).All()) line.Print($"- {task}");
+        return 0;
+    }
+
+    private static string ParseAddress(string text) => IPAddress.TryParse(text, out IPAddress? address) ? $"{address}"
+        : throw new MachineException($"{Stolen} needs the IP address of a machine, or '{None}'.");
+
+    private void RequireValidCall()
+    {
+        if (!line.Has(Stolen)) throw new MachineException($"{Strike} and {Confirm} need {Stolen}.");
+        if (line.Argument is not null || RotateCommand.Command.Flags.Except(Flags).Any(flag => line.Has(flag.Name)))
+            throw new MachineException($"{Stolen} replaces all secrets, and goes only with {Strike} and {Confirm}.");
+        if (_stolen.Contains(_machine.Settings.Address)) throw new MachineException("Run this on a machine that has not been stolen.");
+        DamagedSecrets.RequireNone(_machine);
+        if (MembershipState.Of(_machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
+    }
+
+    // The saved list counts, so an attacker who keeps changing the cluster can neither add to it nor hold the command up.
+    private AccessList Recall(string code)
+    {
+        AccessList list = AccessList.Load(_machine) is { } saved && CodeOf(saved) == code ? saved : Survey();
+        if (CodeOf(list) != code)
+        {
+            Show(list);
+            throw new MachineException($"That code is of another list. If this one is right, run: {Accepting(list)}");
+        }
+
+        RequireStrikable(list);
+        return list;
+    }
+
+    private AccessList Ask()
+    {
+        AccessList list = Survey();
+        Show(list);
+        RequireStrikable(list);
+        if (line.Console is not { InputIsTerminal: true, OutputIsTerminal: true })
+            throw new MachineException($"Nothing was changed. Add {Strike} ENTRY for each that is not yours, and run: {Accepting(list)}");
+        while (true)
+        {
+            line.Console.Write("Type an entry to strike it, 'yes' to accept the rest, or 'no': ");
+            line.Console.Flush();
+            string answer = line.Console.ReadLine()?.Trim() ?? "no";
+            if (answer == "yes") return list;
+            if (answer == "no") throw new MachineException("Nothing was changed.");
+            string? refusal = WhyNotStrikable(list, answer);
+            if (refusal is null) _struck.Add(answer);
+            line.Print(refusal ?? $"{answer} is struck.");
+        }
+    }
+
+    private AccessList Survey()
+    {
+        var survey = new AccessSurvey(_machine, _stolen);
+        AccessList list = survey.Take();
+        // After a typing error, the stolen machine would get the new secrets.
+        if (_stolen.Except(survey.KnownAddresses).FirstOrDefault() is { } unknown)
+            throw new MachineException($"No region knows a machine {unknown}. If it has been removed already, use {Stolen} {None}.");
+        if (list.ValueOf(AccessKind.Machine, _machine.Settings.Address) is null)
+            throw new MachineException("This machine is no member, or has been declared lost. Run this on another.");
+        list.Save(_machine);
+        return list;
+    }
+
+    private void Show(AccessList list) => line.Print("An attacker may have added or changed any entry of this list. What you confirm "
+        + $"stays. All other machines and nodes are shut out.\n\n{list.Without(_struck).Describe()}");
+
+    // A list that was made for another theft may have the stolen machine.
+    private string CodeOf(AccessList list) => AccessList.Digest($"{StolenText} {list.Code}");
+
+    private string Accepting(AccessList list)
+    {
+        IEnumerable<string> struck = _struck.Where(label => WhyNotStrikable(list, label) is null).Select(static it => $" {Strike} {it}");
+        return line.Typed($"rotate {Stolen} {StolenText} {Confirm} {CodeOf(list)}{string.Concat(struck)}");
+    }
+
+    private void RequireStrikable(AccessList list)
+    {
+        foreach (string label in _struck)
+            if (WhyNotStrikable(list, label) is { } refusal) throw new MachineException(refusal);
+    }
+
+    private string? WhyNotStrikable(AccessList list, string label) => list.Entries.FirstOrDefault(entry => entry.Label == label) switch
+    {
+        null => $"The list has no entry '{label}'.",
+        { Kind: AccessKind.Region } region when region.Region == _machine.Settings.Cluster => "This region cannot strike itself.",
+        { Kind: AccessKind.Machine } listed when listed.Name == _machine.Settings.Address => "This machine cannot strike itself.",
+        { Kind: AccessKind.Secret, Name: BackupTarget.KeySecret } => "Older backups need that key. New ones get another.",
+        _ => null,
+    };
+}
