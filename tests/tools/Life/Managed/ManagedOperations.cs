@@ -37,6 +37,7 @@ internal static class ManagedOperations
         new(4, ForgetStoppedServer),
         new(3, FileEdits.EditOptions),
         new(3, FileEdits.BreakOptions),
+        new(2, CertificateRenewals.RenewCertificate),
         new(2, Departures.StopSecondServer),
         new(1, Departures.StopTwoServers),
         new(1, Departures.ReplaceInFullCache),
