@@ -15,7 +15,7 @@ namespace Hexad.Tools.Tests;
 public sealed class ExposureTests
 {
     [Fact]
-    public void The_commands_of_a_container_print_no_secret_and_start_whatever_has_become_of_their_arguments() => Play(static machines =>
+    public void A_restarted_container_prints_no_secret_and_starts_whatever_has_become_of_its_arguments() => Play(static machines =>
     {
         VirtualTool first = Run(machines, 1, "init --single-shard --foreground", until: "After the joins");
         Run(machines, 2, $"join {machines.Type(1, "token")} --foreground", until: "has joined");
@@ -27,7 +27,8 @@ public sealed class ExposureTests
         machines.Join(3);
         machines.Type(1, "status --wait");
         Assert.Contains("ignores the other arguments", again.Output);
-        Assert.DoesNotMatch($@"hexad:\w+:\d+:|{Secret(machines, "password")}", first.Output + again.Output + joined.Output);
+        Assert.DoesNotMatch($@"hexad:\w+:\d+:|{Secret(machines, "password")}", again.Output + joined.Output);
+        Assert.Contains("hexad join hexad:", first.Output);
     });
 
     [Fact]

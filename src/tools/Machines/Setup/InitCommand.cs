@@ -36,6 +36,9 @@ internal sealed class InitCommand(CommandLine line)
 
     private readonly NewMachine _new = new(line);
 
+    // A container has the same command at each start. Programs take the token from the output of the first.
+    private readonly bool _restartsService = line.Has("--foreground") && line.Directory.Exists;
+
     private MachineDirectory Machine => line.Directory;
 
     /// <summary>Writes the directory, or checks the one of an earlier run.</summary>
@@ -74,7 +77,7 @@ internal sealed class InitCommand(CommandLine line)
     {
         MachineSettings settings = Machine.Settings;
         line.Print($"{settings.Address} runs {NewMachine.Nodes(settings)}. {state.Text}");
-        if (line.Has("--foreground") && state.Phase == MembershipPhase.Member) return;
+        if (_restartsService && state.Phase == MembershipPhase.Member) return;
         if (state.Phase == MembershipPhase.Waiting)
         {
             ClusterGoal goal = Membership.GoalOf(settings, Enumerable.Repeat(settings.Address, ClusterGoal.FewestMachines));
@@ -88,7 +91,7 @@ internal sealed class InitCommand(CommandLine line)
         line.Print($"""
 
             Open the ports {MachinePorts.Ranges(settings)} between the machines, and {forClients} for clients.
-            {(line.Has("--foreground") ? StepsWithoutSecrets() : StepsWithSecrets())}
+            {(_restartsService ? StepsWithoutSecrets() : StepsWithSecrets())}
             After the joins, '{line.Typed("connect")}' prints settings with which clients survive the loss of a machine.
             """);
         if (BackupTarget.FirstOf(Machine) is { IsBucket: true }) line.Print($"\n{BackupTarget.KeyNotice(Machine)}");
