@@ -72,10 +72,13 @@ public sealed class TheftTests
         machines.AssertOkWithThreeKeys(1);
         machines.AssertOkWithThreeKeys(4);
         machines.Type(1, "cli -e set later private");
+        // A restore leaves out the writes in the millisecond of the flush.
+        Ambient.Sleep(1000);
         machines.Type(1, "cli -e flushall");
-        machines.Type(1, "restore --before-flush --pattern later --yes");
+        string restore = machines.Type(1, "restore --before-flush --pattern later --yes");
+        Assert.True(machines.Type(1, "cli get later") == "private", restore);
         machines.Type(1, $"restore --until {beforeMs} --pattern a --yes");
-        Assert.Equal("1\nprivate", machines.Type(1, "cli mget a later"));
+        Assert.Equal("1", machines.Type(1, "cli get a"));
         machines[1].Disk.Place("/stolen.key", Encoding.UTF8.GetBytes(loot["backup.key"]));
         Assert.Contains("key", machines.Type(1, "restore --before-flush --pattern later --yes --key-file /stolen.key", exitCode: 1));
     });
