@@ -116,7 +116,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
                 OwnAddress.Require(line.Machine, line.Commands);
                 control.AwaitMembership(line.Print);
                 checks.NameIgnoredEdits();
-                checks.RequireUsableFiles();
+                checks.WarnOfUnusableFiles();
                 return 0;
             case "restart":
                 checks.StopForRestart();

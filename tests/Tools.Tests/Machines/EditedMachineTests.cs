@@ -58,14 +58,14 @@ public sealed class EditedMachineTests
     });
 
     [Fact]
-    public void A_start_of_a_running_service_fails_while_its_nodes_could_not_start() => Play(static machines =>
+    public void A_start_of_a_running_service_warns_while_its_nodes_could_not_start() => Play(static machines =>
     {
         machines.Type(1, "init");
         string options = machines.FileOn(1, "common.conf")!;
         Write(machines, 1, "common.conf", $"{options}io-treads 2\n");
-        Assert.Contains("cannot start", machines.Type(1, "service start", exitCode: 1));
+        Assert.Contains("Warning: The service runs, but", machines.Type(1, "service start"));
         Write(machines, 1, "common.conf", options);
-        machines.Type(1, "service start");
+        Assert.DoesNotContain("Warning", machines.Type(1, "service start"));
     });
 
     private static void Write(SimulatedMachines machines, int number, string file, string text) =>

@@ -32,6 +32,32 @@ public sealed class ExposureTests
     });
 
     [Fact]
+    public void The_restarted_container_of_a_drained_machine_founds_no_cluster() => Play(static machines =>
+    {
+        VirtualTool first = Run(machines, 1, "init --single-shard --foreground", until: "After the joins");
+        foreach (int number in (int[])[2, 3, 4]) machines.Join(number);
+        machines.Type(2, "status --wait");
+        machines.Type(2, "drain 10.1.0.1");
+        Assert.True(first.WaitForExit(60_000), first.Output);
+
+        VirtualTool again = machines.Begin(1, "init --single-shard --foreground");
+        Assert.True(again.WaitForExit(10_000), again.Output);
+        Assert.Contains("taken out of its cluster", AssertExit(1, again));
+        Run(machines, 1, $"join {machines.Type(2, "token")} --foreground", until: "has joined");
+    });
+
+    [Fact]
+    public void A_full_audit_log_begins_anew_and_its_predecessor_stays() => Play(static machines =>
+    {
+        machines.Type(1, "init --single-shard");
+        machines[1].Disk.Place($"{Root}/audit.log", new byte[4 << 20]);
+        machines.Type(1, "token");
+        machines.Type(1, "token");
+        Assert.Equal(4 << 20, machines.FileOn(1, "audit.log.1")?.Length);
+        Assert.Matches(@"^(\d{4}-\S+ issued .*\n){2}$", machines.FileOn(1, "audit.log"));
+    });
+
+    [Fact]
     public void An_added_user_works_with_data_and_manages_nothing() => Play(static machines =>
     {
         machines.Form();

@@ -18,7 +18,7 @@ internal static class AuditLog
     /// <summary>The request with which a command hands its line to the service.</summary>
     public const string Request = "AUDIT";
 
-    private const int LockMs = 3000, LockPauseMs = 10;
+    private const int LockMs = 3000, LockPauseMs = 10, MaxFileBytes = 4 << 20;
 
     /// <param name="machine">This machine.</param>
     /// <param name="action">What has happened, without any secret.</param>
@@ -68,10 +68,20 @@ internal static class AuditLog
         string path = machine.PathOf(FileName);
         bool isNew = !Files.Exists(path);
         using Stream file = OpenAlone(path);
+        if (file.Length >= MaxFileBytes) MoveContents(file, $"{path}.1");
         file.Seek(0, SeekOrigin.End);
         file.Write(Encoding.UTF8.GetBytes($"{TimeText.Of(Ambient.UnixMs)} {OneLine(text)}\n"));
         Files.Sync(file);
         if (isNew) Files.SyncFolder(machine.Root);
+    }
+
+    // The file is its own lock, so it is not renamed.
+    private static void MoveContents(Stream file, string target)
+    {
+        byte[] contents = new byte[file.Length];
+        file.ReadExactly(contents);
+        PrivateFiles.Replace(target, contents);
+        file.SetLength(0);
     }
 
     private static Stream OpenAlone(string path)
@@ -80,7 +90,7 @@ internal static class AuditLog
         {
             try
             {
-                return Files.Open(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+                return Files.Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             }
             catch (IOException) when (Files.Exists(path) && Ambient.NowMs < endMs)
             {

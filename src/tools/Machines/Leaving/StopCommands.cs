@@ -56,11 +56,12 @@ internal sealed class StopCommands(CommandLine line)
         foreach (Finding found in findings) line.Print($"{found.Problem} {found.Reason} {found.Remedy}");
     }
 
-    /// <summary>A start has not succeeded while a node cannot start. <see cref="NameIgnoredEdits"/> has said why.</summary>
-    public void RequireUsableFiles()
+    /// <summary>As in release 0.6.0, a start succeeds if the service runs. <see cref="NameIgnoredEdits"/> has named the error.</summary>
+    public void WarnOfUnusableFiles()
     {
-        if (new ConfigCheck(Machine).Faults.Count > 0)
-            throw new MachineException("The service runs, but its files have an error. Correct it, and run this command again.");
+        if (new ConfigCheck(Machine).Faults.Count == 0) return;
+        line.Console.WriteError("Warning: The service runs, but no node can start with a file that has an error. Correct it, and run "
+            + "this command again.\n");
     }
 
     private static IEnumerable<string> Objections(StopCheck check) =>

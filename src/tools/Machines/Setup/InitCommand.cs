@@ -44,6 +44,9 @@ internal sealed class InitCommand(CommandLine line)
     /// <summary>Writes the directory, or checks the one of an earlier run.</summary>
     public void SetUp()
     {
+        // A restarted container would found an empty cluster, at an address that clients may still use.
+        if (line.Has("--foreground") && !Machine.Exists && RetirementDuty.HasRetired(Machine))
+            throw new MachineException($"{RetirementDuty.Explanation(Machine)} For a new cluster, use an empty directory.");
         JoinToken? token = line.Value("--standby-of") is { } text
             ? JoinToken.Parse(Files.Exists(text) ? Files.ReadAllText(text) : text) : null;
         if (Machine.Exists)
