@@ -17,7 +17,7 @@ public sealed class TheftTests
     private const string Listing = "rotate --stolen 10.1.0.3";
 
     [Fact]
-    public void Names_that_an_attacker_has_chosen_reach_neither_the_shell_nor_the_terminal()
+    public void Names_in_the_list_reach_neither_the_shell_nor_the_terminal()
     {
         var entry = new AccessEntry("region", AccessKind.User, "a;$(b)\u001b", "on\r\u001b[2K");
         Assert.Equal("user:a%3b%24%28b%29%1b", entry.Label);

@@ -68,6 +68,9 @@ internal sealed class SealedRequests(MachineDirectory machine, SecretStore store
         [TheftRequests.Bucket] => TheftRequests.AnswerBucket(machine),
         [TheftRequests.Nodes] => TheftRequests.AnswerNodes(machine),
         [TheftRequests.Close] => TheftRequests.AnswerClose(machine),
+        [TheftRequests.Lines] => TheftRequests.AnswerLines(machine),
+        [TheftRequests.RestoreLines, var options, var users] => TheftRequests.AnswerRestoreLines(machine, options, users),
+        [TheftRequests.PrepareRestart] => TheftRequests.AnswerPrepareRestart(machine),
         _ => throw new MachineException($"{Address} runs another release, {ServiceRequests.UnknownRequest}"),
     };
 

@@ -11,9 +11,9 @@ using Hexad.Core;
 namespace Hexad.Machines;
 
 /// <summary>What the holder of a machine's secrets can add or change, and what a new password does not undo.</summary>
-internal enum AccessKind { Region, Machine, User, Password, Option, Function, Reader, Ports, Backup, Secret }
+internal enum AccessKind { Region, Machine, User, Password, Option, Line, Function, Reader, Ports, Backup, Secret }
 
-/// <summary>A line of the <see cref="AccessList"/>. An attacker may have chosen any of its texts.</summary>
+/// <summary>A line of the <see cref="AccessList"/>. Any of its texts may have been set with the stolen secrets.</summary>
 /// <param name="Region">The id of its cluster.</param>
 /// <param name="Kind">What it is.</param>
 /// <param name="Name">Unique for its kind and region.</param>

@@ -48,7 +48,7 @@ internal sealed class AccessSurvey(MachineDirectory machine, IReadOnlyCollection
 
     private List<AccessEntry> ListOther(KnownRegion other)
     {
-        // By its id, since an attacker can give two regions the same name.
+        // By its id, since two regions can have the same name.
         var head = new AccessEntry(other.Id, AccessKind.Region, other.Id, "") { Description = other.Name };
         KnownAddresses.UnionWith(other.Services.Select(static service => service.Host));
         Endpoint[] services = [.. other.Services.Where(service => !stolen.Contains(service.Host))];
@@ -81,6 +81,8 @@ internal sealed class AccessSurvey(MachineDirectory machine, IReadOnlyCollection
         [
             .. members.Zip(contacts, (listed, contact) => EntryOf(region, listed, contact)),
             .. new NodeAccess(machine, region, node).ListSettings(),
+            .. StoredLines.EntriesOf(region, contacts.Where(static contact => contact.State == ContactState.Reached)
+                .SelectMany(contact => TheftRequests.LinesOf(_exchange, contact.Service))),
             .. ListFunctions(region, node),
             .. ListFacts(region, node),
             .. BucketSecrets.List(region, TheftRequests.BucketSecretsOf(_exchange, node.Node with { Port = anyService.Port })),

@@ -1,7 +1,7 @@
 // Takes the machines that the operator has not confirmed, the outsiders, out of one cluster, even if only two machines are left.
 //
 //   Prepare   until each shard has a current copy and a majority without them; then they are lost, and are asked to shut down
-//             (the secrets change here, which cuts them off whether they have obeyed or not)
+//             (the bus secret changes here, which cuts them off whether they have obeyed or not, and then all others)
 //   Finish    until the manager has forgotten their nodes
 //
 // A healthy cluster can do without one machine at once. Several may have all copies of a shard, so all but one leave through the manager.
@@ -40,6 +40,12 @@ internal sealed class Expulsion(MachineDirectory machine, ConfirmedRegion region
 
         // The cut reaches one machine after the other. An outsider that runs meanwhile could win a vote, and get the only current copy.
         QuickCalls.Ask(machine, running, ShutdownMs, ["SHUTDOWN"]);
+        AwaitElections();
+    }
+
+    /// <summary>Gives the shards time to drop the outsiders as primaries and from their in-sync sets.</summary>
+    public void AwaitElections()
+    {
         ManagedCluster quiet = Connect(ClusterLog.Quiet());
         _ = Polling.Until(() => quiet.Read() is { } state && ServesWithoutThem(state.Cluster), ElectionMs, LookEveryMs);
     }
@@ -59,7 +65,7 @@ internal sealed class Expulsion(MachineDirectory machine, ConfirmedRegion region
 
     private static string HostOf(string address) => ConfirmedRegion.NodeAt(address).Host;
 
-    // An attacker can also add nodes with CLUSTER MEET, which are in no goal.
+    // The stolen secrets can also add nodes with CLUSTER MEET, which are in no goal.
     private static IEnumerable<string> AddressesIn(ManagedState state, ClusterGoal goal) => goal.Addresses.Union(
         state.Cluster.Nodes.SelectMany(static node => node.Views).Where(static view => view.Host.Length > 0 && !view.InHandshake)
             .Select(static view => view.Address));

@@ -1,9 +1,9 @@
 // Leaves access only to what the operator has confirmed. Decision 211 has the reasons for the order.
 //
-//   1. expel     the shards do without the other machines
-//   2. cut off   a new generation of the ledger, with all secrets that no user has; the nodes restart
+//   1. expel     the shards do without the other machines, which a new bus secret keeps out of elections
+//   2. cut off   a new generation of the ledger, with all secrets that no user has; the nodes restart with confirmed files
 //   3. clean     new passwords; what differs from the list is put back, and all connections end, until nothing differs
-//   4. renew     all secrets once more, since an attacker was an administrator of the nodes until the end of step 3
+//   4. renew     all secrets once more, since the stolen passwords had all rights on the nodes until the end of step 3
 //
 // Each step works from any state that an interruption leaves, so the whole is simply repeated.
 using System;
@@ -59,8 +59,12 @@ internal sealed class Lockout(CommandLine line, AccessList confirmed, IReadOnlyC
         Persist(() => Publish(TheftMark.For(stolen)));
         line.Print("1/4 Moving the shards to the confirmed machines.");
         foreach (Expulsion expulsion in expulsions) Persist(expulsion.Prepare);
+        // A node that stops hands its shard over, and would also choose an outsider that is still on the bus.
+        Persist(() => Rotate(MachineSecrets.BusSecret));
+        foreach (Expulsion expulsion in expulsions) Persist(expulsion.AwaitElections);
 
         line.Print("2/4 Shutting all other machines out. The nodes restart.");
+        Persist(PrepareRestart);
         Persist(() => BeginGeneration(replaced: [MachineSecrets.ServiceKey, .. OfLinks]));
         Persist(RequireNodes);
 
@@ -119,6 +123,25 @@ internal sealed class Lockout(CommandLine line, AccessList confirmed, IReadOnlyC
         Spread();
         _exchange.Ledger = _exchange.Ledger.Claimed().With(secret);
         Spread();
+    }
+
+    private void PrepareRestart()
+    {
+        Spread();
+        RestoreFiles();
+        foreach (Endpoint service in Services) _exchange.Call(service, TheftRequests.PrepareRestart);
+    }
+
+    private void RestoreFiles()
+    {
+        foreach (ConfirmedRegion region in _regions)
+        {
+            foreach (Endpoint service in ServicesOf(region))
+            {
+                foreach (string file in TheftRequests.RestoreLinesOf(_exchange, service, region.List))
+                    NoteDifference($"{file} on {service.Host}");
+            }
+        }
     }
 
     private void BeginGeneration(string[] replaced)
@@ -180,13 +203,14 @@ internal sealed class Lockout(CommandLine line, AccessList confirmed, IReadOnlyC
             if (_differences.Count == 0) return;
         }
 
-        throw new MachineException("Somebody keeps changing the cluster. Strike the users that may do so, or keep all clients out with a "
+        throw new MachineException("A client keeps changing the cluster. Strike the users that may do so, or keep all clients out with a "
             + "firewall.");
     }
 
     private void Restore()
     {
         RequireNodes();
+        RestoreFiles();
         string[] ids = Array.ConvertAll(_regions, static region => region.Id);
         foreach (ConfirmedRegion region in _regions)
         {

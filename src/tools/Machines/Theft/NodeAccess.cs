@@ -10,7 +10,7 @@ using Hexad.Options;
 namespace Hexad.Machines;
 
 /// <summary>
-/// Lists the users, options and functions of one node, and puts them back. They are usually the same on all nodes, but an attacker can
+/// Lists the users, options and functions of one node, and puts them back. They are usually the same on all nodes, but a client can
 /// change a single one.
 /// </summary>
 /// <param name="machine">This machine.</param>
@@ -68,13 +68,23 @@ internal sealed class NodeAccess(MachineDirectory machine, string region, NodeSe
         return [.. entries.DistinctBy(static entry => entry.Name).OrderBy(static entry => entry.Name, StringComparer.Ordinal)];
     }
 
+    /// <summary>The confirmed users as lines of a configuration file, without those that the service defines.</summary>
+    public static IEnumerable<string> UserLines(AccessList confirmed)
+    {
+        foreach (string name in confirmed.Of(AccessKind.User).Select(static user => user.Name).Except(SecretOfUser.Keys))
+        {
+            string[] words = ["user", name, .. ConfirmedUser(confirmed, name)!.Arguments];
+            yield return string.Join(' ', words.Select(ConfigTokens.QuoteIfNeeded));
+        }
+    }
+
     /// <summary>Makes the users and options those of the list. It first reports the label of each that differs.</summary>
     public void RestoreSettings(AccessList confirmed, Action<string> differs)
     {
         SortedDictionary<string, User> users = Users();
         foreach (string name in users.Keys.Union(confirmed.Of(AccessKind.User).Select(static user => user.Name)))
         {
-            User? wanted = ConfirmedUser(confirmed, name);
+            User? wanted = SecretOfUser.ContainsKey(name) ? BuiltInUser(confirmed, name, users) : ConfirmedUser(confirmed, name);
             if (wanted is not null && users.GetValueOrDefault(name)?.IsSameAs(wanted) == true) continue;
             differs(LabelOf(AccessKind.User, name));
             node.Call(wanted is null ? ["ACL", "DELUSER", name] : ["ACL", "SETUSER", name, "reset", .. wanted.Arguments]);
@@ -112,11 +122,18 @@ internal sealed class NodeAccess(MachineDirectory machine, string region, NodeSe
 
     private string LabelOf(AccessKind kind, string name) => new AccessEntry(region, kind, name, "").Label;
 
-    private User? ConfirmedUser(AccessList confirmed, string name)
+    private User BuiltInUser(AccessList confirmed, string name, SortedDictionary<string, User> present)
+    {
+        IEnumerable<string> rules = (confirmed.ValueOf(AccessKind.User, name) ?? AllRights).Split(' ').Where(static it => it != "nopass");
+        IEnumerable<string> hashes = machine.AcceptedSecrets(SecretOfUser[name]).Select(HashOf);
+        // The operator may have revoked the stolen password by hand. The nodes cannot do without theirs.
+        if (name != MachineDirectory.User) hashes = hashes.Intersect(present[name].Hashes);
+        return new User(string.Join(' ', rules), [.. hashes]);
+    }
+
+    private static User? ConfirmedUser(AccessList confirmed, string name)
     {
         string? rules = confirmed.ValueOf(AccessKind.User, name);
-        if (SecretOfUser.TryGetValue(name, out string? secret))
-            return new User(rules ?? AllRights, [.. machine.AcceptedSecrets(secret).Select(HashOf)]);
         IEnumerable<AccessEntry> passwords = confirmed.Of(AccessKind.Password).Where(it => it.Name == PasswordName(name, it.Value));
         return rules is null ? null : new User(rules, [.. passwords.Select(static password => password.Value)]);
     }
@@ -129,9 +146,8 @@ internal sealed class NodeAccess(MachineDirectory machine, string region, NodeSe
         {
             if (line.Text.Split(' ') is not ["user", var name, .. var words])
                 throw new MachineException($"{node.Node} has sent an invalid list of users.");
-            // "reset" adds the first of these flags, and a password removes the second.
-            string[] ignored = SecretOfUser.ContainsKey(name) ? ["sanitize-payload", "nopass"] : ["sanitize-payload"];
-            ILookup<bool, string> isHash = words.Where(word => !ignored.Contains(word)).ToLookup(static word => word.StartsWith('#'));
+            // "reset" adds this flag.
+            ILookup<bool, string> isHash = words.Where(static it => it != "sanitize-payload").ToLookup(static it => it.StartsWith('#'));
             users[name] = new User(string.Join(' ', isHash[false]), [.. isHash[true].Select(static word => word[1..])]);
         }
 

@@ -53,7 +53,7 @@ internal sealed class RemainingTasks(CommandLine line, AccessList shown, AccessL
             yield return $"Copy secrets/{BackupTarget.KeySecret} to a safe place again. It has a new key, and the old ones.";
         if (shown.In(region.Id).ValueOf(AccessKind.Secret, BackupTarget.LoginSecret) is not null)
         {
-            yield return "Revoke the bucket's login, and run 'hexad backup' with a new one. Until then, an attacker can read older "
+            yield return "Revoke the bucket's login, and run 'hexad backup' with a new one. Until then, the stolen one can read older "
                 + "backups, and delete all.";
         }
     }

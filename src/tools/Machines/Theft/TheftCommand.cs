@@ -69,7 +69,7 @@ internal sealed class TheftCommand(CommandLine line)
         if (MembershipState.Of(_machine) is { Phase: not MembershipPhase.Member } state) throw new MachineException(state.Text);
     }
 
-    // The saved list counts, so an attacker who keeps changing the cluster can neither add to it nor hold the command up.
+    // The saved list counts, so later changes with the stolen secrets can neither add to it nor hold the command up.
     private AccessList Recall(string code)
     {
         AccessList list = AccessList.Load(_machine) is { } saved && CodeOf(saved) == code ? saved : Survey();
@@ -116,8 +116,8 @@ internal sealed class TheftCommand(CommandLine line)
         return list;
     }
 
-    private void Show(AccessList list) => line.Print("An attacker may have added or changed any entry of this list. What you confirm "
-        + $"stays. All other machines and nodes are shut out.\n\n{list.Without(_struck).Describe()}");
+    private void Show(AccessList list) => line.Print("Any entry may have been added or changed with the stolen secrets. What you "
+        + $"confirm stays. All other machines and nodes are shut out.\n\n{list.Without(_struck).Describe()}");
 
     // A list that was made for another theft may have the stolen machine.
     private string CodeOf(AccessList list) => AccessList.Digest($"{StolenText} {list.Code}");

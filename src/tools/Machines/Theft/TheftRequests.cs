@@ -10,13 +10,35 @@ namespace Hexad.Machines;
 internal static class TheftRequests
 {
     public const string Bucket = "BUCKET", Nodes = "NODES", Close = "CLOSE";
+    public const string Lines = "LINES", RestoreLines = "RESTORE-LINES", PrepareRestart = "PREPARE-RESTART";
 
     /// <summary>The <see cref="BucketSecrets"/> of a machine; empty texts for those that it lacks.</summary>
     public static Dictionary<string, string> BucketSecretsOf(LedgerExchange exchange, Endpoint service) =>
         BucketSecrets.Names.Zip(exchange.Call(service, Bucket)).ToDictionary();
 
-    /// <summary>The nodes that run on a machine. Its service is asked, since an attacker can make a node look as if it were down.</summary>
+    /// <summary>The nodes that run on a machine. Its service is asked, since a client can make a node look as if it were down.</summary>
     public static List<Endpoint> NodesOf(LedgerExchange exchange, Endpoint service) => Peers.Endpoints(exchange.Call(service, Nodes));
+
+    public static IEnumerable<StoredLine> LinesOf(LedgerExchange exchange, Endpoint service) =>
+        exchange.Call(service, Lines).Select(StoredLine.Parse);
+
+    /// <summary>Returns the files that have differed from the list of the machine's region.</summary>
+    public static string[] RestoreLinesOf(LedgerExchange exchange, Endpoint service, AccessList confirmed)
+    {
+        string options = ConfigText.Join(StoredLines.In(confirmed).Select(static line => line.Encode()));
+        return exchange.Call(service, RestoreLines, options, ConfigText.Join(NodeAccess.UserLines(confirmed)));
+    }
+
+    public static string[] AnswerLines(MachineDirectory machine) => [.. new StoredLines(machine).List().Select(static it => it.Encode())];
+
+    public static string[] AnswerRestoreLines(MachineDirectory machine, string options, string users) =>
+        [.. new StoredLines(machine).Restore(Array.ConvertAll(ConfigText.Lines(options), StoredLine.Parse), ConfigText.Lines(users))];
+
+    public static string[] AnswerPrepareRestart(MachineDirectory machine)
+    {
+        RestartCheck.Prepare(machine);
+        return [];
+    }
 
     public static string[] AnswerBucket(MachineDirectory machine)
     {
