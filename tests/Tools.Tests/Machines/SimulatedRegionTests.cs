@@ -1,10 +1,13 @@
 using System.IO;
 using System.Linq;
 using Hexad.Client;
+using Hexad.ClusterTool;
 using Hexad.Control;
 using Hexad.Life;
+using Hexad.Tls;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
+using Hardware = Hexad.Simulator.Virtual.Machine;
 
 namespace Hexad.Tools.Tests;
 
@@ -86,13 +89,8 @@ public sealed class SimulatedRegionTests
     public void A_forgotten_region_stays_forgotten_in_all_others_and_gets_no_secrets() => Play(static machines =>
     {
         FormPair(machines);
-        var north = Enumerable.Range(1, 3).Select(number => machines.World.AddHardware($"10.2.0.{number}")).ToArray();
-        string InNorth(int index, string command) =>
-            AssertExit(0, machines.World.StartHexad(north[index], command.Split(' '), Stream.Null));
-        InNorth(0, $"init --standby-of {machines.Type(East, "token")}");
-        foreach (int index in (int[])[1, 2]) InNorth(index, $"join {InNorth(0, "token")}");
-        Ambient.Sleep(RoundMs);
-        Assert.Matches("west .* following +follow +10.1.0.4, 10.1.0.5, 10.1.0.6", InNorth(0, "regions"));
+        var north = new North(machines);
+        Assert.Matches("west .* following +follow +10.1.0.4, 10.1.0.5, 10.1.0.6", north.Type("regions"));
         foreach (string refused in (string[])["--forget west", "--forget east", "--forget south", "--name west", "--name a:b", "--users x"])
             machines.Type(East, $"regions {refused}", exitCode: 1);
 
@@ -101,7 +99,7 @@ public sealed class SimulatedRegionTests
         machines.Type(East, "regions --forget west");
         Assert.Contains("already", machines.Type(East, "regions --forget west"));
         Ambient.Sleep(2 * RoundMs);
-        Assert.DoesNotContain("west", InNorth(0, "regions") + machines.Type(East, "status"));
+        Assert.DoesNotContain("west", north.Type("regions") + machines.Type(East, "status"));
 
         for (int number = 4; number <= 6; number++) machines.Begin(number, "service start");
         Ambient.Sleep(2 * RoundMs);
@@ -109,10 +107,65 @@ public sealed class SimulatedRegionTests
         machines.Type(East, "rotate secrets");
         Ambient.Sleep(2 * RoundMs);
         const string Secret = $"{Root}/secrets/{MachineSecrets.NodePassword}";
-        Assert.Equal(machines[East].Disk.Peek(Secret), north[0].Disk.Peek(Secret));
+        Assert.Equal(machines[East].Disk.Peek(Secret), north.First.Disk.Peek(Secret));
         Assert.NotEqual(machines[East].Disk.Peek(Secret), machines[West].Disk.Peek(Secret));
-        InNorth(0, "status --wait 30");
+        north.Type("status --wait 30");
     });
+
+    [Fact]
+    public void A_standby_that_leaves_after_a_rehearsal_does_not_part_the_other_from_its_source() => Play(static machines =>
+    {
+        FormPair(machines);
+        var north = new North(machines);
+        north.Type("cli --cluster promote 10.2.0.1:6379 --cluster-yes");
+        string refusal = north.Type("regions --forget east", exitCode: 1);
+        string output = north.Type("regions --forget east --yes");
+        Ambient.Sleep(2 * RoundMs);
+        Assert.Contains("east", machines.Type(West, "regions"));
+        Assert.Contains("west would be forgotten too", refusal);
+        Assert.Contains("west is forgotten", output);
+
+        north.Type("rotate secrets");
+        machines.Type(East, "regions --forget north --yes");
+        machines.Type(East, "rotate secrets");
+        machines.Type(East, "cli acl setuser later on >later");
+        AssertSameUsersSoon(machines);
+        foreach (int number in (int[])[East, West]) machines.Type(number, "status --wait 30");
+        north.Type("status --wait 30");
+    });
+
+    [Fact]
+    public void What_the_standby_revokes_during_a_long_round_stays_revoked() => Play(static machines =>
+    {
+        FormPair(machines);
+        using Connection east = LogIn(machines, East), west = LogIn(machines, West);
+        string[] names = [.. Enumerable.Range(10, 20).Select(static number => $"user{number}")];
+        foreach (string name in names) Assert.Equal("OK", east.Call("ACL", "SETUSER", name, "on", ">secret", "+get").Text);
+        AssertSameUsersSoon(machines);
+        string CommandsOf(string name) => west.Call("ACL", "GETUSER", name).Find("commands")!.Text;
+        void AwaitRight(string right) => Assert.True(Polling.Until(() => CommandsOf(names[0]).Contains(right), RoundMs, 1));
+
+        // The changes come right after a round, so that the next has them all.
+        east.Call("ACL", "SETUSER", names[0], "+ping");
+        AwaitRight("+ping");
+        foreach (string name in names) east.Call("ACL", "SETUSER", name, "+set");
+        AwaitRight("+set");
+        west.Call("ACL", "SETUSER", names[^1], "-@all");
+        west.Call("ACL", "DELUSER", names[^2]);
+        Assert.DoesNotContain("+set", CommandsOf(names[^3]));
+        Ambient.Sleep(RoundMs);
+        Assert.Contains("+set", CommandsOf(names[^3]));
+        Assert.Equal("-@all", CommandsOf(names[^1]));
+        Assert.DoesNotContain(names[^2], machines.Type(West, "cli acl users"));
+    });
+
+    private static Connection LogIn(SimulatedMachines machines, int number)
+    {
+        var tls = new ClientTls(new TlsContextOptions { VerifiesServer = false }, null);
+        var connection = Connection.Open(new Endpoint($"10.1.0.{number}", 6380), new ConnectOptions { Tls = tls });
+        Assert.Equal("OK", connection.Call("AUTH", machines.FileOn(number, "secrets/password")!.TrimEnd()).Text);
+        return connection;
+    }
 
     private static void FormPair(SimulatedMachines machines, string shape = "--nodes 1")
     {
@@ -137,4 +190,25 @@ public sealed class SimulatedRegionTests
 
     private static PrintedFinding Found(SimulatedMachines machines, int number, FindingCode code, int exitCode = 1) =>
         Assert.Single(PrintedFinding.AllIn(machines.Type(number, "status --json", exitCode)), found => found.Code == code);
+
+    /// <summary>Sets up a second standby of the east.</summary>
+    private sealed class North
+    {
+        private readonly SimulatedMachines _machines;
+
+        public North(SimulatedMachines machines)
+        {
+            (_machines, First) = (machines, machines.World.AddHardware("10.2.0.1"));
+            Type($"init --standby-of {machines.Type(East, "token")}");
+            foreach (string address in (string[])["10.2.0.2", "10.2.0.3"])
+                AssertExit(0, machines.World.StartHexad(machines.World.AddHardware(address), ["join", Type("token")], Stream.Null));
+            Type("regions --name north");
+            Ambient.Sleep(2 * RoundMs);
+        }
+
+        public Hardware First { get; }
+
+        public string Type(string command, int exitCode = 0) =>
+            AssertExit(exitCode, _machines.World.StartHexad(First, command.Split(' '), Stream.Null));
+    }
 }

@@ -14,6 +14,8 @@ public sealed class UserMergeTests
     [InlineData("on #a +get", "on #b +get", "on #a +set", "on #b +set")]
     [InlineData("on #a +get", "off #a -@all", "on #a #c +get", "off #a #c -@all")]
     [InlineData("on nopass +get", "on #a +get", "on nopass +set", "on #a +set")]
+    [InlineData("on #a +get", "off #b -@all", "on #b +get", "off #b -@all")]
+    [InlineData("on +get", "off +get", "on +set", "off +set")]
     public void A_change_of_the_source_arrives(string? before, string? source, string? own, string? merged) =>
         Assert.Equal(User(merged), ListedUser.Merge(User(before), User(source), User(own)));
 
@@ -26,6 +28,7 @@ public sealed class UserMergeTests
     [InlineData("on #a #b +get", "on #a #b #c +get", "on #b +get", "on #b #c +get")]
     [InlineData("on #a #b +get", "on nopass +get", "on #b +get", "on +get")]
     [InlineData("on #a +get", "on #a +@all", "on #a -@all", "on #a -@all")]
+    [InlineData("on #a +get", "on #b #c +get", "on #c +get", "on #c +get")]
     public void What_the_standby_has_made_or_revoked_stays(string? before, string? source, string? own, string? merged) =>
         Assert.Equal(User(merged), ListedUser.Merge(User(before), User(source), User(own)));
 

@@ -35,8 +35,6 @@ internal sealed record KnownRegion(string Id, string Name, List<Endpoint> Servic
            select new KnownRegion(id, profile.Name, Peers.Endpoints(entries[Prefix + id].Split(' '))) { Reader = profile.Reader },
     ];
 
-    public static bool IsForgotten(ClusterFacts facts, string id) => facts.ReadCopy(ForgottenPrefix).ContainsKey(ForgottenPrefix + id);
-
     public static IEnumerable<string> IdsUnder(string prefix, Dictionary<string, string> entries) =>
         entries.Keys.Where(name => name.StartsWith(prefix, StringComparison.Ordinal)).Select(name => name[prefix.Length..]);
 

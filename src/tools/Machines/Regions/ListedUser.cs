@@ -33,9 +33,11 @@ internal sealed record ListedUser(string Name, bool IsOn, string Logins, string 
         string[] kept = [.. Split(own.Logins).Except(former.Except(present))];
         if (source is null) return kept.Length == 0 ? null : own with { Logins = Sorted(kept) };
         // Without a common password, the two may only have the same name.
-        if (!Split(own.Logins).Intersect(former).Any()) return own;
+        if (own.Logins != before.Logins && !Split(own.Logins).Intersect(former.Union(present)).Any()) return own;
+        // A standby that has replaced all passwords, as in a rotation, may be ahead of the source.
+        IEnumerable<string> added = Split(own.Logins).Intersect(former).Any() ? present.Except(former) : [];
         // nopass would also admit a password that the standby has removed.
-        string logins = own.Logins == before.Logins ? source.Logins : Sorted(kept.Union(present.Except([.. former, NoPassword])));
+        string logins = own.Logins == before.Logins ? source.Logins : Sorted(kept.Union(added.Except([NoPassword])));
         return new ListedUser(own.Name, own.IsOn == before.IsOn ? source.IsOn : own.IsOn, logins,
             own.Permissions == before.Permissions ? source.Permissions : own.Permissions);
     }

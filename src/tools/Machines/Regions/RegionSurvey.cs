@@ -48,8 +48,21 @@ internal sealed class RegionSurvey
 
     public string StateOf(KnownRegion region) => !Answers(region) ? "silent" : RefusingRole(region) ?? "writable";
 
+    /// <summary>The other regions that follow one which takes writes.</summary>
+    public List<KnownRegion> StandbysOf(KnownRegion source) =>
+        Others.FindAll(region => !TakesWrites(region) && SourceOf(region)?.Id == source.Id);
+
     private static RegionView ViewOf(KnownRegion region, Endpoint node, Reply[] replies) =>
         new(region, node, new ClusterFacts(_ => replies[0]).ReadCopy(), new InfoFields(replies[1].Text));
+
+    // A standby that has changed its source is still registered at the former.
+    private KnownRegion? SourceOf(KnownRegion standby) =>
+        (from source in All.Where(TakesWrites)
+         from view in _views[source.Id]
+         from reader in RegisteredReader.AllOf(view.Info)
+         where reader.Id == standby.Reader
+         orderby reader.IdleMs
+         select source).FirstOrDefault();
 
     private string? RefusingRole(KnownRegion region) =>
         _views[region.Id].Select(static view => view.Role).FirstOrDefault(static role => role is not ("none" or "promoted"));

@@ -77,12 +77,23 @@ internal sealed class RegionsCommand(CommandLine line, NodeSession node)
             return;
         }
 
+        // Its standbys would otherwise copy the entry, and lose the source that they follow.
+        KnownRegion[] leaving = [region, .. _survey.StandbysOf(region)];
         if (_survey.Answers(region) && !line.Has("--yes"))
-            throw new MachineException($"The region {name} answers, and forgetting it cannot be undone. To do that anyway, add --yes.");
-        Regions.Forget(node.Call, region);
-        AuditLog.Write(line.Machine, $"region {region.Name} forgotten");
-        line.Print($"The region {name} is forgotten. Keep its machines off or away from clients: {region.Addresses}.\n"
-            + $"They still have the present secrets. To replace those, see '{line.Typed("rotate --help")}'.");
+        {
+            throw new MachineException($"The region {name} answers, and forgetting it cannot be undone. "
+                + string.Concat(leaving[1..].Select(static standby => $"Its standby {standby.Name} would be forgotten too. "))
+                + "To do that anyway, add --yes.");
+        }
+
+        Regions.Forget(node.Call, leaving);
+        foreach (KnownRegion gone in leaving)
+        {
+            AuditLog.Write(line.Machine, $"region {gone.Name} forgotten");
+            line.Print($"The region {gone.Name} is forgotten. Keep the clients of this one away from its machines: {gone.Addresses}.");
+        }
+
+        line.Print($"Those still have the present secrets. To replace them, see '{line.Typed("rotate --help")}'.");
     }
 
     // The present users are the baseline, since a difference may be a revocation on either side.

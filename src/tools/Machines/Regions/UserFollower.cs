@@ -25,19 +25,20 @@ internal sealed class UserFollower(string ownId, NodeSession node)
         // Without this, a user that an interrupted round has made would count as made here, and outlive its deletion in the source.
         string plan = (baseline with { Pending = [.. theirs.Values.Except(baseline.Users.Values)] }).Encode();
         if (!node.Facts.TrySet(UserBaseline.Entry, stored, plan)) return [];
-        List<string> changed = Apply(baseline.Users, theirs, ours);
+        List<string> changed = Apply(baseline.Users, theirs);
         node.Facts.TrySet(UserBaseline.Entry, plan, (baseline with { Users = theirs }).Encode());
         return changed;
     }
 
     // A user that this region refuses must not hold up the revocation of another.
-    private List<string> Apply(
-        Dictionary<string, ListedUser> before, Dictionary<string, ListedUser> theirs, Dictionary<string, ListedUser> ours)
+    private List<string> Apply(Dictionary<string, ListedUser> before, Dictionary<string, ListedUser> theirs)
     {
         List<string> changed = [], failures = [];
         foreach (string name in before.Keys.Union(theirs.Keys))
         {
-            ListedUser? own = ours.GetValueOrDefault(name);
+            if (before.GetValueOrDefault(name) == theirs.GetValueOrDefault(name)) continue;
+            // ACL SETUSER has no condition, and the operator may have revoked this user since the round began.
+            ListedUser? own = UserBaseline.UsersIn(node.Call("ACL", "LIST")).GetValueOrDefault(name);
             ListedUser? merged = ListedUser.Merge(before.GetValueOrDefault(name), theirs.GetValueOrDefault(name), own);
             if (merged == own) continue;
             try

@@ -98,23 +98,29 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
     }
 
     /// <summary>Removes one region for good, with its registration as a standby. The other regions follow in their next round.</summary>
-    public static void Forget(Func<string[], Reply> call, KnownRegion region)
+    public static void Forget(Func<string[], Reply> call, KnownRegion region) => Forget(call, [region]);
+
+    /// <summary>The same for several in one step, so that none of them copies the entry about another.</summary>
+    public static void Forget(Func<string[], Reply> call, KnownRegion[] regions)
     {
         var facts = new ClusterFacts(call);
         string[] claimed = [.. KnownRegion.AllIn(facts).Select(static other => other.Reader)];
         foreach (RegisteredReader reader in RegisteredReader.AllOf(new InfoFields(call(["INFO", "facts"]).Text)))
         {
             // A region of 0.6.0 has not published which registration is its own.
-            bool isOrphan = region.Reader.Length == 0 && reader.IdleMs > SilentReaderMs && !claimed.Contains(reader.Id);
-            if (!reader.IsBackup && (reader.Id == region.Reader || isOrphan)) call(["CLUSTER", "READERS", "REMOVE", reader.Id]);
+            bool isOrphan = reader.IdleMs > SilentReaderMs && !claimed.Contains(reader.Id);
+            if (!reader.IsBackup && regions.Any(region => region.Reader.Length == 0 ? isOrphan : reader.Id == region.Reader))
+                call(["CLUSTER", "READERS", "REMOVE", reader.Id]);
         }
 
-        Dictionary<string, string?> values = new()
+        Dictionary<string, string?> values = [];
+        foreach (KnownRegion region in regions)
         {
-            [KnownRegion.ForgottenPrefix + region.Id] = region.Name,
-            [KnownRegion.Prefix + region.Id] = null,
-            [RegionProfile.CopyPrefix + region.Id] = null,
-        };
+            values[KnownRegion.ForgottenPrefix + region.Id] = region.Name;
+            values[KnownRegion.Prefix + region.Id] = null;
+            values[RegionProfile.CopyPrefix + region.Id] = null;
+        }
+
         facts.TryAmend(values, ifValues: new Dictionary<string, string?>());
     }
 
