@@ -32,7 +32,7 @@ public sealed class ExposureTests
     });
 
     [Fact]
-    public void The_restarted_container_of_a_drained_machine_founds_no_cluster() => Play(static machines =>
+    public void The_restarted_container_of_a_drained_machine_warns_of_its_new_cluster() => Play(static machines =>
     {
         VirtualTool first = Run(machines, 1, "init --single-shard --foreground", until: "After the joins");
         foreach (int number in (int[])[2, 3, 4]) machines.Join(number);
@@ -40,10 +40,8 @@ public sealed class ExposureTests
         machines.Type(2, "drain 10.1.0.1");
         Assert.True(first.WaitForExit(60_000), first.Output);
 
-        VirtualTool again = machines.Begin(1, "init --single-shard --foreground");
-        Assert.True(again.WaitForExit(10_000), again.Output);
-        Assert.Contains("taken out of its cluster", AssertExit(1, again));
-        Run(machines, 1, $"join {machines.Type(2, "token")} --foreground", until: "has joined");
+        VirtualTool again = Run(machines, 1, "init --single-shard --foreground", until: "After the joins");
+        Assert.Contains("taken out of its cluster", again.Output);
     });
 
     [Fact]

@@ -44,9 +44,9 @@ internal sealed class InitCommand(CommandLine line)
     /// <summary>Writes the directory, or checks the one of an earlier run.</summary>
     public void SetUp()
     {
-        // A restarted container would found an empty cluster, at an address that clients may still use.
+        // A restarted container may not mean to. The new cluster serves nobody until two machines have joined.
         if (line.Has("--foreground") && !Machine.Exists && RetirementDuty.HasRetired(Machine))
-            throw new MachineException($"{RetirementDuty.Explanation(Machine)} For a new cluster, use an empty directory.");
+            line.Console.WriteError("Warning: This machine was taken out of its cluster, and now begins a new, empty one.\n");
         JoinToken? token = line.Value("--standby-of") is { } text
             ? JoinToken.Parse(Files.Exists(text) ? Files.ReadAllText(text) : text) : null;
         if (Machine.Exists)
