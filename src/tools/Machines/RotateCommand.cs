@@ -78,11 +78,7 @@ internal static class RotateCommand
         }
         else if (line.Has("--finish"))
         {
-            if (name == MachineSecrets.Password && Rotation.AwaitsNewPassword(machine)) ConfirmUnprintedPassword(line);
-            bool hasBegun = rotation.HasBegun(name);
-            rotation.Finish(name);
-            line.Print(hasBegun ? $"Only the new {name} is accepted now."
-                : $"There is only one {name}. To replace it, run '{line.Typed($"rotate {name}")}'.");
+            Finish(line, rotation, name);
             if (name == MachineSecrets.Password) OldClients.Report(line, regions.AllServices());
         }
         else if (name == MachineSecrets.Password)
@@ -102,6 +98,28 @@ internal static class RotateCommand
             rotation.Offer(name);
             line.Print($"{machine.TrustFile} now has the old and the new authority. Give it to all clients. Then run '{finish}'.");
         }
+    }
+
+    private static void Finish(CommandLine line, Rotation rotation, string name)
+    {
+        MachineDirectory machine = line.Machine;
+        string begin = line.Typed($"rotate {name}");
+        string result = rotation.HasBegun(name) ? $"Only the new {name} is accepted now."
+            : $"There is only one {name}. To replace it, run '{begin}'.";
+        using var node = new NodeSession(machine, machine.Nodes);
+        if (name == MachineSecrets.Password && Rotation.AwaitsNewPassword(machine))
+        {
+            ConfirmUnprintedPassword(line);
+        }
+        else if (name == MachineSecrets.Password && rotation.HasBegun(name) && !UserPasswords.IsValid(machine, node))
+        {
+            if (UserPasswords.HasOnlyFormer(machine, node))
+                throw new MachineException($"The new password has been revoked, so clients would have no password. First run '{begin}'.");
+            result = $"The new password has been revoked, so only those that were set by hand remain. To replace them, run '{begin}'.";
+        }
+
+        rotation.Finish(name);
+        line.Print(result);
     }
 
     // A script may have taken the new password from the files, so only an operator is asked.

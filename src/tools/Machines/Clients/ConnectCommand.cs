@@ -66,6 +66,12 @@ internal sealed class ConnectCommand(CommandLine line)
         string user = line.Value("--user") ?? "default";
         if (line.Has("--show-password") && user != "default")
             throw new MachineException("Only the password of the user 'default' can be shown. The cluster stores hashes of the others.");
+        if (line.Has("--show-password") && !UserPasswords.IsValid(Machine, node))
+        {
+            throw new MachineException("The password has been changed by hand, and the cluster stores only its hash. Leave "
+                + $"--show-password out, or make a new one with '{line.Typed("rotate password")}'.");
+        }
+
         if (user != "default" && !node.Call("ACL", "USERS").Elements.Any(known => known.Text == user))
             throw new MachineException($"The cluster has no user '{user}'. Create it first: {line.Typed("add-user NAME")}");
         string? balancer = line.Value("--balancer");

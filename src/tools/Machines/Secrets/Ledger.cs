@@ -112,6 +112,10 @@ internal sealed record Ledger
     public Ledger WithValues(Func<SecretEntry, SecretEntry> valuesOf) =>
         this with { Secrets = [.. Secrets.Select(secret => valuesOf(secret) with { Region = secret.Region, Version = secret.Version })] };
 
+    /// <summary>Gives some secrets the lowest version, so that a merge replaces them.</summary>
+    public Ledger WithoutVersions(Func<SecretEntry, bool> isInDoubt) =>
+        this with { Secrets = [.. Secrets.Select(secret => isInDoubt(secret) ? secret with { Version = default } : secret)] };
+
     public Ledger WithPin(Pin pin) => this with { AllPins = Latest(AllPins.Append(pin)) };
 
     /// <summary>Pins a key whose owner has only proved a shared secret. That changes no pin, and gives no machine a second.</summary>

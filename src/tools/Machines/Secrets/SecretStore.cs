@@ -93,9 +93,26 @@ internal sealed class SecretStore(MachineDirectory machine)
         using (Writing.Enter())
         {
             (Ledger ledger, HashSet<string> unapplied) = Load();
-            string[] unfit = [.. unapplied, .. DamagedSecrets.NamesOn(machine)];
-            Save(ledger.WithValues(it => it.FileNames.Intersect(unfit).Any() ? it : SecretEntry.InFiles(machine, it.Name)), unapplied);
+            Save(WithValuesOfFiles(ledger, unapplied), unapplied);
         }
+    }
+
+    /// <summary>Secrets between machines that the service has not written may be from an old copy. The other ledgers decide.</summary>
+    public void AdoptFilesAtStart()
+    {
+        using (Writing.Enter())
+        {
+            (Ledger before, HashSet<string> unapplied) = Load();
+            bool IsInDoubt(SecretEntry secret) => (secret.Name == MachineSecrets.ServiceKey || BetweenNodes.Contains(secret.Name))
+                && !before.Secrets.Contains(secret);
+            Save(WithValuesOfFiles(before, unapplied).WithoutVersions(IsInDoubt), unapplied);
+        }
+    }
+
+    private Ledger WithValuesOfFiles(Ledger ledger, HashSet<string> unapplied)
+    {
+        string[] unfit = [.. unapplied, .. DamagedSecrets.NamesOn(machine)];
+        return ledger.WithValues(it => it.FileNames.Intersect(unfit).Any() ? it : SecretEntry.InFiles(machine, it.Name));
     }
 
     private void NoteWork(SecretEntry secret, HashSet<string> unapplied)

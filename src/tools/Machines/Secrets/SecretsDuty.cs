@@ -31,7 +31,7 @@ internal sealed class SecretsDuty(MachineDirectory machine, SecretStore store) :
     /// <summary>Asks the machines of this region before the nodes start, which saves those a restart.</summary>
     public void CatchUpAtStart()
     {
-        store.AdoptFiles();
+        store.AdoptFilesAtStart();
         Ledger ledger = store.Refresh();
         IEnumerable<Pin> near = ledger.Pins.Where(pin => pin.Cluster == machine.Settings.Cluster);
         Exchange(ledger, near.Select(static pin => pin.Service), Patience.OfStart);

@@ -23,6 +23,13 @@ internal sealed class UserPasswords(LocalNodes nodes, Func<bool>? mayGoOn = null
 
     public static string HashOf(string password) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(password)));
 
+    public static HashSet<string> HashesIn(Reply user) => [.. user.Find("passwords")?.Elements.Select(static hash => hash.Text) ?? []];
+
+    /// <summary>Whether the applications' user has no password but the one that the end of the rotation takes away.</summary>
+    public static bool HasOnlyFormer(MachineDirectory machine, NodeSession node) =>
+        HashesIn(node.Call("ACL", "GETUSER", UserOf(MachineSecrets.Password)))
+            .SetEquals([HashOf(SecretEntry.InFiles(machine, MachineSecrets.Password).Former)]);
+
     /// <summary>Whether the password in the machine's file still belongs to the applications' user.</summary>
     public static bool IsValid(MachineDirectory machine, NodeSession node) =>
         HashesIn(node.Call("ACL", "GETUSER", UserOf(MachineSecrets.Password))).Contains(HashOf(machine.Secret(MachineSecrets.Password)));
@@ -32,7 +39,7 @@ internal sealed class UserPasswords(LocalNodes nodes, Func<bool>? mayGoOn = null
     {
         foreach (Endpoint node in nodes.Running())
         {
-            if (coming.Used != present.Used) Add(node, coming.Name, coming.Used);
+            if (coming.Used == present.Next) Add(node, coming.Name, coming.Used);
             if (!coming.IsRotating) KeepOnly(node, coming.Name, coming.Used, present.Former);
         }
     }
@@ -69,8 +76,6 @@ internal sealed class UserPasswords(LocalNodes nodes, Func<bool>? mayGoOn = null
     }
 
     private static string UserOf(string secret) => secret == MachineSecrets.Password ? "default" : MachineDirectory.User;
-
-    private static HashSet<string> HashesIn(Reply user) => [.. user.Find("passwords")?.Elements.Select(static hash => hash.Text) ?? []];
 
     private void Add(Endpoint node, string secret, string password) =>
         Change(node, UserOf(secret), hashes => hashes.Contains(HashOf(password)) ? [] : [">" + password]);

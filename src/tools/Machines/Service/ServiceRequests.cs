@@ -107,11 +107,17 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         token.Verify(machine, Ambient.UnixMs);
         DamagedSecrets.RequireNone(machine);
         string services = string.Join(' ', membership.Services());
-        AuditLog.Write(machine, $"gave the secrets for {AuditLog.NameOf(token)}, to a caller", origin);
+        Dictionary<string, string> secrets;
         using (Secrets.Writing.Enter())
         {
-            return [machine.Settings.Format(), services, .. machine.ReadSecrets().SelectMany(static it => new[] { it.Key, it.Value })];
+            // A rotation may have revoked it while the nodes were asked.
+            token.Verify(machine, Ambient.UnixMs);
+            secrets = machine.ReadSecrets();
         }
+
+        RevokedPasswords.NoteIn(secrets, machine);
+        AuditLog.Write(machine, $"gave the secrets for {AuditLog.NameOf(token)}, to a caller", origin);
+        return [machine.Settings.Format(), services, .. secrets.SelectMany(static it => new[] { it.Key, it.Value })];
     }
 
     private string[] Store(List<KeyValuePair<string, string>> secrets)

@@ -12,8 +12,9 @@ internal static class ClientAccess
     {
         MachineSettings settings = machine.Settings;
         ClientPorts ports = ClientPorts.Of(machine);
-        string Url(string scheme, int port) =>
-            $"{scheme}://default:{machine.Secret(MachineSecrets.Password)}@{new Endpoint(HostOf(machine), port)}";
+        string stored = machine.Secret(MachineSecrets.Password);
+        string password = RevokedPasswords.Contains(machine, stored) ? "YOUR-PASSWORD" : stored;
+        string Url(string scheme, int port) => $"{scheme}://default:{password}@{new Endpoint(HostOf(machine), port)}";
         return "Clients connect to this or any other machine:\n"
             + (ports.HasPlain ? $"  without TLS     {Url("redis", ports.PlainPort)}\n" : "")
             + $"  URL             {Url("rediss", settings.TlsPort)}\n  CA certificate  {machine.TrustFile}"

@@ -85,7 +85,8 @@ internal sealed class NodeConfigs(MachineDirectory machine)
             if (ConfigText.Read(file) != text) PrivateFiles.Replace(file, LosslessUtf8.GetBytes(text));
     }
 
-    private string Passwords(string secret) => string.Join(' ', machine.AcceptedSecrets(secret).Select(static value => ">" + value));
+    private string Passwords(string secret) => string.Join(' ',
+        machine.AcceptedSecrets(secret).Where(value => !RevokedPasswords.Contains(machine, value)).Select(static value => ">" + value));
 
     public string FileOf(int index) => Path.Join(machine.NodeFolder(index), "node.conf");
 }
