@@ -61,6 +61,18 @@ public sealed class SimulatedRegionTests
         machines.Type(East, "status");
     });
 
+    [Fact]
+    public void A_source_whose_users_do_not_fit_twice_gets_a_standby_with_separate_users() => Play(static machines =>
+    {
+        machines.Type(East, "init --single-shard");
+        foreach (int number in (int[])[2, 3]) machines.Join(number);
+        machines.Type(East, $"cli -e acl setuser large ~{new string('k', 600_000)}");
+        machines.Type(West, $"init --standby-of {machines.Type(East, "token")}");
+        foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(West, "token")}");
+        Assert.Contains("large", machines.Type(West, "cli acl users"));
+        Assert.Contains("separate", machines.Type(West, "regions"));
+    });
+
     [Theory]
     [InlineData("--nodes 1")]
     [InlineData("--single-shard")]

@@ -14,6 +14,9 @@ internal sealed record UserBaseline(string SourceId, long Generation, Dictionary
 {
     public const string Entry = "users-of-source";
 
+    /// <summary>The shared document has 1 MB for the users, this copy of them, and the pending ones.</summary>
+    public const int MaxFirstLength = 300_000;
+
     private const char PendingMark = '+';
 
     /// <summary>Later versions of users, which a round that has not ended may have applied.</summary>

@@ -38,7 +38,9 @@ internal sealed class Regions(MachineDirectory machine) : IDisposable
         Endpoint firstNode = firstNodes.FirstOrDefault(_nodes.HasLoaded, firstNodes[0]);
         _nodes.Call(machine.Nodes[0], "CLUSTER", "SETTINGS", "IMPORT", _nodes.Call(firstNode, "CLUSTER", "SETTINGS", "EXPORT").Text);
         Dictionary<string, ListedUser> users = UserBaseline.UsersIn(_nodes.Call(machine.Nodes[0], "ACL", "LIST"));
-        _nodes.Facts.Update(UserBaseline.Entry, _ => new UserBaseline(machine.Settings.StandbyOf, Generation: 1, users).Encode());
+        string baseline = new UserBaseline(machine.Settings.StandbyOf, Generation: 1, users).Encode();
+        if (baseline.Length <= UserBaseline.MaxFirstLength) _nodes.Facts.Update(UserBaseline.Entry, _ => baseline);
+        else log.Warn("The source has too many users for their changes to follow. Make each change in both regions.");
         _nodes.Call(machine.Nodes[0], "CONFIG", "SET", "maxmemory", $"{machine.Settings.NodeMemoryBytes}");
         // A standby must hold all that its source holds, so its backlog is never the larger one.
         Reply backlog = _nodes.Call(machine.Nodes[0], "CONFIG", "GET", "repl-backlog-size");
