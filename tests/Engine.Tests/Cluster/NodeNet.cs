@@ -126,6 +126,8 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
     /// <summary>How long it takes to read a piece of a file.</summary>
     public int ReadMs { get; set; } = 1;
 
+    public int MaxLogReadBytes { get; set; } = int.MaxValue;
+
     /// <summary>Why files cannot be replaced now, if they cannot.</summary>
     public FileFault ReplaceFault { get; set; }
 
@@ -525,6 +527,8 @@ public sealed class NetHost(NodeNet net, int port, Action<NodeOptions>? change) 
                 file.Size = bytes.Length;
                 int from = (int)System.Math.Min(file.Offset, bytes.Length);
                 file.Result = bytes.AsSpan(from, System.Math.Min(file.MaxBytes, bytes.Length - from)).ToArray();
+                if (file.Path.EndsWith(".aof", StringComparison.Ordinal) && file.Result.Length > MaxLogReadBytes)
+                    file.Result = file.Result[..MaxLogReadBytes];
                 break;
             case FileVerb.Read:
                 file.Fault = FileFault.NotFound;

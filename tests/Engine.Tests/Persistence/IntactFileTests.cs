@@ -44,6 +44,17 @@ public sealed class IntactFileTests
         }
     }
 
+    [Fact]
+    public void A_block_after_the_last_sum_may_be_read_in_several_pieces()
+    {
+        var shard = new CrashedShard();
+        shard.Edit(Increment, static text => Append(text, $"#CHANGES-SUM:0:{text.Length:x}:{CrcOf(text):x16}\r\n")[..^20]);
+        shard.Victim.MaxLogReadBytes = 100;
+        shard.Start();
+        shard.Scene.Net.Run(100);
+        Assert.Equal((false, 3), (shard.IsRefused, shard.Victim.KeyCount()));
+    }
+
     [Theory]
     [InlineData("*2\r\n$6\r\nSELECT\r\n$2\r\n20\r\n")]
     [InlineData("*1\r\n$5\r\nNEWER\r\n")]

@@ -53,13 +53,13 @@ internal sealed class CheckedFile(NodeState node, string path)
 
         void Next()
         {
-            if (blocks.TryDequeue(out Block block)) Read(block.Offset, block.Length, read => Compare(block, read));
+            if (blocks.TryDequeue(out Block block)) SumUpTo(block.End, new RunningSum(block.Offset, Crc: 0), sum => Compare(block, sum));
             else then(null);
         }
 
-        void Compare(Block block, FileWork read)
+        void Compare(Block block, RunningSum? sum)
         {
-            if (read.Result.Length == block.Length && Crc64.Of(read.Result) == block.Crc) Next();
+            if (sum?.Crc == block.Crc) Next();
             else then(new WrongSum(block.Offset, block.End));
         }
     }
