@@ -38,7 +38,8 @@ public sealed class TheftPageTests : MachinesScene
         done
         refused 'hexad join' hexad join "$token" --dir e --address 127.0.0.5
         hexad join "$(hexad token)" --dir e --address 127.0.0.5
-        hexad status --wait 120     # prints OK
+        until refused '^1 problem' hexad status; do sleep 1; done
+        grep "bucket's login from before the theft" said
         hexad cli flushall
         refused key hexad restore --before-flush --key-file copy/secrets/backup.key
         hexad restore --before-flush

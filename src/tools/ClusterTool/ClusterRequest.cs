@@ -63,6 +63,9 @@ public sealed record ClusterRequest
     /// <summary>The users whose passwords belong to the machines, so that a restore brings back only their rights.</summary>
     public IReadOnlyList<string> MachineUsers { get; init; } = [];
 
+    /// <summary>Null unless the machines know of a theft of their secrets.</summary>
+    public PastTheft? Theft { get; init; }
+
     /// <summary>Whether backup-check only lists what a backup has.</summary>
     public bool Lists { get; init; }
 

@@ -45,6 +45,19 @@ public sealed class ExposureTests
     });
 
     [Fact]
+    public void The_audit_log_has_each_new_machine_and_the_end_of_a_rotation() => Play(static machines =>
+    {
+        TheftTests.FormSingleShard(machines);
+        machines.Join(4);
+        machines.Type(2, "status --wait");
+        machines.Type(2, "rotate password");
+        Ambient.Sleep(5000);
+        string[] log = machines.FileOn(2, "audit.log")!.Split('\n');
+        Assert.Single(log, static line => line.EndsWith("has joined from 10.1.0.4", StringComparison.Ordinal));
+        Assert.Single(log, static line => line.Contains("finished 'rotate password'", StringComparison.Ordinal));
+    });
+
+    [Fact]
     public void A_full_audit_log_begins_anew_and_its_predecessor_stays() => Play(static machines =>
     {
         machines.Type(1, "init --single-shard");

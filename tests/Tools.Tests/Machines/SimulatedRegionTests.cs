@@ -179,6 +179,20 @@ public sealed class SimulatedRegionTests
         return connection;
     }
 
+    [Fact]
+    public void A_pending_revocation_names_the_region_and_knows_that_its_users_follow() => Play(static machines =>
+    {
+        FormPair(machines);
+        machines.Type(East, "cli acl setuser report on >one +ping");
+        AssertSameUsersSoon(machines);
+        Ambient.Sleep(RoundMs);
+        for (int number = West; number < West + 3; number++) machines.Reboot(number);
+        machines.Type(East, "cli acl deluser report");
+        string status = machines.Type(East, "status", exitCode: 1);
+        Assert.Contains("on the standby west: report", status);
+        Assert.DoesNotContain("--users follow", status);
+    });
+
     private static void FormPair(SimulatedMachines machines, string shape = "--nodes 1")
     {
         Form(East, $"init {shape}", "east");

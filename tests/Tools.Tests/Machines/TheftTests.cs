@@ -69,6 +69,9 @@ public sealed class TheftTests
         Assert.DoesNotMatch(@"10\.1\.0\.[37]", machines.Type(1, "cli -p 6380 cluster nodes"));
 
         machines.Join(8);
+        Assert.Contains("hexad backup s3://backups/shop", machines.Type(1, "status", exitCode: 1));
+        Ambient.SetVariable("AWS_SECRET_ACCESS_KEY", "new-bucket-secret");
+        machines.Type(1, "backup s3://backups/shop");
         machines.AssertOkWithThreeKeys(1);
         machines.AssertOkWithThreeKeys(4);
         machines.Type(1, "cli -e set later private");
@@ -164,7 +167,8 @@ public sealed class TheftTests
             Ambient.Sleep(100);
             command.Kill();
             Ambient.Sleep(15_000);
-            Assert.Contains(Listing, machines.Type(2, "status", exitCode: 1));
+            string[] status = machines.Type(2, "status", exitCode: 1).Split('\n');
+            Assert.Contains(Listing, Assert.Single(status, static text => text.Contains("hexad rotate")));
         }
 
         AssertExit(0, LeavingTests.AtTerminal(machines, 2, "yes", Listing));
@@ -183,12 +187,14 @@ public sealed class TheftTests
         Assert.Contains("Most machines", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "yes", Listing)));
         string output = AssertExit(0, LeavingTests.AtTerminal(machines, 1, "yes", "rotate --stolen none"));
         Assert.Contains("token --for 10.1.0.2", output);
-        machines.Type(2, "service start");
-        machines.Type(2, $"mend secrets --token {machines.Type(1, "token --for 10.1.0.2")}");
+        VirtualTool foreground = machines.Begin(2, "service run");
+        Ambient.Sleep(10_000);
+        Assert.DoesNotContain("Warning", machines.Type(2, $"mend secrets --token {machines.Type(1, "token --for 10.1.0.2")}"));
         machines.AssertOkWithThreeKeys(2);
+        Assert.False(foreground.WaitForExit(1), foreground.Output);
     });
 
-    private static void FormSingleShard(SimulatedMachines machines)
+    internal static void FormSingleShard(SimulatedMachines machines)
     {
         machines.Type(1, "init --single-shard");
         machines.Join(2);
@@ -204,7 +210,7 @@ public sealed class TheftTests
     private static Connection Open(Endpoint port) => Connection.Open(port,
         new ConnectOptions { ReplyTimeoutMs = 30_000, Tls = new ClientTls(new TlsContextOptions { VerifiesServer = false }, null) });
 
-    private static string LogIn(Endpoint port, string[] login)
+    internal static string LogIn(Endpoint port, string[] login)
     {
         using Connection connection = Open(port);
         return connection.Call(["AUTH", .. login]).Text;
@@ -234,7 +240,7 @@ public sealed class TheftTests
         }
     }
 
-    private static void LoadLibrary(SimulatedMachines machines, string name, string result)
+    internal static void LoadLibrary(SimulatedMachines machines, string name, string result)
     {
         using Connection connection = Open(new Endpoint("10.1.0.1", 6379));
         connection.Call("AUTH", SecretsOn(machines, 1)["password"]);

@@ -56,7 +56,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         using ClusterMap? map = ClusterMap.Load(endpoint, log, request.Credentials);
         if (map is null || !new ClusterCheck(map, log, request).CanTakeKeys(quiet: true)) return 1;
         foreach (ClusterNode node in map.Nodes) node.SetTimeout(2 * request.TimeoutMs);
-        if (!PlanSettings(map, _replay is null ? dumps.FirstOrDefault()?.Settings : _replay.Settings)) return 1;
+        if (!PlanSettings(map, dumps)) return 1;
         using var loader = new DumpLoader(request, map, log, _replay, CommandElsewhere(map.Nodes[0].Address, path));
         if (request.OnlyDefinitions) return RestoreDefinitions(map, loader, path, dumps.FindAll(static dump => dump.HasDefinitions));
         if (request.Pattern is not null)
@@ -142,8 +142,10 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     }
 
     // False after an error, which is printed. The question shows early whether the cluster can take settings from this user.
-    private bool PlanSettings(ClusterMap map, byte[]? settings)
+    private bool PlanSettings(ClusterMap map, List<BackupDump> dumps)
     {
+        byte[]? settings = _replay is null ? dumps.FirstOrDefault()?.Settings : _replay.Settings;
+        long SavedUnixMs() => _replay?.SettingsStamp ?? (DumpFacts.Of(dumps[0].Fetch()).CreatedAtSeconds * 1000);
         if (!request.WithSettings)
         {
             if (settings is not null)
@@ -153,9 +155,16 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             return true;
         }
 
+        if (settings is not null && request.Theft is { } theft && SavedUnixMs() <= theft.EndUnixMs)
+        {
+            log.Warn("*** Not restored: the users and options of this backup, which are from before the end of a theft. They may have "
+                + "been stolen or struck, and never return. The cluster keeps its own.");
+            return true;
+        }
+
         if (settings is null) log.Bad($"[ERR] {SavedSettings.NoteOfAbsence(log)} Nothing was changed.");
-        else if (map.Nodes[0].Do(SavedSettings.Question))
-            _settingsSteps = [SavedSettings.Import(map.Nodes[0], settings, request.MachineUsers, log)];
+        else if (map.Nodes[0].Do(SavedSettings.Question) && new ReturningLogins(request, log).Review(map.Nodes[0], settings) is { } allowed)
+            _settingsSteps = [SavedSettings.Import(map.Nodes[0], allowed, request.MachineUsers, log)];
         return _settingsSteps.Length > 0;
     }
 

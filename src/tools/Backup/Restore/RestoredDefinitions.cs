@@ -88,6 +88,12 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
         (string name, byte[] code) = (library.Elements[1].Text, library.Elements[^1].Bytes);
         List<byte[]?> present = [.. map.Masters.Select(master => CodeOn(master, name))];
         if (present.TrueForAll(other => other is not null && other.SequenceEqual(code))) return true;
+        if (request.Theft?.Includes(code) == true)
+        {
+            WarnOnce($"*** Not restored: the function library {name}, which was struck after a theft.");
+            return true;
+        }
+
         bool differs = present.Exists(other => other is not null && !other.SequenceEqual(code));
         string kept = $"*** The cluster keeps its own function library {name}, which differs from that of the backup. This takes all "
             + $"libraries of the backup, and creates its missing indexes:\n{Command} {log.Option("replace")}";

@@ -42,6 +42,9 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
     /// <summary>Its place in a chain, if the cluster runs it itself.</summary>
     public ChainLink? Link { get; init; }
 
+    /// <summary>Whether more changes of the shared settings are about to follow, so that one snapshot after the last is enough.</summary>
+    public Func<bool> AreSettingsChanging { get; init; } = static () => false;
+
     /// <summary>The name under which the cluster lists it, after <see cref="NamePrefix"/>.</summary>
     public string Name { get; init; } = Ambient.HostName.Replace(' ', '-');
 
@@ -113,7 +116,11 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
             new(endpoint, request.Credentials, _log.AdminCommands) { BackupName = NamePrefix + Name, Remembered = () => history.Members };
         using ChangeSource ofReading = Source(), ofSnapshots = Source(), ofHealth = Source();
         var reading = new ReadingDuty(history, ofReading, new ReadRefusals(request.PatienceSeconds * 1000L), _log);
-        Duty[] duties = [reading, new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value), _log), retention];
+        var snapshots = new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value), _log)
+        {
+            AreSettingsChanging = AreSettingsChanging,
+        };
+        Duty[] duties = [reading, snapshots, retention];
         using UploadDuty? upload = request.Bucket.Address is { } address ? new(address, request, folder, Link, _log) : null;
         if (upload is not null) duties = [.. duties, upload];
         var health = new HealthDuty(history, ofHealth, duties, _log);

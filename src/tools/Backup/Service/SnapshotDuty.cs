@@ -24,6 +24,9 @@ internal sealed class SnapshotDuty(
     /// <summary>Whether it was asked for the shared settings, and has failed to save the present ones.</summary>
     public bool LacksSettings => _lacksSettings;
 
+    /// <inheritdoc cref="ContinuousBackup.AreSettingsChanging"/>
+    public Func<bool> AreSettingsChanging { get; init; } = static () => false;
+
     protected override int Step()
     {
         if (history.Span is not { } span) return LookEveryMs;
@@ -52,7 +55,7 @@ internal sealed class SnapshotDuty(
         if (settings is not null && !IsUnsaved(settings)) _lacksSettings = false;
         _isOutdated = (dumps[0].Options is not null && AskForOptions() is { } options && options != _options
                 && !dumps.Exists(dump => dump.Options == options))
-            || IsUnsaved(settings);
+            || (IsUnsaved(settings) && !AreSettingsChanging());
     }
 
     private bool IsUnsaved(byte[]? settings) => settings is not null && !settings.AsSpan().SequenceEqual(_savedSettings);

@@ -135,6 +135,7 @@ internal static class BackupCommands
             Credentials = machine.Login,
             DefaultsToLatest = true,
             MachineUsers = ["default", MachineDirectory.User],
+            Theft = TheftRecord.Of(machine),
             StateFolder = StateFile.FolderOf(ProcessArguments.Variable),
             Bucket = !S3Store.IsAddress(place) ? new()
                 : BackupTarget.ForRestore(machine, line.Value("--key-file"), line.Has(InstanceRole.Name)) with

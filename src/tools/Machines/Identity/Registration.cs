@@ -54,7 +54,7 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
 
         // The node's copy may be from before this machine has entered or moved.
         if (copy.Roster.Find(_identity.Id) is { } own && (own.Address == Address || !_identity.IsRegistered))
-            _identity.Remember(copy.Roster);
+            Remember(copy.Roster);
         if (Updated(copy).IsSameAs(copy) || MachineFacts.TryRead(node.Facts.Read) is not { } committed) return;
         if (HasIdOfOther(committed)) _identity.Create();
         Commit(Updated);
@@ -85,11 +85,19 @@ internal sealed class Registration(MachineDirectory machine, NodeSession node)
                 ?? throw new MachineException("The cluster is not managed. See 'hexad status'.");
             MachineFacts next = change(present);
             if (!next.IsSameAs(present) && !next.TryCommit(node.Facts, entries, machine.Login)) continue;
-            _identity.Remember(next.Roster);
+            Remember(next.Roster);
             return next;
         }
 
         throw new MachineException("Other machines keep changing the list of machines.");
+    }
+
+    private void Remember(Roster roster)
+    {
+        Roster before = _identity.Roster;
+        _identity.Remember(roster);
+        foreach (KnownMachine member in roster.Members.Where(it => before.Find(it.Id) is null && before.MemberAt(it.Address) is null))
+            AuditLog.Write(machine, "learned that a machine has joined", member.Address);
     }
 
     private MachineFacts Updated(MachineFacts facts)

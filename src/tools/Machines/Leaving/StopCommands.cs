@@ -32,12 +32,35 @@ internal sealed class StopCommands(CommandLine line)
     });
 
     /// <summary>Throws while the machine still serves, if it would not start again.</summary>
-    public void StopForRestart() => StopAfter(() =>
+    public void StopForRestart() => StopAfter(() => ConfirmRestart(StopCheck.Of(Machine, line.Commands)));
+
+    /// <summary>Changes files while no duties run, and restarts the nodes. A service in the foreground stays the same process.</summary>
+    /// <param name="change">Writes the secrets.</param>
+    /// <param name="isCutOff">Whether the other nodes refuse those of this machine, which then only seem to be the last.</param>
+    public void RestartWithSecrets(Action change, bool isCutOff)
     {
-        var check = StopCheck.Of(Machine, line.Commands);
-        if (check.Obstacles.Count > 0) throw new MachineException($"{string.Join('\n', Objections(check))}\nNothing was stopped.");
-        Confirm(check);
-    });
+        var control = new ServiceControl(Machine);
+        if (MachineService.IsRunning(Machine) && !control.UsesSystemd && !ServiceUser.IsNeededFor(Machine))
+        {
+            using IDisposable? intent = StopIntent.Declare(Machine);
+            Ask();
+            new DutyPause(Machine).Run(change);
+        }
+        else
+        {
+            StopAfter(Ask);
+            change();
+        }
+
+        control.Start();
+        control.AwaitMembership(line.Print);
+
+        void Ask()
+        {
+            var check = StopCheck.Of(Machine, line.Commands);
+            ConfirmRestart(isCutOff ? check with { WhyNeeded = null } : check);
+        }
+    }
 
     /// <summary>The service checks its files too, but only its log would tell.</summary>
     public void CheckFiles()
@@ -73,6 +96,12 @@ internal sealed class StopCommands(CommandLine line)
         using IDisposable? intent = StopIntent.Declare(Machine);
         if (MachineService.IsRunning(Machine)) confirm();
         new ServiceControl(Machine).Stop();
+    }
+
+    private void ConfirmRestart(StopCheck check)
+    {
+        if (check.Obstacles.Count > 0) throw new MachineException($"{string.Join('\n', Objections(check))}\nNothing was stopped.");
+        Confirm(check);
     }
 
     private void Confirm(StopCheck check)

@@ -47,12 +47,18 @@ internal sealed record RegionProfile(string Id, string Name, string Reader)
 {
     public const string Entry = "region-self", CopyPrefix = "region-profile:";
 
+    private const string FollowMark = "follow";
+
+    /// <summary>Whether it has a <see cref="UserBaseline"/>.</summary>
+    public bool UsersFollow { get; init; }
+
     /// <summary>A region that is new, or runs 0.6.0, has no profile.</summary>
     public static RegionProfile Parse(string? text, string defaultId) =>
-        text?.Split(' ') is [var id, var name, var reader, ..] ? new(id, name, reader) : new(defaultId, defaultId, "");
+        text?.Split(' ') is [var id, var name, var reader, .. var marks]
+            ? new(id, name, reader) { UsersFollow = marks is [FollowMark, ..] } : new(defaultId, defaultId, "");
 
     /// <summary>The registration of the standby with an id of CLUSTER STANDBY STATUS.</summary>
     public static string ReaderOf(long? standbyId) => standbyId > 0 ? $"hexad-standby:{standbyId:x}" : "";
 
-    public string Encode() => $"{Id} {Name} {Reader}";
+    public string Encode() => $"{Id} {Name} {Reader}{(UsersFollow ? $" {FollowMark}" : "")}";
 }

@@ -74,7 +74,9 @@ internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, Lo
     private void Publish(Round round)
     {
         string reader = RegionProfile.ReaderOf(round.Status.Id);
-        string WithReader(string? text) => (RegionProfile.Parse(text, OwnId) with { Id = OwnId, Reader = reader }).Encode();
+        bool usersFollow = round.Node.Known(UserBaseline.Entry) is not null;
+        string WithReader(string? text) =>
+            (RegionProfile.Parse(text, OwnId) with { Id = OwnId, Reader = reader, UsersFollow = usersFollow }).Encode();
         string? published = round.Entries.GetValueOrDefault(RegionProfile.Entry);
         if (published != WithReader(published)) round.Node.Facts.Update(RegionProfile.Entry, WithReader);
     }

@@ -18,7 +18,7 @@ internal static class MendCommand
         Goes on after damage that 'hexad status' names, and that the service cannot mend by itself.
           NODE      A node of this machine, such as node-1, whose damaged files are the last copy of their shard,
                     or whose intact files this release cannot load.
-          secrets   Replaces the damaged or outdated secrets of this machine with those of another, and restarts the service.
+          secrets   Replaces the damaged or outdated secrets of this machine with those of another, and restarts the nodes.
           slots     Ends the report of slots that serve without their keys since 'recover'.
         """,
         [
@@ -61,16 +61,9 @@ internal static class MendCommand
             return 0;
         }
 
-        var control = new ServiceControl(machine);
         if (ServiceUser.IsNeededFor(machine)) WriteAsService(machine, token);
         else Array.ForEach(damaged, name => machine.WriteSecret(name, invitation.Secrets.GetValueOrDefault(name, "")));
-        if (!line.Has("--no-restart"))
-        {
-            new StopCommands(line).StopForRestart();
-            control.Start();
-            control.AwaitMembership(line.Print);
-        }
-
+        if (!line.Has("--no-restart")) new StopCommands(line).RestartWithSecrets(change: static () => { }, isCutOff: false);
         line.Print($"Replaced {string.Join(", ", damaged)}.");
         return 0;
     }
@@ -79,17 +72,17 @@ internal static class MendCommand
     private static int Rejoin(CommandLine line, JoinToken token, Invitation invitation, KeyStanding standing)
     {
         MachineDirectory machine = line.Machine;
-        if (!line.Has("--no-restart")) new StopCommands(line).StopForRestart();
-        else if (MachineService.IsRunning(machine)) throw new MachineException($"First run '{line.Typed("service stop")}'.");
-        if (ServiceUser.IsNeededFor(machine)) WriteAsService(machine, token);
-        else Readmission.Rejoin(machine, invitation, standing);
-        if (!line.Has("--no-restart"))
+        void Write()
         {
-            var control = new ServiceControl(machine);
-            control.Start();
-            control.AwaitMembership(line.Print);
+            if (ServiceUser.IsNeededFor(machine)) WriteAsService(machine, token);
+            else Readmission.Rejoin(machine, invitation, standing);
         }
 
+        bool isCutOff = !DamagedSecrets.NamesOn(machine).Contains(MachineSecrets.BusSecret)
+            && !machine.AcceptedSecrets(MachineSecrets.BusSecret).Intersect(invitation.Secrets.Values).Any();
+        if (!line.Has("--no-restart")) new StopCommands(line).RestartWithSecrets(Write, isCutOff);
+        else if (MachineService.IsRunning(machine)) throw new MachineException($"First run '{line.Typed("service stop")}'.");
+        else Write();
         line.Print("This machine has the present secrets, and keeps its data.");
         return 0;
     }

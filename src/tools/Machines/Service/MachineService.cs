@@ -22,6 +22,9 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
     /// <summary>The one with which they have all nodes restarted, for secrets that these cannot take while they run.</summary>
     public const int RestartNodesCode = 4;
 
+    /// <summary>The one with which they make way for a <see cref="DutyPause"/>.</summary>
+    public const int PauseCode = 5;
+
     private const int RestartPauseMs = 1000;
 
     // One for the whole run: a console on a pipe that is left to the garbage collector keeps the process from ending.
@@ -51,10 +54,7 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
             return 0;
         }
 
-        CheckSecrets();
-        CatchUp();
-        RenewCertificate();
-        ConfigStart.Prepare(machine, Log);
+        PrepareFiles();
         launcher.Notify("STATUS=Loading the data");
         using var stopping = new CancellationTokenSource();
         var nodes = new NodeSupervisor(machine, launcher, Log);
@@ -80,6 +80,14 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
             _output.WriteLine(line);
             _output.Flush();
         }
+    }
+
+    private void PrepareFiles()
+    {
+        CheckSecrets();
+        CatchUp();
+        RenewCertificate();
+        ConfigStart.Prepare(machine, Log);
     }
 
     // The nodes start regardless: many can serve with a damaged secret, or with a full disk.
@@ -133,9 +141,17 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
         store.NoteStartOfNodes();
     }
 
+    private void RestartWithMendedSecrets(NodeSupervisor nodes)
+    {
+        Log("The nodes restart with the mended secrets.");
+        PrepareFiles();
+        nodes.RestartAll();
+    }
+
     private void KeepDuties(NodeSupervisor nodes, CancellationToken stopping)
     {
         IMachineSystem system = MachineSystem.Current;
+        var pause = new DutyPause(machine);
         for (; !stopping.IsCancellationRequested; Ambient.SleepUnlessCanceled(RestartPauseMs, stopping))
         {
             string failure;
@@ -143,6 +159,12 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
             {
                 int exitCode = system.RunChild(ArgumentsFor(machine, "duties"), stopping);
                 if (stopping.IsCancellationRequested || (exitCode == StopCode && system.Terminate(system.ProcessId))) return;
+                if (pause.IsRequested)
+                {
+                    pause.Grant(() => RestartWithMendedSecrets(nodes), stopping);
+                    continue;
+                }
+
                 if (exitCode == RestartNodesCode)
                 {
                     RestartWithNewSecrets(nodes);

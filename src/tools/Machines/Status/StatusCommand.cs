@@ -35,7 +35,7 @@ internal static class StatusCommand
             // Without the service or the cluster, no report has these.
             IEnumerable<Finding> unreported = OwnFindings.Of(machine, line.Commands)
                 .Where(own => !seen.Exists(found => (found.Code, found.Subject) == (own.Code, own.Subject)));
-            List<Problem> problems = Causes.Fold([.. unreported, .. seen]);
+            List<Problem> problems = Causes.Fold(TheftMark.WithoutRepetitions([.. unreported, .. seen], machine, line.Commands));
             int count = problems.Count(static problem => problem.Severity > Severity.Note);
             // A standby needs a moment to report a change that was made in both regions.
             bool mayPass = mayShowHandover || seen.Exists(static found => found.Code == FindingCode.RevocationPending);
@@ -73,7 +73,9 @@ internal static class StatusCommand
             IEnumerable<Finding> losses = LostKeys.Findings(node.Known(KeyLoss.Entry), report.IsCache, commands);
             List<Finding> ofRegions = RegionSurvey.FindingsBeside(report, machine, node);
             Finding[] ofSecrets = [.. SecretFindings.OfCluster(machine, node, commands), .. OpenRotations(commands, machine)];
-            return new([.. report.Overview(), ""], [.. losses, .. report.Problems(), .. ofRegions, .. ofSecrets],
+            IEnumerable<Finding> ofCluster = report.Problems().Select(found => StandbyUserFindings.InTermsOfRegions(found, node));
+            IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
+            return new([.. report.Overview(), ""], [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets],
                 report.MayShowHandover);
         }
         catch (MachineException e)

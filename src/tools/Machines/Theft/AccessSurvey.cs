@@ -49,7 +49,7 @@ internal sealed class AccessSurvey(MachineDirectory machine, IReadOnlyCollection
     private List<AccessEntry> ListOther(KnownRegion other)
     {
         // By its id, since two regions can have the same name.
-        var head = new AccessEntry(other.Id, AccessKind.Region, other.Id, "") { Description = other.Name };
+        var head = new AccessEntry(other.Id, AccessKind.Region, other.Id, other.Name);
         KnownAddresses.UnionWith(other.Services.Select(static service => service.Host));
         Endpoint[] services = [.. other.Services.Where(service => !stolen.Contains(service.Host))];
         if (services.Length == 0) return [];

@@ -15,7 +15,7 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
-internal sealed class Lockout(CommandLine line, AccessList confirmed, IReadOnlyCollection<string> stolen)
+internal sealed class Lockout(CommandLine line, AccessList shown, AccessList confirmed, IReadOnlyCollection<string> stolen)
 {
     private const int PatienceMs = 60_000, RetryMs = 500, MaxCleanings = 5;
 
@@ -56,7 +56,7 @@ internal sealed class Lockout(CommandLine line, AccessList confirmed, IReadOnlyC
     {
         var log = new ClusterLog(line.Console, line.Commands with { IsOnMachine = true });
         Expulsion[] expulsions = Array.ConvertAll(_regions, region => new Expulsion(_machine, region, log));
-        Persist(() => Publish(TheftMark.For(stolen)));
+        Persist(() => Publish(TheftMark.For(stolen), TheftRecord.With(_machine, shown, confirmed)));
         line.Print("1/4 Moving the shards to the confirmed machines.");
         foreach (Expulsion expulsion in expulsions) Persist(expulsion.Prepare);
         // A node that stops hands its shard over, and would also choose an outsider that is still on the bus.
@@ -70,14 +70,15 @@ internal sealed class Lockout(CommandLine line, AccessList confirmed, IReadOnlyC
 
         line.Print("3/4 Ending all logins, and removing what you have not confirmed.");
         Persist(Restore);
-        foreach (string name in OfUsers) Persist(() => Rotate(name));
+        foreach (string name in OfUsers) Replace(name);
         Clean();
+        line.Print("    Waiting until the cluster has forgotten the other machines");
         foreach (Expulsion expulsion in expulsions) Persist(expulsion.Finish);
         foreach (ConfirmedRegion region in _regions) Persist(region.RemoveOtherReaders);
 
         line.Print("4/4 Replacing all secrets again, now that nobody else is connected.");
         Persist(() => BeginGeneration(replaced: [MachineSecrets.ServiceKey]));
-        foreach (string name in OfLinks.Concat(OfUsers)) Persist(() => Rotate(name));
+        foreach (string name in OfLinks.Concat(OfUsers)) Replace(name);
         Clean();
         Persist(() => Publish(new SecretEntry(TheftMark.Name, "", "")));
         Persist(RequireNodes);
@@ -118,10 +119,10 @@ internal sealed class Lockout(CommandLine line, AccessList confirmed, IReadOnlyC
         return contacts;
     }
 
-    private void Publish(SecretEntry secret)
+    private void Publish(params SecretEntry[] secrets)
     {
         Spread();
-        _exchange.Ledger = _exchange.Ledger.Claimed().With(secret);
+        _exchange.Ledger = _exchange.Ledger.Claimed().With(secrets);
         Spread();
     }
 
@@ -150,6 +151,7 @@ internal sealed class Lockout(CommandLine line, AccessList confirmed, IReadOnlyC
         List<SecretEntry> secrets =
         [
             TheftMark.For(stolen),
+            TheftRecord.With(_machine, shown, confirmed),
             .. replaced.Select(static name => new SecretEntry(name, "", Rotation.NewValue(name))),
             .. OfLinks.Concat(OfUsers).Except(replaced).Select(name => SecretEntry.InFiles(_machine, name)),
         ];
@@ -176,6 +178,12 @@ internal sealed class Lockout(CommandLine line, AccessList confirmed, IReadOnlyC
         }
     }
 
+    private void Replace(string name)
+    {
+        line.Print($"    Replacing the {name}");
+        Persist(() => Rotate(name));
+    }
+
     private void Rotate(string name)
     {
         var change = new SecretChange(_machine, () => Services);
@@ -192,6 +200,7 @@ internal sealed class Lockout(CommandLine line, AccessList confirmed, IReadOnlyC
     {
         for (int count = 0; count < MaxCleanings; count++)
         {
+            line.Print("    Closing all connections, and comparing each node with the list");
             _differences.Clear();
             Persist(() =>
             {

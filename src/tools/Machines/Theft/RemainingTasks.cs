@@ -3,6 +3,7 @@ using System.Linq;
 
 using Hexad.Client;
 using Hexad.Control;
+using Hexad.Core;
 
 namespace Hexad.Machines;
 
@@ -15,10 +16,14 @@ internal sealed class RemainingTasks(CommandLine line, AccessList shown, AccessL
     public IEnumerable<string> All()
     {
         yield return "Give all applications this password and ca.crt. Take the machines that are shut out off your load balancers.";
-        string[] users = [.. confirmed.Of(AccessKind.Password).Select(static it => it.Label.Split(':', 2)[1])
+        string[] users = [.. confirmed.Of(AccessKind.Password).Where(HasUser).Select(static it => it.Label.Split(':', 2)[1])
             .Select(static name => name[..name.LastIndexOf('/')]).Distinct()];
         if (users.Length > 0)
-            yield return $"Give these users new passwords, since the stolen disk has their hashes: {string.Join(' ', users)}";
+        {
+            yield return $"Give these users new passwords with '{line.Typed($"add-user NAME {UserCommand.NewPassword}")}', since the "
+                + $"stolen disk has their hashes: {string.Join(' ', users)}";
+        }
+
         if (line.Machine.Certificates.Own.IsInUse)
         {
             yield return "The stolen disk has a key of your own certificates, and can pose as that machine. Revoke them, and get new ones "
@@ -27,10 +32,14 @@ internal sealed class RemainingTasks(CommandLine line, AccessList shown, AccessL
 
         foreach (AccessEntry region in confirmed.Regions)
         {
-            string place = region.Region == line.Machine.Settings.Cluster ? "" : $"In {region.Label}: ";
+            string name = QuotedText.Escape(LosslessUtf8.GetBytes(region.Value));
+            string place = region.Region == line.Machine.Settings.Cluster ? "" : $"In the region {name}: ";
             foreach (string task in TasksIn(new ConfirmedRegion(line.Machine, confirmed.In(region.Region)))) yield return place + task;
         }
     }
+
+    private bool HasUser(AccessEntry password) =>
+        confirmed.ValueOf(AccessKind.User, password.Name[..password.Name.LastIndexOf('/')]) is not null;
 
     private IEnumerable<string> TasksIn(ConfirmedRegion region)
     {

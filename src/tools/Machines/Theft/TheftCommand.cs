@@ -36,7 +36,7 @@ internal sealed class TheftCommand(CommandLine line)
         line.Print("This interrupts all applications, until they have the new password and the new ca.crt. Both are named at the end.");
         AccessList shown = line.Value(Confirm) is { } code ? Recall(code) : Ask();
         AccessList confirmed = shown.Without(_struck);
-        var lockout = new Lockout(line, confirmed, _stolen);
+        var lockout = new Lockout(line, shown, confirmed, _stolen);
         lockout.RequireMachines();
         AuditLog.Write(_machine, $"rotation after the theft of {StolenText} begun{string.Concat(_struck.Select(it => $", without {it}"))}");
         try

@@ -13,6 +13,16 @@ internal static class TheftMark
 
     public static SecretEntry For(IEnumerable<string> stolen) => new(Name, "", string.Join(' ', stolen.DefaultIfEmpty(TheftCommand.None)));
 
+    public static bool IsOn(MachineDirectory machine) => machine.FindSecret(Name) is not null;
+
+    /// <summary>All machines report the mark, and the repeated command also ends the rotations that it has begun.</summary>
+    public static List<Finding> WithoutRepetitions(List<Finding> findings, MachineDirectory machine, CommandText commands)
+    {
+        if (Findings(machine, commands).Concat(findings).FirstOrDefault(static it => it.Code == FindingCode.TheftUnfinished) is not { } one)
+            return findings;
+        return [one, .. findings.Where(static it => it.Code is not (FindingCode.TheftUnfinished or FindingCode.OldSecretAccepted))];
+    }
+
     public static IEnumerable<Finding> Findings(MachineDirectory machine, CommandText commands)
     {
         if (machine.FindSecret(Name) is not { } mark) yield break;

@@ -8,7 +8,7 @@ namespace Hexad.Life;
 internal sealed class BackupPlaces(ManagedLife life)
 {
     private readonly Dictionary<string, VirtualBucket> _buckets = [];
-    private int _folderCount;
+    private int _folderCount, _loginCount;
 
     public VirtualBucket this[string target] => _buckets[target];
 
@@ -22,11 +22,19 @@ internal sealed class BackupPlaces(ManagedLife life)
         string name = $"bucket{_buckets.Count + 1}", target = $"s3://{name}/history";
         _buckets[target] = life.Simulator.Buckets.Create(name, AccessKey);
         Ambient.SetVariable("AWS_ACCESS_KEY_ID", AccessKey);
-        Ambient.SetVariable("AWS_SECRET_ACCESS_KEY", "secret");
+        Ambient.SetVariable("AWS_SECRET_ACCESS_KEY", $"secret{_loginCount}");
         return target;
     }
 
     public void Assign(Region region, string target) => life.Operator.Achieve(region, $"backup {target}");
+
+    /// <summary>Gives each region that has a bucket a new login for it.</summary>
+    public void ReplaceLogins()
+    {
+        Ambient.SetVariable("AWS_SECRET_ACCESS_KEY", $"secret{++_loginCount}");
+        foreach (Region region in life.Regions)
+            if (region.Backup is { IsOn: true, IsBucket: true } backup) Assign(region, backup.Target);
+    }
 
     /// <summary>A backup to a directory stays on its server until the operator moves it.</summary>
     public void MoveOff(Server server)

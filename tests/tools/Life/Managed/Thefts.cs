@@ -34,6 +34,7 @@ internal static partial class Thefts
             ClusterLife.Require(!region.IsInGoal(stolen), Rule.NoFalseOk, $"{stolen} is stolen, and still in the goal");
             if (region.Members.Length < ClusterGoal.FewestMachines) MachineChanges.Enter(life, region.Add());
             life.Backups.MoveOff(stolen);
+            life.Backups.ReplaceLogins();
             life.Mend();
         }
 

@@ -1,0 +1,72 @@
+using System;
+using System.Linq;
+using Hexad.Client;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+using static Hexad.Tools.Tests.TheftTests;
+
+namespace Hexad.Tools.Tests;
+
+public sealed class RestoredLoginTests
+{
+    private const string Folder = "/var/backups/hexad/shop";
+
+    private static readonly Endpoint Node = new("10.1.0.2", 6380);
+
+    [Fact]
+    public void A_deleted_user_returns_after_a_question_or_a_warning() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        machines.Type(1, "cli -e acl setuser shop on >shop +ping");
+        machines.Type(1, $"backup {Folder}");
+        string restore = RestoreOfPresent(machines);
+        machines.Type(1, "cli -e acl deluser shop");
+
+        Assert.Contains("Nothing was changed", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", restore)));
+        Assert.StartsWith("WRONGPASS", LogIn(Node, ["shop", "shop"]));
+        Assert.Contains("revoked on purpose: shop (#", machines.Type(1, restore));
+        Assert.Equal("OK", LogIn(Node, ["shop", "shop"]));
+        Assert.DoesNotContain("revoked on purpose", machines.Type(1, restore));
+    });
+
+    [Fact]
+    [Trait("length", "long")]
+    public void Nothing_that_was_struck_or_stolen_returns() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        foreach (string user in (string[])["shop", "added"]) machines.Type(1, $"cli -e acl setuser {user} on >{user} +ping");
+        machines.Type(1, "cli -e config set timeout 900");
+        LoadLibrary(machines, "added", "1");
+        machines.Type(1, $"backup {Folder}");
+        string before = RestoreOfPresent(machines);
+        const string Theft = "rotate --stolen none --strike user:added --strike option:timeout --strike function:added";
+        AssertExit(0, LeavingTests.AtTerminal(machines, 1, "yes", Theft));
+        Ambient.Sleep(30_000);
+        string after = RestoreOfPresent(machines);
+        Assert.Equal(2, machines[1].Disk.ListFolders(Folder).Count(static it => it.StartsWith("snapshot-", StringComparison.Ordinal)));
+
+        Assert.Contains("hexad add-user shop --new-password", machines.Type(2, "status", exitCode: 1));
+        machines.Type(2, "add-user shpo --new-password", exitCode: 1);
+        string password = machines.Type(2, "add-user shop --new-password").Split('\n')[0];
+        machines.AssertOkWithThreeKeys(2);
+
+        Assert.Contains("never return", machines.Type(1, before));
+        Assert.StartsWith("WRONGPASS", LogIn(Node, ["added", "added"]));
+        Assert.Equal("OK", LogIn(Node, ["shop", password]));
+        Assert.DoesNotContain("900", machines.Type(1, "cli config get timeout"));
+        Assert.DoesNotContain("added", machines.Type(1, "cli function list"));
+
+        Assert.Contains("a password of shop from before the theft", machines.Type(1, after));
+        Assert.StartsWith("WRONGPASS", LogIn(Node, ["shop", "shop"]));
+    });
+
+    private static string RestoreOfPresent(SimulatedMachines machines)
+    {
+        Ambient.Sleep(1000);
+        string command = $"restore --until {Ambient.UnixMs} --with-settings --only-missing";
+        Ambient.Sleep(1000);
+        machines.Type(1, "cli -e set b 2");
+        Ambient.Sleep(3000);
+        return command;
+    }
+}
