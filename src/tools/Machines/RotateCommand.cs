@@ -39,10 +39,12 @@ internal static class RotateCommand
 
         var change = new SecretChange(machine, regions.AllServices);
         change.Begin();
-        AuditLog.Write(machine, $"began 'rotate {name}{(line.Has("--finish") ? " --finish" : "")}'");
+        string command = $"rotate {name}{(line.Has("--finish") ? " --finish" : "")}";
+        AuditLog.Write(machine, $"began '{command}'");
         var rotation = new Rotation(machine, change);
         if (name == "secrets" || !line.Has("--finish")) NameEarlierRotation(line, rotation, name);
         Rotate(line, rotation, regions, name);
+        AuditLog.Write(machine, $"finished '{command}'");
         change.WarnOfAbsent(line);
         return 0;
     }
