@@ -61,8 +61,14 @@ public sealed class SeriesLoad : ISideLoad
     {
         int open = SourceCount;
         for (int source = 0; source < SourceCount; source++) Compare(source, () => open--);
-        if (!await _cluster.World.Timeline.Until(() => open == 0, _cluster.AuditBoundUs, VirtualCluster.LookEveryUs))
-            _cluster.Verdict.Violated($"{open} reads of time series get no reply");
+        // The reads are scripts, which one primary runs in turn. A schedule can make each of them long, so the bound is for each.
+        for (int before = int.MaxValue; open < before;)
+        {
+            before = open;
+            if (await _cluster.World.Timeline.Until(() => open == 0, _cluster.AuditBoundUs, VirtualCluster.LookEveryUs)) break;
+        }
+
+        if (open > 0) _cluster.Verdict.Violated($"{open} reads of time series get no reply");
         long lapseUs = _cluster.Inspector.Rulings.FirstLapseUs(_restUs);
         foreach ((_, string text) in _misses.Where(miss => miss.AtUs < lapseUs).Take(1)) _cluster.Verdict.Violated(text, "SeriesMissed");
         if (lapseUs != long.MaxValue) _created.Clear();
