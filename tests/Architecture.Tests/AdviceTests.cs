@@ -86,7 +86,13 @@ public sealed partial class AdviceTests
         ["tools/Machines/Repair/DiscardCommand.cs"] = (2, NoAdvice),
         ["tools/Machines/Repair/MendCommand.cs"] = (2, "When_both_copies_are_damaged_the_advised_restore"),
         ["tools/Machines/Supervision/NodeTroubleFindings.cs"] = (1, "When_both_copies_have_damaged_records"),
-        ["tools/Machines/RotateCommand.cs"] = (1, "Machines_and_secrets_are_replaced"),
+        // The second is played by No_command_relies_on_a_new_password.
+        ["tools/Machines/RotateCommand.cs"] = (2, "Machines_and_secrets_are_replaced"),
+        ["tools/Machines/Regions/RegionsCommand.cs"] = (1, "A_forgotten_region_stays_forgotten"),
+        ["tools/Machines/Theft/TheftRecord.cs"] = (1, "Nothing_that_was_struck_or_stolen_returns"),
+        ["tools/Machines/Theft/RestartCheck.cs"] = (1, "Nodes_that_would_start_without_data"),
+        ["tools/Machines/Certificates/CertificateCommand.cs"] = (1, "Nodes_call_each_other_with_the_certificate_of_the_cluster"),
+        ["tools/Client/Certificates/CertificateCheck.cs"] = (1, "A_key_works_once_its_passphrase_is_removed"),
         ["tools/Machines/Setup/NewMachine.cs"] = (1, "A_reload_makes_the_server_use_a_renewed_certificate"),
         ["tools/Up/PairHints.cs"] = (1, "Up_prints_the_present_roles_and_the_way_out"),
     };

@@ -1,4 +1,5 @@
 using System;
+using System.Security.Cryptography;
 using System.Text;
 using Hexad.Client;
 using Hexad.Life;
@@ -49,6 +50,20 @@ public sealed class OwnCertificateTests
         Overwrite(machines, good);
         AwaitField(machines, "tls_server_cert_serial", good.Serial);
         AwaitField(machines, "tls_renewal_refused", null);
+    });
+
+    [Fact]
+    public void A_key_works_once_its_passphrase_is_removed() => Play(static machines =>
+    {
+        IssuedCertificate renewed = Found(machines).Authority.Issue(Address);
+        using var key = ECDsa.Create();
+        key.ImportFromPem(renewed.Key);
+        var cipher = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, iterationCount: 1);
+        Overwrite(machines, renewed with { Key = key.ExportEncryptedPkcs8PrivateKeyPem("words", cipher) });
+        AwaitField(machines, "tls_renewal_refused", "1");
+        Assert.Contains("passphrase", machines.Type(1, "certificate", exitCode: 1));
+        Overwrite(machines, renewed with { Key = key.ExportPkcs8PrivateKeyPem() });
+        AwaitField(machines, "tls_server_cert_serial", renewed.Serial);
     });
 
     [Fact]

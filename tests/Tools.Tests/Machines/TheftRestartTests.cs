@@ -60,6 +60,19 @@ public sealed class TheftRestartTests
     });
 
     [Fact]
+    public void Nodes_that_would_start_without_data_restart_only_after_their_files_are_corrected() => Play(static machines =>
+    {
+        Form(machines, "init --single-shard");
+        machines.Type(1, "cli -e set a 2");
+        string options = machines.FileOn(2, "common.conf")!;
+        machines[2].Disk.Place($"{Root}/common.conf", Encoding.UTF8.GetBytes($"{options}appendonly no\nsave \"\"\n"));
+        Assert.Contains("appendonly", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "yes", Listing)));
+        machines[2].Disk.Place($"{Root}/common.conf", Encoding.UTF8.GetBytes(options));
+        AssertExit(0, LeavingTests.AtTerminal(machines, 1, "yes", Listing));
+        Assert.Equal("3", machines.Type(1, "cli incr a"));
+    });
+
+    [Fact]
     public void Writes_survive_although_the_append_only_file_was_switched_off() => Play(static machines =>
     {
         Form(machines, "init --single-shard --cache");
