@@ -40,9 +40,6 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
     /// <summary>The shared settings of the newest snapshot whose manifest is whole; null if that has none.</summary>
     public byte[]? Settings { get; private set; }
 
-    /// <summary>The stamp of that snapshot.</summary>
-    public long SettingsStamp { get; private set; }
-
     /// <summary>The files of the dumps in whose replay commands have failed.</summary>
     public HashSet<string> FailedDumps { get; } = [];
 
@@ -54,7 +51,6 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
         foreach (HistorySnapshot snapshot in snapshots.Where(it => it.Stamp <= through).Reverse())
         {
             (int before, int first) = (Covered.Count, listed.Count);
-            if (first == 0) SettingsStamp = snapshot.Stamp;
             Try(() => listed.AddRange(history.DumpsOf(snapshot)));
             foreach (BackupDump dump in listed[first..]) Try(() => Take(dump));
             if (Covered.Count > before) Snapshots.Add(snapshot);

@@ -145,21 +145,25 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     private bool PlanSettings(ClusterMap map, List<BackupDump> dumps)
     {
         byte[]? settings = _replay is null ? dumps.FirstOrDefault()?.Settings : _replay.Settings;
-        long SavedUnixMs() => _replay?.SettingsStamp ?? (DumpFacts.Of(dumps[0].Fetch()).CreatedAtSeconds * 1000);
+        // The stamp of a snapshot would not do: in an idle cluster, it is that of the last write.
+        long SavedUnixMs() => dumps is [var first, ..] ? DumpFacts.Of(first.Fetch()).CreatedAtSeconds * 1000 : 0;
+        bool areStolen = settings is not null && request.Theft is { } theft && SavedUnixMs() <= theft.EndUnixMs;
         if (!request.WithSettings)
         {
-            if (settings is not null)
+            if (areStolen) log.Line("Its users and options are from before the end of a theft, and cannot be restored.");
+            else if (settings is not null)
                 log.Line($"Its users and options are restored only with {log.Option("with-settings")}. "
                     + $"Together with {log.Option("only-definitions")}, that also works afterwards.");
             else if (request.Pattern is null) log.Line("Users and options are not in this backup.");
             return true;
         }
 
-        if (settings is not null && request.Theft is { } theft && SavedUnixMs() <= theft.EndUnixMs)
+        if (areStolen)
         {
             log.Warn("*** Not restored: the users and options of this backup, which are from before the end of a theft. They may have "
                 + "been stolen or struck, and never return. The cluster keeps its own.");
-            return true;
+            if (request.OnlyDefinitions) log.Bad($"[ERR] Nothing was changed. For the rest, leave out {log.Option("with-settings")}.");
+            return !request.OnlyDefinitions;
         }
 
         if (settings is null) log.Bad($"[ERR] {SavedSettings.NoteOfAbsence(log)} Nothing was changed.");
