@@ -51,13 +51,29 @@ public sealed class RestoredLoginTests
         machines.AssertOkWithThreeKeys(2);
 
         Assert.Contains("never return", machines.Type(1, before));
+        Assert.Contains("never return", machines.Type(1, before.Replace("only-missing", "only-definitions"), exitCode: 1));
         Assert.StartsWith("WRONGPASS", LogIn(Node, ["added", "added"]));
         Assert.Equal("OK", LogIn(Node, ["shop", password]));
         Assert.DoesNotContain("900", machines.Type(1, "cli config get timeout"));
         Assert.DoesNotContain("added", machines.Type(1, "cli function list"));
 
-        Assert.Contains("a password of shop from before the theft", machines.Type(1, after));
+        string later = machines.Type(1, after);
+        Assert.True(later.Contains("a password of shop from before the theft", StringComparison.Ordinal), later);
         Assert.StartsWith("WRONGPASS", LogIn(Node, ["shop", "shop"]));
+    });
+
+    [Fact]
+    [Trait("length", "long")]
+    public void A_library_from_after_the_list_does_not_return() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        machines.Type(1, $"backup {Folder}");
+        string code = machines.Type(1, "rotate --stolen none", exitCode: 1).Split("--confirm ")[^1].Split()[0];
+        LoadLibrary(machines, "late", "1");
+        string before = RestoreOfPresent(machines);
+        machines.Type(1, $"rotate --stolen none --confirm {code}");
+        machines.Type(1, before);
+        Assert.DoesNotContain("late", machines.Type(1, "cli function list"));
     });
 
     private static string RestoreOfPresent(SimulatedMachines machines)

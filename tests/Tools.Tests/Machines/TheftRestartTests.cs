@@ -73,6 +73,23 @@ public sealed class TheftRestartTests
     });
 
     [Fact]
+    public void Nodes_that_start_from_a_dump_save_one_although_saving_was_switched_off() => Play(static machines =>
+    {
+        Form(machines, "init --single-shard --cache");
+        foreach (int number in (int[])[1, 2, 3])
+        {
+            string options = $"{machines.FileOn(number, "common.conf")}appendonly no\nsave 3600 1\n";
+            machines[number].Disk.Place($"{Root}/common.conf", Encoding.UTF8.GetBytes(options));
+            machines.Type(number, "cli -e -p 6380 config set appendonly no");
+            machines.Type(number, "cli -e -p 6380 config set shutdown-on-sigterm nosave");
+        }
+
+        machines.Type(1, "cli -e set a 2");
+        AssertExit(0, LeavingTests.AtTerminal(machines, 1, "yes", Listing));
+        Assert.Equal("3", machines.Type(1, "cli incr a"));
+    });
+
+    [Fact]
     public void Writes_survive_although_the_append_only_file_was_switched_off() => Play(static machines =>
     {
         Form(machines, "init --single-shard --cache");

@@ -56,7 +56,7 @@ internal sealed class ConfirmedRegion(MachineDirectory machine, AccessList confi
     }
 
     /// <summary>Puts back what differs in the nodes, and first reports its label.</summary>
-    public void RestoreNodes(Action<string> differs)
+    public void RestoreNodes(Action<string> differs, Action<string> removesCode)
     {
         foreach (Endpoint place in Nodes)
         {
@@ -64,7 +64,7 @@ internal sealed class ConfirmedRegion(MachineDirectory machine, AccessList confi
             var access = new NodeAccess(machine, Id, node);
             access.RestoreSettings(confirmed, differs);
             if (node.Views().Exists(static view => view.IsMyself && view.Slots.Count > 0) && !node.IsStandby())
-                access.RestoreFunctions(confirmed, differs);
+                access.RestoreFunctions(confirmed, differs, removesCode);
         }
     }
 

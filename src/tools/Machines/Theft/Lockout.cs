@@ -17,7 +17,7 @@ namespace Hexad.Machines;
 
 internal sealed class Lockout(CommandLine line, AccessList shown, AccessList confirmed, IReadOnlyCollection<string> stolen)
 {
-    private const int PatienceMs = 60_000, RetryMs = 500, MaxCleanings = 5;
+    private const int PatienceMs = 60_000, RetryMs = 500, RewritePollMs = 2000, MaxCleanings = 5;
 
     private static readonly string[] OfLinks = [MachineSecrets.Authority, MachineSecrets.BusSecret];
     private static readonly string[] OfUsers = [MachineSecrets.NodePassword, MachineSecrets.Password];
@@ -64,7 +64,7 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
         foreach (Expulsion expulsion in expulsions) Persist(expulsion.AwaitElections);
 
         line.Print("2/4 Shutting all other machines out. The nodes restart.");
-        Persist(PrepareRestart);
+        foreach (Endpoint service in Services) PrepareRestart(service);
         Persist(() => BeginGeneration(replaced: [MachineSecrets.ServiceKey, .. OfLinks]));
         Persist(RequireNodes);
 
@@ -126,11 +126,21 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
         Spread();
     }
 
-    private void PrepareRestart()
+    // The time of a rewrite grows with the data, so it has no limit.
+    private void PrepareRestart(Endpoint service)
     {
-        Spread();
-        RestoreFiles();
-        foreach (Endpoint service in Services) _exchange.Call(service, TheftRequests.PrepareRestart);
+        for (HashSet<string> named = []; ; Ambient.Sleep(RewritePollMs))
+        {
+            string[] writing = [];
+            Persist(() =>
+            {
+                Spread();
+                RestoreFiles();
+                writing = _exchange.Call(service, TheftRequests.PrepareRestart);
+            });
+            if (writing.Length == 0) return;
+            foreach (string node in writing.Where(named.Add)) line.Print($"    Waiting until {node} has written its append-only file");
+        }
     }
 
     private void RestoreFiles()
@@ -223,10 +233,13 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
         string[] ids = Array.ConvertAll(_regions, static region => region.Id);
         foreach (ConfirmedRegion region in _regions)
         {
-            region.RestoreNodes(NoteDifference);
+            region.RestoreNodes(NoteDifference, RecordLibrary);
             region.RestoreFacts(ids, NoteDifference);
         }
     }
+
+    // Before it is removed, so that no interruption lets a restore bring it back.
+    private void RecordLibrary(string code) => Publish(TheftRecord.With(_machine, shown, confirmed, code));
 
     private void NoteDifference(string label)
     {

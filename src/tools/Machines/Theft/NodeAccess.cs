@@ -100,9 +100,10 @@ internal sealed class NodeAccess(MachineDirectory machine, string region, NodeSe
     }
 
     /// <summary>The same for the functions of a primary that takes writes.</summary>
-    public void RestoreFunctions(AccessList confirmed, Action<string> differs)
+    public void RestoreFunctions(AccessList confirmed, Action<string> differs, Action<string> removesCode)
     {
         SortedDictionary<string, string> libraries = LibrariesIn(node.Call(ListLibraries));
+        foreach (string code in libraries.Values.Except(confirmed.Of(AccessKind.Function).Select(static it => it.Value))) removesCode(code);
         foreach (string name in libraries.Keys.Where(name => confirmed.ValueOf(AccessKind.Function, name) is null))
         {
             differs(LabelOf(AccessKind.Function, name));

@@ -19,10 +19,11 @@ internal static class TheftRecord
         ? new PastTheft(TheftMark.IsOn(machine) ? long.MaxValue : InfoFields.NumberIn(end) ?? long.MaxValue, digests.ToHashSet()) : null;
 
     /// <summary>Adds a theft that lasts until now to the earlier ones.</summary>
-    public static SecretEntry With(MachineDirectory machine, AccessList shown, AccessList confirmed)
+    public static SecretEntry With(MachineDirectory machine, AccessList shown, AccessList confirmed, params string[] unlistedLibraries)
     {
         IEnumerable<string> values =
         [
+            .. unlistedLibraries,
             .. shown.Of(AccessKind.Password).Select(static password => password.Value),
             .. shown.Of(AccessKind.Function).Select(static it => it.Value)
                 .Except(confirmed.Of(AccessKind.Function).Select(static it => it.Value)),

@@ -34,11 +34,8 @@ internal static class TheftRequests
     public static string[] AnswerRestoreLines(MachineDirectory machine, string options, string users) =>
         [.. new StoredLines(machine).Restore(Array.ConvertAll(ConfigText.Lines(options), StoredLine.Parse), ConfigText.Lines(users))];
 
-    public static string[] AnswerPrepareRestart(MachineDirectory machine)
-    {
-        RestartCheck.Prepare(machine);
-        return [];
-    }
+    public static string[] AnswerPrepareRestart(MachineDirectory machine) =>
+        [.. RestartCheck.Prepare(machine).Select(static node => $"{node}")];
 
     public static string[] AnswerBucket(MachineDirectory machine)
     {
