@@ -52,6 +52,25 @@ public sealed class RevokedSecretTests
     });
 
     [Fact]
+    public void A_wiped_node_never_accepts_a_password_that_the_operator_has_revoked() => Play(static machines =>
+    {
+        Form(machines);
+        string revoked = PasswordOn(machines, 1);
+        machines.Type(1, "cli -e config set requirepass chosen");
+        Ambient.Sleep(10_000);
+        machines.Reboot(3);
+        machines[3].Disk.DeleteFolder($"{Root}/node-1");
+        machines.Begin(3, "service start");
+        Assert.True(Polling.Until(HasSharedUsers, 120_000, 100));
+
+        bool HasSharedUsers()
+        {
+            Assert.False(Accepts(machines, 3, revoked));
+            return Accepts(machines, 3, "chosen");
+        }
+    });
+
+    [Fact]
     public void No_command_relies_on_a_new_password_that_the_operator_has_taken_back() => Play(static machines =>
     {
         Form(machines);

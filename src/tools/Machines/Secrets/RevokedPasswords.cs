@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -6,12 +7,13 @@ using Hexad.Client;
 namespace Hexad.Machines;
 
 /// <summary>
-/// The passwords of applications that the files still have, although the operator has taken them from the shared users. A new machine
-/// gets their hashes with the secrets, since its nodes accept what is in its files until they have those users.
+/// The passwords of applications that the files still have, although the operator has taken them from the shared users. A new or wiped
+/// node accepts what is in the files until it has those users. So each machine keeps these hashes, and passes them to a new one.
 /// </summary>
 internal static class RevokedPasswords
 {
     private const string Name = "revoked-passwords";
+    private const int RefreshMs = 5000;
 
     public static bool Contains(MachineDirectory machine, string password) =>
         machine.FindSecret(Name)?.Split(' ').Contains(UserPasswords.HashOf(password)) == true;
@@ -19,21 +21,42 @@ internal static class RevokedPasswords
     /// <summary>Brings the list up to date among the secrets for a new machine, if a node of this one has the shared users.</summary>
     public static void NoteIn(Dictionary<string, string> secrets, MachineDirectory machine)
     {
-        if (Membership.IsPending(machine) || SharedHashes(machine) is not { } valid) return;
-        // The next one is added to the users only before its first use.
-        string[] names = [MachineSecrets.Password, MachineSecrets.Former(MachineSecrets.Password)];
-        string[] revoked = [.. names.Where(secrets.ContainsKey).Select(name => UserPasswords.HashOf(secrets[name])).Except(valid)];
-        if (revoked.Length > 0) secrets[Name] = string.Join(' ', revoked);
+        using var nodes = new LocalNodes(machine);
+        if (Find(machine, nodes, secrets.GetValueOrDefault) is not { } revoked) return;
+        if (revoked.Length > 0) secrets[Name] = revoked;
         else secrets.Remove(Name);
     }
 
-    private static HashSet<string>? SharedHashes(MachineDirectory machine)
+    /// <summary>Does the same in this machine's files.</summary>
+    public static Duty DutyOf(MachineDirectory machine, SecretStore store)
     {
-        using var nodes = new LocalNodes(machine);
+        var nodes = new LocalNodes(machine);
+        return new Duty("passwords", RefreshMs, _ => Refresh(machine, nodes, store)) { Resources = nodes };
+    }
+
+    private static void Refresh(MachineDirectory machine, LocalNodes nodes, SecretStore store)
+    {
+        if (Find(machine, nodes, machine.FindSecret) is not { } revoked) return;
+        if (revoked.Length == 0 && machine.FindSecret(Name) is null) return;
+        using (store.Writing.Enter())
+        {
+            if (RetirementDuty.HasRetired(machine)) return;
+            machine.WriteSecret(Name, revoked);
+            new NodeConfigs(machine).WriteSecrets();
+        }
+    }
+
+    // Null if no node has the shared users.
+    private static string? Find(MachineDirectory machine, LocalNodes nodes, Func<string, string?> secretOf)
+    {
+        if (Membership.IsPending(machine)) return null;
+        // The next one is added to the users only before its first use.
+        string?[] stored = [secretOf(MachineSecrets.Password), secretOf(MachineSecrets.Former(MachineSecrets.Password))];
         foreach (Endpoint node in machine.Nodes)
         {
             if (nodes.TryCall(node, "INFO", "facts") is { } info && InfoText.Number(info.Text, "facts_shared_settings") == 1
-                && nodes.TryCall(node, "ACL", "GETUSER", "default") is { } user) return UserPasswords.HashesIn(user);
+                && nodes.TryCall(node, "ACL", "GETUSER", "default") is { } user)
+                return string.Join(' ', stored.OfType<string>().Select(UserPasswords.HashOf).Except(UserPasswords.HashesIn(user)));
         }
 
         return null;

@@ -13,7 +13,8 @@ internal static class ClientAccess
         MachineSettings settings = machine.Settings;
         ClientPorts ports = ClientPorts.Of(machine);
         string stored = machine.Secret(MachineSecrets.Password);
-        string password = RevokedPasswords.Contains(machine, stored) ? "YOUR-PASSWORD" : stored;
+        // On a member, a node that is behind may not have the password that a rotation has just made.
+        string password = Membership.IsPending(machine) && RevokedPasswords.Contains(machine, stored) ? "YOUR-PASSWORD" : stored;
         string Url(string scheme, int port) => $"{scheme}://default:{password}@{new Endpoint(HostOf(machine), port)}";
         return "Clients connect to this or any other machine:\n"
             + (ports.HasPlain ? $"  without TLS     {Url("redis", ports.PlainPort)}\n" : "")
