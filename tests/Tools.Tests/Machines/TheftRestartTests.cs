@@ -72,8 +72,10 @@ public sealed class TheftRestartTests
         Assert.Equal("3", machines.Type(1, "cli incr a"));
     });
 
-    [Fact]
-    public void Nodes_that_start_from_a_dump_save_one_although_saving_was_switched_off() => Play(static machines =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Nodes_that_start_from_a_dump_save_one_although_saving_was_switched_off(bool failsAtFirst) => Play(machines =>
     {
         Form(machines, "init --single-shard --cache");
         foreach (int number in (int[])[1, 2, 3])
@@ -85,6 +87,14 @@ public sealed class TheftRestartTests
         }
 
         machines.Type(1, "cli -e set a 2");
+        if (failsAtFirst)
+        {
+            machines[2].Disk.Ailments[$"{Root}/node-1/temp"] = Simulator.Virtual.Ailment.Full;
+            AssertExit(1, LeavingTests.AtTerminal(machines, 1, "yes", Listing));
+            machines[2].Disk.Ailments.Clear();
+            Ambient.Sleep(60_000);
+        }
+
         AssertExit(0, LeavingTests.AtTerminal(machines, 1, "yes", Listing));
         Assert.Equal("3", machines.Type(1, "cli incr a"));
     });

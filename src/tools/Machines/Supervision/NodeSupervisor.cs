@@ -11,6 +11,8 @@ namespace Hexad.Machines;
 /// <summary>Runs a <see cref="NodeKeeper"/> for each node of a machine, and decides what concerns their whole process.</summary>
 internal sealed class NodeSupervisor(MachineDirectory machine, INodeLauncher launcher, Action<string> log)
 {
+    private const int StopAgainMs = 30_000;
+
     private NodeKeeper[] _keepers = [];
     private int _isReadyReported;
 
@@ -29,7 +31,11 @@ internal sealed class NodeSupervisor(MachineDirectory machine, INodeLauncher lau
     public void RestartAll()
     {
         ILaunchedNode?[] stopping = Array.ConvertAll(_keepers, static keeper => keeper.RequestRestart());
-        foreach (ILaunchedNode? node in stopping) node?.WaitForExit(Timeout.Infinite);
+        foreach (ILaunchedNode node in stopping.OfType<ILaunchedNode>())
+        {
+            // A node that cannot save its data goes on running.
+            while (node.WaitForExit(StopAgainMs) is null) node.RequestStop();
+        }
     }
 
     private void Review()

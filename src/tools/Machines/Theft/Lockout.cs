@@ -64,7 +64,7 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
         foreach (Expulsion expulsion in expulsions) Persist(expulsion.AwaitElections);
 
         line.Print("2/4 Shutting all other machines out. The nodes restart.");
-        foreach (Endpoint service in Services) PrepareRestart(service);
+        PrepareRestart();
         Persist(() => BeginGeneration(replaced: [MachineSecrets.ServiceKey, .. OfLinks]));
         Persist(RequireNodes);
 
@@ -127,7 +127,7 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
     }
 
     // The time of a rewrite grows with the data, so it has no limit.
-    private void PrepareRestart(Endpoint service)
+    private void PrepareRestart()
     {
         for (HashSet<string> named = []; ; Ambient.Sleep(RewritePollMs))
         {
@@ -136,7 +136,7 @@ internal sealed class Lockout(CommandLine line, AccessList shown, AccessList con
             {
                 Spread();
                 RestoreFiles();
-                writing = _exchange.Call(service, TheftRequests.PrepareRestart);
+                writing = [.. Services.SelectMany(service => _exchange.Call(service, TheftRequests.PrepareRestart))];
             });
             if (writing.Length == 0) return;
             foreach (string node in writing.Where(named.Add)) line.Print($"    Waiting until {node} has written its append-only file");
