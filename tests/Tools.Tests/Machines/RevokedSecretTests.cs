@@ -71,6 +71,16 @@ public sealed class RevokedSecretTests
     });
 
     [Fact]
+    public void Noting_a_revoked_password_gives_the_nodes_no_damaged_secret() => Play(static machines =>
+    {
+        Form(machines);
+        machines.Type(1, "cli -e config set requirepass chosen");
+        machines[3].Disk.Place($"{Root}/secrets/bus-secret", "garbled\n"u8);
+        Ambient.Sleep(10_000);
+        Assert.DoesNotContain("garbled", machines.FileOn(3, "secrets/.nodes.conf"));
+    });
+
+    [Fact]
     public void No_command_relies_on_a_new_password_that_the_operator_has_taken_back() => Play(static machines =>
     {
         Form(machines);

@@ -40,13 +40,13 @@ internal static class RevokedPasswords
         if (revoked.Length == 0 && machine.FindSecret(Name) is null) return;
         using (store.Writing.Enter())
         {
-            if (RetirementDuty.HasRetired(machine)) return;
+            if (RetirementDuty.HasRetired(machine) || DamagedSecrets.NamesOn(machine).Length > 0) return;
             machine.WriteSecret(Name, revoked);
             new NodeConfigs(machine).WriteSecrets();
         }
     }
 
-    // Null if no node has the shared users.
+    // Null if no node has compared its users with the others.
     private static string? Find(MachineDirectory machine, LocalNodes nodes, Func<string, string?> secretOf)
     {
         if (Membership.IsPending(machine)) return null;
@@ -55,6 +55,7 @@ internal static class RevokedPasswords
         foreach (Endpoint node in machine.Nodes)
         {
             if (nodes.TryCall(node, "INFO", "facts") is { } info && InfoText.Number(info.Text, "facts_shared_settings") == 1
+                && InfoText.Number(info.Text, "facts_admits_clients") == 1
                 && nodes.TryCall(node, "ACL", "GETUSER", "default") is { } user)
                 return string.Join(' ', stored.OfType<string>().Select(UserPasswords.HashOf).Except(UserPasswords.HashesIn(user)));
         }
