@@ -93,7 +93,6 @@ public sealed partial class AdviceTests
         ["tools/Machines/Theft/RestartCheck.cs"] = (1, "Nodes_that_would_start_without_data"),
         ["tools/Machines/Certificates/CertificateCommand.cs"] = (1, "Nodes_call_each_other_with_the_certificate_of_the_cluster"),
         ["tools/Client/Certificates/CertificateCheck.cs"] = (1, "A_key_works_once_its_passphrase_is_removed"),
-        ["tools/Machines/Setup/NewMachine.cs"] = (1, "A_reload_makes_the_server_use_a_renewed_certificate"),
         ["tools/Up/PairHints.cs"] = (1, "Up_prints_the_present_roles_and_the_way_out"),
     };
 
