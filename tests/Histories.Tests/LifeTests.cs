@@ -59,5 +59,5 @@ public sealed class LifeTests
     }
 
     private static Finished Run(string[] arguments) => Shell.Run("env",
-        [$"{SourceTree.BinaryVariable}={SourceTree.Hexad}", Life, .. arguments], limitMs: 900_000);
+        [$"{SourceTree.BinaryVariable}={SourceTree.Hexad}", Life, .. arguments], limitMs: 1_500_000);
 }

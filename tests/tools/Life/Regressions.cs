@@ -31,6 +31,7 @@ internal static class Regressions
         new("managed-repeats",
             "--shape Sharded --seed 1 --episodes 2 --with Backup --operations RotateAuthority,MoveBackup --in-order --twice"),
         new("relay-to-rebooted-primary", "--seed 830017 --only 2,2.1,3,3.1,3.3"),
+        new("standby-drain-called-off", "--seed 950010 --episodes 4"),
         new("crash-loop", Alone("CrashLoop")),
         new("join-during-restore", Alone("JoinDuringRestore")),
         new("late-steps", Alone("TwoManagers")),
