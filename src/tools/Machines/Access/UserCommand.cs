@@ -1,7 +1,5 @@
 using System;
 using System.Linq;
-using System.Security.Cryptography;
-using System.Text;
 
 using Hexad.Client;
 
@@ -52,7 +50,7 @@ internal static class UserCommand
         }
 
         string password = Convert.ToHexStringLower(Ambient.RandomBytes(PasswordBytes));
-        string digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(password)));
+        string digest = UserPasswords.HashOf(password);
         string[] rules = isNew ? ["on", $"#{digest}", .. Rights] : ["resetpass", $"#{digest}"];
         node.Call(["ACL", "SETUSER", name, .. rules]);
         line.Print(password);

@@ -1,8 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Security.Cryptography;
-using System.Text;
 
 using Hexad.Client;
 using Hexad.Options;
@@ -119,14 +117,12 @@ internal sealed class NodeAccess(MachineDirectory machine, string region, NodeSe
 
     private static string PasswordName(string user, string hash) => $"{user}/{string.Concat(hash.Take(ShownHashDigits))}";
 
-    private static string HashOf(string password) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(password)));
-
     private string LabelOf(AccessKind kind, string name) => new AccessEntry(region, kind, name, "").Label;
 
     private User BuiltInUser(AccessList confirmed, string name, SortedDictionary<string, User> present)
     {
         IEnumerable<string> rules = (confirmed.ValueOf(AccessKind.User, name) ?? AllRights).Split(' ').Where(static it => it != "nopass");
-        IEnumerable<string> hashes = machine.AcceptedSecrets(SecretOfUser[name]).Select(HashOf);
+        IEnumerable<string> hashes = machine.AcceptedSecrets(SecretOfUser[name]).Select(UserPasswords.HashOf);
         // The operator may have revoked the stolen password by hand. The nodes cannot do without theirs.
         if (name != MachineDirectory.User) hashes = hashes.Intersect(present[name].Hashes);
         return new User(string.Join(' ', rules), [.. hashes]);
