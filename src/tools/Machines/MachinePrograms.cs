@@ -30,7 +30,7 @@ public sealed class MachinePrograms(Func<int, INodeLauncher> openLauncher)
               run       Runs it in this process.
               wait      Waits until its nodes have caught up.
             """, [StopCommands.Yes], ControlService),
-        RotateCommand.Command, StatusCommand.Command, DrainCommand.Command, BackupCommands.Backup, BackupCommands.Restore,
+        RotateCommand.Command, StatusCommand.Command, DrainCommand.Command, BackupCommands.Backup, RestoreVerb.Command,
         AddressCommand.Command, CertificateCommand.Command, ClientsCommand.Command, ConnectCommand.Command, RegionsCommand.Command,
         MendCommand.Command, DiscardCommand.Command, UserCommand.Command,
     ];

@@ -132,9 +132,9 @@ public sealed class StatusReportTests
     [Fact]
     public void A_restore_advises_the_command_that_has_the_login_of_the_bucket()
     {
-        var line = new CommandLine(BackupCommands.Restore, ["--dir", "a"], ClusterLog.Quiet().Console);
+        var line = new CommandLine(RestoreVerb.Command, ["--dir", "a"], ClusterLog.Quiet().Console);
         Assert.EndsWith(" restore s3://b/p --replace --dir a",
-            BackupCommands.CommandsAfterRestore(line).Restore("m1:6380", "s3://b/p --replace"));
+            RestoreVerb.CommandsAfterRestore(line).Restore("m1:6380", "s3://b/p --replace"));
     }
 
     [Fact]

@@ -1,0 +1,26 @@
+namespace Hexad.Machines;
+
+/// <summary>The part of <c>hexad backup</c> that only a bucket needs.</summary>
+internal static class BucketSetup
+{
+    public static readonly Flag InstanceRole = new("--instance-role", "", "Takes the bucket's login from the role of the EC2 instance");
+
+    public static readonly Flag[] Flags =
+    [
+        new("--key-file", "FILE", "The key for the bucket (default: as before, or a new one)"), InstanceRole,
+    ];
+
+    /// <summary>Tries the bucket, and gives its login and key to all machines.</summary>
+    public static void Run(CommandLine line, NodeSession node, string target)
+    {
+        MachineDirectory machine = line.Machine;
+        // The new keys include the stored ones, of which this machine may have missed the last.
+        var change = SecretChange.ForRegion(machine, node);
+        change.Begin();
+        change.Store(BackupTarget.CheckBucket(machine, target, line.Value("--key-file"), line.Has(InstanceRole.Name)));
+        change.WarnOfAbsent(line);
+    }
+
+    /// <summary>Follows once the backup is assigned.</summary>
+    public static void PrintNotice(CommandLine line) => line.Print(BackupTarget.KeyNotice(line.Machine));
+}
