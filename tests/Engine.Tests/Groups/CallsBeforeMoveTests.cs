@@ -40,4 +40,20 @@ public sealed class CallsBeforeMoveTests
         Open(cluster, [mover]);
         Assert.Equal(replies, cluster.Hear(client, calls.Split("; ").Length));
     }
+
+    [Theory]
+    [InlineData("redis.call('incr',KEYS[1])")]
+    [InlineData("redis.call('incr','rq:undeclared')")]
+    [InlineData("#redis.call('keys','rq:a*')+1")]
+    public void A_prepared_script_runs_although_its_keys_have_been_closed(string result)
+    {
+        ShardedCluster cluster = Start();
+        NetHost owner = cluster[ShardOf(Slot)];
+        NetClient mover = owner.Connect();
+        string other = ShardedCluster.Key(0);
+        NetClient client = cluster.Port().Post($"MULTI; INCR {other}; EVAL return({result}) 1 rq:a; EXEC");
+        cluster.Until(() => owner.Node.Serving.OpenTransactions!.EncodeRecords().Count > 0);
+        Assert.Equal("+OK", cluster.Talk(mover, $"CLUSTER KEY-GROUPS CLOSE {Rq}|"));
+        Assert.Equal("+OK +QUEUED +QUEUED *2 :1 :1", cluster.Hear(client, 4));
+    }
 }

@@ -53,9 +53,9 @@ internal sealed class Gatekeeper(NodeState node, ServingModule serving, CommandN
         if (node.Conditions == 0) return null;
         if (serving.ChangeLog is { } log && log.RowFor(row, call) != row) return "ERR A script cannot read the stream of changes";
         if (ChangeStreamName.RefusalOf(serving, session.Db, row, call) is { } reserved) return reserved;
-        if (GroupedCalls.RefusalOfListing(row, call, node.KeySlots) is { } incomplete) return incomplete;
         if (serving.Part.Session is not null)
             return serving.Part.ScriptRefusal(row, call) ?? serving.Refusals.OlderMembers.RefusalOf(row, call);
+        if (GroupedCalls.RefusalOfListing(row, call, node.KeySlots) is { } incomplete) return incomplete;
         if (serving.Refusals.OfScriptCall(row.Flags, isShortOfMemory, out RefusalCause cause) is { } error)
             return Report(serving.Dispatcher.ClientOf(session), cause, error);
         if (serving.Refusals.OlderMembers.RefusalOf(row, call) is { } unreadable) return unreadable;

@@ -22,6 +22,10 @@ public static class GroupedCalls
         return RefusalOfListing(row, call, slots);
     }
 
+    /// <summary>The same for a call of a transaction across shards, whose script may use any key of its slot.</summary>
+    public static string? RefusalInPart(CommandRow row, in Arguments call, int slot, KeySlots slots) =>
+        RefusalOf(row, call, slots) ?? ((row.Flags & Flags.RunsScript) != 0 && IsClosedForScripts(slot, slots) ? Closed : null);
+
     /// <summary>Whether the group of a slot is gaining or losing keys. A script there could reach a closed one after a write.</summary>
     public static bool IsClosedForScripts(int slot, KeySlots slots)
     {

@@ -12,6 +12,9 @@ public sealed class RunningPart(NodeState node, ServingModule serving)
     private long _roomBytes;
     private int _slot;
 
+    // The running call would be refused now, so its keys were closed after it had been accepted. Their move waits for its locks.
+    private bool _precedesKeyMove;
+
     /// <summary>The session of the calls, which has no link; null while no part runs.</summary>
     public Session? Session { get; private set; }
 
@@ -45,6 +48,7 @@ public sealed class RunningPart(NodeState node, ServingModule serving)
     public OutputQueue Call(CommandRow row, in Arguments call, int slot, KeyHash key, bool isRepeated, long roomBytes)
     {
         (_slot, _roomBytes) = (slot, roomBytes);
+        _precedesKeyMove = node.KeySlots.ClosedFor is not null && GroupedCalls.RefusalInPart(row, call, slot, node.KeySlots) is not null;
         Dispatcher dispatcher = serving.Dispatcher;
         Output.Clear();
         dispatcher.RunningBytes = 0;
@@ -85,7 +89,7 @@ public sealed class RunningPart(NodeState node, ServingModule serving)
     internal string? ScriptRefusal(CommandRow row, in Arguments call)
     {
         if ((row.Flags & DataFlags.Uses) == 0) return null;
-        if (GroupedCalls.RefusalOf(row, call, node.KeySlots) is { } closed) return closed;
+        if (!_precedesKeyMove && GroupedCalls.RefusalOf(row, call, node.KeySlots) is { } closed) return closed;
         bool hasKeys = GroupedCalls.SlotOfPattern(row, call, node.KeySlots) == _slot, leaves = false;
         for (var keys = new CallKeys(row, call); keys.MoveNext(); hasKeys = true)
             leaves |= keys.SlotBy(node.KeySlots) != _slot;
