@@ -38,9 +38,9 @@ internal sealed class PartChecks(NodeState node, ServingModule serving, Scripts 
             if (CheckKeys(part, call, rows[i] = row, time) is { } refusal) return refusal;
             if ((NoPermission(session, row, call) ?? serving.Refusals.OlderMembers.RefusalOf(row, call.Arguments)) is { } error)
                 return Response.Refused(error);
-            if (GroupedCalls.RefusalOf(row, call.Arguments, node.KeySlots) is { } closed) return Response.Refused(closed);
-            if ((row.Flags & Flags.RunsScript) != 0 && GroupedCalls.IsClosedForScripts(call.Slot, node.KeySlots))
-                return Response.Refused(GroupedCalls.Closed);
+            if (GroupedCalls.RefusalInPart(row, call.Arguments, call.Slot, node.KeySlots) is { } closed) return Response.Refused(closed);
+            if ((row.Flags & Flags.RunsScript) != 0 && scripts.RefusalAfterFailures(row, call.Arguments) is { } failing)
+                return Response.Refused(failing);
             if (ChangeStreamName.RefusalOf(serving, node.Databases[call.Database], row, call.Arguments) is { } reserved)
                 return Response.Refused(reserved);
             does |= FlagsOf(row, call.Arguments);

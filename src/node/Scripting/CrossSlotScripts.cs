@@ -7,8 +7,10 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using Hexad.Commands;
 using Hexad.Core;
 using Hexad.Serving;
+using Hexad.Wire.Resp;
 
 namespace Hexad.Scripting;
 
@@ -45,6 +47,10 @@ public sealed class CrossSlotScripts(NodeState node)
     }
 
     private long NowMs => node.Now.Monotonic.Value;
+
+    /// <summary>The SHA-1 of a script, or the name of a function.</summary>
+    public static string NameOf(CommandRow row, in Arguments call) =>
+        row.Has(Traits.NamesScript | Traits.NamesFunction) ? Encoding.Latin1.GetString(call[1]) : ScriptId.Of(call[1]).ToString();
 
     /// <summary>Whether a call is to try copies, by its SHA-1 or function name and its first declared key.</summary>
     public bool Contains(string name, ReadOnlySpan<byte> key) => !IsEmpty && IsNewer(EntryOf(name, key), LifetimeMs);

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
@@ -24,24 +25,31 @@ internal sealed class FailureStreaks(NodeState node, CrossSlotScripts remembered
     public void NoteFailure(ScriptRun run)
     {
         byte[][] keys = [.. run.KeysOfMiss!.Take(MaxKeys).Select(static key => key.Length <= MaxKeyBytes ? key : key[..MaxKeyBytes])];
-        _streaks[NameOf(run)] = new Streak((StreakOf(run)?.Count ?? 0) + 1, keys, node.KeySlots.Groups, node.Now.Monotonic);
+        _streaks[NameOf(run)] = new Streak((StreakOf(NameOf(run))?.Count ?? 0) + 1, keys, node.KeySlots.Groups, node.Now.Monotonic);
         if (_streaks.Count > CrossSlotScripts.MaxEntries) _streaks.Remove(_streaks.MinBy(static each => each.Value.LastAt.Value).Key);
     }
 
     /// <summary>The error of a call that must not run, which is counted for the finding; otherwise null.</summary>
-    public string? Refuse(ScriptRun run)
+    public string? Refuse(ScriptRun run) => Refuse(run.Name, StreakOf(NameOf(run)));
+
+    /// <summary>The same by its SHA-1 or function name, and its first declared key.</summary>
+    public string? Refuse(string script, ReadOnlySpan<byte> key) => Refuse(script, StreakOf(NameOf(script, key)));
+
+    private string? Refuse(string script, Streak? streak)
     {
-        if (StreakOf(run) is not { Count: >= FailuresInARow } streak) return null;
-        var call = new StrainedCall(run.Name, streak.Keys, Strain.Undeclared) { IsRefused = true };
+        if (streak is not { Count: >= FailuresInARow }) return null;
+        var call = new StrainedCall(script, streak.Keys, Strain.Undeclared) { IsRefused = true };
         node.Statistics.RelatedKeys.Add(call, node.KeySlots.Groups, node.Now.Monotonic);
         return Refusal;
     }
 
-    private static (string, string) NameOf(ScriptRun run) => (run.Name, run.HomeKey is { } key
-        ? Encoding.Latin1.GetString(key.Span[..int.Min(key.Span.Length, MaxKeyBytes)])
-        : $"slot {run.Placement.Slot}");
+    private static (string, string) NameOf(ScriptRun run) =>
+        run.HomeKey is { } key ? NameOf(run.Name, key.Span) : (run.Name, $"slot {run.Placement.Slot}");
 
-    private Streak? StreakOf(ScriptRun run) => _streaks.TryGetValue(NameOf(run), out Streak? streak)
+    private static (string, string) NameOf(string script, ReadOnlySpan<byte> key) =>
+        (script.ToUpperInvariant(), Encoding.Latin1.GetString(key[..int.Min(key.Length, MaxKeyBytes)]));
+
+    private Streak? StreakOf((string, string) name) => _streaks.TryGetValue(name, out Streak? streak)
         && ReferenceEquals(streak.Groups, node.KeySlots.Groups) && node.Now.Monotonic - streak.LastAt < remembered.LifetimeMs
             ? streak
             : null;

@@ -353,6 +353,13 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         sandbox.State.ForgetResults();
     }
 
+    /// <summary>The error of a script that keeps failing halfway, or null. A transaction asks before any of its commands runs.</summary>
+    public string? RefusalAfterFailures(CommandRow row, in Arguments call)
+    {
+        var keys = new CallKeys(row, call);
+        return CrossSlot.IsEmpty || !keys.MoveNext() ? null : Streaks.Refuse(CrossSlotScripts.NameOf(row, call), call[keys.Position]);
+    }
+
     // The other commands of a MULTI must not run without it. On copies, all of them run or none.
     private void Refuse(ScriptRun run, string error, bool isAlone)
     {
@@ -403,7 +410,11 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         sandbox.State.Interrupt = usualInterrupt;
         if (!request.IsFunction) sandbox.ShowArguments(real.Arguments.Keys, real.Arguments.Others);
         Inherit(real.Session, real.Caller, real.Caller.Db);
-        if (refusal is not null) CrossSlot.NoteRefusal(dry);
+        if (refusal is null) return null;
+        CrossSlot.NoteRefusal(dry);
+
+        // Its transaction can no longer be aborted, and so fails halfway.
+        if (real.Caller == _serving.Part.Session) Streaks.NoteFailure(dry);
         return refusal;
     }
 

@@ -10,6 +10,8 @@ public sealed class ScriptPredictionTests
     // It counts in its key, and then makes the call that its arguments name.
     private const string Count = "EVAL return({redis.call('HINCRBY',KEYS[1],'n',1),redis[ARGV[1]](unpack(ARGV,2))})[1] 1";
     private const string Rare = $"{Count} stats:tiny call INCR audit", OnLargeKey = $"{Count} stats:big call PING";
+    private const string Failing = $"{Count} stats:big call INCR audit";
+    private const string FailingInDryRun = "EVAL return({redis.call('HDEL',KEYS[1],'n'),redis.call('INCR','audit')}) 1 stats:big";
 
     private readonly ShardedCluster _cluster = PortScene.Start(change: static o => o.ClusterTransactionMaxBytes = 100_000);
 
@@ -27,6 +29,28 @@ public sealed class ScriptPredictionTests
         FailHalfway();
         for (int node = 0; node < 3; node++)
             Assert.EndsWith($":{node + 1}", _cluster.Talk(_cluster.Port(node), calls), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("MULTI; INCR a", "a", Failing)]
+    [InlineData("MULTI; INCR {stats:big}a", "{stats:big}a", Failing)]
+    [InlineData("WATCH b; MULTI; INCR a", "a", Failing)]
+    [InlineData("MULTI; INCR a", "a", FailingInDryRun)]
+    [InlineData("MULTI; INCR {stats:big}a", "{stats:big}a", FailingInDryRun)]
+    public void A_script_that_keeps_failing_aborts_its_transaction(string beginning, string counter, string script)
+    {
+        FailHalfway();
+        string calls = $"{beginning}; {script}; EXEC";
+        for (int attempt = 0; attempt < 3; attempt++)
+        {
+            _cluster.Talk(calls);
+            _cluster.Net.Run(50);
+        }
+
+        string before = _cluster.Talk($"GET {counter}");
+        for (int node = 0; node < 3; node++)
+            Assert.Contains("keeps failing", _cluster.Talk(_cluster.Port(node), calls), StringComparison.Ordinal);
+        Assert.Equal(before, _cluster.Talk($"GET {counter}"));
     }
 
     [Fact]

@@ -6,6 +6,7 @@ using Hexad.Commands;
 using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
+using static Hexad.Scripting.CrossSlotScripts;
 
 namespace Hexad.OneServer;
 
@@ -52,10 +53,6 @@ internal sealed class ScriptFailures
 
     /// <inheritdoc cref="CrossSlotScripts.Confirm"/>
     public void Confirm(ClientCall script) => _known.Confirm(NameOf(script.Row, script.Whole.Arguments), script.Keys[0].Name);
-
-    /// <summary>The SHA-1 of a script, or the name of a function.</summary>
-    public static string NameOf(CommandRow row, in Arguments call) =>
-        row.Has(Traits.NamesScript | Traits.NamesFunction) ? Encoding.Latin1.GetString(call[1]) : ScriptId.Of(call[1]).ToString();
 
     private void Report(string entry)
     {

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Hexad.Commands;
 using Hexad.CrossShard;
+using Hexad.Scripting;
 using Hexad.Serving;
 using Hexad.Wire.Resp;
 
@@ -56,7 +57,7 @@ internal sealed class CallStrains(NodeState node, CrossShardModule crossShard)
         if (plan.Keys.AdditionCount > 0 && node.Statistics.RelatedKeys.WouldDivide(plan.KeysForGroup())) strain |= Strain.Restarts;
         bool isSample = _frequent.DrawSample() && plan.Keys.Locked.Values.Any(static key => key.IsWritable);
         if (strain == Strain.None && !isSample) return;
-        string name = plan.Calls is [{ IsScript: true } script] ? ScriptFailures.NameOf(script.Row, script.Whole.Arguments) : Transaction;
+        string name = plan.Calls is [{ IsScript: true } script] ? CrossSlotScripts.NameOf(script.Row, script.Whole.Arguments) : Transaction;
         var call = new StrainedCall(name, plan.KeysForGroup(), strain) { IsRefused = isRefused, IgnoresGroups = !plan.CanReachGroup };
         if (isSample) ReportSample(call);
         else Report(call);

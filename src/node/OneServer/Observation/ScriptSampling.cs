@@ -36,7 +36,7 @@ internal sealed class ScriptSampling
         if (KeyRelation.ShareSlot(keys, _node.KeySlots.Groups)) return;
         foreach (ClientCall script in plan.Calls.Where(static call => call.IsScript))
         {
-            if (_samples.Add(ScriptFailures.NameOf(script.Row, script.Whole.Arguments), keys, _node.Now.Monotonic) is { } sample)
+            if (_samples.Add(CrossSlotScripts.NameOf(script.Row, script.Whole.Arguments), keys, _node.Now.Monotonic) is { } sample)
                 _calls.Soon(() => Report(sample));
         }
     }
