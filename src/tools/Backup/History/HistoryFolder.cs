@@ -167,20 +167,48 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     /// <summary>The last stamp up to which the changes after a snapshot are whole.</summary>
     internal long WholeUntil(HistorySpan span, HistorySnapshot snapshot)
     {
-        ChangePosition position = snapshot.Start.Position;
-        foreach (string name in Segments(snapshot.Start.Segment, span.End.Segment).TakeWhile(Storage.Has))
+        foreach ((HistoryPlace start, long through) in RunsOf(span, snapshot.Start, span.Last))
         {
+            long whole = WholeUntil(span, start, through);
+            if (whole < through) return whole;
+        }
+
+        return span.Last;
+    }
+
+    /// <summary>The changes of a span from the start of a segment up to a stamp, in the order of their positions.</summary>
+    /// <remarks>With <paramref name="wantsOnlyFlushes"/>, only the heads of blocks without a flush are read and checked.</remarks>
+    public IEnumerable<SavedChange> Read(HistorySpan span, HistoryPlace start, long through, bool wantsOnlyFlushes = false) =>
+        RunsOf(span, start, through).SelectMany(run => ReadRun(span, run.Start, run.Through, wantsOnlyFlushes));
+
+    // The start of a snapshot may be the seam of a SpanSplice. What the segments before it have of later stamps does not count.
+    private static IEnumerable<(HistoryPlace Start, long Through)> RunsOf(HistorySpan span, HistoryPlace start, long through)
+    {
+        foreach (HistoryPlace seam in span.Snapshots.Select(static it => it.Start).Where(static it => it.Position.EndsStamp))
+        {
+            if (seam.Segment <= start.Segment || seam.Segment > span.End.Segment || seam.Position.Stamp >= through) continue;
+            yield return (start, seam.Position.Stamp);
+            start = seam;
+        }
+
+        yield return (start, through);
+    }
+
+    private long WholeUntil(HistorySpan span, HistoryPlace start, long through)
+    {
+        ChangePosition position = start.Position;
+        foreach (string name in Segments(start.Segment, span.End.Segment).TakeWhile(Storage.Has))
+        {
+            if (position.WholeStamp >= through) break;
             using Stream file = Open(name);
             while (ChangeBlock.Read(file) is { } block && block.Era == span.Era && block.After == position
                 && block.ReadChanges(file) is not null) position = block.Through;
         }
 
-        return Math.Min(position.WholeStamp, span.Last);
+        return position.WholeStamp;
     }
 
-    /// <summary>The changes of a span from the start of a segment up to a stamp, in the order of their positions.</summary>
-    /// <remarks>With <paramref name="wantsOnlyFlushes"/>, only the heads of blocks without a flush are read and checked.</remarks>
-    public IEnumerable<SavedChange> Read(HistorySpan span, HistoryPlace start, long through, bool wantsOnlyFlushes = false)
+    private IEnumerable<SavedChange> ReadRun(HistorySpan span, HistoryPlace start, long through, bool wantsOnlyFlushes)
     {
         ChangePosition position = start.Position;
         for (long segment = start.Segment; segment <= span.End.Segment && position.WholeStamp < through; segment++)

@@ -5,7 +5,7 @@
 //   copy B                                     snapshot-1 changes-1
 //   chain    snapshot-1 changes-1 changes-2    snapshot-3 changes-3
 //
-// Any other backup is a chain of one copy.
+// Where a copy continues the one before, their spans are one (SpanSplice). Any other backup is a chain of one copy.
 using System;
 using System.Collections.Generic;
 using System.IO;
@@ -58,6 +58,14 @@ public sealed partial class BackupChain
             _ => throw new InvalidDataException($"{address} has several backups, and the latest may be of an emptied cluster. Give one "
                 + $"of these addresses in its place:\n  {string.Join("\n  ", faults.Concat(chains.Select(Describe)))}"),
         };
+    }
+
+    /// <summary>The span that ends last among the copies up to a link; null if the bucket has none that can be read.</summary>
+    public static HistorySpan? LastSpanUpTo(Envelope objects, ChainLink link)
+    {
+        (List<BucketCopy> copies, _) = OpenAll(objects);
+        BucketCopy? last = copies.FindLast(copy => copy.Summary.Link is { } its && its.Chain == link.Chain && its.Number <= link.Number);
+        return last is null ? null : HistoryIndex.Parse(last.Summary.Manifest).Spans[^1];
     }
 
     /// <summary>The copy that has a file of the chain, and the file's name there.</summary>
@@ -117,8 +125,10 @@ public sealed partial class BackupChain
         {
             long offset = joined.Spans is [.., var last] ? last.End.Segment : 0;
             HistorySpan[] spans = [.. HistoryIndex.Parse(copy.Summary.Manifest).Spans.Select(span => Renumbered(span, offset))];
-            // This also finds a shard that was lost while no backup ran.
-            joined = new HistoryIndex([.. joined.WithNext(spans[0]).Spans, .. spans[1..]]);
+            HistorySpan? spliced = joined.Spans is [.., var earlier] ? SpanSplice.Of(earlier, spans[0]) : null;
+            // WithNext also finds a shard that was lost while no backup ran.
+            joined = spliced is null ? joined.WithNext(spans[0]) : joined.WithLast(spliced);
+            joined = new HistoryIndex([.. joined.Spans, .. spans[1..]]);
             _copies.Add((copy, offset));
         }
 
