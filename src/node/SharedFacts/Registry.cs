@@ -132,10 +132,12 @@ internal sealed class Registry(NodeState node, CallsModule calls, NodeCopy copy,
         else calls.AskEach(calls.Members().Where(static it => !it.IsMissing), CoverSurvey.Request(era), all => done(WhyNeeded(era, all)));
     }
 
-    public void AddInfo(InfoText text)
+    public void AddInfo(InfoText text, StandbyRole role)
     {
         text.Line("facts_readers", _all.Count);
-        if (All.Where(static it => it.Kind == ReaderKind.Backup).MaxBy(static it => it.RestorableUntilMs) is { } backup)
+        Registration? backup = All.Where(static it => it.Kind == ReaderKind.Backup).MaxBy(static it => it.RestorableUntilMs);
+        // The backup of a standby waits for a promotion, and alerts must not take that for a lag.
+        if (backup is not null && !role.IsStandby())
         {
             text.Line("facts_backup_restorable_until_ms", backup.RestorableUntilMs);
             text.Line("facts_backup_uploaded_at_ms", backup.UploadedAtMs);

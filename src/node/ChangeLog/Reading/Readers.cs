@@ -29,6 +29,9 @@ internal sealed class Readers(NodeState node)
     // A client without a name has another address after each reconnect, so its record soon means nothing.
     private const long UnnamedMs = 60_000, NamedMs = 3_600_000, CopyMs = 24 * NamedMs;
 
+    // A backup reads and reports every second.
+    private const long SupersededMs = 10_000;
+
     private readonly Dictionary<(ReaderKind, string), List<Reader>> _byName = [];
 
     // Other nodes still report the last reads of a reader that an operator has removed.
@@ -55,7 +58,7 @@ internal sealed class Readers(NodeState node)
     }
 
     /// <summary>The recent readers, and the silent registered ones. A standby of an ended era counts until it is replaced.</summary>
-    public IEnumerable<Reader> WithRegistered(long era) => All.Concat(Registry.All
+    public IEnumerable<Reader> WithRegistered(long era) => All.Where(it => !IsSuperseded(it)).Concat(Registry.All
         .Where(it => !_byName.ContainsKey((it.Kind, it.Name)) && it.Position != default)
         .Where(it => it.Era == era || (it.Kind == ReaderKind.Standby && !Registry.All.Any(next => (next.Kind, next.Era) == (it.Kind, era))))
         .Select(static it => new Reader(it.Kind, it.Name, Registration.AllSlots, it.Position, it.SeenAtMs, CopyMs)));
@@ -97,6 +100,14 @@ internal sealed class Readers(NodeState node)
     public void Clear() => _byName.Clear();
 
     private long Now => node.Now.Wall.Value;
+
+    // A backup is registered by the id of its directory, and may go on under another name, as in a new pod.
+    private bool IsSuperseded(Reader reader)
+    {
+        if (reader.Kind != ReaderKind.Backup) return false;
+        Registration[] backups = [.. Registry.All.Where(static it => it.Kind == ReaderKind.Backup)];
+        return !backups.Any(it => it.Name == reader.Name) && backups.Any(it => it.SeenAtMs - reader.ReadAtMs > SupersededMs);
+    }
 
     private void Put(Reader next, Func<Reader, Reader, bool> replaces)
     {
