@@ -9,6 +9,8 @@ namespace Hexad.Bucket;
 /// <summary>One backup in a bucket, from which files are downloaded.</summary>
 public sealed class BucketCopy
 {
+    private static readonly int[] PausesMs = [0, 1000, 2000, 4000, 8000, 15_000];
+
     private readonly Envelope _objects;
     private readonly Dictionary<string, Piece[]> _filesAtOpening;
     private Dictionary<string, Piece[]> _files;
@@ -44,6 +46,7 @@ public sealed class BucketCopy
     /// <summary>Downloads a file to the same path in a directory, unless it is there already.</summary>
     /// <exception cref="InvalidDataException">A piece is missing or damaged.</exception>
     /// <exception cref="DeletedFileException">The writer has deleted the file.</exception>
+    /// <exception cref="DownloadException">The bucket keeps failing.</exception>
     public void Download(string file, string directory)
     {
         string path = Path.Combine(directory, file), draft = path + ".part";
@@ -58,15 +61,33 @@ public sealed class BucketCopy
         Files.Move(draft, path);
     }
 
+    // A restore may have downloaded for hours, so it outlasts a short outage.
+    private static T Persistently<T>(Func<T> read)
+    {
+        for (int failures = 0; ; failures++)
+        {
+            try
+            {
+                return read();
+            }
+            catch (IOException e)
+            {
+                if (failures == PausesMs.Length) throw new DownloadException(e);
+                Ambient.Sleep(PausesMs[failures]);
+            }
+        }
+    }
+
     // The writer may have merged a piece into a larger one since the index was read.
     private ReadOnlySpan<byte> ReadFrom(string file, long offset)
     {
         Piece? missing = null;
         while (_files.GetValueOrDefault(file)?.FirstOrDefault(piece => piece.End > offset) is { } piece && piece != missing)
         {
-            if (_objects.Read(piece.NameIn(Id, file)) is { } stored) return stored.Bytes.AsSpan((int)(offset - piece.Offset));
+            if (Persistently(() => _objects.Read(piece.NameIn(Id, file))) is { } stored)
+                return stored.Bytes.AsSpan((int)(offset - piece.Offset));
             missing = piece;
-            _files = BucketIndex.Read(_objects, Id)?.Index.Files ?? [];
+            _files = Persistently(() => BucketIndex.Read(_objects, Id))?.Index.Files ?? [];
         }
 
         if (!_files.ContainsKey(file)) throw new DeletedFileException($"{Address}/{file}");

@@ -21,10 +21,11 @@ namespace Hexad.Bucket;
 public sealed class S3Store : IObjectStore
 {
     private const string Scheme = "s3://";
-    private const int MaxDeletions = 1000, BaseTimeoutMs = 30_000, SlowestBytesPerMs = 50;
+    private const int MaxDeletions = 1000, SingleDeletionsAtOnce = 16, ReadAttempts = 3, BaseTimeoutMs = 30_000, SlowestBytesPerMs = 50;
 
     private readonly AmazonS3Client _client;
     private readonly string _bucket, _prefix;
+    private bool _refusesBatches;
 
     /// <summary>Sends no request yet.</summary>
     /// <exception cref="IOException">The address or the settings are wrong.</exception>
@@ -41,6 +42,8 @@ public sealed class S3Store : IObjectStore
 
     public string Address { get; }
 
+    public bool KeepsVersions { get; private set; }
+
     /// <summary>Opens a real bucket, or the simulator's. The arguments are those of <see cref="S3Settings"/>.</summary>
     /// <exception cref="IOException">The address or the settings are wrong.</exception>
     public static IObjectStore Open(string address, Func<string, string?> variables, bool usesInstanceRole) =>
@@ -51,22 +54,45 @@ public sealed class S3Store : IObjectStore
 
     public StoredObject? Read(string name) => Send($"read {Address}/{name}", Piece.MaxBytes, async token =>
     {
+        // The library repeats a request only until the head of its response has arrived.
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                using GetObjectResponse response = await _client.GetObjectAsync(_bucket, _prefix + name, token);
+                if (response.ContentLength < 0) throw new IOException("The server has not named its length.");
+                if (response.ContentLength > Envelope.MaxBytes)
+                    throw new InvalidDataException($"{Address}/{name} is larger than any object of a backup.");
+                byte[] bytes = new byte[response.ContentLength];
+                await response.ResponseStream.ReadExactlyAsync(bytes, token);
+                return new StoredObject(bytes, response.ETag);
+            }
+            catch (AmazonS3Exception e) when (e.ErrorCode == "NoSuchKey")
+            {
+                return null;
+            }
+            catch (IOException) when (attempt < ReadAttempts)
+            {
+                token.ThrowIfCancellationRequested();
+            }
+        }
+    });
+
+    public string? VersionOf(string name) => Send($"read {Address}/{name}", 0, async token =>
+    {
         try
         {
-            using GetObjectResponse response = await _client.GetObjectAsync(_bucket, _prefix + name, token);
-            if (response.ContentLength is < 0 or > Envelope.MaxBytes) throw new IOException("It is larger than any object of a backup.");
-            byte[] bytes = new byte[response.ContentLength];
-            await response.ResponseStream.ReadExactlyAsync(bytes, token);
-            return new StoredObject(bytes, response.ETag);
+            return (await _client.GetObjectMetadataAsync(_bucket, _prefix + name, token)).ETag;
         }
-        catch (AmazonS3Exception e) when (e.ErrorCode == "NoSuchKey")
+        catch (AmazonS3Exception e) when (e.StatusCode == HttpStatusCode.NotFound)
         {
             return null;
         }
     });
 
-    public string Write(string name, ArraySegment<byte> bytes, string? ifVersion = null) =>
-        Send($"write {Address}/{name}", bytes.Count, token => _client.PutObjectAsync(new PutObjectRequest
+    public string Write(string name, ArraySegment<byte> bytes, string? ifVersion = null)
+    {
+        PutObjectResponse response = Send($"write {Address}/{name}", bytes.Count, token => _client.PutObjectAsync(new PutObjectRequest
         {
             BucketName = _bucket,
             Key = _prefix + name,
@@ -77,7 +103,10 @@ public sealed class S3Store : IObjectStore
 #pragma warning disable CA5351 // The protocol prescribes MD5, and no security rests on it.
             MD5Digest = Convert.ToBase64String(System.Security.Cryptography.MD5.HashData(bytes)),
 #pragma warning restore CA5351
-        }, token)).ETag;
+        }, token));
+        KeepsVersions = response.VersionId is not (null or "" or "null");
+        return response.ETag;
+    }
 
     public IReadOnlyList<string> ListFolders() =>
         [.. Pages("", "/").SelectMany(static page => page.CommonPrefixes ?? []).Select(folder => folder[_prefix.Length..^1])];
@@ -90,12 +119,48 @@ public sealed class S3Store : IObjectStore
     {
         foreach (string[] batch in names.Chunk(MaxDeletions))
         {
-            List<KeyVersion> keys = [.. batch.Select(name => new KeyVersion { Key = _prefix + name })];
-            Send($"delete in {Address}", 0, token => _client.DeleteObjectsAsync(new() { BucketName = _bucket, Objects = keys }, token));
+            _refusesBatches = _refusesBatches || !TryDeleteBatch(batch);
+            if (!_refusesBatches) continue;
+            foreach (string[] some in batch.Chunk(SingleDeletionsAtOnce))
+                Send($"delete in {Address}", 0, token => Task.WhenAll(some.Select(name => DeleteOne(name, token))));
         }
     }
 
     public void Dispose() => _client.Dispose();
+
+    private bool TryDeleteBatch(string[] names)
+    {
+        List<KeyVersion> keys = [.. names.Select(name => new KeyVersion { Key = _prefix + name })];
+        try
+        {
+            Send($"delete in {Address}", 0, token => _client.DeleteObjectsAsync(new() { BucketName = _bucket, Objects = keys }, token));
+            return true;
+        }
+        catch (RequestRefusedException)
+        {
+            return false;
+        }
+    }
+
+    // Null where a server reports a missing object, which AWS does not.
+    private async Task<DeleteObjectResponse?> DeleteOne(string name, CancellationToken token)
+    {
+        try
+        {
+            return await _client.DeleteObjectAsync(_bucket, _prefix + name, token);
+        }
+        catch (AmazonS3Exception e) when (e.ErrorCode == "NoSuchKey")
+        {
+            return null;
+        }
+    }
+
+    private static bool IsRefusal(Exception e) => e is AmazonServiceException
+    {
+        StatusCode: HttpStatusCode.BadRequest or HttpStatusCode.MethodNotAllowed or HttpStatusCode.PreconditionFailed
+            or HttpStatusCode.NotImplemented,
+        ErrorCode: not ("RequestTimeout" or "ExpiredToken"),
+    };
 
     private IEnumerable<ListObjectsV2Response> Pages(string start, string? delimiter)
     {
@@ -132,7 +197,8 @@ public sealed class S3Store : IObjectStore
                     $"{e.GetBaseException().Message}. The certificate of a private authority is named in AWS_CA_BUNDLE",
                 _ => e.Message,
             };
-            throw new IOException($"Could not {action}: {cause.ReplaceLineEndings(" ").TrimEnd('.')}.", e);
+            string message = $"Could not {action}: {cause.ReplaceLineEndings(" ").TrimEnd('.')}.";
+            throw IsRefusal(e) ? new RequestRefusedException(message, e) : new IOException(message, e);
         }
     }
 }

@@ -21,12 +21,15 @@ public sealed record LocalFile(string Name, long Length, Compression Compression
 /// <param name="directory">The directory.</param>
 /// <param name="record">Which copy is that of the directory.</param>
 /// <param name="warn">Prints a sentence.</param>
-public sealed class Upload(Envelope objects, string directory, UploadRecord record, Action<string> warn)
+/// <param name="nowMs">A steady clock; the default is that of the process.</param>
+public sealed class Upload(Envelope objects, string directory, UploadRecord record, Action<string> warn, Func<long>? nowMs = null)
 {
     /// <summary>This many small pieces are merged into one.</summary>
     public const int MergeCount = 256;
 
     private readonly Dictionary<string, List<Piece>> _pieces = [];
+    private readonly GuardedWrites _writes = new(objects.Store);
+    private readonly Pruning _pruning = new(objects, nowMs ?? (static () => Ambient.NowMs), warn);
     private HashSet<string> _stored = [];
     private Knowledge _knowledge;
     private string? _version;
@@ -49,6 +52,9 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
     /// <summary>What the bucket can restore; null if that is nothing, or unknown.</summary>
     public BackupSummary? Published { get; private set; }
 
+    /// <summary>Why old objects stay in the bucket; null if none do. Any thread may ask.</summary>
+    public string? PruningFailure => _pruning.Failure;
+
     /// <summary>The files of which the bucket has the start, or all.</summary>
     public IEnumerable<string> SentFiles => _pieces.Keys;
 
@@ -67,6 +73,7 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
         {
             string left = Address;
             (found, _knowledge, Published) = (null, Knowledge.None, null);
+            _pruning.KeepAll();
             record.ChooseNewId();
             warn($"{left} is ahead of {directory}, or is written from a copy of it. That backup stays, and this one goes to {Address}.");
         }
@@ -89,6 +96,7 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
                 Repair(file.Name, merged, bytes.Slice((int)(merged.Offset - offset), merged.Length));
             var piece = new Piece(offset, bytes.Length, objects.Keys.FirstId, objects.Keys.HashOf(objects.Keys.FirstId, bytes));
             string name = piece.NameIn(record.Id, file.Name);
+            _pruning.Keep(name);
             if (!_stored.Contains(name)) objects.Write(name, bytes, file.Compression);
             _stored.Add(name);
             pieces.RemoveAll(merged => merged.Offset >= offset);
@@ -106,7 +114,7 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
             NextRange(file, _pieces[file.Name]) is null ? _pieces[file.Name].ToArray()
                 : throw new InvalidOperationException($"{file.Name} has not been sent")));
         _knowledge = Knowledge.Pieces;
-        _version = index.Write(objects, record.Id, _version);
+        _version = _writes.Replace(BucketIndex.NameIn(record.Id), _version, ifMatch => index.Write(objects, record.Id, ifMatch));
         Published = summary;
         record.TryConfirm(index.Token);
         _knowledge = Knowledge.All;
@@ -115,34 +123,18 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
         foreach (string file in _pieces.Keys.Except(index.Files.Keys).Except(pending).ToArray()) _pieces.Remove(file);
         string[] unused = [.. _stored.Except(_pieces.SelectMany(file => file.Value.Select(piece => piece.NameIn(record.Id, file.Key))))
             .Where(name => !pending.Any(file => name.StartsWith($"{record.Id}/{file}/", StringComparison.Ordinal)))];
-        _stored.ExceptWith(unused);
-        if (unused.Length > 0) WarnOfFailure(() => objects.Store.Delete(unused));
+        foreach (string name in unused)
+            if (_pruning.TryRelease(name, index)) _stored.Remove(name);
+        _pruning.DeleteReleased(_writes.AreAtomic);
     }
 
     /// <summary>
     /// Deletes the other backups below the prefix that have ended more than an age before this one. The last backup of each cluster stays,
     /// since this one may be of an empty cluster that has taken its place. The link of a chain deletes no backup outside it.
     /// </summary>
-    public void DeleteOthers(long ageMs) => WarnOfFailure(() =>
+    public void DeleteOthers(long ageMs)
     {
-        if (Published is null) return;
-        long horizon = Math.Min(Ambient.UnixMs, Published.UntilMs) - ageMs;
-        Dictionary<string, BackupSummary?> all = [];
-        foreach (string id in BucketCopy.IdsIn(objects.Store)) WarnOfFailure(() => all[id] = BucketCopy.Open(objects, id)?.Summary);
-        foreach ((string id, BackupSummary? summary) in all.Where(it => it.Key != record.Id))
-            if (summary is null || (summary.UntilMs < horizon && HasSuccessor(summary))) WarnOfFailure(() => DeleteIfOlder(id, horizon));
-
-        bool HasSuccessor(BackupSummary old) => (Published.Link is null || Published.Link.Chain == old.Link?.Chain)
-            && all.Values.Any(it => it?.Cluster == old.Cluster && it.UntilMs > old.UntilMs);
-    });
-
-    private void DeleteIfOlder(string id, long horizon)
-    {
-        IReadOnlyList<ListedObject> listed = objects.Store.List(id);
-        if (listed.Count == 0 || listed.Any(it => it.ModifiedMs >= horizon)) return;
-        // Without its index, a half-deleted backup is offered to no restore.
-        foreach (IGrouping<bool, string> names in listed.Select(static it => it.Name)
-            .GroupBy(name => name != BucketIndex.NameIn(id)).OrderBy(static names => names.Key)) objects.Store.Delete([.. names]);
+        if (Published is { } own) _pruning.DeleteCopies(record.Id, own, Math.Min(Ambient.UnixMs, own.UntilMs) - ageMs);
     }
 
     // New bytes become a piece of their own. The small pieces of a 16 MB range are merged when they are many, or the range is complete.
@@ -187,19 +179,6 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
         file.Position = offset;
         return file.ReadAtLeast(_buffer.AsSpan(0, length), length, throwOnEndOfStream: false) == length ? _buffer.AsSpan(0, length)
             : throw new InvalidDataException($"{path} ends early.");
-    }
-
-    // A locked bucket refuses every deletion, and is a good place for a backup.
-    private void WarnOfFailure(Action deletion)
-    {
-        try
-        {
-            deletion();
-        }
-        catch (Exception e) when (e is IOException or InvalidDataException)
-        {
-            warn($"Old objects stay in the bucket. {e.Message}");
-        }
     }
 
     private void RequirePrepared()

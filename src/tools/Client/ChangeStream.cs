@@ -15,11 +15,14 @@ public sealed class ChangeStream(string name, Func<string[], Reply> call)
 
     public static string PositionOf(Reply entry) => entry.Elements[0].Text;
 
+    /// <summary>What <see cref="Read"/> sends, for a caller that parses the reply itself.</summary>
+    public static string[] ReadCommand(string stream, string after, int blockMs) =>
+        blockMs > 0 ? ["XREAD", "BLOCK", $"{blockMs}", "STREAMS", stream, after] : ["XREAD", "STREAMS", stream, after];
+
     /// <summary>The entries after a position, and one of progress. The nodes count the caller as a reader that has this position.</summary>
     public Reply Read(string after, int blockMs)
     {
-        string[] blocks = blockMs > 0 ? ["BLOCK", $"{blockMs}"] : [];
-        Reply reply = call(["XREAD", .. blocks, "STREAMS", name, after]);
+        Reply reply = call(ReadCommand(name, after, blockMs));
         return reply.IsError ? reply : reply.IsNull ? Reply.Aggregate(ReplyKind.Array, [])
             : reply is { Kind: ReplyKind.Map, Elements: [_, var mapped] } ? mapped
             : reply.Elements is [{ Elements: [_, var entries] }] ? entries

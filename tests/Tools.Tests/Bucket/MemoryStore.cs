@@ -26,7 +26,7 @@ internal sealed class MemoryStore : IObjectStore
     public string Write(string name, ArraySegment<byte> bytes, string? ifVersion = null) => Request(() =>
         ifVersion is null || ifVersion == Objects.GetValueOrDefault(name)?.Version
             ? (Objects[name] = new StoredObject(bytes.ToArray(), $"{Requests}")).Version
-            : throw new IOException("PreconditionFailed"));
+            : throw new RequestRefusedException("PreconditionFailed"));
 
     public IReadOnlyList<string> ListFolders() => Request(() => Objects.Keys.Select(name => name.Split('/')[0]).Distinct().ToArray());
 

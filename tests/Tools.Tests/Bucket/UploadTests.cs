@@ -69,7 +69,8 @@ public sealed class UploadTests : IDisposable
         Assert.Equal([$"{Piece.MaxBytes}", $"{Piece.MaxBytes}", "7"], Pieces.Select(name => name.Split('-')[1]));
         int before = _store.Requests;
         Round(Start(), 0);
-        Assert.Equal(3, _store.Requests - before);
+        // The index is read, the pieces are listed, and three requests find out how the server takes a condition.
+        Assert.Equal(5, _store.Requests - before);
         Assert.True(Written.AsSpan().SequenceEqual(Download(Open(upload))));
     }
 

@@ -47,7 +47,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
             log.Bad($"[ERR] {e.Message}\nNothing was changed.");
             return null;
         }
-        catch (DeletedFileException)
+        catch (Exception e) when (e is DeletedFileException or DownloadException)
         {
             replay?.Dispose();
             log.Line("Nothing was changed.");

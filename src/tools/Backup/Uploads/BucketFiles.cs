@@ -36,7 +36,7 @@ public sealed class BucketFiles : BackupFiles
             return log.Fail($"{e.Message} A running backup does that with old files. Run the command again. If this recurs, raise the "
                 + "backup's max-age.");
         }
-        catch (Exception e) when (HistoryFolder.IsFault(e))
+        catch (Exception e) when (e is DownloadException || HistoryFolder.IsFault(e))
         {
             return log.Fail(e.Message);
         }

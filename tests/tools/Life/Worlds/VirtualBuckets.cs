@@ -15,6 +15,21 @@ internal enum BucketFault
 
     /// <summary>Writes and deletions take effect, and then report a failure.</summary>
     LosesResponses,
+
+    /// <summary>Every second download of a piece breaks off.</summary>
+    BreaksDownloads,
+
+    /// <summary>The login lacks the right to delete.</summary>
+    DeniesDeletions,
+}
+
+/// <summary>What a server does with If-Match.</summary>
+internal enum IfMatchSupport
+{
+    Full,
+    OnlyUnquoted,
+    Refused,
+    Ignored,
 }
 
 /// <summary>The objects of a bucket, its logins and its faults.</summary>
@@ -28,6 +43,8 @@ internal sealed class VirtualBucket
 
     /// <summary>What happens to the requests of all machines.</summary>
     public BucketFault Fault { get; set; }
+
+    public IfMatchSupport IfMatch { get; set; }
 
     /// <summary>The addresses of the machines that cannot reach it. Their requests time out.</summary>
     public HashSet<string> CutOff { get; } = [];
@@ -63,17 +80,30 @@ internal sealed class VirtualBuckets
 
     private sealed class Store(VirtualBuckets server, VirtualTool tool, string bucketName, string prefix, string accessKey) : IObjectStore
     {
+        private int _downloadCount;
+
         public string Address => $"{Scheme}{bucketName}/{prefix}".TrimEnd('/');
 
-        public StoredObject? Read(string name) =>
-            Reach().Objects.GetValueOrDefault(prefix + name).Object is { } found ? found with { Bytes = [.. found.Bytes] } : null;
+        public StoredObject? Read(string name)
+        {
+            VirtualBucket bucket = Reach();
+            bool isPiece = name.Count(static c => c == '/') > 1;
+            if (bucket.Fault == BucketFault.BreaksDownloads && isPiece && _downloadCount++ % 2 == 0) throw Failure("It has ended early.");
+            return bucket.Objects.GetValueOrDefault(prefix + name).Object is { } found ? found with { Bytes = [.. found.Bytes] } : null;
+        }
 
         public string Write(string name, ArraySegment<byte> bytes, string? ifVersion = null)
         {
             VirtualBucket bucket = Reach();
-            if (ifVersion is not null && ifVersion != bucket.Objects.GetValueOrDefault(prefix + name).Object?.Version)
-                throw Failure("PreconditionFailed");
-            var stored = new StoredObject(bytes.ToArray(), $"{++server._lastVersion}");
+            string? present = bucket.Objects.GetValueOrDefault(prefix + name).Object?.Version;
+            bool isAccepted = ifVersion is null || bucket.IfMatch switch
+            {
+                IfMatchSupport.Full => ifVersion == present,
+                IfMatchSupport.OnlyUnquoted => ifVersion == present?.Trim('"'),
+                _ => bucket.IfMatch == IfMatchSupport.Ignored,
+            };
+            if (!isAccepted) throw new RequestRefusedException($"A request to {Address} has failed: PreconditionFailed");
+            var stored = new StoredObject(bytes.ToArray(), $"\"{++server._lastVersion}\"");
             bucket.Objects[prefix + name] = (stored, (tool.Machine.Clock.WallUs - tool.Machine.WallErrorUs) / 1000);
             AwaitResponse(bucket);
             return stored.Version;
@@ -88,6 +118,7 @@ internal sealed class VirtualBuckets
         {
             if (names.Count == 0) return;
             VirtualBucket bucket = Reach();
+            if (bucket.Fault == BucketFault.DeniesDeletions) throw Failure("AccessDenied");
             foreach (string name in names) bucket.Objects.Remove(prefix + name);
             AwaitResponse(bucket);
         }
