@@ -51,6 +51,8 @@ public sealed class KeyRing
         return keys.Count > 0 ? new KeyRing(keys) : throw new IOException($"The key file {path} has no key. {Advice}");
     }
 
+    internal KeyRing OnlyFirst() => new([(FirstId, _keys[FirstId])]);
+
     internal bool Has(string id) => _keys.ContainsKey(id);
 
     /// <summary>The key of one object.</summary>

@@ -77,6 +77,9 @@ public sealed class KeyGroupsCommand(ClusterRequest request, ClusterLog log)
     /// <summary>The step of a plan that gives a cluster without keys these groups.</summary>
     public PlanStep Adding(ClusterMap map, KeyGroups groups) => Step(map, "add", groups.ToString(), groups);
 
+    /// <summary>The same in place of those that it has.</summary>
+    public PlanStep Replacing(ClusterMap map, KeyGroups groups) => Step(map, "set", groups.ToString(), groups);
+
     /// <summary>Gives a cluster exactly these groups; false after an error, which is printed.</summary>
     internal bool Set(ClusterMap map, KeyGroups target) => Agree(map, "set", $"{target}", target);
 

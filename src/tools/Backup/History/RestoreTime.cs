@@ -12,7 +12,7 @@ using Hexad.Wire.Bus;
 namespace Hexad.Backup;
 
 /// <summary>Finds the stamp that <c>until</c> or <c>before-flush</c> means, and prints what it has understood.</summary>
-internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, HistoryFolder history, Endpoint cluster)
+internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, HistoryFolder history, Endpoint? cluster)
 {
     private const int ListedFlushCount = 10, ComparedFlushCount = 3;
 
@@ -24,17 +24,24 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         // "2026-03" is no position.
         ChangePosition.Parse(text.Trim()) is { Stamp: > int.MaxValue } position ? position.WholeStamp : TimeText.UnixMsOf(text) - 1;
 
+    /// <summary>The stamp, and the span that covers it. That needs no cluster.</summary>
+    /// <exception cref="InvalidDataException">There is none, or the user has to choose.</exception>
+    public (HistoryIndex Index, HistorySpan Span, long Stamp) Find()
+    {
+        if (!history.Exists) throw new InvalidDataException($"{history.Root} is not the directory of a continuous backup.");
+        HistoryIndex index = ReadIndex();
+        long stamp = Choose(index);
+        log.Line($"The data until {TimeText.Of(stamp + 1)}, which is position {ChangePosition.EndOf(stamp)}.");
+        return index.Find(stamp) is var (span, _) ? (index, span, stamp) : throw Uncovered(index, "The backup does not cover that time.");
+    }
+
     /// <summary>Checks all files that the restore needs, and prepares their replay; null after an error, which is printed.</summary>
     public Replay? Prepare(SlotSet slots)
     {
         Replay? replay = null;
         try
         {
-            if (!history.Exists) throw new InvalidDataException($"{history.Root} is not the directory of a continuous backup.");
-            HistoryIndex index = ReadIndex();
-            long stamp = Choose(index);
-            log.Line($"The data until {TimeText.Of(stamp + 1)}, which is position {ChangePosition.EndOf(stamp)}.");
-            if (index.Find(stamp) is not var (span, _)) throw Uncovered(index, "The backup does not cover that time.");
+            (_, HistorySpan span, long stamp) = Find();
             replay = new Replay(history, span, stamp, log);
             ChooseDumps(replay, span, slots);
             log.Line($"That is {string.Join(" with ", replay.Snapshots.Select(history.FolderOf))} and {Fill(replay, span)} later writes.");
@@ -171,6 +178,7 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
     /// <summary>Why the last flush may be behind a span; null if it is not, or if the cluster does not have the span's stream.</summary>
     private string? Obstacle(HistorySpan span)
     {
+        if (cluster is null) return null;
         using var source = new ChangeSource(cluster, request.Credentials, log.Commands);
         try
         {

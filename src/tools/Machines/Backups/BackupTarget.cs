@@ -19,7 +19,10 @@ internal static class BackupTarget
     public const string KeySecret = "backup.key", LoginSecret = "bucket-login", AuthoritySecret = "bucket-ca.crt";
     public const int KeyBytes = 32;
 
-    private const string BundleVariable = "AWS_CA_BUNDLE", InstanceRole = "instance-role", PackageFolder = "/var/backups/hexad";
+    /// <summary>The package's service can write there.</summary>
+    public const string PackageFolder = "/var/backups/hexad";
+
+    private const string BundleVariable = "AWS_CA_BUNDLE", InstanceRole = "instance-role";
 
     // systemd gives the service its own /tmp, /var/tmp and /run/hexad, and deletes them whenever it stops.
     private static readonly string[] TemporaryFolders = ["/tmp", "/var/tmp", "/run", "/var/run", "/dev"];
@@ -49,7 +52,7 @@ internal static class BackupTarget
         if (first is { IsOn: true, IsBucket: false })
         {
             // The service has fewer rights than this command, and cannot be asked yet.
-            if (new ServiceControl(machine).UsesSystemd && !IsWithin(first.Target, PackageFolder))
+            if (new ServiceControl(machine).UsesSystemd && !IsInPackageFolder(first.Target))
             {
                 throw new MachineException($"The service can write below {PackageFolder}. For another directory, add it to the unit's "
                     + "ReadWritePaths, and use 'hexad backup' once the cluster is set up.");
@@ -98,17 +101,10 @@ internal static class BackupTarget
     /// <summary>Tries a bucket with the login in the environment, or else the stored one. Returns the secrets for all machines.</summary>
     public static Dictionary<string, string> CheckBucket(MachineDirectory machine, string address, string? keyFile, bool usesInstanceRole)
     {
-        Dictionary<string, string> secrets = new() { [KeySecret] = KeysOf(machine, keyFile) };
-        if (usesInstanceRole || Variable(Variables[0]) is not null)
-        {
-            secrets[LoginSecret] = string.Concat(Variables.Select(static name => $"{name}={Variable(name)}\n"))
-                + (usesInstanceRole ? $"{InstanceRole}=yes" : "");
-            secrets[AuthoritySecret] = Variable(BundleVariable) is { } bundle ? Files.ReadAllText(bundle) : "";
-        }
-
+        Dictionary<string, string> secrets = LoginInEnvironment(usesInstanceRole);
+        secrets[KeySecret] = KeysOf(machine, keyFile);
         BucketOptions options = (secrets.TryGetValue(LoginSecret, out string? login) ? OptionsOf(login) : StoredOptions(machine))
-            ?? throw new MachineException($"All machines need the login of the bucket. Set {Variables[0]} and {Variables[1]} for this "
-                + "command; sudo passes them on with -E.");
+            ?? throw MissingLogin();
         using IObjectStore store = S3Store.Open(address, options.Variables!, options.UsesInstanceRole);
         // It stays, since a locked bucket refuses deletions.
         const string Probe = "write-test";
@@ -116,6 +112,23 @@ internal static class BackupTarget
         store.ListFolders();
         return store.Read(Probe) is null ? throw new MachineException($"{address} does not return what was written to it.") : secrets;
     }
+
+    /// <summary>The secrets for the login that this command has got; none if it has got none.</summary>
+    public static Dictionary<string, string> LoginInEnvironment(bool usesInstanceRole)
+    {
+        if (!usesInstanceRole && Variable(Variables[0]) is null) return [];
+        return new()
+        {
+            [LoginSecret] = string.Concat(Variables.Select(static name => $"{name}={Variable(name)}\n"))
+                + (usesInstanceRole ? $"{InstanceRole}=yes" : ""),
+            [AuthoritySecret] = Variable(BundleVariable) is { } bundle ? Files.ReadAllText(bundle) : "",
+        };
+    }
+
+    public static MachineException MissingLogin() => new($"All machines need the login of the bucket. Set {Variables[0]} and "
+        + $"{Variables[1]} for this command; sudo passes them on with -E.");
+
+    public static bool IsInPackageFolder(string path) => IsWithin(path, PackageFolder);
 
     /// <summary>The stored key and login; null if there are none.</summary>
     public static BucketOptions? StoredOptions(MachineDirectory machine)
@@ -146,7 +159,7 @@ internal static class BackupTarget
 
     private static string? Variable(string name) => Ambient.Variable(name)?.Trim() is [_, ..] value ? value : null;
 
-    private static BucketOptions OptionsOf(string login)
+    public static BucketOptions OptionsOf(string login)
     {
         ILookup<string, string> values = login.Split('\n').Select(static line => line.Split('=', 2))
             .ToLookup(static pair => pair[0], static pair => pair[^1]);

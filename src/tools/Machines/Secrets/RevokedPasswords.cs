@@ -18,6 +18,10 @@ internal static class RevokedPasswords
     public static bool Contains(MachineDirectory machine, string password) =>
         machine.FindSecret(Name)?.Split(' ').Contains(UserPasswords.HashOf(password)) == true;
 
+    /// <summary>Keeps the nodes of a new cluster from accepting these secrets, until its shared users have them.</summary>
+    public static void Withhold(Dictionary<string, string> secrets, IEnumerable<string> names) =>
+        secrets[Name] = string.Join(' ', names.Where(secrets.ContainsKey).Select(name => UserPasswords.HashOf(secrets[name])));
+
     /// <summary>Brings the list up to date among the secrets for a new machine, if a node of this one has the shared users.</summary>
     public static void NoteIn(Dictionary<string, string> secrets, MachineDirectory machine)
     {

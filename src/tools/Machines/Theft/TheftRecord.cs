@@ -12,7 +12,7 @@ namespace Hexad.Machines;
 /// <summary>Keeps the <see cref="PastTheft"/> among the secrets, where neither a client nor a restore changes it.</summary>
 internal static class TheftRecord
 {
-    private const string Name = "past-theft";
+    public const string Name = "past-theft";
 
     /// <summary>Null if there has been no theft. One that is unfinished has no end yet.</summary>
     public static PastTheft? Of(MachineDirectory machine) => machine.FindSecret(Name)?.Split(' ') is [var end, .. var digests]
