@@ -329,7 +329,7 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         };
         if (_node.Options.ClusterSingleShard) run.CountIfUnshardable(call.Arguments);
         bool mayFail = MayFailHalfwayAgain(run);
-        if (mayFail && (Streaks.Refuse(run) ?? RefusalByDryRun(run, function, call.Arguments, request)) is { } refusal)
+        if (mayFail && (RefusalByStreak(run, isAlone) ?? RefusalByDryRun(run, function, call.Arguments, request)) is { } refusal)
         {
             call.Propagation.Nothing();
             Refuse(run, refusal, isAlone);
@@ -342,7 +342,11 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
             CrossSlot.NoteFailure(run);
             if (mayFail) Streaks.NoteFailure(run);
         }
-        else if (mayFail && run.Restart is null) Streaks.NoteSuccess(run);
+        else if (mayFail && run.Restart is null)
+        {
+            Streaks.NoteSuccess(run);
+            if (!isAlone) TransactionStreaks.NoteSuccess(run);
+        }
 
         call.Propagation.Nothing();
         ReplyWriter reply = _serving.Dispatcher.ReplyTo(session);
@@ -353,11 +357,12 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         sandbox.State.ForgetResults();
     }
 
-    /// <summary>The error of a script that keeps failing halfway, or null. A transaction asks before any of its commands runs.</summary>
     public string? RefusalAfterFailures(CommandRow row, in Arguments call)
     {
         var keys = new CallKeys(row, call);
-        return CrossSlot.IsEmpty || !keys.MoveNext() ? null : Streaks.Refuse(CrossSlotScripts.NameOf(row, call), call[keys.Position]);
+        if (CrossSlot.IsEmpty || !keys.MoveNext()) return null;
+        string name = CrossSlotScripts.NameOf(row, call);
+        return Streaks.Refuse(name, call[keys.Position]) ?? TransactionStreaks.Refuse(name, call[keys.Position]);
     }
 
     // The other commands of a MULTI must not run without it. On copies, all of them run or none.
@@ -376,6 +381,12 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         error is not null || (results is [{ AsTable: { } result }, ..] && result[sandbox.Fields.Error].IsString);
 
     private FailureStreaks Streaks => field ??= new FailureStreaks(_node, CrossSlot);
+
+    // Refusals by a dry run that came too late to abort the other commands. They stop only transactions.
+    private FailureStreaks TransactionStreaks => field ??= new FailureStreaks(_node, CrossSlot);
+
+    // A transaction has asked before it began.
+    private string? RefusalByStreak(ScriptRun run, bool isAlone) => isAlone || run.HomeKey is null ? Streaks.Refuse(run) : null;
 
     private bool MayFailHalfwayAgain(ScriptRun run)
     {
@@ -412,9 +423,8 @@ public sealed class Scripts : IScriptFlags, IMemoryUser
         Inherit(real.Session, real.Caller, real.Caller.Db);
         if (refusal is null) return null;
         CrossSlot.NoteRefusal(dry);
-
-        // Its transaction can no longer be aborted, and so fails halfway.
-        if (real.Caller == _serving.Part.Session) Streaks.NoteFailure(dry);
+        bool hasOtherCommands = real.Caller == _serving.Part.Session || real.Caller.Transaction is { Calls.Count: > 1 };
+        if (hasOtherCommands && !real.MayRestart) TransactionStreaks.NoteFailure(dry);
         return refusal;
     }
 

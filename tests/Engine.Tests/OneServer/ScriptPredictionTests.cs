@@ -35,6 +35,7 @@ public sealed class ScriptPredictionTests
     [InlineData("MULTI; INCR a", "a", Failing)]
     [InlineData("MULTI; INCR {stats:big}a", "{stats:big}a", Failing)]
     [InlineData("WATCH b; MULTI; INCR a", "a", Failing)]
+    [InlineData("MULTI; EVAL return(redis.call('INCR','{stats:big}a')) 1 stats:big", "{stats:big}a", Failing)]
     [InlineData("MULTI; INCR a", "a", FailingInDryRun)]
     [InlineData("MULTI; INCR {stats:big}a", "{stats:big}a", FailingInDryRun)]
     public void A_script_that_keeps_failing_aborts_its_transaction(string beginning, string counter, string script)
@@ -49,8 +50,16 @@ public sealed class ScriptPredictionTests
 
         string before = _cluster.Talk($"GET {counter}");
         for (int node = 0; node < 3; node++)
-            Assert.Contains("keeps failing", _cluster.Talk(_cluster.Port(node), calls), StringComparison.Ordinal);
+            Assert.Matches("-EXECABORT [^:]*: CROSSSLOT This script keeps failing", _cluster.Talk(_cluster.Port(node), calls));
         Assert.Equal(before, _cluster.Talk($"GET {counter}"));
+    }
+
+    [Fact]
+    public void A_transaction_within_one_slot_keeps_the_limits_of_one_server()
+    {
+        FailHalfway();
+        string calls = $"MULTI; SET {{stats:big}}blob {new string('x', 200_000)}; {OnLargeKey}; EXEC";
+        Assert.EndsWith("*2 +OK :1", _cluster.Talk(calls), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -96,10 +96,7 @@ internal sealed class KeyedCalls(OneServerModule port, ServingModule serving, Pi
     {
         bool hasExceptions = MarkExceptions();
         Plan plan = Together();
-
-        // A script that is known to fail may be refused. Only a part is checked as a whole before its first command runs.
-        bool needsPart = hasExceptions || (_hasTriedCopies && RestartableSlot is null);
-        bool isOneCall = !needsPart && plan is { Next: null, Calls: [{ Slot: >= 0 }, ..] } && watched.Count == 0
+        bool isOneCall = !hasExceptions && plan is { Next: null, Calls: [{ Slot: >= 0 }, ..] } && watched.Count == 0
             && plan.Calls.All(call => call.Slot == plan.Calls[0].Slot && call.Database == _session.Db.Index)
             && (_session.User!.IsUnrestricted || MayForward());
         // Closed keys may leave their common slot, and then need another plan.

@@ -122,6 +122,8 @@ public sealed class Transactions
         else if ((session.Flags & SessionFlags.DirtyWatch) != 0) reply.NullArray();
         else if (_node.Options.IsSharded && session.IsClient && WaitsInExec.RefusalOf(this, transaction) is { } refusal)
             reply.Error(refusal);
+        else if ((transaction.Any & Flags.RunsScript) != 0 && RefusalOfScripts(session, transaction) is { } failing)
+            reply.Error(session.IsForwarded ? failing : $"EXECABORT Transaction discarded because of: {failing}");
         else
         {
             _serving.Watches.Forget(session);
@@ -177,6 +179,14 @@ public sealed class Transactions
 
     /// <summary>Lets a session that waits go on with the part of its transaction that is for this node.</summary>
     public static void ContinueWith(Session session, Transaction rest) => session.Stopped = rest;
+
+    private string? RefusalOfScripts(Session session, Transaction transaction)
+    {
+        if (session.Port is null && !session.IsForwarded) return null;
+        foreach ((CommandRow row, SavedCall call) in transaction.Calls)
+            if ((row.Flags & Flags.RunsScript) != 0 && _serving.ScriptFlags.RefusalAfterFailures(row, call.Words) is { } why) return why;
+        return null;
+    }
 
     private void WriteOtherReplies(Session session, Transaction transaction)
     {
