@@ -388,7 +388,7 @@ public sealed class PointInTimeTests : ContentsScene
         Call([source[0]], 0, "SET", "price", "10");
         long written = StampOf(Now(source[0]));
         using var backup = new Backup(source[2], History, "--cluster-with-settings");
-        backup.Await("snapshot-00000002");
+        backup.Await("The backup has the users and options of");
         Patience.Until(() => CNumber.Integer(source[1].Field("facts_backup_restorable_until_ms", "INFO", "facts")) >= written,
             "it reports");
         Succeed("restore", target[0].Address, History, "--cluster-until", "latest", "--cluster-with-settings");

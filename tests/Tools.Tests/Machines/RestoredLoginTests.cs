@@ -1,5 +1,4 @@
 using System;
-using System.Linq;
 using Hexad.Client;
 using Xunit;
 using static Hexad.Tools.Tests.SimulatedMachines;
@@ -43,7 +42,7 @@ public sealed class RestoredLoginTests
         AssertExit(0, LeavingTests.AtTerminal(machines, 1, "yes", Theft));
         Ambient.Sleep(30_000);
         string after = RestoreOfPresent(machines);
-        Assert.Equal(2, machines[1].Disk.ListFolders(Folder).Count(static it => it.StartsWith("snapshot-", StringComparison.Ordinal)));
+        Assert.Single(machines[1].Disk.ListFolders(Folder), static it => it.StartsWith("snapshot-", StringComparison.Ordinal));
 
         Assert.Contains("hexad add-user shop --new-password", machines.Type(2, "status", exitCode: 1));
         machines.Type(2, "add-user shpo --new-password", exitCode: 1);

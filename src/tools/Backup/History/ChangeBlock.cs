@@ -1,7 +1,10 @@
 // A segment of a continuous backup is a run of blocks. Numbers are little-endian, and the checksums are the CRC-64 of RDB files.
 //
-//   head   era 8   after 16   through 16   has a flush 1   length of the body 4   checksum of the body 8   checksum of the head 8
+//   head   era 8   after 16   through 16   contents 1   length of the body 4   checksum of the body 8   checksum of the head 8
 //   body   deflated:  count 4   (stamp 8   slot 2   database 2   kind 1   length 4   the command as RESP)*
+//
+// The contents are 0 for writes, 1 if there is a flush among them, and 2 for a SettingsRecord. Such a block ends where it begins, and has
+// the count 0, behind which earlier releases do not read:   Unix time 8   length 4   the settings
 //
 // Each block begins at the position where the one before has ended, so none can be missing, repeated or foreign without notice.
 using System;
@@ -64,6 +67,16 @@ internal sealed record ChangeBlock(long Era, ChangePosition After, ChangePositio
 
     private const int BufferBytes = 1 << 16;
 
+    private enum Contents : byte
+    {
+        Writes = 0,
+        WritesAndFlushes = 1,
+        Settings = 2,
+    }
+
+    /// <summary>Whether it has a <see cref="SettingsRecord"/>, and no changes.</summary>
+    public bool HasSettings { get; private init; }
+
     /// <summary>Writes a block, and returns its length.</summary>
     public static long Write(Stream file, long era, ChangePosition after, ChangePosition through, IReadOnlyList<SavedChange> changes)
     {
@@ -82,11 +95,32 @@ internal sealed record ChangeBlock(long Era, ChangePosition After, ChangePositio
             }
         }
 
+        bool hasFlush = changes.Any(static change => change.Kind != ChangeKind.Write);
+        return Write(file, era, after, through, hasFlush ? Contents.WritesAndFlushes : Contents.Writes, packed);
+    }
+
+    /// <summary>Writes a block with settings, and returns its length.</summary>
+    public static long WriteSettings(Stream file, long era, ChangePosition position, SettingsRecord record)
+    {
+        using var packed = new MemoryStream();
+        using (var body = new BinaryWriter(new DeflateStream(packed, CompressionLevel.Optimal, leaveOpen: true)))
+        {
+            body.Write(0);
+            body.Write(record.UnixMs);
+            body.Write(record.Settings.Length);
+            body.Write(record.Settings);
+        }
+
+        return Write(file, era, position, position, Contents.Settings, packed);
+    }
+
+    private static long Write(Stream file, long era, ChangePosition after, ChangePosition through, Contents contents, MemoryStream packed)
+    {
         ReadOnlySpan<byte> bytes = packed.GetBuffer().AsSpan(0, (int)packed.Length);
         byte[] head = new byte[HeadBytes];
         using var fields = new BinaryWriter(new MemoryStream(head));
         foreach (long number in (long[])[era, after.Stamp, after.Number, through.Stamp, through.Number]) fields.Write(number);
-        fields.Write(changes.Any(static change => change.Kind != ChangeKind.Write));
+        fields.Write((byte)contents);
         fields.Write(bytes.Length);
         fields.Write(Crc64.Of(bytes));
         fields.Write(Crc64.Of(head.AsSpan(..^sizeof(ulong))));
@@ -102,19 +136,21 @@ internal sealed record ChangeBlock(long Era, ChangePosition After, ChangePositio
         if (file.ReadAtLeast(head, HeadBytes, throwOnEndOfStream: false) < HeadBytes
             || Crc64.Of(head.AsSpan(..^sizeof(ulong))) != BinaryPrimitives.ReadUInt64LittleEndian(head.AsSpan(^sizeof(ulong)))) return null;
         using var fields = new BinaryReader(new MemoryStream(head));
-        var block = new ChangeBlock(fields.ReadInt64(), new(fields.ReadInt64(), fields.ReadInt64()),
-            new(fields.ReadInt64(), fields.ReadInt64()), fields.ReadBoolean(), fields.ReadInt32(), fields.ReadUInt64());
+        long era = fields.ReadInt64();
+        ChangePosition after = new(fields.ReadInt64(), fields.ReadInt64()), through = new(fields.ReadInt64(), fields.ReadInt64());
+        var contents = (Contents)fields.ReadByte();
+        var block = new ChangeBlock(era, after, through, contents == Contents.WritesAndFlushes, fields.ReadInt32(), fields.ReadUInt64())
+        {
+            HasSettings = contents == Contents.Settings,
+        };
         return block.BodyBytes >= 0 && block.BodyBytes <= file.Length - file.Position ? block : null;
     }
 
     /// <summary>Reads the body that follows this head; null if it is damaged.</summary>
     public List<SavedChange>? ReadChanges(Stream file)
     {
-        byte[] bytes = new byte[BodyBytes];
-        file.ReadExactly(bytes);
-        if (Crc64.Of(bytes) != BodyChecksum) return null;
-        using var body = new BinaryReader(
-            new BufferedStream(new DeflateStream(new MemoryStream(bytes), CompressionMode.Decompress), BufferBytes));
+        using BinaryReader? body = ReadBody(file);
+        if (body is null) return null;
         List<SavedChange> changes = [];
         for (int count = body.ReadInt32(); changes.Count < count;)
         {
@@ -123,5 +159,22 @@ internal sealed record ChangeBlock(long Era, ChangePosition After, ChangePositio
         }
 
         return changes;
+    }
+
+    /// <summary>Reads the body that follows a head with <see cref="HasSettings"/>; null if it is damaged.</summary>
+    public SettingsRecord? ReadSettings(Stream file)
+    {
+        using BinaryReader? body = ReadBody(file);
+        if (body?.ReadInt32() != 0) return null;
+        long unixMs = body.ReadInt64();
+        return new SettingsRecord(body.ReadBytes(body.ReadInt32()), unixMs);
+    }
+
+    private BinaryReader? ReadBody(Stream file)
+    {
+        byte[] bytes = new byte[BodyBytes];
+        file.ReadExactly(bytes);
+        if (Crc64.Of(bytes) != BodyChecksum) return null;
+        return new BinaryReader(new BufferedStream(new DeflateStream(new MemoryStream(bytes), CompressionMode.Decompress), BufferBytes));
     }
 }

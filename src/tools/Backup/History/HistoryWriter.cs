@@ -94,6 +94,13 @@ public sealed class HistoryWriter : IDisposable
         Span = Open with { End = Open.End with { Position = through, Length = Open.End.Length + length }, Members = members ?? [] };
     }
 
+    /// <summary>Adds settings that hold from the end of the span on.</summary>
+    public void Append(SettingsRecord record)
+    {
+        long length = ChangeBlock.WriteSettings(_segment!, Open.Era, Open.End.Position, record);
+        Span = Open with { End = Open.End with { Length = Open.End.Length + length } };
+    }
+
     /// <summary>Precedes a snapshot, which will so have all changes that have been appended. False without a span.</summary>
     public bool BeginSnapshot()
     {

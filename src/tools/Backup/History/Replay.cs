@@ -37,8 +37,8 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
     /// <summary>The slots that have a dump.</summary>
     public SlotSet Covered { get; } = new();
 
-    /// <summary>The shared settings of the newest snapshot whose manifest is whole; null if that has none.</summary>
-    public byte[]? Settings { get; private set; }
+    /// <summary>After <see cref="Fill"/>: the shared settings at its stamp; null if the backup has none.</summary>
+    public SettingsRecord? Settings { get; private set; }
 
     /// <summary>The files of the dumps in whose replay commands have failed.</summary>
     public HashSet<string> FailedDumps { get; } = [];
@@ -57,7 +57,8 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
             if (Covered.Count == Layout.SlotCount) break;
         }
 
-        Settings = listed.FirstOrDefault()?.Settings;
+        // A manifest can be whole although its dumps are not. The settings then get the time of an earlier dump.
+        if (_chosen is [var (newest, _), ..]) Settings = SettingsRecord.Of(newest with { Settings = listed[0].Settings });
         return faults;
 
         void Try(Action read)
@@ -112,6 +113,9 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
             }
 
             shards.ForEach(static shard => shard.Replay.EndStamp());
+            // Otherwise the restore needs no segment.
+            if (Stamp > Snapshots[0].Start.Position.WholeStamp)
+                Settings = SettingsRecord.Between(history, span, Snapshots[0], Stamp) ?? Settings;
             return count;
         }
         finally

@@ -144,10 +144,9 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     // False after an error, which is printed. The question shows early whether the cluster can take settings from this user.
     private bool PlanSettings(ClusterMap map, List<BackupDump> dumps)
     {
-        byte[]? settings = _replay is null ? dumps.FirstOrDefault()?.Settings : _replay.Settings;
-        // The stamp of a snapshot would not do: in an idle cluster, it is that of the last write.
-        long SavedUnixMs() => dumps is [var first, ..] ? DumpFacts.Of(first.Fetch()).CreatedAtSeconds * 1000 : 0;
-        bool areStolen = settings is not null && request.Theft is { } theft && SavedUnixMs() <= theft.EndUnixMs;
+        SettingsRecord? saved = _replay is null && dumps is [var first, ..] ? SettingsRecord.Of(first) : _replay?.Settings;
+        byte[]? settings = saved?.Settings;
+        bool areStolen = saved?.UnixMs <= request.Theft?.EndUnixMs;
         if (!request.WithSettings)
         {
             if (areStolen) log.Line("Its users and options are from before the end of a theft, and cannot be restored.");

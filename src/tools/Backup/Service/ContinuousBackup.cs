@@ -42,8 +42,8 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
     /// <summary>Its place in a chain, if the cluster runs it itself.</summary>
     public ChainLink? Link { get; init; }
 
-    /// <summary>Whether more changes of the shared settings are about to follow, so that one snapshot after the last is enough.</summary>
-    public Func<bool> AreSettingsChanging { get; init; } = static () => false;
+    /// <summary>The end of the last theft, after which the shared settings are saved again; null if there has been none.</summary>
+    public Func<long?> TheftEndUnixMs { get; init; } = static () => null;
 
     /// <summary>The name under which the cluster lists it, after <see cref="NamePrefix"/>.</summary>
     public string Name { get; init; } = Ambient.HostName.Replace(' ', '-');
@@ -118,7 +118,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
         var reading = new ReadingDuty(history, ofReading, new ReadRefusals(request.PatienceSeconds * 1000L), _log);
         var snapshots = new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value), _log)
         {
-            AreSettingsChanging = AreSettingsChanging,
+            TheftEndUnixMs = TheftEndUnixMs,
         };
         Duty[] duties = [reading, snapshots, retention];
         using UploadDuty? upload = request.Bucket.Address is { } address ? new(address, request, folder, Link, _log) : null;

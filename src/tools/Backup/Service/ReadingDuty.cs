@@ -66,7 +66,8 @@ internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, Rea
     private int Follow(HistorySpan span)
     {
         List<SavedChange> changes;
-        bool awaitsCover = span.Snapshots is [.., var last] && last.Stamp > span.Last && !refusals.IsDraining(span.Era);
+        bool awaitsCover = span.Snapshots is [.., var last] && Math.Max(last.Stamp, history.AwaitedStamp) > span.Last
+            && !refusals.IsDraining(span.Era);
         try
         {
             changes = Read(span, awaitsCover ? source.AskForNow(span.Era) : null);

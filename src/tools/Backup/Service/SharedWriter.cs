@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Threading;
 using Hexad.Client;
 
 namespace Hexad.Backup;
@@ -16,6 +17,9 @@ internal sealed class SharedWriter(HistoryFolder folder, ServiceLog log) : IDisp
     private bool _isDisposed;
 
     public HistoryFolder Folder => folder;
+
+    /// <summary>A stamp that the span should reach at once, also in an idle cluster; 0 for none.</summary>
+    public long AwaitedStamp { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The span that is being written; null if there is none.</summary>
     public HistorySpan? Span => Use(static writer => writer.Span);

@@ -7,16 +7,16 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Backup;
 
-/// <summary>Takes a snapshot when one is due, or when the options or settings in the last one have changed.</summary>
+/// <summary>Takes a snapshot when one is due, or when the options of a replay have changed. Between two, it saves the settings.</summary>
 internal sealed class SnapshotDuty(
     ClusterRequest request, SharedWriter history, ChangeSource source, SnapshotSchedule schedule, ServiceLog log) : Duty(log)
 {
     private const int LookEveryMs = 100, CompareEveryMs = 10_000;
 
+    private readonly SettingsRecorder _recorder = new(history, log);
     private long _compareAt, _lastBytes;
     private bool _isOutdated;
     private volatile bool _lacksSettings;
-    private byte[]? _savedSettings;
 
     // Those of the asked node before the last snapshot. A replica may have others than all primaries.
     private string? _options;
@@ -24,15 +24,16 @@ internal sealed class SnapshotDuty(
     /// <summary>Whether it was asked for the shared settings, and has failed to save the present ones.</summary>
     public bool LacksSettings => _lacksSettings;
 
-    /// <inheritdoc cref="ContinuousBackup.AreSettingsChanging"/>
-    public Func<bool> AreSettingsChanging { get; init; } = static () => false;
+    /// <inheritdoc cref="ContinuousBackup.TheftEndUnixMs"/>
+    public Func<long?> TheftEndUnixMs { get; init; } = static () => null;
 
     protected override int Step()
     {
         if (history.Span is not { } span) return LookEveryMs;
         try
         {
-            if (span.Snapshots is [.., var last] && Ambient.NowMs >= _compareAt) Compare(last);
+            if (span.Snapshots is [.., var last] && Ambient.NowMs >= _compareAt) Compare(span, last);
+            _recorder.Advance();
             if (schedule.IsDue(span, _lastBytes, _isOutdated, Ambient.NowMs)) Take(span);
             return LookEveryMs;
         }
@@ -46,19 +47,30 @@ internal sealed class SnapshotDuty(
         }
     }
 
-    private void Compare(HistorySnapshot last)
+    private void Compare(HistorySpan span, HistorySnapshot last)
     {
         _compareAt = Ambient.NowMs + CompareEveryMs;
+        CompareSettings(span);
         List<BackupDump> dumps = history.Folder.DumpsOf(last);
-        (_lastBytes, _savedSettings) = (history.Folder.BytesOf(last), dumps[0].Settings);
-        byte[]? settings = AskForSettings();
-        if (settings is not null && !IsUnsaved(settings)) _lacksSettings = false;
-        _isOutdated = (dumps[0].Options is not null && AskForOptions() is { } options && options != _options
-                && !dumps.Exists(dump => dump.Options == options))
-            || (IsUnsaved(settings) && !AreSettingsChanging());
+        _lastBytes = history.Folder.BytesOf(last);
+        _isOutdated = dumps[0].Options is not null && AskForOptions() is { } options && options != _options
+            && !dumps.Exists(dump => dump.Options == options);
     }
 
-    private bool IsUnsaved(byte[]? settings) => settings is not null && !settings.AsSpan().SequenceEqual(_savedSettings);
+    private void CompareSettings(HistorySpan span)
+    {
+        long unixMs = Ambient.UnixMs;
+        if (AskForSettings() is not { } settings) return;
+        var record = new SettingsRecord(settings, unixMs);
+        if (_recorder.Needs(record, span, TheftEndUnixMs()))
+        {
+            if (source.IsStrangerTo(span.Members)) throw new StreamRefusal("This is another cluster");
+            _recorder.Add(record, span.Era, source.AskForNow(span.Era).WholeStamp);
+        }
+
+        if (_lacksSettings) Recover("Users and options are saved again.");
+        _lacksSettings = false;
+    }
 
     private string? AskForOptions() => source.Request(ReplayOptions.Question) is { IsError: false } reply ? ReplayOptions.In(reply) : null;
 
@@ -77,11 +89,14 @@ internal sealed class SnapshotDuty(
     {
         if (source.IsStrangerTo(span.Members)) throw new StreamRefusal("This is another cluster");
         (string? options, byte[]? settings, string draft) = (AskForOptions(), AskForSettings(), history.Folder.Draft);
+        // The dumps of an idle cluster have the stamp of its last write, at which it may have had other settings.
+        long settingsStamp = settings is null ? 0 : source.AskForNow(span.Era).WholeStamp;
         try
         {
             if (!history.Use(writer => writer.Span?.Era == span.Era && writer.BeginSnapshot())) return;
-            long stamp = StampedSnapshot.Take(request, Log.AdminCommands, source.Node, draft, span.Era, settings);
+            long stamp = Math.Max(settingsStamp, StampedSnapshot.Take(request, Log.AdminCommands, source.Node, draft, span.Era, settings));
             if (!history.Use(writer => writer.TryAddSnapshot(stamp))) throw new IOException("The reading of changes was interrupted.");
+            _recorder.Cancel();
             (_options, _compareAt, _isOutdated) = (options, 0, false);
             if (settings is not null || !request.WithSettings) Recover("Snapshots succeed again.");
             if (options is null) Log.Note("CONFIG GET is refused, so a restore will replay changes with the options of its target.");
@@ -89,7 +104,6 @@ internal sealed class SnapshotDuty(
         }
         catch (Exception e) when (HistoryFolder.IsFault(e))
         {
-            if (IsUnsaved(settings)) _lacksSettings = true;
             Log.Note($"A snapshot has failed. The next one begins in {schedule.Fail(span, Ambient.NowMs) / 1000} s.\n{e.Message}");
             NoteTrouble("snapshot", $"A snapshot has failed. {e.Message}");
             source.Drop();

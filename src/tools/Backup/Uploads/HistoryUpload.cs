@@ -24,7 +24,7 @@ public sealed class HistoryUpload(HistoryFolder folder, Upload upload, ChainLink
         if (span.End.Segment != sent.End.Segment || span.Ending != sent.Ending || sent.Last < sent.Snapshots[^1].Stamp) return true;
         using Stream file = folder.Open(folder.SegmentOf(span.End.Segment));
         for (file.Position = sent.End.Length; file.Position < span.End.Length;)
-            if (ChangeBlock.Read(file)?.ReadChanges(file) is not []) return true;
+            if (ChangeBlock.Read(file) is not { HasSettings: false } block || block.ReadChanges(file) is not []) return true;
         return false;
     }
 

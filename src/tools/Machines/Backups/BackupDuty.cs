@@ -128,7 +128,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
         return new ContinuousBackup(request, new ClusterLog(console, CommandText.Plain), machine.SoundNode, folder)
         {
             Name = own.ReaderName,
-            AreSettingsChanging = () => TheftMark.IsOn(machine),
+            TheftEndUnixMs = () => TheftRecord.Of(machine)?.EndUnixMs,
             Link = new ChainLink(machine.Settings.Cluster, own.Number),
         };
     }
