@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Text;
 using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -86,19 +85,12 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     public ChangePosition? Read(long era, string after, int blockMs, List<SavedChange> changes, bool hasEnded = false)
     {
         string stream = $"__changes__:{era}{(BackupName is null ? "" : ":arguments")}{(hasEnded ? ":ended" : "")}";
-        Reply reply = new ChangeStream(stream, arguments => Request(arguments)).Read(after, blockMs);
+        var page = new ChangeReply(SendAndAwait(ChangeStream.ReadCommand(stream, after, blockMs)).ReadRaw);
+        page.ReadInto(changes);
         // While the log is off, release 0.5.0 takes the name for that of a key which does not exist. Nor does +xchanges count then.
-        bool mayBeOff = reply.IsError ? reply.Text.Split(' ')[0] is "MOVED" or "ERR" or "NOPERM" : reply.Elements.Count == 0;
+        bool mayBeOff = page.Error is { } error ? error.Split(' ')[0] is "MOVED" or "ERR" or "NOPERM" : page.Through is null;
         if (mayBeOff && AskForEra() > era) throw new StreamRefusal("CHANGESLOST The stream of changes has a new name");
-        if (reply.IsError) throw new StreamRefusal(reply.Text);
-        ChangePosition? position = null;
-        foreach (Reply entry in reply.Elements)
-        {
-            if (entry.Elements is not [var id, var fields] || (position = ChangePosition.Parse(id.Text)) is not { } at) throw Malformed();
-            if (ChangeOf(at, fields.Elements) is { } change) changes.Add(change);
-        }
-
-        return position;
+        return page.Error is null ? page.Through : throw new StreamRefusal(page.Error);
     }
 
     /// <summary>The nodes that this one knows, or knew recently.</summary>
@@ -113,21 +105,7 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     public bool IsStrangerTo(IReadOnlyList<ClusterMember> members) => SpanEndings.AreStrangers(members, AskForMembers());
 
     /// <summary>Returns the reply, which may be an error. While it is late, a second connection asks whether the node hangs.</summary>
-    public Reply Request(params string[] command)
-    {
-        Connection connection = Connect();
-        connection.Write(command);
-        connection.Flush();
-        for (int waitedMs = 0; waitedMs < GatherTimeoutMs && !connection.WaitReadable(ProbeAfterMs); waitedMs += ProbeAfterMs)
-        {
-            using Connection probe = Open();
-            // After a power failure, or behind a load balancer, another process answers.
-            if (credentials.Authenticate(probe) is null && RunIdOf(probe) is { } runId && runId != _runId)
-                throw new ConnectionException(ConnectionFault.TimedOut, "The reply is late, and another process has this address now");
-        }
-
-        return connection.Read();
-    }
+    public Reply Request(params string[] command) => SendAndAwait(command).Read();
 
     /// <summary>Gives this node up.</summary>
     public void Drop()
@@ -140,30 +118,20 @@ internal sealed class ChangeSource(Endpoint first, Credentials credentials, Comm
     /// <summary>Any thread may call this. A call that is waiting fails.</summary>
     public void Dispose() => _connection?.Abort();
 
-    private static StreamRefusal Malformed() => new("The reply to XREAD is not that of the stream of changes");
-
-    // Null for an entry without a command.
-    private static SavedChange? ChangeOf(ChangePosition position, IReadOnlyList<Reply> fields)
+    private Connection SendAndAwait(string[] command)
     {
-        (int database, bool namesSlot) = (0, false);
-        List<byte[]> arguments = [];
-        for (int i = 0; i + 1 < fields.Count; i += 2)
+        Connection connection = Connect();
+        connection.Write(command);
+        connection.Flush();
+        for (int waitedMs = 0; waitedMs < GatherTimeoutMs && !connection.WaitReadable(ProbeAfterMs); waitedMs += ProbeAfterMs)
         {
-            ReadOnlySpan<byte> name = fields[i].Bytes;
-            byte[] value = fields[i + 1].Bytes;
-            // The command of "function|load" is FUNCTION, and LOAD is its first argument.
-            if (name.SequenceEqual("command"u8)) arguments.Add(Array.IndexOf(value, (byte)'|') is > 0 and var bar ? value[..bar] : value);
-            else if (name.StartsWith("arg"u8)) arguments.Add(value);
-            else if (name.SequenceEqual("db"u8)) database = int.TryParse(value, out int index) ? index : throw Malformed();
-            else if (name.SequenceEqual("truncated"u8)) throw new StreamRefusal($"CHANGESLOST The change {position} is too long to read");
-            else namesSlot |= name.SequenceEqual("slot"u8);
+            using Connection probe = Open();
+            // After a power failure, or behind a load balancer, another process answers.
+            if (credentials.Authenticate(probe) is null && RunIdOf(probe) is { } runId && runId != _runId)
+                throw new ConnectionException(ConnectionFault.TimedOut, "The reply is late, and another process has this address now");
         }
 
-        if (arguments.Count == 0) return null;
-        ChangeKind kind = Ascii.Equals(arguments[0], "flushall"u8) ? ChangeKind.FlushAll
-            : Ascii.Equals(arguments[0], "flushdb"u8) ? ChangeKind.FlushDatabase : ChangeKind.Write;
-        int slot = kind == ChangeKind.Write || namesSlot ? position.Slot : SavedChange.AllSlots;
-        return new SavedChange(position.Stamp, slot, database, kind, SavedChange.Encode(arguments));
+        return connection;
     }
 
     private Reply Call(params string[] command) =>
