@@ -31,7 +31,7 @@ public enum FindingCode
     // Only "hexad status" has these.
     AwaitsMachines, SetupUnfinished, SetupFailing, ServiceStopped, ClusterNotExamined, NotManaged, MachineJoining, MachineLeaving,
     MachinePartlyUp, DutyFailing, FewCopies, FewSpares, BackupStopped, OldSecretAccepted, UnknownGoal,
-    SecretsUnconfirmed, MachineShutOut,
+    SecretsUnconfirmed, MachineShutOut, BackupNotPruned,
     BadConfiguration, EditIgnored, EditAwaitsRestart,
     AddressAbsent, AddressChanging, RemovalDisputed, TheftUnfinished,
     FilesSetAside, NodeShutDown, NodeFailing, DamagedCopy, DamagedSecret, UnfitCertificate, KeysLost,

@@ -46,7 +46,7 @@ internal static class BackupTarget
     };
 
     /// <summary>Checks the target of <c>init</c>, and returns the secrets for it.</summary>
-    public static Dictionary<string, string> ForInit(MachineDirectory machine, string typed)
+    public static Dictionary<string, string> ForInit(MachineDirectory machine, string typed, Action<string> print)
     {
         var first = BackupAssignment.After(null, machine.Settings.Address, Normalize(typed));
         if (first is { IsOn: true, IsBucket: false })
@@ -61,7 +61,7 @@ internal static class BackupTarget
             CheckFolder(machine, first.Target);
         }
 
-        Dictionary<string, string> secrets = first.IsBucket ? CheckBucket(machine, first.Target, null, usesInstanceRole: false) : [];
+        Dictionary<string, string> secrets = first.IsBucket ? CheckBucket(machine, first.Target, null, usesInstanceRole: false, print) : [];
         secrets[FirstSecret] = $"{machine.Settings.Cluster}\n{first.Encode()}";
         return secrets;
     }
@@ -99,18 +99,17 @@ internal static class BackupTarget
     }
 
     /// <summary>Tries a bucket with the login in the environment, or else the stored one. Returns the secrets for all machines.</summary>
-    public static Dictionary<string, string> CheckBucket(MachineDirectory machine, string address, string? keyFile, bool usesInstanceRole)
+    public static Dictionary<string, string> CheckBucket(
+        MachineDirectory machine, string address, string? keyFile, bool usesInstanceRole, Action<string> print)
     {
         Dictionary<string, string> secrets = LoginInEnvironment(usesInstanceRole);
         secrets[KeySecret] = KeysOf(machine, keyFile);
         BucketOptions options = (secrets.TryGetValue(LoginSecret, out string? login) ? OptionsOf(login) : StoredOptions(machine))
             ?? throw MissingLogin();
         using IObjectStore store = S3Store.Open(address, options.Variables!, options.UsesInstanceRole);
-        // It stays, since a locked bucket refuses deletions.
-        const string Probe = "write-test";
-        store.Write(Probe, "Hexad has tested its login with this object.\n"u8.ToArray());
-        store.ListFolders();
-        return store.Read(Probe) is null ? throw new MachineException($"{address} does not return what was written to it.") : secrets;
+        foreach (string warning in BucketProbe.Run(store)) print($"Warning: {warning}");
+        if (BucketProbe.WarningOfLogin(options.Variables) is { } expiry) print($"Warning: {expiry}");
+        return secrets;
     }
 
     /// <summary>The secrets for the login that this command has got; none if it has got none.</summary>

@@ -17,7 +17,7 @@ internal static class BucketSetup
         // The new keys include the stored ones, of which this machine may have missed the last.
         var change = SecretChange.ForRegion(machine, node);
         change.Begin();
-        change.Store(BackupTarget.CheckBucket(machine, target, line.Value("--key-file"), line.Has(InstanceRole.Name)));
+        change.Store(BackupTarget.CheckBucket(machine, target, line.Value("--key-file"), line.Has(InstanceRole.Name), line.Print));
         change.WarnOfAbsent(line);
     }
 

@@ -71,7 +71,7 @@ internal sealed class InitCommand(CommandLine line)
         {
             Membership.MarkFounder(Machine, source?.Services ?? []);
             if (line.Value("--backup") is not { } target) return;
-            foreach ((string name, string secret) in BackupTarget.ForInit(Machine, target)) Machine.WriteSecret(name, secret);
+            foreach ((string name, string secret) in BackupTarget.ForInit(Machine, target, line.Print)) Machine.WriteSecret(name, secret);
         });
     }
 

@@ -21,6 +21,7 @@ internal sealed class BackupPlaces(ManagedLife life)
         const string AccessKey = "operator";
         string name = $"bucket{_buckets.Count + 1}", target = $"s3://{name}/history";
         _buckets[target] = life.Simulator.Buckets.Create(name, AccessKey);
+        _buckets[target].IfMatch = life.Dice.Of(Enum.GetValues<IfMatchSupport>());
         Ambient.SetVariable("AWS_ACCESS_KEY_ID", AccessKey);
         Ambient.SetVariable("AWS_SECRET_ACCESS_KEY", $"secret{_loginCount}");
         return target;

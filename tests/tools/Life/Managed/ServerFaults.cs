@@ -142,5 +142,6 @@ internal static class ServerFaults
         at.Hold(Undo.All(at.Life.Source.All.SelectMany(server => at.Life.Standby!.All.Select(server.CutOffFrom))));
 
     private static void BucketFailure(ServerStrike at) =>
-        at.Hold(at.Life.Backups.Fail(at.Dice.Of(BucketFault.Unavailable, BucketFault.LosesResponses)));
+        at.Hold(at.Life.Backups.Fail(at.Dice.Of(
+            BucketFault.Unavailable, BucketFault.LosesResponses, BucketFault.BreaksDownloads, BucketFault.DeniesDeletions)));
 }
