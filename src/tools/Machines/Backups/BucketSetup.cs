@@ -1,3 +1,5 @@
+using Hexad.Client;
+
 namespace Hexad.Machines;
 
 /// <summary>The part of <c>hexad backup</c> that only a bucket needs.</summary>
