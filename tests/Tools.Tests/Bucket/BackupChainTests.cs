@@ -43,6 +43,19 @@ public sealed class BackupChainTests : IDisposable
         Assert.Empty(_warnings);
     }
 
+    [Theory]
+    [InlineData(12)]
+    [InlineData(13)]
+    [InlineData(15)]
+    public void A_successor_that_continues_leaves_no_gap_and_repeats_nothing_however_long_its_predecessor_writes_on(long end)
+    {
+        Write(1, from: 10, until: end);
+        Write(2, from: 12, until: 16, snapshot: 15);
+        Write(3, from: 16, until: 19, snapshot: 19);
+        Assert.Equal("11 12 13 14 15 16 17 18 19; latest 19", Read());
+        Assert.Empty(_warnings);
+    }
+
     [Fact]
     public void A_loss_between_two_copies_leaves_the_choice_to_the_operator()
     {
@@ -76,7 +89,7 @@ public sealed class BackupChainTests : IDisposable
     }
 
     // A snapshot, and a change at each later stamp. Returns the id of the copy.
-    private string Write(long number, long from, long until, string chain = "shop", long era = 1)
+    private string Write(long number, long from, long until, string chain = "shop", long era = 1, long? snapshot = null)
     {
         var folder = new HistoryFolder(Path.Combine(_root, $"{chain}-{number}"));
         using var writer = new HistoryWriter(folder);
@@ -84,7 +97,7 @@ public sealed class BackupChainTests : IDisposable
         writer.BeginSnapshot();
         string draft = Directory.CreateDirectory(Path.Combine(folder.Root, "snapshot.new")).FullName;
         File.WriteAllText(Path.Combine(draft, "nodes.json"), "[]");
-        Assert.True(writer.TryAddSnapshot(from));
+        Assert.True(writer.TryAddSnapshot(snapshot ?? from));
         for (long stamp = from + 1; stamp <= until; stamp++)
             writer.Append([new SavedChange(stamp, 0, 0, ChangeKind.Write, [1])], ChangePosition.EndOf(stamp));
         writer.Commit();

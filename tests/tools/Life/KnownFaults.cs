@@ -10,7 +10,4 @@ internal enum KnownFault
 
     /// <summary>For a lost shard, <c>recover</c> prints a restore to the time that the backup has last reported, not to its end.</summary>
     AdvisedRestoreEndsEarly,
-
-    /// <summary>A backup that cannot upload stays on its machine while the service there answers.</summary>
-    StuckBackupNotTakenOver,
 }

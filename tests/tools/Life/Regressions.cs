@@ -36,7 +36,7 @@ internal static class Regressions
         new("join-during-restore", Alone("JoinDuringRestore")),
         new("late-steps", Alone("TwoManagers")),
         new("unsent-history", Alone("LeaveFailingBucket")),
-        new("stuck-backup", Alone("CutOffFromBucket")) { Expects = KnownFault.StuckBackupNotTakenOver },
+        new("stuck-backup", Alone("CutOffFromBucket")),
         new("rotation-without-one", Alone("RotateWithoutOne")),
         new("unfenced-manager", $"{Alone("TwoManagers")} --plant UnfencedManager --lives 5") { Breaks = Rule.NoDestruction },
         new("unsynced-secret",

@@ -68,6 +68,20 @@ public sealed partial class BackupChain
         return last is null ? null : HistoryIndex.Parse(last.Summary.Manifest).Spans[^1];
     }
 
+    /// <summary>Where another region has or may have newer data; null if none can. A living cluster knows its own standbys.</summary>
+    public string? WarningOfRegions(Envelope objects, bool isOwn)
+    {
+        try
+        {
+            if (Last.Summary.Link is not { } link || RegionNote.Read(objects, link.Chain) is not { } note) return null;
+            return isOwn && note.TakesWrites ? null : note.Warning();
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            return $"Whether another region has newer data is unknown: {e.Message}";
+        }
+    }
+
     /// <summary>The copy that has a file of the chain, and the file's name there.</summary>
     public (BucketCopy Copy, string Name) Locate(string name)
     {

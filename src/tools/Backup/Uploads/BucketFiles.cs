@@ -28,6 +28,7 @@ public sealed class BucketFiles : BackupFiles
             Envelope objects = BucketAccess.Open(prefix, options, log);
             using IObjectStore store = objects.Store;
             var chain = BackupChain.Find(objects, id, options.Chain, text => log.Warn($"*** {text}"));
+            if (chain.WarningOfRegions(objects, isOwn: options.Chain is not null) is { } warning) log.Warn($"*** {warning}");
             using IScratchFolder scratch = ScratchFolder.Create();
             return command(chain.Last.Address, new BucketFiles(chain, scratch.Root));
         }

@@ -12,8 +12,22 @@ internal sealed class LastReaders(Side side, ClusterRequest request, ClusterLog 
     // A blocked reader asks again after ten seconds at the latest.
     private const int SilentMs = 15_000, DeadMs = 60_000, LookEveryMs = 200;
 
+    // A backup reports every second, and that takes two more to reach all nodes.
+    private const int LateMs = 5_000;
+
     /// <summary>Before the seal: whether no registered backup is silent, or the operator accepts its gap. Prints the refusal.</summary>
-    public bool MayBegin() => AcceptsGapOf(static backup => backup.IdleMs > DeadMs);
+    public bool MayBegin()
+    {
+        if (request.AcceptGap) return true;
+        if (LackingBackups(static backup => backup.IdleMs > LateMs) is not { } late) return false;
+        if (late.Length == 0) return true;
+
+        // One that was lost just now would fail the switch after the seal. A failover or a clock can make a living one look late, too.
+        bool StandsStill(RegisteredReader backup) => late.Any(it => it.Id == backup.Id && it.Position == backup.Position);
+        if (late.All(static backup => backup.IdleMs <= DeadMs))
+            Polling.Until(() => LackingBackups(StandsStill) is null or [], SilentMs, LookEveryMs);
+        return AcceptsGapOf(StandsStill);
+    }
 
     /// <summary>Waits while a reader that is alive lacks changes. False after an error, which is printed.</summary>
     public bool Await()
@@ -36,15 +50,21 @@ internal sealed class LastReaders(Side side, ClusterRequest request, ClusterLog 
     private bool AcceptsGapOf(Func<RegisteredReader, bool> isMeant)
     {
         if (request.AcceptGap) return true;
-        if (!side.Ask(out Reply reply, "INFO", "facts")) return false;
-        var facts = new InfoFields(reply.Text);
-        string[] ids = [.. RegisteredReader.AllOf(facts)
-            .Where(it => it.IsBackup && it.Stream == facts["facts_stream"] && isMeant(it) && HasChangesAfter(it.Stream, it.Position))
-            .Select(static it => it.Id)];
+        if (LackingBackups(isMeant) is not { } backups) return false;
+        string[] ids = Array.ConvertAll(backups, static it => it.Id);
         if (ids.Length == 0) return true;
         log.Bad($"[ERR] These backups lack changes of {side}, whose log ends with the switch: {string.Join(", ", ids)}. Let them catch up, "
             + $"or add {log.Option("accept-gap")}.");
         return false;
+    }
+
+    // Null after an error, which is printed.
+    private RegisteredReader[]? LackingBackups(Func<RegisteredReader, bool> isMeant)
+    {
+        if (!side.Ask(out Reply reply, "INFO", "facts")) return null;
+        var facts = new InfoFields(reply.Text);
+        return [.. RegisteredReader.AllOf(facts)
+            .Where(it => it.IsBackup && it.Stream == facts["facts_stream"] && isMeant(it) && HasChangesAfter(it.Stream, it.Position))];
     }
 
     private bool HasChangesAfter(string stream, string? position) => side.Stream(stream).Between($"({position}", "+", pageCount: 1).Any();

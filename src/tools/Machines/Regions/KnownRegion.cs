@@ -47,18 +47,37 @@ internal sealed record RegionProfile(string Id, string Name, string Reader)
 {
     public const string Entry = "region-self", CopyPrefix = "region-profile:";
 
-    private const string FollowMark = "follow";
+    private const string FollowMark = "follow", PlaceMark = "backup=", KeyMark = "key=";
 
     /// <summary>Whether it has a <see cref="UserBaseline"/>.</summary>
     public bool UsersFollow { get; init; }
 
+    /// <summary>Where its backup goes; null if it has none.</summary>
+    public string? BackupPlace { get; init; }
+
+    /// <summary>The id of the key for that place; null for a directory.</summary>
+    public string? BackupKeyId { get; init; }
+
     /// <summary>A region that is new, or runs 0.6.0, has no profile.</summary>
-    public static RegionProfile Parse(string? text, string defaultId) =>
-        text?.Split(' ') is [var id, var name, var reader, .. var marks]
-            ? new(id, name, reader) { UsersFollow = marks is [FollowMark, ..] } : new(defaultId, defaultId, "");
+    public static RegionProfile Parse(string? text, string defaultId)
+    {
+        if (text?.Split(' ') is not [var id, var name, var reader, .. var marks]) return new(defaultId, defaultId, "");
+        return new(id, name, reader)
+        {
+            UsersFollow = marks is [FollowMark, ..],
+            BackupPlace = ValueOf(PlaceMark, marks),
+            BackupKeyId = ValueOf(KeyMark, marks),
+        };
+    }
 
     /// <summary>The registration of the standby with an id of CLUSTER STANDBY STATUS.</summary>
     public static string ReaderOf(long? standbyId) => standbyId > 0 ? $"hexad-standby:{standbyId:x}" : "";
 
-    public string Encode() => $"{Id} {Name} {Reader}{(UsersFollow ? $" {FollowMark}" : "")}";
+    public string Encode() =>
+        $"{Id} {Name} {Reader}{(UsersFollow ? $" {FollowMark}" : "")}{Marked(PlaceMark, BackupPlace)}{Marked(KeyMark, BackupKeyId)}";
+
+    private static string Marked(string mark, string? value) => value is null ? "" : $" {mark}{Uri.EscapeDataString(value)}";
+
+    private static string? ValueOf(string mark, string[] marks) => marks.Where(word => word.StartsWith(mark, StringComparison.Ordinal))
+        .Select(word => Uri.UnescapeDataString(word[mark.Length..])).FirstOrDefault();
 }

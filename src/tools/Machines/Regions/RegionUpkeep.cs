@@ -75,10 +75,15 @@ internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, Lo
     {
         string reader = RegionProfile.ReaderOf(round.Status.Id);
         bool usersFollow = round.Node.Known(UserBaseline.Entry) is not null;
-        string WithReader(string? text) =>
-            (RegionProfile.Parse(text, OwnId) with { Id = OwnId, Reader = reader, UsersFollow = usersFollow }).Encode();
+        string? backup = round.Node.Known(BackupAssignment.Entry);
+        string Updated(string? text)
+        {
+            RegionProfile profile = RegionProfile.Parse(text, OwnId) with { Id = OwnId, Reader = reader, UsersFollow = usersFollow };
+            return RegionNoteDuty.WithBackup(profile, machine, backup).Encode();
+        }
+
         string? published = round.Entries.GetValueOrDefault(RegionProfile.Entry);
-        if (published != WithReader(published)) round.Node.Facts.Update(RegionProfile.Entry, WithReader);
+        if (published != Updated(published)) round.Node.Facts.Update(RegionProfile.Entry, Updated);
     }
 
     // Returns the failures. No step depends on another.

@@ -68,6 +68,8 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new("clients", Timeout.Infinite, AnswerEarlyClients),
             new("manager", FailurePauseMs, context => manager.Run(context.Stopping)),
             new BackupDuty(machine, ConsoleOf("backup")).Duty,
+            new TakeoverDuty(machine).Duty,
+            new RegionNoteDuty(machine).Duty,
             new RetirementDuty(machine).Duty,
             RetirementDuty.Ending,
             new SecretsDuty(machine, _secrets).DutyWith(restartNodes: () => _exit.TrySetResult(MachineService.RestartNodesCode)),

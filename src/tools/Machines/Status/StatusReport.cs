@@ -241,7 +241,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         {
             yield return Finding.Risk(FindingCode.BackupStopped, backup.Machine,
                 $"The backup has stopped with its machine {backup.Machine}.", "",
-                backup.IsBucket ? $"Another machine begins a new snapshot within {BackupWatch.LongestWaitMs / 60_000} minutes." : move);
+                !backup.IsBucket ? move
+                    : $"Another machine continues it within {TakeoverWatch.LongestWaitMs / 60_000} minutes, or logs why it cannot.");
         }
         else if (ageMs is null || ageMs > toleranceMs || backup.ReaderIn(Readers)?.IdleMs > BackupAssignment.SilenceMs)
         {

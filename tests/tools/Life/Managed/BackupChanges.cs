@@ -21,10 +21,10 @@ internal static class BackupChanges
     {
         Server server = life.Source.Find(InBucket(life).Machine)!;
         life.Outages.Allow(Impact.Failover, life.Source);
-        using IDisposable outage = life.Dice.OneIn(2) ? server.CutPower() : server.Isolate();
         long laterMs = Ambient.UnixMs + ManagedLife.DelayMs;
-        ManagedLife.AwaitRepair(() => life.Backups.LackUntil(laterMs));
-        life.Count(ManagedEvent.BackupTakenOver);
+        using (life.Dice.OneIn(2) ? server.CutPower() : server.Isolate()) ManagedLife.AwaitRepair(() => life.Backups.LackUntil(laterMs));
+        life.ComeToRest();
+        RequireContinued(life, laterMs);
     }
 
     /// <summary>The bucket fails, and the operator names another. The history of the time between must not be deleted.</summary>
@@ -59,9 +59,22 @@ internal static class BackupChanges
         VirtualBucket bucket = life.Backups[backup.Target];
         bucket.CutOff.Add(backup.Machine);
         long laterMs = Ambient.UnixMs + ManagedLife.DelayMs;
-        life.Check(() => ClusterLife.Eventually(Rule.NoDeadEnd, (int)ChangeFindings.UploadToleranceMs,
-            () => life.Backups.LackUntil(laterMs), KnownFault.StuckBackupNotTakenOver));
-        bucket.CutOff.Clear();
+        using var repair = new Undo(bucket.CutOff.Clear);
+        ClusterLife.Eventually(Rule.NoDeadEnd, (int)ChangeFindings.UploadToleranceMs, () => life.Backups.LackUntil(laterMs));
+        RequireContinued(life, laterMs);
+    }
+
+    // The time lies between the predecessor's last upload and the successor's snapshot.
+    private static void RequireContinued(ManagedLife life, long betweenMs)
+    {
+        life.Count(ManagedEvent.BackupTakenOver);
+        BackupAssignment backup = life.Source.Backup!;
+        Server writer = life.Source.Find(backup.Machine)!;
+        ClusterLife.Require(life.Operator.Type(writer, $"restore --until {betweenMs} --only-missing --dry-run").IsOk,
+            Rule.NoDestruction, "the takeover has left a gap");
+        ManagedLife.AwaitRepair(() => life.Insist(writer.Nodes[0], "INFO", "changes", "facts").Text
+            .Split('\n', StringSplitOptions.TrimEntries)
+            .FirstOrDefault(line => line.Contains("kind=backup") && !line.EndsWith(backup.ReaderName, StringComparison.Ordinal)));
     }
 
     private static BackupAssignment InBucket(ManagedLife life)
