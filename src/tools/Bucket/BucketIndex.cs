@@ -30,7 +30,11 @@ public sealed record Piece(long Offset, int Length, string KeyId, string Hash)
 /// <param name="Cluster">A text that differs between the backups of two clusters.</param>
 /// <param name="Link">Its place among the backups that a cluster runs itself; null for others.</param>
 public sealed record BackupSummary(
-    string ManifestName, string Manifest, long FromMs, long UntilMs, long Keys, string Cluster, ChainLink? Link = null);
+    string ManifestName, string Manifest, long FromMs, long UntilMs, long Keys, string Cluster, ChainLink? Link = null)
+{
+    /// <summary>The index of the flushes in a continuous backup, as text; null if its writer keeps none.</summary>
+    public string? Flushes { get; init; }
+}
 
 /// <summary>
 /// Names the predecessors of a continuous backup: those of its chain with a lower number. A number and not an id, since the direct

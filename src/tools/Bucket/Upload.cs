@@ -30,6 +30,8 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
     private readonly Dictionary<string, List<Piece>> _pieces = [];
     private readonly GuardedWrites _writes = new(objects.Store);
     private readonly Pruning _pruning = new(objects, nowMs ?? (static () => Ambient.NowMs), warn);
+    private readonly HashSet<string> _damagedFiles = [];
+    private BucketIndex? _index;
     private HashSet<string> _stored = [];
     private Knowledge _knowledge;
     private string? _version;
@@ -55,11 +57,32 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
     /// <summary>Why old objects stay in the bucket; null if none do. Any thread may ask.</summary>
     public string? PruningFailure => _pruning.Failure;
 
+    /// <summary>What the bucket's index says, also if pieces are missing; null if there is none, or it is yet to be read.</summary>
+    public BackupSummary? Indexed => _index?.Summary;
+
+    /// <summary>Whether the copy has any piece.</summary>
+    public bool HasObjects => _stored.Count > 0;
+
     /// <summary>The files of which the bucket has the start, or all.</summary>
     public IEnumerable<string> SentFiles => _pieces.Keys;
 
     /// <summary>The length of that start; null if the bucket has nothing of the file.</summary>
     public long? SentBytesOf(string file) => _pieces.GetValueOrDefault(file)?.LastOrDefault()?.End;
+
+    /// <summary>The lengths of the files that a restore can download.</summary>
+    public Dictionary<string, long> IndexedLengths() => (_index?.Files ?? []).Where(file => !_damagedFiles.Contains(file.Key))
+        .ToDictionary(static file => file.Key, static file => file.Value.LastOrDefault()?.End ?? 0);
+
+    /// <summary>Leaves the copy as it is, and goes on with a new one, which is yet to be prepared.</summary>
+    /// <param name="reason">Continues a sentence that begins with the address of the copy.</param>
+    public void BeginNewCopy(string reason)
+    {
+        string left = Address;
+        (_index, _knowledge, Published) = (null, Knowledge.None, null);
+        _pruning.KeepAll();
+        record.ChooseNewId();
+        warn($"{left} {reason}. That backup stays, and this one goes to {Address}.");
+    }
 
     /// <summary>Lets the next round list the bucket, and so replace pieces that somebody has deleted.</summary>
     public void ListAgain() => _knowledge = Knowledge.None;
@@ -71,14 +94,11 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
         (BucketIndex Index, string Version)? found = BucketIndex.Read(objects, record.Id);
         if (found?.Index is { } index && !(record.TryConfirm(index.Token) && index.Summary.UntilMs <= untilMs))
         {
-            string left = Address;
-            (found, _knowledge, Published) = (null, Knowledge.None, null);
-            _pruning.KeepAll();
-            record.ChooseNewId();
-            warn($"{left} is ahead of {directory}, or is written from a copy of it. That backup stays, and this one goes to {Address}.");
+            found = null;
+            BeginNewCopy($"is ahead of {directory}, or is written from a copy of it");
         }
 
-        _version = found?.Version;
+        (_index, _version) = (found?.Index, found?.Version);
         if (_knowledge == Knowledge.None || found is null) Adopt(found?.Index);
         _knowledge = Knowledge.All;
     }
@@ -115,7 +135,8 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
                 : throw new InvalidOperationException($"{file.Name} has not been sent")));
         _knowledge = Knowledge.Pieces;
         _version = _writes.Replace(BucketIndex.NameIn(record.Id), _version, ifMatch => index.Write(objects, record.Id, ifMatch));
-        Published = summary;
+        (_index, Published) = (index, summary);
+        _damagedFiles.RemoveWhere(file => index.Files.GetValueOrDefault(file, []).All(piece => IsReadable(file, piece)));
         record.TryConfirm(index.Token);
         _knowledge = Knowledge.All;
 
@@ -147,21 +168,35 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
         return (count + 1 >= MergeCount || end - start == Piece.MaxBytes || !file.Grows ? start : sent, end);
     }
 
-    // A piece that is gone, or whose key has left the key file, is sent again.
+    // A piece that is gone, or whose key has left the key file, is sent again. If the directory no longer has it, the
+    // index keeps all pieces of its file, since the object or the key may return.
     private void Adopt(BucketIndex? index)
     {
         _stored = [.. objects.Store.List(record.Id).Select(static it => it.Name).Where(name => name != BucketIndex.NameIn(record.Id))];
         _pieces.Clear();
+        _damagedFiles.Clear();
         Published = index?.Summary;
+        List<string> lost = [];
         foreach ((string file, Piece[] pieces) in index?.Files ?? [])
         {
-            _pieces[file] = [.. pieces.TakeWhile(it => objects.Keys.Has(it.KeyId) && _stored.Contains(it.NameIn(record.Id, file)))];
-            if (_pieces[file].Count < pieces.Length) Published = null;
+            _pieces[file] = [.. pieces.TakeWhile(it => IsReadable(file, it))];
+            if (_pieces[file].Count == pieces.Length) continue;
+            _damagedFiles.Add(file);
+            if (Files.StatusOf(Path.Combine(directory, file))?.Length >= pieces[^1].End) Published = null;
+            else lost.Add(file);
         }
 
         if (index is not null && Published is null)
             warn($"Pieces of {Address} are missing, or their key is no longer in the key file. They are uploaded again.");
+        foreach (string file in lost) _pieces[file] = [.. index!.Files[file]];
+        if (lost.Count > 0)
+        {
+            warn($"{lost.Count} files of {Address}, such as {lost[0]}, lack pieces or need a key that is not in the key file. "
+                + "The times that need them cannot be restored.");
+        }
     }
+
+    private bool IsReadable(string file, Piece piece) => objects.Keys.Has(piece.KeyId) && _stored.Contains(piece.NameIn(record.Id, file));
 
     // A merge deletes the small pieces, which may be the only good copy of their bytes.
     private void Repair(string file, Piece sent, Span<byte> bytes)

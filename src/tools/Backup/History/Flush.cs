@@ -16,17 +16,19 @@ public sealed record Flush(long Stamp, int? Database, SlotSet Slots)
     /// <summary>Flushes of different shards count as one if no more than this lies between two of them.</summary>
     public const int MaxGapMs = 60_000;
 
-    private const int MaxPartCount = 4096;
+    /// <summary>A search may forget all but this many flushes of single shards.</summary>
+    internal const int MaxPartCount = 4096;
 
     /// <summary>The latest flushes in a backup, the newest first. The list ends before a damaged span, whose fault is reported.</summary>
     /// <exception cref="InvalidDataException">The last flush may be in such a span.</exception>
     public static List<Flush> Latest(HistoryFolder history, HistoryIndex index, int count, Action<string> report)
     {
         List<Flush> flushes = [];
+        Func<long, List<Flush>?> listedIn = history.ListedFlushes();
         try
         {
             foreach (HistorySpan span in index.Spans.Reverse().TakeWhile(_ => flushes.Count < count))
-                flushes.AddRange(In(history.Read(span, span.Snapshots[0].Start, long.MaxValue, wantsOnlyFlushes: true)));
+                flushes.AddRange(Merge(PartsOf(history, span, listedIn)));
         }
         catch (InvalidDataException e) when (flushes.Count > 0)
         {
@@ -37,12 +39,32 @@ public sealed record Flush(long Stamp, int? Database, SlotSet Slots)
     }
 
     /// <summary>The latest flushes among changes, the newest first.</summary>
-    public static List<Flush> In(IEnumerable<SavedChange> changes)
+    public static List<Flush> In(IEnumerable<SavedChange> changes) => Merge(PartsIn(changes));
+
+    private static List<Flush> PartsOf(HistoryFolder history, HistorySpan span, Func<long, List<Flush>?> listedIn)
+    {
+        List<Flush> parts = [];
+        HistoryPlace start = span.Snapshots[0].Start;
+        // Without an index, one pass also checks that no block is missing.
+        if (listedIn(start.Segment) is null && listedIn(span.End.Segment - 1) is null)
+            return PartsIn(history.Read(span, start, long.MaxValue, wantsOnlyFlushes: true));
+        for (long segment = span.End.Segment; segment >= start.Segment && parts.Count < MaxPartCount; segment--)
+        {
+            // Before the seam of a SpanSplice, later stamps do not count.
+            long through = (span.Snapshots.FirstOrDefault(it => it.Start.Segment > segment)?.Start ?? span.End).Position.Stamp;
+            List<Flush> ofSegment = listedIn(segment) ?? PartsIn(FlushIndex.Read(history, span, segment));
+            parts.InsertRange(0, ofSegment.Where(part => part.Stamp <= through));
+        }
+
+        return parts;
+    }
+
+    private static List<Flush> Merge(List<Flush> parts)
     {
         // From the end: a flush of one shard must not claim the first shards of a flush of all that follows it.
         List<Flush> flushes = [];
         Dictionary<int, int> open = [];
-        foreach (Flush part in PartsIn(changes).AsEnumerable().Reverse())
+        foreach (Flush part in parts.AsEnumerable().Reverse())
         {
             if (open.TryGetValue(part.Database ?? -1, out int index) && flushes[index] is var later && later.Stamp - part.Stamp <= MaxGapMs
                 && !later.Slots.Overlaps(part.Slots.Bits))
@@ -62,8 +84,8 @@ public sealed record Flush(long Stamp, int? Database, SlotSet Slots)
     /// <summary>The database of a change that is a flush.</summary>
     public static int? DatabaseOf(SavedChange change) => change.Kind == ChangeKind.FlushAll ? null : change.Database;
 
-    // One for each stamp and database.
-    private static List<Flush> PartsIn(IEnumerable<SavedChange> changes)
+    /// <summary>One for each stamp and database.</summary>
+    internal static List<Flush> PartsIn(IEnumerable<SavedChange> changes)
     {
         List<Flush> parts = [];
         foreach (SavedChange change in changes.Where(static change => change.Kind != ChangeKind.Write))

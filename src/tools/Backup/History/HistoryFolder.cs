@@ -4,6 +4,7 @@
 //   changes-00000007.bin   a segment: ChangeBlocks
 //   snapshot-00000007/     an ordinary backup, whose changes begin with that segment
 //   snapshot.new/          the one that is being taken
+//   flushes.txt            the FlushIndex
 //   upload.txt             the UploadRecord, if it has a copy in a bucket
 //   prune-7                a request of PruneCommand
 using System;
@@ -41,6 +42,11 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
 
     internal BackupFiles Storage { get; } = files ?? BackupFiles.OnDisk;
 
+    /// <summary>Null unless the directory keeps only what its bucket lacks.</summary>
+    internal UploadSpool? Spool => Storage as UploadSpool;
+
+    internal string FlushFile { get; } = Path.Combine(path, "flushes.txt");
+
     internal string Draft { get; } = Path.Combine(path, "snapshot.new");
 
     /// <summary>The paths of its segments and snapshots. No snapshot has a greater number than the last segment.</summary>
@@ -61,6 +67,9 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
 
     /// <summary>Whether an exception is about files, and no bug.</summary>
     internal static bool IsFault(Exception e) => e is IOException or InvalidDataException or UnauthorizedAccessException;
+
+    /// <summary>The number in the name of a segment or a snapshot.</summary>
+    internal static long NumberOf(string name) => CNumber.Integer(PartName().Match(name).Groups["number"].Value);
 
     /// <summary>The checksum of the nodes.json in a directory.</summary>
     internal static string ChecksumOf(string backup) =>
@@ -102,6 +111,21 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
         }
     }
 
+    /// <summary>Finds the flushes of a segment without reading it, as <see cref="FlushIndex.PartsIn"/> does.</summary>
+    internal Func<long, List<Flush>?> ListedFlushes()
+    {
+        if (Storage is BucketFiles bucket) return segment => bucket.FlushesIn(SegmentOf(segment));
+        try
+        {
+            return new FlushIndex(Files.ReadAllText(FlushFile), ReadIndex()).PartsIn;
+        }
+        catch (Exception e) when (IsFault(e))
+        {
+            // The segments have the same.
+            return static _ => null;
+        }
+    }
+
     /// <summary>The dumps of a snapshot that have slots. Their own checksums are left to the caller.</summary>
     internal List<BackupDump> DumpsOf(HistorySnapshot snapshot)
     {
@@ -112,7 +136,7 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
         return backup.Read(out string fault)?.FindAll(static dump => dump.Slots.Count > 0) ?? throw new InvalidDataException(fault);
     }
 
-    internal long BytesOf(HistorySnapshot snapshot) => DumpsOf(snapshot).Sum(dump => LengthOf(dump.File));
+    internal long BytesOf(HistorySnapshot snapshot) => DumpsOf(snapshot).Sum(dump => LengthOf(dump.File, dump.Bytes));
 
     internal long LengthOf(string file) => Storage.LengthOf(file) ?? throw new InvalidDataException($"{file} is missing.");
 
@@ -124,10 +148,12 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     {
         try
         {
+            // The writer appends to this one, so the bucket's copy does not do.
+            if (span.Ending == SpanEnding.None) Spool?.Fetch(SegmentOf(span.End.Segment));
             return DumpsOf(snapshot).Select(static dump => (dump.File, dump.Bytes))
                 .Concat(Segments(snapshot.Start.Segment, span.End.Segment - 1).Select(static file => (File: file, Bytes: 0L)))
                 .Append((File: SegmentOf(span.End.Segment), Bytes: span.End.Length))
-                .Select(it => LengthOf(it.File) < it.Bytes ? $"{it.File} ends early." : null)
+                .Select(it => LengthOf(it.File, it.Bytes) < it.Bytes ? $"{it.File} ends early." : null)
                 .FirstOrDefault(static fault => fault is not null);
         }
         catch (InvalidDataException e)
@@ -237,6 +263,8 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
             + (earlier < later && earlier >= start.Segment ? $"{SegmentOf(earlier)} ends early, or " : "")
             + $"{SegmentOf(later)} is not the file that was written.");
     }
+
+    private long LengthOf(string file, long presumedBytes) => Spool?.IsPresumedInBucket(file) == true ? presumedBytes : LengthOf(file);
 
     private bool BeginsAsIndex()
     {

@@ -56,6 +56,9 @@ public sealed record HistorySpan(long Era, HistoryPlace End, IReadOnlyList<Histo
 
     /// <summary>The times that a restore takes. The data until a time is that of the stamp before it.</summary>
     public string Times => $"from {TimeText.Of(First + 1)} to {TimeText.Of(Last + 1)}";
+
+    /// <summary>Whether a segment is one of its own.</summary>
+    public bool HasSegment(long segment) => Snapshots[0].Start.Segment <= segment && segment <= End.Segment;
 }
 
 /// <summary>The spans of a continuous backup, the oldest first.</summary>

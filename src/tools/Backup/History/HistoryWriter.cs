@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
+using Hexad.Bucket;
 using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.Core;
@@ -89,7 +90,7 @@ public sealed class HistoryWriter : IDisposable
     /// <summary>Adds all changes up to a position, at which the cluster has these members.</summary>
     public void Append(IReadOnlyList<SavedChange> changes, ChangePosition through, IReadOnlyList<ClusterMember>? members = null)
     {
-        if (Open.End.Length >= SegmentBytes) BeginSegment();
+        if (Open.End.Length >= (_folder.Spool?.SegmentBytesOf(Open) ?? SegmentBytes)) BeginSegment();
         long length = ChangeBlock.Write(_segment!, Open.Era, Open.End.Position, through, changes);
         Span = Open with { End = Open.End with { Position = through, Length = Open.End.Length + length }, Members = members ?? [] };
     }
@@ -164,6 +165,33 @@ public sealed class HistoryWriter : IDisposable
         }
 
         return dropped.Length;
+    }
+
+    /// <summary>Gives up the end of the open span, for the room of the nodes. Reading goes on from its new end.</summary>
+    public void Shorten(HistoryIndex shorter)
+    {
+        Invariant.That(shorter.Spans[^1].Snapshots[0] == Open.Snapshots[0]);
+        Dispose();
+        (_stored, Span, _segment, _snapshotStart) = (shorter, null, null, null);
+        try
+        {
+            Store(shorter);
+        }
+        catch (IOException)
+        {
+            // A full disk takes the index only when the bytes are gone. After a crash here, the span ends as damaged.
+            Truncate();
+            Store(shorter);
+            return;
+        }
+
+        Truncate();
+
+        void Truncate()
+        {
+            foreach (string part in Unneeded(number => number >= LastStoredSegment)) _folder.Delete(part, Release.RoomForNodes);
+            if (Resume() is { } fault) throw new InvalidDataException(fault);
+        }
     }
 
     /// <summary>The paths of what has been dropped. Their numbers are never used again, so any thread may delete them.</summary>

@@ -3,6 +3,8 @@
 //   ReadingDuty     the stream of changes ─▶ segments         by the rules of ReadRefusals
 //   SnapshotDuty    the primaries ─▶ snapshots                SnapshotSchedule, SpanEndings
 //   RetentionDuty   deletes what is old                       Retention
+//   FlushDuty       segments ─▶ flushes.txt                   FlushIndex
+//   RoomDuty        watches the disk of a spool               UploadSpool
 //   UploadDuty      the directory ─▶ a bucket                 HistoryUpload
 //   HealthDuty      files ─▶ "restorable until" ─▶ cluster    Standstill
 //
@@ -116,12 +118,14 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
             new(endpoint, request.Credentials, _log.AdminCommands) { BackupName = NamePrefix + Name, Remembered = () => history.Members };
         using ChangeSource ofReading = Source(), ofSnapshots = Source(), ofHealth = Source();
         var reading = new ReadingDuty(history, ofReading, new ReadRefusals(request.PatienceSeconds * 1000L), _log);
-        var snapshots = new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value), _log)
+        var snapshots = new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value, folder), _log)
         {
             TheftEndUnixMs = TheftEndUnixMs,
         };
-        Duty[] duties = [reading, snapshots, retention];
+        Duty[] duties = [reading, snapshots, retention,
+            folder.Spool is { } spool ? new RoomDuty(spool, _log) : new FlushDuty(history, _log)];
         using UploadDuty? upload = request.Bucket.Address is { } address ? new(address, request, folder, Link, _log) : null;
+        upload?.Writer = history;
         if (upload is not null) duties = [.. duties, upload];
         var health = new HealthDuty(history, ofHealth, duties, _log);
 

@@ -17,6 +17,9 @@ internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, Rea
     private long _commitAt, _announcedStamp;
     private bool _hasRead;
 
+    // The changes wait in the logs of the nodes. RoomDuty reports it.
+    private bool IsPaused => history.Folder.Spool?.LacksRoomFor(0) == true;
+
     /// <summary>After its last step: reads up to the present.</summary>
     public void CatchUp()
     {
@@ -24,7 +27,7 @@ internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, Rea
         {
             if (history.Span is not { } first || source.IsStrangerTo(first.Members)) return;
             ChangePosition now = source.AskForNow(first.Era);
-            while (history.Span is { } span && span.Last < now.WholeStamp) Read(span, now);
+            while (history.Span is { } span && span.Last < now.WholeStamp && !IsPaused) Read(span, now);
         }
         catch (Exception e) when (e is ConnectionException or StreamRefusal)
         {
@@ -34,6 +37,12 @@ internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, Rea
 
     protected override int Step()
     {
+        if (IsPaused)
+        {
+            history.Use(static writer => writer.Commit());
+            return RetryMs;
+        }
+
         try
         {
             HistorySpan span = history.Span ?? BeginSpan();

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using Hexad.Bucket;
 using Hexad.Client;
@@ -11,6 +12,7 @@ public sealed class BucketFiles : BackupFiles
 {
     private readonly BackupChain _chain;
     private readonly string _directory;
+    private readonly Dictionary<BucketCopy, FlushIndex> _flushes = [];
 
     /// <summary>Takes an empty directory for the downloads.</summary>
     public BucketFiles(BackupChain chain, string directory)
@@ -54,6 +56,15 @@ public sealed class BucketFiles : BackupFiles
         (BucketCopy copy, string name) = Locate(path);
         copy.Download(name, FolderOf(copy));
         return Path.Combine(FolderOf(copy), name);
+    }
+
+    /// <inheritdoc cref="FlushIndex.PartsIn"/>
+    internal List<Flush>? FlushesIn(string segment)
+    {
+        (BucketCopy copy, string name) = Locate(segment);
+        if (!_flushes.TryGetValue(copy, out FlushIndex? index))
+            _flushes[copy] = index = new FlushIndex(copy.Summary.Flushes, HistoryIndex.Parse(copy.Summary.Manifest));
+        return index.PartsIn(HistoryFolder.NumberOf(name));
     }
 
     private string FolderOf(BucketCopy copy) => copy == _chain.Last ? _directory : Path.Combine(_directory, copy.Id);

@@ -18,6 +18,7 @@ internal sealed class UploadDuty : Duty, IDisposable
     private readonly IObjectStore _store;
     private readonly Upload _upload;
     private readonly HistoryUpload _history;
+    private readonly UploadSpool? _spool;
     private readonly long _everyMs;
     private readonly long? _ageMs;
     private long _dueAt, _listAt = Ambient.NowMs + ListEveryMs, _deleteAt;
@@ -30,6 +31,7 @@ internal sealed class UploadDuty : Duty, IDisposable
         _store = objects.Store;
         _upload = new Upload(objects, folder.Root, new UploadRecord(Path.Combine(folder.Root, "upload.txt")), log.Note);
         _history = new HistoryUpload(folder, _upload, link);
+        _spool = folder.Spool;
         _everyMs = TimeText.DurationMsOf(request.Bucket.Every ?? "5s")!.Value;
         _ageMs = request.MaxAge is null ? null : TimeText.DurationMsOf(request.MaxAge);
     }
@@ -44,6 +46,9 @@ internal sealed class UploadDuty : Duty, IDisposable
     /// <summary>The time until which the bucket can restore. It is 1 for no time, since 0 stands for a backup without a bucket.</summary>
     public long UploadedUntilMs => _upload.Published?.UntilMs ?? 1;
 
+    /// <summary>The writer of the directory; null if that is only being uploaded.</summary>
+    public SharedWriter? Writer { get; set; }
+
     /// <summary>Uploads the rest after the duty has stopped.</summary>
     public void CatchUp()
     {
@@ -56,7 +61,15 @@ internal sealed class UploadDuty : Duty, IDisposable
     protected override int Step()
     {
         long nextAt = Ambient.NowMs + _everyMs;
-        return TryRound() switch
+        Outcome outcome = TryRound();
+        _spool?.NoteUpload(hasSucceeded: outcome != Outcome.Failed);
+        if (outcome == Outcome.Failed && Writer?.Use(_history.MakeRoom) is { } stamp)
+        {
+            Log.Note($"The nodes need the disk, so the history after {TimeText.Of(stamp + 1)} is deleted before its upload. It is read "
+                + "again if their logs still have it when the upload goes on. Otherwise the backup has a gap from that time.");
+        }
+
+        return outcome switch
         {
             Outcome.SnapshotUnfinished => 0,
             Outcome.Current when _announced is null => RetryMs,

@@ -124,7 +124,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
             request = request with { Bucket = options with { Address = own.Target } };
         }
 
-        var folder = new HistoryFolder(own.IsBucket ? Path.Join(SpoolOf(machine), $"{own.Number}") : own.Target);
+        HistoryFolder folder = own.IsBucket ? NodeReserve.SpoolAt(machine, Path.Join(SpoolOf(machine), $"{own.Number}")) : new(own.Target);
         return new ContinuousBackup(request, new ClusterLog(console, CommandText.Plain), machine.SoundNode, folder)
         {
             Name = own.ReaderName,

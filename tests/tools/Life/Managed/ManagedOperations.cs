@@ -56,6 +56,8 @@ internal static class ManagedOperations
         new(2, RegionChanges.PromoteByMistake, Features.Standby),
         new(6, BackupChanges.MoveBackup, Features.Backup),
         new(2, BackupChanges.LoseBackupServer, Features.Backup),
+        new(1, SpoolLosses.LoseSpoolFiles, Features.Backup),
+        new(1, SpoolLosses.FillDiskInBucketOutage, Features.Backup),
         new(2, BackupChanges.LeaveFailingBucket, Features.Backup),
         new(1, BackupChanges.CutOffFromBucket, Features.Backup),
         new(6, ManagedRestores.RestoreDeletedKey, Features.Backup),

@@ -44,6 +44,8 @@ internal sealed class VirtualBucket
     /// <summary>What happens to the requests of all machines.</summary>
     public BucketFault Fault { get; set; }
 
+    public long DownloadedBytes { get; set; }
+
     public IfMatchSupport IfMatch { get; set; }
 
     /// <summary>The addresses of the machines that cannot reach it. Their requests time out.</summary>
@@ -89,7 +91,9 @@ internal sealed class VirtualBuckets
             VirtualBucket bucket = Reach();
             bool isPiece = name.Count(static c => c == '/') > 1;
             if (bucket.Fault == BucketFault.BreaksDownloads && isPiece && _downloadCount++ % 2 == 0) throw Failure("It has ended early.");
-            return bucket.Objects.GetValueOrDefault(prefix + name).Object is { } found ? found with { Bytes = [.. found.Bytes] } : null;
+            if (bucket.Objects.GetValueOrDefault(prefix + name).Object is not { } found) return null;
+            bucket.DownloadedBytes += found.Bytes.Length;
+            return found with { Bytes = [.. found.Bytes] };
         }
 
         public string Write(string name, ArraySegment<byte> bytes, string? ifVersion = null)

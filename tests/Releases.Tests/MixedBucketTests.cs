@@ -1,0 +1,36 @@
+using System.IO;
+using Hexad.Processes;
+using Xunit;
+
+namespace Hexad.Releases.Tests;
+
+[Trait("length", "long")]
+public sealed class MixedBucketTests
+{
+    [Fact]
+    public void An_upgraded_machine_continues_the_bucket_and_both_releases_restore_from_it()
+    {
+        Terminal.SkipUnlessAvailable();
+        Assert.SkipUnless(File.Exists(Terminal.SeaweedFs), "There is no SeaweedFS here (run scripts/prepare test, with micromamba)");
+        string? release = EarlierReleases.Program(EarlierReleases.Versions[0]);
+        Assert.SkipWhen(release is null, EarlierReleases.HowToBuild);
+        using var terminal = new Terminal(release);
+        terminal.Require("start_bucket");
+        terminal.Require("three_machines && hexad status --wait 120 && hexad backup s3://backups/shop");
+        terminal.Require("head -c 300000 /dev/urandom | hexad cli -e -x set before");
+        const string Copy = "cut -d ' ' -f 1 ?/backup/*/upload.txt", Snapshots = "grep ^snapshot a/backup/*/history.txt";
+        (string copy, string snapshots) = (terminal.Require(Copy), terminal.Require(Snapshots));
+
+        terminal.Install(SourceTree.Hexad);
+        terminal.Require("hexad service restart --dir a && hexad status --wait 120 && hexad cli -e set after 1");
+        terminal.Require("eventually test ! -e a/backup/1/changes-00000001.bin");
+        Assert.Equal("", terminal.Require("find a/backup -name '*.rdb'"));
+        Assert.Equal((copy, snapshots), (terminal.Require(Copy), terminal.Require(Snapshots)));
+
+        foreach (string restore in (string[])[$"'{release}' restore --dir b", "hexad restore"])
+        {
+            terminal.Require($"hexad cli -e flushall && {restore} --before-flush");
+            Assert.Equal("2", terminal.Require("hexad cli exists before after"));
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using System.IO;
+using System.Linq;
+using Hexad.Client;
+using Hexad.Life;
+using Hexad.Simulator.Virtual;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>What a backup to a bucket takes of its machine's disk, and what a restore downloads.</summary>
+[Trait("length", "long")]
+public sealed class BackupRoomTests(ITestOutputHelper output)
+{
+    private const int ValueBytes = 300_000, UploadMs = 12_000;
+
+    [Fact]
+    public void Ten_times_the_history_adds_at_most_a_fifth_to_the_disk_and_the_downloads() => Play(machines =>
+    {
+        VirtualBucket bucket = BackUp(machines);
+        (long Stored, long Local, long Downloaded) MeasureAfter(int days)
+        {
+            for (int day = 0; day < days; day++)
+            {
+                machines.Type(1, "backup --now");
+                Write(machines, count: 3);
+            }
+
+            Ambient.Sleep(UploadMs);
+            long before = bucket.DownloadedBytes;
+            machines.Type(2, "restore --only-missing --dry-run");
+            Assert.Contains("has no flush", machines.Type(2, "restore --before-flush --only-missing", exitCode: 1));
+            return (bucket.Objects.Values.Sum(it => (long)it.Object.Bytes.Length), SpoolBytes(machines), bucket.DownloadedBytes - before);
+        }
+
+        Write(machines, count: 1);
+        var young = MeasureAfter(days: 1);
+        var old = MeasureAfter(days: 12);
+        output.WriteLine($"Bytes in the bucket, on the disk and downloaded: {young}, and then {old}");
+        Assert.InRange(old.Stored, 10 * young.Stored, long.MaxValue);
+        Assert.InRange(old.Local, 1, young.Local * 6 / 5);
+        Assert.InRange(old.Downloaded, 4 * ValueBytes, young.Downloaded * 6 / 5);
+    });
+
+    [Theory]
+    [InlineData("1gb", false)]
+    [InlineData("1mb", true)]
+    public void In_an_outage_the_nodes_come_first_and_a_gap_is_reported(string logSize, bool hasGap) => Play(machines =>
+    {
+        VirtualBucket bucket = BackUp(machines);
+        machines.Type(1, $"cli --cluster changes 10.1.0.1:6380 on --cluster-max-size {logSize} --cluster-yes");
+        bucket.Fault = BucketFault.Unavailable;
+        Write(machines, count: 5);
+        long betweenMs = Ambient.UnixMs;
+        Assert.Equal(5, SpoolBytes(machines) / ValueBytes);
+
+        Disk disk = machines[1].Disk;
+        disk.CapacityBytes = disk.UsedBytes + 100_000;
+        Ambient.Sleep(UploadMs);
+        Write(machines, count: 1);
+        Assert.Equal(1, SpoolBytes(machines) / ValueBytes);
+        Assert.Contains("The backup is paused", machines.Type(2, "status", exitCode: 1));
+        disk.CapacityBytes += 3 << 20;
+        machines.Type(1, "cli --cluster call 10.1.0.1:6380 bgrewriteaof");
+        Ambient.Sleep(UploadMs);
+
+        (bucket.Fault, disk.CapacityBytes) = (BucketFault.None, long.MaxValue);
+        Ambient.Sleep(2 * UploadMs);
+        Assert.Equal(hasGap, machines.Type(2, "backup --list").Contains("gap"));
+        machines.Type(2, $"restore --until {betweenMs} --only-missing --dry-run", exitCode: hasGap ? 1 : 0);
+    });
+
+    private static VirtualBucket BackUp(SimulatedMachines machines)
+    {
+        VirtualBucket bucket = machines.World.Buckets.Create("backups", "operator");
+        Ambient.SetVariable("AWS_ACCESS_KEY_ID", "operator");
+        Ambient.SetVariable("AWS_SECRET_ACCESS_KEY", "secret");
+        machines.Form();
+        machines.Type(1, "backup s3://backups/shop");
+        return bucket;
+    }
+
+    // A small change comes last, so that the open segment has the same length whenever it is measured.
+    private static void Write(SimulatedMachines machines, int count)
+    {
+        for (int i = 0; i <= count; i++)
+        {
+            using var value = new MemoryStream(Ambient.RandomBytes(i < count ? ValueBytes : ValueBytes / 10));
+            AssertExit(0, machines.World.StartHexad(machines[2], ["cli", "-e", "-x", "set", i < count ? "large" : "small"], value));
+            Ambient.Sleep(700);
+        }
+    }
+
+    private static long SpoolBytes(SimulatedMachines machines, string folder = $"{Root}/backup") =>
+        machines[1].Disk.List(folder).Sum(name => machines[1].Disk.Peek($"{folder}/{name}")!.Length)
+        + machines[1].Disk.ListFolders(folder).Sum(name => SpoolBytes(machines, $"{folder}/{name}"));
+}
