@@ -6,14 +6,12 @@ using Xunit;
 
 namespace Hexad.Tools.Tests;
 
-/// <summary>Where the backup may go, when the machine b takes it over from a, and which readers that replaces.</summary>
+/// <summary>Where the backup may go, and which readers a takeover replaces.</summary>
 public sealed class OwnBackupTests
 {
-    private const long Wait = BackupWatch.LongestWaitMs;
+    private const long Wait = TakeoverWatch.LongestWaitMs;
 
-    private readonly BackupWatch _watch = new("b");
-    private BackupAssignment _present = new(4, "a", "s3://backups/my shop", "30d");
-    private ClusterGoal _goal = new([new("a", ["a:1"]), new("b", ["b:1"]), new("c", ["c:1"])]);
+    private readonly BackupAssignment _present = new(4, "a", "s3://backups/my shop", "30d");
 
     [Theory]
     [InlineData("/tmp")]
@@ -35,47 +33,14 @@ public sealed class OwnBackupTests
     }
 
     [Fact]
-    public void A_silent_machine_is_replaced_after_the_wait_under_the_next_number()
-    {
-        Assert.Null(Look(0));
-        Assert.Null(Look(Wait - 1));
-        Assert.Equal(_present with { Number = 5, Machine = "b" }, BackupAssignment.Parse(Look(Wait)?.Encode()));
-    }
-
-    [Fact]
-    public void Each_sign_of_life_and_each_successor_gets_the_whole_wait()
-    {
-        Assert.Null(Look(0));
-        Assert.Null(Look(Wait, answers: true));
-        Assert.Null(Look(2 * Wait));
-        Assert.Null(Look(3 * Wait, idleMs: 500));
-        Assert.Null(Look(4 * Wait));
-        _present = BackupAssignment.After(_present, "c", _present.Target);
-        Assert.Null(Look(5 * Wait));
-        Assert.Equal(6, Look(6 * Wait)?.Number);
-    }
-
-    [Theory]
-    [InlineData("s3://backups/shop", MachineState.Active, true)]
-    [InlineData("s3://backups/shop", MachineState.Draining, false)]
-    [InlineData("/var/backups/hexad", MachineState.Active, false)]
-    [InlineData("off", MachineState.Active, false)]
-    public void A_drain_hands_a_bucket_over_at_once_to_a_machine_that_stays(string target, MachineState own, bool takesOver)
-    {
-        _present = _present with { Target = target };
-        _goal = _goal.With(_goal.Machines[0] with { State = MachineState.Draining }).With(_goal.Machines[1] with { State = own });
-        Assert.Equal(takesOver, Look(0, idleMs: 0, answers: true) is not null);
-    }
-
-    [Fact]
     public void A_living_predecessor_writes_on_until_the_bucket_has_the_new_snapshot()
     {
         BackupAssignment own = _present with { Number = 3, Machine = "b" };
         RegisteredReader[] readers = [Reader("old", "own:3"), Reader("new", "own:4") with { RestorableUntilMs = 50, UploadedAtMs = 1 }];
-        Assert.Equal(own, _watch.ToWrite(_present, own, readers));
+        Assert.Equal(own, TakeoverWatch.ToWrite("b", _present, own, readers));
         Assert.Empty(_present.ReplacedIn(readers));
         readers[1] = readers[1] with { UploadedAtMs = 50 };
-        Assert.Null(_watch.ToWrite(_present, own, readers));
+        Assert.Null(TakeoverWatch.ToWrite("b", _present, own, readers));
         Assert.Equal([readers[0]], _present.ReplacedIn(readers));
     }
 
@@ -99,7 +64,4 @@ public sealed class OwnBackupTests
 
     private static RegisteredReader Reader(string id, string name, long idleMs = 0) =>
         new("backup", id, "", "", idleMs, 0, 0, $"hexad-backup:{name}");
-
-    private BackupAssignment? Look(long nowMs, long idleMs = Wait, bool answers = false) =>
-        _watch.Successor(_present, _goal, [Reader("a", "own:4", idleMs)], _ => answers, nowMs);
 }

@@ -27,6 +27,9 @@ public sealed class HistoryWriter : IDisposable
     private HistoryIndex _stored;
     private HistoryPlace? _snapshotStart;
 
+    // The start of a span that continues another writer's, until its first snapshot.
+    private HistoryPlace? _seam;
+
     /// <summary>Opens a directory, and deletes what was written after its last commit.</summary>
     public HistoryWriter(HistoryFolder folder)
     {
@@ -76,6 +79,14 @@ public sealed class HistoryWriter : IDisposable
         return Span = new HistorySpan(era, new HistoryPlace(after, segment), []) { Members = members ?? [] };
     }
 
+    /// <summary>Begins a span that also keeps the changes before its first snapshot. See <see cref="SpanSplice"/>.</summary>
+    public HistorySpan ContinueSpan(long era, ChangePosition seam, IReadOnlyList<ClusterMember> members)
+    {
+        Invariant.That(seam.EndsStamp);
+        if (Span is null) _seam = BeginSpan(era, seam, members).End;
+        return Open;
+    }
+
     /// <summary>Commits the span, and writes no more to it.</summary>
     public void EndSpan(SpanEnding ending)
     {
@@ -83,7 +94,7 @@ public sealed class HistoryWriter : IDisposable
         Span = Open with { Ending = ending };
         Commit();
         Dispose();
-        (Span, _segment, _snapshotStart) = (null, null, null);
+        (Span, _segment, _snapshotStart, _seam) = (null, null, null, null);
         Sweep();
     }
 
@@ -107,7 +118,7 @@ public sealed class HistoryWriter : IDisposable
     {
         if (Span is null) return false;
         if (Open.End.Length > 0 || (Open.Snapshots is [.., var last] && last.Start.Segment == Open.End.Segment)) BeginSegment();
-        _snapshotStart = Open.End;
+        _snapshotStart = _seam ?? Open.End;
         Sweep();
         return true;
     }
@@ -120,7 +131,7 @@ public sealed class HistoryWriter : IDisposable
         HistoryFolder.Delete(_folder.FolderOf(snapshot));
         Files.MoveFolder(_folder.Draft, _folder.FolderOf(snapshot));
         Span = Open with { Snapshots = [.. Open.Snapshots, snapshot], Origin = _folder.OriginOf(snapshot, Open.Era) };
-        _snapshotStart = null;
+        (_snapshotStart, _seam) = (null, null);
         Commit();
         return true;
     }

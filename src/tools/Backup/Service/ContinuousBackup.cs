@@ -118,6 +118,8 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
             new(endpoint, request.Credentials, _log.AdminCommands) { BackupName = NamePrefix + Name, Remembered = () => history.Members };
         using ChangeSource ofReading = Source(), ofSnapshots = Source(), ofHealth = Source();
         var reading = new ReadingDuty(history, ofReading, new ReadRefusals(request.PatienceSeconds * 1000L), _log);
+        if (Link is { } link && request.Bucket.Address is { } prefix)
+            reading.Continuation = new Continuation(() => BucketAccess.Open(prefix, request.Bucket, log), link, _log);
         var snapshots = new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value, folder), _log)
         {
             TheftEndUnixMs = TheftEndUnixMs,

@@ -20,6 +20,9 @@ internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, Rea
     // The changes wait in the logs of the nodes. RoomDuty reports it.
     private bool IsPaused => history.Folder.Spool?.LacksRoomFor(0) == true;
 
+    /// <summary>For the first span of a copy in a chain; null for other backups, and once the nodes have refused a span.</summary>
+    public Continuation? Continuation { get; set; }
+
     /// <summary>After its last step: reads up to the present.</summary>
     public void CatchUp()
     {
@@ -66,8 +69,14 @@ internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, Rea
         long era = source.AskForEra();
         IReadOnlyList<ClusterMember> members = source.AskForMembers(maxAgeMs: 0);
         ChangePosition now = source.AskForNow(era);
-        HistorySpan span = history.Use(writer => writer.BeginSpan(era, now, members));
         refusals.Reset();
+        if (history.Use(static writer => writer.Index.Spans is []) && Continuation?.Find(era, members) is { } seam)
+        {
+            Log.Line($"Continuing the backup in the bucket from {TimeText.Of(seam.Stamp + 1)}, with a new snapshot.");
+            return history.Use(writer => writer.ContinueSpan(era, seam, members));
+        }
+
+        HistorySpan span = history.Use(writer => writer.BeginSpan(era, now, members));
         Log.Line($"A new span begins, from the stream __changes__:{era}. It covers no time until its first snapshot is whole.");
         return span;
     }
@@ -84,7 +93,7 @@ internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, Rea
         catch (StreamRefusal e) when (e.Code != RefusalCode.Login)
         {
             SpanEnding ending = refusals.Judge(e.Code, span.Era, ServedEra(), Ambient.NowMs);
-            if (ending != SpanEnding.None) history.EndSpan(ending, e.Message);
+            if (ending != SpanEnding.None) GiveUp(ending, e.Message);
             else if (e.Code != RefusalCode.ChangesLost) throw;
             return 0;
         }
@@ -92,6 +101,12 @@ internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, Rea
         if (awaitsCover || Ambient.NowMs >= _commitAt) history.Use(Commit);
         bool isShort = changes.Count < ShortReplyCount && changes.Sum(static change => (long)change.Command.Length) < ShortReplyBytes;
         return isShort ? GatherMs : 0;
+    }
+
+    private void GiveUp(SpanEnding ending, string reason)
+    {
+        Continuation = null;
+        history.EndSpan(ending, reason);
     }
 
     // Throws unless a new span could begin now.

@@ -1,7 +1,7 @@
 // Every machine follows the BackupAssignment:
 //
 //   it names this machine              run the continuous backup, also while the shared document cannot be read
-//   it names a machine that is gone    take a backup to a bucket over, by compare-and-set
+//   its writer is gone or stuck        see TakeoverDuty
 //   the new backup can be restored     stop the one before it, remove its reader, and delete its local files if the bucket has them
 //
 // A machine that is cut off may write on beside its successor. Each has its own copy in the bucket, and a restore reads both.
@@ -30,7 +30,6 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
     private const string UploadedMark = "uploaded";
 
     private readonly NodeSession _node = new(machine, machine.Nodes);
-    private readonly BackupWatch _watch = new(machine.Settings.Address);
     private Writer? _writer;
 
     public Duty Duty => new("backup", 3000, Run) { Resources = this };
@@ -53,18 +52,11 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
         string? text = _node.Known(BackupAssignment.Entry);
         BackupAssignment? assignment = BackupAssignment.Parse(text);
         RegisteredReader[] readers = assignment is null ? [] : _node.Readers();
-        Follow(_watch.ToWrite(assignment, _writer?.Assignment, readers));
+        Follow(TakeoverWatch.ToWrite(machine.Settings.Address, assignment, _writer?.Assignment, readers));
         if (assignment is null)
         {
             if (goal is not null && BackupTarget.FirstOf(machine) is { } first)
                 _node.Facts.TrySet(BackupAssignment.Entry, null, first.Encode());
-            return;
-        }
-
-        if (goal is not null && _watch.Successor(assignment, goal, readers, Answers, Ambient.NowMs) is { } next)
-        {
-            if (_node.Facts.TrySet(BackupAssignment.Entry, text, next.Encode()))
-                context.Log($"This machine takes the backup over from {assignment.Machine}.");
             return;
         }
 
@@ -74,8 +66,6 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
         // A standby has no log of changes, so its backup waits for a promotion.
         if (_writer?.Backup.Trouble is { } trouble && !_node.IsStandby()) throw new MachineException(trouble);
     }
-
-    private bool Answers(string address) => ServiceHealth.Of(machine, address).Answers;
 
     private void Follow(BackupAssignment? own)
     {

@@ -44,6 +44,15 @@ internal sealed class TakeoverWatch(string machine)
         InGrace,
     }
 
+    /// <summary>What a machine writes, or null. A predecessor goes on until it can stop without leaving a gap.</summary>
+    public static BackupAssignment? ToWrite(
+        string address, BackupAssignment? present, BackupAssignment? running, IEnumerable<RegisteredReader> readers)
+    {
+        if (present is not { IsOn: true }) return null;
+        if (present.Machine == address) return present;
+        return present.IsBucket && present.RestorableUntilMs(readers) is null ? running : null;
+    }
+
     /// <summary>Whether to try the logs and the bucket now. <paramref name="askService"/> asks the writer's machine.</summary>
     public bool IsProofDue(BackupSight sight, Func<ServiceHealth> askService, long nowMs)
     {
