@@ -174,7 +174,7 @@ public sealed class RecoverTests : IDisposable
         lost.Server.Dispose();
         one.Replies["INFO everything"] = Bulk($"{first}\r\ndurability_mode:off\r\ndurability_state:off\r\n");
         other.Replies["INFO everything"] = Bulk($"{second}\r\ndurability_mode:off\r\ndurability_state:off\r\n");
-        Assert.Contains($"FOLDER --cluster-only-slots 0-99 --cluster-only-missing --cluster-until {position}",
+        Assert.Contains($"FOLDER --cluster-only-slots 0-99 --cluster-only-missing --cluster-until end-of:{position}",
             ScriptedCluster.Run(["recover", "--dry-run", "--patience", "0", one.Address]).Item2, StringComparison.Ordinal);
     }
 

@@ -81,6 +81,9 @@ public sealed record ClusterRequest
     /// <summary>Whether restore goes back to just before the last flush.</summary>
     public bool BeforeFlush { get; init; }
 
+    /// <summary>The numbers of the databases that restore touches, with commas; null for all.</summary>
+    public string? Databases { get; init; }
+
     /// <summary>The glob of the keys that restore puts back into a running cluster; null for a restore of all keys.</summary>
     public string? Pattern { get; init; }
 

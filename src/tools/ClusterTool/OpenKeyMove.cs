@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using Hexad.Client;
 using Hexad.Core;
 
@@ -24,6 +25,10 @@ public static class OpenKeyMove
                 log.Warn($"[WARNING] At {node.Address}, clients may miss keys that are being moved: {fault}");
         }
     }
+
+    /// <summary>Whether a key exists only during a move: its record, or a key under a temporary name.</summary>
+    public static bool Owns(ReadOnlySpan<byte> key) =>
+        key.StartsWith("{{"u8) && (Ascii.Equals(key, Key) || ParkedKeys.IsTemporaryName(key));
 
     /// <summary>Prints the command that finishes a move, if one is open.</summary>
     public static void Warn(ClusterMap map, ClusterLog log)

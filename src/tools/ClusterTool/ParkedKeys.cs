@@ -21,6 +21,13 @@ internal sealed class ParkedKeys(ClusterMap map, GroupMove move, ClusterLog log)
     private readonly List<(ClusterNode Source, int Database, byte[][] Keys)> _copied = [];
     private int _nextNumber;
 
+    /// <summary>Whether a name that begins with two braces is that of a parked or a discarded key.</summary>
+    public static bool IsTemporaryName(ReadOnlySpan<byte> name)
+    {
+        ReadOnlySpan<byte> rest = name[2..].TrimStart("0123456789"u8);
+        return rest.StartsWith(Bytes(Infix)) || Ascii.Equals(rest, DiscardedSuffix);
+    }
+
     /// <summary>Copies all originals. None is deleted before, since that would end the compaction rules of others.</summary>
     public bool Copy() => ForOriginals((source, database, keys) =>
     {

@@ -69,18 +69,19 @@ public sealed class DamagedCopyTests
     });
 
     [Theory]
-    [InlineData(Data, 0)]
-    [InlineData(Records, 16383)]
-    public void When_both_copies_are_damaged_the_advised_restore_brings_the_keys_back(string file, int slot) => Play(machines =>
+    [InlineData(Data, 0, false)]
+    [InlineData(Records, 16383, true)]
+    public void When_both_copies_are_damaged_the_advised_restore_brings_the_keys_back(string file, int slot, bool isBucket) =>
+        Play(machines =>
     {
         var scene = new TroubleScene(machines);
-        machines.Type(1, "backup /backup");
+        machines.Type(1, $"backup {(isBucket ? MeantRestoreTests.NewBucket(machines) : "/backup")}");
         PrintedCommand[] advice = DamageBoth(machines, scene, file, slot);
         string printed = string.Concat(advice.TakeWhile(static command => command.Verb != "restore").Select(it => scene.Follow(it)));
         // The operator is slow, so the backup goes on with the empty shard.
         Ambient.Sleep(20_000);
         PrintedCommand restore = AwaitLossAlone(machines).Commands[0];
-        Assert.Matches(@"(?s)stop the clients first.*hexad restore --only-slots \S+ --only-missing --until \d", printed);
+        Assert.Matches(@"(?s)stop the clients first.*hexad restore --only-slots \S+ --only-missing --until end-of:\d", printed);
         Assert.Matches("(LAST|ONLY) COPY", machines.Type(1, "status", exitCode: 1));
         Assert.Contains(restore.Text, printed);
         Assert.Contains("still lack", machines.Type(1, $"restore --only-missing --until {Ambient.UnixMs}"));

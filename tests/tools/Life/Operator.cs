@@ -94,9 +94,10 @@ internal sealed class Operator(HandRunLife life)
         {
             // The restores of a lost shard are alternatives. A second one, of an earlier time, would bring back deleted keys.
             bool restoresSlots = arguments.Contains("--cluster-only-slots");
-            if (restoresSlots && restoreOfSlots is { IsOk: true } first && arguments is [.., "--cluster-until", var position])
+            if (restoresSlots && restoreOfSlots is { IsOk: true } first && arguments is [.., "--cluster-until", _])
             {
-                life.Check(() => BackupChecks.RequireNoEarlier(life, position, first));
+                Result advised = RunAndAmend([.. arguments, "--cluster-dry-run"]);
+                life.Check(() => BackupChecks.RequireNoEarlier(life, advised, first));
                 continue;
             }
 

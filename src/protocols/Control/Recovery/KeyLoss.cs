@@ -11,10 +11,16 @@ namespace Hexad.Control;
 /// </summary>
 /// <param name="Slots">Those that nobody has restored or given up.</param>
 /// <param name="UnixMs">The cluster's time just before they were emptied.</param>
-/// <param name="BackupPosition">Up to where the continuous backup has their keys; null without one.</param>
+/// <param name="BackupPosition">What the continuous backup had last reported as its end; null without one.</param>
 public sealed record KeyLoss(SlotSet Slots, long UnixMs, string? BackupPosition)
 {
     public const string Entry = "manager-lost-keys";
+
+    /// <summary>
+    /// With this before a position, a restore goes to the end of the stream that has it. A backup can have more than it has reported, and
+    /// its bucket less.
+    /// </summary>
+    public const string EndOf = "end-of:";
 
     private const string NoPosition = "-";
 

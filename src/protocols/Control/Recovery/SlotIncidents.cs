@@ -26,7 +26,7 @@ internal sealed class SlotIncidents(ObservedCluster cluster, CommandText command
         if (BackupPosition() is not { } position) return restore;
         string continuous = commands.IsOnMachine ? commands.ForMachine("restore", "--only-slots", slots, "--only-missing").Text
             : Restore(commands, cluster.Any, "FOLDER", slots);
-        return $"{restore}\nFrom the continuous backup:\n{continuous} {commands.RestoreOption("until")} {position}";
+        return $"{restore}\nFrom the continuous backup:\n{continuous} {commands.RestoreOption("until")} {KeyLoss.EndOf}{position}";
     }
 
     /// <summary>One for each former owner, since each has its own files. A standby gets the keys from its source again.</summary>

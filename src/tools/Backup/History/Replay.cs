@@ -25,6 +25,11 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
     /// <summary>The last stamp whose changes it has.</summary>
     public long Stamp => through;
 
+    /// <summary>Takes the changes of the next stamp, if the replay goes on up to a flush in that; null otherwise.</summary>
+    public FlushStamp? NextFlush { get; init; }
+
+    public ReplayEnd Point => new(Stamp, PrecedesFlush: NextFlush is not null);
+
     /// <summary>The one with slot 0 is the first, so that indexes exist before their keys arrive.</summary>
     public List<BackupDump> Dumps { get; } = [];
 
@@ -94,7 +99,7 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
                 Dumps.Add(dump with { Changes = path });
             }
 
-            foreach (SavedChange change in history.Read(span, Snapshots[^1].Start, Stamp))
+            foreach (SavedChange change in Changes())
             {
                 if (GroupBarrier.GroupsIn(change.Command) is { } groups)
                 {
@@ -136,6 +141,19 @@ internal sealed class Replay(HistoryFolder history, HistorySpan span, long throu
     });
 
     public void Dispose() => _folder.Dispose();
+
+    private IEnumerable<SavedChange> Changes()
+    {
+        foreach (SavedChange change in history.Read(span, Snapshots[^1].Start, NextFlush is null ? Stamp : Stamp + 1))
+        {
+            if (change.Stamp <= Stamp) yield return change;
+            else NextFlush!.Add(change);
+        }
+
+        // A part of a stamp can have a part of a transaction.
+        if (NextFlush is null || span.Last == Stamp) yield break;
+        foreach (SavedChange write in NextFlush.Writes) yield return write;
+    }
 
     private void Take(BackupDump dump)
     {

@@ -16,6 +16,9 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
 {
     private const int ListedFlushCount = 10, ComparedFlushCount = 3;
 
+    /// <summary>The index, if <see cref="Prepare"/> has chosen its latest time.</summary>
+    public HistoryIndex? IndexOfLatest { get; private set; }
+
     /// <summary>
     /// The last stamp before a time, or before the change with a position; null for other text. The other changes of that stamp may be
     /// parts of the same transaction.
@@ -24,15 +27,16 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         // "2026-03" is no position.
         ChangePosition.Parse(text.Trim()) is { Stamp: > int.MaxValue } position ? position.WholeStamp : TimeText.UnixMsOf(text) - 1;
 
-    /// <summary>The stamp, and the span that covers it. That needs no cluster.</summary>
+    /// <summary>The point, and the span that covers it. That needs no cluster.</summary>
     /// <exception cref="InvalidDataException">There is none, or the user has to choose.</exception>
-    public (HistoryIndex Index, HistorySpan Span, long Stamp) Find()
+    public (HistoryIndex Index, HistorySpan Span, ReplayEnd Point) Find()
     {
         if (!history.Exists) throw new InvalidDataException($"{history.Root} is not the directory of a continuous backup.");
         HistoryIndex index = ReadIndex();
-        long stamp = Choose(index);
-        log.Line($"The data until {TimeText.Of(stamp + 1)}, which is position {ChangePosition.EndOf(stamp)}.");
-        return index.Find(stamp) is var (span, _) ? (index, span, stamp) : throw Uncovered(index, "The backup does not cover that time.");
+        ReplayEnd point = Choose(index);
+        long stamp = point.Stamp;
+        log.Line($"The data until {TimeText.Of(stamp + 1)}, which is position {point.Position}.");
+        return index.Find(stamp) is var (span, _) ? (index, span, point) : throw Uncovered(index, "The backup does not cover that time.");
     }
 
     /// <summary>Checks all files that the restore needs, and prepares their replay; null after an error, which is printed.</summary>
@@ -41,11 +45,14 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         Replay? replay = null;
         try
         {
-            (_, HistorySpan span, long stamp) = Find();
-            replay = new Replay(history, span, stamp, log);
+            (_, HistorySpan span, ReplayEnd point) = Find();
+            long stamp = point.Stamp;
+            replay = new Replay(history, span, stamp, log) { NextFlush = point.PrecedesFlush ? new() : null };
             ChooseDumps(replay, span, slots);
             log.Line($"That is {string.Join(" with ", replay.Snapshots.Select(history.FolderOf))} and {Fill(replay, span)} later writes.");
-            log.Report.Results.Add([("until", TimeText.Of(stamp + 1)), ("position", ChangePosition.EndOf(stamp))]);
+            if (replay.NextFlush?.LeftOutCount is > 0 and var count)
+                log.Warn($"*** Left out: {count} writes of the flush's own millisecond. They may be in a transaction with later ones.");
+            log.Report.Results.Add([("until", TimeText.Of(stamp + 1)), ("position", point.Position)]);
             return replay;
         }
         catch (Exception e) when (HistoryFolder.IsFault(e))
@@ -64,7 +71,8 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
 
     private static InvalidDataException Uncovered(HistoryIndex index, string text) => new($"{text} It covers {index.Times}.");
 
-    private string Until(long stamp) => $"{log.Option("until")} {ChangePosition.EndOf(stamp)}";
+    private string Until(long stamp, bool precedesFlush = false) =>
+        $"{log.Option("until")} {new ReplayEnd(stamp, precedesFlush).Position}";
 
     private HistoryIndex ReadIndex()
     {
@@ -126,44 +134,69 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         if (counts.Max() == counts[0] || counts[0] is null) return;
         throw new InvalidDataException("There were more keys before an earlier flush, so the last one may only have made room for a "
             + $"restore. Choose one of these in place of {log.Option("before-flush")}:" + string.Concat(stamps.Zip(counts).Reverse()
-                .Where(static it => it.Second is not null).Select(it => $"\n  {Until(it.First)}   {it.Second} keys")));
+                .Where(static it => it.Second is not null).Select(it => $"\n  {Until(it.First, precedesFlush: true)}   {it.Second} keys")));
     }
 
     // Null if that time cannot be restored.
     private long? KeyCountAt(HistorySpan span, long stamp)
     {
-        using var replay = new Replay(history, span, stamp, log);
+        using var replay = new Replay(history, span, stamp, log) { NextFlush = new() };
         replay.Choose(span.Snapshots);
-        if (replay.Covered.Count < Layout.SlotCount || history.WholeUntil(span, replay.Snapshots[^1]) < stamp) return null;
+        if (replay.Covered.Count < Layout.SlotCount || history.WholeUntil(span, replay.Snapshots[^1]) <= stamp) return null;
         replay.Fill();
         long count = 0;
-        return replay.ForEachLoaded((_, server) => (count += DumpServer.KeyCountOf(server)) >= 0) ? count : null;
+        return replay.ForEachLoaded((_, server) => (count += request.CountChosenKeys(server)) >= 0) ? count : null;
     }
 
-    private long Choose(HistoryIndex index)
+    private ReplayEnd Choose(HistoryIndex index)
     {
-        if (request is { DefaultsToLatest: true, Until: null, BeforeFlush: false }) return Latest(index);
+        if (request is { DefaultsToLatest: true, Until: null, BeforeFlush: false }) return ChooseLatest(index);
         if (request.BeforeFlush == request.Until is not null)
             throw Uncovered(index, $"A continuous backup needs either {log.Option("until")} TIME or {log.Option("before-flush")}.");
-        if (request.Until is not { } text) return LastFlush(index).Stamp - 1;
-        if (text.Trim().ToLowerInvariant() is "latest" or "now") return Latest(index);
-        return StampBefore(text) ?? throw new InvalidDataException($"'{text}' is no time. It can be latest, a position, {TimeText.Forms}.");
+        if (request.Until is not { } text) return ReplayEnd.Before(LastFlush(index));
+        if (text.Trim().ToLowerInvariant() is "latest" or "now") return ChooseLatest(index);
+        if (text.StartsWith(KeyLoss.EndOf, StringComparison.Ordinal) && StampBefore(text[KeyLoss.EndOf.Length..]) is { } reported)
+            return new ReplayEnd(EndOfStream(index, reported));
+        return ReplayEnd.Parse(text)
+            ?? throw new InvalidDataException($"'{text}' is no time. It can be latest, a position, {TimeText.Forms}.");
+    }
+
+    private ReplayEnd ChooseLatest(HistoryIndex index)
+    {
+        IndexOfLatest = index;
+        return new ReplayEnd(Latest(index));
+    }
+
+    // The loss of a shard gives the stream a new name, so the end of the old one has the last of the shard's keys.
+    private long EndOfStream(HistoryIndex index, long stamp)
+    {
+        HistorySpan earlier = index.Find(stamp)?.Span ?? index.Covering.Where(span => span.Last < stamp).MaxBy(static span => span.Last)
+            ?? throw Uncovered(index, "The backup has nothing from before that position.");
+        long end = index.Covering.Where(span => span.Era == earlier.Era).Max(static span => span.Last);
+        if (end < stamp)
+        {
+            log.Warn($"*** This backup lacks any writes between {TimeText.Of(end + 1)} and {TimeText.Of(stamp + 1)}. They may not have "
+                + "been uploaded.");
+        }
+
+        return end;
     }
 
     private Flush LastFlush(HistoryIndex index)
     {
-        List<Flush> flushes = Flush.Latest(
-            history, index, ListedFlushCount, fault => log.Warn($"*** Earlier flushes cannot be listed: {fault}"));
+        List<Flush> flushes =
+        [
+            .. Flush.Latest(history, index, int.MaxValue, fault => log.Warn($"*** Earlier flushes cannot be listed: {fault}"))
+                .Where(request.Chooses).DistinctBy(static flush => (flush.Stamp, flush.Database)).Take(ListedFlushCount),
+        ];
         if (flushes.Count > 0) log.Line($"The last flushes, each with the position that {log.Option("until")} takes to stop before it:");
-        foreach ((long stamp, int? database, var slots) in Enumerable.Reverse(flushes))
-        {
-            log.Line($"  {TimeText.Of(stamp)}  {ChangePosition.EndOf(stamp - 1)}  {(database is null ? "flushall" : $"flushdb {database}")}"
-                + $" in {(slots.Count == Layout.SlotCount ? "all" : slots.Count)} slots");
-        }
+        foreach (Flush flush in Enumerable.Reverse(flushes))
+            log.Line($"  {TimeText.Of(flush.Stamp)}  {ReplayEnd.Before(flush).Position}  {FlushAdvice.Describe(flush)}");
 
         // A backup that lags or has stopped may lack the flush that the user means.
         if (index.Spans is [.., var last] && Obstacle(last) is { } obstacle) throw new InvalidDataException(obstacle);
-        if (flushes.Count == 0) throw Uncovered(index, "The backup has no flush.");
+        if (flushes.Count == 0)
+            throw Uncovered(index, $"The backup has no flush{(request.Databases is null ? "" : " of that database")}.");
         log.Line($"The backup ends at {TimeText.Of(index.Spans[^1].Last + 1)}. A later flush would not be in it.");
         if (index.Spans.SkipLast(1).FirstOrDefault(span => flushes[0].Stamp <= span.End.Position.Stamp) is { } ended)
         {
@@ -200,14 +233,14 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         }
     }
 
-    private static long? FirstFlush(ChangeSource source, HistorySpan span)
+    private long? FirstFlush(ChangeSource source, HistorySpan span)
     {
         long now = source.AskForNow(span.Era).WholeStamp;
         List<SavedChange> changes = [];
         for (ChangePosition? read = span.End.Position; read is { } position && position.WholeStamp < now; changes.Clear())
         {
             read = source.Read(span.Era, $"{position}", blockMs: 0, changes);
-            if (Flush.In(changes) is [_, ..] found) return found.Min(static flush => flush.Stamp);
+            if (Flush.In(changes).FindAll(request.Chooses) is [_, ..] found) return found.Min(static flush => flush.Stamp);
         }
 
         return null;

@@ -9,7 +9,7 @@ namespace Hexad.Backup;
 
 /// <summary>A temporary server that has a part of a dump.</summary>
 /// <param name="Server">The connection to it.</param>
-/// <param name="Databases">Those that have keys.</param>
+/// <param name="Databases">Those of the chosen ones that have keys.</param>
 /// <param name="Index">The number of the part.</param>
 /// <param name="DumpKeyCount">The number of keys in all parts.</param>
 internal sealed record LoadedPart(ClusterNode Server, List<int> Databases, int Index, long DumpKeyCount);
@@ -38,7 +38,7 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
         // A restore of a pattern needs an empty database.
         int databases = Math.Max(DefaultDatabases, _clusterDatabases + 1);
         var parts = new DumpParts(dump with { Options = options }, databases, RestoreMemory.LimitBytes(map.Nodes.Any(IsLocal)), log);
-        var contents = new Contents();
+        var contents = new Contents(request);
         _prepared[dump] = (parts, contents);
         if (request.OnlyDefinitions) parts.KeepOnlyDefinitions();
         var progress = new Progress(log, "parts tried", parts.Count);
@@ -66,10 +66,25 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
             if (!AcceptsReplay(dump, contents) || !HasDatabases(dump, contents)) return false;
             if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
             if (!request.OnlyDefinitions && !new ExpiredFields(source, new ClusterClock(map.Nodes[0])).Remove(info.Text)) return false;
-            return action(new LoadedPart(source, InfoText.Databases(info.Text), index++, contents.KeyCount));
+            return action(new LoadedPart(source, InfoText.Databases(info.Text).FindAll(request.Chooses), index++, contents.KeyCount));
         });
         if (parts.IsTooLarge) log.Bad(Advice);
         return isDone;
+    }
+
+    /// <summary>The chosen databases in which dumps have keys; null after an error, which is printed.</summary>
+    public HashSet<int>? DatabasesOf(List<BackupDump> dumps)
+    {
+        HashSet<int> databases = [];
+        foreach (BackupDump dump in dumps)
+        {
+            if (!Prepare(dump)) return null;
+            (DumpParts parts, Contents contents) = _prepared[dump];
+            if (!contents.IsKnown && !parts.ForEach(contents.Add)) return null;
+            databases.UnionWith(contents.Databases);
+        }
+
+        return databases;
     }
 
     public void Dispose()
@@ -99,7 +114,7 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
     }
 
     /// <summary>What the parts of a dump have together.</summary>
-    private sealed class Contents
+    private sealed class Contents(ClusterRequest request)
     {
         public bool IsKnown { get; private set; }
 
@@ -107,14 +122,16 @@ internal sealed class DumpLoader(ClusterRequest request, ClusterMap map, Cluster
 
         public long KeyCount { get; private set; }
 
-        public int LastDatabase { get; private set; }
+        public SortedSet<int> Databases { get; } = [];
+
+        public int LastDatabase => Databases.Max;
 
         public bool Add(DumpServer server, ClusterNode source)
         {
             if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
             Failures.UnionWith(server.Failures);
-            KeyCount += DumpServer.KeyCountOf(source);
-            LastDatabase = InfoText.Databases(info.Text).Append(LastDatabase).Max();
+            KeyCount += request.CountChosenKeys(source);
+            Databases.UnionWith(InfoText.Databases(info.Text).Where(request.Chooses));
             IsKnown = true;
             return true;
         }

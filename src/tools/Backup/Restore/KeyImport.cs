@@ -61,6 +61,9 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     /// <summary>The number of those that the cluster had already, and has kept.</summary>
     public long KeptCount { get; private set; }
 
+    /// <summary>The number of the written keys that an <see cref="OpenKeyMove"/> owns.</summary>
+    public long ParkedCount { get; private set; }
+
     /// <summary>
     /// With <c>only-missing</c>: the number of kept keys whose payloads differ. For a large set or hash, that may be only the order.
     /// </summary>
@@ -113,10 +116,12 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     }
 
     /// <summary>Counts the replies to such commands, while their database is selected; false after an error, which is printed.</summary>
-    internal bool Count(ClusterNode target, List<Reply> replies, Func<int, (byte[] Key, byte[] Payload)> valueAt)
+    internal bool Count(ClusterNode target, List<Reply> replies, Func<int, (ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Payload)> valueAt)
     {
         IEnumerable<int> existing = Enumerable.Range(0, replies.Count).Where(i => IsExisting(replies[i]));
-        if (request.OnlyMissing && !Compare(target, [.. existing.Select(valueAt)])) return false;
+        IEnumerable<(byte[], byte[])> refused = existing.Select(valueAt).Select(static it => (it.Key.ToArray(), it.Payload.ToArray()));
+        if (request.OnlyMissing && !Compare(target, [.. refused])) return false;
+        ParkedCount += Enumerable.Range(0, replies.Count).Count(i => !replies[i].IsError && OpenKeyMove.Owns(valueAt(i).Key.Span));
         List<Reply> refusals = replies.FindAll(IsFull);
         KeptCount += replies.Count(IsExisting);
         KeyCount += replies.Count - refusals.Count;

@@ -92,7 +92,7 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
 
     private bool ListKeys(ClusterNode master, KeyDifference unsaved) =>
         master.Slots.Count == 0 || (master.Ask(out Reply info, "INFO", "keyspace")
-        && InfoText.Databases(info.Text).TrueForAll(database => master.InDatabase(database, () => Scan(master, keys =>
+        && InfoText.Databases(info.Text).Where(request.Chooses).All(database => master.InDatabase(database, () => Scan(master, keys =>
         {
             foreach (byte[] key in keys) unsaved.Include(new SourceKey(database, key));
             return true;
@@ -108,7 +108,9 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
         {
             (ClusterNode source, List<int> databases) = (part.Server, part.Databases);
             changed.Add(new KeyList(NewFile));
-            _spareDatabase = Enumerable.Range(0, databases.Count + 1).Except(databases).First();
+            if (!source.Ask(out Reply info, "INFO", "keyspace")) return false;
+            List<int> used = InfoText.Databases(info.Text);
+            _spareDatabase = Enumerable.Range(0, used.Count + 1).Except(used).First();
             return OpenKeyMove.HasUsualNames(source, log) && SearchDefinitions.DropFrom(source) && databases.TrueForAll(
                 database => source.InDatabase(database, () => Scan(source, keys => ComparePage(source, database, keys))));
         }

@@ -33,8 +33,8 @@ internal sealed class RestoreBatch(bool replaces)
         if (replaces) AddArgument("REPLACE"u8);
     }
 
-    public (byte[] Key, byte[] Payload) ValueAt(int index) =>
-        (Bytes[_values[index].Key].ToArray(), Bytes[_values[index].Payload].ToArray());
+    public (ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Payload) ValueAt(int index) =>
+        (Bytes[_values[index].Key], Bytes[_values[index].Payload]);
 
     public void Clear()
     {

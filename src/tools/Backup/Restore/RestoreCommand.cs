@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -27,7 +26,11 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     public BackupFiles Storage { get; init; } = BackupFiles.OnDisk;
 
     // The option for the same time in another command.
-    private string Time => _replay is null ? "" : $" {log.Option("until")} {ChangePosition.EndOf(_replay.Stamp)}";
+    private string Time => _replay is null ? "" : $" {log.Option("until")} {_replay.Point.Position}";
+
+    // The database whose flush this restore undoes, if the request has chosen no databases.
+    private int? UnchosenFlushedDatabase =>
+        request.Databases is null && _replay?.NextFlush?.First is { } flush ? Flush.DatabaseOf(flush) : null;
 
     /// <summary>Returns the exit code.</summary>
     public int Run(Endpoint endpoint, string path)
@@ -37,14 +40,20 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         var history = new HistoryFolder(path, Storage);
         using BackupHold hold = history.Exists ? history.Hold() : new BackupHold(path);
         if (!history.Exists && request is { Until: null, BeforeFlush: false }) return Run(endpoint, path, slots);
-        using (_replay = new RestoreTime(request, log, history, endpoint).Prepare(slots))
+        var time = new RestoreTime(request, log, history, endpoint);
+        using (_replay = time.Prepare(slots))
         {
             if (_replay is null) return 1;
 
             // "15m", "latest" and the last flush may be other times by then.
             log.Repetition = $"the same command with{Time} in place of its {log.Option(request.BeforeFlush ? "before-flush" : "until")}";
-            return Run(endpoint, path, slots) == 0 && _replay.FailedDumps.Count == 0 ? 0 : 1;
+            int exitCode = Run(endpoint, path, slots) == 0 && _replay.FailedDumps.Count == 0 ? 0 : 1;
+            // Only now, since the backup of an earlier release has no index of its flushes.
+            if (time.IndexOfLatest is { } index) new FlushAdvice(request, log).NameLast(history, index, CommandWith);
+            return exitCode;
         }
+
+        string CommandWith(string options) => log.Commands.Restore($"{endpoint}", $"{SameBackup(path)} {options}");
     }
 
     private int Run(Endpoint endpoint, string path, SlotSet slots) => CheckedDumps(path, slots, out bool isComplete) is { } dumps
@@ -85,8 +94,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         (string path, string address) = (source.Path, map.Nodes[0].Address);
         WarnOfWhatIsUndone();
         string[] key = [map.Identity, Path.GetFullPath(path) + Time, .. request.OnlySlots is null ? (string[])[] : [request.OnlySlots]];
-        var state = new StateFile(request, log, key);
-        if (_replay is not null && !state.Exists && !MayMix(map)) return 1;
+        var state = new StateFile(request, log, request.Databases is null ? key : [.. key, $"database {request.Databases}"]);
+        if (_replay is not null && !state.Exists && !(MayMix(map) && ConfirmDatabases(loader, source.Dumps))) return 1;
         if (!request.DryRun && !source.Dumps.TrueForAll(loader.Prepare)) return Unfinished(map);
         var import = new KeyImport(request, map, log, _run)
         {
@@ -116,7 +125,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         // The number of keys after a replay, or without a manifest, is known only when a file is loaded.
         int exitCode = _run.Run(new Plan([.. adoption, .. steps, .. newEra, .. _settingsSteps])
         {
-            Unit = _replay is null && !IsOfOneNode(path) ? "keys" : null,
+            Unit = _replay is null && request.Databases is null && !IsOfOneNode(path) ? "keys" : null,
             Question = question,
         });
         if (request.DryRun) return exitCode;
@@ -129,7 +138,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         }
 
         state.Delete();
-        if (request is { OnlyMissing: false, OnlySlots: null }) OpenKeyMove.CloseKeys(map, log);
+        if (request is { OnlyMissing: false, OnlySlots: null, Databases: null }) OpenKeyMove.CloseKeys(map, log);
         OpenKeyMove.Warn(map, log);
         if (shared.HasLeftOut)
         {
@@ -175,13 +184,18 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     private bool MayMix(ClusterMap map)
     {
         if (request.Replace || request.OnlyMissing || request.OnlyRegrouped || request.OnlySlots is not null) return true;
-        if (map.Masters.All(static master => master.CountKeys() == 0)) return true;
+        if (map.Masters.All(master => request.CountChosenKeys(master) == 0)) return true;
+        string database = UnchosenFlushedDatabase is { } flushed ? $"{log.Option("database")} {flushed} " : "";
         log.Bad("[ERR] A restore to a time needs a cluster without keys. Nothing was changed. To bring the missing keys back into this "
-            + $"one, add {log.Option("only-missing")}. To choose keys and see what would change, add {log.Option("pattern")} GLOB. "
+            + $"one, add {database}{log.Option("only-missing")}. "
+            + $"To choose keys and see what would change, add {log.Option("pattern")} GLOB. "
             + $"To finish an interrupted restore, add neither: give {log.Option("until")} the position that it has printed."
             + (request.BeforeFlush ? $" After another flush, this data is that of{Time}." : ""));
         return false;
     }
+
+    private bool ConfirmDatabases(DumpLoader loader, List<BackupDump> dumps) => UnchosenFlushedDatabase is not { } flushed
+        || (loader.DatabasesOf(dumps) is { } restored && new FlushAdvice(request, log).Confirm(flushed, restored));
 
     private Func<ReadOnlySpan<byte>, bool> Selection(SlotSet slots, KeyGroups saved, KeyGroups groups)
     {
@@ -234,7 +248,9 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         return 1;
     }
 
-    private string SameData(string path) => Invocation.Word(path) + BucketAccess.Typed(request.Bucket, log) + Time;
+    private string SameBackup(string path) => Invocation.Word(path) + BucketAccess.Typed(request.Bucket, log);
+
+    private string SameData(string path) => SameBackup(path) + Time;
 
     private static bool HasStandby(ClusterNode primary) =>
         primary.TryRequest(out Reply info, out _, "INFO", "changes") && InfoText.Field(info.Text, "changes_standby_position") is not null;
@@ -250,6 +266,10 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         SlotSet? slots = SlotSet.Parse(request.OnlySlots ?? $"0-{Layout.SlotCount - 1}", ',');
         if (slots is not { Count: > 0 })
             log.Refuse($"[ERR] {log.Option("only-slots")} takes slots and ranges of 0 to {Layout.SlotCount - 1}, such as 0-5460,7000.");
+        else if (!request.HasValidDatabases())
+            log.Refuse($"[ERR] {log.Option("database")} takes numbers of databases, such as 1 or 0,2.");
+        else if (request is { OnlyDefinitions: true, Databases: not null })
+            log.Refuse($"[ERR] {log.Option("only-definitions")} copies no keys, so it takes no {log.Option("database")}.");
         else if (request is { Replace: true, OnlyMissing: true })
             log.Refuse($"[ERR] {log.Option("replace")} overwrites existing keys, and {log.Option("only-missing")} keeps them. Choose one.");
         else if (request is { OnlyDefinitions: true, OnlySlots: not null })
@@ -298,7 +318,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     private void WarnOfWhatIsUndone()
     {
         string where = request.OnlySlots is null ? "in all slots" : "in the chosen slots";
-        string functions = request.OnlySlots is null ? ", and to its functions" : "";
+        if (request.Databases is not null) where += $" of database {request.Databases}";
+        string functions = request is { OnlySlots: null, Databases: null } ? ", and to its functions" : "";
         if (request.Replace)
             log.Warn($"*** {log.Option("replace")} undoes every write since the backup to its keys {where}{functions}.");
         else if (request.OnlyMissing)
@@ -308,13 +329,21 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     private int Report(KeyImport import, string address, Source source, long evicted, bool lacksLibrary)
     {
         bool expectsExisting = request.OnlyMissing || request.OnlyRegrouped;
-        (string path, long count) = (source.Path, import.KeyCount - (expectsExisting ? import.KeptCount : 0));
+        (string path, long count) = (source.Path, import.KeyCount - import.ParkedCount - (expectsExisting ? import.KeptCount : 0));
         if (!expectsExisting) TransferCommands.WarnOfKeptKeys(import, log);
         else log.Line($"{import.KeptCount} keys were in the cluster already, and keep their values.");
         if (import.DifferingCount > 0) WarnOfDifferences(import, address, path);
         if (request is { OnlyRegrouped: true, OnlyMissing: false } && import.KeptCount > 0)
             log.Warn("*** If these are keys of an earlier change of the groups, those of them that were deleted since have come back.");
         if (import.ExpiredCount > 0) log.Line($"{import.ExpiredCount} keys have expired since the backup, and are left out.");
+        if (import.ParkedCount > 0)
+        {
+            log.Warn($"*** At that time, keys were moving to other key groups. Not counted: {import.ParkedCount} under temporary names."
+                + (request.Chooses(database: 0) ? "" : " To get these under their own names, restore an earlier or a later time."));
+        }
+
+        if (request.Databases is not null && import.KeyCount + import.ExpiredCount == 0)
+            log.Warn($"*** At that time, the backup has no such key in database {request.Databases}.");
         log.Report.Results.Add([("keys", count), ("expired", import.ExpiredCount)]);
         if (evicted > 0)
         {
@@ -330,7 +359,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 
     private void ReportPart(KeyImport import, string address, string path, long evicted)
     {
-        long count = import.KeyCount - import.KeptCount;
+        long count = import.KeyCount - import.ParkedCount - import.KeptCount;
         log.Report.Results.Add([("keys", count)]);
         log.Bad($"[ERR] The restore is partial: {count} keys have arrived"
             + (evicted > 0 ? $", and the cluster has evicted {evicted} keys meanwhile. " : ". ")
@@ -376,7 +405,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         string slots = request.OnlySlots is null ? "" : $" {log.Option("only-slots")} {request.OnlySlots}";
         string regrouped = request.RegroupedBy is { } groups ? $" {log.Option("regrouped-by")} {Invocation.Word(groups)}"
             : request.OnlyRegrouped ? $" {log.Option("only-regrouped")}" : "";
-        return SameData(path) + slots + regrouped;
+        string databases = request.Databases is null ? "" : $" {log.Option("database")} {request.Databases}";
+        return SameData(path) + slots + databases + regrouped;
     }
 
     // The file may be the newer one: that of a member which returns after a backup has been restored.
@@ -404,7 +434,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         Func<ClusterNode, bool> define = dump.HasDefinitions ? shared.TakeFrom : SearchDefinitions.DropFrom;
         bool Copy(LoadedPart part)
         {
-            if (_replay is null && dump.Keys > 0) import.Advance = _run.Advance;
+            if (_replay is null && request.Databases is null && dump.Keys > 0) import.Advance = _run.Advance;
             else if (part.Index == 0) import.Advance = new Progress(log, "keys of this file", part.DumpKeyCount).Advance;
             return define(part.Server) && import.Run(part.Server, part.Databases, state);
         }

@@ -5,7 +5,7 @@
 //   one shard              missing ones are created                        nothing changes
 //
 // What a cluster with keys lacks may have been dropped on purpose; if it was not, only-definitions acts like a whole backup. A TEMPORARY
-// index would take those keys along when it expires.
+// index would take those keys along when it expires. A restore of some databases takes no library, and indexes only with database 0.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -42,6 +42,7 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
     /// <summary>Takes them from the temporary server that has loaded a dump; false after an error, which is printed.</summary>
     public bool TakeFrom(ClusterNode dump)
     {
+        if (!request.Chooses(database: 0)) return SearchDefinitions.DropFrom(dump);
         var search = new SearchDefinitions(request, map, log)
         {
             CreatesNothing = ChangesNothing,
@@ -51,6 +52,7 @@ internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map
         };
         if (!search.MoveFrom(dump)) return false;
         HasLeftOut |= search.HasLeftOut;
+        if (request.Databases is not null) return true;
         // A function may have moved from a library that is about to be replaced.
         return dump.Ask(out Reply libraries, "FUNCTION", "LIST", "WITHCODE")
             && libraries.Elements.OrderBy(library => RivalOf(library) is not null).All(library => Copy(dump, library));

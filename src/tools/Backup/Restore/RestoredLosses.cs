@@ -22,9 +22,10 @@ internal sealed class RestoredLosses(ClusterRequest request, ClusterLog log, Key
     /// <summary>After a complete restore of these slots. <paramref name="stamp"/> is the time of a continuous backup's data.</summary>
     public void Settle(string address, SlotSet slots, long? stamp, bool hasAddedKeys)
     {
-        if (request.OnlyRegrouped || ManagerGuard.ManagedMember([address], request.Credentials) is not { } member) return;
+        if (request.OnlyRegrouped || request.Databases is not null) return;
+        if (ManagerGuard.ManagedMember([address], request.Credentials) is not { } member) return;
         bool IsUndone(KeyLoss loss) => stamp is null ? hasAddedKeys && loss.Slots.Overlaps(_slotsWithKeys.Bits)
-            : stamp <= loss.UnixMs || loss.BackupPosition == $"{stamp + 1}-0";
+            : stamp <= loss.UnixMs || loss.BackupPosition == $"{stamp + 1}-0" || request.Until == KeyLoss.EndOf + loss.BackupPosition;
 
         var quiet = ClusterLog.Quiet();
         string? left = null;

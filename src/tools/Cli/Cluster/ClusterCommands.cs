@@ -147,6 +147,7 @@ public static class ClusterCommands
             ("pattern <glob>", "Puts only these keys back into a running cluster, and first shows what would change"),
             ("delete-keys", "With a pattern, also deletes the matching keys that the backup lacks"),
             ("only-slots <arg>", "Copies only the keys of these slots, such as 0-5460,7000"),
+            ("database <arg>", "Copies only the keys of these databases, such as 1 or 0,2"),
             ("only-regrouped", "Copies only the keys that a change of the key groups has given another slot"),
             ("regrouped-by <groups>", "The same for a change to these groups that has failed or has been undone"),
             ("only-missing", "Copies only the keys that the cluster lacks"),

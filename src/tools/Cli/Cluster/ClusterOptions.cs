@@ -74,6 +74,7 @@ public static class ClusterOptions
         "key-file" => request with { Bucket = request.Bucket with { KeyFile = value } },
         "until" => request with { Until = value },
         "pattern" => request with { Pattern = value },
+        "database" => request with { Databases = request.Databases is null ? value : $"{request.Databases},{value}" },
         "when" => request with { When = value },
         "require" => request with { Require = value },
         "master-id" => request with { MasterId = value },

@@ -18,6 +18,7 @@ internal static class RestoreVerb
     [
         new("--until", "TIME", "The data just before this time, such as 14:03 or 15m (default: latest)"),
         new("--before-flush", "", "The data just before the last flush"),
+        new("--database", "N", "Copies only the keys of these databases, such as 1 or 0,2"),
         new("--pattern", "GLOB", "Puts only these keys back, and first shows what would change"),
         new("--delete-keys", "", "With a pattern, also deletes the matching keys that the backup lacks"),
         new("--only-missing", "", "Copies only the keys that the cluster lacks"),
@@ -37,12 +38,28 @@ internal static class RestoreVerb
     public static CommandText CommandsAfterRestore(CommandLine line) =>
         line.Commands with { Form = CommandLineForm.RedisTrib, MachineRestore = arguments => line.Typed($"restore {arguments}") };
 
-    private static string OwnTarget(CommandLine line, NodeSession node)
+    /// <summary>The cluster's backup, if this machine can read it.</summary>
+    public static BackupAssignment OwnBackup(CommandLine line, NodeSession node)
     {
         if (BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is not { IsOn: true } own)
             throw new MachineException("This cluster keeps no backup. Name a directory or a bucket.");
-        if (!own.IsBucket && own.Machine != line.Machine.Settings.Address)
-            throw new MachineException($"The backup is in {own.Target} on {own.Machine}. Run this command there.");
+        if (own.IsBucket || own.Machine == line.Machine.Settings.Address) return own;
+        const string Elsewhere = "mount or copy that directory here, and add its path to this command.";
+        throw new MachineException(node.KnownGoal()?.Find(own.Machine) is null
+            ? $"The backup was written to {own.Target} on {own.Machine}, which has left the cluster. If you have its disk, {Elsewhere}"
+            : $"The backup is in {own.Target} on {own.Machine}. Run this command there. If that machine is lost, {Elsewhere}");
+    }
+
+    /// <summary>The key and the login for reading a backup.</summary>
+    public static BucketOptions AccessTo(string place, CommandLine line) => !S3Store.IsAddress(place) ? new()
+        : BackupTarget.ForRestore(line.Machine, line.Value("--key-file"), line.Has(BucketSetup.InstanceRole.Name)) with
+        {
+            Chain = line.Argument is null ? line.Machine.Settings.Cluster : null,
+        };
+
+    private static string OwnTarget(CommandLine line, NodeSession node)
+    {
+        BackupAssignment own = OwnBackup(line, node);
         // The mistake may be seconds old. After the timeout, the restore itself reports a time or a flush that the backup lacks.
         long nowMs = Ambient.UnixMs;
         if (line.Has("--until") || line.Has("--before-flush"))
@@ -66,14 +83,11 @@ internal static class RestoreVerb
             MachineUsers = ["default", MachineDirectory.User],
             Theft = TheftRecord.Of(machine),
             StateFolder = StateFile.FolderOf(ProcessArguments.Variable),
-            Bucket = !S3Store.IsAddress(place) ? new()
-                : BackupTarget.ForRestore(machine, line.Value("--key-file"), line.Has(BucketSetup.InstanceRole.Name)) with
-                {
-                    Chain = line.Argument is null ? machine.Settings.Cluster : null,
-                },
+            Bucket = AccessTo(place, line),
         };
         foreach (string flag in ToolFlags.Select(static flag => flag.Name).Where(line.Has))
             request = ClusterOptions.Flag(request, flag[2..]) ?? ClusterOptions.Valued(request, flag[2..], line.Value(flag)!)!;
+        if (line.Has("--database")) request = request with { Databases = string.Join(',', line.Values("--database")) };
         var log = new ClusterLog(line.Console, CommandsAfterRestore(line));
         string[] sizes = [.. node.Call("CONFIG", "GET", "maxmemory", "repl-backlog-size").Elements.Select(static word => word.Text)];
         int exitCode = new TransferCommands(request, log).Restore(node.Node, place);

@@ -18,7 +18,7 @@ internal static class LostKeys
         {
             string slots = loss.Slots.Describe(',');
             AdvisedCommand restore = loss.BackupPosition is { } position
-                ? commands.ForMachine("restore", "--only-slots", slots, "--only-missing", "--until", position)
+                ? commands.ForMachine("restore", "--only-slots", slots, "--only-missing", "--until", KeyLoss.EndOf + position)
                 : commands.ForMachine("restore", Placeholder.Backup, "--only-slots", slots, "--only-missing");
             Finding found = Finding.Risk(FindingCode.KeysLost, slots, $"Slots {slots} lack their former keys.",
                 $"'recover' has given them up at {TimeText.Of(loss.UnixMs)}, and no restore has brought them back.",

@@ -54,15 +54,16 @@ internal static class BackupChecks
         return machine;
     }
 
-    /// <summary>An advised position must leave out none of the writes that a restore of the same backup has reached.</summary>
-    public static void RequireNoEarlier(HandRunLife life, string position, Result restore)
+    /// <summary>An advised restore must leave out none of the writes that a restore of the same backup has reached.</summary>
+    public static void RequireNoEarlier(HandRunLife life, Result advised, Result restore)
     {
-        long advisedMs = StampOf(position), reachedMs = StampOf(restore.Output.Split("which is position ")[1]);
+        ClusterLife.Require(advised.IsOk || life.Episode.HasFaults, Rule.NoDeadEnd, $"the advised restore fails: {advised.Error}");
+        if (!advised.IsOk) return;
+        long advisedMs = StampOf(advised), reachedMs = StampOf(restore);
         int count = life.Ledger.Writes.Count(write => write.BeganMs > advisedMs && write.AcknowledgedMs < reachedMs);
-        ClusterLife.Require(count == 0, Rule.NoLoss, $"the advised restore ends {count} writes and {reachedMs - advisedMs} ms too early",
-            KnownFault.AdvisedRestoreEndsEarly);
+        ClusterLife.Require(count == 0, Rule.NoLoss, $"the advised restore ends {count} writes and {reachedMs - advisedMs} ms too early");
 
-        static long StampOf(string text) => long.Parse(text.Split('-')[0]);
+        static long StampOf(Result result) => long.Parse(result.Output.Split("which is position ")[1].Split('-')[0]);
     }
 
     private static void RestoreTo(HandRunLife life, long untilMs)

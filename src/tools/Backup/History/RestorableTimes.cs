@@ -1,0 +1,93 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Bucket;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>Lists the times that a continuous backup can restore, with its gaps and flushes. It opens no dump.</summary>
+/// <remarks><paramref name="restoreWith"/> makes the command for a restore from its options.</remarks>
+public sealed class RestorableTimes(ClusterRequest request, ClusterLog log, Func<string, string> restoreWith)
+{
+    private const int ListedFlushCount = 20;
+
+    /// <summary>Lists a directory or a bucket, and returns the exit code.</summary>
+    public int Run(string place) =>
+        S3Store.IsAddress(place) ? BucketFiles.Use(place, request.Bucket, log, Run) : Run(place, BackupFiles.OnDisk);
+
+    private int Run(string path, BackupFiles files)
+    {
+        try
+        {
+            var history = new HistoryFolder(path, files);
+            if (!history.Exists) return log.Fail($"{path} has no continuous backup.");
+            using BackupHold hold = history.Hold();
+            HistoryIndex index = history.ReadIndex();
+            index = index.Without([.. index.Spans.SelectMany(span => span.Snapshots.TakeWhile(it => LacksFile(history, span, it)))]);
+            if (!index.Covering.Any()) return log.Fail($"{path} covers no time.");
+            log.Line($"{path} can restore these times:");
+            ShowTimes(index);
+            ShowFlushes(history, index);
+            return log.Errors > 0 ? 1 : 0;
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            return log.Fail(e.Message);
+        }
+    }
+
+    private bool LacksFile(HistoryFolder history, HistorySpan span, HistorySnapshot snapshot)
+    {
+        if (history.FaultOf(span, snapshot) is not { } fault) return false;
+        log.Bad($"[ERR] {fault} The times of the snapshot of {TimeText.Of(snapshot.Stamp + 1)} are not listed.");
+        return true;
+    }
+
+    // Spans overlap where one machine has handed over to another.
+    private void ShowTimes(HistoryIndex index)
+    {
+        HistorySpan[] spans = [.. index.Covering.OrderBy(static span => span.First)];
+        (long first, HistorySpan last) = (spans[0].First, spans[0]);
+        foreach (HistorySpan next in spans.Skip(1))
+        {
+            bool isGap = last.Last + 1 < next.First;
+            if (isGap || last.Ending is SpanEnding.LostShard or SpanEnding.OtherCluster)
+            {
+                ShowRange(first, last.Last);
+                string reason = last.Ending is SpanEnding.None or SpanEnding.Gap
+                    ? "changes were not saved" : SpanEndings.TextOf(last.Ending);
+                log.Line(isGap ? $"    a gap of {(next.First - last.Last + 999) / 1000} s: {reason}" : $"    then {reason}");
+                (first, last) = (next.First, next);
+            }
+            else if (next.Last >= last.Last)
+            {
+                last = next;
+            }
+        }
+
+        ShowRange(first, last.Last);
+    }
+
+    private void ShowRange(long first, long last) => log.Line($"  from {TimeText.Of(first + 1)} to {TimeText.Of(last + 1)}");
+
+    private void ShowFlushes(HistoryFolder history, HistoryIndex index)
+    {
+        List<Flush> flushes =
+        [
+            .. Flush.Latest(history, index, int.MaxValue, fault => log.Bad($"[ERR] Earlier flushes cannot be listed: {fault}"))
+                .Where(flush => index.Find(flush.Stamp - 1) is not null)
+                .DistinctBy(static flush => (flush.Stamp, flush.Database)).OrderBy(static flush => flush.Stamp),
+        ];
+        log.Line(flushes.Count switch
+        {
+            0 => "They have no flush.",
+            <= ListedFlushCount => "Their flushes, each with the command that undoes it:",
+            _ => $"Their last {ListedFlushCount} flushes, each with the command that undoes it:",
+        });
+        var advice = new FlushAdvice(request, log);
+        foreach (Flush flush in flushes.TakeLast(ListedFlushCount))
+            log.Line($"  {TimeText.Of(flush.Stamp)}  {FlushAdvice.Describe(flush)}\n    {restoreWith(advice.OptionsToUndo(flush))}");
+    }
+}

@@ -1,0 +1,28 @@
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>The databases that a restore touches: those of its option <c>database</c>, or all.</summary>
+internal static class ChosenDatabases
+{
+    /// <summary>Whether the option is absent, or a list of numbers.</summary>
+    public static bool HasValidDatabases(this ClusterRequest request) => request.Databases is null || !NumbersIn(request).Contains(null);
+
+    public static bool Chooses(this ClusterRequest request, int database) =>
+        request.Databases is null || NumbersIn(request).Contains(database);
+
+    /// <summary>Whether a flush has emptied one of them.</summary>
+    public static bool Chooses(this ClusterRequest request, Flush flush) => flush.Database is not { } database || request.Chooses(database);
+
+    /// <summary>The number of a server's keys in them; -1 after an error, which is printed.</summary>
+    public static long CountChosenKeys(this ClusterRequest request, ClusterNode server) => server.Ask(out Reply info, "INFO", "keyspace")
+        ? InfoText.Databases(info.Text).Where(request.Chooses).Sum(database => InfoText.KeyCount(info.Text, database, "keys"))
+        : -1;
+
+    private static IEnumerable<int?> NumbersIn(ClusterRequest request) => request.Databases!.Split(',')
+        .Select(static word => int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : (int?)null);
+}

@@ -1,0 +1,59 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Backup;
+
+/// <summary>What the commands say about a flush, so that its undoing brings back what it has deleted, and nothing else.</summary>
+internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
+{
+    /// <summary>Such as "flushdb 1 in all slots".</summary>
+    public static string Describe(Flush flush) => (flush.Database is { } database ? $"flushdb {database}" : "flushall")
+        + $" in {(flush.Slots.Count == Layout.SlotCount ? "all" : flush.Slots.Count)} slots";
+
+    /// <summary>The options of the restore that undoes a flush, for the keys that the request has chosen.</summary>
+    public string OptionsToUndo(Flush flush)
+    {
+        string? databases = flush.Database is { } database ? $"{database}" : request.Databases;
+        string? slots = request.OnlySlots ?? (flush.Slots.Count < Layout.SlotCount ? flush.Slots.Describe(',') : null);
+        List<string> words = [log.Option("until"), $"{ReplayEnd.Before(flush).Position}"];
+        if (databases is not null) words.AddRange(log.Option("database"), databases);
+        if (request.Pattern is { } pattern) words.AddRange(log.Option("pattern"), Invocation.Word(pattern));
+        else if (slots is not null) words.AddRange(log.Option("only-slots"), slots);
+        return string.Join(' ', words.Append(log.Option("only-missing")));
+    }
+
+    /// <summary>After a restore of the latest data: names the last flush. The function makes a command of options.</summary>
+    public void NameLast(HistoryFolder history, HistoryIndex index, Func<string, string> commandWith)
+    {
+        try
+        {
+            if (Flush.Latest(history, index, int.MaxValue, Report).Find(request.Chooses) is not { } flush) return;
+            if (index.Find(flush.Stamp - 1) is null) return;
+            log.Warn($"*** The latest data is from after a {Describe(flush)}, at {TimeText.Of(flush.Stamp)}. If that was a mistake, this "
+                + $"brings back its keys:\n{commandWith(OptionsToUndo(flush))}");
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            Report(e.Message);
+        }
+
+        void Report(string fault) => log.Note($"*** Not all of the backup can be searched for a flush: {fault}");
+    }
+
+    /// <summary>Warns of the databases that a restore would touch beside the flushed one. False if the operator then declines.</summary>
+    public bool Confirm(int flushed, IEnumerable<int> restored)
+    {
+        string others = string.Join(", ", restored.Where(database => database != flushed).Distinct().Order());
+        if (others.Length == 0) return true;
+        log.Warn($"*** Only database {flushed} was flushed, but the backup also has database {others}. Keys that were deleted there "
+            + $"since, such as finished jobs, come back too. To undo only the flush, add {log.Option("database")} {flushed}");
+        if (request.Yes || request.DryRun || log.Console is not { InputIsTerminal: true, OutputIsTerminal: true }) return true;
+        if (Question.IsAccepted(log, "Restore all databases? (type 'yes' to accept): ")) return true;
+        log.Bad("[ERR] Nothing was changed.");
+        return false;
+    }
+}

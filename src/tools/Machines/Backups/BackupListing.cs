@@ -1,0 +1,24 @@
+using System.Collections.Generic;
+
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad backup --list</c>. With a directory or a bucket, it needs no node.</summary>
+internal static class BackupListing
+{
+    public static int Run(CommandLine line)
+    {
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        string place = line.Argument ?? RestoreVerb.OwnBackup(line, node).Target;
+        var request = new ClusterRequest { Command = "backup-check", Bucket = RestoreVerb.AccessTo(place, line) };
+        List<string> restore = ["restore"];
+        if (line.Argument is not null) restore.Add(Invocation.Word(place));
+        if (line.Value("--key-file") is { } keyFile) restore.AddRange("--key-file", Invocation.Word(keyFile));
+        if (line.Has(BucketSetup.InstanceRole.Name)) restore.Add(BucketSetup.InstanceRole.Name);
+        var log = new ClusterLog(line.Console, RestoreVerb.CommandsAfterRestore(line));
+        return new RestorableTimes(request, log, options => line.Typed($"{string.Join(' ', restore)} {options}")).Run(place);
+    }
+}
