@@ -75,7 +75,7 @@ public sealed class MachinePagesTests : MachinesScene
         export HEXAD_DIR=b
         refused key-file hexad restore s3://backups/shop
         hexad restore s3://backups/shop --key-file backup.key --with-settings > said
-        grep 'has a gap' said
+        test "$(grep -c 'has a gap' said)" = 0
         hexad cli --user shop --pass shop-password get price     # prints 20
         hexad restore s3://backups/shop --key-file backup.key --before-flush --pattern price --yes
         hexad cli --pass "$(cat b/secrets/password)" get price     # prints 10
