@@ -73,7 +73,8 @@ public sealed class MeantRestoreTests
         Ambient.Sleep(18_000);
         Send(machines, "acl deluser first second");
 
-        Assert.Matches(@"(?s)snapshot-00000001 .*purpose: first \S+ second ", machines.Type(2, "restore --replace --with-settings --dry-run"));
+        string latest = machines.Type(2, "restore --replace --with-settings --dry-run");
+        Assert.Matches(@"(?s)snapshot-00000001 .*purpose: first \S+ second ", latest);
         machines.Type(2, $"restore --until {betweenMs} --only-definitions --with-settings");
         Assert.Equal(["first"], machines.Type(1, "cli acl users").Split('\n').Intersect(["first", "second"]));
     });

@@ -7,7 +7,4 @@ namespace Hexad.Life;
 internal enum KnownFault
 {
     None,
-
-    /// <summary>For a lost shard, <c>recover</c> prints a restore to the time that the backup has last reported, not to its end.</summary>
-    AdvisedRestoreEndsEarly,
 }

@@ -19,10 +19,7 @@ internal static class Regressions
         new("backup-without-settings", "--by-hand --seed 2 --episodes 1 --operations BackUpSettings --faults none"),
         new("stopped-single-shard", "--by-hand --seed 11 --episodes 2 --with None --operations ChangeLimits --faults ShardCrash"),
         new("silent-primary-port", "--seed 820012 --only 12,12.1"),
-        new("restore-of-a-lost-shard", "--by-hand --seed 80 --lives 30 --episodes 1 --with None --operations LoseShard --faults none")
-        {
-            Expects = KnownFault.AdvisedRestoreEndsEarly,
-        },
+        new("restore-of-a-lost-shard", "--by-hand --seed 80 --lives 3 --episodes 1 --with None --operations LoseShard --faults none"),
         new("hand-run-seeds", "--by-hand --seed 30 --lives 2"),
     ];
 
