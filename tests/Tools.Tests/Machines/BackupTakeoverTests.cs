@@ -48,6 +48,19 @@ public sealed class BackupTakeoverTests
     });
 
     [Fact]
+    public void A_successor_leaves_the_nodes_their_room_and_reports_the_gap() => Play(static machines =>
+    {
+        FormRegion(machines, 1, "init --single-shard", "east");
+        machines.Type(1, "backup off");
+        Ambient.Sleep(6000);
+        machines.Type(1, $"cli set large {new string('x', 1_500_000)}");
+        Ambient.Sleep(2000);
+        machines[2].Disk.CapacityBytes = machines[2].Disk.UsedBytes + 2_500_000;
+        machines.Type(2, "backup s3://east/shop");
+        Assert.Matches("(?s)has a gap.*1 are equal", machines.Type(1, "restore --pattern large --dry-run"));
+    });
+
+    [Fact]
     public void A_backup_that_goes_on_under_another_name_leaves_no_reader_behind() => Play(static machines =>
     {
         FormRegion(machines, 1, "init --single-shard", "east");
@@ -73,7 +86,8 @@ public sealed class BackupTakeoverTests
         machines.Type(1, "status --wait 10");
         Assert.DoesNotContain("facts_backup_", machines.Type(1, "cli info facts"));
         Ambient.Sleep(4000);
-        Assert.Matches("(?s)ends with a switch.*west backs up to s3://west/shop.*key is [0-9a-f]{16}", machines.Type(1, "backup --list"));
+        Assert.Matches("(?s)ends with a switch.*west backs up to s3://west/shop.*key is [0-9a-f]{16}",
+            machines.Type(1, $"cli --cluster backup-check s3://east/shop --cluster-list --cluster-key-file {Root}/secrets/backup.key"));
 
         east.AccessKeys.Clear();
         Ambient.Sleep(65_000);

@@ -20,7 +20,7 @@ internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, Rea
     // The changes wait in the logs of the nodes. RoomDuty reports it.
     private bool IsPaused => history.Folder.Spool?.LacksRoomFor(0) == true;
 
-    /// <summary>For the first span of a copy in a chain; null for other backups, and once the nodes have refused a span.</summary>
+    /// <summary>For the first span of a copy in a chain; null for other backups, and once it has succeeded or failed.</summary>
     public Continuation? Continuation { get; set; }
 
     /// <summary>After its last step: reads up to the present.</summary>
@@ -76,6 +76,7 @@ internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, Rea
             return history.Use(writer => writer.ContinueSpan(era, seam, members));
         }
 
+        Continuation = null;
         HistorySpan span = history.Use(writer => writer.BeginSpan(era, now, members));
         Log.Line($"A new span begins, from the stream __changes__:{era}. It covers no time until its first snapshot is whole.");
         return span;
@@ -99,7 +100,11 @@ internal sealed class ReadingDuty(SharedWriter history, ChangeSource source, Rea
         }
 
         if (awaitsCover || Ambient.NowMs >= _commitAt) history.Use(Commit);
-        bool isShort = changes.Count < ShortReplyCount && changes.Sum(static change => (long)change.Command.Length) < ShortReplyBytes;
+        long bytes = changes.Sum(static change => (long)change.Command.Length);
+        if (span.Snapshots.Count > 0 && span.Covers) Continuation = null;
+        if (Continuation?.HasRoomAfter(bytes, history.Folder.Spool) == false)
+            GiveUp(SpanEnding.Gap, "The disk has no room for the changes that the bucket lacks");
+        bool isShort = changes.Count < ShortReplyCount && bytes < ShortReplyBytes;
         return isShort ? GatherMs : 0;
     }
 

@@ -12,7 +12,20 @@ internal sealed class Continuation(Func<Envelope> openBucket, ChainLink link, Se
     // Meanwhile only the nodes keep the changes.
     private const int PatienceMs = 60_000;
 
+    private const int NegligibleBytes = 1 << 20;
+
     private long? _giveUpAtMs;
+    private long _readBytes;
+
+    /// <summary>
+    /// Counts changes before the first snapshot's time. They stay on the disk until that is reached, and can be days of the nodes' logs.
+    /// False if the nodes need that room.
+    /// </summary>
+    public bool HasRoomAfter(long bytes, UploadSpool? spool)
+    {
+        _readBytes += bytes;
+        return _readBytes <= NegligibleBytes || spool?.Measure() is not { } room || room.FreeBytes >= room.ReservedBytes;
+    }
 
     /// <summary>The seam; null if the bucket has nothing of this stream, or has failed for too long.</summary>
     /// <exception cref="System.IO.IOException">The bucket fails, and is worth another try.</exception>
