@@ -99,7 +99,7 @@ public sealed class VirtualFilesTests
         bucket.Fault = BucketFault.Unavailable;
         Assert.Throws<IOException>(() => store.Delete(["a/b"]));
         bucket.Fault = BucketFault.None;
-        Assert.Throws<IOException>(() => store.Write("a/b", "3"u8.ToArray(), first));
+        Assert.Throws<RequestRefusedException>(() => store.Write("a/b", "3"u8.ToArray(), first));
         Assert.Equal("2"u8.ToArray(), store.Read(Assert.Single(store.List(Assert.Single(store.ListFolders()))).Name)!.Bytes);
         bucket.AccessKeys.Clear();
         Assert.Contains("InvalidAccessKeyId", Assert.Throws<IOException>(store.ListFolders).Message);

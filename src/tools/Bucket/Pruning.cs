@@ -9,7 +9,7 @@ using Hexad.Client;
 namespace Hexad.Bucket;
 
 /// <summary>Finds the proofs by which an upload deletes objects. A failure stops no upload: it is kept, and tried again.</summary>
-internal sealed partial class Pruning(Envelope objects, Func<long> nowMs, Action<string> warn)
+internal sealed partial class Pruning(Envelope objects, Action<string> warn)
 {
     /// <summary>
     /// Without conditional writes, a cloned writer may replace the index a moment after us, with one that names pieces which we have
@@ -36,7 +36,7 @@ internal sealed partial class Pruning(Envelope objects, Func<long> nowMs, Action
             : named is [.., var last] && NumberIn(piece, "offset") + NumberIn(piece, "length") <= last.End ? Release.StoredElsewhere
             : Release.Needed;
         var proof = new Proof(Ownership.Index, release);
-        if (proof.Allows) _unused.TryAdd(name, (proof, nowMs()));
+        if (proof.Allows) _unused.TryAdd(name, (proof, Ambient.NowMs));
         return proof.Allows;
     }
 
@@ -49,9 +49,9 @@ internal sealed partial class Pruning(Envelope objects, Func<long> nowMs, Action
     /// <summary>Follows the writing of an index, which has shown that the copy is still ours.</summary>
     public void DeleteReleased(bool areWritesAtomic)
     {
-        if (_failureOfPieces is not null && nowMs() < _retryAtMs) return;
-        _retryAtMs = nowMs() + RetryMs;
-        long latestMs = nowMs() - (areWritesAtomic ? 0 : ClonePatienceMs);
+        if (_failureOfPieces is not null && Ambient.NowMs < _retryAtMs) return;
+        _retryAtMs = Ambient.NowMs + RetryMs;
+        long latestMs = Ambient.NowMs - (areWritesAtomic ? 0 : ClonePatienceMs);
         ILookup<Proof, string> due =
             _unused.Where(it => it.Value.SinceMs <= latestMs).ToLookup(static it => it.Value.Proof, static it => it.Key);
         _failureOfPieces = FailureOf(() =>

@@ -21,15 +21,14 @@ public sealed record LocalFile(string Name, long Length, Compression Compression
 /// <param name="directory">The directory.</param>
 /// <param name="record">Which copy is that of the directory.</param>
 /// <param name="warn">Prints a sentence.</param>
-/// <param name="nowMs">A steady clock; the default is that of the process.</param>
-public sealed class Upload(Envelope objects, string directory, UploadRecord record, Action<string> warn, Func<long>? nowMs = null)
+public sealed class Upload(Envelope objects, string directory, UploadRecord record, Action<string> warn)
 {
     /// <summary>This many small pieces are merged into one.</summary>
     public const int MergeCount = 256;
 
     private readonly Dictionary<string, List<Piece>> _pieces = [];
     private readonly GuardedWrites _writes = new(objects.Store);
-    private readonly Pruning _pruning = new(objects, nowMs ?? (static () => Ambient.NowMs), warn);
+    private readonly Pruning _pruning = new(objects, warn);
     private readonly HashSet<string> _damagedFiles = [];
     private BucketIndex? _index;
     private HashSet<string> _stored = [];
@@ -130,7 +129,7 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
     public void Publish(BackupSummary summary, IEnumerable<LocalFile> files, IEnumerable<LocalFile> unfinished)
     {
         RequirePrepared();
-        var index = new BucketIndex(record.NextToken, summary, files.ToDictionary(static file => file.Name, file =>
+        var index = new BucketIndex(record.ReserveToken(), summary, files.ToDictionary(static file => file.Name, file =>
             NextRange(file, _pieces[file.Name]) is null ? _pieces[file.Name].ToArray()
                 : throw new InvalidOperationException($"{file.Name} has not been sent")));
         _knowledge = Knowledge.Pieces;

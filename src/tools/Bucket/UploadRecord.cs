@@ -13,27 +13,32 @@ namespace Hexad.Bucket;
 public sealed class UploadRecord
 {
     private readonly string? _path;
-    private string _lastToken = "";
+    private string _lastToken = "", _nextToken = "";
 
     /// <summary>Reads a file. If that is missing or damaged, or none is named, a new copy begins, which harms no other.</summary>
     public UploadRecord(string? path)
     {
         _path = path;
         string[] words = Files.Exists(path) ? Files.ReadAllText(path).Trim().Split(' ') : [];
-        if (words is [var id, var last, var next] && words.All(BucketIndex.IsId)) (Id, _lastToken, NextToken) = (id, last, next);
+        if (words is [var id, var last, var next] && words.All(BucketIndex.IsId)) (Id, _lastToken, _nextToken) = (id, last, next);
         else ChooseNewId();
     }
 
     public string Id { get; private set; } = "";
 
-    internal string NextToken { get; private set; } = "";
+    /// <summary>The token for the next index. It is drawn only now, or a clone of the directory would use the same one.</summary>
+    internal string ReserveToken()
+    {
+        if (_nextToken == _lastToken) Store(Id, _lastToken);
+        return _nextToken;
+    }
 
     internal void ChooseNewId() => Store(RandomText(), RandomText());
 
     /// <summary>Notes the token of the index in the bucket; false if that is not of this directory.</summary>
     internal bool TryConfirm(string token)
     {
-        if (token == NextToken) Store(Id, token);
+        if (token == _nextToken) _lastToken = token;
         return token == _lastToken;
     }
 
@@ -53,6 +58,6 @@ public sealed class UploadRecord
             Files.Sync(file);
         }
 
-        (Id, _lastToken, NextToken) = (id, lastToken, nextToken);
+        (Id, _lastToken, _nextToken) = (id, lastToken, nextToken);
     }
 }

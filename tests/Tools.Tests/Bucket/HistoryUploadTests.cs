@@ -125,6 +125,8 @@ public sealed class HistoryUploadTests : IDisposable
     [Fact]
     public void Time_alone_is_no_news_and_a_round_for_it_takes_two_requests()
     {
+        // The second index finds out how the server takes a condition.
+        Round();
         Round();
         int before = _store.Requests;
         _writer.Append([], ChangePosition.EndOf(50));
