@@ -27,6 +27,9 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     /// <summary>The directory.</summary>
     public string Root => path;
 
+    /// <summary>The id without which it is neither read nor written; null for any. See <see cref="HistoryIdentity"/>.</summary>
+    public string? RequiredId { get; init; }
+
     /// <summary>Whether this is such a directory, whole or not. Others may have a history.txt or a snapshot-20260301, too.</summary>
     public bool Exists => Parts.Any() || BeginsAsIndex();
 
@@ -99,6 +102,7 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     /// <summary>Reads history.txt.</summary>
     public HistoryIndex ReadIndex()
     {
+        this.RequireId(RequiredId);
         if (!Storage.Has(IndexFile)) throw new InvalidDataException($"{IndexFile} is missing.");
         try
         {

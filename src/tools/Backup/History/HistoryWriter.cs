@@ -34,8 +34,10 @@ public sealed class HistoryWriter : IDisposable
     public HistoryWriter(HistoryFolder folder)
     {
         _folder = folder;
+        folder.RequireId(folder.RequiredId);
         PrivateFiles.CreateFolder(folder.Root);
-        if (folder.IsUnused) Store(new HistoryIndex([]));
+        _stored = new HistoryIndex([]);
+        if (folder.IsUnused) Store(_stored);
         _stored = folder.ReadIndex();
         Sweep();
     }
@@ -75,7 +77,7 @@ public sealed class HistoryWriter : IDisposable
         // After an error of the disk, the last span may have been resumed although its end was decided.
         if (Span is not null) return Span;
         long segment = LastStoredSegment + 1;
-        _segment = PrivateFiles.Create(_folder.SegmentOf(segment));
+        _segment = CreateSegment(segment);
         return Span = new HistorySpan(era, new HistoryPlace(after, segment), []) { Members = members ?? [] };
     }
 
@@ -127,6 +129,7 @@ public sealed class HistoryWriter : IDisposable
     public bool TryAddSnapshot(long stamp)
     {
         if (_snapshotStart is not { } start) return false;
+        RequireOwnFolder();
         var snapshot = new HistorySnapshot(Math.Max(stamp, start.Position.Stamp), start, HistoryFolder.ChecksumOf(_folder.Draft));
         HistoryFolder.Delete(_folder.FolderOf(snapshot));
         Files.MoveFolder(_folder.Draft, _folder.FolderOf(snapshot));
@@ -215,11 +218,21 @@ public sealed class HistoryWriter : IDisposable
         Files.Sync(_segment!);
         _segment!.Dispose();
         Span = Open with { End = new HistoryPlace(Open.End.Position, Open.End.Segment + 1) };
-        _segment = PrivateFiles.Create(_folder.SegmentOf(Open.End.Segment));
+        _segment = CreateSegment(Open.End.Segment);
     }
+
+    private Stream CreateSegment(long number)
+    {
+        RequireOwnFolder();
+        return PrivateFiles.Create(_folder.SegmentOf(number));
+    }
+
+    // A disk that is mounted meanwhile may have another backup, whose files have the same names.
+    private void RequireOwnFolder() => _folder.RequireId(_folder.RequiredId ?? (Files.Exists(_folder.IndexFile) ? _stored.Id : null));
 
     private void Store(HistoryIndex index)
     {
+        RequireOwnFolder();
         if (index.Id is null) index = index with { Id = Convert.ToHexStringLower(Ambient.RandomBytes(IdBytes)) };
         string draft = _folder.IndexFile + ".new";
         using (Stream file = PrivateFiles.Create(draft))
@@ -237,6 +250,7 @@ public sealed class HistoryWriter : IDisposable
 
     private string[] Unneeded(Func<long, bool> isMeant)
     {
+        RequireOwnFolder();
         HashSet<string> needed = [];
         foreach (HistorySpan span in Span is null ? _stored.Spans : [.. _stored.Spans, Span])
         {

@@ -55,8 +55,8 @@ internal sealed class DumpParts : IDisposable
     public bool IsTooLarge { get; private set; }
 
     /// <summary>The parts for a command that only reads them.</summary>
-    public static DumpParts ToRead(BackupDump dump, ClusterLog log) =>
-        new(dump, dump.Options is null ? DumpServer.MaxDatabases : 1, RestoreMemory.LimitBytes(isBesideNode: false), log);
+    public static DumpParts ToRead(BackupDump dump, ClusterLog log, bool isBesideNode = false) =>
+        new(dump, dump.Options is null ? DumpServer.MaxDatabases : 1, RestoreMemory.LimitBytes(isBesideNode), log);
 
     public static long FileBytesOf(BackupDump dump)
     {

@@ -33,7 +33,15 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
     private readonly ServiceLog _log = new(log);
     private readonly long? _everyMs = TimeText.DurationMsOf(request.SnapshotEvery ?? "24h");
     private readonly long? _ageMs = TimeText.DurationMsOf(request.MaxAge ?? "7d");
+    private readonly SnapshotRequests _requests = new();
     private volatile string? _trouble;
+    private volatile HistoryIndex? _published;
+
+    /// <summary>Its directory.</summary>
+    public string Root => folder.Root;
+
+    /// <summary>Whether this run has written to the bucket. Any thread may ask.</summary>
+    public bool HasUploaded => _published is not null;
 
     /// <summary>Something that fails at present, or has ended it; null for nothing. Any thread may ask.</summary>
     public string? Trouble => _trouble;
@@ -49,6 +57,9 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
 
     /// <summary>The name under which the cluster lists it, after <see cref="NamePrefix"/>.</summary>
     public string Name { get; init; } = Ambient.HostName.Replace(' ', '-');
+
+    /// <summary>Asks for a snapshot, as <see cref="SnapshotRequests.Poll"/> does. With a bucket, it counts when it is uploaded.</summary>
+    public long? PollSnapshot(string name) => _requests.Poll(name, request.Bucket.Address is null ? folder.ReadIndex() : _published);
 
     /// <summary>Runs until SIGTERM or SIGINT; returns the exit code.</summary>
     public int Run()
@@ -123,6 +134,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
         var snapshots = new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value, folder), _log)
         {
             TheftEndUnixMs = TheftEndUnixMs,
+            Requests = _requests,
         };
         Duty[] duties = [reading, snapshots, retention,
             folder.Spool is { } spool ? new RoomDuty(spool, _log) : new FlushDuty(history, _log)];
@@ -139,6 +151,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
         {
             Ambient.SleepUnlessCanceled(PrintEveryMs, stopped);
             _log.Print();
+            _published = upload?.Published;
             _trouble = duties.SelectMany(static duty => duty.Troubles).Min(StringComparer.Ordinal);
         }
 

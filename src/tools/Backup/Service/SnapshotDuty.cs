@@ -27,6 +27,8 @@ internal sealed class SnapshotDuty(
     /// <inheritdoc cref="ContinuousBackup.TheftEndUnixMs"/>
     public Func<long?> TheftEndUnixMs { get; init; } = static () => null;
 
+    public SnapshotRequests Requests { get; init; } = new();
+
     protected override int Step()
     {
         if (history.Span is not { } span) return LookEveryMs;
@@ -34,18 +36,20 @@ internal sealed class SnapshotDuty(
         {
             if (span.Snapshots is [.., var last] && Ambient.NowMs >= _compareAt) Compare(span, last);
             _recorder.Advance();
-            if (schedule.IsDue(span, _lastBytes, _isOutdated, Ambient.NowMs)) Take(span);
+            if (IsDue(span)) Take(span);
             return LookEveryMs;
         }
         catch (Exception e) when (e is ConnectionException or StreamRefusal)
         {
             // Reading may go on meanwhile, on a connection that is older than a new password.
-            if (schedule.IsDue(span, _lastBytes, _isOutdated, Ambient.NowMs)) Trouble($"No snapshot can begin: {e.Message}");
+            if (IsDue(span)) Trouble($"No snapshot can begin: {e.Message}");
             if (request.WithSettings && e is StreamRefusal { Code: RefusalCode.Login }) _lacksSettings = true;
             source.Drop();
             return RetryMs;
         }
     }
+
+    private bool IsDue(HistorySpan span) => schedule.IsDue(span, _lastBytes, _isOutdated || Requests.Open.Length > 0, Ambient.NowMs);
 
     private void Compare(HistorySpan span, HistorySnapshot last)
     {
@@ -87,6 +91,7 @@ internal sealed class SnapshotDuty(
 
     private void Take(HistorySpan span)
     {
+        string[] requests = Requests.Open;
         if (source.IsStrangerTo(span.Members)) throw new StreamRefusal("This is another cluster");
         (string? options, byte[]? settings, string draft) = (AskForOptions(), AskForSettings(), history.Folder.Draft);
         // The dumps of an idle cluster have the stamp of its last write, at which it may have had other settings.
@@ -97,6 +102,7 @@ internal sealed class SnapshotDuty(
             long stamp = Math.Max(settingsStamp, StampedSnapshot.Take(request, Log.AdminCommands, source.Node, draft, span.Era, settings));
             if (!history.Use(writer => writer.TryAddSnapshot(stamp))) throw new IOException("The reading of changes was interrupted.");
             _recorder.Cancel();
+            Requests.Serve(requests, history.Use(static writer => writer.Index.Spans[^1].Snapshots[^1]));
             (_options, _compareAt, _isOutdated) = (options, 0, false);
             if (settings is not null || !request.WithSettings) Recover("Snapshots succeed again.");
             if (options is null) Log.Note("CONFIG GET is refused, so a restore will replay changes with the options of its target.");

@@ -19,6 +19,9 @@ public sealed class HistoryUpload(HistoryFolder folder, Upload upload, ChainLink
     private string? _begunCopy;
     private HistorySnapshot[] _absent = [];
 
+    /// <summary>The last index that this has written to the bucket; null before the first.</summary>
+    public HistoryIndex? Published => _published;
+
     /// <summary>Whether the directory has more than the bucket, apart from the time that passes in an idle cluster.</summary>
     public bool HasNews()
     {

@@ -49,6 +49,9 @@ internal sealed class UploadDuty : Duty, IDisposable
     /// <summary>The writer of the directory; null if that is only being uploaded.</summary>
     public SharedWriter? Writer { get; set; }
 
+    /// <inheritdoc cref="HistoryUpload.Published"/>
+    public HistoryIndex? Published => _history.Published;
+
     /// <summary>Uploads the rest after the duty has stopped.</summary>
     public void CatchUp()
     {

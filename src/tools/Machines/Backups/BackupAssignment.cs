@@ -4,9 +4,13 @@ using System.Linq;
 
 using Hexad.Backup;
 using Hexad.Bucket;
+using Hexad.Client;
 using Hexad.Control;
 
 namespace Hexad.Machines;
+
+/// <summary>A shorter age, and the time from which it applies.</summary>
+internal sealed record PendingAge(string Age, long FromUnixMs);
 
 /// <summary>Which machine writes the cluster's own backup, and where to. It is an entry of the shared document.</summary>
 /// <param name="Number">Rises with each change of the machine or the target. In a bucket, each number has a copy of its own.</param>
@@ -25,6 +29,18 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
     /// <summary>What later releases have added, each line after a line break. A takeover keeps it.</summary>
     public string LaterLines { get; private init; } = "";
 
+    /// <summary>The <see cref="HistoryIndex.Id"/> of its directory; null for a bucket, and until the writer has noted it.</summary>
+    public string? HistoryId { get; init; }
+
+    /// <summary>What replaces <see cref="MaxAge"/> after the time of grace. A writer that does not know it keeps more.</summary>
+    public PendingAge? NextAge { get; init; }
+
+    /// <summary>The target, with the machine if it is a directory.</summary>
+    public string Place => IsOn && !IsBucket ? $"{Target} on {Machine}" : Target;
+
+    /// <summary>Null if the entry has no valid age.</summary>
+    public long? MaxAgeMs => TimeText.DurationMsOf(MaxAge);
+
     public bool IsOn => Target != Off;
 
     public bool IsBucket => S3Store.IsAddress(Target);
@@ -37,10 +53,8 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
     {
         null => null,
         [["number", var digits], ["machine", var machine], ["target", var target], ["max-age", var age], .. var later]
-            when InfoFields.NumberIn(digits) is { } number => new BackupAssignment(number, machine, target, age)
-            {
-                LaterLines = string.Concat(later.Select(static words => "\n" + string.Join(' ', words))),
-            },
+            when InfoFields.NumberIn(digits) is { } number =>
+            later.Aggregate(new BackupAssignment(number, machine, target, age), static (read, words) => read.With(string.Join(' ', words))),
         _ => throw new MachineException($"The entry {Entry} of CLUSTER FACTS is damaged. Delete it, and set the backup up again."),
     };
 
@@ -48,13 +62,22 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
     public static BackupAssignment After(BackupAssignment? present, string machine, string target) =>
         present is null ? new(1, machine, target)
         : present.Machine == machine && present.Target == target ? present
-        : present with { Number = present.Number + 1, Machine = machine, Target = target };
+        : present.Renewed() with { Machine = machine, Target = target };
 
     /// <summary>Whether a reader is that of any assignment.</summary>
     public static bool IsOwn(RegisteredReader reader) =>
         reader.Name.StartsWith(ContinuousBackup.NamePrefix + NameStart, StringComparison.Ordinal);
 
-    public string Encode() => $"number {Number}\nmachine {Machine}\ntarget {Target}\nmax-age {MaxAge}{LaterLines}";
+    public string Encode() => $"number {Number}\nmachine {Machine}\ntarget {Target}\nmax-age {MaxAge}"
+        + (HistoryId is null ? "" : $"\nid {Number} {HistoryId}")
+        + (NextAge is null ? "" : $"\nnext-age {MaxAgeMs} {NextAge.FromUnixMs} {NextAge.Age}")
+        + LaterLines;
+
+    /// <summary>The next assignment, which takes the target as it finds it.</summary>
+    public BackupAssignment Renewed() => this with { Number = Number + 1, HistoryId = null };
+
+    /// <summary>The id that its directory must have; null for any. Release 0.6.0 has left it only in the list of readers.</summary>
+    public string? RequiredId(IEnumerable<RegisteredReader> readers) => IsOn && !IsBucket ? HistoryId ?? ReaderIn(readers)?.Id : null;
 
     /// <summary>Its registration. A machine that has lost its files has an older one too.</summary>
     public RegisteredReader? ReaderIn(IEnumerable<RegisteredReader> readers) =>
@@ -69,4 +92,13 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
         IsOn && ReaderIn(readers) is null ? [] : readers.Where(reader => reader != ReaderIn(readers)
             && (!IsOn || reader.IdleMs > SilenceMs || RestorableUntilMs(readers) is not null)
             && reader.Name.Split(ContinuousBackup.NamePrefix + NameStart) is ["", var digits] && InfoFields.NumberIn(digits) <= Number);
+
+    // Each of these lines repeats the value that it belongs to, since an earlier release may change that and keep the line.
+    private BackupAssignment With(string line) => line.Split(' ', 4) switch
+    {
+        ["id", var number, var id] => number == $"{Number}" ? this with { HistoryId = id } : this,
+        ["next-age", var before, var digits, var age] when InfoFields.NumberIn(digits) is { } fromMs =>
+            before == $"{MaxAgeMs}" ? this with { NextAge = new PendingAge(age, fromMs) } : this,
+        _ => this with { LaterLines = $"{LaterLines}\n{line}" },
+    };
 }

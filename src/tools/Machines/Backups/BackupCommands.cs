@@ -1,5 +1,8 @@
+using System;
+using System.IO;
 using System.Linq;
 
+using Hexad.Backup;
 using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -7,58 +10,102 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary><c>hexad backup</c> changes the <see cref="BackupAssignment"/>.</summary>
+/// <summary><c>hexad backup</c> changes the <see cref="BackupAssignment"/>. Its other actions are flags: any word is a directory.</summary>
 internal static class BackupCommands
 {
     private const int LookEveryMs = 250, FailureMs = 30_000;
 
-    public static readonly MachineCommand Backup = new("backup", "DIRECTORY|s3://BUCKET/PREFIX|off", """
-        Lets the cluster keep a continuous backup, and waits until it can be restored. A directory is on this machine.
+    private static readonly Flag MaxAge = new("--max-age", "DURATION", "How far back it reaches, such as 30d (default: as before, or 7d)");
+    private static readonly Flag PruneNow = new("--prune-now", "", "Lets a shorter age delete history at once, and not after a day");
+    private static readonly Flag Now = new("--now", "", "Adds a snapshot to the running backup, and waits until it can be restored");
+    private static readonly Flag List = new("--list", "", "Shows the times that can be restored, with gaps and flushes");
+    private static readonly Flag Check = new("--check", "", "Rehearses a restore of the latest time, and changes nothing");
+
+    public static readonly MachineCommand Backup = new("backup", "[DIRECTORY|s3://BUCKET/PREFIX|off]", """
+        Lets the cluster keep a continuous backup, and waits until it can be restored. It has one, so a new target ends the old backup.
+        A directory is on this machine.
         For a bucket, all machines get AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL and AWS_CA_BUNDLE
         from this command, so that another can take over. To change the login or the key, run it again.
         """,
-        [
-            new("--max-age", "DURATION", "How far back it reaches (default: as before, or 7d)"),
-            .. BucketSetup.Flags,
-        ],
-        Assign);
+        [Now, List, Check, MaxAge, PruneNow, .. BucketSetup.Flags, Consent.Yes],
+        Run);
+
+    private static int Run(CommandLine line)
+    {
+        if (Array.Find([Now, List, Check], flag => line.Has(flag.Name)) is not { } action) return Assign(line);
+        Flag[] fitting = action == Now ? [action, Consent.Yes] : [action, Consent.Yes, .. BucketSetup.Flags];
+        if (Backup.Flags.Except(fitting).FirstOrDefault(flag => line.Has(flag.Name)) is { } other)
+            throw new MachineException($"{action.Name} cannot be combined with {other.Name}.");
+        if (action == List) return BackupListing.Run(line);
+        if (action == Check) return BackupActions.Check(line);
+        return line.Argument is null ? BackupActions.TakeSnapshot(line)
+            : throw new MachineException($"{Now.Name} takes no name or target. It adds a snapshot to the running backup.");
+    }
 
     private static int Assign(CommandLine line)
     {
         MachineDirectory machine = line.Machine;
-        string target = BackupTarget.Normalize(line.Argument ?? "");
-        string? age = line.DurationMs("--max-age") is null ? null : line.Value("--max-age");
+        bool setsOnlyAge = line.Argument is null && (line.Has(MaxAge.Name) || line.Has(PruneNow.Name))
+            && !BucketSetup.Flags.Any(flag => line.Has(flag.Name));
+        string? target = setsOnlyAge ? null : BackupTarget.Normalize(line.Argument ?? "");
+        var change = new BackupChange(machine.Settings.Address, target, Ambient.UnixMs)
+        {
+            MaxAge = line.DurationMs(MaxAge.Name) is null ? null : line.Value(MaxAge.Name),
+            PrunesNow = line.Has(PruneNow.Name),
+        };
         using var node = new NodeSession(machine, machine.Nodes);
         node.RequireCluster();
-        if (target != BackupAssignment.Off) Prepare(line, node, target);
-        BackupAssignment assignment = BackupAssignment.Parse(node.Facts.Update(BackupAssignment.Entry, text =>
-        {
-            var next = BackupAssignment.After(BackupAssignment.Parse(text), machine.Settings.Address, target);
-            return (next with { MaxAge = age ?? next.MaxAge }).Encode();
-        }))!;
-        if (assignment.IsBucket) BucketSetup.PrintNotice(line);
+        BackupAssignment? present = BackupAssignment.Parse(node.Facts.Get(BackupAssignment.Entry));
+        if (target is not (null or BackupAssignment.Off)) change = Examine(line, node, change, present);
+        Consent.Require(line, [.. change.LossesOf(present, line)]);
+
+        bool namesBucket = target is not null && S3Store.IsAddress(target);
+        if (namesBucket) BucketSetup.Run(line, node, target!);
+        BackupAssignment assignment = BackupAssignment.Parse(
+            node.Facts.Update(BackupAssignment.Entry, text => change.ApplyTo(BackupAssignment.Parse(text)).Encode()))!;
+        if (namesBucket) BucketSetup.PrintNotice(line);
+        if (assignment.IsOn && (setsOnlyAge || assignment.NextAge is not null)) PrintAge(line, assignment);
         if (!assignment.IsOn) line.Print("The backup is off. What it has written stays.");
         else if (node.IsStandby()) line.Print("This cluster is a standby. Its backup begins when it is promoted.");
-        else AwaitSnapshot(line, node, assignment);
+        else if (!setsOnlyAge) AwaitSnapshot(line, node, assignment);
         return 0;
     }
 
-    private static void Prepare(CommandLine line, NodeSession node, string target)
+    // Changes nothing. It adds what it finds at the target.
+    private static BackupChange Examine(CommandLine line, NodeSession node, BackupChange change, BackupAssignment? present)
     {
         MachineDirectory machine = line.Machine;
+        BackupAssignment next = change.ApplyTo(present);
         if (!node.IsStandby() && InfoText.Field(node.Call("INFO", "changes").Text, "changes_stream") is null)
             throw new MachineException($"A backup needs the log of changes: {line.Commands.Tool($"changes {node.Node} on")}");
-        if (S3Store.IsAddress(target))
-        {
-            BucketSetup.Run(line, node, target);
-            return;
-        }
+        if (next.IsBucket) return next.Target == present?.Target ? change with { Break = BucketServer.ChangeBy(line) } : change;
 
         if (BucketSetup.Flags.Any(flag => line.Has(flag.Name))) throw new MachineException("Only a bucket has a key and a login.");
         if (node.KnownGoal()?.Find(machine.Settings.Address) is { Stays: false })
             throw new MachineException("This machine is leaving the cluster, and its backup would end with it. Choose another machine.");
         // The service may have other rights than this command.
-        Peers.CallOwn(machine, "CHECK-FOLDER", target);
+        Peers.CallOwn(machine, "CHECK-FOLDER", next.Target);
+        var folder = new HistoryFolder(next.Target);
+        try
+        {
+            string? lack = folder.LackOf(next.RequiredId(node.Readers()));
+            if (lack is not null) change = change with { Break = $"{lack} Is its disk mounted?" };
+            bool isNew = lack is not null || next.Number != present?.Number;
+            return isNew && folder.Exists && folder.ReadIndex().MaxAgeMs is { } ms ? change with { FoundAge = $"{ms / 1000}s" } : change;
+        }
+        catch (Exception e) when (e is InvalidDataException or UnauthorizedAccessException)
+        {
+            line.Print($"*** This command cannot tell which backup is in {next.Target}: {e.Message}");
+            return change;
+        }
+    }
+
+    private static void PrintAge(CommandLine line, BackupAssignment assignment)
+    {
+        string age = $"The backup keeps {BackupChange.InWords(assignment.MaxAge)} of history";
+        line.Print(assignment.NextAge is not { } next ? $"{age}."
+            : $"{age} until {TimeText.Of(next.FromUnixMs)}, and then {BackupChange.InWords(next.Age)}. "
+                + $"To cancel that: {line.Typed($"backup {MaxAge.Name} {Invocation.Word(assignment.MaxAge)}")}");
     }
 
     // A snapshot takes as long as it takes, so only a lasting failure ends the wait.
@@ -68,8 +115,11 @@ internal static class BackupCommands
         long startMs = Ambient.UnixMs - (assignment.IsBucket ? ChangeFindings.UploadToleranceMs : 0);
         for (long healthyAtMs = Ambient.NowMs; !(assignment.RestorableUntilMs(node.Readers()) >= startMs); Ambient.Sleep(LookEveryMs))
         {
+            BackupAssignment? known = BackupAssignment.Parse(node.Known(BackupAssignment.Entry));
+            // Another machine may take a bucket over meanwhile.
+            if (known?.Place == assignment.Place && known.Number > assignment.Number) assignment = known;
             var health = ServiceHealth.Of(line.Machine, assignment.Machine);
-            string? failure = node.Known(BackupAssignment.Entry) != assignment.Encode() ? "Another machine or command has changed it."
+            string? failure = known?.Number != assignment.Number ? "Another machine or command has changed it."
                 : health.Silence ?? (health.Failures is [var first, ..] ? first : null);
             if (failure is null) healthyAtMs = Ambient.NowMs;
             if (Ambient.NowMs - healthyAtMs > FailureMs) throw new MachineException($"The backup cannot be restored yet: {failure}");

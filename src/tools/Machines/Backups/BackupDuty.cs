@@ -2,7 +2,9 @@
 //
 //   it names this machine              run the continuous backup, also while the shared document cannot be read
 //   its writer is gone or stuck        see TakeoverDuty
-//   the new backup can be restored     stop the one before it, remove its reader, and delete its local files if the bucket has them
+//   the directory lacks its id         write nothing, and report that
+//   a shorter age is due               apply it
+//   the new backup can be restored     stop the one before it, remove its reader, and leave its files to FormerSpools
 //
 // A machine that is cut off may write on beside its successor. Each has its own copy in the bucket, and a restore reads both.
 using System;
@@ -22,20 +24,21 @@ namespace Hexad.Machines;
 /// <summary>A machine's part in the cluster's own backup.</summary>
 /// <param name="machine">The machine.</param>
 /// <param name="console">For the thread of the continuous backup.</param>
-internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) : IDisposable
+/// <param name="former">Gets the directories whose writers have ended.</param>
+internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, FormerSpools former) : IDisposable
 {
     private const int RestartAfterMs = 10_000;
 
-    // In a directory whose last run has ended with everything in the bucket.
-    private const string UploadedMark = "uploaded";
+    // A disk is full when it has less room than both of these.
+    private const long LastBytes = 1L << 30, LastPercent = 5;
 
     private readonly NodeSession _node = new(machine, machine.Nodes);
-    private Writer? _writer;
+    private volatile Writer? _writer;
 
     public Duty Duty => new("backup", 3000, Run) { Resources = this };
 
-    /// <summary>Has a directory for each assignment to a bucket, from which that is uploaded.</summary>
-    public static string SpoolOf(MachineDirectory machine) => machine.PathOf("backup");
+    /// <summary>Null unless this machine writes. Any thread may ask.</summary>
+    public ContinuousBackup? Running => _writer?.Backup;
 
     public void Dispose()
     {
@@ -50,33 +53,75 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
         if (Roster.Parse(_node.Known(Roster.Entry)).FindMember(new MachineIdentity(machine).Id) is { } own
             && own.Address != machine.Settings.Address) return;
         string? text = _node.Known(BackupAssignment.Entry);
-        BackupAssignment? assignment = BackupAssignment.Parse(text);
-        RegisteredReader[] readers = assignment is null ? [] : _node.Readers();
-        Follow(TakeoverWatch.ToWrite(machine.Settings.Address, assignment, _writer?.Assignment, readers));
-        if (assignment is null)
+        if (BackupAssignment.Parse(text) is { } assignment)
         {
-            if (goal is not null && BackupTarget.FirstOf(machine) is { } first)
-                _node.Facts.TrySet(BackupAssignment.Entry, null, first.Encode());
+            Follow(assignment, text!);
             return;
         }
 
-        if (assignment.Machine == machine.Settings.Address)
-            foreach (RegisteredReader former in assignment.ReplacedIn(readers)) _node.Call("CLUSTER", "READERS", "REMOVE", former.Id);
-        if (assignment.RestorableUntilMs(readers) is not null) ClearSpoolsBefore(assignment.Number);
+        StopWriter();
+        former.Assign([], null);
+        if (goal is not null && BackupTarget.FirstOf(machine) is { } first)
+            _node.Facts.TrySet(BackupAssignment.Entry, null, first.Encode());
+    }
+
+    private void Follow(BackupAssignment known, string text)
+    {
+        RegisteredReader[] readers = _node.Readers();
+        // Neither a backup that stands still nor one wrong clock lets history age.
+        long? reachedMs = known.RestorableUntilMs(readers) is { } untilMs ? Math.Min(untilMs, Ambient.UnixMs) : null;
+        bool isOwn = known.Machine == machine.Settings.Address;
+        BackupAssignment assignment = isOwn ? WithDueAge(WithId(known, readers), reachedMs) : known;
+        BackupAssignment? written = TakeoverWatch.ToWrite(machine.Settings.Address, assignment, _writer?.Assignment, readers);
+        if (!IsRunning(written)) StopWriter();
+        string? used = written is null ? null : SpoolFolder.Of(machine, written).Root;
+        former.Assign(
+            [.. SpoolFolder.AllOf(machine).Where(spool => spool.Precedes(assignment) && spool.Root != used)], reachedMs - known.MaxAgeMs);
+        if (written is not null && _writer is null) StartWriter(written);
+
+        if (assignment != known) _node.Facts.TrySet(BackupAssignment.Entry, text, assignment.Encode());
+        if (isOwn)
+            foreach (RegisteredReader replaced in assignment.ReplacedIn(readers)) _node.Call("CLUSTER", "READERS", "REMOVE", replaced.Id);
+        if (_writer is { Backup.HasUploaded: true } writer) SpoolFolder.Of(machine, writer.Assignment).NoteLogin(writer.Login);
         // A standby has no log of changes, so its backup waits for a promotion.
         if (_writer?.Backup.Trouble is { } trouble && !_node.IsStandby()) throw new MachineException(trouble);
     }
 
-    private void Follow(BackupAssignment? own)
+    // A new assignment takes the id of its directory. From then on, the directory must have it.
+    private BackupAssignment WithId(BackupAssignment own, RegisteredReader[] readers)
     {
-        string secrets = own is null ? "" : BackupTarget.SecretsOf(machine);
-        if (_writer is { Thread.IsCompleted: false } && _writer.Assignment == own && _writer.Secrets == secrets) return;
+        if (!own.IsOn || own.IsBucket) return own;
+        var folder = new HistoryFolder(own.Target);
+        string? id = own.RequiredId(readers) ?? folder.EnsureId();
+        if (folder.LackOf(id) is not { } lack) return own with { HistoryId = id };
         StopWriter();
-        if (own is null) return;
+        throw new MachineException($"{lack} Nothing is written there. Mount its disk, and the backup goes on. "
+            + $"To go on with the directory as it is, run on that machine: hexad backup {Invocation.Word(own.Target)}");
+    }
+
+    private static BackupAssignment WithDueAge(BackupAssignment own, long? reachedMs) =>
+        own is { IsOn: true, NextAge: { } next } && (reachedMs >= next.FromUnixMs || (!own.IsBucket && IsFull(own.Target)))
+            ? own with { MaxAge = next.Age, NextAge = null } : own;
+
+    // Some file systems report no size, and so are never full.
+    private static bool IsFull(string folder)
+    {
+        DiskSpace space = MachineSystem.Current.SpaceOf(folder);
+        return space.FreeBytes < Math.Min(LastBytes, space.TotalBytes / 100 * LastPercent);
+    }
+
+    private bool IsRunning(BackupAssignment? own) => own is not null && _writer is { Thread.IsCompleted: false } writer
+        && writer.Assignment with { NextAge = own.NextAge } == own && writer.Secrets == BackupTarget.SecretsOf(machine);
+
+    private void StartWriter(BackupAssignment own)
+    {
+        string secrets = BackupTarget.SecretsOf(machine), login = machine.FindSecret(BackupTarget.LoginSecret) ?? "";
         ContinuousBackup backup = BackupFor(own);
-        if (Files.Exists(MarkOf(own))) MachineDirectory.Delete(MarkOf(own));
+        // A login that has changed meanwhile may lead to another server than the one that Prepare examines.
+        if (secrets != BackupTarget.SecretsOf(machine)) return;
+        if (own.IsBucket) SpoolFolder.Of(machine, own).Prepare(own, login, new ClusterLog(console, CommandText.Plain));
         var stop = new CancellationTokenSource();
-        _writer = new Writer(own, secrets, backup, stop, Ambient.Start(() =>
+        _writer = new Writer(own, secrets, login, backup, stop, Ambient.Start(() =>
         {
             int exitCode = backup.Run(stop.Token);
             backup.AwaitThreads();
@@ -94,15 +139,13 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
         Ambient.ResultOf(writer.Thread);
         try
         {
-            if (writer.Backup.HasUploadedAll) MachineDirectory.Write(MarkOf(writer.Assignment), "");
+            if (writer.Backup.HasUploadedAll) SpoolFolder.Of(machine, writer.Assignment).NoteUploaded();
         }
         catch (IOException e)
         {
-            console.WriteError($"Cannot note that the bucket has all of the backup, so its local files will be kept: {e.Message}\n");
+            console.WriteError($"Cannot note that the bucket has all of the backup, so it will be compared again: {e.Message}\n");
         }
     }
-
-    private string MarkOf(BackupAssignment assignment) => Path.Join(SpoolOf(machine), $"{assignment.Number}", UploadedMark);
 
     private ContinuousBackup BackupFor(BackupAssignment own)
     {
@@ -114,7 +157,8 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
             request = request with { Bucket = options with { Address = own.Target } };
         }
 
-        HistoryFolder folder = own.IsBucket ? NodeReserve.SpoolAt(machine, Path.Join(SpoolOf(machine), $"{own.Number}")) : new(own.Target);
+        HistoryFolder folder = own.IsBucket ? NodeReserve.SpoolAt(machine, SpoolFolder.Of(machine, own).Root)
+            : new(own.Target) { RequiredId = own.HistoryId };
         return new ContinuousBackup(request, new ClusterLog(console, CommandText.Plain), machine.SoundNode, folder)
         {
             Name = own.ReaderName,
@@ -123,23 +167,6 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console) 
         };
     }
 
-    private void ClearSpoolsBefore(long number)
-    {
-        if (!Files.FolderExists(SpoolOf(machine))) return;
-        foreach (string old in Files.ListFolders(SpoolOf(machine)).Where(it => InfoFields.NumberIn(Path.GetFileName(it)) < number))
-        {
-            if (Files.Exists(Path.Join(old, UploadedMark)) || !new HistoryFolder(old).Exists)
-            {
-                Files.DeleteFolder(old, recursive: true);
-                continue;
-            }
-
-            string name = Path.GetFileName(old);
-            new SetAside(machine).Move(SpoolOf(machine), [name],
-                $"Its directory {name} is a former backup, whose end the bucket may lack. 'hexad restore DIRECTORY' reads it.");
-        }
-    }
-
     private sealed record Writer(
-        BackupAssignment Assignment, string Secrets, ContinuousBackup Backup, CancellationTokenSource Stop, Task<int> Thread);
+        BackupAssignment Assignment, string Secrets, string Login, ContinuousBackup Backup, CancellationTokenSource Stop, Task<int> Thread);
 }

@@ -11,7 +11,7 @@ namespace Hexad.Machines;
 internal static class PruningFindings
 {
     public static IEnumerable<Finding> Of(MachineDirectory machine) =>
-        Files.ListVisible(BackupDuty.SpoolOf(machine)).Select(static spool => new PruningNote(spool).Read()).OfType<string>().Distinct()
+        Files.ListVisible(SpoolFolder.ParentOf(machine)).Select(static spool => new PruningNote(spool).Read()).OfType<string>().Distinct()
             .Select(failure => Finding.Note(FindingCode.BackupNotPruned, machine.Settings.Address,
                 "Old history stays in the bucket, which grows without limit.", failure,
                 "Give the login of the bucket the right s3:DeleteObject. The backup keeps trying."));

@@ -90,7 +90,9 @@ internal static class RestoreVerb
         if (line.Has("--database")) request = request with { Databases = string.Join(',', line.Values("--database")) };
         var log = new ClusterLog(line.Console, CommandsAfterRestore(line));
         string[] sizes = [.. node.Call("CONFIG", "GET", "maxmemory", "repl-backlog-size").Elements.Select(static word => word.Text)];
-        int exitCode = new TransferCommands(request, log).Restore(node.Node, place);
+        int exitCode = new SpoolFolder(machine, place) is { Destination: var (bucket, _) } spool
+            ? spool.Restore(request with { Bucket = AccessTo(bucket, line) }, log, node.Node)
+            : new TransferCommands(request, log).Restore(node.Node, place);
         if (request is not { WithSettings: true, DryRun: false } || exitCode != 0) return exitCode;
         // They belong to the machines, and the backup may be of others.
         node.Call(["CONFIG", "SET", .. sizes]);

@@ -20,7 +20,7 @@ internal static class DrainCommand
         """,
         [
             new("--lost", "", "The machine is gone for good"), new("--cancel", "", "Keeps a machine whose drain has not finished"),
-            new("--allow-eviction", "", "Lets a cache evict the keys that do not fit on the other machines"),
+            new("--allow-eviction", "", "Lets a cache evict the keys that do not fit on the other machines"), Consent.Yes,
         ],
         Run);
 
@@ -49,12 +49,14 @@ internal static class DrainCommand
             log.Warn($"*** {advice}.");
         }
 
+        string? rescue = isLost || node.KnownGoal()?.Find(name) is null ? null : UploadBacklog.Await(line, node, name);
         if (!cluster.Drain(name, isLost, line.Has("--allow-eviction")) || !AwaitRemoval(cluster, name)) return 1;
         if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, LookEveryMs))
             throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");
         line.Print(isLost
             ? $"{name} is out of the cluster. {CutOffWarning}\n"
                 + $"If strangers may get its disk, replace all secrets: {line.Typed($"rotate --stolen {name}")}"
+            : rescue is not null ? $"{name} is out of the cluster, and has stopped. Keep its directory. {rescue}"
             : $"{name} is out of the cluster, and has stopped. Its directory can be deleted, or used for another 'hexad join'.");
         return 0;
     }

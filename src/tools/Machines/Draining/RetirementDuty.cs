@@ -69,6 +69,7 @@ internal sealed class RetirementDuty(MachineDirectory machine) : IDisposable
         ];
         Mark(machine);
         machine.Certificates.Own.Remove();
+        foreach (SpoolFolder spool in SpoolFolder.AllOf(machine)) spool.NoteLogin(null);
         foreach (string file in files.Where(Files.Exists)) MachineDirectory.Delete(file);
         if (Files.FolderExists(machine.SecretsFolder)) Files.DeleteFolder(machine.SecretsFolder, recursive: true);
         MachineDirectory.Delete(machine.SettingsFile);

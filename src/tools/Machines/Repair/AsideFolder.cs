@@ -7,7 +7,7 @@ using Hexad.Control;
 
 namespace Hexad.Machines;
 
-/// <summary>The files of one move of <see cref="SetAside"/>, or an append-only file that a node keeps.</summary>
+/// <summary>The files of one move of <see cref="SetAside"/>, an append-only file that a node keeps, or the rest of a backup.</summary>
 /// <param name="Path">The full path of their directory.</param>
 /// <param name="Reason">A sentence.</param>
 internal sealed record AsideFolder(string Path, string Reason)
@@ -15,6 +15,7 @@ internal sealed record AsideFolder(string Path, string Reason)
     private const int ReadingPort = 6300;
 
     public static IEnumerable<AsideFolder> AllOf(MachineDirectory machine) => new SetAside(machine).List().Concat(
+        SpoolFolder.Stuck(machine)).Concat(
         NodeData.AllOf(machine).SelectMany(static node => node.KeptLogs()).Select(static path => new AsideFolder(path,
             "They are a former append-only file, which may have writes and keys that its shard has lost.")));
 

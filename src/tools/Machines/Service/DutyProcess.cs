@@ -61,13 +61,16 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     {
         var manager = new ManageLoop(machine.Nodes, () => machine.Login, LogTo(ConsoleOf("manager")));
         var node = new NodeSession(machine, machine.Nodes);
+        var former = new FormerSpools(machine);
+        var backup = new BackupDuty(machine, ConsoleOf("backup"), former);
         return
         [
-            new("service", FailurePauseMs, AnswerMachines),
+            new("service", FailurePauseMs, context => AnswerMachines(context, backup)),
             new("set-up", Timeout.Infinite, EnterCluster),
             new("clients", Timeout.Infinite, AnswerEarlyClients),
             new("manager", FailurePauseMs, context => manager.Run(context.Stopping)),
-            new BackupDuty(machine, ConsoleOf("backup")).Duty,
+            backup.Duty,
+            former.Duty,
             new TakeoverDuty(machine).Duty,
             new RegionNoteDuty(machine).Duty,
             new RetirementDuty(machine).Duty,
@@ -124,8 +127,9 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
         }
     }
 
-    private void AnswerMachines(DutyContext context)
+    private void AnswerMachines(DutyContext context, BackupDuty backup)
     {
+        var ofBackup = new BackupRequests(machine, () => backup.Running);
         var requests = new ServiceRequests(machine, _membership, _failures) { Secrets = _secrets };
         Endpoint place = machine.Settings.ServiceAt(machine.Settings.Address);
         using var listener = new RequestListener(place, machine.Certificates.Files, requests.Answer) { ReportBug = LogBug };

@@ -152,7 +152,8 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
     {
         FindingCode.NoBackup => true,
         FindingCode.ManagerWaits => State.Status.Reason == WaitReason.FailedStep && ManagerFails,
-        FindingCode.BackupBehind or FindingCode.BackupIdle or FindingCode.BackupNotUploaded => BackupProblems().Any(),
+        FindingCode.BackupBehind or FindingCode.BackupIdle or FindingCode.BackupNotUploaded =>
+            BackupProblems().Any(static own => own.Code != FindingCode.BackupShortens),
         FindingCode.MachineAbsent => State.Goal.Find(found.Subject) is { } machine && IsDown(machine) && found.Severity < Severity.Fault,
         _ => false,
     };
@@ -232,6 +233,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             yield break;
         }
 
+        if (backup.NextAge is { } next) yield return BackupChange.NoteOf(backup, next, Commands);
         if (IsStandby) yield break;
         Remedy move = "To move it to this machine: "
             + Commands.ForMachine("backup", Commands.Quoted(backup.Target)).If(Precondition.Chosen);

@@ -40,9 +40,9 @@ internal sealed class AccessSurvey(MachineDirectory machine, IReadOnlyCollection
         if (node.Known(ClientPorts.Entry) is { } ports)
             yield return new AccessEntry(region, AccessKind.Ports, "clients", ports) { Description = ports.ReplaceLineEndings(", ") };
         if (BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is not { IsOn: true } backup) yield break;
-        yield return new AccessEntry(region, AccessKind.Backup, backup.Target, backup.Encode())
+        yield return new AccessEntry(region, AccessKind.Backup, backup.Target, (backup with { HistoryId = null }).Encode())
         {
-            Description = $"written by {backup.Machine}, for {backup.MaxAge}",
+            Description = $"written by {backup.Machine}, for {backup.MaxAge}" + (backup.NextAge is { } next ? $", soon {next.Age}" : ""),
         };
     }
 

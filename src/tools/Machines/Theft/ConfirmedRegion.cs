@@ -108,6 +108,7 @@ internal sealed class ConfirmedRegion(MachineDirectory machine, AccessList confi
             return present is { IsOn: true } ? BackupAssignment.After(present, present.Machine, BackupAssignment.Off).Encode() : text;
         // Machines take a bucket over by themselves.
         string writer = wanted.IsBucket && present is not null ? present.Machine : wanted.Machine;
-        return (BackupAssignment.After(present ?? wanted, writer, wanted.Target) with { MaxAge = wanted.MaxAge }).Encode();
+        var next = BackupAssignment.After(present ?? wanted, writer, wanted.Target);
+        return (next with { MaxAge = wanted.MaxAge, NextAge = wanted.NextAge }).Encode();
     }
 }

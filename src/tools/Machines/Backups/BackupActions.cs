@@ -1,0 +1,96 @@
+using System;
+
+using Hexad.Backup;
+using Hexad.Bucket;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad backup --now</c> and <c>--check</c>, which work on any machine, and leave the assignment as it is.</summary>
+internal static class BackupActions
+{
+    private const int LookEveryMs = 500, FailureMs = 30_000, NameBytes = 8;
+
+    public static int TakeSnapshot(CommandLine line)
+    {
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        BackupAssignment own = OwnBackup(node);
+        if (node.IsStandby()) throw new MachineException("This cluster is a standby. Run this in the region that takes the writes.");
+        line.Print($"Taking a snapshot for {own.Place}. It goes on if you interrupt this command.");
+        string[] reply = AskWriter(line.Machine, node, BackupRequests.Snapshot);
+        long unixMs = InfoFields.NumberIn(reply[0]) ?? throw new MachineException($"'{reply[0]}' is no time of a snapshot.");
+        line.Print($"The backup has a snapshot of {TimeText.Of(unixMs)}. "
+            + $"Like all history, it stays for {BackupChange.InWords(own.NextAge?.Age ?? own.MaxAge)}.");
+        return 0;
+    }
+
+    public static int Check(CommandLine line)
+    {
+        MachineDirectory machine = line.Machine;
+        var log = new ClusterLog(line.Console, line.Commands);
+        string? keyFile = line.Value("--key-file");
+        if (line.Argument is { } place)
+        {
+            return new RestoreRehearsal(log).Run(place,
+                S3Store.IsAddress(place) ? BackupTarget.ForRestore(machine, keyFile, line.Has(BucketSetup.InstanceRole.Name)) : new());
+        }
+
+        using NodeSession node = NodeSession.ToCluster(machine);
+        BackupAssignment own = OwnBackup(node);
+        if (own.IsBucket)
+        {
+            // A login in the operator's shell would prove nothing about the machines'.
+            BucketOptions stored = BackupTarget.StoredOptions(machine)
+                ?? throw new MachineException($"This machine lacks the login of the bucket. Run: {line.Typed($"backup {own.Target}")}");
+            BucketOptions options = stored with { Chain = machine.Settings.Cluster, KeyFile = keyFile ?? stored.KeyFile };
+            return RehearsalOf(own, node, log).Run(own.Target, options);
+        }
+
+        if (keyFile is not null) throw new MachineException("Only a bucket has a key and a login.");
+        if (own.Machine == machine.Settings.Address) return RehearsalOf(own, node, log).Run(own.Target, new());
+        line.Print($"The backup is in {own.Place}, which checks it now.");
+        string[] reply = AskWriter(machine, node, BackupRequests.Check);
+        line.Print(reply[^1].TrimEnd());
+        return reply[0] == "0" ? 0 : 1;
+    }
+
+    public static BackupAssignment OwnBackup(NodeSession node)
+    {
+        node.RequireCluster();
+        return BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsOn: true } own ? own : throw NoBackup();
+    }
+
+    public static MachineException NoBackup() => new("This cluster keeps no backup. To begin one: hexad backup s3://BUCKET/PREFIX");
+
+    /// <summary>The cluster's own backup must also be the right one, and current.</summary>
+    public static RestoreRehearsal RehearsalOf(BackupAssignment own, NodeSession node, ClusterLog log) => new(log)
+    {
+        RequiredId = own.RequiredId(node.Readers()),
+        RequiredUnixMs = node.IsStandby() ? 0 : Ambient.UnixMs - ChangeFindings.UploadToleranceMs,
+    };
+
+    // Only a lasting failure ends the wait.
+    private static string[] AskWriter(MachineDirectory machine, NodeSession node, string request)
+    {
+        string name = Convert.ToHexStringLower(Ambient.RandomBytes(NameBytes));
+        for (long healthyAtMs = Ambient.NowMs; ; Ambient.Sleep(LookEveryMs))
+        {
+            try
+            {
+                Endpoint service = machine.Settings.ServiceAt(OwnBackup(node).Machine);
+                if (Peers.Call(machine, service, request, name) is [_, ..] result) return result;
+                healthyAtMs = Ambient.NowMs;
+            }
+            catch (MachineException e) when (e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal))
+            {
+                throw new MachineException($"{e.Message} It writes the backup, so upgrade it first.");
+            }
+            catch (MachineException e)
+            {
+                if (Ambient.NowMs - healthyAtMs > FailureMs) throw new MachineException($"It has not finished: {e.Message}");
+            }
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Text;
+using System.Threading.Tasks;
+
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>
+/// Answers commands that ask the machine of the backup. Work can take hours, so a command repeats its request under a name of its choice,
+/// and gets an empty reply until the result is there. After a restart or a takeover, the same request begins the work again.
+/// </summary>
+/// <param name="machine">The machine.</param>
+/// <param name="writer">Returns the backup that runs here, or null.</param>
+internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBackup?> writer)
+{
+    /// <summary>With a name. The result is the time of a new snapshot.</summary>
+    public const string Snapshot = "BACKUP-SNAPSHOT";
+
+    /// <summary>With a name. The result is the exit code and the output of a rehearsal.</summary>
+    public const string Check = "BACKUP-CHECK";
+
+    /// <summary>The reply has each directory that may be ahead of its bucket, and after each the failure of its upload, or "".</summary>
+    public const string Backlog = "BACKUP-BACKLOG";
+
+    private const int AbandonedAfterMs = 10_000;
+
+    private readonly ToolLock _lock = new();
+    private (string Name, Task<string[]> Result)? _check;
+    private long _checkAskedAtMs;
+
+    public string[] AnswerSnapshot(string name)
+    {
+        ContinuousBackup backup = writer() ?? throw new MachineException("The backup does not run. See 'hexad status'.");
+        try
+        {
+            if (backup.PollSnapshot(name) is { } unixMs) return [$"{unixMs}"];
+            return backup.Trouble is { } trouble ? throw new MachineException(trouble) : [];
+        }
+        catch (InvalidDataException e)
+        {
+            throw new MachineException(e.Message);
+        }
+    }
+
+    /// <summary>One rehearsal runs at a time, since each takes memory beside the nodes.</summary>
+    public string[] AnswerCheck(string name)
+    {
+        using (_lock.Enter())
+        {
+            if (_check is var (other, work) && other != name)
+            {
+                if (!work.IsCompleted || Ambient.NowMs - _checkAskedAtMs < AbandonedAfterMs) return [];
+                _check = null;
+            }
+
+            _checkAskedAtMs = Ambient.NowMs;
+            (_, Task<string[]> result) = _check ??= (name, Ambient.Start(Rehearse));
+            if (!result.IsCompleted) return [];
+            _check = null;
+            return Ambient.ResultOf(result);
+        }
+    }
+
+    public string[] AnswerBacklog()
+    {
+        ContinuousBackup? backup = writer();
+        return [.. SpoolFolder.AllOf(machine).Where(static spool => spool.HasRest)
+            .SelectMany(spool => new[] { spool.Root, (backup?.Root == spool.Root ? backup.Trouble : spool.Failure) ?? "" })];
+    }
+
+    private string[] Rehearse()
+    {
+        using var output = new MemoryStream();
+        var console = new ToolConsole(Stream.Null, output, output);
+        using var node = new NodeSession(machine, machine.Nodes);
+        try
+        {
+            BackupAssignment own = BackupActions.OwnBackup(node);
+            int exitCode = BackupActions.RehearsalOf(own, node, new ClusterLog(console, CommandText.Plain)).Run(own.Target, new());
+            console.Flush();
+            return [$"{exitCode}", Encoding.UTF8.GetString(output.ToArray())];
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            return ["1", e.Message];
+        }
+    }
+}

@@ -1,0 +1,19 @@
+using System.Collections.Generic;
+
+namespace Hexad.Machines;
+
+/// <summary>Guards a command that lowers the protection of the data. A script gets the warnings, and goes on.</summary>
+internal static class Consent
+{
+    public static readonly Flag Yes = new("--yes", "", "Asks no questions");
+
+    /// <summary>Prints the warnings. If there are any, it asks at a terminal, and throws unless the answer is "yes".</summary>
+    public static void Require(CommandLine line, IReadOnlyList<string> warnings)
+    {
+        foreach (string warning in warnings) line.Print($"*** {warning}");
+        if (warnings.Count == 0 || line.Has(Yes.Name) || line.Console is not { InputIsTerminal: true, OutputIsTerminal: true }) return;
+        line.Console.Write("Go on? (type 'yes' to accept): ");
+        line.Console.Flush();
+        if (line.Console.ReadLine()?.Trim() != "yes") throw new MachineException("Nothing was changed.");
+    }
+}
