@@ -23,6 +23,9 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     /// <summary>Whether <c>only-slots</c> refers to the key groups of the files, and not to those of the cluster.</summary>
     public bool AreSlotsOfSource { get; init; }
 
+    /// <summary>Whether the cluster is new, and gets the key groups of the backup in place of its own.</summary>
+    public bool ReplacesGroups { get; init; }
+
     public BackupFiles Storage { get; init; } = BackupFiles.OnDisk;
 
     // The option for the same time in another command.
@@ -215,6 +218,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             return null;
         }
 
+        if (ReplacesGroups) return [new KeyGroupsCommand(request, log).Replacing(map, saved)];
         string lacking = string.Join(';', saved.All.Where(group => cluster.Groups.Find(group.Name)?.ToString() != group.ToString()));
         if (lacking.Length == 0) return [];
         bool isNew = cluster.Version == 0 && map.Masters.All(static master => master.CountKeys() == 0);

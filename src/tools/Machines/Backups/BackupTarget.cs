@@ -104,6 +104,7 @@ internal static class BackupTarget
     {
         Dictionary<string, string> secrets = LoginInEnvironment(usesInstanceRole);
         secrets[KeySecret] = KeysOf(machine, keyFile);
+        secrets[SavedSecrets.Consent] = machine.Settings.Cluster;
         BucketOptions options = (secrets.TryGetValue(LoginSecret, out string? login) ? OptionsOf(login) : StoredOptions(machine))
             ?? throw MissingLogin();
         using IObjectStore store = S3Store.Open(address, options.Variables!, options.UsesInstanceRole);

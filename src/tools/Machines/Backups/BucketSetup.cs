@@ -19,8 +19,13 @@ internal static class BucketSetup
         // The new keys include the stored ones, of which this machine may have missed the last.
         var change = SecretChange.ForRegion(machine, node);
         change.Begin();
+        line.Print(SavedSecrets.Notice);
         change.Store(BackupTarget.CheckBucket(machine, target, line.Value("--key-file"), line.Has(InstanceRole.Name), line.Print));
         change.WarnOfAbsent(line);
+        // The service would follow soon, but the bucket must have all when this command succeeds.
+        var backup = BackupAssignment.After(BackupAssignment.Parse(node.Known(BackupAssignment.Entry)), machine.Settings.Address, target);
+        var blueprint = new BlueprintWriter(machine, node);
+        blueprint.Write(blueprint.Draft(backup, SavedSecrets.Of(machine)), backup);
     }
 
     /// <summary>Follows once the backup is assigned.</summary>

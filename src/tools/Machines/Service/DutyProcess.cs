@@ -73,6 +73,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             former.Duty,
             new TakeoverDuty(machine).Duty,
             new RegionNoteDuty(machine).Duty,
+            new BlueprintDuty(machine, _secrets).Duty,
             new RetirementDuty(machine).Duty,
             RetirementDuty.Ending,
             new SecretsDuty(machine, _secrets).DutyWith(restartNodes: () => _exit.TrySetResult(MachineService.RestartNodesCode)),

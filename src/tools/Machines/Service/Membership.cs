@@ -57,6 +57,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     private readonly LocalNodes _nodes = new(machine);
     private readonly ConcurrentDictionary<Endpoint, long> _announcedAtMs = new();
     private readonly SetupFailures _failures = new();
+    private readonly Rebuilder _rebuilder = new(machine);
     private volatile MembershipState _state =
         IsPending(machine) ? new(MembershipPhase.Starting, "The machine is starting.") : MembershipState.Member;
 
@@ -66,6 +67,8 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     public MembershipState State => _state;
 
     private Endpoint Self => machine.Settings.ServiceAt(machine.Settings.Address);
+
+    private int FounderCount => RebuildPlan.Of(machine)?.MachineCount ?? ClusterGoal.FewestMachines;
 
     private IEnumerable<Endpoint> JoiningMachines =>
         _announcedAtMs.Where(static last => Ambient.NowMs - last.Value < AnnouncementMs).Select(static last => last.Key)
@@ -115,7 +118,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     /// <summary>Takes the next step, if there is one.</summary>
     public void Advance(ClusterLog log)
     {
-        if (State.Phase == MembershipPhase.Member) return;
+        if (State.Phase == MembershipPhase.Member || _rebuilder.IsPausing) return;
         try
         {
             if (IsFounding(machine)) Found(log);
@@ -134,7 +137,7 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     private static ManagedMachine MachineAt(MachineSettings settings, string address) =>
         new(address, [.. settings.NodesAt(address).Select(static node => $"{node.Host}:{node.Port}")]);
 
-    private static MembershipState StateWith(int machineCount) => (ClusterGoal.FewestMachines - machineCount) switch
+    private MembershipState StateWith(int machineCount) => (FounderCount - machineCount) switch
     {
         <= 0 => new(MembershipPhase.Forming, "The cluster is being formed."),
         1 => new(MembershipPhase.Waiting, "The cluster waits for 'hexad join' on 1 more machine."),
@@ -145,8 +148,8 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     {
         // Until the nodes have met, a machine that has died can be replaced.
         List<Endpoint> founders = Read(FoundingFile) is [_, ..] chosen && _nodes.HaveMet
-            ? chosen : [.. JoiningMachines.Prepend(Self).Take(ClusterGoal.FewestMachines)];
-        if (founders.Count < ClusterGoal.FewestMachines)
+            ? chosen : [.. JoiningMachines.Prepend(Self).Take(FounderCount)];
+        if (founders.Count < FounderCount)
         {
             _state = StateWith(founders.Count);
             return;
@@ -168,6 +171,13 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             _state = _failures.Begin(copying);
             using var regions = new Regions(machine);
             Require(regions.BecomeStandby(source, log, whileCopying: () => _state = copying), log);
+        }
+
+        if (RebuildPlan.Of(machine) is { } plan)
+        {
+            _state = new MembershipState(MembershipPhase.Forming, $"The service of {Self.Host} restores the backup.");
+            _failures.Begin(_state);
+            _rebuilder.Run(plan, log);
         }
 
         // The others would open theirs soon, but all must serve when the last "hexad join" returns.

@@ -68,6 +68,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         (AuditLog.Request, [var action]) => AuditLog.Answer(machine, action, origin),
         (OldClients.Request, [var action]) => OldClients.Answer(machine, action),
         ("CLUSTER", []) => [machine.Settings.Cluster],
+        (BlueprintWriter.HostNamesRequest, []) => [.. machine.Settings.HostNames],
         ("STATE", []) => membership.State.Encode(),
         ("MACHINES", []) => [.. membership.Services().Select(static service => $"{service}")],
         ("ANNOUNCE", [var address]) when JoinToken.IsAddress(address) => membership.Announce(address).Encode(),

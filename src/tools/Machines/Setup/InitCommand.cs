@@ -26,6 +26,7 @@ internal sealed class InitCommand(CommandLine line)
         new("--port", "PORT", "The port for clients, with which all others move (default: 6379)"),
         new("--cache", "", "Evicts keys when memory is full, and keeps no log of changes"),
         new("--backup", "DIRECTORY|URL", "Keeps a continuous backup there, or in s3://BUCKET/PREFIX"),
+        .. RebuildSource.Flags,
         new("--standby-of", "TOKEN|FILE", "Makes this cluster the standby of the one that has printed the token"),
         new("--nodes", "COUNT", "Nodes on each machine (default: 3)"),
         new("--node-memory", "SIZE", "maxmemory of each node (default: together 75 % of this machine's memory; a single shard: 77 %)"),
@@ -47,6 +48,7 @@ internal sealed class InitCommand(CommandLine line)
         // A restarted container may not mean to. The new cluster serves nobody until two machines have joined.
         if (line.Has("--foreground") && !Machine.Exists && RetirementDuty.HasRetired(Machine))
             line.Console.WriteError("Warning: This machine was taken out of its cluster, and now begins a new, empty one.\n");
+        RebuildSource.CheckFlags(line);
         JoinToken? token = line.Value("--standby-of") is { } text
             ? JoinToken.Parse(Files.Exists(text) ? Files.ReadAllText(text) : text) : null;
         if (Machine.Exists)
@@ -59,7 +61,8 @@ internal sealed class InitCommand(CommandLine line)
 
         _new.RequireUnusedDirectory();
         Invitation? source = token is null ? null : Invitation.Fetch(token);
-        MachineSettings settings = WithOptions(Defaults(source));
+        var backup = RebuildSource.Read(line);
+        MachineSettings settings = WithOptions(Defaults(source, backup));
         if (settings.IsCache && (source is not null || line.Has("--backup")))
             throw new MachineException("A cache keeps no log of changes, which a backup and a standby need.");
         if (settings.IsSingleShard) RequireSingleShardFits(settings, source);
@@ -67,8 +70,12 @@ internal sealed class InitCommand(CommandLine line)
             throw new MachineException("Three machines would have no spare node. Raise --nodes, or add --no-spares.");
         _new.Reserve(settings).Dispose();
         if (source is not null) MachinePorts.CheckSource(source.Settings);
-        _new.Write(settings, SecretsFor(source), () =>
+        Dictionary<string, string> secrets = SecretsFor(source);
+        backup?.AddSecrets(secrets, settings.Cluster);
+        _new.Write(settings, secrets, () =>
         {
+            backup?.PlanFor(settings).Save(Machine);
+            StartupOptions.Adopt(Machine);
             Membership.MarkFounder(Machine, source?.Services ?? []);
             if (line.Value("--backup") is not { } target) return;
             foreach ((string name, string secret) in BackupTarget.ForInit(Machine, target, line.Print)) Machine.WriteSecret(name, secret);
@@ -81,7 +88,11 @@ internal sealed class InitCommand(CommandLine line)
         MachineSettings settings = Machine.Settings;
         line.Print($"{settings.Address} runs {NewMachine.Nodes(settings)}. {state.Text}");
         if (_restartsService && state.Phase == MembershipPhase.Member) return;
-        if (state.Phase == MembershipPhase.Waiting)
+        if (RebuildPlan.Of(Machine) is { } plan)
+        {
+            line.Print(string.Join('\n', plan.Remarks));
+        }
+        else if (state.Phase == MembershipPhase.Waiting)
         {
             ClusterGoal goal = Membership.GoalOf(settings, Enumerable.Repeat(settings.Address, ClusterGoal.FewestMachines));
             long bytes = ClusterGoal.BytesThatFit(goal.ShardsFor(goal.Machines), settings.NodeMemoryBytes);
@@ -98,6 +109,7 @@ internal sealed class InitCommand(CommandLine line)
             After the joins, '{line.Typed("connect")}' prints settings with which clients survive the loss of a machine.
             """);
         if (BackupTarget.FirstOf(Machine) is { IsBucket: true }) line.Print($"\n{BackupTarget.KeyNotice(Machine)}");
+        if (SavedSecrets.HaveConsent(Machine)) line.Print(SavedSecrets.Notice);
     }
 
     private string StepsWithSecrets() => $"""
@@ -134,17 +146,20 @@ internal sealed class InitCommand(CommandLine line)
     }
 
     // A standby is like its source, so that it can take its place.
-    private MachineSettings Defaults(Invitation? source)
+    private MachineSettings Defaults(Invitation? source, RebuildSource? backup)
     {
         (string cluster, string address) = (Convert.ToHexStringLower(Ambient.RandomBytes(4)), line.Value("--address")
             ?? (source is null ? MachinePorts.OnlyAddress() : MachinePorts.AddressTowards(source.Services[0])));
         if (source is not null)
             return source.Settings with { Cluster = cluster, Address = address, Zone = "", StandbyOf = source.Settings.Cluster };
-        var settings = new MachineSettings { Cluster = cluster, Address = address };
-        if (line.Has("--single-shard")) settings = settings with { NodeCount = 1, ReplicaCount = ClusterGoal.FewestMachines - 1 };
+        MachineSettings? former = backup?.ShapeFor(cluster, address);
+        MachineSettings settings = former ?? new MachineSettings { Cluster = cluster, Address = address };
+        bool isSingleShard = settings.IsSingleShard || line.Has("--single-shard");
+        if (isSingleShard) settings = settings with { NodeCount = 1, ReplicaCount = ClusterGoal.FewestMachines - 1, HasSpares = true };
+        if (settings.NodeCount == former?.NodeCount && !line.Has("--nodes") && NewMachine.HasMemoryFor(settings)) return settings;
         long megabytes = (NewMachine.MemoryBytes >> 20) * 3 / 4 / (line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount);
         // The backlog counts against maxmemory, and several shards have only a small one.
-        if (line.Has("--single-shard")) megabytes = MachineSettings.MegabytesWithBacklog(megabytes);
+        if (isSingleShard) megabytes = MachineSettings.MegabytesWithBacklog(megabytes);
         return settings with { NodeMemoryBytes = Math.Max(MinNodeBytes, megabytes << 20) };
     }
 

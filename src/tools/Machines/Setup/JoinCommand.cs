@@ -49,7 +49,12 @@ internal sealed class JoinCommand(CommandLine line)
                 line.Print("If they are lost, this join may have to wait until you have run 'hexad cli --cluster recover' on a member.");
         }
 
-        _new.Write(settings, invitation.Secrets, () => Membership.MarkJoining(Machine, invitation.Services));
+        _new.Write(settings, invitation.Secrets, () =>
+        {
+            Membership.MarkJoining(Machine, invitation.Services);
+            StartupOptions.Adopt(Machine);
+            StartupOptions.Forget(Machine);
+        });
     }
 
     public void Report(MembershipState state)

@@ -36,6 +36,8 @@ internal sealed class NewMachine(CommandLine line)
     public static string Nodes(MachineSettings settings) =>
         $"{settings.NodeCount} {(settings.NodeCount == 1 ? "node" : "nodes")} of {Size(settings.NodeMemoryBytes)}";
 
+    public static bool HasMemoryFor(MachineSettings settings) => NeededBytes(settings) <= MemoryBytes;
+
     /// <summary>Runs the checks and the writing, and adds to a failure that it has left nothing behind.</summary>
     public static void Attempt(Action setUp)
     {
@@ -97,11 +99,10 @@ internal sealed class NewMachine(CommandLine line)
     /// <summary>Checks the memory and the ports, and holds these.</summary>
     public MachinePorts Reserve(MachineSettings settings)
     {
-        long neededBytes = settings.NodeMemoryBytes * settings.NodeCount / MaxMemoryPercent * 100;
-        if (neededBytes > MemoryBytes)
+        if (!HasMemoryFor(settings))
         {
             throw new MachineException($"This machine is too small: {Nodes(settings)} {(settings.NodeCount == 1 ? "needs" : "need")} "
-                + $"{Size(neededBytes)} of memory, and it has {Size(MemoryBytes)}.");
+                + $"{Size(NeededBytes(settings))} of memory, and it has {Size(MemoryBytes)}.");
         }
 
         return new MachinePorts(settings, new ServiceControl(Machine).PortOfUnusedServer());
@@ -142,6 +143,8 @@ internal sealed class NewMachine(CommandLine line)
             throw;
         }
     }
+
+    private static long NeededBytes(MachineSettings settings) => settings.NodeMemoryBytes * settings.NodeCount / MaxMemoryPercent * 100;
 
     // A machine that was taken out may have the last copy of a shard, or of a backup. What Clear finds afterwards is from this command.
     private void SetOldDataAside()

@@ -74,6 +74,8 @@ internal static class StatusCommand
             List<Finding> ofRegions = RegionSurvey.FindingsBeside(report, machine, node);
             Finding[] ofSecrets = [.. SecretFindings.OfCluster(machine, node, commands), .. OpenRotations(commands, machine)];
             IEnumerable<Finding> ofCluster = report.Problems().Select(found => StandbyUserFindings.InTermsOfRegions(found, node));
+            if (report.Backup is null && Origin.Of(machine) is { } origin) ofCluster = ofCluster.Select(it => origin.Explain(it, commands));
+            ofCluster = ofCluster.Concat(SavedSecrets.Findings(machine, report.Backup, commands));
             IEnumerable<Finding> ofTheft = TheftRecord.Findings(machine, node, commands);
             return new([.. report.Overview(), ""], [.. losses, .. ofCluster, .. ofRegions, .. ofTheft, .. ofSecrets],
                 report.MayShowHandover);

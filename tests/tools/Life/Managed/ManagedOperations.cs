@@ -63,6 +63,7 @@ internal static class ManagedOperations
         new(6, ManagedRestores.RestoreDeletedKey, Features.Backup),
         new(2, ManagedRestores.RestoreAfterFlush, Features.Backup),
         new(2, ManagedRestores.JoinDuringRestore, Features.Backup),
+        new(1, Rebuilds.RehearseTotalLoss, Features.Backup),
     ];
 
     /// <summary>One after the other, as for an upgrade.</summary>

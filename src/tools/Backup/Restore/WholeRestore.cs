@@ -1,0 +1,80 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Hexad.Bucket;
+using Hexad.Client;
+using Hexad.ClusterTool;
+
+namespace Hexad.Backup;
+
+/// <summary>The data with which a new cluster begins. It stays the same while the backup goes on.</summary>
+/// <param name="Place">A directory, or the address of one backup in a bucket.</param>
+/// <param name="Position">The value for <c>until</c>; null for a backup of one time.</param>
+public sealed record ChosenBackup(string Place, string? Position);
+
+/// <summary>A point, with the newest users and options of the whole backup, if it has any, and the time when they were saved.</summary>
+public sealed record BackupSurvey(ChosenBackup Point, byte[]? Settings, long SettingsUnixMs);
+
+/// <summary>A restore that is chosen before its cluster exists, and gives that exactly the key groups of the backup.</summary>
+public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
+{
+    /// <summary>Reads no dump, unless the choice of the time needs one. Null after an error, which is printed.</summary>
+    public BackupSurvey? Survey(string place)
+    {
+        BackupSurvey? survey = null;
+        Use(place, (path, files) =>
+        {
+            survey = Survey(path, files);
+            return 0;
+        });
+        return survey;
+    }
+
+    /// <summary>False after an error, which is printed.</summary>
+    public bool Run(Endpoint node, ChosenBackup point) => Use(point.Place, (path, files) =>
+        new RestoreCommand(request with { Until = point.Position }, log) { Storage = files, ReplacesGroups = true }.Run(node, path)) == 0;
+
+    private int Use(string place, Func<string, BackupFiles, int> command)
+    {
+        try
+        {
+            return S3Store.IsAddress(place) ? BucketFiles.Use(place, request.Bucket, log, command) : command(place, BackupFiles.OnDisk);
+        }
+        catch (Exception e) when (HistoryFolder.IsFault(e))
+        {
+            return log.Fail(e.Message);
+        }
+    }
+
+    private BackupSurvey Survey(string path, BackupFiles files)
+    {
+        var history = new HistoryFolder(path, files);
+        if (!history.Exists && request is { Until: null, BeforeFlush: false })
+        {
+            List<BackupDump> dumps = new BackupFolder(path, files).Read(out string fault) ?? throw new InvalidDataException(fault);
+            return new BackupSurvey(new ChosenBackup(path, null), dumps.FirstOrDefault()?.Settings, 0);
+        }
+
+        var time = new RestoreTime(request, log, history, cluster: null);
+        (HistoryIndex index, _, ReplayEnd point) = time.Find();
+        string LaterRestore(string options) => log.Commands.Restore("", $"{Invocation.Word(path)} {options}");
+        if (time.IndexOfLatest is not null) new FlushAdvice(request, log).NameLast(history, index, LaterRestore);
+        SettingsRecord? newest = NewestSettings(history, index);
+        return new BackupSurvey(new ChosenBackup(path, $"{point.Position}"), newest?.Settings, newest?.UnixMs ?? 0);
+    }
+
+    // Damage at the end of a backup must not keep an earlier time from being restored.
+    private SettingsRecord? NewestSettings(HistoryFolder history, HistoryIndex index)
+    {
+        try
+        {
+            return SettingsRecord.Newest(history, index);
+        }
+        catch (InvalidDataException e)
+        {
+            log.Warn($"*** The last users and options of the history cannot be read: {e.Message}");
+            return null;
+        }
+    }
+}

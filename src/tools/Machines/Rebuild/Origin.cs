@@ -1,0 +1,32 @@
+using Hexad.Client;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>The backup from which a cluster was built. It is among the secrets, so each machine gets it when it joins.</summary>
+/// <param name="Request">The place and the time, as they were given to <c>init</c>.</param>
+/// <param name="Target">Where the former cluster has kept its continuous backup; empty for a backup of one time.</param>
+/// <param name="MaxAge">How far back that has reached; empty if unknown.</param>
+internal sealed record Origin(string Request, string Target, string MaxAge)
+{
+    public const string Secret = "origin";
+
+    /// <summary>Null for other clusters, also for a standby of such a one.</summary>
+    public static Origin? Of(MachineDirectory machine) =>
+        machine.FindSecret(Secret)?.Split('\n') is [var request, var target, var age, var cluster] && cluster == machine.Settings.Cluster
+            ? new Origin(request, target, age) : null;
+
+    public string Encode(string cluster) => $"{Request}\n{Target}\n{MaxAge}\n{cluster}";
+
+    /// <summary>Makes the finding that there is no backup name the former one.</summary>
+    public Finding Explain(Finding found, CommandText commands)
+    {
+        if (found.Code != FindingCode.NoBackup || Target.Length == 0) return found;
+        Argument[] age = MaxAge.Length == 0 ? [] : ["--max-age", commands.Quoted(MaxAge)];
+        return found with
+        {
+            Remedy = "This cluster writes nothing to the one from which it was built. Unless this is a rehearsal, go on there: "
+                + commands.ForMachine("backup", [commands.Quoted(Target), .. age]).If(Precondition.Chosen),
+        };
+    }
+}
