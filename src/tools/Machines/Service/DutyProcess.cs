@@ -131,7 +131,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
     private void AnswerMachines(DutyContext context, BackupDuty backup)
     {
         var ofBackup = new BackupRequests(machine, () => backup.Running);
-        var requests = new ServiceRequests(machine, _membership, _failures) { Secrets = _secrets };
+        var requests = new ServiceRequests(machine, _membership, _failures) { Secrets = _secrets, Backup = ofBackup };
         Endpoint place = machine.Settings.ServiceAt(machine.Settings.Address);
         using var listener = new RequestListener(place, machine.Certificates.Files, requests.Answer) { ReportBug = LogBug };
         Ambient.SleepUnlessCanceled(Timeout.Infinite, context.Stopping);

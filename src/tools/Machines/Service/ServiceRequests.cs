@@ -23,6 +23,8 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
     /// <summary>The one of this process.</summary>
     public SecretStore Secrets { get; init; } = new(machine);
 
+    public BackupRequests Backup { get; init; } = new(machine, static () => null);
+
     private SealedRequests Sealed => field ??= new(machine, Secrets);
 
     /// <summary>Reads alternating names and values.</summary>
@@ -78,6 +80,9 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("FAILURES", []) => Failures(),
         ("REPORT", []) => MachineReport.Measure(machine, Failures()).Encode(),
         ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
+        (BackupRequests.Snapshot, [var work]) => Backup.AnswerSnapshot(work),
+        (BackupRequests.Check, [var work]) => Backup.AnswerCheck(work),
+        (BackupRequests.Backlog, []) => Backup.AnswerBacklog(),
         (StopIntent.Request, []) => AnswerStopIntent(),
         (PortCheck.Request, _) => PortCheck.Answer(machine, arguments),
         ("STORE", _) => Store(SecretsIn(arguments)),

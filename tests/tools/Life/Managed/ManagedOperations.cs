@@ -58,6 +58,8 @@ internal static class ManagedOperations
         new(2, BackupChanges.LoseBackupServer, Features.Backup),
         new(1, SpoolLosses.LoseSpoolFiles, Features.Backup),
         new(1, SpoolLosses.FillDiskInBucketOutage, Features.Backup),
+        new(2, BackupMistakes.MistypeBackupAge, Features.Backup),
+        new(2, BackupMistakes.MountBackupDiskLate, Features.Backup),
         new(2, BackupChanges.LeaveFailingBucket, Features.Backup),
         new(1, BackupChanges.CutOffFromBucket, Features.Backup),
         new(6, ManagedRestores.RestoreDeletedKey, Features.Backup),
