@@ -62,6 +62,7 @@ internal static class ManagedOperations
         new(2, BackupMistakes.MountBackupDiskLate, Features.Backup),
         new(2, BackupChanges.LeaveFailingBucket, Features.Backup),
         new(1, BackupChanges.CutOffFromBucket, Features.Backup),
+        new(1, StandbyBuckets.RevokeStandbyLogin, Features.Backup | Features.Standby),
         new(6, ManagedRestores.RestoreDeletedKey, Features.Backup),
         new(2, ManagedRestores.RestoreAfterFlush, Features.Backup),
         new(2, ManagedRestores.JoinDuringRestore, Features.Backup),
