@@ -80,13 +80,13 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
         return bucket;
     }
 
-    // A small change comes last, so that the open segment has the same length whenever it is measured.
+    // To the shard of the first machine. A small change comes last, so that the open segment is always measured at one length.
     private static void Write(SimulatedMachines machines, int count)
     {
         for (int i = 0; i <= count; i++)
         {
             using var value = new MemoryStream(Ambient.RandomBytes(i < count ? ValueBytes : ValueBytes / 10));
-            AssertExit(0, machines.World.StartHexad(machines[2], ["cli", "-e", "-x", "set", i < count ? "large" : "small"], value));
+            AssertExit(0, machines.World.StartHexad(machines[2], ["cli", "-e", "-x", "set", i < count ? "{b}large" : "{b}small"], value));
             Ambient.Sleep(700);
         }
     }

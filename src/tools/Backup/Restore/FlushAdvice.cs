@@ -31,7 +31,11 @@ internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
     {
         try
         {
-            if (Flush.Latest(history, index, int.MaxValue, Report).Find(request.Chooses) is not { } flush) return;
+            // Advice is not worth the download of all changes.
+            HistorySnapshot[] skipped = [.. index.Spans.SelectMany(static span => span.Snapshots).SkipLast(1)
+                .Where(it => history.Storage is BucketFiles bucket && !bucket.HasFlushIndex(history.FolderOf(it)))];
+            if (skipped.Length > 0) log.Line($"Older changes have no index of flushes. {log.Option("before-flush")} searches them too.");
+            if (Flush.Latest(history, index.Without(skipped), int.MaxValue, Report).Find(request.Chooses) is not { } flush) return;
             if (index.Find(flush.Stamp - 1) is null) return;
             log.Warn($"*** The latest data is from after a {Describe(flush)}, at {TimeText.Of(flush.Stamp)}. If that was a mistake, this "
                 + $"brings back its keys:\n{commandWith(OptionsToUndo(flush))}");

@@ -58,6 +58,9 @@ public sealed class BucketFiles : BackupFiles
         return Path.Combine(FolderOf(copy), name);
     }
 
+    /// <summary>Whether the writer of a file has kept a <see cref="FlushIndex"/>. Release 0.6.0 has not.</summary>
+    internal bool HasFlushIndex(string path) => Locate(path) is ({ Summary.Flushes: not null }, _);
+
     /// <inheritdoc cref="FlushIndex.PartsIn"/>
     internal List<Flush>? FlushesIn(string segment)
     {

@@ -22,6 +22,9 @@ public sealed class HistoryUpload(HistoryFolder folder, Upload upload, ChainLink
     /// <summary>The last index that this has written to the bucket; null before the first.</summary>
     public HistoryIndex? Published => _published;
 
+    /// <summary>Whether the last round has published the newest changes. Otherwise they wait for a snapshot.</summary>
+    public bool HasPublishedEnd { get; private set; }
+
     /// <summary>Whether the directory has more than the bucket, apart from the time that passes in an idle cluster.</summary>
     public bool HasNews()
     {
@@ -64,6 +67,7 @@ public sealed class HistoryUpload(HistoryFolder folder, Upload upload, ChainLink
             folder.Spool?.Trim(folder, whole);
         }
 
+        HasPublishedEnd = _published?.Spans is [.., var last] && index.Spans is [.., var local] && last.End == local.End;
         return unfinished.Length == 0;
     }
 

@@ -65,7 +65,7 @@ internal sealed class UploadDuty : Duty, IDisposable
     {
         long nextAt = Ambient.NowMs + _everyMs;
         Outcome outcome = TryRound();
-        _spool?.NoteUpload(hasSucceeded: outcome != Outcome.Failed);
+        if (outcome != Outcome.SnapshotUnfinished || _history.HasPublishedEnd) _spool?.NoteUpload(hasSucceeded: outcome != Outcome.Failed);
         if (outcome == Outcome.Failed && Writer?.Use(_history.MakeRoom) is { } stamp)
         {
             Log.Note($"The nodes need the disk, so the history after {TimeText.Of(stamp + 1)} is deleted before its upload. It is read "
