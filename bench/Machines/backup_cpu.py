@@ -49,7 +49,7 @@ def main() -> None:
             cluster.exchange(1, range(options.keys // BATCH_KEYS), *LOADS[load])
             cluster.await_backup(history)
             of_backup, of_nodes = cpu_seconds(backup) - backup_before, cpu_seconds(nodes) - nodes_before
-            print(f"{load}: the backup {of_backup:.2f} s, {len(nodes)} nodes {of_nodes:.2f} s, ratio {of_backup / of_nodes:.2f}", flush=True)
+            print(f"{load}: the backup {of_backup:.2f} s, the nodes {of_nodes:.2f} s, ratio {of_backup / of_nodes:.2f}", flush=True)
 
 
 if __name__ == "__main__":

@@ -268,7 +268,7 @@ public sealed class HistoryTests : IDisposable
         writer.Commit();
         writer.NoteLimits(ageMs, minSnapshots: 1);
         int count = writer.Drop(Retention.Outdated(writer.Index, ageMs, minSnapshots: 1, nowMs));
-        Array.ForEach(writer.Garbage(), HistoryFolder.Delete);
+        Array.ForEach(writer.Garbage(), HistoryWriter.DeleteGarbage);
         return count > 0;
     }
 

@@ -224,6 +224,7 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         }
 
         if (earlier is not null) log.Warn($"*** {folder} has a backup already, which the new one replaces.");
+        else if (Files.Exists(backup.Manifest)) log.Warn($"*** {backup.Manifest} describes no backup, and the new one takes its place.");
         List<string> files = [.. map.Masters.Select(master => backup.DumpOf(master))];
         List<string> stale = [.. (earlier ?? []).Select(static dump => BackupFolder.PublishedName(dump.File)).Except(files)];
         using var cut = new BackupCut(map, request, log);
@@ -237,7 +238,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
             new PlanStep("delete", $"Delete {file} of the earlier backup", () => Delete(file)) { Facts = [("file", file)] }));
 
         // Scripts that were written for redis-cli use the same folder again and again, and expect no question.
-        string? question = earlier is not null && log.Console.InputIsTerminal ? "Replace it? (type 'yes' to accept): " : null;
+        bool replaces = earlier is not null || Files.Exists(backup.Manifest);
+        string? question = replaces && log.Console.InputIsTerminal ? "Replace it? (type 'yes' to accept): " : null;
         int exitCode = _run.Run(new Plan(steps) { Question = question, Unit = "bytes" });
         if (exitCode != 0)
         {
@@ -295,7 +297,8 @@ public sealed class TransferCommands(ClusterRequest request, ClusterLog log)
         return false;
     }
 
-    private bool Delete(string file) => Change(file, () => Files.Delete(file));
+    private bool Delete(string file) =>
+        Change(file, () => Deletion.DeleteFile(new Proof(Ownership.Index, Release.StoredElsewhere), file));
 
     /// <summary>Changes a file or the folder of a backup; false after an error, which is printed.</summary>
     private bool Change(string path, Action change)

@@ -63,7 +63,7 @@ public static class BucketProbe
     {
         try
         {
-            Deletion.Delete(new Proof(Ownership.Marker, Release.Uncommitted), store, names);
+            Deletion.Delete(Proof.OwnDraft, store, names);
             return store.Read(names[0]) is null ? null : $"{store.Address} still returns a deleted object.";
         }
         catch (IOException e)

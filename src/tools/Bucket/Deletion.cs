@@ -20,6 +20,9 @@ public enum Ownership
 
     /// <summary>It has the name of a part, beside an index that opens.</summary>
     Index,
+
+    /// <summary>The operator has asked for an ordinary backup in its place, which replaces files as that of redis-cli does.</summary>
+    Command,
 }
 
 /// <summary>Why no restore needs a file or an object.</summary>
@@ -43,6 +46,9 @@ public enum Release
 /// <summary>What is known of something that is to go. The default allows nothing.</summary>
 public readonly record struct Proof(Ownership Ownership, Release Release)
 {
+    /// <summary>For what a writer has begun in a place that it holds, and has not published.</summary>
+    public static Proof OwnDraft => new(Ownership.Marker, Release.Uncommitted);
+
     public bool Allows => Ownership != Ownership.Unproven && Release != Release.Needed;
 }
 
@@ -56,6 +62,13 @@ public static class Deletion
         Require(proof, path);
         if (Files.FolderExists(path)) Files.DeleteFolder(path, recursive: true);
         else Files.Delete(path);
+    }
+
+    /// <summary>The same where a directory of that name would be somebody else's.</summary>
+    public static void DeleteFile(Proof proof, string path)
+    {
+        Require(proof, path);
+        Files.Delete(path);
     }
 
     /// <summary>A bucket with versions, and so any with Object Lock, only hides the objects behind delete markers.</summary>

@@ -2,6 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Threading;
+using Hexad.Backup;
 using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -80,6 +82,16 @@ public sealed class BucketDialectTests
         Assert.All(foreign, name => Assert.NotNull(store.Read(name)));
         Assert.All(bucket.Objects.Keys.Except(foreign), name => Assert.StartsWith(IdOf(own), name));
         Assert.Null(own.PruningFailure);
+    });
+
+    [Fact]
+    public void A_directory_without_an_index_keeps_what_only_has_the_name_of_a_draft() => Play((_, _) =>
+    {
+        string foreign = Files.CreateFolder($"{Folder}/snapshot.new");
+        var backup = new ContinuousBackup(new() { Command = "backup" }, ClusterLog.Quiet(), new("10.1.0.1", 6379), new(Folder));
+        Assert.Equal(1, backup.Run(new CancellationToken(canceled: true)));
+        Assert.Contains($"{foreign} stays", backup.Trouble);
+        Assert.True(Files.FolderExists(foreign));
     });
 
     [Fact]

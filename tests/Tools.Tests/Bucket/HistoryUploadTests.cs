@@ -70,7 +70,7 @@ public sealed class HistoryUploadTests : IDisposable
         Change(12);
         Round(pieces: 1);
         Assert.Equal(1, _writer.Drop([_writer.Span!.Snapshots[0]]));
-        Array.ForEach(_writer.Garbage(), HistoryFolder.Delete);
+        Array.ForEach(_writer.Garbage(), HistoryWriter.DeleteGarbage);
         _upload = Start();
         Round(pieces: 1);
         Assert.Equal("10: 11 12", InBucket());
@@ -90,7 +90,7 @@ public sealed class HistoryUploadTests : IDisposable
         Round();
         Snapshot(12);
         Change(13);
-        HistoryFolder.Delete(Path.Combine(_folder.Root, name));
+        HistoryWriter.DeleteGarbage(Path.Combine(_folder.Root, name));
         _upload = Start();
         Assert.True(Round());
         Assert.Equal("10 12: 11 12 13", InBucket());

@@ -12,6 +12,7 @@ using System.IO;
 using System.Linq;
 using System.Text;
 using System.Text.Json;
+using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Core;
@@ -65,6 +66,8 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
     private const int ShortestDumpBytes = 18;
     private const string ManifestName = "nodes.json", Draft = ".new", LockName = "backup.lock";
 
+    private static readonly Proof Replaced = new(Ownership.Command, Release.StoredElsewhere);
+
     private readonly BackupFiles _files = files ?? BackupFiles.OnDisk;
     private readonly bool _hasEarlier =
         Path.Combine(folder, ManifestName) is var path && (Files.Exists(path) || Files.Exists(path + Draft));
@@ -96,7 +99,7 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
     public void Prepare()
     {
         if (IsHalfPublished && Read(out _) is { } dumps) Rename(dumps.Select(static dump => dump.File));
-        Files.Delete(Manifest + Draft);
+        Deletion.DeleteFile(Proof.OwnDraft, Manifest + Draft);
     }
 
     /// <summary>Writes the manifest, and lets the drafts of these dumps replace the earlier backup.</summary>
@@ -114,7 +117,7 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
         }
 
         Files.SyncFolder(folder);
-        Files.Delete(Manifest);
+        Deletion.DeleteFile(Replaced, Manifest);
         Files.SyncFolder(folder);
         Rename(dumps.Select(DraftOf));
     }
@@ -125,8 +128,8 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
         if (!Files.Exists(Manifest)) return;
         foreach (string file in dumps.Prepend(Manifest))
         {
-            Files.Delete(file + Draft);
-            Files.Delete(file + Draft + ".part");
+            Deletion.DeleteFile(Proof.OwnDraft, file + Draft);
+            Deletion.DeleteFile(Proof.OwnDraft, file + Draft + ".part");
         }
     }
 
@@ -227,7 +230,7 @@ internal sealed class BackupFolder(string folder, BackupFiles? files = null)
     private void Rename(IEnumerable<string> dumps)
     {
         foreach (string file in dumps)
-            if (file != PublishedName(file)) Files.Move(file, PublishedName(file), overwrite: true);
+            if (file != PublishedName(file)) Deletion.Replace(Replaced, file, PublishedName(file));
         Files.SyncFolder(folder);
         Files.Move(Manifest + Draft, Manifest);
         Files.SyncFolder(folder);

@@ -10,9 +10,6 @@ public static class HistoryDeletion
     public static void Delete(this HistoryFolder folder, string part, Release release) =>
         Deletion.Delete(new Proof(OwnershipOf(folder), release), part);
 
-    /// <summary>Deletes a directory that has nothing but the backup.</summary>
-    public static void DeleteAll(this HistoryFolder folder, Release release) => folder.Delete(folder.Root, release);
-
     private static Ownership OwnershipOf(HistoryFolder folder)
     {
         try

@@ -78,13 +78,6 @@ public sealed partial class HistoryFolder(string path, BackupFiles? files = null
     internal static string ChecksumOf(string backup) =>
         $"{Crc64.Of(Encoding.UTF8.GetBytes(Files.ReadAllText(new BackupFolder(backup).Manifest).ReplaceLineEndings("\n").Trim())):x16}";
 
-    /// <summary>Deletes a segment or a snapshot, if it exists.</summary>
-    public static void Delete(string part)
-    {
-        if (Files.FolderExists(part)) Files.DeleteFolder(part, recursive: true);
-        else Files.Delete(part);
-    }
-
     /// <summary>Keeps all snapshots and changes from retention. An index that is read afterwards names only files that stay.</summary>
     public BackupHold Hold() => new(Parts.Select(static part => part.Path).Where(Files.FolderExists));
 

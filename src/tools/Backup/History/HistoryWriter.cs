@@ -131,7 +131,7 @@ public sealed class HistoryWriter : IDisposable
         if (_snapshotStart is not { } start) return false;
         RequireOwnFolder();
         var snapshot = new HistorySnapshot(Math.Max(stamp, start.Position.Stamp), start, HistoryFolder.ChecksumOf(_folder.Draft));
-        HistoryFolder.Delete(_folder.FolderOf(snapshot));
+        DeleteUncommitted(_folder.FolderOf(snapshot));
         Files.MoveFolder(_folder.Draft, _folder.FolderOf(snapshot));
         Span = Open with { Snapshots = [.. Open.Snapshots, snapshot], Origin = _folder.OriginOf(snapshot, Open.Era) };
         (_snapshotStart, _seam) = (null, null);
@@ -174,7 +174,7 @@ public sealed class HistoryWriter : IDisposable
         {
             // A full disk takes the index only when the files are gone. After a crash here, the next run drops the same snapshots.
             locks.Dispose();
-            Array.ForEach(Garbage(), HistoryFolder.Delete);
+            Array.ForEach(Garbage(), DeleteGarbage);
             Store(_stored);
         }
 
@@ -211,7 +211,12 @@ public sealed class HistoryWriter : IDisposable
     /// <summary>The paths of what has been dropped. Their numbers are never used again, so any thread may delete them.</summary>
     public string[] Garbage() => Unneeded(number => number < LastStoredSegment);
 
+    /// <summary>Deletes one of <see cref="Garbage"/>.</summary>
+    public static void DeleteGarbage(string part) => Deletion.Delete(new Proof(Ownership.Index, Release.PastAge), part);
+
     public void Dispose() => _segment?.Dispose();
+
+    private static void DeleteUncommitted(string part) => Deletion.Delete(new Proof(Ownership.Index, Release.Uncommitted), part);
 
     private void BeginSegment()
     {
@@ -241,12 +246,12 @@ public sealed class HistoryWriter : IDisposable
             Files.Sync(file);
         }
 
-        Files.Move(draft, _folder.IndexFile, overwrite: true);
+        Deletion.Replace(new Proof(Ownership.Index, Release.StoredElsewhere), draft, _folder.IndexFile);
         Files.SyncFolder(_folder.Root);
         _stored = index;
     }
 
-    private void Sweep() => Array.ForEach(Unneeded(number => number >= LastStoredSegment), HistoryFolder.Delete);
+    private void Sweep() => Array.ForEach(Unneeded(number => number >= LastStoredSegment), DeleteUncommitted);
 
     private string[] Unneeded(Func<long, bool> isMeant)
     {

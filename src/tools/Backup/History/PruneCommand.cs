@@ -81,7 +81,7 @@ internal sealed class PruneCommand(ClusterRequest request, ClusterLog log, Histo
         {
             using var writer = new HistoryWriter(history);
             DropThrough(writer, last.Start.Segment);
-            Array.ForEach(writer.Garbage(), HistoryFolder.Delete);
+            Array.ForEach(writer.Garbage(), HistoryWriter.DeleteGarbage);
         }
 
         if (history.ReadIndex().Spans.Any(span => span.Snapshots.Contains(last)))

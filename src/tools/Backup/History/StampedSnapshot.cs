@@ -8,6 +8,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
+using Hexad.Bucket;
 using Hexad.ChangeRules;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -30,7 +31,7 @@ internal sealed class StampedSnapshot(ClusterRequest request, ClusterLog log, st
     /// <exception cref="InvalidDataException">It has failed, or is of no use.</exception>
     public static long Take(ClusterRequest request, CommandText commands, Endpoint node, string folder, long era, byte[]? settings)
     {
-        HistoryFolder.Delete(folder);
+        Deletion.Delete(Proof.OwnDraft, folder);
         PrivateFiles.CreateFolder(folder);
         using var messages = new MemoryStream();
         var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, messages), commands);
@@ -69,7 +70,7 @@ internal sealed class StampedSnapshot(ClusterRequest request, ClusterLog log, st
             foreach ((string id, (string file, _)) in _dumps.Where(dump => !IsCommitted(dump.Value.File, map.Find(dump.Key))).ToArray())
             {
                 _dumps.Remove(id);
-                Files.Delete(file);
+                Deletion.Delete(Proof.OwnDraft, file);
             }
 
             SlotSet lacking = Slots.Where(slot => !_dumps.Values.Any(dump => dump.Mark.Slots.Has(slot)));

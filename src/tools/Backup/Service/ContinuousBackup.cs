@@ -88,7 +88,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
             if (request.DryRun) return new PlanRun(request, log).Run(new Plan([]) { IsShown = true });
             using Stream? folderLock = BackupFolder.TryLock(folder.Root);
             if (folderLock is null) return Fail($"Another backup is being written to {folder.Root}. Nothing was changed.");
-            HistoryFolder.Delete(folder.Draft);
+            folder.Delete(folder.Draft, Release.Uncommitted);
             using var history = new SharedWriter(folder, _log);
             if (history.Span is { } span) log.Line($"Going on behind position {span.End.Position}.");
             return Serve(history, new RetentionDuty(history, ageMs, request.MinSnapshots ?? earlier.MinSnapshots, _log), stopping);

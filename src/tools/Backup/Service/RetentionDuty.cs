@@ -33,7 +33,7 @@ internal sealed class RetentionDuty(SharedWriter history, long ageMs, int minSna
     {
         try
         {
-            HistoryFolder.Delete(part);
+            HistoryWriter.DeleteGarbage(part);
             return true;
         }
         catch (Exception e) when (HistoryFolder.IsFault(e))

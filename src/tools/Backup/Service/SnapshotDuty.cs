@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
 
@@ -114,7 +115,7 @@ internal sealed class SnapshotDuty(
             NoteTrouble("snapshot", $"A snapshot has failed. {e.Message}");
             source.Drop();
             // It may have filled the disk.
-            HistoryFolder.Delete(draft);
+            Deletion.Delete(Proof.OwnDraft, draft);
         }
     }
 
