@@ -116,6 +116,23 @@ public sealed class MeantRestoreTests
     });
 
     [Fact]
+    public void The_end_of_a_stream_is_restored_whether_the_backup_has_reported_less_or_more() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        machines.Type(1, $"backup {NewBucket(machines)}");
+        long earlyMs = Ambient.UnixMs;
+        Send(machines, "set unreported 1");
+        Ambient.Sleep(7000);
+        string beyond = machines.Type(1, $"restore --until end-of:{Ambient.UnixMs + 100_000}-0 --replace");
+        Assert.Contains("may not have been uploaded", beyond);
+        Send(machines, "del unreported");
+        Ambient.Sleep(10_000);
+
+        machines.Type(1, $"restore --until end-of:{earlyMs}-0 --only-missing");
+        Assert.Equal(["1"], Send(machines, "get unreported"));
+    });
+
+    [Fact]
     [Trait("length", "long")]
     public void A_restore_sends_nobody_to_a_removed_machine() => Play(static machines =>
     {
