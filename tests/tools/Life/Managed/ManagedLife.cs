@@ -78,6 +78,8 @@ internal sealed class ManagedLife : ClusterLife
 
     public BackupPlaces Backups { get; }
 
+    public ListedTimes Listed => field ??= new ListedTimes(this);
+
     /// <summary>The one that the applications have.</summary>
     public string Password { get; private set; } = "";
 
@@ -145,6 +147,7 @@ internal sealed class ManagedLife : ClusterLife
         if (Dice.OneIn(EpisodesPerLoss)) OkChecks.LoseAnyServer(this);
         Rotations.CheckSecrets(this);
         DataChecks.Run(this, Standby);
+        if (Has(Features.Backup)) Listed.Check();
         if (IsRestoreDue) ManagedRestores.RestoreAfterFlush(this);
     }
 

@@ -9,7 +9,7 @@ namespace Hexad.Life;
 /// <summary>Accidents that <c>hexad restore</c> undoes. Afterwards the cluster has exactly the data of before.</summary>
 internal static class ManagedRestores
 {
-    private const int SlowRestoreMs = 20_000, TinyPartBytes = 32 << 10;
+    private const int SlowRestoreMs = 20_000, WritingMs = 8000, TinyPartBytes = 32 << 10;
     private const string PartVariable = "HEXAD_RESTORE_PART_BYTES";
 
     public static void RestoreDeletedKey(ManagedLife life) => Undoing(life, (before, beforeMs) =>
@@ -25,6 +25,45 @@ internal static class ManagedRestores
         life.Insist(life.Source.Balancer, "FLUSHALL");
         Restore(life, $"{life.Dice.Of("--before-flush", $"--until {beforeMs}")} --only-missing");
     });
+
+    /// <summary>The application deletes a key of another database after the flush, which must not return.</summary>
+    public static void RestoreOneDatabase(ManagedLife life) => Undoing(life, (before, _) =>
+    {
+        int database = life.Dice.Of<int>([.. before.Cells.Keys.Select(static key => key.Database).Distinct().Order()]);
+        using var flushing = new Caller(life, Role.Application) { Database = database };
+        using var working = new Caller(life, Role.Application) { Database = database == 0 ? 1 : 0 };
+        Reply[] replies =
+        [
+            working.Call(life.Source.Balancer, "SET", "job", "1"),
+            flushing.Call(life.Source.Balancer, "FLUSHDB"),
+            working.Call(life.Source.Balancer, "DEL", "job"),
+        ];
+        foreach (Reply reply in replies) ClusterLife.Require(!reply.IsError, Rule.NoFalseOk, $"a cluster at rest replies: {reply.Text}");
+        Restore(life, $"--before-flush --database {database} --only-missing");
+        ManagedLife.AwaitRepair(() =>
+            working.Call(life.Source.Balancer, "EXISTS", "job") is { IsError: false, Integer: 0 } ? null : "a finished job has returned");
+    });
+
+    /// <summary>Goes back to a listed time of this episode, compares the data with the writes until then, and returns.</summary>
+    public static void RestoreListedTime(ManagedLife life)
+    {
+        Ambient.Sleep(WritingMs);
+        Undoing(life, (_, beforeMs) =>
+        {
+            // Earlier episodes may have deleted and restored keys.
+            long earliestMs = life.Episode.BeganMs + life.Ledger.ClockErrorMs;
+            (long fromMs, long toMs) = life.Dice.Of(Array.FindAll(life.Listed.List(), range => range.ToMs >= earliestMs));
+            long untilMs = life.Listed.Draw(Math.Max(fromMs, earliestMs), toMs);
+            life.Insist(life.Source.Balancer, "FLUSHALL");
+            life.Insist(life.Source.Balancer, "FUNCTION", "FLUSH");
+            life.Operator.Achieve(() => ServerFor(life), () => $"restore --until {untilMs} --only-missing");
+            string? fault = life.Ledger.Judge(Contents.Of(life, life.Source.Balancer), untilMs);
+            ClusterLife.Require(fault is null, Rule.NoFalseOk, $"a restore to a listed time {fault}");
+            life.Insist(life.Source.Balancer, "FLUSHALL");
+            life.Insist(life.Source.Balancer, "FUNCTION", "FLUSH");
+            Restore(life, $"--until {beforeMs} --only-missing");
+        });
+    }
 
     /// <summary>A server joins while a restore is under way, which must succeed at its first attempt.</summary>
     public static void JoinDuringRestore(ManagedLife life)
@@ -82,6 +121,6 @@ internal static class ManagedRestores
         life.Operator.Achieve(() => ServerFor(life), () => $"restore {options}");
     }
 
-    private static Server ServerFor(ManagedLife life) =>
+    public static Server ServerFor(ManagedLife life) =>
         life.Source.Backup is { IsBucket: false } backup ? life.Source.Find(backup.Machine)! : life.Source.Any;
 }
