@@ -84,7 +84,8 @@ public sealed class DamagedCopyTests
         Assert.Matches(@"(?s)stop the clients first.*hexad restore --only-slots \S+ --only-missing --until end-of:\d", printed);
         Assert.Matches("(LAST|ONLY) COPY", machines.Type(1, "status", exitCode: 1));
         Assert.Contains(restore.Text, printed);
-        Assert.Contains("still lack", machines.Type(1, $"restore --only-missing --until {Ambient.UnixMs}"));
+        string latest = Regex.Matches(machines.Type(1, "backup --list"), @" to (\d\S+)")[^1].Groups[1].Value;
+        Assert.Contains("still lack", machines.Type(1, $"restore --only-missing --until {latest}"));
         scene.Follow(advice[2],
             value: name => Regex.Match(printed, name == Placeholder.Slots ? @"--only-slots (\S+)" : @"--until (\S+)").Groups[1].Value);
         scene.AssertWhole();

@@ -14,6 +14,9 @@ internal static class RestoreVerb
 {
     private const int LookEveryMs = 250, CatchUpMs = 8000;
 
+    // An idle stream names its progress every ten seconds.
+    private const int IdleCatchUpMs = 13_000;
+
     private static readonly Flag[] ToolFlags =
     [
         new("--until", "TIME", "The data just before this time, such as 14:03 or 15m (default: latest)"),
@@ -62,7 +65,9 @@ internal static class RestoreVerb
         BackupAssignment own = OwnBackup(line, node);
         // The mistake may be seconds old. After the timeout, the restore itself reports a time or a flush that the backup lacks.
         long nowMs = Ambient.UnixMs;
-        if (line.Has("--until") || line.Has("--before-flush"))
+        if (line.Value("--until") is { } time && TimeText.UnixMsOf(time) is { } untilMs && untilMs <= nowMs)
+            Polling.Until(() => own.RestorableUntilMs(node.Readers()) >= untilMs, IdleCatchUpMs, LookEveryMs);
+        else if (line.Has("--until") || line.Has("--before-flush"))
             Polling.Until(() => own.RestorableUntilMs(node.Readers()) >= nowMs, CatchUpMs, LookEveryMs);
         return own.Target;
     }

@@ -7,7 +7,7 @@ using Hexad.Machines;
 
 namespace Hexad.Life;
 
-/// <summary>The times that <c>hexad backup --list</c> has shown. Each stays restorable until it ages out, whatever happens later.</summary>
+/// <summary>The times that <c>hexad backup --list</c> has shown. All must stay: no life lasts until one ages out.</summary>
 internal sealed partial class ListedTimes(ManagedLife life)
 {
     private readonly List<Shown> _shown = [];
@@ -24,14 +24,6 @@ internal sealed partial class ListedTimes(ManagedLife life)
         foreach ((long fromMs, long toMs) in ranges)
             _shown.Add(new Shown(life.Source, backup.Target, backup.IsBucket ? null : server, fromMs, toMs));
         return ranges;
-    }
-
-    /// <summary>The operator has given up the history of a target before a time.</summary>
-    public void AgeOut(string target, long horizonMs)
-    {
-        for (int i = 0; i < _shown.Count; i++)
-            if (_shown[i].Target == target) _shown[i] = _shown[i] with { FromMs = Math.Max(_shown[i].FromMs, horizonMs) };
-        _shown.RemoveAll(static shown => shown.FromMs > shown.ToMs);
     }
 
     /// <summary>Tries a time of this or any earlier list. A dry run reads and checks all files of the restore.</summary>

@@ -65,6 +65,8 @@ internal static class ManagedOperations
         new(1, StandbyBuckets.RevokeStandbyLogin, Features.Backup | Features.Standby),
         new(6, ManagedRestores.RestoreDeletedKey, Features.Backup),
         new(2, ManagedRestores.RestoreAfterFlush, Features.Backup),
+        new(2, ManagedRestores.RestoreOneDatabase, Features.Backup),
+        new(3, ManagedRestores.RestoreListedTime, Features.Backup),
         new(2, ManagedRestores.JoinDuringRestore, Features.Backup),
         new(1, Rebuilds.RehearseTotalLoss, Features.Backup),
     ];
