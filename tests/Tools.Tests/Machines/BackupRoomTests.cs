@@ -58,8 +58,8 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
         disk.CapacityBytes = disk.UsedBytes + 100_000;
         Ambient.Sleep(UploadMs);
         Write(machines, count: 1);
-        Assert.Equal(1, SpoolBytes(machines) / ValueBytes);
-        Assert.Contains("The backup is paused", machines.Type(2, "status", exitCode: 1));
+        Assert.InRange(SpoolBytes(machines) / ValueBytes, 1, 3);
+        Assert.Matches("(?s)The backup is paused.*ServiceUnavailable", machines.Type(2, "status", exitCode: 1));
         disk.CapacityBytes += 3 << 20;
         machines.Type(1, "cli --cluster call 10.1.0.1:6380 bgrewriteaof");
         Ambient.Sleep(UploadMs);

@@ -99,6 +99,13 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
         }
     }
 
+    // A pause follows from another trouble, and the operator needs both.
+    private static string? TroubleOf(Duty[] duties)
+    {
+        string? cause = duties.Where(static it => it is not RoomDuty).SelectMany(static it => it.Troubles).Min(StringComparer.Ordinal);
+        return duties.OfType<RoomDuty>().SelectMany(static it => it.Troubles).FirstOrDefault() is { } pause ? $"{pause} {cause}" : cause;
+    }
+
     private static string TextOf(long ms) => ms % TimeSpan.MillisecondsPerDay == 0 ? $"{ms / TimeSpan.MillisecondsPerDay}d"
         : ms % TimeSpan.MillisecondsPerHour == 0 ? $"{ms / TimeSpan.MillisecondsPerHour}h"
         : $"{ms / TimeSpan.MillisecondsPerSecond}s";
@@ -152,7 +159,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
             Ambient.SleepUnlessCanceled(PrintEveryMs, stopped);
             _log.Print();
             _published = upload?.Published;
-            _trouble = duties.SelectMany(static duty => duty.Troubles).Min(StringComparer.Ordinal);
+            _trouble = TroubleOf(duties);
         }
 
         stop.Cancel();
