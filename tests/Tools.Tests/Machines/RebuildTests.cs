@@ -87,6 +87,7 @@ public sealed class RebuildTests
     {
         VirtualBucket bucket = Form(machines, "--nodes 2");
         machines.Type(1, "cli -e mset a 1 b 2 c 3 d 4");
+        machines.Type(1, "cli -e ft.create brief prefix 1 mail: temporary 9000 schema to tag");
         Lose(machines);
         machines.Type(4, Init);
         bucket.Fault = BucketFault.Unavailable;
@@ -112,6 +113,7 @@ public sealed class RebuildTests
         foreach (VirtualTool start in Array.ConvertAll(numbers, number => machines.Begin(number, "service start"))) AssertExit(0, start);
 
         Assert.Equal("5", machines.Type(5, "cli exists a b c d price"));
+        Assert.Equal("brief", machines.Type(5, "cli ft._list"));
         Assert.Equal("OK", LogIn(NewPort, [Password(machines, 1)]));
         machines.Type(5, "status --wait");
     });
@@ -150,6 +152,22 @@ public sealed class RebuildTests
         string[][] logins = [[Password(machines, 1)], [Password(machines, 4)], ["shop", "first"]];
         Assert.All(logins, static login => Assert.Equal("OK", LogIn(NewPort, login)));
         machines.Type(4, "status --wait");
+    });
+
+    [Theory]
+    [InlineData("backup /var/backups/shop", "OK")]
+    [InlineData("cli --cluster backup 10.1.0.1:6380 /var/backups/shop", "WRONGPASS")]
+    public void A_directory_has_no_secrets_and_gives_the_rest(string backup, string replyToFormerPassword) => Play(machines =>
+    {
+        FormSingleShard(machines);
+        machines.Type(1, backup);
+        machines.Type(1, "service stop");
+        Assert.Contains("Not restored: the certificate", machines.Type(1, "init --from-backup /var/backups/shop --dir /new --port 7000"));
+        foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(1, "token --dir /new")}");
+
+        machines.AssertOkWithThreeKeys(5);
+        Assert.Equal("OK", LogIn(NewPort with { Port = 7000 }, [Password(machines, 5)]));
+        Assert.StartsWith(replyToFormerPassword, LogIn(NewPort with { Port = 7000 }, [Password(machines, 1)]));
     });
 
     [Fact]

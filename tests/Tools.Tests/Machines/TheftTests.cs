@@ -64,7 +64,12 @@ public sealed class TheftTests
         foreach (Endpoint port in ports) Assert.All(logins, login => Assert.StartsWith("WRONGPASS", LogIn(port, login)));
         string[] known = [.. loot.Values, .. SecretsOn(machines, 7).Values];
         foreach (int number in (int[])[1, 2, 4, 5, 6])
-            Assert.Equal(["bucket-login"], SecretsOn(machines, number).Where(it => known.Contains(it.Value)).Select(static it => it.Key));
+        {
+            // The first only has the cluster's id.
+            Assert.Equal(["backup-has-secrets", "bucket-login"],
+                SecretsOn(machines, number).Where(it => known.Contains(it.Value)).Select(static it => it.Key));
+        }
+
         machines.Type(8, $"join {token}", exitCode: 1);
         Assert.DoesNotMatch(@"10\.1\.0\.[37]", machines.Type(1, "cli -p 6380 cluster nodes"));
 

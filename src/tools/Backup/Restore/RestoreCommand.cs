@@ -23,8 +23,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     /// <summary>Whether <c>only-slots</c> refers to the key groups of the files, and not to those of the cluster.</summary>
     public bool AreSlotsOfSource { get; init; }
 
-    /// <summary>Whether the cluster is new, and gets the key groups of the backup in place of its own.</summary>
-    public bool ReplacesGroups { get; init; }
+    /// <summary>Whether no client has used the cluster. It then gets all definitions, and the key groups in place of its own.</summary>
+    public bool IsForNewCluster { get; init; }
 
     public BackupFiles Storage { get; init; } = BackupFiles.OnDisk;
 
@@ -105,7 +105,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             KeepsExisting = state.Exists || request.OnlyMissing || request.OnlyRegrouped,
             IsOfDump = true,
         };
-        var shared = new RestoredDefinitions(request, map, log, SameData(path), IsOfOneShard(path));
+        var shared = new RestoredDefinitions(request, map, log, SameData(path), IsOfOneShard(path), IsForNewCluster);
         var losses = new RestoredLosses(request, log, groups);
         var evictions = new Evictions(map);
         string which = request.OnlySlots is null ? "" : $" in slots {Layout.Text(slots, brackets: false)}";
@@ -218,7 +218,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             return null;
         }
 
-        if (ReplacesGroups) return [new KeyGroupsCommand(request, log).Replacing(map, saved)];
+        if (IsForNewCluster) return [new KeyGroupsCommand(request, log).Replacing(map, saved)];
         string lacking = string.Join(';', saved.All.Where(group => cluster.Groups.Find(group.Name)?.ToString() != group.ToString()));
         if (lacking.Length == 0) return [];
         bool isNew = cluster.Version == 0 && map.Masters.All(static master => master.CountKeys() == 0);

@@ -17,9 +17,11 @@ namespace Hexad.Backup;
 
 /// <summary>Is created before the first key is restored. In a dry run, it only prints its warnings.</summary>
 /// <remarks><paramref name="source"/> names the backup as in a command line.</remarks>
-internal sealed class RestoredDefinitions(ClusterRequest request, ClusterMap map, ClusterLog log, string source, bool isOfOneShard)
+internal sealed class RestoredDefinitions(
+    ClusterRequest request, ClusterMap map, ClusterLog log, string source, bool isOfOneShard, bool isForNewCluster = false)
 {
-    private readonly bool _hasKeys = map.Masters.Any(static master => master.CountKeys() != 0);
+    // The keys of a new cluster are from an earlier attempt of the same restore.
+    private readonly bool _hasKeys = !isForNewCluster && map.Masters.Any(static master => master.CountKeys() != 0);
     private readonly HashSet<string> _warnings = [];
     private readonly List<byte[][]> _postponed = [];
 

@@ -33,7 +33,7 @@ public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
 
     /// <summary>False after an error, which is printed.</summary>
     public bool Run(Endpoint node, ChosenBackup point) => Use(point.Place, (path, files) =>
-        new RestoreCommand(request with { Until = point.Position }, log) { Storage = files, ReplacesGroups = true }.Run(node, path)) == 0;
+        new RestoreCommand(request with { Until = point.Position }, log) { Storage = files, IsForNewCluster = true }.Run(node, path)) == 0;
 
     private int Use(string place, Func<string, BackupFiles, int> command)
     {

@@ -22,10 +22,7 @@ internal static class BucketSetup
         line.Print(SavedSecrets.Notice);
         change.Store(BackupTarget.CheckBucket(machine, target, line.Value("--key-file"), line.Has(InstanceRole.Name), line.Print));
         change.WarnOfAbsent(line);
-        // The service would follow soon, but the bucket must have all when this command succeeds.
-        var backup = BackupAssignment.After(BackupAssignment.Parse(node.Known(BackupAssignment.Entry)), machine.Settings.Address, target);
-        var blueprint = new BlueprintWriter(machine, node);
-        blueprint.Write(blueprint.Draft(backup, SavedSecrets.Of(machine)), backup);
+        new BlueprintWriter(machine, node).WriteFirst(target, line.Print);
     }
 
     /// <summary>Follows once the backup is assigned.</summary>

@@ -63,7 +63,9 @@ internal sealed record Blueprint
     private static string NameOf(string cluster) => $"blueprint-{cluster}";
 }
 
-[JsonSourceGenerationOptions(RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+// The generated writer would turn a null array of bytes into an empty one.
+[JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(Blueprint))]
 [JsonSerializable(typeof(RebuildPlan))]
 internal sealed partial class RebuildJson : JsonSerializerContext;

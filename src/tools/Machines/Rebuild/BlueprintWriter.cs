@@ -17,6 +17,20 @@ internal sealed class BlueprintWriter(MachineDirectory machine, NodeSession node
 
     private const int NodeTimeoutMs = 1000;
 
+    /// <summary>For <c>hexad backup</c>, after which the bucket should have all. A failure must not prevent the backup of data.</summary>
+    public void WriteFirst(string target, Action<string> warn)
+    {
+        var backup = BackupAssignment.After(BackupAssignment.Parse(node.Known(BackupAssignment.Entry)), machine.Settings.Address, target);
+        try
+        {
+            Write(Draft(backup, SavedSecrets.Of(machine)), backup);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            warn($"Warning: The bucket still lacks the cluster's shape and secrets. The service keeps trying. {e.Message}");
+        }
+    }
+
     /// <summary>What this machine knows without asking others.</summary>
     public Blueprint Draft(BackupAssignment backup, Dictionary<string, string> secrets)
     {
