@@ -19,6 +19,7 @@ internal sealed class UploadDuty : Duty, IDisposable
     private readonly Upload _upload;
     private readonly HistoryUpload _history;
     private readonly UploadSpool? _spool;
+    private readonly PruningNote _pruningNote;
     private readonly long _everyMs;
     private readonly long? _ageMs;
     private long _dueAt, _listAt = Ambient.NowMs + ListEveryMs, _deleteAt;
@@ -32,6 +33,7 @@ internal sealed class UploadDuty : Duty, IDisposable
         _upload = new Upload(objects, folder.Root, new UploadRecord(Path.Combine(folder.Root, "upload.txt")), log.Note);
         _history = new HistoryUpload(folder, _upload, link);
         _spool = folder.Spool;
+        _pruningNote = new PruningNote(folder.Root);
         _everyMs = TimeText.DurationMsOf(request.Bucket.Every ?? "5s")!.Value;
         _ageMs = request.MaxAge is null ? null : TimeText.DurationMsOf(request.MaxAge);
     }
@@ -59,10 +61,15 @@ internal sealed class UploadDuty : Duty, IDisposable
         while (TryRound() == Outcome.SnapshotUnfinished);
     }
 
-    public void Dispose() => _store.Dispose();
+    public void Dispose()
+    {
+        _pruningNote.TryWrite(null);
+        _store.Dispose();
+    }
 
     protected override int Step()
     {
+        _pruningNote.TryWrite(_upload.PruningFailure);
         long nextAt = Ambient.NowMs + _everyMs;
         Outcome outcome = TryRound();
         if (outcome != Outcome.SnapshotUnfinished || _history.HasPublishedEnd) _spool?.NoteUpload(hasSucceeded: outcome != Outcome.Failed);
