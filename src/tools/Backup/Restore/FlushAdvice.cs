@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -40,7 +41,7 @@ internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
             log.Warn($"*** The latest data is from after a {Describe(flush)}, at {TimeText.Of(flush.Stamp)}. If that was a mistake, this "
                 + $"brings back its keys:\n{commandWith(OptionsToUndo(flush))}");
         }
-        catch (Exception e) when (HistoryFolder.IsFault(e))
+        catch (Exception e) when (HistoryFolder.IsFault(e) || e is DeletedFileException or DownloadException)
         {
             Report(e.Message);
         }

@@ -116,7 +116,8 @@ public sealed class KeyImport(ClusterRequest request, ClusterMap map, ClusterLog
     }
 
     /// <summary>Counts the replies to such commands, while their database is selected; false after an error, which is printed.</summary>
-    internal bool Count(ClusterNode target, List<Reply> replies, Func<int, (ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Payload)> valueAt)
+    internal bool Count(
+        ClusterNode target, List<Reply> replies, Func<int, (ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Payload)> valueAt)
     {
         IEnumerable<int> existing = Enumerable.Range(0, replies.Count).Where(i => IsExisting(replies[i]));
         IEnumerable<(byte[], byte[])> refused = existing.Select(valueAt).Select(static it => (it.Key.ToArray(), it.Payload.ToArray()));
