@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 
@@ -28,11 +29,17 @@ internal static class NodeReserve
         long appendOnlyBytes = Enumerable.Range(0, machine.Settings.NodeCount)
             .Select(index => Path.Join(machine.DataFolder(index), "appendonlydir"))
             .Where(folder => Files.FolderExists(folder) && system.SpaceOf(folder).TotalBytes == disk.TotalBytes)
-            .SelectMany(Files.ListFiles).Where(IsCurrent).Sum(static file => Files.StatusOf(file)?.Length ?? 0);
+            .SelectMany(CurrentFilesIn).Sum(static file => Files.StatusOf(file)?.Length ?? 0);
         // An append-only file doubles before its rewrite, which stores the data once more.
         return new SpoolRoom(disk.FreeBytes, (2 * appendOnlyBytes) + Math.Min(disk.TotalBytes / SpareDivisor, MaxSpareBytes));
     }
 
-    // One with an index is kept only for the log of changes.
-    private static bool IsCurrent(string file) => !Files.Exists($"{file}.index");
+    // Those of type h are kept only for the log of changes.
+    private static IEnumerable<string> CurrentFilesIn(string folder)
+    {
+        string manifest = Path.Join(folder, "appendonly.aof.manifest");
+        IEnumerable<string> replaced = (Files.Exists(manifest) ? Files.ReadAllLines(manifest) : []).Select(static line => line.Split(' '))
+            .Where(static words => words is ["file", _, "seq", _, "type", "h", ..]).Select(static words => words[1]);
+        return Files.ListFiles(folder).ExceptBy(replaced, static file => Path.GetFileName(file));
+    }
 }
