@@ -40,8 +40,8 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
     /// <summary>Its directory.</summary>
     public string Root => folder.Root;
 
-    /// <summary>Whether this run has written to the bucket. Any thread may ask.</summary>
-    public bool HasUploaded => _published is not null;
+    /// <summary>The last stamp that this run has uploaded; null before its first upload. Any thread may ask.</summary>
+    public long? UploadedStamp => _published?.Covering.Last().Last;
 
     /// <summary>Something that fails at present, or has ended it; null for nothing. Any thread may ask.</summary>
     public string? Trouble => _trouble;

@@ -69,7 +69,7 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
         reader.Name.StartsWith(ContinuousBackup.NamePrefix + NameStart, StringComparison.Ordinal);
 
     public string Encode() => $"number {Number}\nmachine {Machine}\ntarget {Target}\nmax-age {MaxAge}"
-        + (HistoryId is null ? "" : $"\nid {Number} {HistoryId}")
+        + (HistoryId is null ? "" : $"\nhistory-id {Number} {HistoryId}")
         + (NextAge is null ? "" : $"\nnext-age {MaxAgeMs} {NextAge.FromUnixMs} {NextAge.Age}")
         + LaterLines;
 
@@ -96,7 +96,7 @@ internal sealed record BackupAssignment(long Number, string Machine, string Targ
     // Each of these lines repeats the value that it belongs to, since an earlier release may change that and keep the line.
     private BackupAssignment With(string line) => line.Split(' ', 4) switch
     {
-        ["id", var number, var id] => number == $"{Number}" ? this with { HistoryId = id } : this,
+        ["history-id", var number, var id] => number == $"{Number}" ? this with { HistoryId = id } : this,
         ["next-age", var before, var digits, var age] when InfoFields.NumberIn(digits) is { } fromMs =>
             before == $"{MaxAgeMs}" ? this with { NextAge = new PendingAge(age, fromMs) } : this,
         _ => this with { LaterLines = $"{LaterLines}\n{line}" },

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
@@ -70,8 +71,16 @@ internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBa
     public string[] AnswerBacklog()
     {
         ContinuousBackup? backup = writer();
-        return [.. SpoolFolder.AllOf(machine).Where(static spool => spool.HasRest)
-            .SelectMany(spool => new[] { spool.Root, (backup?.Root == spool.Root ? backup.Trouble : spool.Failure) ?? "" })];
+        List<string> reply = [];
+        foreach (SpoolFolder spool in SpoolFolder.AllOf(machine).Where(static it => it.HasRest))
+        {
+            (long? uploaded, string? failure) = backup?.Root == spool.Root ? (backup.UploadedStamp, backup.Trouble) : (null, spool.Failure);
+            // A sound backup is always a little ahead, and its successor reads that from the nodes' logs.
+            long toleranceMs = failure is null ? ChangeFindings.BackupToleranceMs : 0;
+            if (spool.ReadLastStamp() > (uploaded ?? 0) + toleranceMs) reply.AddRange([spool.Root, failure ?? ""]);
+        }
+
+        return [.. reply];
     }
 
     private string[] Rehearse()

@@ -29,9 +29,9 @@ internal sealed class FormerSpools(MachineDirectory machine)
         Work work = _work;
         foreach (SpoolFolder spool in work.Ended.Where(static it => Files.FolderExists(it.Root)))
         {
-            if (!spool.HasRest) spool.Delete(Release.StoredElsewhere);
-            else if (spool.Destination is null) PutAside(spool);
-            else Finish(spool, work.HorizonUnixMs, context);
+            if (spool.IsSpent) spool.Delete(Release.StoredElsewhere);
+            else if (spool.Destination is not null) Finish(spool, work.HorizonUnixMs, context);
+            else if (spool.HasRest) PutAside(spool);
         }
 
         if (work.Ended.Any(static spool => spool.HasRest)) Ambient.SleepUnlessCanceled(RetryMs, context.Stopping);

@@ -1,12 +1,12 @@
 // The directory from which one assignment is uploaded. Beside the files of the history it has these, so that its rest can follow when
 // the assignment has ended, also from another machine:
 //
-//   backup/7/destination    the bucket, the chain and the number
-//            login          the last login that has worked; until then, the first
-//            uploaded       its last run has ended with everything in the bucket
-//            failure        why the last attempt after its end has failed
-//   backup/7-TIME/          one that has made way for another bucket under the same number
-//   backup/7-TIME.released/ one that is being deleted
+//   backup/7/destination       the bucket, the chain and the number
+//            login             the last login that has worked; until then, the first
+//            uploaded          its last run has ended with everything in the bucket
+//            failure           why the last attempt after its end has failed
+//   backup/7-TIME/             one that has made way for another bucket under the same number
+//   backup/7-TIME.released/    one that is being deleted
 using System;
 using System.Collections.Generic;
 using System.IO;
@@ -36,6 +36,10 @@ internal sealed class SpoolFolder(MachineDirectory machine, string root)
     /// <summary>Whether it may have history that the bucket lacks.</summary>
     public bool HasRest => !IsReleased && Read(UploadedMark) is null && new HistoryFolder(root).Exists;
 
+    /// <summary>Whether a marker says that it can go, or it has no other files than its own notes.</summary>
+    public bool IsSpent => IsReleased || Read(UploadedMark) is not null
+        || Files.List(root).All(static file => Path.GetFileNameWithoutExtension(file) is DestinationFile or LoginFile);
+
     /// <summary>Null unless the upload of its rest has failed.</summary>
     public string? Failure => Read(FailureFile);
 
@@ -64,6 +68,20 @@ internal sealed class SpoolFolder(MachineDirectory machine, string root)
     /// <summary>Whether it belongs to an assignment before this one. Its writer may still run.</summary>
     public bool Precedes(BackupAssignment assignment) =>
         InfoFields.NumberIn(Path.GetFileName(root)) is not { } number || number < assignment.Number;
+
+    /// <summary>The last stamp of its history; null if it has none, or no index that can be read.</summary>
+    public long? ReadLastStamp()
+    {
+        try
+        {
+            return new HistoryFolder(root).ReadIndex().Covering.Max(static span => (long?)span.Last);
+        }
+        catch (InvalidDataException)
+        {
+            // Its writer, or else FormerSpools, reports the damage.
+            return null;
+        }
+    }
 
     /// <summary>Precedes each run of a writer. History for another bucket or server moves out of its way.</summary>
     public void Prepare(BackupAssignment own, string login, ClusterLog log)

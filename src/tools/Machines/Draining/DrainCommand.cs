@@ -49,7 +49,8 @@ internal static class DrainCommand
             log.Warn($"*** {advice}.");
         }
 
-        string? rescue = isLost || node.KnownGoal()?.Find(name) is null ? null : UploadBacklog.Await(line, node, name);
+        bool mayHaveBacklog = !isLost && machine.FindSecret(BackupTarget.KeySecret) is not null && node.KnownGoal()?.Find(name) is not null;
+        string? rescue = mayHaveBacklog ? UploadBacklog.Await(line, name) : null;
         if (!cluster.Drain(name, isLost, line.Has("--allow-eviction")) || !AwaitRemoval(cluster, name)) return 1;
         if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, LookEveryMs))
             throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");

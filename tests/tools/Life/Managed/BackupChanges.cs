@@ -44,9 +44,8 @@ internal static class BackupChanges
         long laterMs = Ambient.UnixMs;
         Ambient.Sleep(10_000);
         ClusterLife.Require(Restores(next, laterMs), Rule.NoFalseOk, "the new bucket cannot be restored");
-        const string Aside = $"{Server.Root}/backup/{SetAside.FolderName}";
-        string[] places = [old.Target, next, .. writer.Hardware.Disk.ListFolders(Aside).Select(time => $"{Aside}/{time}/{old.Number}")];
-        ClusterLife.Require(places.Any(place => Restores(place, betweenMs)), Rule.NoDestruction, "history that was not uploaded is gone");
+        ManagedLife.AwaitRepair(() => writer.Hardware.Disk.HasFolder($"{Server.Root}/backup/{old.Number}") ? "its rest stays local" : null);
+        ClusterLife.Require(Restores(old.Target, betweenMs), Rule.NoDestruction, "history that was not uploaded is gone");
 
         bool Restores(string target, long untilMs) =>
             life.Operator.Type(writer, $"restore {target} --until {untilMs} --only-missing --dry-run").IsOk;

@@ -63,7 +63,7 @@ internal sealed class VirtualBuckets
 
     public VirtualBucket this[string name] => _buckets[name];
 
-    /// <summary>Creates s3://NAME.</summary>
+    /// <summary>Creates s3://NAME. "NAME at URL" takes its place for those with that AWS_ENDPOINT_URL.</summary>
     public VirtualBucket Create(string name, string accessKey)
     {
         _buckets.Add(name, new VirtualBucket { AccessKeys = { accessKey } });
@@ -77,6 +77,7 @@ internal sealed class VirtualBuckets
             throw new IOException("The address of a bucket is s3://BUCKET/PREFIX.");
         if (variables("AWS_ACCESS_KEY_ID") is not { Length: > 0 } accessKey)
             throw new IOException("There are no credentials for the bucket. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.");
+        if ($"{bucket} at {variables("AWS_ENDPOINT_URL")}" is var elsewhere && _buckets.ContainsKey(elsewhere)) bucket = elsewhere;
         return new Store(this, tool, bucket, string.Concat(folders.Select(static folder => folder + "/")), accessKey);
     }
 
