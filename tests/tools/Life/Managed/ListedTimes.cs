@@ -15,12 +15,14 @@ internal sealed partial class ListedTimes(ManagedLife life)
     /// <summary>Lists the source's backup, and remembers its ranges of times.</summary>
     public (long FromMs, long ToMs)[] List()
     {
+        // Status is OK while a new backup begins. A bucket without a snapshot reports the time 1.
+        ManagedLife.AwaitRepair(() => life.Backups.LackUntil(2));
         BackupAssignment backup = life.Source.Backup!;
         Server server = ManagedRestores.ServerFor(life);
         Result list = life.Operator.Type(server, "backup --list");
         (long FromMs, long ToMs)[] ranges = [.. Range().Matches(list.Output)
             .Select(static match => (TimeText.UnixMsOf(match.Groups[1].Value)!.Value, TimeText.UnixMsOf(match.Groups[2].Value)!.Value))];
-        ClusterLife.Require(list.IsOk && ranges.Length > 0, Rule.NoFalseOk, $"status says OK, but the list fails: {list.Output}");
+        ClusterLife.Require(list.IsOk && ranges.Length > 0, Rule.NoFalseOk, $"the backup reports a time, but the list fails: {list.Output}");
         foreach ((long fromMs, long toMs) in ranges)
             _shown.Add(new Shown(life.Source, backup.Target, backup.IsBucket ? null : server, fromMs, toMs));
         return ranges;
