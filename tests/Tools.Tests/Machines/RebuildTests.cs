@@ -100,11 +100,12 @@ public sealed class RebuildTests
         duties.BeforeSend = (_, request) =>
         {
             isBetween |= hasCopied && request.AsSpan().IndexOf("DUMP-SCAN"u8) >= 0;
-            hasCopied |= request.AsSpan().IndexOf("RESTORE"u8) >= 0;
+            hasCopied |= request.AsSpan().IndexOf("RESTORE\r\n"u8) >= 0;
             if (isBetween) Ambient.Sleep(600_000);
         };
         bucket.Fault = BucketFault.None;
         Assert.True(Ambient.Host!.Wait(() => isBetween, 300_000));
+        Assert.Matches("OK. [1-4] keys", machines.Type(4, $"cli --cluster info {NewNode}"));
         Assert.StartsWith("WRONGPASS", LogIn(NewNode, [Password(machines, 1)]));
         Assert.StartsWith("WRONGPASS", LogIn(NewNode, ["shop", "first"]));
         Assert.Throws<ConnectionException>(() => LogIn(NewPort, [Password(machines, 1)]));
