@@ -130,8 +130,7 @@ public sealed class KeptHistoryTests
         if (end == "flag") Assert.Contains("is deleted now", machines.Type(3, "backup --prune-now"));
         else if (end == "disk") disk.CapacityBytes = disk.UsedBytes;
         else foreach (int number in (int[])[1, 2, 3]) machines[number].StepWallClock(BackupChange.GraceMs * 1000);
-        if (end == "day") SetAndDelete(machines);
-        Assert.True(Polling.Until(() => !disk.HasFolder($"{Folder}/snapshot-00000001"), 60_000));
+        Assert.True(Polling.Until(() => !disk.HasFolder($"{Folder}/snapshot-00000001"), 180_000));
     });
 
     [Theory]

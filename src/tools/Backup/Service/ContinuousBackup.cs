@@ -40,8 +40,11 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
     /// <summary>Its directory.</summary>
     public string Root => folder.Root;
 
-    /// <summary>The last stamp that this run has uploaded; null before its first upload. Any thread may ask.</summary>
-    public long? UploadedStamp => _published?.Covering.Last().Last;
+    /// <summary>Whether this run has written to the bucket. Any thread may ask.</summary>
+    public bool HasUploaded => _published is not null;
+
+    /// <inheritdoc cref="UploadDuty.CurrentAtMs"/>
+    public long UploadCurrentAtMs { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = long.MinValue;
 
     /// <summary>Something that fails at present, or has ended it; null for nothing. Any thread may ask.</summary>
     public string? Trouble => _trouble;
@@ -158,7 +161,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
         {
             Ambient.SleepUnlessCanceled(PrintEveryMs, stopped);
             _log.Print();
-            _published = upload?.Published;
+            if (upload is not null) (_published, UploadCurrentAtMs) = (upload.Published, upload.CurrentAtMs);
             _trouble = TroubleOf(duties);
         }
 

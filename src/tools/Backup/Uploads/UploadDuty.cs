@@ -54,6 +54,9 @@ internal sealed class UploadDuty : Duty, IDisposable
     /// <inheritdoc cref="HistoryUpload.Published"/>
     public HistoryIndex? Published => _history.Published;
 
+    /// <summary>The bucket has all changes that the directory had at this time of the monotonic clock.</summary>
+    public long CurrentAtMs { get; private set; } = long.MinValue;
+
     /// <summary>Uploads the rest after the duty has stopped.</summary>
     public void CatchUp()
     {
@@ -70,8 +73,9 @@ internal sealed class UploadDuty : Duty, IDisposable
     protected override int Step()
     {
         _pruningNote.TryWrite(_upload.PruningFailure);
-        long nextAt = Ambient.NowMs + _everyMs;
+        long startMs = Ambient.NowMs, nextAt = startMs + _everyMs;
         Outcome outcome = TryRound();
+        if (outcome == Outcome.Current) CurrentAtMs = startMs;
         if (outcome != Outcome.SnapshotUnfinished || _history.HasPublishedEnd) _spool?.NoteUpload(hasSucceeded: outcome != Outcome.Failed);
         if (outcome == Outcome.Failed && Writer?.Use(_history.MakeRoom) is { } stamp)
         {

@@ -82,7 +82,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         if (assignment != known) _node.Facts.TrySet(BackupAssignment.Entry, text, assignment.Encode());
         if (isOwn)
             foreach (RegisteredReader replaced in assignment.ReplacedIn(readers)) _node.Call("CLUSTER", "READERS", "REMOVE", replaced.Id);
-        if (_writer is { Backup.UploadedStamp: not null } writer) SpoolFolder.Of(machine, writer.Assignment).NoteLogin(writer.Login);
+        if (_writer is { Backup.HasUploaded: true } writer) SpoolFolder.Of(machine, writer.Assignment).NoteLogin(writer.Login);
         // A standby has no log of changes, so its backup waits for a promotion.
         if (_writer?.Backup.Trouble is { } trouble && !_node.IsStandby()) throw new MachineException(trouble);
     }

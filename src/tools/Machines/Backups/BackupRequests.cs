@@ -26,7 +26,10 @@ internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBa
     /// <summary>With a name. The result is the exit code and the output of a rehearsal.</summary>
     public const string Check = "BACKUP-CHECK";
 
-    /// <summary>The reply has each directory that may be ahead of its bucket, and after each the failure of its upload, or "".</summary>
+    /// <summary>
+    /// With a number of milliseconds. The reply has each directory whose bucket may lack history that is older, and after each the failure
+    /// of its upload, or an empty text.
+    /// </summary>
     public const string Backlog = "BACKUP-BACKLOG";
 
     private const int AbandonedAfterMs = 10_000;
@@ -68,16 +71,14 @@ internal sealed class BackupRequests(MachineDirectory machine, Func<ContinuousBa
         }
     }
 
-    public string[] AnswerBacklog()
+    public string[] AnswerBacklog(long agoMs)
     {
         ContinuousBackup? backup = writer();
         List<string> reply = [];
-        foreach (SpoolFolder spool in SpoolFolder.AllOf(machine).Where(static it => it.HasRest))
+        foreach (SpoolFolder spool in SpoolFolder.AllOf(machine).Where(static it => it.HasRest && it.ReadLastStamp() is not null))
         {
-            (long? uploaded, string? failure) = backup?.Root == spool.Root ? (backup.UploadedStamp, backup.Trouble) : (null, spool.Failure);
-            // A sound backup is always a little ahead, and its successor reads that from the nodes' logs.
-            long toleranceMs = failure is null ? ChangeFindings.BackupToleranceMs : 0;
-            if (spool.ReadLastStamp() > (uploaded ?? 0) + toleranceMs) reply.AddRange([spool.Root, failure ?? ""]);
+            if (backup?.Root != spool.Root) reply.AddRange([spool.Root, spool.Failure ?? ""]);
+            else if (backup.UploadCurrentAtMs < Ambient.NowMs - agoMs) reply.AddRange([spool.Root, backup.Trouble ?? ""]);
         }
 
         return [.. reply];

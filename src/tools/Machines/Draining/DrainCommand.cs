@@ -51,6 +51,7 @@ internal static class DrainCommand
 
         bool mayHaveBacklog = !isLost && machine.FindSecret(BackupTarget.KeySecret) is not null && node.KnownGoal()?.Find(name) is not null;
         string? rescue = mayHaveBacklog ? UploadBacklog.Await(line, name) : null;
+        bool uploads = BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) is { IsBucket: true } own && own.Machine == name;
         if (!cluster.Drain(name, isLost, line.Has("--allow-eviction")) || !AwaitRemoval(cluster, name)) return 1;
         if (!isLost && !Polling.Until(() => HasStopped(machine, name), RetirementMs, LookEveryMs))
             throw new MachineException($"{name} has left the cluster, but still runs with its secrets. See its service's log.");
@@ -59,6 +60,7 @@ internal static class DrainCommand
                 + $"If strangers may get its disk, replace all secrets: {line.Typed($"rotate --stolen {name}")}"
             : rescue is not null ? $"{name} is out of the cluster, and has stopped. Keep its directory. {rescue}"
             : $"{name} is out of the cluster, and has stopped. Its directory can be deleted, or used for another 'hexad join'.");
+        if (uploads && !isLost) line.Print("It has written the backup, so first wait until 'hexad status' is OK on another machine.");
         return 0;
     }
 

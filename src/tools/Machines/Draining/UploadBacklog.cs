@@ -15,14 +15,15 @@ internal static class UploadBacklog
     /// </summary>
     public static string? Await(CommandLine line, string address)
     {
-        long endMs = Ambient.NowMs + PatienceMs;
-        (string Folder, string Failure)[] backlog = Ask(line.Machine, address);
+        // What is written from now on, the successor reads from the nodes' logs.
+        long startMs = Ambient.NowMs, endMs = startMs + PatienceMs;
+        (string Folder, string Failure)[] backlog = Ask(line.Machine, address, startMs);
         if (backlog.Length > 0) line.Print($"Waiting until {address} has uploaded its part of the backup. The drain begins after that.");
         for (long healthyAtMs = Ambient.NowMs; backlog.Length > 0 && Ambient.NowMs - healthyAtMs <= FailureMs && Ambient.NowMs < endMs;)
         {
             if (backlog.Any(static spool => spool.Failure.Length == 0)) healthyAtMs = Ambient.NowMs;
             Ambient.Sleep(LookEveryMs);
-            backlog = Ask(line.Machine, address);
+            backlog = Ask(line.Machine, address, startMs);
         }
 
         if (backlog.Length == 0) return null;
@@ -32,11 +33,11 @@ internal static class UploadBacklog
             + "into the directory 'backup' beside machine.conf, with the same owner. That machine then uploads the history.";
     }
 
-    private static (string, string)[] Ask(MachineDirectory machine, string address)
+    private static (string, string)[] Ask(MachineDirectory machine, string address, long startMs)
     {
         try
         {
-            string[] reply = Peers.Call(machine, machine.Settings.ServiceAt(address), BackupRequests.Backlog);
+            string[] reply = Peers.Call(machine, machine.Settings.ServiceAt(address), BackupRequests.Backlog, $"{Ambient.NowMs - startMs}");
             return [.. reply.Chunk(2).Select(static pair => (pair[0], pair[^1]))];
         }
         catch (MachineException)

@@ -82,7 +82,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
         ("CHECK-FOLDER", [var path]) when Path.IsPathRooted(path) => CheckFolder(path),
         (BackupRequests.Snapshot, [var work]) => Backup.AnswerSnapshot(work),
         (BackupRequests.Check, [var work]) => Backup.AnswerCheck(work),
-        (BackupRequests.Backlog, []) => Backup.AnswerBacklog(),
+        (BackupRequests.Backlog, [var digits]) when uint.TryParse(digits, out uint agoMs) => Backup.AnswerBacklog(agoMs),
         (StopIntent.Request, []) => AnswerStopIntent(),
         (PortCheck.Request, _) => PortCheck.Answer(machine, arguments),
         ("STORE", _) => Store(SecretsIn(arguments)),
