@@ -78,17 +78,18 @@ public sealed class S3Store : IObjectStore
         }
     });
 
-    public string? VersionOf(string name) => Send($"read {Address}/{name}", 0, async token =>
+    public string? VersionOf(string name)
     {
         try
         {
-            return (await _client.GetObjectMetadataAsync(_bucket, _prefix + name, token)).ETag;
+            return VersionInHead(name);
         }
-        catch (AmazonS3Exception e) when (e.StatusCode == HttpStatusCode.NotFound)
+        catch (RequestRefusedException)
         {
-            return null;
+            // Earlier releases have worked with a server that has no HEAD.
+            return Read(name)?.Version;
         }
-    });
+    }
 
     public string Write(string name, ArraySegment<byte> bytes, string? ifVersion = null)
     {
@@ -127,6 +128,18 @@ public sealed class S3Store : IObjectStore
     }
 
     public void Dispose() => _client.Dispose();
+
+    private string? VersionInHead(string name) => Send($"read {Address}/{name}", 0, async token =>
+    {
+        try
+        {
+            return (await _client.GetObjectMetadataAsync(_bucket, _prefix + name, token)).ETag;
+        }
+        catch (AmazonS3Exception e) when (e.StatusCode == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    });
 
     private bool TryDeleteBatch(string[] names)
     {
