@@ -25,8 +25,54 @@ public sealed class MeantRestoreTests
 
         string printed = machines.Type(1, "restore");
         Assert.Contains("after a flushall", printed);
+        Assert.DoesNotContain("[OK] Restored", printed);
         machines.Type(1, LastCommandIn(printed));
         Assert.Equal("10", machines.Type(1, "cli get price"));
+    });
+
+    [Fact]
+    public void Later_flushes_do_not_hide_the_mistaken_one() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        machines.Type(1, $"backup {Folder}");
+        // The second makes room for the restore, and the others are a cache's routine.
+        Send(machines, "set price 10", "flushall", "set worker 1", "flushall", "-n 2 flushdb", "-n 2 flushdb", "-n 2 flushdb");
+        Ambient.Sleep(2000);
+
+        machines.Type(1, Regex.Match(machines.Type(1, "restore"), "hexad (restore .*)").Groups[1].Value);
+        Assert.Equal(["10"], Send(machines, "get price"));
+    });
+
+    [Fact]
+    public void A_time_before_the_flush_of_a_database_names_that_database() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        machines.Type(1, $"backup {NewBucket(machines)}");
+        Send(machines, "-n 1 set price 10", "set job 1");
+        Ambient.Sleep(1000);
+        string restore = $"restore --until {Ambient.UnixMs - 500}";
+        Send(machines, "-n 1 flushdb", "del job");
+        Ambient.Sleep(7000);
+
+        Assert.Contains("add --database 1 --only-missing", machines.Type(1, restore, exitCode: 1));
+        Assert.Contains("add --database 1", AssertExit(1, LeavingTests.AtTerminal(machines, 1, "no", $"{restore} --only-missing")));
+        Assert.Equal(["0", "OK"], Send(machines, "exists job", "flushall"));
+        Ambient.Sleep(7000);
+        Assert.DoesNotContain("--database", machines.Type(1, $"{restore} --only-missing"));
+    });
+
+    // The services look for their assignment only every few seconds.
+    [Theory]
+    [InlineData(1000)]
+    [InlineData(2000)]
+    public void The_backup_of_init_counts_as_soon_as_the_cluster_serves(int delayMs) => Play(machines =>
+    {
+        machines.Type(1, $"init --single-shard --backup {Folder}");
+        machines.Join(2);
+        Ambient.Sleep(delayMs);
+        machines.Join(3);
+        Assert.DoesNotContain("no backup", machines.Type(3, "status --wait"));
+        machines.Type(1, "backup --check");
     });
 
     [Fact]

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Text;
+using System.Text.RegularExpressions;
 using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.Life;
@@ -215,6 +216,50 @@ public sealed class RebuildTests
         Assert.Contains("on 1 more machine", Join(machines, 6));
         Join(machines, 7);
         Assert.Equal(("10", "OK"), (machines.Type(7, "cli get price"), machines.Type(7, "cli -n 39 set last 1")));
+    });
+
+    [Fact]
+    public void A_machine_without_a_cluster_lists_and_checks_the_backup() => Play(static machines =>
+    {
+        VirtualBucket bucket = Form(machines);
+        Lose(machines);
+        const string Backup = $"backup {Url} --key-file /keys/backup.key";
+        Assert.Contains("can restore these times", machines.Type(4, $"{Backup} --list"));
+        Assert.DoesNotContain("***", machines.Type(4, $"{Backup} --check"));
+        bucket.Objects.Remove(BlueprintIn(bucket));
+        Assert.Contains("would not restore the shape", machines.Type(4, $"{Backup} --check"));
+    });
+
+    [Fact]
+    public void A_key_file_that_lacks_the_key_of_the_snapshot_sets_no_machine_up() => Play(static machines =>
+    {
+        Form(machines);
+        foreach (int number in (int[])[1, 4]) machines[number].Disk.Place("/new.key", Encoding.UTF8.GetBytes(new string('a', 64)));
+        machines.Type(1, $"backup {Url} --key-file /new.key");
+        machines.Type(1, "cli -e set price 11");
+        Lose(machines);
+
+        Assert.Contains("Nothing was changed", machines.Type(4, $"init --from-backup {Url} --key-file /new.key", exitCode: 1));
+        Assert.Contains("keep their password", Rebuild(machines, Init));
+        Assert.Equal("11", machines.Type(4, "cli get price"));
+    });
+
+    [Fact]
+    public void The_new_cluster_names_the_former_backup_in_its_prefix() => Play(static machines =>
+    {
+        Form(machines);
+        Ambient.Sleep(1000);
+        string earlier = $"--until {Ambient.UnixMs - 500} --only-missing";
+        machines.Type(1, "cli -e del price");
+        Lose(machines);
+        Rebuild(machines, Init);
+        machines.Type(4, $"backup {Url}");
+
+        string former = Regex.Match(machines.Type(5, "backup --list"), @"other backups.*\n +(s3:\S+)").Groups[1].Value;
+        Assert.NotEmpty(former);
+        Assert.Contains(former, machines.Type(5, $"restore {earlier}", exitCode: 1));
+        machines.Type(5, $"restore {former} {earlier}");
+        Assert.Equal("10", machines.Type(5, "cli get price"));
     });
 
     private static VirtualBucket Form(SimulatedMachines machines, string options = "--single-shard")

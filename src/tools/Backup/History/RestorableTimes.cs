@@ -30,6 +30,7 @@ public sealed class RestorableTimes(ClusterRequest request, ClusterLog log, Func
             log.Line($"{path} can restore these times:");
             ShowTimes(index);
             ShowFlushes(history, index);
+            if (files is BucketFiles { NoteOfOthers: { } note }) log.Line(note);
             return log.Errors > 0 ? 1 : 0;
         }
         catch (Exception e) when (HistoryFolder.IsFault(e))

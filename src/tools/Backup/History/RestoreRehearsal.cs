@@ -20,12 +20,16 @@ public sealed class RestoreRehearsal(ClusterLog log)
     /// <summary>A time that the backup must have reached.</summary>
     public long RequiredUnixMs { get; init; }
 
+    /// <summary>The directory, or the address of the one backup, that <see cref="Run(string, BucketOptions)"/> has read.</summary>
+    public string Place { get; private set; } = "";
+
     /// <summary>Takes a directory or the address of a bucket, and returns the exit code.</summary>
     public int Run(string place, BucketOptions options) =>
         S3Store.IsAddress(place) ? BucketFiles.Use(place, options, log, Run) : Run(place, BackupFiles.OnDisk);
 
     private int Run(string path, BackupFiles files)
     {
+        Place = path;
         var history = new HistoryFolder(path, files);
         try
         {

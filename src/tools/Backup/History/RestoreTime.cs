@@ -16,8 +16,11 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
 {
     private const int ListedFlushCount = 10, ComparedFlushCount = 3;
 
-    /// <summary>The index, if <see cref="Prepare"/> has chosen its latest time.</summary>
-    public HistoryIndex? IndexOfLatest { get; private set; }
+    /// <summary>The backup's flushes, if <see cref="Find"/> has chosen its latest time.</summary>
+    public FlushSearch? FlushesBeforeLatest { get; private set; }
+
+    /// <summary>The backup's flushes, if the operator has named a time or a position.</summary>
+    public FlushSearch? FlushesAroundTime { get; private set; }
 
     /// <summary>
     /// The last stamp before a time, or before the change with a position; null for other text. The other changes of that stamp may be
@@ -69,7 +72,8 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         }
     }
 
-    private static InvalidDataException Uncovered(HistoryIndex index, string text) => new($"{text} It covers {index.Times}.");
+    private InvalidDataException Uncovered(HistoryIndex index, string text) =>
+        new($"{text} It covers {index.Times}." + (history.Storage is BucketFiles { NoteOfOthers: { } note } ? $"\n{note}" : ""));
 
     private string Until(long stamp, bool precedesFlush = false) =>
         $"{log.Option("until")} {new ReplayEnd(stamp, precedesFlush).Position}";
@@ -157,13 +161,14 @@ internal sealed class RestoreTime(ClusterRequest request, ClusterLog log, Histor
         if (text.Trim().ToLowerInvariant() is "latest" or "now") return ChooseLatest(index);
         if (text.StartsWith(KeyLoss.EndOf, StringComparison.Ordinal) && StampBefore(text[KeyLoss.EndOf.Length..]) is { } reported)
             return new ReplayEnd(EndOfStream(index, reported));
+        FlushesAroundTime = new FlushSearch(history, index, log);
         return ReplayEnd.Parse(text)
             ?? throw new InvalidDataException($"'{text}' is no time. It can be latest, a position, {TimeText.Forms}.");
     }
 
     private ReplayEnd ChooseLatest(HistoryIndex index)
     {
-        IndexOfLatest = index;
+        FlushesBeforeLatest = new FlushSearch(history, index, log);
         return new ReplayEnd(Latest(index));
     }
 

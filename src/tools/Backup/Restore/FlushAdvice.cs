@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Control;
@@ -27,32 +26,20 @@ internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
         return string.Join(' ', words.Append(log.Option("only-missing")));
     }
 
-    /// <summary>After a restore of the latest data: names the last flush. The function makes a command of options.</summary>
-    public void NameLast(HistoryFolder history, HistoryIndex index, Func<string, string> commandWith)
+    /// <summary>After a restore of the latest data: names the last flushes. The function makes a command of options.</summary>
+    public void NameLast(FlushSearch flushes, Func<string, string> commandWith)
     {
-        try
+        foreach (Flush flush in flushes.LastOf(request))
         {
-            // Advice is not worth the download of all changes.
-            HistorySnapshot[] skipped = [.. index.Spans.SelectMany(static span => span.Snapshots).SkipLast(1)
-                .Where(it => history.Storage is BucketFiles bucket && !bucket.HasFlushIndex(history.FolderOf(it)))];
-            if (skipped.Length > 0) log.Line($"Older changes have no index of flushes. {log.Option("before-flush")} searches them too.");
-            if (Flush.Latest(history, index.Without(skipped), int.MaxValue, Report).Find(request.Chooses) is not { } flush) return;
-            if (index.Find(flush.Stamp - 1) is null) return;
             log.Warn($"*** The latest data is from after a {Describe(flush)}, at {TimeText.Of(flush.Stamp)}. If that was a mistake, this "
                 + $"brings back its keys:\n{commandWith(OptionsToUndo(flush))}");
         }
-        catch (Exception e) when (HistoryFolder.IsFault(e) || e is DeletedFileException or DownloadException)
-        {
-            Report(e.Message);
-        }
-
-        void Report(string fault) => log.Note($"*** Not all of the backup can be searched for a flush: {fault}");
     }
 
-    /// <summary>Warns of the databases that a restore would touch beside the flushed one. False if the operator then declines.</summary>
-    public bool Confirm(int flushed, IEnumerable<int> restored)
+    /// <summary>Warns of the databases that a restore would touch beside the flushed ones. False if the operator declines.</summary>
+    public bool Confirm(int[] flushedDatabases, IEnumerable<int> restored)
     {
-        string others = string.Join(", ", restored.Where(database => database != flushed).Distinct().Order());
+        string flushed = string.Join(',', flushedDatabases), others = string.Join(", ", restored.Except(flushedDatabases).Order());
         if (others.Length == 0) return true;
         log.Warn($"*** Only database {flushed} was flushed, but the backup also has database {others}. Keys that were deleted there "
             + $"since, such as finished jobs, come back too. To undo only the flush, add {log.Option("database")} {flushed}");

@@ -14,8 +14,8 @@ namespace Hexad.Backup;
 /// restore with a pattern: compares the matching keys of a backup with those of a running cluster, shows the difference, and writes only
 /// that. It keeps the names of these keys in temporary files, and loads a dump a second time to copy from it.
 /// </summary>
-internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, ClusterLog log, DumpLoader loader, Func<string, int> finish)
-    : IDisposable
+internal sealed class PatternRestore(
+    ClusterRequest request, ClusterMap map, ClusterLog log, DumpLoader loader, Func<string, bool, int> finish) : IDisposable
 {
     private const int ExampleCount = 5, ComparedAtOnce = 100, DeletedAtOnce = 10_000;
     private const int NoSuchKey = -2;
@@ -75,7 +75,8 @@ internal sealed class PatternRestore(ClusterRequest request, ClusterMap map, Clu
         long copiedCount = import.KeyCount - import.KeptCount;
         if (exitCode != 0) return log.Fail($"{copiedCount} keys have been restored. To finish, run {log.Repetition}.");
         if (evictions.Count() is > 0 and var evicted) log.Warn($"*** The cluster has evicted {evicted} keys meanwhile.");
-        return finish($"Restored {copiedCount} keys from {path}{(deletedCount > 0 ? $", and deleted {deletedCount}" : "")}");
+        bool isEmpty = copiedCount + deletedCount == 0;
+        return finish($"Restored {copiedCount} keys from {path}{(deletedCount > 0 ? $", and deleted {deletedCount}" : "")}", isEmpty);
     }
 
     private static byte[][] Command(string name, byte[] key) => [Encoding.ASCII.GetBytes(name), key];

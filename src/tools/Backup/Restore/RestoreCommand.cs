@@ -17,6 +17,7 @@ namespace Hexad.Backup;
 internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
 {
     private readonly PlanRun _run = new(request, log);
+    private RestoreTime? _time;
     private Replay? _replay;
     private PlanStep[] _settingsSteps = [];
 
@@ -31,10 +32,6 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     // The option for the same time in another command.
     private string Time => _replay is null ? "" : $" {log.Option("until")} {_replay.Point.Position}";
 
-    // The database whose flush this restore undoes, if the request has chosen no databases.
-    private int? UnchosenFlushedDatabase =>
-        request.Databases is null && _replay?.NextFlush?.First is { } flush ? Flush.DatabaseOf(flush) : null;
-
     /// <summary>Returns the exit code.</summary>
     public int Run(Endpoint endpoint, string path)
     {
@@ -43,8 +40,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         var history = new HistoryFolder(path, Storage);
         using BackupHold hold = history.Exists ? history.Hold() : new BackupHold(path);
         if (!history.Exists && request is { Until: null, BeforeFlush: false }) return Run(endpoint, path, slots);
-        var time = new RestoreTime(request, log, history, endpoint);
-        using (_replay = time.Prepare(slots))
+        _time = new RestoreTime(request, log, history, endpoint);
+        using (_replay = _time.Prepare(slots))
         {
             if (_replay is null) return 1;
 
@@ -52,7 +49,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             log.Repetition = $"the same command with{Time} in place of its {log.Option(request.BeforeFlush ? "before-flush" : "until")}";
             int exitCode = Run(endpoint, path, slots) == 0 && _replay.FailedDumps.Count == 0 ? 0 : 1;
             // Only now, since the backup of an earlier release has no index of its flushes.
-            if (time.IndexOfLatest is { } index) new FlushAdvice(request, log).NameLast(history, index, CommandWith);
+            if (_time.FlushesBeforeLatest is { } flushes) new FlushAdvice(request, log).NameLast(flushes, CommandWith);
             return exitCode;
         }
 
@@ -98,7 +95,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         WarnOfWhatIsUndone();
         string[] key = [map.Identity, Path.GetFullPath(path) + Time, .. request.OnlySlots is null ? (string[])[] : [request.OnlySlots]];
         var state = new StateFile(request, log, request.Databases is null ? key : [.. key, $"database {request.Databases}"]);
-        if (_replay is not null && !state.Exists && !(MayMix(map) && ConfirmDatabases(loader, source.Dumps))) return 1;
+        if (_replay is not null && !state.Exists && !(MayMix(map) && ConfirmDatabases(map, loader, source.Dumps))) return 1;
         if (!request.DryRun && !source.Dumps.TrueForAll(loader.Prepare)) return Unfinished(map);
         var import = new KeyImport(request, map, log, _run)
         {
@@ -188,7 +185,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     {
         if (request.Replace || request.OnlyMissing || request.OnlyRegrouped || request.OnlySlots is not null) return true;
         if (map.Masters.All(master => request.CountChosenKeys(master) == 0)) return true;
-        string database = UnchosenFlushedDatabase is { } flushed ? $"{log.Option("database")} {flushed} " : "";
+        string database = FlushedDatabases(map) is [_, ..] flushed ? $"{log.Option("database")} {string.Join(',', flushed)} " : "";
         log.Bad("[ERR] A restore to a time needs a cluster without keys. Nothing was changed. To bring the missing keys back into this "
             + $"one, add {database}{log.Option("only-missing")}. "
             + $"To choose keys and see what would change, add {log.Option("pattern")} GLOB. "
@@ -197,7 +194,17 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         return false;
     }
 
-    private bool ConfirmDatabases(DumpLoader loader, List<BackupDump> dumps) => UnchosenFlushedDatabase is not { } flushed
+    // Those whose flush this restore undoes, unless the request has chosen databases.
+    private int[] FlushedDatabases(ClusterMap map)
+    {
+        if (_replay is null || IsForNewCluster || request.Databases is not null || request.OnlyRegrouped) return [];
+        if (_replay.NextFlush?.First is { } flush) return Flush.DatabaseOf(flush) is { } database ? [database] : [];
+        // An empty cluster is to get all the data of that time.
+        if (!request.OnlyMissing && map.Masters.All(static master => master.CountKeys() == 0)) return [];
+        return _time?.FlushesAroundTime?.DatabasesAfter(_replay.Stamp) ?? [];
+    }
+
+    private bool ConfirmDatabases(ClusterMap map, DumpLoader loader, List<BackupDump> dumps) => FlushedDatabases(map) is not [_, ..] flushed
         || (loader.DatabasesOf(dumps) is { } restored && new FlushAdvice(request, log).Confirm(flushed, restored));
 
     private Func<ReadOnlySpan<byte>, bool> Selection(SlotSet slots, KeyGroups saved, KeyGroups groups)
@@ -247,7 +254,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             .. _settingsSteps]));
         if (exitCode != 0) AdviseAfterLoss(map);
         if (exitCode != 0 || request.DryRun) return exitCode;
-        if (!shared.LacksLibrary) return Finish($"Restored the definitions from {path}");
+        if (!shared.LacksLibrary) return Finish($"Restored the definitions from {path}", isEmpty: false);
         log.Bad($"[ERR] Not all function libraries of {path} have been restored.");
         return 1;
     }
@@ -358,7 +365,7 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
         if (!source.IsComplete) log.Bad($"[ERR] Restored {count} keys from {path}, but this backup lacks the keys of some slots.");
         if (lacksLibrary) log.Bad($"[ERR] Restored {count} keys from {path}, but not all of its function libraries.");
         if (!source.IsComplete || evicted > 0 || lacksLibrary) return 1;
-        return Finish($"Restored {count} keys from {path}");
+        return Finish($"Restored {count} keys from {path}", isEmpty: count == 0);
     }
 
     private void ReportPart(KeyImport import, string address, string path, long evicted)
@@ -420,8 +427,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             + "them. It overwrites every key and function that it copies, also those that the cluster has changed since:\n"
             + Repetition(address, path, "replace"));
 
-    // Prints the last line of a restore that has done all its steps, and returns the exit code.
-    private int Finish(string result)
+    // Prints the result of a restore that has done all its steps, and returns the exit code.
+    private int Finish(string result, bool isEmpty)
     {
         if (_replay is { FailedDumps.Count: > 0 })
         {
@@ -429,7 +436,10 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
             return 1;
         }
 
-        log.Good($"[OK] {result}.");
+        if (isEmpty && _time?.FlushesBeforeLatest?.LastOf(request) is [_, ..]) log.Warn($"*** {result}.");
+        else log.Good($"[OK] {result}.");
+        // The plan and the progress have pushed its first mention off the screen.
+        if (Storage is BucketFiles { WarningOfRegions: { } warning }) log.Warn($"*** {warning}");
         return 0;
     }
 

@@ -35,6 +35,26 @@ public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
     public bool Run(Endpoint node, ChosenBackup point) => Use(point.Place, (path, files) =>
         new RestoreCommand(request with { Until = point.Position }, log) { Storage = files, IsForNewCluster = true }.Run(node, path)) == 0;
 
+    // A snapshot can need an older key than the index. Without this, that would show only after all machines have joined.
+    private static void RequireManifest(HistoryFolder history, IEnumerable<HistorySnapshot> snapshots)
+    {
+        List<string> faults = [];
+        foreach (HistorySnapshot snapshot in snapshots.Reverse())
+        {
+            try
+            {
+                history.DumpsOf(snapshot);
+                return;
+            }
+            catch (InvalidDataException e)
+            {
+                faults.Add(e.Message);
+            }
+        }
+
+        throw new InvalidDataException(string.Join('\n', faults));
+    }
+
     private int Use(string place, Func<string, BackupFiles, int> command)
     {
         try
@@ -57,9 +77,10 @@ public sealed class WholeRestore(ClusterRequest request, ClusterLog log)
         }
 
         var time = new RestoreTime(request, log, history, cluster: null);
-        (HistoryIndex index, _, ReplayEnd point) = time.Find();
+        (HistoryIndex index, HistorySpan span, ReplayEnd point) = time.Find();
+        RequireManifest(history, span.Snapshots.Where(snapshot => snapshot.Stamp <= point.Stamp));
         string LaterRestore(string options) => log.Commands.Restore("", $"{Invocation.Word(path)} {options}");
-        if (time.IndexOfLatest is not null) new FlushAdvice(request, log).NameLast(history, index, LaterRestore);
+        if (time.FlushesBeforeLatest is { } flushes) new FlushAdvice(request, log).NameLast(flushes, LaterRestore);
         SettingsRecord? newest = NewestSettings(history, index);
         return new BackupSurvey(new ChosenBackup(path, $"{point.Position}"), newest?.Settings, newest?.UnixMs ?? 0);
     }

@@ -33,6 +33,9 @@ public sealed partial class BackupChain
     /// <summary>The text of its history.txt or nodes.json.</summary>
     public string Manifest { get; }
 
+    /// <summary>The address and the times of each other chain in the prefix, such as the one from which a cluster was built.</summary>
+    public IReadOnlyList<string> Others { get; private init; } = [];
+
     /// <summary>Finds the chain that ends with an id, or else that with a name, or else the only one. It warns of each gap.</summary>
     /// <exception cref="InvalidDataException">There is none, or the user has to choose.</exception>
     public static BackupChain Find(Envelope objects, string? id, string? name, Action<string> warn)
@@ -41,19 +44,21 @@ public sealed partial class BackupChain
         BucketCopy? named = id is null ? null : BucketCopy.Open(objects, id) ?? throw Absence($"{address}/{id}");
         if (named is { Summary.Link: null }) return new BackupChain([named], warn);
         (List<BucketCopy> copies, List<string> faults) = OpenAll(objects);
+        string[] others = [];
         if ((named?.Summary.Link ?? (name is null ? null : new ChainLink(name, long.MaxValue))) is { } end)
         {
+            others = Array.ConvertAll(ChainsOf(copies.Where(copy => copy.Summary.Link is { } link && link.Chain != end.Chain)), Describe);
             copies.RemoveAll(copy => copy.Summary.Link is not { } link || link.Chain != end.Chain || link.Number > end.Number);
             foreach (string fault in faults) warn($"{fault} If it belongs to this cluster, its times are missing.");
             faults.Clear();
         }
 
         // One that cannot be read counts too: it may be the one with the data.
-        BucketCopy[][] chains = [.. copies.GroupBy(static copy => copy.Summary.Link?.Chain ?? copy.Id).Select(static it => it.ToArray())];
+        BucketCopy[][] chains = ChainsOf(copies);
         return (chains, faults) switch
         {
             ([], []) => throw Absence(address),
-            ([var only], []) => new BackupChain(only, warn),
+            ([var only], []) => new BackupChain(only, warn) { Others = others },
             ([], _) => throw new InvalidDataException(string.Join('\n', faults)),
             _ => throw new InvalidDataException($"{address} has several backups, and the latest may be of an emptied cluster. Give one "
                 + $"of these addresses in its place:\n  {string.Join("\n  ", faults.Concat(chains.Select(Describe)))}"),
@@ -110,6 +115,9 @@ public sealed partial class BackupChain
 
         return ([.. copies.OrderBy(static copy => copy.Summary.UntilMs)], faults);
     }
+
+    private static BucketCopy[][] ChainsOf(IEnumerable<BucketCopy> copies) =>
+        [.. copies.GroupBy(static copy => copy.Summary.Link?.Chain ?? copy.Id).Select(static it => it.ToArray())];
 
     private static BucketCopy LastOf(BucketCopy[] chain) => chain.OrderBy(static copy => copy.Summary.Link?.Number).Last();
 

@@ -21,6 +21,14 @@ public sealed class BucketFiles : BackupFiles
         Files.WriteAllText(Path.Combine(directory, chain.Last.Summary.ManifestName), chain.Manifest);
     }
 
+    /// <inheritdoc cref="BackupChain.WarningOfRegions"/>
+    internal string? WarningOfRegions { get; private init; }
+
+    /// <summary>Names the backups of other clusters in the same prefix; null if there are none.</summary>
+    internal string? NoteOfOthers => _chain.Others.Count == 0 ? null
+        : "The prefix has other backups, which only their own clusters prune. To restore from one, give its address:\n  "
+            + string.Join("\n  ", _chain.Others);
+
     /// <summary>Runs a command on the backup at an address, and returns its exit code.</summary>
     public static int Use(string address, BucketOptions options, ClusterLog log, Func<string, BackupFiles, int> command)
     {
@@ -30,9 +38,10 @@ public sealed class BucketFiles : BackupFiles
             Envelope objects = BucketAccess.Open(prefix, options, log);
             using IObjectStore store = objects.Store;
             var chain = BackupChain.Find(objects, id, options.Chain, text => log.Warn($"*** {text}"));
-            if (chain.WarningOfRegions(objects, isOwn: options.Chain is not null) is { } warning) log.Warn($"*** {warning}");
+            string? warning = chain.WarningOfRegions(objects, isOwn: options.Chain is not null);
+            if (warning is not null) log.Warn($"*** {warning}");
             using IScratchFolder scratch = ScratchFolder.Create();
-            return command(chain.Last.Address, new BucketFiles(chain, scratch.Root));
+            return command(chain.Last.Address, new BucketFiles(chain, scratch.Root) { WarningOfRegions = warning });
         }
         catch (DeletedFileException e)
         {

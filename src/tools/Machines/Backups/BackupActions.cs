@@ -28,15 +28,10 @@ internal static class BackupActions
 
     public static int Check(CommandLine line)
     {
-        MachineDirectory machine = line.Machine;
         var log = new ClusterLog(line.Console, line.Commands);
         string? keyFile = line.Value("--key-file");
-        if (line.Argument is { } place)
-        {
-            return new RestoreRehearsal(log).Run(place,
-                S3Store.IsAddress(place) ? BackupTarget.ForRestore(machine, keyFile, line.Has(BucketSetup.InstanceRole.Name)) : new());
-        }
-
+        if (line.Argument is { } place) return Rehearse(new RestoreRehearsal(log), place, RestoreVerb.AccessTo(place, line), log);
+        MachineDirectory machine = line.Machine;
         using NodeSession node = NodeSession.ToCluster(machine);
         BackupAssignment own = OwnBackup(node);
         if (own.IsBucket)
@@ -45,7 +40,7 @@ internal static class BackupActions
             BucketOptions stored = BackupTarget.StoredOptions(machine)
                 ?? throw new MachineException($"This machine lacks the login of the bucket. Run: {line.Typed($"backup {own.Target}")}");
             BucketOptions options = stored with { Chain = machine.Settings.Cluster, KeyFile = keyFile ?? stored.KeyFile };
-            return RehearsalOf(own, node, log).Run(own.Target, options);
+            return Rehearse(RehearsalOf(own, node, log), own.Target, options, log);
         }
 
         if (keyFile is not null) throw new MachineException("Only a bucket has a key and a login.");
@@ -70,6 +65,14 @@ internal static class BackupActions
         RequiredId = own.RequiredId(node.Readers()),
         RequiredUnixMs = node.IsStandby() ? 0 : Ambient.UnixMs - ChangeFindings.UploadToleranceMs,
     };
+
+    private static int Rehearse(RestoreRehearsal rehearsal, string place, BucketOptions options, ClusterLog log)
+    {
+        int exitCode = rehearsal.Run(place, options);
+        if (exitCode == 0 && S3Store.IsAddress(place) && RebuildSource.LackOf(rehearsal.Place, options) is { } lack)
+            log.Warn($"*** {lack}");
+        return exitCode;
+    }
 
     // Only a lasting failure ends the wait.
     private static string[] AskWriter(MachineDirectory machine, NodeSession node, string request)

@@ -6,13 +6,12 @@ using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
-/// <summary><c>hexad backup --list</c>. With a directory or a bucket, it needs no node.</summary>
+/// <summary><c>hexad backup --list</c>. With a directory or a bucket, it needs no machine that is set up.</summary>
 internal static class BackupListing
 {
     public static int Run(CommandLine line)
     {
-        using NodeSession node = NodeSession.ToCluster(line.Machine);
-        string place = line.Argument ?? RestoreVerb.OwnBackup(line, node).Target;
+        string place = line.Argument ?? OwnTarget(line);
         var request = new ClusterRequest { Command = "backup-check", Bucket = RestoreVerb.AccessTo(place, line) };
         List<string> restore = ["restore"];
         if (line.Argument is not null) restore.Add(Invocation.Word(place));
@@ -20,5 +19,11 @@ internal static class BackupListing
         if (line.Has(BucketSetup.InstanceRole.Name)) restore.Add(BucketSetup.InstanceRole.Name);
         var log = new ClusterLog(line.Console, RestoreVerb.CommandsAfterRestore(line));
         return new RestorableTimes(request, log, options => line.Typed($"{string.Join(' ', restore)} {options}")).Run(place);
+    }
+
+    private static string OwnTarget(CommandLine line)
+    {
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        return RestoreVerb.OwnBackup(line, node).Target;
     }
 }

@@ -55,7 +55,7 @@ internal static class RestoreVerb
 
     /// <summary>The key and the login for reading a backup.</summary>
     public static BucketOptions AccessTo(string place, CommandLine line) => !S3Store.IsAddress(place) ? new()
-        : BackupTarget.ForRestore(line.Machine, line.Value("--key-file"), line.Has(BucketSetup.InstanceRole.Name)) with
+        : BackupTarget.ForRestore(line.Directory, line.Value("--key-file"), line.Has(BucketSetup.InstanceRole.Name)) with
         {
             Chain = line.Argument is null ? line.Machine.Settings.Cluster : null,
         };

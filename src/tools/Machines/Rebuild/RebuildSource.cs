@@ -77,6 +77,15 @@ internal sealed class RebuildSource
         }
     }
 
+    /// <summary>What keeps one backup in a bucket from bringing the service back with these keys; null if nothing does.</summary>
+    public static string? LackOf(string address, BucketOptions bucket)
+    {
+        (Blueprint? blueprint, string? doubt) = ReadBlueprint(address, bucket);
+        if (blueprint?.Secrets.ContainsKey(MachineSecrets.Password) == true) return null;
+        return $"'hexad init {FromBackup}' would not restore {(blueprint is null ? "the shape, " : "")}the certificate authority and "
+            + $"secrets/password. {doubt ?? $"A running cluster adds them with 'hexad backup {BucketCopy.Split(address).Prefix}'."}";
+    }
+
     /// <summary>The settings of the former cluster, for a new one; null if the backup lacks them.</summary>
     public MachineSettings? ShapeFor(string cluster, string address) => _blueprint is null ? null
         : MachineSettings.Parse(_blueprint.Shape, "The backup") with
@@ -145,7 +154,7 @@ internal sealed class RebuildSource
     private static (Blueprint?, string? Doubt) ReadBlueprint(string address, BucketOptions bucket)
     {
         (string prefix, string? id) = BucketCopy.Split(address);
-        using IObjectStore store = S3Store.Open(prefix, bucket.Variables!, bucket.UsesInstanceRole);
+        using IObjectStore store = S3Store.Open(prefix, bucket.Variables ?? Ambient.Variable, bucket.UsesInstanceRole);
         var objects = new Envelope(store, KeyRing.Read(bucket.KeyFile!));
         try
         {
@@ -176,6 +185,7 @@ internal sealed class RebuildSource
     {
         yield return $"It then restores {_survey.Point.Place}, and admits clients when it is whole.";
         yield return $"It writes nothing to that backup. '{_line.Typed("status")}' will print the command that begins its own.";
+        yield return "No backup has the options of single nodes, as in node.conf, or the limits of the log of changes.";
         if (HasPassword) yield return "The applications keep their password and ca.crt.";
         if (_doubt is not null) yield return $"Warning: {_doubt} Logins count only under the newest key, since others may be stolen.";
         if (_blueprint is null) yield break;
@@ -190,7 +200,12 @@ internal sealed class RebuildSource
 
     private IEnumerable<string> Omissions()
     {
-        if (_blueprint is null) yield return "the shape, ports, host names and common.conf. They follow the options of this command";
+        if (_blueprint is null)
+        {
+            yield return "the shape, ports, host names and common.conf. They follow the options of this command";
+            yield return "any zones, certificates of your own, and links to other regions";
+        }
+
         if (!HasPassword) yield return "the certificate authority and secrets/password, which are new. Clients need the new ca.crt";
         if (NewestSettings() is null) yield return "the users and options";
         foreach (string omission in _blueprint?.Omissions ?? []) yield return omission;

@@ -119,7 +119,7 @@ internal static class StatusCommand
         var status = ManagerStatus.Shown(goal, node.Known(ManagerStatus.Entry), Ambient.UnixMs, line.Commands);
         return new StatusReport(new ManagedState(goal, status, cluster), findings,
             services.ToDictionary(static it => it.Key, static it => Ambient.ResultOf(it.Value)),
-            BackupAssignment.Parse(node.Known(BackupAssignment.Entry)), line.Commands)
+            BackupAssignment.Parse(node.Known(BackupAssignment.Entry)) ?? BackupTarget.FirstOf(machine), line.Commands)
         {
             IsCache = machine.Settings.IsCache,
             OwnAddress = machine.Settings.Address,

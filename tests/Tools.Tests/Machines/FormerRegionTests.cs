@@ -1,0 +1,35 @@
+using Hexad.Client;
+using Xunit;
+using static Hexad.Tools.Tests.SimulatedMachines;
+using static Hexad.Tools.Tests.TheftTests;
+
+namespace Hexad.Tools.Tests;
+
+/// <summary>The backup of the region 1 to 3, whose writes are switched to the region 4 to 6.</summary>
+[Trait("length", "long")]
+public sealed class FormerRegionTests
+{
+    private const string Switch = "cli --cluster switch 10.1.0.2:6379 10.1.0.4:6379 --cluster-yes";
+
+    [Fact]
+    public void A_switch_that_a_lost_backup_interrupts_is_finished_and_a_restore_ends_with_the_other_region() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        string url = MeantRestoreTests.NewBucket(machines);
+        machines.Type(1, $"backup {url}");
+        machines.Type(4, $"init --standby-of {machines.Type(1, "token")}");
+        foreach (int number in (int[])[5, 6]) machines.Type(number, $"join {machines.Type(4, "token")}");
+        machines.Type(4, "status --wait 60");
+        machines.Type(4, $"backup {url}-2");
+        string info = machines.Type(1, "cli info changes");
+        string place = $"{InfoText.Field(info, "changes_stream")} {InfoText.Field(info, "changes_newest_position")}";
+        machines.Type(1, $"cli -p 6380 -e xchanges stored lost {place} 0 0");
+        machines.Type(1, "cli incr count");
+
+        Assert.Matches("(?s)add --cluster-accept-gap.*accepts writes.*run this command again", machines.Type(1, Switch, exitCode: 1));
+        Assert.Equal("2", machines.Type(4, "cli incr count"));
+        machines.Type(1, $"{Switch} --cluster-accept-gap");
+        Ambient.Sleep(8000);
+        Assert.Matches($"(?s)Restored 1 keys.*switch of regions.*{url}-2", machines.Type(4, $"restore {url} --pattern count --yes"));
+    });
+}
