@@ -85,7 +85,7 @@ internal sealed class BlueprintWriter(MachineDirectory machine, NodeSession node
             yield return $"these lines of common.conf, except for shared options: {string.Join(", ", names)}";
         if (machine.Certificates.Own.IsPublic) yield return "your own certificate, unless you give --cert and --key on each machine";
         if (machine.Settings.Zone.Length > 0) yield return "the zones, unless you give --zone on each machine";
-        if (KnownRegion.AllIn(node.Facts).Any()) yield return "the links to other regions";
+        if (KnownRegion.AllIn(node.Facts).Count > 0) yield return "the links to other regions";
     }
 
     // Null for a machine that is silent, or runs 0.6.0.
