@@ -22,7 +22,7 @@ internal sealed partial class ListedTimes(ManagedLife life)
         Result list = life.Operator.Type(server, "backup --list");
         (long FromMs, long ToMs)[] ranges = [.. Range().Matches(list.Output)
             .Select(static match => (TimeText.UnixMsOf(match.Groups[1].Value)!.Value, TimeText.UnixMsOf(match.Groups[2].Value)!.Value))];
-        ClusterLife.Require(list.IsOk && ranges.Length > 0, Rule.NoFalseOk, $"the backup reports a time, but the list fails: {list.Output}");
+        ClusterLife.Require(list.IsOk && ranges.Length > 0, Rule.NoFalseOk, $"a time is reported, but not listed: {list.Output}");
         foreach ((long fromMs, long toMs) in ranges)
             _shown.Add(new Shown(life.Source, backup.Target, backup.IsBucket ? null : server, fromMs, toMs));
         return ranges;
