@@ -61,18 +61,27 @@ public sealed class MeantRestoreTests
         Assert.DoesNotContain("--database", machines.Type(1, $"{restore} --only-missing"));
     });
 
-    // The services look for their assignment only every few seconds.
-    [Theory]
-    [InlineData(1000)]
-    [InlineData(2000)]
-    public void The_backup_of_init_counts_as_soon_as_the_cluster_serves(int delayMs) => Play(machines =>
+    [Fact]
+    public void The_backup_of_init_counts_before_a_service_has_assigned_it() => Play(static machines =>
     {
         machines.Type(1, $"init --single-shard --backup {Folder}");
         machines.Join(2);
-        Ambient.Sleep(delayMs);
         machines.Join(3);
-        Assert.DoesNotContain("no backup", machines.Type(3, "status --wait"));
-        machines.Type(1, "backup --check");
+        machines.Type(1, "status --wait");
+        // As in the first seconds of the cluster.
+        Send(machines, "-p 6380 cluster facts amend del manager-backup");
+        Assert.Contains(Folder, machines.Type(1, "status"));
+    });
+
+    [Fact]
+    public void A_check_says_that_the_backup_has_stopped() => Play(static machines =>
+    {
+        FormSingleShard(machines);
+        machines.Type(3, $"backup {NewBucket(machines)}");
+        Assert.DoesNotContain("silent", machines.Type(1, "backup --check"));
+        machines[3].PowerFailure();
+        Ambient.Sleep(15_000);
+        Assert.Contains("10.1.0.3 has been silent", machines.Type(1, "backup --check"));
     });
 
     [Fact]

@@ -153,6 +153,8 @@ internal sealed class RestoreCommand(ClusterRequest request, ClusterLog log)
     // False after an error, which is printed. The question shows early whether the cluster can take settings from this user.
     private bool PlanSettings(ClusterMap map, List<BackupDump> dumps)
     {
+        // Its service imports the newest ones.
+        if (IsForNewCluster) return true;
         SettingsRecord? saved = _replay is null && dumps is [var first, ..] ? SettingsRecord.Of(first) : _replay?.Settings;
         byte[]? settings = saved?.Settings;
         bool areStolen = saved?.UnixMs <= request.Theft?.EndUnixMs;

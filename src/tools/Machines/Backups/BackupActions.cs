@@ -34,6 +34,8 @@ internal static class BackupActions
         MachineDirectory machine = line.Machine;
         using NodeSession node = NodeSession.ToCluster(machine);
         BackupAssignment own = OwnBackup(node);
+        if (!node.IsStandby() && own.ReaderIn(node.Readers())?.IdleMs is > BackupAssignment.SilenceMs and var idleMs)
+            log.Warn($"*** The backup on {own.Machine} has been silent for {idleMs / 1000} s. See '{line.Typed("status")}'.");
         if (own.IsBucket)
         {
             // A login in the operator's shell would prove nothing about the machines'.

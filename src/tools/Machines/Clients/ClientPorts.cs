@@ -61,6 +61,9 @@ internal sealed record ClientPorts(MachineSettings Settings, string Text)
     /// <summary>The command whose reply <see cref="AreIn"/> reads.</summary>
     public string[] Query() => ["CONFIG", "GET", .. NodeOptions().Select(static option => option.Name)];
 
+    /// <summary>The command that gives a running node these options.</summary>
+    public string[] Change() => ["CONFIG", "SET", .. NodeOptions().SelectMany(static option => new[] { option.Name, option.Value })];
+
     public bool AreIn(Reply running) => NodeOptions().All(option => running.Find(option.Name)?.Text == option.Value);
 
     private bool? ChoiceOf(string name) => Lines.Contains($"{name} on") ? true : Lines.Contains($"{name} off") ? false : null;

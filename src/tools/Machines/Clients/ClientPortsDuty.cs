@@ -54,7 +54,7 @@ internal sealed class ClientPortsDuty(MachineDirectory machine) : IDisposable
     private void Apply(ClientPorts ports, Endpoint node)
     {
         if (_nodes.TryCall(node, ports.Query()) is not { } running || ports.AreIn(running) || !_nodes.HasLoaded(node)) return;
-        _nodes.Call(node, ["CONFIG", "SET", .. ports.NodeOptions().SelectMany(static option => new[] { option.Name, option.Value })]);
+        _nodes.Call(node, ports.Change());
     }
 
     private IEnumerable<string> UnavailablePortsOf(Endpoint node) =>

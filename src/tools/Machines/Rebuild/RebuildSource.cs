@@ -50,7 +50,7 @@ internal sealed class RebuildSource
             BeforeFlush = line.Has(BeforeFlush),
         };
         var log = new ClusterLog(line.Console, RestoreVerb.CommandsAfterRestore(line));
-        _survey = new WholeRestore(request, log).Survey(place) ?? throw new MachineException("No cluster can be built from that.");
+        _survey = new WholeRestore(request, log).Survey(place) ?? throw new MachineException("Run it again, with that corrected.");
         if (S3Store.IsAddress(place)) (_blueprint, _doubt) = ReadBlueprint(_survey.Point.Place, bucket);
     }
 

@@ -173,15 +173,18 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
             Require(regions.BecomeStandby(source, log, whileCopying: () => _state = copying), log);
         }
 
+        IEnumerable<Endpoint> RunningNodes() =>
+            machine.Nodes.Union(founders.SelectMany(service => settings.NodesAt(service.Host)).Where(_nodes.Answers));
         if (RebuildPlan.Of(machine) is { } plan)
         {
             _state = new MembershipState(MembershipPhase.Forming, $"The service of {Self.Host} restores the backup.");
             _failures.Begin(_state);
             _rebuilder.Run(plan, log);
+            if (plan.Ports.Length > 0) ApplyPorts(new ClientPorts(settings, plan.Ports), RunningNodes());
         }
 
         // The others would open theirs soon, but all must serve when the last "hexad join" returns.
-        OpenClientPort(machine.Nodes.Union(founders.SelectMany(service => settings.NodesAt(service.Host)).Where(_nodes.Answers)));
+        OpenClientPort(RunningNodes());
         MachineDirectory.Delete(machine.PathOf(FoundingFile));
         _state = MembershipState.Member;
         MachineDirectory.Delete(machine.PathOf(SourceFile));
@@ -225,6 +228,12 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
         if (new Registration(machine, member).Enter(nodes)) return member.Node;
         RetirementDuty.Begin(machine);
         throw new MachineException(RetirementDuty.Explanation(machine));
+    }
+
+    // A small backup is restored before each machine's ClientPortsDuty has seen them.
+    private void ApplyPorts(ClientPorts ports, IEnumerable<Endpoint> nodes)
+    {
+        foreach (Endpoint node in nodes) _nodes.Call(node, ports.Change());
     }
 
     private void OpenClientPort(IEnumerable<Endpoint> nodes)
