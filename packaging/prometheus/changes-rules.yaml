@@ -17,8 +17,11 @@ groups:
           severity: warning
         annotations:
           summary: "No continuous backup reads the log of changes, so recent times cannot be restored."
+      # The backup of a standby waits for a promotion.
       - alert: HexadBackupBehind
-        expr: time() - max by (job) (hexad_facts_backup_restorable_until_seconds) > 120
+        expr: >-
+          time() - max by (job) (hexad_facts_backup_restorable_until_seconds
+          unless ignoring (role) hexad_facts_role{role=~"copying|following|stopped"}) > 120
         for: 5m
         labels:
           severity: critical

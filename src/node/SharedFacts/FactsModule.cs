@@ -177,7 +177,7 @@ public sealed class FactsModule : IModule
         text.Line("facts_shared_settings", _node.SharesSettings);
         text.Line("facts_admits_clients", !Gate.IsClosed);
         text.Line("facts_inheriting", (_node.Conditions & (uint)NodeConditions.Inheriting) != 0);
-        Registry.AddInfo(text, role.Role);
+        Registry.AddInfo(text);
         _manager.AddTo(text);
     }
 

@@ -132,12 +132,10 @@ internal sealed class Registry(NodeState node, CallsModule calls, NodeCopy copy,
         else calls.AskEach(calls.Members().Where(static it => !it.IsMissing), CoverSurvey.Request(era), all => done(WhyNeeded(era, all)));
     }
 
-    public void AddInfo(InfoText text, StandbyRole role)
+    public void AddInfo(InfoText text)
     {
         text.Line("facts_readers", _all.Count);
-        Registration? backup = All.Where(static it => it.Kind == ReaderKind.Backup).MaxBy(static it => it.RestorableUntilMs);
-        // The backup of a standby waits for a promotion, and alerts must not take that for a lag.
-        if (backup is not null && !role.IsStandby())
+        if (All.Where(static it => it.Kind == ReaderKind.Backup).MaxBy(static it => it.RestorableUntilMs) is { } backup)
         {
             text.Line("facts_backup_restorable_until_ms", backup.RestorableUntilMs);
             text.Line("facts_backup_uploaded_at_ms", backup.UploadedAtMs);

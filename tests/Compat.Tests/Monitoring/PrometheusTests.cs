@@ -71,6 +71,14 @@ public sealed class PrometheusTests
         Assert.True(outcome.Code == 0 && outcome.Output.Contains(found, StringComparison.Ordinal), outcome.ToString());
     }
 
+    [Fact]
+    public void An_old_backup_raises_its_alert_except_on_a_standby()
+    {
+        Assert.SkipWhen(Promtool is null, "There is no promtool here (scripts/prepare test)");
+        Outcome outcome = Shell.Run(Promtool, ["test", "rules", SourceTree.PathTo("tests/Compat.Tests/Monitoring/backup-alert.yaml")]);
+        Assert.True(outcome.Code == 0, outcome.ToString());
+    }
+
     private static Reply Call(ServerProcess node, params string[] command)
     {
         using var connection = Connection.Open(node.Endpoint);

@@ -119,6 +119,7 @@ public sealed class SpareTests
         _both.Net.Run(2500);
         Assert.Contains("following", standby.Call(Connect(spare), "CLUSTER", "STANDBY", "STATUS"));
         Assert.Contains("facts_role:following", standby.Call(Connect(spare), "INFO", "standby", "facts"));
+        Assert.Contains("hexad_facts_role{role=\"following\"} 1\n", spare.Node.Web.Metrics());
     }
 
     private static NetClient Connect(NetHost host) => host.ConnectTo(host.Node.State.Options.PrimaryPort, "127.0.0.1");
