@@ -47,8 +47,19 @@ public sealed class S3StoreTests : IDisposable
         Assert.Equal(isRefusal, failure is RequestRefusedException);
     }
 
+    [Theory]
+    [InlineData(405)]
+    [InlineData(501)]
+    public void A_server_that_refuses_HEAD_tells_a_version_by_GET(int status)
+    {
+        using S3Store store = Serve(Response(status, ""), Response(200, "index"), Response(status, ""), Error(404, "NoSuchKey"));
+        Assert.Equal("\"v-1\"", store.VersionOf("index"));
+        Assert.Null(store.VersionOf("missing"));
+        Assert.Equal(["HEAD", "GET", "HEAD", "GET"], _methods);
+    }
+
     private static string Response(int status, string body) =>
-        $"HTTP/1.1 {status} -\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}";
+        $"HTTP/1.1 {status} -\r\nETag: \"v-1\"\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}";
 
     private static string Error(int status, string code) => Response(status, $"<Error><Code>{code}</Code></Error>");
 
