@@ -43,6 +43,19 @@ public sealed class BucketCopy
     /// <summary>The length of a file when the backup was opened; null if it had no such file.</summary>
     public long? LengthOf(string file) => _filesAtOpening.GetValueOrDefault(file)?.Sum(static piece => (long)piece.Length);
 
+    /// <summary>Lists the objects. From then on a file counts as missing if it lacks a piece, or the key of one.</summary>
+    public void ForgetLostFiles()
+    {
+        HashSet<string> stored = [.. Persistently(() => _objects.Store.List(Id)).Select(static it => it.Name)];
+        // The writer merges pieces meanwhile. Only one that its index names both before and after the listing has to be in that.
+        _files = Persistently(() => BucketIndex.Read(_objects, Id))?.Index.Files ?? [];
+        foreach ((string file, Piece[] pieces) in _filesAtOpening.ToArray())
+        {
+            IEnumerable<Piece> lasting = pieces.Intersect(_files.GetValueOrDefault(file, []));
+            if (!lasting.All(it => _objects.Keys.Has(it.KeyId) && stored.Contains(it.NameIn(Id, file)))) _filesAtOpening.Remove(file);
+        }
+    }
+
     /// <summary>Downloads a file to the same path in a directory, unless it is there already.</summary>
     /// <exception cref="InvalidDataException">A piece is missing or damaged.</exception>
     /// <exception cref="DeletedFileException">The writer has deleted the file.</exception>

@@ -56,6 +56,9 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
     /// <summary>Why old objects stay in the bucket; null if none do. Any thread may ask.</summary>
     public string? PruningFailure => _pruning.Failure;
 
+    /// <summary>Says which files of the index could not be downloaded at the last listing; null if there are none.</summary>
+    public string? Loss => _damagedFiles.Count == 0 ? null : LossOf(_damagedFiles);
+
     /// <summary>What the bucket's index says, also if pieces are missing; null if there is none, or it is yet to be read.</summary>
     public BackupSummary? Indexed => _index?.Summary;
 
@@ -188,12 +191,12 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
         if (index is not null && Published is null)
             warn($"Pieces of {Address} are missing, or their key is no longer in the key file. They are uploaded again.");
         foreach (string file in lost) _pieces[file] = [.. index!.Files[file]];
-        if (lost.Count > 0)
-        {
-            warn($"{lost.Count} files of {Address}, such as {lost[0]}, lack pieces or need a key that is not in the key file. "
-                + "The times that need them cannot be restored.");
-        }
+        if (lost.Count > 0) warn(LossOf(lost));
     }
+
+    private string LossOf(IReadOnlyCollection<string> files) =>
+        $"{files.Count} files of {Address}, such as {files.First()}, lack pieces or need a key that is not in the key file. "
+        + "The times that need them cannot be restored.";
 
     private bool IsReadable(string file, Piece piece) => objects.Keys.Has(piece.KeyId) && _stored.Contains(piece.NameIn(record.Id, file));
 

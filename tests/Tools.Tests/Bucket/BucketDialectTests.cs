@@ -87,11 +87,10 @@ public sealed class BucketDialectTests
     [Fact]
     public void A_directory_without_an_index_keeps_what_only_has_the_name_of_a_draft() => Play((_, _) =>
     {
-        string foreign = Files.CreateFolder($"{Folder}/snapshot.new");
+        Files.WriteAllText($"{Files.CreateFolder($"{Folder}/snapshot.new")}/notes", "foreign");
         var backup = new ContinuousBackup(new() { Command = "backup" }, ClusterLog.Quiet(), new("10.1.0.1", 6379), new(Folder));
-        Assert.Equal(1, backup.Run(new CancellationToken(canceled: true)));
-        Assert.Contains($"{foreign} stays", backup.Trouble);
-        Assert.True(Files.FolderExists(foreign));
+        Assert.Equal(0, backup.Run(new CancellationToken(canceled: true)));
+        Assert.Equal("foreign", Files.ReadAllText($"{Assert.Single(Files.ListFolders(Folder))}/notes"));
     });
 
     [Fact]

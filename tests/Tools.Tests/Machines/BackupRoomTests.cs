@@ -70,6 +70,42 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
         machines.Type(2, $"restore --until {betweenMs} --only-missing --dry-run", exitCode: hasGap ? 1 : 0);
     });
 
+    [Fact]
+    public void The_rest_of_a_former_backup_gives_way_to_the_nodes() => Play(static machines =>
+    {
+        VirtualBucket bucket = BackUp(machines);
+        bucket.Fault = BucketFault.Unavailable;
+        Write(machines, count: 5);
+        machines.Type(2, "backup off");
+        Ambient.Sleep(UploadMs);
+        Assert.Equal(5, SpoolBytes(machines) / ValueBytes);
+
+        Disk disk = machines[1].Disk;
+        disk.CapacityBytes = disk.UsedBytes + 100_000;
+        Ambient.Sleep(UploadMs);
+        Assert.InRange(SpoolBytes(machines) / ValueBytes, 1, 3);
+        disk.CapacityBytes = long.MaxValue;
+        Assert.Contains("was deleted before the upload", machines.Type(2, "status --wait 60"));
+        bucket.Fault = BucketFault.None;
+        Ambient.Sleep(UploadMs);
+        Assert.Equal(0, SpoolBytes(machines));
+        Assert.Contains("[OK] 1 keys", machines.Type(2, "backup --check s3://backups/shop"));
+    });
+
+    [Fact]
+    public void A_snapshot_stops_before_it_fills_the_disk_of_the_nodes() => Play(static machines =>
+    {
+        BackUp(machines);
+        Write(machines, count: 1);
+        Ambient.Sleep(UploadMs);
+        Disk disk = machines[1].Disk;
+        disk.CapacityBytes = disk.UsedBytes + ValueBytes;
+        Assert.Contains("The nodes need the rest of the disk", machines.Type(2, "backup --now", exitCode: 1));
+        disk.CapacityBytes = long.MaxValue;
+        machines.Type(2, "status --wait 120");
+        Assert.Contains("\n0 writes follow", machines.Type(2, "backup --check"));
+    });
+
     private static VirtualBucket BackUp(SimulatedMachines machines)
     {
         VirtualBucket bucket = machines.World.Buckets.Create("backups", "operator");

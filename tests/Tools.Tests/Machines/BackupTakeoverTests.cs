@@ -35,6 +35,28 @@ public sealed class BackupTakeoverTests
     });
 
     [Fact]
+    public void A_successor_that_cannot_read_the_bucket_continues_from_what_the_nodes_were_told() => Play(static machines =>
+    {
+        VirtualBucket bucket = FormRegion(machines, 1, "init --single-shard", "east");
+        // The other nodes hear of the first upload.
+        Ambient.Sleep(3000);
+        machines[1].PowerFailure();
+        Assert.True(Polling.Until(() => machines.Begin(2, "cli -e set count 1") is var set && set.WaitForExit(60_000) && set.ExitCode == 0,
+            60_000, 2000));
+        long betweenMs = Ambient.UnixMs + 1000;
+        Ambient.Sleep(2000);
+        machines.Type(2, "cli del count");
+        VirtualTool move = machines.Begin(2, "backup s3://east/shop");
+        Assert.True(Polling.Until(() => move.Output.Contains("Waiting until"), 120_000, 5), move.Output);
+        bucket.Fault = BucketFault.Unavailable;
+        Ambient.Sleep(68_000);
+        bucket.Fault = BucketFault.None;
+        Ambient.Sleep(12_000);
+        Assert.DoesNotContain("gap", machines.Type(2, $"restore --until {betweenMs} --only-missing"));
+        Assert.Equal("1", machines.Type(2, "cli get count"));
+    });
+
+    [Fact]
     public void A_successor_reports_a_gap_if_the_nodes_no_longer_have_the_changes() => Play(static machines =>
     {
         FormRegion(machines, 1, "init --single-shard", "east");
@@ -61,6 +83,20 @@ public sealed class BackupTakeoverTests
     });
 
     [Fact]
+    public void A_successor_without_the_reserve_leaves_no_gap_for_a_small_part_of_its_free_space() => Play(static machines =>
+    {
+        FormRegion(machines, 1, "init --single-shard", "east");
+        for (int i = 0; i < 5; i++) machines.Type(1, $"cli set large {new string('x', 1_100_000)}");
+        machines.Type(1, "backup off");
+        Ambient.Sleep(6000);
+        machines.Type(1, $"cli set large {new string('y', 1_100_000)}");
+        Ambient.Sleep(2000);
+        machines[2].Disk.CapacityBytes = machines[2].Disk.UsedBytes + 12_000_000;
+        machines.Type(2, "backup s3://east/shop");
+        Assert.DoesNotContain("gap", machines.Type(1, "backup --list"));
+    });
+
+    [Fact]
     public void A_backup_that_goes_on_under_another_name_leaves_no_reader_behind() => Play(static machines =>
     {
         FormRegion(machines, 1, "init --single-shard", "east");
@@ -84,7 +120,7 @@ public sealed class BackupTakeoverTests
         machines.Type(1, Switch);
         machines.Type(4, "status --wait 60");
         machines.Type(1, "status --wait 10");
-        Assert.DoesNotContain("facts_backup_", machines.Type(1, "cli info facts"));
+        Assert.Matches("(?s)facts_role:following.*facts_backup_restorable_until_ms", machines.Type(1, "cli info facts"));
         Ambient.Sleep(4000);
         Assert.Matches("(?s)ends with a switch.*west backs up to s3://west/shop.*key is [0-9a-f]{16}",
             machines.Type(1, $"cli --cluster backup-check s3://east/shop --cluster-list --cluster-key-file {Root}/secrets/backup.key"));

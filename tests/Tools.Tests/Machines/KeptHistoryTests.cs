@@ -133,6 +133,40 @@ public sealed class KeptHistoryTests
         Assert.True(Polling.Until(() => !disk.HasFolder($"{Folder}/snapshot-00000001"), 180_000));
     });
 
+    [Fact]
+    public void The_return_to_a_bucket_with_a_longer_age_has_its_day_of_grace() => Play(static machines =>
+    {
+        Form(machines, Url);
+        long unixMs = SetAndDelete(machines);
+        machines[2].Disk.MakeFolder($"{Folder}/snapshot.new");
+        machines.Type(2, $"backup {Folder} --max-age 1s --prune-now");
+        Assert.Contains("from 7 days to 1 second. Older history is deleted in a day", machines.Type(3, $"backup {Url}"));
+        Assert.Contains(machines[2].Disk.ListFolders(Folder), static name => name.Contains("snapshot.new."));
+        SetAndDelete(machines);
+        // A writer prunes other copies at its start.
+        machines.Type(3, "service restart");
+        machines.Type(3, "status --wait 60");
+        machines.Type(3, "backup --now");
+        AssertRestores(machines, 3, Url, unixMs);
+    });
+
+    [Fact]
+    public void Times_whose_objects_have_vanished_are_not_listed_and_status_says_so() => Play(static machines =>
+    {
+        VirtualBucket bucket = Form(machines, Url);
+        long unixMs = SetAndDelete(machines);
+        machines.Type(2, "backup --now");
+        bucket.Objects.Remove(bucket.Objects.Keys.First(static name => name.Contains(".rdb")));
+        string from = machines.Type(2, "backup --list", exitCode: 1).Split("\n  from ")[1].Split(' ')[0];
+        Assert.True(TimeText.UnixMsOf(from) > unixMs, from);
+        machines.Type(2, $"restore --until {from} --only-missing --dry-run");
+
+        // A writer lists the bucket at its start, and then every hour.
+        machines.Type(1, "service restart");
+        Ambient.Sleep(15_000);
+        Assert.Contains("The bucket has lost history", machines.Type(2, "status --wait 60"));
+    });
+
     [Theory]
     [InlineData(Url)]
     [InlineData(Folder)]

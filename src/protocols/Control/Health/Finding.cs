@@ -33,7 +33,7 @@ public enum FindingCode
     MachinePartlyUp, DutyFailing, FewCopies, FewSpares, BackupStopped, OldSecretAccepted, UnknownGoal,
     SecretsUnconfirmed, MachineShutOut, BackupNotPruned,
     BadConfiguration, EditIgnored, EditAwaitsRestart,
-    AddressAbsent, AddressChanging, RemovalDisputed, TheftUnfinished, BackupShortens,
+    AddressAbsent, AddressChanging, RemovalDisputed, TheftUnfinished, BackupShortens, BackupLacksObjects,
     FilesSetAside, NodeShutDown, NodeFailing, DamagedCopy, DamagedSecret, UnfitCertificate, KeysLost,
     OfLaterRelease, NoReport, MemoryOvercommitted, DiskFull, WritesRefused, WritesWait, ClientsRefused, WeakSetting,
 }

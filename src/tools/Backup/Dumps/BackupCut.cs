@@ -24,6 +24,9 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
 
     private readonly Dictionary<ClusterNode, Download> _downloads = [];
 
+    /// <summary>Gets the length of each part that is written, on any thread. An <see cref="IOException"/> ends that download.</summary>
+    public Action<int>? Written { get; init; }
+
     private int SilenceMs => Math.Max(LeastSilenceMs, request.TimeoutMs);
 
     /// <summary>Whether clients can run transactions across shards.</summary>
@@ -46,7 +49,7 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
             if (!master.Ask(out Reply info, "INFO", "transactions")) return false;
             if (InfoText.Field(info.Text, "txn_intents") is null) continue;
             if (ClusterNode.Connect(master.Endpoint, log, request.Credentials) is not { } source) return false;
-            _downloads[master] = new Download(source);
+            _downloads[master] = new Download(source, Written);
             if (!source.Do(StreamedSnapshot)) return false;
         }
 
@@ -87,7 +90,11 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
     private bool Fetch(ClusterNode master, string file, Action<long> advance)
     {
         if (master.TryRequest(out Reply reply, out _, StreamedSnapshot) || reply.IsError) master.SetTimeout(SilenceMs);
-        var stream = new ReplicationStream(master.Connection, log.Console) { Transferred = count => advance(count), IsPrivate = true };
+        var stream = new ReplicationStream(master.Connection, log.Console)
+        {
+            Transferred = Written + (count => advance(count)),
+            IsPrivate = true,
+        };
         return stream.SaveDump(file) == 0;
     }
 
@@ -135,12 +142,12 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
         private readonly ToolConsole _console;
         private long _progress;
 
-        public Download(ClusterNode source)
+        public Download(ClusterNode source, Action<int>? written)
         {
             (_source, _console) = (source, new ToolConsole(System.IO.Stream.Null, _messages, _messages));
             Stream = new ReplicationStream(source.Connection, _console)
             {
-                Transferred = count => Interlocked.Add(ref _progress, count),
+                Transferred = written + (count => Interlocked.Add(ref _progress, count)),
                 IsPrivate = true,
             };
         }

@@ -1,5 +1,7 @@
+using System;
 using System.IO;
 using Hexad.Bucket;
+using Hexad.Client;
 
 namespace Hexad.Backup;
 
@@ -9,6 +11,16 @@ public static class HistoryDeletion
     /// <summary>Deletes a segment, a snapshot or a draft, if it exists.</summary>
     public static void Delete(this HistoryFolder folder, string part, Release release) =>
         Deletion.Delete(new Proof(OwnershipOf(folder), release), part);
+
+    /// <summary>Precedes the first index of a directory, beside which anything with the name of a draft would count as ours.</summary>
+    internal static void RenameForeignDraft(this HistoryFolder folder, Action<string> warn)
+    {
+        if (!Files.PathExists(folder.Draft) || !folder.IsUnused) return;
+        string kept = $"{folder.Draft}.{Ambient.UnixMs}";
+        if (Files.FolderExists(folder.Draft)) Files.MoveFolder(folder.Draft, kept);
+        else Files.Move(folder.Draft, kept);
+        warn($"*** The backup needs the name {folder.Draft}. What had that name is now {kept}.");
+    }
 
     private static Ownership OwnershipOf(HistoryFolder folder)
     {

@@ -1,3 +1,4 @@
+using System;
 using System.IO;
 using System.Linq;
 using Hexad.Client;
@@ -12,8 +13,9 @@ public static class HistoryIdentity
         Files.Exists(folder.IndexFile) && Files.ReadLines(folder.IndexFile).ElementAtOrDefault(1)?.Split(' ') is ["id", var id] ? id : null;
 
     /// <summary>The same, after beginning a backup in an unused directory.</summary>
-    public static string? EnsureId(this HistoryFolder folder)
+    public static string? EnsureId(this HistoryFolder folder, Action<string> warn)
     {
+        folder.RenameForeignDraft(warn);
         if (folder.IsUnused) new HistoryWriter(folder).Dispose();
         return folder.ReadId();
     }

@@ -23,6 +23,7 @@ public sealed class RestorableTimes(ClusterRequest request, ClusterLog log, Func
         {
             var history = new HistoryFolder(path, files);
             if (!history.Exists) return log.Fail($"{path} has no continuous backup.");
+            if (files is BucketFiles bucket) bucket.ForgetLostFiles();
             using BackupHold hold = history.Hold();
             HistoryIndex index = history.ReadIndex();
             index = index.Without([.. index.Spans.SelectMany(span => span.Snapshots.TakeWhile(it => LacksFile(history, span, it)))]);

@@ -18,7 +18,7 @@ using Hexad.Wire.Bus;
 
 namespace Hexad.Backup;
 
-internal sealed class StampedSnapshot(ClusterRequest request, ClusterLog log, string folder, long era)
+internal sealed class StampedSnapshot(ClusterRequest request, ClusterLog log, string folder, long era, Action<int>? written)
 {
     private const int MaxRounds = 5;
 
@@ -27,15 +27,17 @@ internal sealed class StampedSnapshot(ClusterRequest request, ClusterLog log, st
     // By the id of the primary.
     private readonly Dictionary<string, (string File, SnapshotMark Mark)> _dumps = [];
 
-    /// <summary>Takes one into a directory, and returns its greatest stamp.</summary>
+    /// <summary>Takes one as the draft of a history, and returns its greatest stamp.</summary>
     /// <exception cref="InvalidDataException">It has failed, or is of no use.</exception>
-    public static long Take(ClusterRequest request, CommandText commands, Endpoint node, string folder, long era, byte[]? settings)
+    public static long Take(ClusterRequest request, CommandText commands, Endpoint node, HistoryFolder history, long era, byte[]? settings)
     {
+        string folder = history.Draft;
         Deletion.Delete(Proof.OwnDraft, folder);
         PrivateFiles.CreateFolder(folder);
         using var messages = new MemoryStream();
         var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, messages), commands);
-        return new StampedSnapshot(request, log, folder, era).Take(node, settings) ?? throw new InvalidDataException(string.Join('\n',
+        var snapshot = new StampedSnapshot(request, log, folder, era, history.Spool is { } spool ? new SnapshotRoom(spool).Take : null);
+        return snapshot.Take(node, settings) ?? throw new InvalidDataException(string.Join('\n',
             Encoding.UTF8.GetString(messages.ToArray()).Split('\n')
                 .Where(static line => line.StartsWith("Error ", StringComparison.Ordinal)).Concat(log.Report.Errors).Distinct()));
     }
@@ -84,7 +86,7 @@ internal sealed class StampedSnapshot(ClusterRequest request, ClusterLog log, st
 
     private bool Save(ClusterMap map, ClusterNode[] primaries)
     {
-        using var cut = new BackupCut(map, request, log);
+        using var cut = new BackupCut(map, request, log) { Written = written };
         if (map.Masters.Count() > 1 && !cut.BeginAt(primaries)) return false;
         cut.Receive(_backup.DumpOf);
         foreach (ClusterNode primary in primaries)

@@ -19,6 +19,7 @@ using System.Threading.Tasks;
 using Hexad.Bucket;
 using Hexad.Client;
 using Hexad.ClusterTool;
+using Hexad.Control;
 
 namespace Hexad.Backup;
 
@@ -54,6 +55,9 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
 
     /// <summary>Its place in a chain, if the cluster runs it itself.</summary>
     public ChainLink? Link { get; init; }
+
+    /// <summary>What the earlier writers of that chain have reported to the cluster.</summary>
+    public IReadOnlyList<RegisteredReader> Predecessors { get; init; } = [];
 
     /// <summary>The end of the last theft, after which the shared settings are saved again; null if there has been none.</summary>
     public Func<long?> TheftEndUnixMs { get; init; } = static () => null;
@@ -91,6 +95,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
             if (request.DryRun) return new PlanRun(request, log).Run(new Plan([]) { IsShown = true });
             using Stream? folderLock = BackupFolder.TryLock(folder.Root);
             if (folderLock is null) return Fail($"Another backup is being written to {folder.Root}. Nothing was changed.");
+            folder.RenameForeignDraft(log.Warn);
             folder.Delete(folder.Draft, Release.Uncommitted);
             using var history = new SharedWriter(folder, _log);
             if (history.Span is { } span) log.Line($"Going on behind position {span.End.Position}.");
@@ -140,7 +145,7 @@ public sealed class ContinuousBackup(ClusterRequest request, ClusterLog log, End
         using ChangeSource ofReading = Source(), ofSnapshots = Source(), ofHealth = Source();
         var reading = new ReadingDuty(history, ofReading, new ReadRefusals(request.PatienceSeconds * 1000L), _log);
         if (Link is { } link && request.Bucket.Address is { } prefix)
-            reading.Continuation = new Continuation(() => BucketAccess.Open(prefix, request.Bucket, log), link, _log);
+            reading.Continuation = new Continuation(() => BucketAccess.Open(prefix, request.Bucket, log), link, Predecessors, _log);
         var snapshots = new SnapshotDuty(request, history, ofSnapshots, new SnapshotSchedule(_everyMs!.Value, folder), _log)
         {
             TheftEndUnixMs = TheftEndUnixMs,

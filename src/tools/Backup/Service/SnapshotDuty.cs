@@ -100,7 +100,8 @@ internal sealed class SnapshotDuty(
         try
         {
             if (!history.Use(writer => writer.Span?.Era == span.Era && writer.BeginSnapshot())) return;
-            long stamp = Math.Max(settingsStamp, StampedSnapshot.Take(request, Log.AdminCommands, source.Node, draft, span.Era, settings));
+            long dumpStamp = StampedSnapshot.Take(request, Log.AdminCommands, source.Node, history.Folder, span.Era, settings);
+            long stamp = Math.Max(settingsStamp, dumpStamp);
             if (!history.Use(writer => writer.TryAddSnapshot(stamp))) throw new IOException("The reading of changes was interrupted.");
             _recorder.Cancel();
             Requests.Serve(requests, history.Use(static writer => writer.Index.Spans[^1].Snapshots[^1]));

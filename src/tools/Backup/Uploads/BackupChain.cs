@@ -65,12 +65,12 @@ public sealed partial class BackupChain
         };
     }
 
-    /// <summary>The span that ends last among the copies up to a link; null if the bucket has none that can be read.</summary>
-    public static HistorySpan? LastSpanUpTo(Envelope objects, ChainLink link)
+    /// <summary>The index of the copy that ends last among those up to a link; null if the bucket has none that can be read.</summary>
+    public static HistoryIndex? LastIndexUpTo(Envelope objects, ChainLink link)
     {
         (List<BucketCopy> copies, _) = OpenAll(objects);
         BucketCopy? last = copies.FindLast(copy => copy.Summary.Link is { } its && its.Chain == link.Chain && its.Number <= link.Number);
-        return last is null ? null : HistoryIndex.Parse(last.Summary.Manifest).Spans[^1];
+        return last is null ? null : HistoryIndex.Parse(last.Summary.Manifest);
     }
 
     /// <summary>Where another region has or may have newer data; null if none can. A living cluster knows its own standbys.</summary>
@@ -85,6 +85,12 @@ public sealed partial class BackupChain
         {
             return $"Whether another region has newer data is unknown: {e.Message}";
         }
+    }
+
+    /// <inheritdoc cref="BucketCopy.ForgetLostFiles"/>
+    public void ForgetLostFiles()
+    {
+        foreach (BucketCopy copy in _copies.Select(static it => it.Copy).DefaultIfEmpty(Last)) copy.ForgetLostFiles();
     }
 
     /// <summary>The copy that has a file of the chain, and the file's name there.</summary>

@@ -67,6 +67,9 @@ public sealed class BucketFiles : BackupFiles
         return Path.Combine(FolderOf(copy), name);
     }
 
+    /// <inheritdoc cref="BucketCopy.ForgetLostFiles"/>
+    internal void ForgetLostFiles() => _chain.ForgetLostFiles();
+
     /// <summary>Whether the writer of a file has kept a <see cref="FlushIndex"/>. Release 0.6.0 has not.</summary>
     internal bool HasFlushIndex(string path) => Locate(path) is ({ Summary.Flushes: not null }, _);
 

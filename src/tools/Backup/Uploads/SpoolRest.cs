@@ -15,6 +15,25 @@ public sealed class SpoolRest(string root, BucketOptions options, ClusterLog log
 {
     private string RecordFile => Path.Combine(root, "upload.txt");
 
+    /// <summary>As <see cref="HistoryUpload.MakeRoom"/>, for a spool whose upload has just failed. It needs no login.</summary>
+    public static long? MakeRoom(HistoryFolder folder)
+    {
+        bool IsExhausted() => folder.Spool?.Measure().IsExhausted == true;
+        if (!IsExhausted() || HistoryEnds.Shortened(folder, folder.ReadIndex(), stored: null) is null) return null;
+        using Stream? folderLock = BackupFolder.TryLock(folder.Root);
+        if (folderLock is null) return null;
+        using var writer = new HistoryWriter(folder);
+        if (writer.Resume() is not null) return null;
+        long? last = null;
+        while (IsExhausted() && HistoryEnds.Shortened(folder, writer.Index, stored: null) is { } shorter)
+        {
+            writer.Shorten(shorter);
+            last = shorter.Spans[^1].Last;
+        }
+
+        return last;
+    }
+
     /// <summary>Whether these options lead to its copy. They do not if nothing has been uploaded, or to another server.</summary>
     /// <exception cref="IOException">The bucket cannot be asked.</exception>
     public bool FindsCopy()

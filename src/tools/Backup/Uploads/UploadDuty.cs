@@ -19,7 +19,7 @@ internal sealed class UploadDuty : Duty, IDisposable
     private readonly Upload _upload;
     private readonly HistoryUpload _history;
     private readonly UploadSpool? _spool;
-    private readonly PruningNote _pruningNote;
+    private readonly UploadNote _pruningNote, _lossNote;
     private readonly long _everyMs;
     private readonly long? _ageMs;
     private long _dueAt, _listAt = Ambient.NowMs + ListEveryMs, _deleteAt;
@@ -33,7 +33,8 @@ internal sealed class UploadDuty : Duty, IDisposable
         _upload = new Upload(objects, folder.Root, new UploadRecord(Path.Combine(folder.Root, "upload.txt")), log.Note);
         _history = new HistoryUpload(folder, _upload, link);
         _spool = folder.Spool;
-        _pruningNote = new PruningNote(folder.Root);
+        _pruningNote = UploadNote.OfPruning(folder.Root);
+        _lossNote = UploadNote.OfLoss(folder.Root);
         _everyMs = TimeText.DurationMsOf(request.Bucket.Every ?? "5s")!.Value;
         _ageMs = request.MaxAge is null ? null : TimeText.DurationMsOf(request.MaxAge);
     }
@@ -67,12 +68,14 @@ internal sealed class UploadDuty : Duty, IDisposable
     public void Dispose()
     {
         _pruningNote.TryWrite(null);
+        _lossNote.TryWrite(null);
         _store.Dispose();
     }
 
     protected override int Step()
     {
         _pruningNote.TryWrite(_upload.PruningFailure);
+        _lossNote.TryWrite(_upload.Loss);
         long startMs = Ambient.NowMs, nextAt = startMs + _everyMs;
         Outcome outcome = TryRound();
         if (outcome == Outcome.Current) CurrentAtMs = startMs;

@@ -78,7 +78,12 @@ internal static class BackupCommands
         BackupAssignment next = change.ApplyTo(present);
         if (!node.IsStandby() && InfoText.Field(node.Call("INFO", "changes").Text, "changes_stream") is null)
             throw new MachineException($"A backup needs the log of changes: {line.Commands.Tool($"changes {node.Node} on")}");
-        if (next.IsBucket) return next.Target == present?.Target ? change with { Break = BucketServer.ChangeBy(line) } : change;
+        if (next.IsBucket)
+        {
+            if (next.Target == present?.Target) change = change with { Break = BucketServer.ChangeBy(line) };
+            bool isOther = next.Target != present?.Target || change.Break is not null;
+            return isOther && BucketSetup.FindAgeMs(line, next.Target) is { } ms ? change with { FoundAge = $"{ms / 1000}s" } : change;
+        }
 
         if (BucketSetup.Flags.Any(flag => line.Has(flag.Name))) throw new MachineException("Only a bucket has a key and a login.");
         if (node.KnownGoal()?.Find(machine.Settings.Address) is { Stays: false })

@@ -77,7 +77,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         string? used = written is null ? null : SpoolFolder.Of(machine, written).Root;
         former.Assign(
             [.. SpoolFolder.AllOf(machine).Where(spool => spool.Precedes(assignment) && spool.Root != used)], reachedMs - known.MaxAgeMs);
-        if (written is not null && _writer is null) StartWriter(written);
+        if (written is not null && _writer is null) StartWriter(written, readers);
 
         if (assignment != known) _node.Facts.TrySet(BackupAssignment.Entry, text, assignment.Encode());
         if (isOwn)
@@ -92,7 +92,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
     {
         if (!own.IsOn || own.IsBucket) return own;
         var folder = new HistoryFolder(own.Target);
-        string? id = own.RequiredId(readers) ?? folder.EnsureId();
+        string? id = own.RequiredId(readers) ?? folder.EnsureId(new ClusterLog(console, CommandText.Plain).Warn);
         if (folder.LackOf(id) is not { } lack) return own with { HistoryId = id };
         StopWriter();
         throw new MachineException($"{lack} Nothing is written there. Mount its disk, and the backup goes on. "
@@ -113,10 +113,10 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
     private bool IsRunning(BackupAssignment? own) => own is not null && _writer is { Thread.IsCompleted: false } writer
         && writer.Assignment with { NextAge = own.NextAge } == own && writer.Secrets == BackupTarget.SecretsOf(machine);
 
-    private void StartWriter(BackupAssignment own)
+    private void StartWriter(BackupAssignment own, RegisteredReader[] readers)
     {
         string secrets = BackupTarget.SecretsOf(machine), login = machine.FindSecret(BackupTarget.LoginSecret) ?? "";
-        ContinuousBackup backup = BackupFor(own);
+        ContinuousBackup backup = BackupFor(own, readers);
         // A login that has changed meanwhile may lead to another server than the one that Prepare examines.
         if (secrets != BackupTarget.SecretsOf(machine)) return;
         if (own.IsBucket) SpoolFolder.Of(machine, own).Prepare(own, login, new ClusterLog(console, CommandText.Plain));
@@ -147,7 +147,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
         }
     }
 
-    private ContinuousBackup BackupFor(BackupAssignment own)
+    private ContinuousBackup BackupFor(BackupAssignment own, RegisteredReader[] readers)
     {
         var request = new ClusterRequest { Command = "backup", Credentials = machine.Login, WithSettings = true, MaxAge = own.MaxAge };
         if (own.IsBucket)
@@ -164,6 +164,7 @@ internal sealed class BackupDuty(MachineDirectory machine, ToolConsole console, 
             Name = own.ReaderName,
             TheftEndUnixMs = () => TheftRecord.Of(machine)?.EndUnixMs,
             Link = new ChainLink(machine.Settings.Cluster, own.Number),
+            Predecessors = [.. readers.Where(BackupAssignment.IsOwn)],
         };
     }
 

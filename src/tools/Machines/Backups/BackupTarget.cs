@@ -105,8 +105,7 @@ internal static class BackupTarget
         Dictionary<string, string> secrets = LoginInEnvironment(usesInstanceRole);
         secrets[KeySecret] = KeysOf(machine, keyFile);
         secrets[SavedSecrets.Consent] = machine.Settings.Cluster;
-        BucketOptions options = (secrets.TryGetValue(LoginSecret, out string? login) ? OptionsOf(login) : StoredOptions(machine))
-            ?? throw MissingLogin();
+        BucketOptions options = GivenOrStored(machine, secrets);
         using IObjectStore store = S3Store.Open(address, options.Variables!, options.UsesInstanceRole);
         foreach (string warning in BucketProbe.Run(store)) print($"Warning: {warning}");
         if (BucketProbe.WarningOfLogin(options.Variables) is { } expiry) print($"Warning: {expiry}");
@@ -124,6 +123,10 @@ internal static class BackupTarget
             [AuthoritySecret] = Variable(BundleVariable) is { } bundle ? Files.ReadAllText(bundle) : "",
         };
     }
+
+    /// <summary>The login among some secrets, or else the machine's.</summary>
+    public static BucketOptions GivenOrStored(MachineDirectory machine, Dictionary<string, string> secrets) =>
+        (secrets.TryGetValue(LoginSecret, out string? login) ? OptionsOf(login) : StoredOptions(machine)) ?? throw MissingLogin();
 
     public static MachineException MissingLogin() => new($"All machines need the login of the bucket. Set {Variables[0]} and "
         + $"{Variables[1]} for this command; sudo passes them on with -E.");

@@ -1,4 +1,10 @@
+using System;
+using System.IO;
+
+using Hexad.Backup;
+using Hexad.Bucket;
 using Hexad.Client;
+using Hexad.ClusterTool;
 
 namespace Hexad.Machines;
 
@@ -11,6 +17,25 @@ internal static class BucketSetup
     [
         new("--key-file", "FILE", "The key for the bucket (default: as before, or a new one)"), InstanceRole,
     ];
+
+    /// <summary>The age to which this cluster has last kept its backup in a bucket; null if none is found there.</summary>
+    public static long? FindAgeMs(CommandLine line, string target)
+    {
+        MachineDirectory machine = line.Machine;
+        if (machine.FindSecret(BackupTarget.KeySecret) is null) return null;
+        BucketOptions options = BackupTarget.GivenOrStored(machine, BackupTarget.LoginInEnvironment(line.Has(InstanceRole.Name)));
+        using IObjectStore store = S3Store.Open(target, options.Variables!, options.UsesInstanceRole);
+        try
+        {
+            var objects = new Envelope(store, KeyRing.Read(machine.SecretFile(BackupTarget.KeySecret)));
+            return BackupChain.LastIndexUpTo(objects, new ChainLink(machine.Settings.Cluster, long.MaxValue))?.MaxAgeMs;
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException)
+        {
+            line.Print($"*** This command cannot tell which backup is in {target}: {e.Message}");
+            return null;
+        }
+    }
 
     /// <summary>Tries the bucket, and gives its login and key to all machines.</summary>
     public static void Run(CommandLine line, NodeSession node, string target)

@@ -11,7 +11,8 @@ namespace Hexad.Machines;
 
 /// <summary>
 /// Finishes the uploads of assignments that have ended. A <see cref="SpoolFolder"/> goes only when its bucket has all of it, or when it is
-/// past its age. This is a duty of its own, so that a slow or dead bucket does not delay the present backup.
+/// past its age. Until then its newest part gives way to the nodes.
+/// This is a duty of its own, so that a slow or dead bucket does not delay the present backup.
 /// </summary>
 internal sealed class FormerSpools(MachineDirectory machine)
 {
@@ -68,6 +69,13 @@ internal sealed class FormerSpools(MachineDirectory machine)
         else
         {
             if (spool.Failure is null) context.Log($"The rest of {spool.Root} stays until it can be uploaded. {failure}");
+            if (SpoolRest.MakeRoom(NodeReserve.SpoolAt(machine, spool.Root)) is { } stamp)
+            {
+                string loss = $"The nodes needed the disk, so its history after {TimeText.Of(stamp + 1)} was deleted before the upload.";
+                context.Log($"{spool.Root}: {loss}");
+                spool.NoteLoss(loss);
+            }
+
             spool.NoteFailure(failure);
         }
     }

@@ -5,6 +5,7 @@
 //            login             the last login that has worked; until then, the first
 //            uploaded          its last run has ended with everything in the bucket
 //            failure           why the last attempt after its end has failed
+//            loss              what it has given up since, for the room of the nodes
 //   backup/7-TIME/             one that has made way for another bucket under the same number
 //   backup/7-TIME.released/    one that is being deleted
 using System;
@@ -24,7 +25,7 @@ namespace Hexad.Machines;
 internal sealed class SpoolFolder(MachineDirectory machine, string root)
 {
     private const string DestinationFile = "destination", LoginFile = "login", UploadedMark = "uploaded", FailureFile = "failure";
-    private const string ReleasedSuffix = ".released";
+    private const string LossFile = "loss", ReleasedSuffix = ".released";
 
     public string Root => root;
 
@@ -63,7 +64,7 @@ internal sealed class SpoolFolder(MachineDirectory machine, string root)
         where failure is not null && spool.HasRest
         select new AsideFolder(spool.Root, $"They are the end of a former backup, which {spool.Destination?.Target} lacks. "
             + $"The service tries to upload it until it is past its age, and 'hexad restore {Invocation.Word(spool.Root)}' reads it. "
-            + failure);
+            + $"{failure} {spool.Read(LossFile)}".TrimEnd());
 
     /// <summary>Whether it belongs to an assignment before this one. Its writer may still run.</summary>
     public bool Precedes(BackupAssignment assignment) =>
@@ -101,6 +102,8 @@ internal sealed class SpoolFolder(MachineDirectory machine, string root)
     public void NoteUploaded() => Write(UploadedMark, "");
 
     public void NoteFailure(string failure) => Write(FailureFile, failure);
+
+    public void NoteLoss(string loss) => Write(LossFile, loss);
 
     /// <summary>Uploads the rest with the machine's login, or else with its own. Returns why that has failed, or null.</summary>
     public string? TryUpload(ClusterLog log)

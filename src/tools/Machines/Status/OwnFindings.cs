@@ -19,7 +19,7 @@ internal static class OwnFindings
         NodeTroubleFindings.Of,
         static (machine, _) => CertificateDuty.Findings(machine),
         EditFindings.Of,
-        static (machine, _) => PruningFindings.Of(machine),
+        static (machine, _) => BucketFindings.Of(machine),
     ];
 
     public static List<Finding> Of(MachineDirectory machine, CommandText commands)

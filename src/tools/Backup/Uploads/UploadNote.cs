@@ -4,10 +4,18 @@ using Hexad.Client;
 
 namespace Hexad.Backup;
 
-/// <summary>A file in the directory of a running upload, which tells other processes why old objects stay in the bucket.</summary>
-public sealed class PruningNote(string directory)
+/// <summary>A file in the directory of a running upload, which tells other processes what is wrong with the bucket.</summary>
+public sealed class UploadNote
 {
-    private readonly string _path = Path.Combine(directory, "not-pruned.txt");
+    private readonly string _path;
+
+    private UploadNote(string path) => _path = path;
+
+    /// <summary>Why old objects stay.</summary>
+    public static UploadNote OfPruning(string directory) => new(Path.Combine(directory, "not-pruned.txt"));
+
+    /// <summary>Which objects have vanished.</summary>
+    public static UploadNote OfLoss(string directory) => new(Path.Combine(directory, "lost-objects.txt"));
 
     /// <summary>Null if nothing has failed.</summary>
     public string? Read() => Files.Exists(_path) && Files.ReadAllText(_path) is [_, ..] failure ? failure : null;
