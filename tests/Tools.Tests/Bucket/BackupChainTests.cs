@@ -57,6 +57,16 @@ public sealed class BackupChainTests : IDisposable
     }
 
     [Fact]
+    public void A_successor_that_is_outlived_does_not_part_its_predecessors()
+    {
+        Write(1, from: 10, until: 12);
+        Write(2, from: 12, until: 19, snapshot: 15);
+        Write(3, from: 16, until: 18, snapshot: 17);
+        Assert.Equal("11 12 13 14 15 16 17 18 19; latest 19", Read());
+        Assert.Empty(_warnings);
+    }
+
+    [Fact]
     public void A_loss_between_two_copies_leaves_the_choice_to_the_operator()
     {
         Write(1, from: 10, until: 11);

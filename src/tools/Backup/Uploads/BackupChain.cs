@@ -137,6 +137,11 @@ public sealed partial class BackupChain
 
     private static InvalidDataException Absence(string address) => new($"There is no backup at {address}.");
 
+    // A writer can outlive its successor, whose spans then add no time, and must not part it from the one that it continues.
+    private static bool Bridges(HistorySpan before, BucketCopy later, HistorySpan[] between) =>
+        SpanSplice.Of(before, HistoryIndex.Parse(later.Summary.Manifest).Spans[0]) is { } whole
+        && Array.TrueForAll(between, span => span.Era == whole.Era && whole.First <= span.First && span.Last <= whole.Last);
+
     private static HistorySpan Renumbered(HistorySpan span, long offset) => span with
     {
         End = span.End with { Segment = span.End.Segment + offset },
@@ -149,11 +154,13 @@ public sealed partial class BackupChain
     private HistoryIndex Join(BucketCopy[] copies, Action<string> warn)
     {
         var joined = new HistoryIndex([]);
-        foreach (BucketCopy copy in copies)
+        foreach ((int number, BucketCopy copy) in copies.Index())
         {
             long offset = joined.Spans is [.., var last] ? last.End.Segment : 0;
             HistorySpan[] spans = [.. HistoryIndex.Parse(copy.Summary.Manifest).Spans.Select(span => Renumbered(span, offset))];
             HistorySpan? spliced = joined.Spans is [.., var earlier] ? SpanSplice.Of(earlier, spans[0]) : null;
+            if (spliced is null && joined.Spans is [.., var before] && copies.Skip(number + 1).Any(it => Bridges(before, it, spans)))
+                continue;
             // WithNext also finds a shard that was lost while no backup ran.
             joined = spliced is null ? joined.WithNext(spans[0]) : joined.WithLast(spliced);
             joined = new HistoryIndex([.. joined.Spans, .. spans[1..]]);
