@@ -85,7 +85,7 @@ internal sealed class VirtualBuckets
     {
         private int _downloadCount;
 
-        public string Address => $"{Scheme}{bucketName}/{prefix}".TrimEnd('/');
+        public string Address => $"{Scheme}{bucketName.Split(" at ")[0]}/{prefix}".TrimEnd('/');
 
         public StoredObject? Read(string name)
         {
