@@ -125,7 +125,7 @@ public sealed class SlotExport(
     {
         if (HasMore) serving.Background.SlotMoves.Wake(_copy ??= Copy);
         if (Follows && _kept.Length > BehindBytes / 4) serving.Background.SlotMoves.Hurry();
-        bool mayBeQuiet = task.State == SlotTaskState.Copying || IsKeptWaiting;
+        bool mayBeQuiet = (!task.IsOver && _targetReadyAt is null) || IsKeptWaiting;
         if (mayBeQuiet && Unconfirmed == 0 && Stream.IsEmpty && node.Now.Monotonic - Stream.SentAt > KeepAliveMs) KeepAlive();
         if (task.State == SlotTaskState.Following && _targetReadyAt is not null && Stream.IsEmpty && Unconfirmed <= LevelBytes) Give();
         if (!Follows) return;
@@ -316,6 +316,7 @@ public sealed class SlotExport(
     }
 
     // The target gives up when it hears nothing, as while a slot waits for a snapshot or a long string is measured.
+    // And only bytes that stay unconfirmed show this side that the target has lost its power.
     private void KeepAlive()
     {
         int selected = -1;
