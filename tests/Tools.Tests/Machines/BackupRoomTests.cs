@@ -93,6 +93,42 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
     });
 
     [Fact]
+    public void The_half_snapshot_of_a_former_backup_goes_before_its_history() => Play(static machines =>
+    {
+        BackUp(machines).Fault = BucketFault.Unavailable;
+        Write(machines, count: 5);
+        machines.Type(2, "backup off");
+        Ambient.Sleep(UploadMs);
+
+        Disk disk = machines[1].Disk;
+        const string Draft = $"{Root}/backup/1/snapshot.new";
+        disk.MakeFolder(Draft);
+        disk.Place($"{Draft}/half.rdb", new byte[30 * ValueBytes]);
+        disk.CapacityBytes = disk.UsedBytes + 100_000;
+        Ambient.Sleep(UploadMs);
+        Assert.Equal(5, SpoolBytes(machines) / ValueBytes);
+    });
+
+    [Fact]
+    public void A_service_that_starts_on_a_full_disk_makes_room_and_reads_the_changes_again() => Play(static machines =>
+    {
+        VirtualBucket bucket = BackUp(machines);
+        bucket.Fault = BucketFault.Unavailable;
+        Write(machines, count: 5);
+        long betweenMs = Ambient.UnixMs;
+        machines.Type(1, "service stop");
+        Disk disk = machines[1].Disk;
+        disk.CapacityBytes = disk.UsedBytes;
+
+        machines.Type(1, "service start");
+        Assert.InRange(SpoolBytes(machines) / ValueBytes, 1, 4);
+        (bucket.Fault, disk.CapacityBytes) = (BucketFault.None, long.MaxValue);
+        Ambient.Sleep(2 * UploadMs);
+        Assert.DoesNotContain("gap", machines.Type(2, "backup --list"));
+        machines.Type(2, $"restore --until {betweenMs} --only-missing --dry-run");
+    });
+
+    [Fact]
     public void A_snapshot_stops_before_it_fills_the_disk_of_the_nodes() => Play(static machines =>
     {
         BackUp(machines);
@@ -103,6 +139,7 @@ public sealed class BackupRoomTests(ITestOutputHelper output)
         Assert.Contains("The nodes need the rest of the disk", machines.Type(2, "backup --now", exitCode: 1));
         disk.CapacityBytes = long.MaxValue;
         machines.Type(2, "status --wait 120");
+        Ambient.Sleep(UploadMs);
         Assert.Contains("\n0 writes follow", machines.Type(2, "backup --check"));
     });
 

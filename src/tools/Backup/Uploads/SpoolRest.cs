@@ -15,13 +15,16 @@ public sealed class SpoolRest(string root, BucketOptions options, ClusterLog log
 {
     private string RecordFile => Path.Combine(root, "upload.txt");
 
-    /// <summary>As <see cref="HistoryUpload.MakeRoom"/>, for a spool whose upload has just failed. It needs no login.</summary>
+    /// <summary>As <see cref="HistoryUpload.MakeRoom"/>, for a spool that cannot be uploaded now. It needs no login.</summary>
     public static long? MakeRoom(HistoryFolder folder)
     {
         bool IsExhausted() => folder.Spool?.Measure().IsExhausted == true;
-        if (!IsExhausted() || HistoryEnds.Shortened(folder, folder.ReadIndex(), stored: null) is null) return null;
+        if (!IsExhausted()) return null;
         using Stream? folderLock = BackupFolder.TryLock(folder.Root);
         if (folderLock is null) return null;
+        // The half snapshot of a writer that was killed goes before any history.
+        folder.Delete(folder.Draft, Release.Uncommitted);
+        if (!IsExhausted() || HistoryEnds.Shortened(folder, folder.ReadIndex(), stored: null) is null) return null;
         using var writer = new HistoryWriter(folder);
         if (writer.Resume() is not null) return null;
         long? last = null;

@@ -69,13 +69,7 @@ internal sealed class FormerSpools(MachineDirectory machine)
         else
         {
             if (spool.Failure is null) context.Log($"The rest of {spool.Root} stays until it can be uploaded. {failure}");
-            if (SpoolRest.MakeRoom(NodeReserve.SpoolAt(machine, spool.Root)) is { } stamp)
-            {
-                string loss = $"The nodes needed the disk, so its history after {TimeText.Of(stamp + 1)} was deleted before the upload.";
-                context.Log($"{spool.Root}: {loss}");
-                spool.NoteLoss(loss);
-            }
-
+            spool.MakeRoom(NodeReserve.SpoolAt(machine, spool.Root), context.Log);
             spool.NoteFailure(failure);
         }
     }

@@ -15,9 +15,19 @@ internal static class NodeReserve
     private const int SpareDivisor = 10;
     private const long MaxSpareBytes = 4L << 30;
 
+    // Enough for the files that the service and its nodes write when they start.
+    private const long StartBytes = 2 << 20;
+
     /// <summary>A directory on the machine from which a backup is uploaded.</summary>
     public static HistoryFolder SpoolAt(MachineDirectory machine, string path) =>
         new(path, new UploadSpool(path, () => Measure(machine, path)));
+
+    /// <summary>The same with only the reserve for a start. The bucket has not been tried yet, and may take the rest.</summary>
+    public static HistoryFolder SpoolBeforeStart(MachineDirectory machine, string path) => new(path, new UploadSpool(path, () =>
+    {
+        SpoolRoom room = Measure(machine, path);
+        return room with { ReservedBytes = Math.Min(room.ReservedBytes, StartBytes) };
+    }));
 
     // It reads files, and so also counts a node that is down.
     private static SpoolRoom Measure(MachineDirectory machine, string spool)

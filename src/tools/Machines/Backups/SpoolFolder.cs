@@ -91,6 +91,8 @@ internal sealed class SpoolFolder(MachineDirectory machine, string root)
         PrivateFiles.CreateFolder(root);
         Write(UploadedMark, null);
         Write(FailureFile, null);
+        // The writer reads those changes again, or reports a gap.
+        Write(LossFile, null);
         if (Destination is not null) return;
         Write(LoginFile, login);
         Write(DestinationFile, $"{own.Target}\n{machine.Settings.Cluster}\n{own.Number}");
@@ -103,7 +105,14 @@ internal sealed class SpoolFolder(MachineDirectory machine, string root)
 
     public void NoteFailure(string failure) => Write(FailureFile, failure);
 
-    public void NoteLoss(string loss) => Write(LossFile, loss);
+    /// <summary>Gives up its newest history while the reserve of <paramref name="history"/> is exhausted. It has no writer.</summary>
+    public void MakeRoom(HistoryFolder history, Action<string> log)
+    {
+        if (SpoolRest.MakeRoom(history) is not { } stamp) return;
+        string loss = $"The nodes needed the disk, so its history after {TimeText.Of(stamp + 1)} was deleted before the upload.";
+        log($"{root}: {loss}");
+        Write(LossFile, loss);
+    }
 
     /// <summary>Uploads the rest with the machine's login, or else with its own. Returns why that has failed, or null.</summary>
     public string? TryUpload(ClusterLog log)

@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Hexad.Client;
@@ -43,6 +44,9 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
     {
         using Stream held = Lock();
         RetirementDuty.RequireNotRetired(machine);
+        // Meanwhile a stop must not find the id that a crash has left.
+        Files.Delete(machine.PidFile);
+        MakeRoom();
         Files.WriteAllText(machine.PidFile, $"{MachineSystem.Current.ProcessId}\n");
         new SetAside(machine).Finish();
         new MachineIdentity(machine).Keep();
@@ -79,6 +83,22 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
             _output.OutlivesOutput = true;
             _output.WriteLine(line);
             _output.Flush();
+        }
+    }
+
+    // The duties free a full disk too, but only once the service and its nodes have started.
+    private void MakeRoom()
+    {
+        try
+        {
+            // The newest first, since the nodes' logs are most likely to have its changes still.
+            foreach (SpoolFolder spool in SpoolFolder.AllOf(machine).Where(static it => it is { HasRest: true, Destination: not null })
+                .OrderByDescending(static it => it.ReadLastStamp()))
+                spool.MakeRoom(NodeReserve.SpoolBeforeStart(machine, spool.Root), Log);
+        }
+        catch (Exception e) when (MachineException.IsExpected(e) || e is InvalidDataException)
+        {
+            Log($"Cannot make room in {SpoolFolder.ParentOf(machine)}: {e.Message}");
         }
     }
 
