@@ -19,6 +19,9 @@ public sealed record BucketOptions
     /// <summary>The chain of backups that is read, if the prefix has several; null to ask the user.</summary>
     public string? Chain { get; init; }
 
+    /// <summary>Makes the user's command for the address of one chain; null to offer only the addresses.</summary>
+    public Func<string, string>? CommandFor { get; init; }
+
     public bool IsUnencrypted { get; init; }
 
     /// <summary>Whether the metadata of an EC2 instance may be asked for credentials.</summary>

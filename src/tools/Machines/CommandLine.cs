@@ -140,6 +140,13 @@ internal sealed class CommandLine
     /// <summary>Another command for the same directory, as the operator has to type it.</summary>
     public string Typed(string arguments) => Commands.MachineFrame.Around(arguments);
 
+    /// <summary>The given options for <see cref="Typed"/>, with another value for one of them.</summary>
+    public string FlagsWith(string flag, string value) => string.Join(' ',
+        from given in _flags
+        where given.Name != "--dir"
+        let text = given.Name == flag ? value : given.Value
+        select text.Length == 0 ? given.Name : $"{given.Name} {Invocation.Word(text)}");
+
     /// <summary>Prints a line at once.</summary>
     public void Print(string line)
     {

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Hexad.Bucket;
 using Hexad.Client;
+using Hexad.Control;
 using Hexad.Life;
 using Hexad.Machines;
 using Xunit;
@@ -75,7 +76,7 @@ public sealed class RebuildTests
         machines.Type(1, "cli -e acl setuser default resetpass >chosen");
         Lose(machines);
 
-        Assert.Contains("from after a flushall", machines.Type(7, Init));
+        Assert.Matches("from after a flushall.*has not been undone", machines.Type(7, Init));
         Rebuild(machines, $"{Init} --before-flush");
         Assert.Equal("10", machines.Type(4, "cli get price"));
         Assert.Equal(("OK", "OK"), (LogIn(NewPort, ["shop", "second"]), LogIn(NewPort, ["chosen"])));
@@ -117,6 +118,7 @@ public sealed class RebuildTests
         Assert.Equal("5", machines.Type(5, "cli exists a b c d price"));
         Assert.Equal("brief", machines.Type(5, "cli ft._list"));
         Assert.Equal("OK", LogIn(NewPort, [Password(machines, 1)]));
+        Assert.Empty(ClusterGoal.Parse(machines.Type(5, $"cli -p 6380 cluster facts get {ClusterGoal.Entry}"))!.SlotHolds);
         machines.Type(5, "status --wait");
     });
 
@@ -260,6 +262,23 @@ public sealed class RebuildTests
         Assert.Contains(former, machines.Type(5, $"restore {earlier}", exitCode: 1));
         machines.Type(5, $"restore {former} {earlier}");
         Assert.Equal("10", machines.Type(5, "cli get price"));
+    });
+
+    [Fact]
+    public void A_second_loss_gets_a_command_for_each_backup_with_the_newest_first() => Play(static machines =>
+    {
+        Form(machines);
+        Lose(machines);
+        Rebuild(machines, Init);
+        machines.Type(4, "cli -e set price 11");
+        machines.Type(4, $"backup {Url}");
+        foreach (int number in (int[])[4, 5, 6]) machines[number].PowerFailure();
+
+        MatchCollection commands = Regex.Matches(machines.Type(7, $"{Init} --dir /new", exitCode: 1), "hexad (init --from-backup .*)");
+        Assert.Equal(2, commands.Count);
+        machines.Type(7, commands[0].Groups[1].Value);
+        foreach (int number in (int[])[8, 9]) machines.Type(number, $"join {machines.Type(7, "token --dir /new")}");
+        Assert.Equal("11", machines.Type(8, "cli get price"));
     });
 
     private static VirtualBucket Form(SimulatedMachines machines, string options = "--single-shard")

@@ -31,8 +31,8 @@ internal sealed class FlushAdvice(ClusterRequest request, ClusterLog log)
     {
         foreach (Flush flush in flushes.LastOf(request))
         {
-            log.Warn($"*** The latest data is from after a {Describe(flush)}, at {TimeText.Of(flush.Stamp)}. If that was a mistake, this "
-                + $"brings back its keys:\n{commandWith(OptionsToUndo(flush))}");
+            log.Warn($"*** The latest data is from after a {Describe(flush)}, at {TimeText.Of(flush.Stamp)}. If that was a mistake, and "
+                + $"has not been undone yet, this brings back its keys:\n{commandWith(OptionsToUndo(flush))}");
         }
     }
 

@@ -38,7 +38,7 @@ public sealed partial class BackupChain
 
     /// <summary>Finds the chain that ends with an id, or else that with a name, or else the only one. It warns of each gap.</summary>
     /// <exception cref="InvalidDataException">There is none, or the user has to choose.</exception>
-    public static BackupChain Find(Envelope objects, string? id, string? name, Action<string> warn)
+    public static BackupChain Find(Envelope objects, string? id, string? name, Action<string> warn, Func<string, string>? commandFor = null)
     {
         string address = objects.Store.Address;
         BucketCopy? named = id is null ? null : BucketCopy.Open(objects, id) ?? throw Absence($"{address}/{id}");
@@ -60,8 +60,8 @@ public sealed partial class BackupChain
             ([], []) => throw Absence(address),
             ([var only], []) => new BackupChain(only, warn) { Others = others },
             ([], _) => throw new InvalidDataException(string.Join('\n', faults)),
-            _ => throw new InvalidDataException($"{address} has several backups, and the latest may be of an emptied cluster. Give one "
-                + $"of these addresses in its place:\n  {string.Join("\n  ", faults.Concat(chains.Select(Describe)))}"),
+            _ => throw new InvalidDataException($"{address} has several backups, and the latest may be of an emptied cluster. "
+                + string.Join("\n  ", Choices(chains, faults, commandFor))),
         };
     }
 
@@ -126,6 +126,14 @@ public sealed partial class BackupChain
         [.. copies.GroupBy(static copy => copy.Summary.Link?.Chain ?? copy.Id).Select(static it => it.ToArray())];
 
     private static BucketCopy LastOf(BucketCopy[] chain) => chain.OrderBy(static copy => copy.Summary.Link?.Number).Last();
+
+    private static string[] Choices(BucketCopy[][] chains, List<string> faults, Func<string, string>? commandFor)
+    {
+        if (commandFor is null) return ["Give one of these addresses in its place:", .. faults, .. chains.Select(Describe)];
+        IEnumerable<string> commands = chains.OrderByDescending(static chain => chain[^1].Summary.UntilMs)
+            .Select(chain => $"{Describe(chain)}\n    {commandFor(LastOf(chain).Address)}");
+        return ["Choose one; the newest is first:", .. commands, .. faults];
+    }
 
     private static string Describe(BucketCopy[] chain)
     {

@@ -37,7 +37,7 @@ public sealed class BucketFiles : BackupFiles
             (string prefix, string? id) = BucketCopy.Split(address);
             Envelope objects = BucketAccess.Open(prefix, options, log);
             using IObjectStore store = objects.Store;
-            var chain = BackupChain.Find(objects, id, options.Chain, text => log.Warn($"*** {text}"));
+            var chain = BackupChain.Find(objects, id, options.Chain, text => log.Warn($"*** {text}"), options.CommandFor);
             string? warning = chain.WarningOfRegions(objects, isOwn: options.Chain is not null);
             if (warning is not null) log.Warn($"*** {warning}");
             using IScratchFolder scratch = ScratchFolder.Create();

@@ -76,6 +76,9 @@ public sealed class ManagedCluster(Endpoint member, Credentials credentials, Clu
 
     public bool Resume() => Amend(static goal => goal with { PausedUntilUnixMs = 0, ToolPauseUntilUnixMs = 0, SlotHolds = [] });
 
+    /// <summary>Ends all holds on the slots, but no pause.</summary>
+    public bool ReleaseHolds() => AmendHolds(static (_, _) => []);
+
     /// <summary>Deletes the goal. The nodes stay as they are.</summary>
     public bool SwitchOff() => Commit(static (facts, _) => facts.TryAmend(Unchanged([]), new Dictionary<string, string?>()));
 

@@ -11,7 +11,7 @@ namespace Hexad.Machines;
 /// <summary><c>hexad backup --now</c> and <c>--check</c>, which work on any machine, and leave the assignment as it is.</summary>
 internal static class BackupActions
 {
-    private const int LookEveryMs = 500, FailureMs = 30_000, NameBytes = 8;
+    private const int LookEveryMs = 500, SlowMs = 10_000, FailureMs = 30_000, NameBytes = 8;
 
     public static int TakeSnapshot(CommandLine line)
     {
@@ -19,7 +19,7 @@ internal static class BackupActions
         BackupAssignment own = OwnBackup(node);
         if (node.IsStandby()) throw new MachineException("This cluster is a standby. Run this in the region that takes the writes.");
         line.Print($"Taking a snapshot for {own.Place}. It goes on if you interrupt this command.");
-        string[] reply = AskWriter(line.Machine, node, BackupRequests.Snapshot);
+        string[] reply = AskWriter(line.Machine, node, BackupRequests.Snapshot, whenSlow: failure => ExplainWait(line, node, failure));
         long unixMs = InfoFields.NumberIn(reply[0]) ?? throw new MachineException($"'{reply[0]}' is no time of a snapshot.");
         line.Print($"The backup has a snapshot of {TimeText.Of(unixMs)}. "
             + $"Like all history, it stays for {BackupChange.InWords(own.NextAge?.Age ?? own.MaxAge)}.");
@@ -76,17 +76,36 @@ internal static class BackupActions
         return exitCode;
     }
 
-    // Only a lasting failure ends the wait.
-    private static string[] AskWriter(MachineDirectory machine, NodeSession node, string request)
+    private static void ExplainWait(CommandLine line, NodeSession node, string? failure)
     {
+        BackupAssignment own = OwnBackup(node);
+        long? untilMs = own.RestorableUntilMs(node.Readers());
+        string end = untilMs is { } ms ? $" The backup has nothing after {TimeText.Of(ms)} so far." : "";
+        string work = own.IsBucket ? "The snapshot is being written, or the bucket is slow to take it." : "The snapshot is being written.";
+        line.Print($"Still waiting.{end} {failure ?? work}");
+        if (failure is not null && own.IsBucket)
+            line.Print($"If only {own.Machine} fails, another machine takes the backup over within minutes, with a new snapshot.");
+    }
+
+    // Only a lasting failure ends the wait. The action is called at most once, with the present failure if there is one.
+    private static string[] AskWriter(MachineDirectory machine, NodeSession node, string request, Action<string?>? whenSlow = null)
+    {
+        long slowAtMs = Ambient.NowMs + SlowMs;
+        string? failure = null;
         string name = Convert.ToHexStringLower(Ambient.RandomBytes(NameBytes));
         for (long healthyAtMs = Ambient.NowMs; ; Ambient.Sleep(LookEveryMs))
         {
             try
             {
+                if (Ambient.NowMs >= slowAtMs)
+                {
+                    slowAtMs = long.MaxValue;
+                    whenSlow?.Invoke(failure);
+                }
+
                 Endpoint service = machine.Settings.ServiceAt(OwnBackup(node).Machine);
                 if (Peers.Call(machine, service, request, name) is [_, ..] result) return result;
-                healthyAtMs = Ambient.NowMs;
+                (healthyAtMs, failure) = (Ambient.NowMs, null);
             }
             catch (MachineException e) when (e.Message.EndsWith(ServiceRequests.UnknownRequest, StringComparison.Ordinal))
             {
@@ -94,6 +113,7 @@ internal static class BackupActions
             }
             catch (MachineException e)
             {
+                failure = e.Message;
                 if (Ambient.NowMs - healthyAtMs > FailureMs) throw new MachineException($"It has not finished: {e.Message}");
             }
         }

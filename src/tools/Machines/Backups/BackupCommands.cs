@@ -47,7 +47,7 @@ internal static class BackupCommands
         MachineDirectory machine = line.Machine;
         bool setsOnlyAge = line.Argument is null && (line.Has(MaxAge.Name) || line.Has(PruneNow.Name))
             && !BucketSetup.Flags.Any(flag => line.Has(flag.Name));
-        string? target = setsOnlyAge ? null : BackupTarget.Normalize(line.Argument ?? "");
+        string? target = setsOnlyAge ? null : BackupTarget.Normalize(line.Argument ?? throw MissingTarget(line));
         var change = new BackupChange(machine.Settings.Address, target, Ambient.UnixMs)
         {
             MaxAge = line.DurationMs(MaxAge.Name) is null ? null : line.Value(MaxAge.Name),
@@ -56,20 +56,59 @@ internal static class BackupCommands
         using var node = new NodeSession(machine, machine.Nodes);
         node.RequireCluster();
         BackupAssignment? present = BackupAssignment.Parse(node.Facts.Get(BackupAssignment.Entry));
+        // Before the examination, which may refuse that directory.
+        if (ProbablyMeant(line.Argument) is { } meant)
+            line.Print($"*** '{line.Argument}' names a directory. Did you mean '{line.Typed($"backup {meant}")}'?");
         if (target is not (null or BackupAssignment.Off)) change = Examine(line, node, change, present);
         Consent.Require(line, [.. change.LossesOf(present, line)]);
 
         bool namesBucket = target is not null && S3Store.IsAddress(target);
+        bool keepsBucket = namesBucket && target == present?.Target;
+        bool keepsKey = keepsBucket && !line.Has("--key-file") && machine.FindSecret(BackupTarget.KeySecret) is not null;
         if (namesBucket) BucketSetup.Run(line, node, target!);
         BackupAssignment assignment = BackupAssignment.Parse(
             node.Facts.Update(BackupAssignment.Entry, text => change.ApplyTo(BackupAssignment.Parse(text)).Encode()))!;
-        if (namesBucket) BucketSetup.PrintNotice(line);
+        if (namesBucket) BucketSetup.PrintNotice(line, keepsKey);
+        if (keepsBucket && present!.Machine != assignment.Machine)
+            line.Print($"This machine now writes the backup, in place of {present.Machine}.");
         if (assignment.IsOn && (setsOnlyAge || assignment.NextAge is not null)) PrintAge(line, assignment);
         if (!assignment.IsOn) line.Print("The backup is off. What it has written stays.");
         else if (node.IsStandby()) line.Print("This cluster is a standby. Its backup begins when it is promoted.");
         else if (!setsOnlyAge) AwaitSnapshot(line, node, assignment);
         return 0;
     }
+
+    private static MachineException MissingTarget(CommandLine line)
+    {
+        string state;
+        try
+        {
+            using var node = new NodeSession(line.Machine, line.Machine.Nodes);
+            BackupAssignment own = BackupActions.OwnBackup(node);
+            state = $"The present one goes to {own.Place}, and keeps {BackupChange.InWords(own.MaxAge)} of history. "
+                + $"For its times: {line.Typed($"backup {List.Name}")}";
+        }
+        catch (Exception e) when (MachineException.IsExpected(e))
+        {
+            state = e.Message;
+        }
+
+        return new MachineException($"{BackupTarget.Kinds}\n{state}");
+    }
+
+    // The flag, word or address that the name of a directory resembles; null if there is none.
+    private static string? ProbablyMeant(string? typed) => typed?.ToLowerInvariant() switch
+    {
+        null => null,
+        _ when typed == BackupAssignment.Off || S3Store.IsAddress(typed) => null,
+        "list" => List.Name,
+        "check" => Check.Name,
+        "now" => Now.Name,
+        "help" => "--help",
+        "of" or "off" or "stop" => BackupAssignment.Off,
+        ['s', '3', ':', ..] or ['s', '3', '/', '/', ..] => Invocation.Word($"s3://{typed["s3:".Length..].TrimStart('/')}"),
+        _ => null,
+    };
 
     // Changes nothing. It adds what it finds at the target.
     private static BackupChange Examine(CommandLine line, NodeSession node, BackupChange change, BackupAssignment? present)

@@ -17,6 +17,7 @@ internal static class BackupTarget
     public const string FirstSecret = "first-backup";
 
     public const string KeySecret = "backup.key", LoginSecret = "bucket-login", AuthoritySecret = "bucket-ca.crt";
+    public const string Kinds = "A backup goes to a directory, or to s3://BUCKET/PREFIX.";
     public const int KeyBytes = 32;
 
     /// <summary>The package's service can write there.</summary>
@@ -37,7 +38,7 @@ internal static class BackupTarget
     public static string Normalize(string typed) => typed switch
     {
         _ when typed.Length == 0 || typed.Any(char.IsControl) || (typed.Contains("://") && !S3Store.IsAddress(typed)) =>
-            throw new MachineException("A backup goes to a directory, or to s3://BUCKET/PREFIX."),
+            throw new MachineException(Kinds),
         BackupAssignment.Off => typed,
         _ when !S3Store.IsAddress(typed) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(typed)),
         _ when BucketCopy.Split(typed) is (var prefix, not null) =>
@@ -107,7 +108,16 @@ internal static class BackupTarget
         secrets[SavedSecrets.Consent] = machine.Settings.Cluster;
         BucketOptions options = GivenOrStored(machine, secrets);
         using IObjectStore store = S3Store.Open(address, options.Variables!, options.UsesInstanceRole);
-        foreach (string warning in BucketProbe.Run(store)) print($"Warning: {warning}");
+        try
+        {
+            foreach (string warning in BucketProbe.Run(store)) print($"Warning: {warning}");
+        }
+        catch (IOException e) when (!secrets.ContainsKey(LoginSecret))
+        {
+            throw new MachineException($"{e.Message}\nThat was tried with the stored login. For another, set {Variables[0]} and "
+                + $"{Variables[1]} for this command, with any other variables of the bucket; sudo passes them on with -E.");
+        }
+
         if (BucketProbe.WarningOfLogin(options.Variables) is { } expiry) print($"Warning: {expiry}");
         return secrets;
     }

@@ -51,5 +51,7 @@ internal static class BucketSetup
     }
 
     /// <summary>Follows once the backup is assigned.</summary>
-    public static void PrintNotice(CommandLine line) => line.Print(BackupTarget.KeyNotice(line.Machine));
+    public static void PrintNotice(CommandLine line, bool keepsKey) => line.Print(keepsKey
+        ? $"This has not changed {line.Machine.SecretFile(BackupTarget.KeySecret)}. Keep its copy outside the cluster."
+        : BackupTarget.KeyNotice(line.Machine));
 }

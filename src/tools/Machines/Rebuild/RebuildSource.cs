@@ -44,13 +44,13 @@ internal sealed class RebuildSource
         var request = new ClusterRequest
         {
             Command = "restore",
-            Bucket = bucket,
+            Bucket = bucket with { CommandFor = address => line.Typed($"init {line.FlagsWith(FromBackup, address)}") },
             DefaultsToLatest = true,
             Until = line.Value(Until),
             BeforeFlush = line.Has(BeforeFlush),
         };
         var log = new ClusterLog(line.Console, RestoreVerb.CommandsAfterRestore(line));
-        _survey = new WholeRestore(request, log).Survey(place) ?? throw new MachineException("Run it again, with that corrected.");
+        _survey = new WholeRestore(request, log).Survey(place) ?? throw new MachineException("Settle that, and run it again.");
         if (S3Store.IsAddress(place)) (_blueprint, _doubt) = ReadBlueprint(_survey.Point.Place, bucket);
     }
 

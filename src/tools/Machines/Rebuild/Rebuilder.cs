@@ -65,6 +65,9 @@ internal sealed class Rebuilder(MachineDirectory machine)
             Bucket = (S3Store.IsAddress(plan.Point.Place) ? BackupTarget.StoredOptions(machine) : null) ?? new BucketOptions(),
         };
         if (!new WholeRestore(request, log).Run(node.Node, plan.Point)) throw new MachineException(log.Report.ErrorLine);
+        // No client has been admitted, so a hold is that of an attempt which was killed.
+        if (isRepeated && !new ManagedCluster(node.Node, machine.Login, ClusterLog.Quiet()).ReleaseHolds())
+            log.Warn("*** An earlier attempt may still hold the slots in place. That expires within three minutes.");
         return plan.Advance(machine, RebuildStage.Admitting);
     }
 
