@@ -32,6 +32,9 @@ internal enum Harm
 
     /// <summary>A node loses history.</summary>
     History,
+
+    /// <summary>The backup falls behind.</summary>
+    BackupLag,
 }
 
 /// <summary>One occurrence of a fault. Its text names what it strikes.</summary>

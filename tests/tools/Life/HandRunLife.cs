@@ -72,7 +72,9 @@ internal sealed class HandRunLife : ClusterLife
     {
         foreach (Side side in Sides) side.Tidy();
         HealthChecks.Run(this);
-        if (IsRestoreDue) BackupChecks.Run(this);
+
+        // The next episode may destroy a shard, and counts on the backup for all earlier writes.
+        if (IsRestoreDue || Episode.Faults.Any(static fault => fault.Harm == Harm.BackupLag)) BackupChecks.Run(this);
         Hazards.Clear();
     }
 

@@ -20,6 +20,7 @@ internal static class Regressions
         new("stopped-single-shard", "--by-hand --seed 11 --episodes 2 --with None --operations ChangeLimits --faults ShardCrash"),
         new("silent-primary-port", "--seed 820012 --only 12,12.1"),
         new("restore-of-a-lost-shard", "--by-hand --seed 80 --lives 3 --episodes 1 --with None --operations LoseShard --faults none"),
+        new("shard-lost-after-backup-pause", "--seed 980004 --only 9,10,10.1,11"),
         new("hand-run-seeds", "--by-hand --seed 30 --lives 2"),
     ];
 
