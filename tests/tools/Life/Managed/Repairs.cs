@@ -60,8 +60,11 @@ internal static class Repairs
     /// <summary>Each server is cut off from all others, for longer than the delay.</summary>
     public static void Minority(ManagedLife life) => WithoutNewCopy(life, region =>
     {
-        using (life.Outages.Allow(Impact.Outage, region))
+        using var allowance = life.Outages.Allow(Impact.Outage, region);
         using (Undo.All(region.Members.Select(static server => server.Isolate()))) Ambient.Sleep(2 * ManagedLife.DelayMs);
+
+        // All members may stand at once. If a loser has the later term, the winner stands again when that one has recovered.
+        Ambient.Sleep(Outages.RecoveryMs);
     });
 
     /// <summary>
