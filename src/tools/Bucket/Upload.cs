@@ -68,8 +68,9 @@ public sealed class Upload(Envelope objects, string directory, UploadRecord reco
     /// <summary>The files of which the bucket has the start, or all.</summary>
     public IEnumerable<string> SentFiles => _pieces.Keys;
 
-    /// <summary>The length of that start; null if the bucket has nothing of the file.</summary>
-    public long? SentBytesOf(string file) => _pieces.GetValueOrDefault(file)?.LastOrDefault()?.End;
+    /// <summary>The length of that start; null if the bucket has nothing of the file. An empty file is only in the index.</summary>
+    public long? SentBytesOf(string file) =>
+        _pieces.GetValueOrDefault(file)?.LastOrDefault()?.End ?? (_index?.Files.GetValueOrDefault(file) is [] ? 0 : null);
 
     /// <summary>The lengths of the files that a restore can download.</summary>
     public Dictionary<string, long> IndexedLengths() => (_index?.Files ?? []).Where(file => !_damagedFiles.Contains(file.Key))

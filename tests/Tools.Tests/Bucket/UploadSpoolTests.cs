@@ -43,6 +43,25 @@ public sealed class UploadSpoolTests : IDisposable
         Directory.Delete(_root, recursive: true);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_empty_segment_stays_in_the_index_when_it_leaves_the_disk(bool restarts)
+    {
+        Snapshot(12);
+        _writer.EndSpan(SpanEnding.Gap);
+        BeginSpan(20);
+        Upload(21);
+        if (restarts)
+        {
+            Start();
+            Assert.Null(_writer.Resume());
+        }
+
+        Upload(22);
+        Assert.Equal("11 12, 21 22", Restorable());
+    }
+
     [Fact]
     public void A_restart_in_an_outage_continues_the_span_whose_files_are_in_the_bucket()
     {
