@@ -174,6 +174,33 @@ public sealed class UploadSpoolTests : IDisposable
     }
 
     [Fact]
+    public void Empty_segments_keep_no_history_from_giving_way()
+    {
+        _store.Fails = () => true;
+        Assert.Throws<IOException>(() => Upload(13, 14));
+        Snapshot(14);
+        Snapshot(14);
+        _diskBytes = 0;
+        Assert.Equal(12, _upload.MakeRoom(_writer));
+        _store.Fails = () => false;
+        Upload(20);
+        Assert.Equal("11 12 20", Restorable());
+    }
+
+    [Fact]
+    public void An_empty_segment_parts_no_span_whose_index_is_rebuilt()
+    {
+        _store.Fails = () => true;
+        Snapshot(12);
+        Assert.Throws<IOException>(() => Upload(13));
+        Snapshot(13);
+        _writer.BeginSnapshot();
+        Assert.Throws<IOException>(() => Upload(14));
+        HistorySpan span = Assert.Single(IndexRebuild.Of(new HistoryFolder(Spool), Assert.Fail).Spans);
+        Assert.Equal([13, 14], _folder.Read(span, span.Snapshots[0].Start, span.Last).Select(it => it.Stamp));
+    }
+
+    [Fact]
     public void Flushes_are_found_by_the_index_and_the_last_segment()
     {
         foreach (int stamp in (int[])[13, 15, 17])

@@ -7,7 +7,7 @@ using Hexad.Client;
 namespace Hexad.Backup;
 
 /// <summary>Finds the spans of a directory whose history.txt is lost. Each block has only committed changes, and names its place.</summary>
-internal static class IndexRebuild
+public static class IndexRebuild
 {
     /// <summary>Changes no file. Reports each snapshot that it leaves out.</summary>
     public static HistoryIndex Of(HistoryFolder folder, Action<string> report)
@@ -20,7 +20,7 @@ internal static class IndexRebuild
             if (ChangeBlock.Read(file) is not { } first) continue;
             var start = new HistoryPlace(first.After, segment);
             bool continues = spans is [.., var last] && last.Era == first.Era && last.End.Position == first.After
-                && last.End.Segment == segment - 1;
+                && folder.Segments(last.End.Segment + 1, segment - 1).All(static path => Files.StatusOf(path)?.Length == 0);
             if (!continues) spans.Add(new HistorySpan(first.Era, start, []));
             HistoryPlace end = start;
             for (ChangeBlock? block = first; block is not null && block.After == end.Position; block = ChangeBlock.Read(file))

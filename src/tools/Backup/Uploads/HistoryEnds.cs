@@ -34,6 +34,7 @@ internal static class HistoryEnds
     {
         if (local.Spans is not [.., { Ending: SpanEnding.None } span]) return null;
         long segment = span.End.Length > 0 ? span.End.Segment : span.End.Segment - 1;
+        while (Files.StatusOf(folder.SegmentOf(segment))?.Length == 0) segment--;
         if (segment <= stored?.Spans[^1].End.Segment || !span.HasSegment(segment - 1) || !Files.Exists(folder.SegmentOf(segment - 1)))
             return null;
         var start = new HistoryPlace(default, segment);
