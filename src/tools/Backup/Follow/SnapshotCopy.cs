@@ -1,56 +1,77 @@
 using System;
+using System.IO;
 using Hexad.Client;
 using Hexad.ClusterTool;
 using Hexad.Persistence.Rdb;
 
 namespace Hexad.Backup;
 
-/// <summary>Sends the snapshot of a source to the cluster: its keys, then its functions and the definitions of search.</summary>
+/// <summary>Returns the part of the buffer that has the next bytes, and waits for them if need be. It is empty at the end.</summary>
+internal delegate ReadOnlySpan<byte> PieceReader(Span<byte> buffer);
+
+/// <summary>An RDB file as the source of a transfer: its keys, then its functions and the definitions of search.</summary>
 internal sealed class SnapshotCopy : IDisposable
 {
-    private static readonly byte[] Absolute = "ABSTTL"u8.ToArray();
-
-    private readonly ImportTarget _target;
+    private readonly ITransferTarget _target;
     private readonly RdbSplitter _splitter;
+    private bool _wantsValue;
 
-    public SnapshotCopy(ImportTarget target) => (_target, _splitter) = (target, new RdbSplitter(Send));
+    public SnapshotCopy(ITransferTarget target) => (_target, _splitter) = (target, new RdbSplitter(Send));
+
+    public SnapshotCopy(ImportTarget target)
+        : this(new ImportWriter(target))
+    {
+    }
+
+    /// <summary>Whether a key is copied.</summary>
+    public Func<SplitKey, bool> IsWanted { get; init; } = static _ => true;
+
+    /// <summary>Whether functions and the definitions of search are copied. Each shard of a cluster has the same.</summary>
+    public bool CopiesDefinitions { get; init; } = true;
+
+    /// <summary>The number of keys that the target has been given.</summary>
+    public long KeyCount { get; private set; }
 
     /// <summary>The database that is selected where the stream begins.</summary>
     public int StreamDatabase => Math.Max(0, _splitter.Facts.StreamDatabase);
 
-    public void Run(Spool snapshot, ClusterLog log)
+    public void Run(Spool snapshot, ClusterLog log) => Run(snapshot.Read, log, new Progress(log, "bytes", snapshot.Length).Advance);
+
+    public void Run(Stream file, ClusterLog log) =>
+        Run(buffer => buffer[..file.Read(buffer)], log, new Progress(log, "bytes", file.Length).Advance);
+
+    /// <summary>Copies a file while it arrives, and reports the length of each piece. The caller flushes the target.</summary>
+    public void Run(PieceReader read, ClusterLog log, Action<long> advance)
     {
-        var progress = new Progress(log, "bytes", snapshot.Length);
         byte[] buffer = new byte[DumpFacts.PieceBytes];
         RdbOutcome outcome = RdbOutcome.NeedMore;
-        while (outcome == RdbOutcome.NeedMore && snapshot.Read(buffer) is [_, ..] piece)
+        while (outcome == RdbOutcome.NeedMore && read(buffer) is [_, ..] piece)
         {
             outcome = _splitter.Receive(piece);
-            progress.Advance(piece.Length);
+            advance(piece.Length);
         }
 
         if (outcome != RdbOutcome.Finished)
             throw new ImportException($"The snapshot is unusable: {(outcome == RdbOutcome.Faulty ? _splitter.Fault : "it is cut off")}.");
-        using var definitions = new ScratchServer(databases: 1, log, _splitter.FileWithoutKeys());
-        foreach (Reply library in definitions.Call("FUNCTION LIST WITHCODE").Elements)
-            _target.AddToAll(new SourceCommand(0, [.. SourceCommand.Words("FUNCTION LOAD"), library.Find("library_code")!.Bytes]));
-        foreach (Reply command in definitions.Call("FT._DEFINITIONS").Elements)
-            _target.Add(0, new SourceCommand(0, SearchDefinitions.WithInitialScan(command)));
+        if (CopiesDefinitions) CopyDefinitions(log);
     }
 
     public void Dispose() => _splitter.Dispose();
 
-    private void Send(SplitKey split, ReadOnlySpan<byte> part, bool isFirst, bool isLast)
+    private void CopyDefinitions(ClusterLog log)
     {
-        (var key, byte[] deadline) = (new SourceKey(split.Database, split.Name), SourceCommand.Word($"{split.DeadlineMs}"));
-        if (isFirst && isLast)
-        {
-            _target.Add(key.Command("RESTORE", deadline, part.ToArray(), Absolute));
-            return;
-        }
+        using var definitions = new ScratchServer(databases: 1, log, _splitter.FileWithoutKeys());
+        foreach (Reply library in definitions.Call("FUNCTION LIST WITHCODE").Elements)
+            _target.AddLibrary(library.Find("library_code")!.Bytes);
+        foreach (Reply command in definitions.Call("FT._DEFINITIONS").Elements)
+            _target.AddDefinition(SearchDefinitions.WithInitialScan(command));
+    }
 
-        if (isFirst) _target.Add(key.Command("RESTORE-PART", SourceCommand.Word("BEGIN")));
-        _target.Add(key.Command("RESTORE-PART", [.. SourceCommand.Words($"ADD {_splitter.Version}"), part.ToArray()]));
-        if (isLast) _target.Add(key.Command("RESTORE-PART", SourceCommand.Word("END"), deadline, Absolute));
+    private void Send(SplitKey key, ReadOnlySpan<byte> part, bool isFirst, bool isLast)
+    {
+        if (isFirst) _wantsValue = IsWanted(key);
+        if (!_wantsValue) return;
+        _target.Put(key, new PayloadPart(part, _splitter.Version, isFirst, isLast));
+        if (isLast) KeyCount++;
     }
 }
