@@ -14,6 +14,16 @@ public sealed record ImportOptions
 
     public bool Cancels { get; init; }
 
+    /// <summary>The operator's consent to a new copy from a source that no longer has the history of the present one.</summary>
+    public bool DropsCopy { get; init; }
+
+    /// <summary>
+    /// Whether this is <c>hexad import</c>. It follows a source if it can, and otherwise copies it once. Its advice names that verb.
+    /// </summary>
+    public bool ChoosesWay { get; init; }
+
+    public ImportProgress Progress { get; init; } = new();
+
     public string? AuthorityFile { get; init; }
 
     public string? CertificateFile { get; init; }

@@ -6,13 +6,19 @@ namespace Hexad.Backup;
 /// <summary>The commands that the messages of a live import name. They have no password.</summary>
 internal sealed class ImportAdvice(Endpoint cluster, Endpoint? source, ClusterRequest request, ClusterLog log)
 {
-    public string Follow => WithSource("follow");
+    public string Follow => Verb("") ?? WithSource("follow");
 
-    public string CutOver => WithSource("cut-over");
+    public string CutOver => Verb(" --cut-over") ?? WithSource("cut-over");
 
-    public string Cancel => log.Commands.Tool($"import {cluster} {log.Option("cancel")}");
+    public string Cancel => Verb(" --cancel") ?? log.Commands.Tool($"import {cluster} {log.Option("cancel")}");
+
+    public string DropCopy => $"{Follow} {log.Option("drop-copy")}";
+
+    public ImportProgress Progress => request.Import.Progress;
 
     public string OtherWay => $"To move without following, stop the writers and run: {WithSource("copy")}";
+
+    private string? Verb(string flags) => request.Import.ChoosesWay ? log.Commands.MachineFrame.Around($"import{flags}") : null;
 
     private string WithSource(string option)
     {

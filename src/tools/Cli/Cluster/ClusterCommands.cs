@@ -117,6 +117,7 @@ public static class ClusterCommands
             ("compare", "Lets the cut-over compare all data first, while neither side accepts writes"),
             ("accept-loss", "Cuts over although the server is lost, or cannot be made to refuse writes"), Patience,
             ("cancel", "Ends the following, deletes what it has copied, and opens the cluster"),
+            ("drop-copy", "Lets the following begin anew, although the source no longer has the history that was copied"),
             ("from-cacert <file>", "CA certificates to verify that server with"),
             ("from-cert <file>", "Client certificate for that server"), ("from-key <file>", "Private key of that certificate"),
             ("from-user <arg>", "Username for that server"),

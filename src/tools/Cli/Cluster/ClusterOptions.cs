@@ -34,6 +34,7 @@ public static class ClusterOptions
         "cut-over" => request with { Import = request.Import with { CutsOver = true } },
         "compare" => request with { Import = request.Import with { Compares = true } },
         "cancel" => request with { Import = request.Import with { Cancels = true } },
+        "drop-copy" => request with { Import = request.Import with { DropsCopy = true } },
         "copy" => request with { Copy = true },
         "replace" => request with { Replace = true },
         "only-missing" => request with { OnlyMissing = true },
