@@ -5,6 +5,7 @@
 using System;
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Collections.Generic;
 using Hexad.Commands;
 using Hexad.Core;
 
@@ -25,11 +26,13 @@ public sealed class RdbSplitter : IDisposable
     private readonly RdbDecoder _decoder;
     private readonly RdbBatch _batch = new();
     private readonly GrowableBuffer _name = new();
-    private readonly ArrayBufferWriter<byte> _part = new(), _others = new();
+    private readonly ArrayBufferWriter<byte> _part = new(), _others = new(), _search = new();
+    private readonly List<byte[]> _libraries = [];
     private SplitKey? _key;
     private int _database;
     private long _deadlineMs, _passedBytes, _emptyKeys;
     private ulong _crc;
+    private bool _hasCatalog;
 
     public RdbSplitter(PayloadPartHandler take) => (_take, _decoder) = (take, new RdbDecoder { Decoded = Split });
 
@@ -42,8 +45,14 @@ public sealed class RdbSplitter : IDisposable
 
     public string Fault => _decoder.Fault;
 
+    /// <summary>The code of each library of functions.</summary>
+    public IReadOnlyList<byte[]> Libraries => _libraries;
+
+    /// <summary>The items of the file that define indexes and dictionaries; empty if there are none.</summary>
+    public ReadOnlySpan<byte> SearchItems => _search.WrittenSpan;
+
     /// <summary>The functions and the definitions of search, as an RDB file without a checksum.</summary>
-    public byte[] FileWithoutKeys() => [.. _others.WrittenSpan, RdbOpcode.End, .. new byte[ChecksumBytes]];
+    public byte[] FileWithoutKeys() => [.. _others.WrittenSpan, .. SearchItems, RdbOpcode.End, .. new byte[ChecksumBytes]];
 
     public RdbOutcome Receive(ReadOnlySpan<byte> piece)
     {
@@ -73,13 +82,31 @@ public sealed class RdbSplitter : IDisposable
             case RdbOpcode.SelectDb: _database = (int)cursor.Length(); break;
             case RdbOpcode.ExpireMs: _deadlineMs = Math.Max(1, cursor.Int64()); break;
             case RdbOpcode.ExpireSeconds: _deadlineMs = Math.Max(1, cursor.Int32() * 1000L); break;
-            case RdbOpcode.Aux or RdbOpcode.ModuleAux or RdbOpcode.Function2: _others.Write(item); break;
+            case RdbOpcode.Aux or RdbOpcode.ModuleAux: KeepRecord(item); break;
+            case RdbOpcode.Function2:
+                _others.Write(item);
+                _libraries.Add(_batch.Libraries[^1]);
+                break;
             case < RdbOpcode.First:
                 (_key, _deadlineMs, _passedBytes, _crc) = (new SplitKey(_database, cursor.String(_name).ToArray(), _deadlineMs), 0, 0, 0);
                 _part.Write(item[..1]);
                 Continue(item[cursor.Place..]);
                 break;
         }
+    }
+
+    // Hexad's first record of search is its catalog. The later ones are images of indexes, which grow with the data.
+    private void KeepRecord(ReadOnlySpan<byte> item)
+    {
+        if (_batch.SearchRecords is not [var record])
+        {
+            _others.Write(item);
+            return;
+        }
+
+        if (!record.IsOwn || !_hasCatalog) _search.Write(item);
+        _hasCatalog |= record.IsOwn;
+        _batch.SearchRecords.Clear();
     }
 
     private void Continue(ReadOnlySpan<byte> bytes)

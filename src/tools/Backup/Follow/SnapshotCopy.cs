@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using Hexad.Client;
 using Hexad.ClusterTool;
@@ -35,6 +36,12 @@ internal sealed class SnapshotCopy : IDisposable
     /// <summary>The database that is selected where the stream begins.</summary>
     public int StreamDatabase => Math.Max(0, _splitter.Facts.StreamDatabase);
 
+    /// <inheritdoc cref="RdbSplitter.Libraries"/>
+    public IReadOnlyList<byte[]> Libraries => _splitter.Libraries;
+
+    /// <inheritdoc cref="RdbSplitter.SearchItems"/>
+    public ReadOnlySpan<byte> SearchItems => _splitter.SearchItems;
+
     public void Run(Spool snapshot, ClusterLog log) => Run(snapshot.Read, log, new Progress(log, "bytes", snapshot.Length).Advance);
 
     public void Run(Stream file, ClusterLog log) =>
@@ -60,9 +67,9 @@ internal sealed class SnapshotCopy : IDisposable
 
     private void CopyDefinitions(ClusterLog log)
     {
+        foreach (byte[] code in _splitter.Libraries) _target.AddLibrary(code);
+        if (SearchItems.IsEmpty) return;
         using var definitions = new ScratchServer(databases: 1, log, _splitter.FileWithoutKeys());
-        foreach (Reply library in definitions.Call("FUNCTION LIST WITHCODE").Elements)
-            _target.AddLibrary(library.Find("library_code")!.Bytes);
         foreach (Reply command in definitions.Call("FT._DEFINITIONS").Elements)
             _target.AddDefinition(SearchDefinitions.WithInitialScan(command));
     }
