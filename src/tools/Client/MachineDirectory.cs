@@ -2,6 +2,7 @@
 //
 //   machine.conf                  the settings; written last, so a directory without it is no machine
 //   machine.accepted              the settings that are in effect, with a checksum
+//   divided                       exists once the node of a single shard starts as a sharded one
 //   identity, roster              the id of this machine, and its copy of the list of all machines
 //   secrets/                      the same on all machines: passwords, keys and the certificate authority
 //   machine.pem, ca.crt, ...      see MachineCertificates
@@ -30,6 +31,8 @@ public sealed class MachineDirectory(string path)
 
     /// <summary>The user of the nodes and the tools. Applications are the default user.</summary>
     public const string User = "hexad";
+
+    private const string DividedFile = "divided";
 
     private MachineSettings? _settings;
     private ClientTls? _tls;
@@ -77,6 +80,9 @@ public sealed class MachineDirectory(string path)
     public MachineSettings? AcceptedSettings =>
         GeneratedFile.Read(AcceptedSettingsFile) is { } text ? MachineSettings.Parse(text, AcceptedSettingsFile) : null;
 
+    /// <summary>Whether the node starts with <c>cluster-single-shard yes</c>.</summary>
+    public bool IsSingleShard => Settings.IsUndivided && !Files.Exists(PathOf(DividedFile));
+
     /// <summary>The ordinary ports of this machine's nodes.</summary>
     public IReadOnlyList<Endpoint> Nodes => Settings.NodesAt(Settings.Address);
 
@@ -103,6 +109,13 @@ public sealed class MachineDirectory(string path)
     /// <summary>The settings that the file has now.</summary>
     public MachineSettings ReadSettings() =>
         MachineSettings.Parse(TextFile.Read(Files.ReadAllBytes(SettingsFile)), SettingsFile, AcceptedSettings);
+
+    /// <summary>Decides how the node of a single shard starts next.</summary>
+    public void StoreShape(bool isSharded)
+    {
+        if (isSharded) Write(PathOf(DividedFile), "");
+        else if (Files.Exists(PathOf(DividedFile))) Delete(PathOf(DividedFile));
+    }
 
     public string PathOf(string name) => Path.Join(Root, name);
 

@@ -18,7 +18,7 @@ public sealed record MachineSettings
     private const int BacklogDivisor = 32;
 
     // The other machines and the stored data rely on these.
-    private static readonly string[] FixedLines = ["cluster", "port", "nodes", "single-shard"];
+    private static readonly string[] FixedLines = ["cluster", "port", "nodes", "single-shard", "divided"];
 
     /// <summary>A random name that distinguishes the cluster from others.</summary>
     public required string Cluster { get; init; }
@@ -35,8 +35,13 @@ public sealed record MachineSettings
     /// <summary>The port for applications. All other ports follow from it.</summary>
     public int Port { get; init; } = DefaultPort;
 
-    /// <summary>Whether the nodes have <c>cluster-single-shard yes</c>, so that further machines become spares.</summary>
+    /// <summary>Whether the cluster was set up as a single shard. See also <see cref="MachineDirectory.IsSingleShard"/>.</summary>
     public bool IsSingleShard { get; init; }
+
+    /// <summary>Whether that shard was divided before this machine was set up. Ports and threads stay those of a single shard.</summary>
+    public bool IsDivided { get; init; }
+
+    public bool IsUndivided => IsSingleShard && !IsDivided;
 
     public int NodeCount { get; init; } = 3;
 
@@ -94,7 +99,7 @@ public sealed record MachineSettings
         standby-of {StandbyOf}
         single-shard {(IsSingleShard ? "yes" : "no")}
 
-        """);
+        """) + (IsDivided ? "divided yes\n" : "");
 
     /// <summary>The value of a line of <see cref="Format"/>; null if this release has no such line.</summary>
     public string? ValueOf(string name) => new SettingLines(Format(), "").Find(name)?.Value;
@@ -126,6 +131,7 @@ public sealed record MachineSettings
             StandbyOf = lines.Text("standby-of"),
             // The files of 0.6.0 lack this line.
             IsSingleShard = lines.Find("single-shard") is not null && lines.Flag("single-shard"),
+            IsDivided = lines.Find("divided") is not null && lines.Flag("divided"),
         };
         if (accepted is not null && Array.Find(FixedLines, name => settings.ValueOf(name) != accepted.ValueOf(name)) is { } changed)
             throw lines.Invalid(changed, "cannot change after the set-up");

@@ -30,6 +30,7 @@ public enum FindingCode
 
     // Only "hexad status" has these.
     AwaitsMachines, SetupUnfinished, SetupFailing, ServiceStopped, ClusterNotExamined, NotManaged, MachineJoining, MachineLeaving,
+    ShardDividing, StandbyNotReady,
     MachinePartlyUp, DutyFailing, FewCopies, FewSpares, BackupStopped, OldSecretAccepted, UnknownGoal,
     SecretsUnconfirmed, MachineShutOut, BackupNotPruned,
     BadConfiguration, EditIgnored, EditAwaitsRestart,

@@ -8,6 +8,7 @@
 //   slots-held 0
 //   former-shards 0
 //   machine NAME Active HOST:PORT HOST:PORT ...
+//   division ID STAGE ...                             once the division of a single shard has begun
 //   evict-for NAME                                    only while that machine is drained with eviction
 //
 // The number of shards is that which the cluster has, except while a machine joins or is drained, and after the loss of a shard.
@@ -82,6 +83,11 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
     /// <summary>The number of shards before <c>recover</c> gave a lost one up, until the cluster has it again; otherwise 0.</summary>
     public long FormerShards { get; init; }
 
+    /// <summary>The last one that was begun; null for none.</summary>
+    public Division? Division { get; init; }
+
+    public bool IsDividing => Division is { HasEnded: false };
+
     /// <summary>The lines of later releases.</summary>
     public IReadOnlyList<string> UnknownLines { get; init; } = [];
 
@@ -132,6 +138,7 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
             $"\nmachine {Uri.EscapeDataString(machine.Name)} {machine.StateName} {string.Join(' ', machine.Addresses)}"))
         + string.Concat(Machines.Where(static machine => machine.AllowsEviction)
             .Select(static machine => $"\nevict-for {Uri.EscapeDataString(machine.Name)}"))
+        + (Division is null ? "" : $"\n{Division.Encode()}")
         + string.Concat(UnknownLines.Select(static line => $"\n{line}"));
 
     /// <summary>The number of shards for which these machines have nodes.</summary>
@@ -194,6 +201,7 @@ public sealed record ClusterGoal(IReadOnlyList<ManagedMachine> Machines)
             this with { SlotHolds = [.. ends.Select(InfoFields.NumberIn).OfType<long>().Select(SlotLease.Until)] },
         ["former-shards", var text] when InfoFields.NumberIn(text) is { } count => this with { FormerShards = count },
         ["machine", var name, var state, .. var addresses] => With(ParseMachine(Uri.UnescapeDataString(name), state, addresses)),
+        [Division.Keyword, .. var words] when Division.Parse(words) is { } division => this with { Division = division },
         ["evict-for", var name] => Find(Uri.UnescapeDataString(name)) is { } drained ? With(drained with { AllowsEviction = true }) : this,
         _ => null,
     };

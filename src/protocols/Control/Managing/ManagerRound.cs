@@ -2,7 +2,8 @@
 //
 //   Repairs      each shard that lacks a copy, whatever the state of the others
 //   Members      new nodes join, and those that are gone for good are forgotten
-//   Reshape      only if all nodes but the lost ones are well: drains, joins, surplus copies, spreading, primaries
+//   Division     only if all nodes but the lost ones are well: see DivisionRound
+//   Reshape      the same: drains, joins, surplus copies, spreading, primaries
 //
 // The first step of this list is taken. If there is none, the first reason to wait is reported.
 using System;
@@ -30,9 +31,11 @@ internal sealed class ManagerRound(
 
     public Decision Decide()
     {
+        DivisionRound? division = _goal.Division is { } begun ? new(begun, survey, health, _steps, unlessBackingOff) : null;
+        if (division?.Turnabout() is { } turnabout) return turnabout;
         Decision[] repairs = [.. Repairs()], urgent = [.. repairs, .. Members()];
         if (Array.Find(urgent, static decision => decision is not Wait) is { } step) return step;
-        Decision rest = Outage() ?? repairs.FirstOrDefault() ?? Unrest() ?? Reshape();
+        Decision rest = Outage() ?? repairs.FirstOrDefault() ?? Unrest() ?? division?.Next(Hold()) ?? Reshape();
         return rest is Done ? urgent.FirstOrDefault() ?? Unfinished() ?? rest : rest;
     }
 
@@ -133,7 +136,11 @@ internal sealed class ManagerRound(
             .Select(node => Copy.Of(node) with { Stays = survey.Stays(node) })];
         bool regrows = _goal.FormerShards > 0 && _goal.FormerShards <= copies.Count(static copy => copy.Stays) / ShardSize;
         if (regrows) shards = Math.Max(shards, (int)_goal.FormerShards);
-        var plan = new ScalePlan(copies, shards, ShardSize) { EvensSlots = drains || joins || regrows, KeepsCopies = true };
+        bool divides = _goal.Division?.Stage == DivisionStage.Spreading;
+
+        // Machines that have been taken out meanwhile may leave room for fewer.
+        if (divides && !drains) shards = Math.Max(shards, Math.Min(_goal.Division!.Shards, staying.Length / ShardSize));
+        var plan = new ScalePlan(copies, shards, ShardSize) { EvensSlots = drains || joins || regrows || divides, KeepsCopies = true };
         if (plan.MissingNodes > 0)
             return new Wait(WaitReason.NoSpare, $"{shards} shards need {plan.MissingNodes} more nodes. Let another machine join");
         Move? move = plan.Next();
@@ -148,6 +155,8 @@ internal sealed class ManagerRound(
         if (move?.Kind == MoveKind.Balance) return Transfer() ?? Balance(kept);
         if (copies.All(static copy => copy.Stays) && Departure() is { } departure) return departure;
         if (move is not null) return Begin(move);
+        if (divides && !drains)
+            return new GoalChange(_goal with { Division = _goal.Division!.Advance() }, $"The division has ended. Shards: {shards}");
         if (regrows) return new GoalChange(_goal with { FormerShards = 0 }, $"The cluster has {shards} shards again");
         if (Array.Find(staying, machine => machine.State == MachineState.Joining && IsWhole(machine)) is { } joined)
             return new GoalChange(_goal.With(joined with { State = MachineState.Active }), $"Machine {joined.Name} has its share");

@@ -32,7 +32,7 @@ public record Step(string Action, string Text, params IReadOnlyList<Order> Order
 public enum WaitReason
 {
     SilentNode, MissingAnswer, Joining, Disagreement, NotInSync, Failover, Voters, LostData, Update, OtherRun, FailedStep,
-    NoSpare, NoRoom, Returned, Readers, Snapshot, NewGoal, Transfer, UnknownGoal, RefusedGoal,
+    NoSpare, NoRoom, Returned, Readers, Snapshot, NewGoal, Transfer, UnknownGoal, RefusedGoal, Restart, OtherRegion,
 }
 
 /// <summary>Nothing can be done until the cluster has changed.</summary>

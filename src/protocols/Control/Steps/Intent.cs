@@ -39,6 +39,21 @@ public abstract record Intent(string Action)
         public override string Text => $"Move slots {Ranges} from {Source} to {Target}";
     }
 
+    public sealed record SetGroups(string Groups) : Intent("key-groups")
+    {
+        public override string Text => $"Change the key groups to '{Groups}'";
+    }
+
+    public sealed record BeginConversion() : Intent("convert")
+    {
+        public override string Text => "Let the nodes restart as a sharded cluster";
+    }
+
+    public sealed record CancelConversion() : Intent("convert")
+    {
+        public override string Text => "Let the nodes stay a single shard";
+    }
+
     public sealed record Remove(string Node) : Intent("forget")
     {
         public override string Text => $"Remove {Node} from the cluster";

@@ -36,9 +36,14 @@ public static class Joining
     public static string? WhyNoSpare(ObservedNode node, ObservedCluster cluster) =>
         node is { Keys: 0, Self: { IsSlave: false, Slots.Count: 0 }, Durability: not null }
             && (node.IsAlone || cluster.Nodes.Any(member => Membership.Knows(node, member)))
-        ? NodeFit.OfSingleShard([.. cluster.Reported.Take(1), node]) ?? NodeFit.OfNewMember(node, cluster.Nodes)
+        ? WhyOtherShape(node, cluster) ?? NodeFit.OfNewMember(node, cluster.Nodes)
         : $"Node {node.Address} has keys or slots, is in another cluster, or cannot be durable. "
             + "Start Hexad there with an empty directory. Keep the old one.";
+
+    // Until a conversion has ended, new nodes join as those of a single shard.
+    private static string? WhyOtherShape(ObservedNode node, ObservedCluster cluster) =>
+        node.IsSingleShard && cluster.Nodes.Any(Membership.IsConverting) ? null
+        : NodeFit.OfSingleShard([.. cluster.Reported.Take(1), node]);
 
     private static Step OfSeveral(ObservedNode[] nodes, ObservedNode member, Func<ObservedNode, Order[]> orders) => new(
         new Intent.Join(Diagnosis.Addresses(nodes)),

@@ -108,7 +108,7 @@ internal sealed class ConfigCheck
     private string? WhyUnreachable(NodeConfiguration node)
     {
         string address = Machine.Settings.Address;
-        bool isSingleShard = Machine.Settings.IsSingleShard;
+        bool isSingleShard = Machine.IsSingleShard;
         (string Option, bool Holds, string Need)[] needs =
         [
             ("cluster-enabled", node.Options.ClusterEnabled, "yes"),

@@ -36,7 +36,7 @@ internal sealed class BlueprintWriter(MachineDirectory machine, NodeSession node
     {
         ClusterGoal goal = Goal();
         long? maxMemory = InfoFields.NumberIn(node.Call("CONFIG", "GET", "maxmemory").Find("maxmemory")?.Text ?? "");
-        MachineSettings shape = machine.Settings with
+        MachineSettings shape = DividedSettings.Of(machine, goal) with
         {
             NodeMemoryBytes = maxMemory is > 0 and long bytes ? bytes : machine.Settings.NodeMemoryBytes,
             ReplicaCount = Math.Clamp(goal.Replicas, 1, ClusterGoal.FewestMachines - 1),

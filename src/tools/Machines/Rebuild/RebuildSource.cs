@@ -116,7 +116,7 @@ internal sealed class RebuildSource
     public RebuildPlan PlanFor(MachineSettings settings)
     {
         int count = ClusterGoal.FewestMachines;
-        while (!settings.IsSingleShard && count < _blueprint?.MachineCount && CapacityOf(settings, count) < _blueprint.DataBytes) count++;
+        while (!settings.IsUndivided && count < _blueprint?.MachineCount && CapacityOf(settings, count) < _blueprint.DataBytes) count++;
         return new RebuildPlan
         {
             Point = _survey.Point,

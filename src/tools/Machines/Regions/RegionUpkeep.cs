@@ -20,6 +20,9 @@ internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, Lo
     // When each region was last seen to know this one.
     private readonly Dictionary<string, long> _knownAtMs = [];
 
+    // Of the regions that have answered in this round.
+    private readonly List<RegionShape> _shapes = [];
+
     private string OwnId => machine.Settings.Cluster;
 
     public void Dispose()
@@ -32,7 +35,13 @@ internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, Lo
         Dictionary<string, string> entries = node.Facts.ReadCopy(KnownRegion.AllEntries);
         List<KnownRegion> others = KnownRegion.AllIn(entries);
         KeepLinks(others);
-        if (others.Count == 0) return;
+        _shapes.Clear();
+        if (others.Count == 0)
+        {
+            if (MayDivide(node)) FollowDivisions(node, log, others, isStandby: false);
+            return;
+        }
+
         Reply reply = node.Call("CLUSTER", "STANDBY", "STATUS");
         if (StandbyStatus.Of(name => reply.Find(name)?.Text) is not { } status) return;
         var round = new Round(node, log, entries, status, reply.Find("source-identity")?.Text ?? "");
@@ -56,6 +65,7 @@ internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, Lo
             failures.AddRange(Visit(round, view, link.Session));
         }
 
+        if (MayDivide(node)) FollowDivisions(node, log, others, status.IsStandby);
         log.Console.Flush();
         if (failures.Count > 0) throw new MachineException(string.Join(' ', failures.Distinct()));
     }
@@ -69,6 +79,24 @@ internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, Lo
         }
 
         foreach (KnownRegion region in others.Where(region => !_links.ContainsKey(region.Id))) _links[region.Id] = new RegionLink(machine);
+    }
+
+    private bool MayDivide(NodeSession node) =>
+        machine.Settings.IsSingleShard && ((machine.IsSingleShard && _links.Count > 0) || node.KnownGoal()?.IsDividing == true);
+
+    private void NoteShape(Round round, RegionView view, NodeSession other)
+    {
+        if (MayDivide(round.Node) && RegionShape.Read(view.Region.Id, other) is { } shape) _shapes.Add(shape);
+    }
+
+    private void FollowDivisions(NodeSession node, ClusterLog log, List<KnownRegion> others, bool isStandby)
+    {
+        if (RegionShape.Read(OwnId, node) is not { } own) return;
+        Division? next = own.Follow([.. others.Select(static region => region.Id)], _shapes, isStandby);
+        if (next == own.Goal.Division) return;
+        var cluster = new ManagedCluster(node.Node, machine.Login, log);
+        if (!cluster.Amend(goal => goal.Division == own.Goal.Division ? goal with { Division = next } : goal))
+            throw new MachineException($"This region cannot take part in the division. {log.Report.ErrorLine}");
     }
 
     private void Publish(Round round)
@@ -93,6 +121,7 @@ internal sealed class RegionUpkeep(MachineDirectory machine, Regions regions, Lo
         [
             () => DeliverFence(round, view, other), () => FollowUsers(round, view, other), () => Learn(round, view),
             () => ExchangeMachines(round, view),
+            () => NoteShape(round, view, other),
         ];
         List<string> failures = [];
         foreach (Action step in steps)

@@ -83,6 +83,7 @@ internal sealed class DutyProcess(MachineDirectory machine, ToolConsole output) 
             new PeerSearch(machine).Duty,
             new NoticeDuty(machine).Duty,
             new ClientPortsDuty(machine).Duty,
+            new ShapeDuty(machine, _membership, restartNodes: () => _exit.TrySetResult(MachineService.ReshapeCode)).Duty,
             new("regions", 5000, context =>
             {
                 if (manager.IsActive && _membership.State.Phase == MembershipPhase.Member) _regions.Maintain(node, LogTo(context.Console));

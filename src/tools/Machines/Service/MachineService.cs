@@ -26,6 +26,9 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
     /// <summary>The one with which they make way for a <see cref="DutyPause"/>.</summary>
     public const int PauseCode = 5;
 
+    /// <summary>The one with which they have the node restarted in another shape.</summary>
+    public const int ReshapeCode = 6;
+
     private const int RestartPauseMs = 1000;
 
     // One for the whole run: a console on a pipe that is left to the garbage collector keeps the process from ending.
@@ -179,6 +182,12 @@ internal sealed class MachineService(MachineDirectory machine, Func<int, INodeLa
             {
                 int exitCode = system.RunChild(ArgumentsFor(machine, "duties"), stopping);
                 if (stopping.IsCancellationRequested || (exitCode == StopCode && system.Terminate(system.ProcessId))) return;
+                if (exitCode == ReshapeCode)
+                {
+                    nodes.RestartAll();
+                    continue;
+                }
+
                 if (pause.IsRequested)
                 {
                     pause.Grant(() => RestartWithMendedSecrets(nodes), stopping);

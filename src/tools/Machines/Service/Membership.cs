@@ -107,6 +107,10 @@ internal sealed class Membership(MachineDirectory machine) : IDisposable
     public List<Endpoint> Services() => State.Phase == MembershipPhase.Member
         ? ServicesIn(machine, _nodes.Facts.ReadCopy(ClusterGoal.Entry)) : [.. JoiningMachines.Prepend(Self).Union(Read(JoiningFile))];
 
+    /// <summary>The settings that a new machine inherits.</summary>
+    public MachineSettings SettingsToInherit() => DividedSettings.Of(machine, State.Phase != MembershipPhase.Member ? null
+        : ClusterGoal.Parse(_nodes.Facts.ReadCopy(ClusterGoal.Entry).GetValueOrDefault(ClusterGoal.Entry)));
+
     /// <summary>Notes a joining machine, and returns the state of the cluster.</summary>
     public MembershipState Announce(string address)
     {

@@ -123,7 +123,7 @@ internal sealed class ServiceRequests(MachineDirectory machine, Membership membe
 
         RevokedPasswords.NoteIn(secrets, machine);
         AuditLog.Write(machine, $"gave the secrets for {AuditLog.NameOf(token)}, to a caller", origin);
-        return [machine.Settings.Format(), services, .. secrets.SelectMany(static it => new[] { it.Key, it.Value })];
+        return [membership.SettingsToInherit().Format(), services, .. secrets.SelectMany(static it => new[] { it.Key, it.Value })];
     }
 
     private string[] Store(List<KeyValuePair<string, string>> secrets)

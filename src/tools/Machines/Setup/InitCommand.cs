@@ -65,7 +65,8 @@ internal sealed class InitCommand(CommandLine line)
         MachineSettings settings = WithOptions(Defaults(source, backup));
         if (settings.IsCache && (source is not null || line.Has("--backup")))
             throw new MachineException("A cache keeps no log of changes, which a backup and a standby need.");
-        if (settings.IsSingleShard) RequireSingleShardFits(settings, source);
+        if (line.Has("--single-shard")) settings = settings with { IsDivided = false };
+        if (settings.IsUndivided) RequireSingleShardFits(settings, source);
         else if (settings.HasSpares && settings.NodeCount * (ClusterGoal.FewestMachines - 1) <= settings.ReplicaCount)
             throw new MachineException("Three machines would have no spare node. Raise --nodes, or add --no-spares.");
         _new.Reserve(settings).Dispose();
@@ -128,7 +129,7 @@ internal sealed class InitCommand(CommandLine line)
 
     private static void RequireSingleShardFits(MachineSettings settings, Invitation? source)
     {
-        if (source is { Settings.IsSingleShard: false })
+        if (source is { Settings.IsUndivided: false })
             throw new MachineException("The source is no single shard, and a standby has its shape. Leave --single-shard out.");
         if (settings is { NodeCount: 1, ReplicaCount: ClusterGoal.FewestMachines - 1, HasSpares: true }) return;
         throw new MachineException("A single shard has one node on each machine and three copies, and further machines are spares. "
@@ -154,7 +155,7 @@ internal sealed class InitCommand(CommandLine line)
             return source.Settings with { Cluster = cluster, Address = address, Zone = "", StandbyOf = source.Settings.Cluster };
         MachineSettings? former = backup?.ShapeFor(cluster, address);
         MachineSettings settings = former ?? new MachineSettings { Cluster = cluster, Address = address };
-        bool isSingleShard = settings.IsSingleShard || line.Has("--single-shard");
+        bool isSingleShard = settings.IsUndivided || line.Has("--single-shard");
         if (isSingleShard) settings = settings with { NodeCount = 1, ReplicaCount = ClusterGoal.FewestMachines - 1, HasSpares = true };
         if (settings.NodeCount == former?.NodeCount && !line.Has("--nodes") && NewMachine.HasMemoryFor(settings)) return settings;
         long megabytes = (NewMachine.MemoryBytes >> 20) * 3 / 4 / (line.Number("--nodes", 1, MaxNodeCount) ?? settings.NodeCount);

@@ -62,7 +62,7 @@ internal sealed class JoinCommand(CommandLine line)
         bool isMember = state.Phase == MembershipPhase.Member;
         line.Print($"{Machine.Settings.Address} has joined. {state.Text}"
             + (isMember ? $" '{line.Typed("status")}' shows its machines and shards." : ""));
-        if (!isMember || !Machine.Settings.IsSingleShard || Peers.Of(Machine).Count <= ClusterGoal.FewestMachines) return;
+        if (!isMember || !Machine.IsSingleShard || Peers.Of(Machine).Count <= ClusterGoal.FewestMachines) return;
         line.Print("The cluster stays a single shard, and holds as much as before. A machine without a copy is a spare: it serves\n"
             + $"clients, and takes the copy of one that is lost or drained. To take a machine out: {line.Typed("drain ADDRESS")}");
     }

@@ -37,7 +37,7 @@ internal static class ReleaseOptions
             standby-tls yes
             {machine.Certificates.NodeFiles.Config}
             cluster-enabled yes
-            {(settings.IsSingleShard ? SingleShard(MachineSystem.Current.CpuCount) : "cluster-databases 16")}
+            {ShapeOf(machine, MachineSystem.Current.CpuCount)}
             cluster-node-timeout 5000
             cluster-require-full-coverage no
             cluster-allow-replica-migration no
@@ -60,8 +60,7 @@ internal static class ReleaseOptions
     }
 
     /// <summary>The machine has only one node, which leaves one CPU to the disk, the service and the backup.</summary>
-    public static string SingleShard(int cpuCount) => "cluster-single-shard yes"
-        + (cpuCount < FewestCpusForThreads ? "" : $"\nio-threads {Math.Min(cpuCount - 1, MaxThreads)}");
+    public static string SingleShard(int cpuCount) => "cluster-single-shard yes" + Threads(cpuCount);
 
     public static string OfNode(MachineDirectory machine, int index) => $"""
         # Each start of the service writes this file anew, from machine.conf. Your own options belong in node.conf.
@@ -74,4 +73,10 @@ internal static class ReleaseOptions
     /// <summary>The socket admits an operator while the node refuses all others. Linux limits the length of its whole path.</summary>
     public static string SocketOf(MachineDirectory machine, int index) =>
         Encoding.UTF8.GetByteCount(Path.Join(machine.NodeFolder(index), Socket)) <= MaxSocketPathBytes ? $"unixsocket {Socket}\n" : "";
+
+    private static string ShapeOf(MachineDirectory machine, int cpuCount) => machine.IsSingleShard ? SingleShard(cpuCount)
+        : "cluster-databases 16" + (machine.Settings is { IsSingleShard: true, NodeCount: 1 } ? Threads(cpuCount) : "");
+
+    private static string Threads(int cpuCount) =>
+        cpuCount < FewestCpusForThreads ? "" : $"\nio-threads {Math.Min(cpuCount - 1, MaxThreads)}";
 }

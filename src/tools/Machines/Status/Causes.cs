@@ -42,6 +42,7 @@ internal static class Causes
         new(ManagerFails, OfMissingCopies, []),
         new(MachineJoining, [.. OfMissingCopies, EmptyPrimary, UncoveredSlots], [DutyFailing]),
         new(MachineLeaving, [.. OfMissingCopies, EmptyPrimary, UncoveredSlots], [NodeAbsent, MachineAbsent]),
+        new(ShardDividing, [.. OfMissingCopies, EmptyPrimary, UncoveredSlots], []),
         new(NotInSync, OfMissingCopies, []),
         new(FewCopies, OfMissingCopies, []),
     ];

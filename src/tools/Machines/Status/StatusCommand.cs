@@ -83,7 +83,7 @@ internal static class StatusCommand
         catch (MachineException e)
         {
             // The primary of a single shard closes its connections when it hands over.
-            return new([], [Unexamined(FindingCode.ClusterNotExamined, e.Message)], runs && machine.Settings.IsSingleShard);
+            return new([], [Unexamined(FindingCode.ClusterNotExamined, e.Message)], runs && machine.IsSingleShard);
         }
 
         Finding Unexamined(FindingCode code, string reason)

@@ -53,6 +53,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
         .. GoalProblems().Concat(State.Goal.Machines.SelectMany(ProblemsOf)).Concat(ShardProblems()).Concat(BackupProblems())
             .Concat(Findings.Where(found => !IsSaidOtherwise(found)).Select(ProblemOf))
             .Concat(new CapacityFindings(State, Services, Commands).All()).Concat(new WriteFindings(State, Findings, Commands).All())
+            .Concat(DivisionStatus.Findings(State, Commands))
             .Concat(WeakSettings.Of(State, IsCache, Commands)).Select(WithStrictness)
             .OrderByDescending(static problem => problem.Severity),
     ];
@@ -68,6 +69,7 @@ internal sealed record StatusReport(ManagedState State, IReadOnlyList<Finding> F
             ? [$"Writes:   refused ({$"{role.State}".ToLowerInvariant()}{(role.IsStandby ? $", standby of {role.Source}" : "")})"]
             : (string[])[],
         .. StandbyLag(),
+        .. DivisionStatus.Lines(State),
         $"Backup:   {BackupText()}",
         $"Manager:  {State.Status.Text}",
     ];

@@ -16,7 +16,7 @@ internal static class GrowingCalls
         (Region region, string prefix) = (life.Source, $"due{life.Episode.Number}:");
         Server server = region.Any;
         PrintedCommand? advised = null;
-        if (life.IsSingleShard)
+        if (region.IsSingleShard)
         {
             ClusterLife.Require(CallAndLook() is null, Rule.NoDeadEnd, "status advises a key group for a single shard");
             return;

@@ -10,6 +10,8 @@ namespace Hexad.Life;
 internal enum ManagedEvent
 {
     SingleShard,
+    ShardDivided,
+    DivisionUndone,
     FormedUnderFault,
     CommandKilled,
     CommandRepeated,

@@ -24,7 +24,10 @@ internal sealed class Region : ICluster
 
     public Endpoint Balancer { get; }
 
-    public int Copies => _life.IsSingleShard ? 3 : 2;
+    public int Copies => Goal.Replicas + 1;
+
+    /// <summary>Whether it was set up as one, and has not been divided.</summary>
+    public bool IsSingleShard => _life.IsSingleShard && !Division.IsConverted(Goal.Division?.Stage);
 
     public int NodesPerServer => _life.IsSingleShard ? 1 : ShardedNodesPerServer;
 
@@ -52,7 +55,7 @@ internal sealed class Region : ICluster
     public long RestorableUntilMs =>
         Backup?.RestorableUntilMs(RegisteredReader.AllOf(new InfoFields(Ask("INFO", "facts").Text))) ?? 0;
 
-    private ClusterGoal Goal =>
+    public ClusterGoal Goal =>
         ClusterGoal.Parse(Fact(ClusterGoal.Entry)) ?? throw new ViolationException(Rule.NoDestruction, $"{this} has no goal");
 
     private Server? Target => _target = _target is { TakesClients: true } ? _target : Array.Find(All, static server => server.TakesClients);
