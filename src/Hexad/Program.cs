@@ -33,6 +33,7 @@ internal static class Program
           add-user NAME                      Creates a user for an application
           connect [CLIENT]                   Prints settings for a client library, or for HAProxy
           clients [option]…                  Opens or closes the sentinel port, or a port without TLS
+          scale [option]…                    Shows what fits, or changes the memory, the copies or the shards
           drain MACHINE [--lost]             Takes a machine out
           backup DIRECTORY|URL|off           Lets the cluster keep a continuous backup
           restore [DIRECTORY|URL]            Copies the data of a backup into the cluster

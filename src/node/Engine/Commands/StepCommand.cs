@@ -4,6 +4,7 @@
 //
 // The first check stops minorities and replaced managers. Any time can pass after it, so the safety of the data rests on the other two.
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Hexad.Access;
@@ -26,7 +27,8 @@ public static class StepCommand
     private const int ActionAt = 5, MaxArgumentBytes = 64 * 1024;
 
     [Command("CLUSTER|STEP", arity: -6, Flags.Admin | Flags.Stale | Flags.NoAsyncLoading | Flags.NoScript | Flags.NoMulti, Group.Cluster,
-        since: "8.4.0", syntax: "entry value record action:(REPLICATE | DETACH | RELEASE | FAILOVER | IMPORT | RESET | FORGET) [argument+]",
+        since: "8.4.0",
+        syntax: "entry value record action:(REPLICATE | DETACH | RELEASE | FAILOVER | IMPORT | RESET | FORGET | MEMORY) [argument+]",
         Summary = "Runs a step of the cluster's manager, unless the cluster has changed since that step was planned.",
         Complexity = "O(N) where N is the number of nodes.")]
     public static void Step(
@@ -34,7 +36,7 @@ public static class StepCommand
         DurableModule? durable, SlotMigrations? slotMigrations)
     {
         if (!ClusterCommands.IsReady(ref call, cluster, out _)) return;
-        var actions = new StepActions(session, cluster!, durable!.Machine!, slotMigrations!);
+        var actions = new StepActions(session, cluster!, durable!.Machine!, slotMigrations!, facts!.Settings);
         if (Parse(ref call, actions) is not var (right, act)) return;
         (string entry, string value, string record) = (SharedDocument.ToolPrefix + Text(call[2]), Text(call[3]), Text(call[4]));
         bool isAllowed = session.User is not User user
@@ -48,7 +50,7 @@ public static class StepCommand
 
         bool needsRecord = record != "any" || !call.IsKeyword(ActionAt, "FORGET"u8);
         session.Wait();
-        calls!.Soon(() => facts!.Amend(new Amendment { IfValues = { [entry] = value } }, confirmed =>
+        calls!.Soon(() => facts.Amend(new Amendment { IfValues = { [entry] = value } }, confirmed =>
         {
             if (!confirmed.HasFitted) actions.Refuse("STALE Another step has replaced this one");
             else if (needsRecord && !durable.Machine!.HasRecord(record)) actions.Refuse("STALE The record of this shard has changed");
@@ -73,6 +75,10 @@ public static class StepCommand
             case ("FAILOVER", 0): return ("cluster|failover", actions.Failover);
             case ("RESET", 0): return ("cluster|reset", actions.Reset);
             case ("FORGET", 1) when hasNode: return ("cluster|forget", () => actions.Forget(other));
+            case ("MEMORY", 2) when NumberText.TryInt64(call[ActionAt + 1], out long limitBytes) && limitBytes >= 0
+                && NumberText.TryInt64(call[ActionAt + 2], out long backlogBytes) && backlogBytes > 0:
+                (string entry, string value) = (SharedDocument.ToolPrefix + Text(call[2]), Text(call[3]));
+                return ("config|set", () => actions.SetMemory(entry, value, limitBytes, backlogBytes));
             case ("IMPORT", _):
                 if (!SlotMigrationCommands.TryRanges(ref call, ActionAt + 1, call.Count, out SlotSet slots)) return null;
                 return ("cluster|migration", () => actions.Import(slots));
@@ -86,7 +92,8 @@ public static class StepCommand
 }
 
 /// <summary>The actions of CLUSTER STEP with their conditions. Each ends the wait of the session.</summary>
-internal sealed class StepActions(Session session, ClusterModule cluster, ShardMachine shard, SlotMigrations migrations)
+internal sealed class StepActions(
+    Session session, ClusterModule cluster, ShardMachine shard, SlotMigrations migrations, SharedSettings settings)
 {
     private const string NoSpare = "STALE This node is no spare";
 
@@ -135,6 +142,9 @@ internal sealed class StepActions(Session session, ClusterModule cluster, ShardM
             Refuse($"ERR Node {id} is older than version 0.6.0. Upgrade it first");
         else if (shard.Release(id, copies, error => End("TRYAGAIN", error)) is { } refusal) Refuse("STALE " + refusal);
     }
+
+    public void SetMemory(string entry, string value, long limitBytes, long backlogBytes) => settings.SetOptionsIf(session, entry, value,
+        new Dictionary<string, long> { ["maxmemory"] = limitBytes, ["repl-backlog-size"] = backlogBytes });
 
     public void Failover() => End("STALE", shard.Failover(FailoverKind.Planned));
 

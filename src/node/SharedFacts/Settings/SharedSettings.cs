@@ -76,6 +76,15 @@ public sealed class SharedSettings : ISharedSettings
         return error;
     });
 
+    /// <summary>Sets options while an entry has a value. The plan runs again after another change, so it undoes no later one.</summary>
+    public void SetOptionsIf(Session session, string entry, string value, IReadOnlyDictionary<string, long> options) =>
+        Change(session, (document, values) =>
+        {
+            if (document[entry] != value) return "STALE Another step has replaced this one";
+            foreach ((string name, long number) in options) values[SettingEntries.Option + name] = $"{number}";
+            return null;
+        });
+
     internal void KeepLocal(Session session) => _local.Add(session);
 
     /// <summary>Shares these users and options. Other users are deleted.</summary>

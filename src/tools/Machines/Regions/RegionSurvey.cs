@@ -20,7 +20,7 @@ internal sealed class RegionSurvey
             Membership.ServicesIn(machine, node.Facts.ReadCopy(ClusterGoal.Entry)));
         Others = KnownRegion.AllIn(entries);
         Dictionary<Endpoint, Reply[]> replies = QuickCalls.Ask(machine, All.SelectMany(static region => region.FirstNodes()), TimeoutMs,
-            ["CLUSTER", "FACTS", "COPY", KnownRegion.AllEntries], ["INFO", "facts"]);
+            ["CLUSTER", "FACTS", "COPY", KnownRegion.AllEntries], ["INFO", "facts", "memory"], ["CLUSTER", "INFO"]);
         _views = All.SelectMany(region => region.FirstNodes().Where(replies.ContainsKey).Select(at => ViewOf(region, at, replies[at])))
             .Where(static view => view.IsOfRegion).ToLookup(static view => view.Region.Id);
         Others = Others.ConvertAll(region => Answers(region) ? region with { Name = _views[region.Id].First().Profile.Name } : region);
@@ -40,6 +40,19 @@ internal sealed class RegionSurvey
             .Where(found => report.Findings.All(other => other.Code != found.Code))];
     }
 
+    /// <summary>Null if the cluster knows no other region.</summary>
+    public static RegionSurvey? IfAny(MachineDirectory machine, NodeSession node) =>
+        KnownRegion.AllIn(node.Facts).Count == 0 ? null : new RegionSurvey(machine, node);
+
+    /// <summary>Those of the other regions, each if possible by a node that is not cut off.</summary>
+    public List<RegionSize> Sizes() => Others.ConvertAll(region =>
+    {
+        RegionView? view = _views[region.Id].Where(static it => it.Info.Number("cluster_size") > 0)
+            .MaxBy(static it => it.Info["cluster_state"] == "ok");
+        return new RegionSize(region.Name, (view?.Node ?? region.Services[0]).Host, TakesWrites(region),
+            (int)(view?.Info.Number("cluster_size") ?? 0), view?.Info.Number("maxmemory") ?? 0);
+    });
+
     public bool Answers(KnownRegion region) => _views.Contains(region.Id);
 
     /// <summary>A node that is behind may not know of a seal yet, and one that joins knows nothing.</summary>
@@ -53,7 +66,7 @@ internal sealed class RegionSurvey
         Others.FindAll(region => !TakesWrites(region) && SourceOf(region)?.Id == source.Id);
 
     private static RegionView ViewOf(KnownRegion region, Endpoint node, Reply[] replies) =>
-        new(region, node, new ClusterFacts(_ => replies[0]).ReadCopy(), new InfoFields(replies[1].Text));
+        new(region, node, new ClusterFacts(_ => replies[0]).ReadCopy(), new InfoFields($"{replies[1].Text}\n{replies[2].Text}"));
 
     // A standby that has changed its source is still registered at the former.
     private KnownRegion? SourceOf(KnownRegion standby) =>

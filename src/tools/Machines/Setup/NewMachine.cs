@@ -36,7 +36,17 @@ internal sealed class NewMachine(CommandLine line)
     public static string Nodes(MachineSettings settings) =>
         $"{settings.NodeCount} {(settings.NodeCount == 1 ? "node" : "nodes")} of {Size(settings.NodeMemoryBytes)}";
 
-    public static bool HasMemoryFor(MachineSettings settings) => NeededBytes(settings) <= MemoryBytes;
+    public static bool HasMemoryFor(MachineSettings settings) => NeededBytes(settings) <= MachineSystem.Current.MemoryLimitBytes;
+
+    /// <summary>The least memory of a machine with such nodes.</summary>
+    public static long NeededBytes(long nodeBytes, int nodeCount) => nodeBytes * nodeCount / MaxMemoryPercent * 100;
+
+    /// <summary>Three quarters of a machine, in whole megabytes. A single shard gets its backlog on top.</summary>
+    public static long DefaultNodeBytes(long machineBytes, int nodeCount, bool isSingleShard)
+    {
+        long megabytes = (machineBytes >> 20) * 3 / 4 / nodeCount;
+        return (isSingleShard ? MachineSettings.MegabytesWithBacklog(megabytes) : megabytes) << 20;
+    }
 
     /// <summary>Runs the checks and the writing, and adds to a failure that it has left nothing behind.</summary>
     public static void Attempt(Action setUp)
@@ -96,13 +106,16 @@ internal sealed class NewMachine(CommandLine line)
         if (isUsed) throw new MachineException($"{Machine.Root} is not an empty directory. Move it away, or name another with --dir.");
     }
 
-    /// <summary>Checks the memory and the ports, and holds these.</summary>
-    public MachinePorts Reserve(MachineSettings settings)
+    /// <summary>Checks the memory and the ports, and holds these. <paramref name="wayOn"/> gets a node memory that fits.</summary>
+    public MachinePorts Reserve(MachineSettings settings, Func<string, string>? wayOn = null)
     {
         if (!HasMemoryFor(settings))
         {
+            long limitBytes = MachineSystem.Current.MemoryLimitBytes;
+            string fitting = ScaleSurvey.Megabytes(DefaultNodeBytes(limitBytes, settings.NodeCount, settings.IsSingleShard));
             throw new MachineException($"This machine is too small: {Nodes(settings)} {(settings.NodeCount == 1 ? "needs" : "need")} "
-                + $"{Size(NeededBytes(settings))} of memory, and it has {Size(MemoryBytes)}.");
+                + $"{Size(NeededBytes(settings))} of memory, and it has {Size(limitBytes)}. "
+                + (wayOn?.Invoke(fitting) ?? $"This fits: --node-memory {fitting}"));
         }
 
         return new MachinePorts(settings, new ServiceControl(Machine).PortOfUnusedServer());
@@ -144,7 +157,7 @@ internal sealed class NewMachine(CommandLine line)
         }
     }
 
-    private static long NeededBytes(MachineSettings settings) => settings.NodeMemoryBytes * settings.NodeCount / MaxMemoryPercent * 100;
+    private static long NeededBytes(MachineSettings settings) => NeededBytes(settings.NodeMemoryBytes, settings.NodeCount);
 
     // A machine that was taken out may have the last copy of a shard, or of a backup. What Clear finds afterwards is from this command.
     private void SetOldDataAside()

@@ -1,0 +1,119 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary>How much another region holds.</summary>
+/// <param name="Name">What the operator calls it.</param>
+/// <param name="Machine">The address of one of its machines.</param>
+/// <param name="TakesWrites">False for a standby.</param>
+/// <param name="Shards">0 if it does not answer, or is not formed yet.</param>
+/// <param name="NodeMemoryBytes">0 for no limit.</param>
+internal sealed record RegionSize(string Name, string Machine, bool TakesWrites, int Shards, long NodeMemoryBytes)
+{
+    // Machines of one type differ a little, and so do the sizes that follow from them.
+    private const double SameShare = 0.99;
+
+    public bool IsKnown => Shards > 0;
+
+    public long CapacityBytes => ClusterSize.CapacityOf(Shards, NodeMemoryBytes);
+
+    public bool IsSmallerThan(ClusterSize size) => CapacityBytes < size.CapacityBytes * SameShare;
+
+    public bool IsLargerThan(ClusterSize size) => CapacityBytes * SameShare > size.CapacityBytes;
+}
+
+/// <summary>All that a decision about the cluster's size rests on.</summary>
+/// <param name="State">The goal and the nodes.</param>
+/// <param name="Services">By the address of their machine.</param>
+/// <param name="Regions">The other regions.</param>
+/// <param name="Commands">Makes the commands of remedies.</param>
+internal sealed record ScaleSurvey(
+    ManagedState State, IReadOnlyDictionary<string, ServiceHealth> Services, IReadOnlyList<RegionSize> Regions, CommandText Commands)
+{
+    public const string QuorumOption = "min-replicas-to-write";
+
+    /// <summary>The value of that option.</summary>
+    public long WriteQuorum { get; init; }
+
+    public ClusterSize Size => ClusterSize.Of(State.Goal, State.Cluster);
+
+    public ManagedMachine[] Staying => [.. State.Goal.Machines.Where(static machine => machine.Stays)];
+
+    public bool IsStandby => StandbyStatus.Of(State.Cluster) is { IsStandby: true };
+
+    /// <summary>The regions that must hold this one's data.</summary>
+    public IEnumerable<RegionSize> Standbys => IsStandby ? [] : Regions.Where(static region => !region.TakesWrites);
+
+    /// <summary>The region whose data this one must hold. If none takes writes, any may be that.</summary>
+    public IEnumerable<RegionSize> Sources => !IsStandby ? []
+        : Regions.Any(static region => region.TakesWrites) ? Regions.Where(static region => region.TakesWrites) : Regions;
+
+    public bool CanEvict => State.Cluster.Nodes.All(ShardRoom.CanEvict);
+
+    /// <summary>The node memory that leaves a quarter of the smallest machine free; null unless all have reported.</summary>
+    public long? AdvisedNodeBytes => Staying.Length == 0 || Staying.Any(machine => MemoryOf(machine) is null) ? null
+        : Staying.Min(machine => NewMachine.DefaultNodeBytes(MemoryOf(machine) ?? 0, machine.Addresses.Count, State.Cluster.IsSingleShard));
+
+    public static ScaleSurvey Take(CommandLine line)
+    {
+        MachineDirectory machine = line.Machine;
+        using NodeSession node = NodeSession.ToCluster(machine);
+        node.RequireCluster();
+        ManagedState state = StateAt(node, machine, line.Commands);
+        var services = state.Goal.Machines.ToDictionary(static it => it.Name,
+            it => Ambient.Start(() => ServiceHealth.Of(machine, it.Name, line.Commands)));
+        return new ScaleSurvey(state, services.ToDictionary(static it => it.Key, static it => Ambient.ResultOf(it.Value)),
+            RegionSurvey.IfAny(machine, node)?.Sizes() ?? [], line.Commands)
+        {
+            WriteQuorum = InfoFields.NumberIn(node.Call("CONFIG", "GET", QuorumOption).Find(QuorumOption)?.Text) ?? 0,
+        };
+    }
+
+    /// <summary>Observes the cluster of a node that has just answered.</summary>
+    public static ManagedState StateAt(NodeSession node, MachineDirectory machine, CommandText commands)
+    {
+        var log = new ClusterLog(new ToolConsole(Stream.Null, Stream.Null, Stream.Null), commands with { IsOnMachine = true });
+        return new ManagedCluster(node.Node, machine.Login, log).Read() ?? throw new MachineException(log.Report.ErrorLine);
+    }
+
+    /// <summary>A value for <c>--node-memory</c>, rounded up.</summary>
+    public static string Megabytes(long bytes) => $"{((Math.Max(1, bytes) - 1) >> 20) + 1}mb";
+
+    public static string Describe(ClusterSize size) =>
+        $"{size.Shards} {(size.Shards == 1 ? "shard" : "shards")} with {size.Copies} copies, "
+        + (size.NodeMemoryBytes == 0 ? "on nodes without a limit" : $"on nodes of {NewMachine.Size(size.NodeMemoryBytes)}");
+
+    public static string CapacityText(long bytes) => bytes == long.MaxValue ? "any amount" : NewMachine.Size(bytes);
+
+    public long? MemoryOf(ManagedMachine machine) => Services[machine.Name].Report?.MemoryBytes;
+
+    /// <summary>The most shards for which the machines have nodes, beside the spares.</summary>
+    public int MostShards(int replicas) =>
+        State.Cluster.IsSingleShard ? 1 : (State.Goal with { Replicas = replicas }).ShardsFor(Staying);
+
+    /// <summary>How many machines like the present ones these shards need, with each copy on another.</summary>
+    public int MachinesFor(int shardCount, int replicas)
+    {
+        int nodesEach = State.Goal.Machines.Min(static machine => machine.Addresses.Count);
+        int forCopies = ((shardCount * (replicas + 1)) + nodesEach - 1) / nodesEach;
+        return Math.Max(replicas + 1, forCopies + (State.Goal.KeepsSpares && shardCount > 1 ? 1 : 0));
+    }
+
+    public AdvisedCommand Scale(params Argument[] arguments) => Commands.ForMachine("scale", arguments).If(Precondition.Chosen);
+
+    /// <summary>The command that gives another region nodes of this size.</summary>
+    public static Remedy ScaleOf(RegionSize region, long nodeBytes) => "'"
+        + (CommandText.Plain.ForMachine("scale", ScaleVerb.NodeMemory, Megabytes(nodeBytes)).If(Precondition.Chosen)
+            with { Machine = region.Machine })
+        + $"' on {region.Machine}";
+
+    public Finding Busy(string reason) => Finding.Risk(FindingCode.ManagerWorks, "", "The cluster is busy with another change.", reason,
+        "To wait for its end: " + Commands.ForMachine("status", "--wait"));
+}
