@@ -204,6 +204,9 @@ public sealed record ClusterRequest
     /// <summary>Further options of import, which follows its source with <see cref="Follow"/>.</summary>
     public ImportOptions Import { get; init; } = new();
 
+    /// <summary>The name or the URL of the server that is to load an exported file.</summary>
+    public string? ExportFor { get; init; }
+
     /// <summary>Whether to keep imported keys at the source.</summary>
     public bool Copy { get; init; }
 

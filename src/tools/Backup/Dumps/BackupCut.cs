@@ -20,12 +20,21 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
     // Well below the default of cluster-call-timeout, and above that of repl-diskless-sync-delay.
     private const int HoldMs = 15_000, DrainMs = 5_000, HandoverMs = 2_000, ProgressEveryMs = 100, LeastSilenceMs = 5_000;
 
+    // The pause runs out by itself, since CLIENT UNPAUSE would also end one of the operator.
+    private const int PauseMs = 300, PauseMarginMs = 20;
+
     private static readonly string[] StreamedSnapshot = ["REPLCONF", "capa", "eof", "rdb-only", "1"];
 
     private readonly Dictionary<ClusterNode, Download> _downloads = [];
 
     /// <summary>Gets the length of each part that is written, on any thread. An <see cref="IOException"/> ends that download.</summary>
     public Action<int>? Written { get; init; }
+
+    /// <summary>Whether all writes wait briefly, so that the snapshots can be of one moment.</summary>
+    public bool PausesWrites { get; init; }
+
+    /// <summary>Whether all snapshots have begun within that pause.</summary>
+    public bool IsOfOneMoment { get; private set; }
 
     private int SilenceMs => Math.Max(LeastSilenceMs, request.TimeoutMs);
 
@@ -60,6 +69,9 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
             return Fail($"Transactions across shards do not end. To see why: {log.Commands.Tool($"check {map.Nodes[0].Address}")}");
         // Slots that are being handed over would be in no dump. The caller notices if they still are.
         Polling.Until(() => _downloads.Keys.All(static it => InfoText.Number(Info(it, "changes"), "changes_open_moves") == 0), HandoverMs);
+        long pausedAtMs = Ambient.NowMs;
+        bool isPaused = PausesWrites
+            && _downloads.Keys.All(static master => master.TryRequest(out _, out _, "CLIENT", "PAUSE", $"{PauseMs}", "WRITE"));
         try
         {
             foreach (Download download in _downloads.Values) download.Stream.Request();
@@ -71,6 +83,7 @@ internal sealed class BackupCut(ClusterMap map, ClusterRequest request, ClusterL
             return Fail($"A snapshot has not begun: {e.Message}");
         }
 
+        IsOfOneMoment = isPaused && Ambient.NowMs - pausedAtMs < PauseMs - PauseMarginMs;
         return _downloads.Keys.All(hasAllWrites) && _downloads.Keys.All(Release);
     }
 

@@ -33,6 +33,8 @@ internal readonly ref struct PayloadPart(ReadOnlySpan<byte> bytes, int rdbVersio
 {
     public ReadOnlySpan<byte> Bytes { get; } = bytes;
 
+    public ReadOnlySpan<byte> WithoutFooter => isLast ? Bytes[..^ValueParts.FooterBytes] : Bytes;
+
     public int RdbVersion => rdbVersion;
 
     public bool IsFirst => isFirst;

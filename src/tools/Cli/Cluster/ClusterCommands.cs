@@ -124,6 +124,13 @@ public static class ClusterCommands
             ("from-pass <arg>", "Password for that server"), ("from-askpass", "Asks for that password"),
             ("copy", "Keeps the keys on that server instead of deleting them"), Replace,
             ("allow-eviction", "Goes on although the cluster evicts keys")),
+        new("export", 2, "host:port url_or_file.rdb", "Copies all data to a Redis or Valkey server or cluster, or to one dump.",
+            ("for <arg>", "What loads the file: a URL, or a name such as redis-7.2 or valkey-9.1"),
+            ("replace", "Overwrites the file, or keys and function libraries of the same names"),
+            ("accept-loss", "Leaves out what the target cannot hold"),
+            ("allow-eviction", "Goes on although the target's memory may not suffice"),
+            ("to-cacert <file>", "CA certificates to verify a target at rediss:// with"),
+            ("to-cert <file>", "Client certificate for the target"), ("to-key <file>", "Private key of that certificate")),
         new("backup", 2, "host:port backup_directory", "Saves an RDB file of each master, and the list of nodes.",
             ("continuous", "Keeps the directory current from the log of changes, until it is stopped"),
             ("upload <address>", "Copies it to s3://BUCKET/PREFIX, which restore and backup-check take in place of the directory"),
@@ -258,7 +265,7 @@ public static class ClusterCommands
             case "add-node" or "standby" or "switch" or "lost":
                 return TryEndpoint([arguments[0]], log, out Endpoint one) && TryEndpoint([arguments[1]], log, out Endpoint other)
                     ? OnPair(request, log, one, other) : 1;
-            case "shared-settings" or "readers" or "manage":
+            case "shared-settings" or "readers" or "manage" or "export":
             case "del-node" or "call" or "set-timeout" or "durability" or "changes" or "key-groups" or "backup" or "restore":
                 if (TryEndpoint([arguments[0]], log, out Endpoint first)) return OnNode(request, log, first);
                 if (arguments.Any(static argument => Endpoint.TryParse(argument, out _)))
@@ -288,6 +295,7 @@ public static class ClusterCommands
         "manage" => new ManageCommand(request, log, node).Run([.. request.Arguments.Skip(1)]),
         "durability" => new DurabilityCommand(request, log).Run(node, request.Arguments[1]),
         "changes" => new ChangesCommand(request, log).Run(node, [.. request.Arguments.Skip(1)]),
+        "export" => new ExportCommand(request, log).Run(node, request.Arguments[1]),
         "backup" => new TransferCommands(request, log).Backup(node, request.Arguments[1]),
         _ => new TransferCommands(request, log).Restore(node, request.Arguments[1]),
     };

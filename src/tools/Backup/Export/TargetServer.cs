@@ -1,0 +1,107 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Core;
+
+namespace Hexad.Backup;
+
+/// <summary>The primaries of a server or a cluster that gets an export, and their limits.</summary>
+internal sealed class TargetServer : IDisposable
+{
+    // The defaults of Redis, for a server without CONFIG.
+    private const long DefaultBulkBytes = 512L << 20, DefaultQueryBytes = 1L << 30;
+
+    // The query buffer also has the beginning of the next command.
+    private const int QuerySlackBytes = 64 << 10;
+
+    private readonly List<TargetPrimary> _primaries = [];
+    private readonly TargetPrimary?[] _owners = new TargetPrimary?[SlotIndex.Count];
+    private readonly Dictionary<int, bool> _hasDatabase = [];
+
+    public TargetServer(Endpoint address, Credentials login)
+    {
+        Address = address;
+        try
+        {
+            FindPrimaries(login);
+            // The nodes of a cluster differ during an upgrade.
+            Software = _primaries.Select(SoftwareOf).MinBy(static software => software.Release)!;
+            MaxValueBytes = _primaries.Min(static primary => Math.Min(Option(primary, "proto-max-bulk-len") ?? DefaultBulkBytes,
+                (Option(primary, "client-query-buffer-limit") ?? DefaultQueryBytes) - QuerySlackBytes));
+            KeyCount = _primaries.Sum(static it => InfoText.Databases(it.Info).Sum(number => InfoText.KeyCount(it.Info, number, "keys")));
+        }
+        catch (Exception e) when (e is ImportException or ConnectionException)
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    public Endpoint Address { get; }
+
+    public IReadOnlyList<TargetPrimary> Primaries => _primaries;
+
+    public TargetSoftware Software { get; }
+
+    public bool IsCluster { get; private set; }
+
+    /// <summary>Only Hexad has any.</summary>
+    public KeyGroups Groups { get; private set; } = KeyGroups.None;
+
+    /// <summary>The length of the largest payload that it takes.</summary>
+    public long MaxValueBytes { get; }
+
+    /// <summary>The number of its keys before the export.</summary>
+    public long KeyCount { get; }
+
+    public TargetPrimary OwnerOf(ReadOnlySpan<byte> key) => IsCluster ? _owners[Groups.SlotOf(key).Value]! : _primaries[0];
+
+    public bool HasDatabase(int database) => _hasDatabase.TryGetValue(database, out bool isKnown) ? isKnown
+        : _hasDatabase[database] = _primaries.TrueForAll(primary => primary.TrySelect(database));
+
+    /// <summary>The number of keys that it has evicted since the export began.</summary>
+    public long CountEvictions() => _primaries.Sum(static primary =>
+        Math.Max(0, InfoText.Number(primary.Call("INFO stats").Text, "evicted_keys") - InfoText.Number(primary.Info, "evicted_keys")));
+
+    public void Flush() => _primaries.ForEach(static primary => primary.Flush());
+
+    public void Dispose() => _primaries.ForEach(static primary => primary.Dispose());
+
+    private static TargetSoftware SoftwareOf(TargetPrimary primary) =>
+        TargetSoftware.Of(primary.Info, command => primary.Call($"COMMAND INFO {command}").Elements is [{ IsNull: false }]);
+
+    private static long? Option(TargetPrimary primary, string name) =>
+        primary.Call($"CONFIG GET {name}").Elements is [_, var value] ? CNumber.Integer(value.Text) : null;
+
+    private void FindPrimaries(Credentials login)
+    {
+        using var entrance = new TargetPrimary(Address, login);
+        IsCluster = InfoText.Number(entrance.Info, "cluster_enabled") == 1;
+        if (!IsCluster)
+        {
+            if (InfoText.Field(entrance.Info, "role") != "master")
+                throw new ImportException($"{Address} is a replica or a sentinel. Name the primary.");
+            _primaries.Add(new TargetPrimary(Address, login));
+            return;
+        }
+
+        Groups = new GroupState(new(entrance.Info)).Groups;
+        Reply ranges = entrance.Call("CLUSTER SLOTS");
+        if (ranges.IsError) throw new ImportException($"{Address} refuses CLUSTER SLOTS: {ranges.Text.TrimEnd('.')}.");
+        foreach (Reply range in ranges.Elements)
+        {
+            if (range.Elements is not [{ Integer: >= 0 } first, { Integer: < SlotIndex.Count } last, { Elements: [_, _, ..] } node, ..])
+                throw new ImportException($"The reply of {Address} to CLUSTER SLOTS is malformed.");
+            string host = node.Elements[0].Text;
+            var address = new Endpoint(host is "" or "?" ? Address.Host : host, (int)node.Elements[1].Integer);
+            TargetPrimary? owner = _primaries.Find(known => known.Address == address);
+            if (owner is null) _primaries.Add(owner = new TargetPrimary(address, login));
+            for (long slot = first.Integer; slot <= last.Integer; slot++) _owners[slot] = owner;
+        }
+
+        if (Array.IndexOf(_owners, null) is >= 0 and int missing)
+            throw new ImportException($"The cluster of {Address} has no primary for slot {missing}.");
+    }
+}

@@ -1,0 +1,62 @@
+using Hexad.Backup;
+using Hexad.Client;
+using Hexad.ClusterTool;
+using Hexad.Control;
+
+namespace Hexad.Machines;
+
+/// <summary><c>hexad export</c> runs the cluster tool with the machine's login.</summary>
+internal static class ExportVerb
+{
+    public static readonly MachineCommand Command = new("export", "URL|FILE.rdb", """
+        Copies all databases, functions and search indexes to Redis or Valkey: to a server, a cluster, or one dump.
+        It first names what the target cannot hold. Later writes are not copied, so stop the writers for a move.
+          hexad export redis://10.0.0.9:6379 --password-file target-password
+          hexad export dump.rdb --for valkey-9.1
+        """,
+        [
+            new("--for", "SERVER", "What loads the file: a URL, or a name such as redis-7.2 (default: the oldest Redis that can)"),
+            new("--replace", "", "Overwrites the file, or keys and function libraries of the same names"),
+            new("--accept-loss", "", "Leaves out what the target cannot hold"),
+            new("--allow-eviction", "", "Goes on although the target's memory may not suffice"),
+            new("--user", "NAME", "The user at the target, if the URL has none"),
+            new("--password-file", "FILE", "Has the target's password"),
+            new("--cacert", "FILE", "The authority that verifies a target at rediss://"),
+            new("--cert", "FILE", "A client certificate for the target"),
+            new("--key", "FILE", "Its private key"),
+            new("--dry-run", "", "Shows the report, and changes nothing"),
+            new("--json", "", "Writes the result as one JSON document; all other text goes to standard error"),
+        ], Run);
+
+    private static int Run(CommandLine line)
+    {
+        string place = line.Argument ?? throw new MachineException("Name a server, as in redis://HOST:PORT, or a file that ends in .rdb.");
+        using NodeSession node = NodeSession.ToCluster(line.Machine);
+        node.RequireCluster();
+        string? password = line.Value("--password-file") is { } file ? Files.ReadAllText(file).TrimEnd('\r', '\n') : null;
+        var request = new ClusterRequest
+        {
+            Command = "export",
+            Credentials = line.Machine.Login,
+            FromCredentials = new Credentials(line.Value("--user"), password),
+            Import = new ImportOptions
+            {
+                AuthorityFile = line.Value("--cacert"),
+                CertificateFile = line.Value("--cert"),
+                KeyFile = line.Value("--key"),
+            },
+            ExportFor = line.Value("--for"),
+            Replace = line.Has("--replace"),
+            AcceptLoss = line.Has("--accept-loss"),
+            AllowEviction = line.Has("--allow-eviction"),
+            DryRun = line.Has("--dry-run"),
+            Json = line.Has("--json"),
+        };
+        ToolConsole console = request.Json ? line.Console.OnStandardError() : line.Console;
+        var log = new ClusterLog(console, line.Commands with { Form = CommandLineForm.RedisTrib });
+        int exitCode = new ExportCommand(request, log).Run(node.Node, place);
+        console.Flush();
+        if (request.Json) line.Print(log.Report.Write(request.Command, request.DryRun, exitCode));
+        return exitCode;
+    }
+}
